@@ -1,14 +1,12 @@
 //! Endpoint for actor commands.
 
-use super::ApiState;
+use super::SharedState;
 use super::body::Object;
 use super::problem::Problem;
 use admin::actor_admin::message::ActorCommand;
 use axum::Json;
-use axum::extract::State;
 use axum::http::StatusCode;
 use serde::Deserialize;
-use std::sync::Arc;
 use utoipa::ToSchema;
 
 /// A command for one actor.
@@ -43,7 +41,7 @@ pub struct ActorCommandRequest {
     extensions(("x-permission" = json!("members:write"))),
 )]
 pub async fn act(
-    State(api): State<Arc<ApiState>>,
+    api: SharedState,
     Json(Object(ActorCommandRequest { node, path, act, .. })): Json<Object<ActorCommandRequest>>,
 ) -> Result<StatusCode, Problem> {
     api.cluster()?.send_actor_command(&node, &path, act).await?;

@@ -1,15 +1,15 @@
 //! The audit log endpoint and the node's local audit file.
 
-use super::ApiState;
 use super::problem::Problem;
+use super::{ApiState, SharedState};
 use crate::adapters::audit::AuditLine;
 use actors::losses::Loss;
 use axum::Json;
-use axum::extract::{Query, State};
+use axum::extract::Query;
 use domain::lock;
 use monitor::Reporter;
 use serde::{Deserialize, Serialize};
-use std::sync::{Arc, Mutex};
+use std::sync::Mutex;
 use utoipa::{IntoParams, ToSchema};
 
 /// Selects the audit entries to return.
@@ -50,7 +50,7 @@ pub struct AuditEntries {
     extensions(("x-permission" = json!("*:read"))),
 )]
 pub async fn audit(
-    State(api): State<Arc<ApiState>>,
+    api: SharedState,
     Query(AuditQuery { after }): Query<AuditQuery>,
 ) -> Result<Json<AuditEntries>, Problem> {
     Ok(Json(api.control.read(|log| {

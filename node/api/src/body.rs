@@ -10,7 +10,6 @@ use serde::{Deserialize, Deserializer};
 use serde_json::{Map, Value, from_value};
 use tokio::time::timeout;
 
-/// The number of hex digits in a finding ID.
 const ID_DIGITS: usize = 32;
 
 /// Buffers a request body of at most `limit` bytes.

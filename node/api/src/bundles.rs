@@ -1,16 +1,15 @@
 //! Endpoints to list, upload, promote and roll back model bundles and playbooks.
 
-use super::ApiState;
+use super::SharedState;
 use super::body::Object;
 use super::problem::{Problem, unprocessable};
 use admin::{BundleStep, PublishedPlaybook};
 use axum::Json;
 use axum::body::Bytes;
-use axum::extract::{Path, Query, State};
+use axum::extract::{Path, Query};
 use axum::http::StatusCode;
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value, json};
-use std::sync::Arc;
 use utoipa::{IntoParams, ToSchema};
 
 /// List model bundles and playbooks
@@ -21,13 +20,10 @@ use utoipa::{IntoParams, ToSchema};
     responses((status = 200, description = "What is known, and what nodes use.", body = Object)),
     extensions(("x-permission" = json!("*:read"))),
 )]
-pub async fn bundles(State(api): State<Arc<ApiState>>) -> Result<Json<Value>, Problem> {
+pub async fn bundles(api: SharedState) -> Result<Json<Value>, Problem> {
     let rollouts = api.cluster()?.rollouts().await?;
     let nodes = rollouts.nodes.iter().map(|(name, status)| match status {
-        Ok(s) => {
-            let uses = json!({ "uses": s.uses, "meant": s.assigned, "bundle": s.bundle });
-            (name.clone(), uses)
-        }
+        Ok(s) => (name.clone(), json!({ "uses": s.uses, "meant": s.assigned, "bundle": s.bundle })),
         Err(error) => (name.clone(), json!({ "unreachable": error.to_string() })),
     });
     let (nodes, state) = (nodes.collect::<Map<_, _>>(), &rollouts.latest);
@@ -84,7 +80,7 @@ pub struct RegisteredBundle {
     extensions(("x-permission" = json!("bundles:write"))),
 )]
 pub async fn register(
-    State(api): State<Arc<ApiState>>,
+    api: SharedState,
     Query(UploadBundleQuery { auto }): Query<UploadBundleQuery>,
     bundle: Bytes,
 ) -> Result<(StatusCode, Json<RegisteredBundle>), Problem> {
@@ -135,19 +131,19 @@ pub struct StageRequest {
     extensions(("x-permission" = json!("bundles:write"))),
 )]
 pub async fn step(
-    State(api): State<Arc<ApiState>>,
+    api: SharedState,
     Path(version): Path<u64>,
     Json(Object(StageRequest { stage, region, reason, plan })): Json<Object<StageRequest>>,
 ) -> Result<Json<ChangeSummary>, Problem> {
-    let invalid = |detail: &str| Problem::new(StatusCode::UNPROCESSABLE_ENTITY, detail);
     let step = match (stage, region) {
-        (BundleStage::Canary, Some(region)) => BundleStep::Canary(region),
-        (BundleStage::Canary, None) => return Err(invalid("region: name the one that tries it")),
-        (_, Some(_)) => return Err(invalid("region: a canary alone has one")),
-        (BundleStage::Shadow, None) => BundleStep::Shadow,
-        (BundleStage::Active, None) => BundleStep::Activate,
-        (BundleStage::RolledBack, None) => BundleStep::Rollback,
+        (BundleStage::Canary, Some(region)) => Ok(BundleStep::Canary(region)),
+        (BundleStage::Canary, None) => Err("region: name the one that tries it"),
+        (_, Some(_)) => Err("region: a canary alone has one"),
+        (BundleStage::Shadow, None) => Ok(BundleStep::Shadow),
+        (BundleStage::Active, None) => Ok(BundleStep::Activate),
+        (BundleStage::RolledBack, None) => Ok(BundleStep::Rollback),
     };
+    let step = step.map_err(Problem::invalid)?;
     let cluster = api.cluster()?;
     let rollouts = cluster.rollouts().await?;
     let description = rollouts.plan(version, &step)?;
@@ -166,10 +162,7 @@ pub async fn step(
     responses((status = 204, description = "It is gone.")),
     extensions(("x-permission" = json!("bundles:write"))),
 )]
-pub async fn retire(
-    State(api): State<Arc<ApiState>>,
-    Path(version): Path<u64>,
-) -> Result<StatusCode, Problem> {
+pub async fn retire(api: SharedState, Path(version): Path<u64>) -> Result<StatusCode, Problem> {
     api.cluster()?.retire_bundle(version).await?;
     Ok(StatusCode::NO_CONTENT)
 }
@@ -182,7 +175,7 @@ pub async fn retire(
     responses((status = 200, description = "Their versions, by name.", body = Object)),
     extensions(("x-permission" = json!("*:read"))),
 )]
-pub async fn playbooks(State(api): State<Arc<ApiState>>) -> Result<Json<Value>, Problem> {
+pub async fn playbooks(api: SharedState) -> Result<Json<Value>, Problem> {
     Ok(Json(json!(api.cluster()?.playbooks().await?)))
 }
 
@@ -199,7 +192,7 @@ pub async fn playbooks(State(api): State<Arc<ApiState>>) -> Result<Json<Value>, 
     extensions(("x-permission" = json!("playbooks:write"))),
 )]
 pub async fn publish(
-    State(api): State<Arc<ApiState>>,
+    api: SharedState,
     playbook: Bytes,
 ) -> Result<(StatusCode, Json<PublishedPlaybook>), Problem> {
     let published = api.cluster()?.publish_playbook(&playbook).await.map_err(unprocessable)?;
@@ -233,7 +226,7 @@ pub struct ActivationRequest {
     extensions(("x-permission" = json!("playbooks:write"))),
 )]
 pub async fn activate(
-    State(api): State<Arc<ApiState>>,
+    api: SharedState,
     Path(name): Path<String>,
     Json(Object(ActivationRequest { version, plan, .. })): Json<Object<ActivationRequest>>,
 ) -> Result<Json<ChangeSummary>, Problem> {

@@ -92,7 +92,6 @@ impl ExperimentRequest {
         10
     }
 
-    /// Creates a request with default parameters.
     pub fn with_defaults(experiment: &str) -> Self {
         let (first, seeds, minutes) =
             (Self::default_first(), Self::default_seeds(), Self::default_minutes());
@@ -100,13 +99,9 @@ impl ExperimentRequest {
     }
 
     /// Validates the request. Returns the world and the seed range in CLI syntax.
-    ///
-    /// # Errors
-    /// Returns [`Error::Invalid`] if the experiment, world or a parameter is not permitted.
     pub fn validate(&self, available: &[ExperimentInfo]) -> Result<(World, String), Error> {
         let invalid = |message: String| Err(Error::Invalid(message));
-        let Some(experiment) = available.iter().find(|available| available.name == self.experiment)
-        else {
+        let Some(experiment) = available.iter().find(|it| it.name == self.experiment) else {
             return invalid(format!("experiment: there is none named {:?}", self.experiment));
         };
         let world = self.world.or(experiment.worlds.first().copied());
@@ -188,7 +183,6 @@ impl RunProgress {
         serde_json::from_value(value).ok()
     }
 
-    /// Returns the number of finished seeds.
     pub const fn done(&self) -> u64 {
         self.passed + self.failed + self.inconclusive
     }
@@ -221,16 +215,13 @@ pub struct ExperimentRun {
 /// An error from an experiment operation.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
-    /// The run or report does not exist.
     #[error("{0}")]
     Unknown(String),
-    /// The request is invalid.
     #[error("{0}")]
     Invalid(String),
     /// Another run is in progress. Runs are serialized so that any slowdown can be attributed.
     #[error("run {0} is under way on this node: wait for it, or stop it")]
     Busy(u32),
-    /// A process or file operation failed on the host.
     #[error("{0}")]
     Host(String),
 }

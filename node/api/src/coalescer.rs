@@ -20,13 +20,12 @@ pub struct GroupKey {
 
 impl GroupKey {
     fn from_record(record: &ReplicatedFinding) -> Self {
-        let label = record.triage().and_then(|handling| handling.classification.get());
         Self {
             class: record.class,
             technique: record.technique.clone(),
             severity: record.effective_severity(),
             status: record.status(),
-            classification: label.copied().flatten(),
+            classification: admin::label_of(record),
         }
     }
 }

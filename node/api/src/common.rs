@@ -6,7 +6,7 @@ use super::upload::{UPLOAD_TIMEOUT, is_upload};
 use actors::losses::{Loss, Losses};
 use axum::body::to_bytes;
 use axum::extract::{Request, State};
-use axum::http::header::{self, HeaderMap, HeaderName, HeaderValue};
+use axum::http::header::{self, HeaderName, HeaderValue};
 use axum::http::{StatusCode, Uri};
 use axum::middleware::Next;
 use axum::response::{IntoResponse, Response};
@@ -33,12 +33,11 @@ const HEADERS: [(HeaderName, &str); 6] = [
 /// headers.
 pub async fn wrap_request(State(losses): State<Losses>, request: Request, next: Next) -> Response {
     let limit = if is_upload(request.uri().path()) { UPLOAD_TIMEOUT } else { REQUEST_TIMEOUT };
-    let result = tokio::time::timeout(limit, next.run(request)).await;
-    let mut response = match result {
+    let mut response = match tokio::time::timeout(limit, next.run(request)).await {
         Ok(response) => normalize_error(response).await,
         Err(_) => {
             let detail = format!("no answer within {limit:?}; it may still be done");
-            Problem::new(StatusCode::SERVICE_UNAVAILABLE, detail).into_response()
+            Problem::unavailable(detail).into_response()
         }
     };
     match response.status() {
@@ -46,9 +45,8 @@ pub async fn wrap_request(State(losses): State<Losses>, request: Request, next: 
         StatusCode::PAYLOAD_TOO_LARGE => losses.record(Loss::ApiBodyTooLarge, 1),
         _ => {}
     }
-    let headers: &mut HeaderMap = response.headers_mut();
     for (name, value) in HEADERS {
-        headers.entry(name).or_insert(HeaderValue::from_static(value));
+        response.headers_mut().entry(name).or_insert(HeaderValue::from_static(value));
     }
     response
 }
@@ -58,21 +56,17 @@ pub async fn wrap_request(State(losses): State<Losses>, request: Request, next: 
 async fn normalize_error(response: Response) -> Response {
     let status = response.status();
     let is_text = response.headers().get(header::CONTENT_TYPE).is_none_or(|content_type| {
-        let structured_types = ["application/json", "text/html", PROBLEM_MEDIA_TYPE];
-        !structured_types
-            .iter()
-            .any(|prefix| content_type.as_bytes().starts_with(prefix.as_bytes()))
+        let structured = ["application/json", "text/html", PROBLEM_MEDIA_TYPE];
+        !structured.iter().any(|prefix| content_type.as_bytes().starts_with(prefix.as_bytes()))
     });
     if !(status.is_client_error() || status.is_server_error()) || !is_text {
         return response;
     }
     let text = to_bytes(response.into_body(), MAX_ERROR_BYTES).await.unwrap_or_default();
-    let text = String::from_utf8_lossy(&text);
-    Problem::new(status, &*text).into_response()
+    Problem::new(status, String::from_utf8_lossy(&text)).into_response()
 }
 
 /// Returns 404 for unknown paths.
 pub async fn not_found(uri: Uri) -> Problem {
-    let detail = format!("there is nothing at {}", uri.path());
-    Problem::new(StatusCode::NOT_FOUND, detail)
+    Problem::not_found(format!("there is nothing at {}", uri.path()))
 }

@@ -1,6 +1,6 @@
 //! Compatibility routes under `/api/threat`: bulk triage and export of findings.
 
-use super::ApiState;
+use super::SharedState;
 use super::body::{Object, deserialize_ids};
 use super::findings::{
     BulkTriageRequest, BulkTriageResponse, TriageRequest, parse_severity, triage_many,
@@ -9,15 +9,13 @@ use super::limits::MAX_EXPORT_FINDINGS;
 use super::problem::Problem;
 use actors::losses::Loss;
 use axum::Json;
-use axum::extract::{Query, State};
-use axum::http::StatusCode;
+use axum::extract::Query;
 use axum::http::header::{CONTENT_DISPOSITION, CONTENT_TYPE};
 use axum::response::IntoResponse;
-use cluster::replication::{FindingQuery as Wanted, ReplicatedFinding};
+use cluster::replication::{FindingQuery, ReplicatedFinding};
 use domain::FindingId;
 use pipeline::findings::view::{FindingView, severity_name, status_name, voters};
 use serde::Deserialize;
-use std::sync::Arc;
 use text::time;
 use utoipa::{IntoParams, ToSchema};
 
@@ -59,19 +57,17 @@ pub struct BulkOperationRequest {
     extensions(("x-permission" = json!("threats:write"))),
 )]
 pub async fn bulk(
-    api: State<Arc<ApiState>>,
-    Json(Object(BulkOperationRequest { operation, threat_ids: ids, parameters: change })): Json<
-        Object<BulkOperationRequest>,
-    >,
+    api: SharedState,
+    Json(Object(request)): Json<Object<BulkOperationRequest>>,
 ) -> Result<Json<BulkTriageResponse>, Problem> {
+    let BulkOperationRequest { operation, threat_ids: ids, parameters: change } = request;
     let field = match operation {
         BulkOperation::UpdateStatus => "status",
         BulkOperation::Assign => "assignee",
         BulkOperation::Classify => "classification",
     };
     if change.0.fields() != [field] {
-        let detail = format!("parameters: this operation takes {field} alone");
-        return Err(Problem::new(StatusCode::UNPROCESSABLE_ENTITY, detail));
+        return Err(Problem::invalid(format!("parameters: this operation takes {field} alone")));
     }
     triage_many(api, Json(Object(BulkTriageRequest { ids, change }))).await
 }
@@ -117,24 +113,19 @@ pub struct ExportQuery {
     extensions(("x-permission" = json!("*:read"))),
 )]
 pub async fn export(
-    State(api): State<Arc<ApiState>>,
+    api: SharedState,
     Query(ExportQuery { format, severity: min_severity, open }): Query<ExportQuery>,
 ) -> Result<impl IntoResponse, Problem> {
     let severity = min_severity.as_deref().map(parse_severity).transpose()?;
-    let query = Wanted { severity, open, limit: MAX_EXPORT_FINDINGS, ..Wanted::default() };
+    let query = FindingQuery { severity, open, limit: MAX_EXPORT_FINDINGS, ..Default::default() };
     let list = api.findings.list(query).await?;
     let omitted = list.matching.saturating_sub(MAX_EXPORT_FINDINGS.into());
     api.monitor.losses().record(Loss::ExportTruncated, omitted);
-    let records = list.records;
-    let failed = |error: String| Problem::new(StatusCode::INTERNAL_SERVER_ERROR, error);
     let (kind, name, file) = match format {
-        ExportFormat::Csv => {
-            ("text/csv", "csv", to_csv(&records).map_err(|e| failed(e.to_string()))?)
-        }
+        ExportFormat::Csv => ("text/csv", "csv", to_csv(&list.records).map_err(Problem::internal)?),
         ExportFormat::Json => {
-            let views: Vec<FindingView> = records.iter().map(FindingView::from).collect();
-            let file = serde_json::to_vec(&views).map_err(|e| failed(e.to_string()))?;
-            ("application/json", "json", file)
+            let views: Vec<FindingView> = list.records.iter().map(FindingView::from).collect();
+            ("application/json", "json", serde_json::to_vec(&views).map_err(Problem::internal)?)
         }
     };
     let disposition = format!("attachment; filename=\"findings.{name}\"");

@@ -3,7 +3,6 @@
 
 use super::problem::Problem;
 use admin::Error;
-use axum::http::StatusCode;
 use cluster::control::NodeStatus;
 use cluster::member::ControlLogReader;
 use coordination::control_log::{Client, Command, CommandReply, CommandRequest, ControlLog};
@@ -45,35 +44,22 @@ impl ControlLogHandle {
     /// Returns `(serving, durable)`: whether the node serves requests, and whether writes are
     /// durable. A removed node may not know of its removal; it only stops receiving heartbeats.
     pub fn health(&self) -> (bool, bool) {
-        match self {
-            Self::Cluster(reader) => {
-                let Some(status) = reader.status() else { return (false, false) };
-                let is_member = status.members.contains_key(&status.id);
-                let heartbeat_ages =
-                    reader.placement_status().map(|regions| regions.links).unwrap_or_default();
-                let heartbeat_ages = heartbeat_ages.values().filter_map(|link| link.heard_ms).min();
-                let is_only_member = status.members.len() <= 1;
-                let is_connected =
-                    is_only_member || heartbeat_ages.is_some_and(|ms| ms < MAX_SILENCE_MS);
-                (status.serving && is_member, status.durable && is_member && is_connected)
-            }
-            Self::Standalone(_) => (true, true),
-        }
+        let Self::Cluster(reader) = self else { return (true, true) };
+        let Some(status) = reader.status() else { return (false, false) };
+        let is_member = status.members.contains_key(&status.id);
+        let links = reader.placement_status().map(|regions| regions.links).unwrap_or_default();
+        let silence = links.values().filter_map(|link| link.heard_ms).min();
+        let is_connected =
+            status.members.len() <= 1 || silence.is_some_and(|ms| ms < MAX_SILENCE_MS);
+        (status.serving && is_member, status.durable && is_member && is_connected)
     }
 
     /// Returns the age in milliseconds of the oldest last heartbeat among the members, or `None` if
     /// some member has never been reached.
     pub fn staleness(&self) -> Option<u64> {
-        match self {
-            Self::Cluster(reader) => {
-                let heartbeat_ages =
-                    reader.placement_status()?.links.into_values().map(|link| link.heard_ms);
-                heartbeat_ages
-                    .collect::<Option<Vec<u64>>>()
-                    .map(|all| all.into_iter().max().unwrap_or(0))
-            }
-            Self::Standalone(_) => Some(0),
-        }
+        let Self::Cluster(reader) = self else { return Some(0) };
+        let links = reader.placement_status()?.links;
+        links.values().try_fold(0, |oldest: u64, link| Some(oldest.max(link.heard_ms?)))
     }
 
     /// Proposes `command` and waits for it to commit.
@@ -88,11 +74,8 @@ impl ControlLogHandle {
                 .map_err(|error| Error::OutcomeUnknown(error.to_string()))?,
             Self::Standalone(log) => {
                 let mut log = lock(log);
-                let sequence = log.applied() + 1;
-                log.apply(
-                    sequence,
-                    &CommandRequest { client: Client::default(), sequence, command },
-                )
+                let (client, sequence) = (Client::default(), log.applied() + 1);
+                log.apply(sequence, &CommandRequest { client, sequence, command })
             }
         };
         match reply {
@@ -103,5 +86,5 @@ impl ControlLogHandle {
 }
 
 fn shutting_down() -> Problem {
-    Problem::new(StatusCode::SERVICE_UNAVAILABLE, "this node is about to end: ask another")
+    Problem::unavailable("this node is about to end: ask another")
 }

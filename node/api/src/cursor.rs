@@ -1,7 +1,6 @@
 //! Opaque pagination cursors.
 
 use super::problem::Problem;
-use axum::http::StatusCode;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
@@ -10,14 +9,10 @@ pub fn encode_cursor(position: &impl Serialize) -> String {
     text::hex(&serde_json::to_vec(position).unwrap_or_default())
 }
 
-/// Decodes a cursor into a list position.
-///
-/// # Errors
-/// Returns 400 if the cursor is malformed.
 pub fn decode_cursor<T: DeserializeOwned>(text: &str) -> Result<T, Problem> {
     let byte = |pair: &[u8]| u8::from_str_radix(std::str::from_utf8(pair).ok()?, 16).ok();
     let bytes: Option<Vec<u8>> = text.as_bytes().chunks(2).map(byte).collect();
     let decoded = bytes.and_then(|bytes| serde_json::from_slice(&bytes).ok());
     let detail = "cursor: give `next_cursor` of the page before as it is";
-    decoded.ok_or_else(|| Problem::new(StatusCode::BAD_REQUEST, detail))
+    decoded.ok_or_else(|| Problem::bad_request(detail))
 }

@@ -1,9 +1,8 @@
 //! Endpoint that returns all dashboard metrics in one response.
 
-use super::ApiState;
+use super::SharedState;
 use super::problem::Problem;
 use axum::Json;
-use axum::extract::State;
 use cluster::replication::FindingQuery;
 use forecast::{Measure, Subject};
 use pipeline::findings::view::{FindingView, severity_name};
@@ -11,7 +10,6 @@ use report::terminal::incident_json;
 use serde::Serialize;
 use serde_json::Value;
 use std::collections::BTreeMap;
-use std::sync::Arc;
 use utoipa::ToSchema;
 
 /// The number of top findings and incidents to return.
@@ -84,7 +82,7 @@ struct AlertSummary {
     responses((status = 200, description = "As things are now.", body = DashboardMetrics)),
     extensions(("x-permission" = json!("*:read"))),
 )]
-pub async fn metrics(State(api): State<Arc<ApiState>>) -> Result<Json<DashboardMetrics>, Problem> {
+pub async fn metrics(api: SharedState) -> Result<Json<DashboardMetrics>, Problem> {
     let now = api.clock.wall().hour();
     let history = api.findings.history(now - HOURS_PER_DAY..now + 1).await?;
     let sum = |measure, hours| history.counts(&Subject::all(measure), hours).sum::<u64>();

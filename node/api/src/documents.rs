@@ -1,16 +1,15 @@
 //! Endpoints for custom rules and indicator lists, which are distributed to all nodes.
 
-use super::ApiState;
+use super::SharedState;
 use super::problem::{Problem, unprocessable};
 use admin::Error;
 use axum::Json;
 use axum::body::Bytes;
-use axum::extract::{Path, State};
+use axum::extract::Path;
 use axum::http::StatusCode;
 use pipeline::adapters::documents::is_valid_name;
 use serde::Serialize;
 use std::collections::BTreeMap;
-use std::sync::Arc;
 use utoipa::ToSchema;
 
 /// A rule or indicator file distributed to all nodes.
@@ -33,14 +32,13 @@ pub struct DocumentSummary {
     extensions(("x-permission" = json!("*:read"))),
 )]
 pub async fn documents(
-    State(api): State<Arc<ApiState>>,
+    api: SharedState,
 ) -> Result<Json<BTreeMap<String, DocumentSummary>>, Problem> {
     // Notification channels are documents too, but have their own routes.
     let all = api.cluster()?.documents().await?.into_iter().filter(|(name, _)| is_valid_name(name));
-    let view = |(name, document): (String, models::rollout::message::DocumentView)| {
-        (name, DocumentSummary { by: document.by, problem: document.problem })
-    };
-    Ok(Json(all.map(view).collect()))
+    let summaries =
+        all.map(|(name, it)| (name, DocumentSummary { by: it.by, problem: it.problem }));
+    Ok(Json(summaries.collect()))
 }
 
 /// Read a rule or indicator file
@@ -54,17 +52,11 @@ pub async fn documents(
                content_type = "application/octet-stream")),
     extensions(("x-permission" = json!("*:read"))),
 )]
-pub async fn document(
-    State(api): State<Arc<ApiState>>,
-    Path(name): Path<String>,
-) -> Result<Vec<u8>, Problem> {
+pub async fn document(api: SharedState, Path(name): Path<String>) -> Result<Vec<u8>, Problem> {
     let cluster = api.cluster()?;
     let mut all = cluster.documents().await?;
     all.retain(|name, _| is_valid_name(name));
-    let Some(view) = all.get(&name) else {
-        let known = all.into_keys().collect();
-        return Err(Error::Unknown { kind: "document", name, known }.into());
-    };
+    let view = all.get(&name).ok_or_else(|| Error::unknown("document", &name, all.keys()))?;
     Ok(cluster.document(view).await?)
 }
 
@@ -83,13 +75,13 @@ pub async fn document(
     extensions(("x-permission" = json!("playbooks:write"))),
 )]
 pub async fn put_document(
-    State(api): State<Arc<ApiState>>,
+    api: SharedState,
     Path(name): Path<String>,
     text: Bytes,
 ) -> Result<StatusCode, Problem> {
     if !is_valid_name(&name) {
         let detail = format!("{name:?}: there are rules.json and indicators/NAME.jsonl");
-        return Err(Problem::new(StatusCode::UNPROCESSABLE_ENTITY, detail));
+        return Err(Problem::invalid(detail));
     }
     let cluster = api.cluster()?;
     let current_version = cluster.documents().await?.get(&name).map(|view| view.version);
@@ -108,7 +100,7 @@ pub async fn put_document(
     extensions(("x-permission" = json!("playbooks:write"))),
 )]
 pub async fn remove_document(
-    State(api): State<Arc<ApiState>>,
+    api: SharedState,
     Path(name): Path<String>,
 ) -> Result<StatusCode, Problem> {
     let cluster = api.cluster()?;

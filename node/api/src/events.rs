@@ -1,13 +1,13 @@
 //! The change stream over Server-Sent Events, and the subscription logic it shares with WebSocket.
 
-use super::ApiState;
 use super::findings::parse_severity;
 use super::hub::{Audience, CLOSED, StreamEvent};
 use super::limits::{MAX_STREAMS, PING_INTERVAL};
 use super::problem::Problem;
+use super::{ApiState, SharedState};
 use actors::losses::Loss;
-use axum::extract::{Query, State};
-use axum::http::{HeaderMap, StatusCode};
+use axum::extract::Query;
+use axum::http::HeaderMap;
 use axum::response::IntoResponse;
 use axum::response::sse::{Event, Sse};
 use domain::{FindingClass, Severity};
@@ -47,7 +47,6 @@ pub struct StreamQuery {
     after: Option<String>,
 }
 
-/// A parsed and validated stream query.
 pub struct StreamFilter {
     topics: Option<Vec<String>>,
     severity: Severity,
@@ -57,35 +56,32 @@ pub struct StreamFilter {
 }
 
 impl StreamFilter {
-    fn from_query(topics: &StreamQuery) -> Result<Self, Problem> {
-        let bad_request = |detail: String| Problem::new(StatusCode::BAD_REQUEST, detail);
+    fn from_query(query: &StreamQuery) -> Result<Self, Problem> {
         let split_list = |all: &Option<String>| -> Option<Vec<String>> {
             Some(all.as_ref()?.split(',').map(|one| one.trim().to_owned()).collect())
         };
-        let chosen = split_list(&topics.topics);
-        if let Some(other) = chosen.iter().flatten().find(|one| !TOPICS.contains(&one.as_str())) {
-            return Err(bad_request(format!(
-                "{other:?} is no topic: there are {}",
-                TOPICS.join(" and ")
-            )));
+        let topics = split_list(&query.topics);
+        if let Some(other) = topics.iter().flatten().find(|one| !TOPICS.contains(&one.as_str())) {
+            let known = TOPICS.join(" and ");
+            return Err(Problem::bad_request(format!("{other:?} is no topic: there are {known}")));
         }
         let class = |name: String| {
-            let found = FindingClass::ALL.into_iter().find(|class| class.name() == name);
-            let known = || FindingClass::ALL.map(FindingClass::name).join(", ");
-            found.ok_or_else(|| bad_request(format!("{name:?} is no class: there are {}", known())))
+            FindingClass::ALL.into_iter().find(|class| class.name() == name).ok_or_else(|| {
+                let known = FindingClass::ALL.map(FindingClass::name).join(", ");
+                Problem::bad_request(format!("{name:?} is no class: there are {known}"))
+            })
         };
-        let classes = split_list(&topics.class).map(|all| all.into_iter().map(class).collect());
-        let is_ungrouped = topics.unfold || topics.entity.is_some();
+        let classes = split_list(&query.class).map(|all| all.into_iter().map(class).collect());
+        let is_ungrouped = query.unfold || query.entity.is_some();
         Ok(Self {
-            topics: chosen,
-            severity: topics.severity.as_deref().map_or(Ok(Severity::ALL[0]), parse_severity)?,
+            topics,
+            severity: query.severity.as_deref().map_or(Ok(Severity::ALL[0]), parse_severity)?,
             classes: classes.transpose()?,
-            entity: topics.entity.clone(),
+            entity: query.entity.clone(),
             excluded_audience: if is_ungrouped { Audience::Grouped } else { Audience::Ungrouped },
         })
     }
 
-    /// Returns whether `event` passes the filter.
     pub fn matches(&self, event: &StreamEvent) -> bool {
         let topic = if event.class.is_some() { TOPICS[0] } else { event.name };
         let class = |class| self.classes.as_ref().is_none_or(|all| all.contains(&class));
@@ -103,7 +99,6 @@ pub struct StreamMessage {
     /// The position to resume from after this event.
     pub id: String,
     pub name: &'static str,
-    /// The JSON payload.
     pub data: String,
 }
 
@@ -123,35 +118,24 @@ impl StreamCursor {
     /// Returns 400 for an unknown topic, class or severity.
     pub fn new(
         api: &ApiState,
-        topics: &StreamQuery,
+        query: &StreamQuery,
         last_event_id: Option<String>,
     ) -> Result<Self, Problem> {
-        let (filter, next) = (StreamFilter::from_query(topics)?, *api.hub.subscribe().borrow());
+        let (filter, next) = (StreamFilter::from_query(query)?, *api.hub.subscribe().borrow());
         let mut cursor = Self { filter, next, pending: None };
-        if let Some(last_event_id) = last_event_id.or_else(|| topics.after.clone()) {
-            match last_event_id
-                .parse()
-                .ok()
-                .and_then(|last_event_id| api.hub.resume(&last_event_id))
-            {
+        if let Some(id) = last_event_id.or_else(|| query.after.clone()) {
+            match id.parse().ok().and_then(|position| api.hub.resume(&position)) {
                 Some(number) => cursor.next = number,
                 None => {
-                    cursor.pending =
-                        Some(cursor.control_message(api, None, "resync", RESYNC_PAYLOAD.into()))
+                    cursor.pending = Some(cursor.control_message(api, "resync", RESYNC_PAYLOAD))
                 }
             }
         }
         Ok(cursor)
     }
 
-    fn control_message(
-        &self,
-        api: &ApiState,
-        last: Option<&StreamEvent>,
-        name: &'static str,
-        data: String,
-    ) -> StreamMessage {
-        StreamMessage { id: api.hub.position(self.next, last).to_string(), name, data }
+    fn control_message(&self, api: &ApiState, name: &'static str, data: &str) -> StreamMessage {
+        StreamMessage { id: api.hub.position(self.next, None).to_string(), name, data: data.into() }
     }
 
     /// Returns the next message, if one is available.
@@ -167,7 +151,7 @@ impl StreamCursor {
             // Rewind so that the next call returns the event just found.
             self.next = before + missed;
             let data = json!({ "missed": missed, "snapshot": "/api/v1/findings" }).to_string();
-            return Some(self.control_message(api, None, "lagged", data));
+            return Some(self.control_message(api, "lagged", &data));
         }
         let (number, event) = found?;
         let id = api.hub.position(number, Some(&event)).to_string();
@@ -177,11 +161,10 @@ impl StreamCursor {
     /// Returns a keep-alive message. It carries the current position, so that an idle client can
     /// still resume without a gap.
     pub fn ping(&self, api: &ApiState) -> StreamMessage {
-        self.control_message(api, None, "ping", "{}".into())
+        self.control_message(api, "ping", "{}")
     }
 }
 
-/// The state of an open SSE stream.
 struct SseState {
     api: Arc<ApiState>,
     cursor: StreamCursor,
@@ -196,8 +179,7 @@ impl ApiState {
     pub fn acquire_stream_permit(&self) -> Result<OwnedSemaphorePermit, Problem> {
         Arc::clone(&self.hub.stream_permits).try_acquire_owned().map_err(|_| {
             self.monitor.losses().record(Loss::StreamRefused, 1);
-            let detail = format!("{MAX_STREAMS} streams are open here: ask another node");
-            Problem::new(StatusCode::SERVICE_UNAVAILABLE, detail)
+            Problem::unavailable(format!("{MAX_STREAMS} streams are open here: ask another node"))
         })
     }
 }
@@ -222,16 +204,16 @@ impl ApiState {
     extensions(("x-permission" = json!("*:read"))),
 )]
 pub async fn events(
-    State(api): State<Arc<ApiState>>,
-    Query(topics): Query<StreamQuery>,
+    api: SharedState,
+    Query(query): Query<StreamQuery>,
     headers: HeaderMap,
 ) -> Result<impl IntoResponse, Problem> {
     let permit = api.acquire_stream_permit()?;
     let last_event_id =
         headers.get("last-event-id").and_then(|id| id.to_str().ok().map(str::to_owned));
     let updates = api.hub.subscribe();
-    let cursor = StreamCursor::new(&api, &topics, last_event_id)?;
-    let state = SseState { api, cursor, credentials: headers, updates, _permit: permit };
+    let cursor = StreamCursor::new(&api, &query, last_event_id)?;
+    let state = SseState { api: api.0, cursor, credentials: headers, updates, _permit: permit };
     Ok(Sse::new(stream::unfold(state, next_sse_event)))
 }
 

@@ -1,11 +1,11 @@
 //! Endpoints for exceptions, which suppress known benign findings.
 
-use super::ApiState;
+use super::SharedState;
 use super::body::Object;
 use super::limits::{EXCEPTION_DAYS, SECS_PER_DAY};
 use super::problem::Problem;
 use admin::DEFAULT_EXCEPTION_DAYS;
-use axum::extract::{Path, State};
+use axum::extract::Path;
 use axum::http::StatusCode;
 use axum::{Extension, Json};
 use coordination::control_log::access::AuthenticatedCaller;
@@ -14,7 +14,6 @@ use domain::exception::Exception;
 use pipeline::findings::parse_finding_id;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
-use std::sync::Arc;
 use utoipa::ToSchema;
 
 /// The activity to suppress. All given conditions must match.
@@ -65,7 +64,7 @@ pub struct CreatedException {
     responses((status = 200, description = "All, with what each has hidden.", body = Object)),
     extensions(("x-permission" = json!("*:read"))),
 )]
-pub async fn exceptions(State(api): State<Arc<ApiState>>) -> Result<Json<Value>, Problem> {
+pub async fn exceptions(api: SharedState) -> Result<Json<Value>, Problem> {
     let (all, missing) = api.findings.exceptions().await?;
     Ok(Json(json!({ "exceptions": all, "missing": missing })))
 }
@@ -80,14 +79,13 @@ pub async fn exceptions(State(api): State<Arc<ApiState>>) -> Result<Json<Value>,
     extensions(("x-permission" = json!("threats:write"))),
 )]
 pub async fn except(
-    State(api): State<Arc<ApiState>>,
+    api: SharedState,
     Extension(caller): Extension<AuthenticatedCaller>,
     Json(Object(new)): Json<Object<NewException>>,
 ) -> Result<(StatusCode, Json<CreatedException>), Problem> {
     if !EXCEPTION_DAYS.contains(&new.days) {
         let (min, max) = (EXCEPTION_DAYS.start(), EXCEPTION_DAYS.end());
-        let detail = format!("an exception holds for {min} to {max} days");
-        return Err(Problem::new(StatusCode::UNPROCESSABLE_ENTITY, detail));
+        return Err(Problem::invalid(format!("an exception holds for {min} to {max} days")));
     }
     let added = api.clock.wall();
     let non_empty =
@@ -100,24 +98,20 @@ pub async fn except(
         ..Exception::default()
     };
     if let Some(finding) = &new.finding {
-        let invalid = |detail: String| Problem::new(StatusCode::UNPROCESSABLE_ENTITY, detail);
         if conditions != Exception::default() {
-            return Err(invalid("name a finding, or a host, account, address and rules".into()));
+            return Err(Problem::invalid("name a finding, or a host, account, address and rules"));
         }
-        let finding = parse_finding_id(finding).map_err(|error| invalid(error.to_string()))?;
+        let finding = parse_finding_id(finding).map_err(Problem::invalid)?;
         conditions = api.findings.exception_for(&api.findings.get(&finding).await?.1)?;
     }
     let until = added.plus_secs(f64::from(new.days) * SECS_PER_DAY);
     let exception =
         Exception { reason: new.reason.into(), by: caller.name, added, until, ..conditions };
     if exception.rules.iter().any(|rule| rule.trim().is_empty()) {
-        let detail = "rules: each has an id or a title";
-        return Err(Problem::new(StatusCode::UNPROCESSABLE_ENTITY, detail));
+        return Err(Problem::invalid("rules: each has an id or a title"));
     }
     let (id, scope) = (exception.id().to_string(), exception.scope());
-    if let Err(error) = exception.validate() {
-        return Err(Problem::new(StatusCode::UNPROCESSABLE_ENTITY, error.to_string()));
-    }
+    exception.validate().map_err(Problem::invalid)?;
     api.findings.add_exception(exception).await?;
     Ok((StatusCode::CREATED, Json(CreatedException { id, scope })))
 }
@@ -131,10 +125,7 @@ pub async fn except(
     responses((status = 204, description = "What it hid is reported from now on.")),
     extensions(("x-permission" = json!("threats:write"))),
 )]
-pub async fn unexcept(
-    State(api): State<Arc<ApiState>>,
-    Path(id): Path<String>,
-) -> Result<StatusCode, Problem> {
+pub async fn unexcept(api: SharedState, Path(id): Path<String>) -> Result<StatusCode, Problem> {
     api.findings.remove_exception(&id).await?;
     Ok(StatusCode::NO_CONTENT)
 }

@@ -1,12 +1,12 @@
 //! Endpoints for chaos experiments. The node that receives the request runs the simulated cluster
 //! alongside its normal work.
 
-use super::ApiState;
 use super::body::Object;
 use super::problem::Problem;
+use super::{ApiState, SharedState};
 use crate::adapters::experiments::ExperimentRunner;
 use crate::chaos::{Error, ExperimentInfo, ExperimentRequest, ExperimentRun};
-use axum::extract::{Path, State};
+use axum::extract::Path;
 use axum::http::header::{CONTENT_DISPOSITION, CONTENT_SECURITY_POLICY, CONTENT_TYPE};
 use axum::http::{HeaderName, StatusCode};
 use axum::{Extension, Json};
@@ -36,9 +36,7 @@ impl From<Error> for Problem {
 
 impl ApiState {
     fn require_experiments(&self) -> Result<&Arc<ExperimentRunner>, Problem> {
-        let unavailable =
-            || Problem::new(StatusCode::NOT_FOUND, "this program was built without them");
-        self.experiments().ok_or_else(unavailable)
+        self.experiments().ok_or_else(|| Problem::not_found("this program was built without them"))
     }
 }
 
@@ -60,9 +58,7 @@ pub struct ExperimentList {
     responses((status = 200, description = "Those of this node.", body = ExperimentList)),
     extensions(("x-permission" = json!("*:read"))),
 )]
-pub async fn experiments(
-    State(api): State<Arc<ApiState>>,
-) -> Result<Json<ExperimentList>, Problem> {
+pub async fn experiments(api: SharedState) -> Result<Json<ExperimentList>, Problem> {
     let all = api.require_experiments()?;
     Ok(Json(ExperimentList { experiments: all.catalog.clone(), runs: all.runs() }))
 }
@@ -80,7 +76,7 @@ pub async fn experiments(
     extensions(("x-permission" = json!("regions:write"))),
 )]
 pub async fn run_experiment(
-    State(api): State<Arc<ApiState>>,
+    api: SharedState,
     Extension(caller): Extension<AuthenticatedCaller>,
     Json(Object(request)): Json<Object<ExperimentRequest>>,
 ) -> Result<(StatusCode, Json<ExperimentRun>), Problem> {
@@ -99,7 +95,7 @@ pub async fn run_experiment(
     extensions(("x-permission" = json!("regions:write"))),
 )]
 pub async fn stop_experiment(
-    State(api): State<Arc<ApiState>>,
+    api: SharedState,
     Extension(caller): Extension<AuthenticatedCaller>,
     Path(number): Path<u32>,
 ) -> Result<StatusCode, Problem> {
@@ -129,7 +125,7 @@ pub struct ReplayRequest {
     extensions(("x-permission" = json!("regions:write"))),
 )]
 pub async fn replay_experiment(
-    State(api): State<Arc<ApiState>>,
+    api: SharedState,
     Path(number): Path<u32>,
     Json(Object(ReplayRequest { seed })): Json<Object<ReplayRequest>>,
 ) -> Result<StatusCode, Problem> {
@@ -153,12 +149,12 @@ pub async fn replay_experiment(
     extensions(("x-permission" = json!("*:read"))),
 )]
 pub async fn experiment_report(
-    State(api): State<Arc<ApiState>>,
+    api: SharedState,
     Path((number, file)): Path<(u32, String)>,
 ) -> Result<([(HeaderName, String); 2], Vec<u8>), Problem> {
     let parsed = file.split_once('.').and_then(|(seed, kind)| Some((seed.parse().ok()?, kind)));
     let parsed = parsed.filter(|(_, kind)| ["json", "html"].contains(kind));
-    let unknown = || Problem::new(StatusCode::NOT_FOUND, "reports are SEED.json and SEED.html");
+    let unknown = || Problem::not_found("reports are SEED.json and SEED.html");
     let (seed, kind) = parsed.ok_or_else(unknown)?;
     let (run, text) = api.require_experiments()?.report(number, seed, kind)?;
     let headers = if kind == "html" {

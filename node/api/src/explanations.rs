@@ -1,18 +1,16 @@
 //! Endpoint that explains a finding with one explanation method per request.
 
-use super::ApiState;
+use super::SharedState;
 use super::body::Object;
 use super::findings::parse_id;
 use super::problem::Problem;
 use axum::Json;
-use axum::extract::State;
 use detection::calibration::Budget;
 use detection::dossier::Dossier;
 use pipeline::explanation::{ExplainOptions, ExplainedVerdict, ModelExplanation};
 use report::explanation::describe_change;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
-use std::sync::Arc;
 use text::time;
 use utoipa::ToSchema;
 
@@ -135,20 +133,15 @@ struct FeatureDifference {
     extensions(("x-permission" = json!("*:read"))),
 )]
 pub async fn explain(
-    State(api): State<Arc<ApiState>>,
-    Json(Object(ExplainPredictionRequest { threat_event_id, explanation_type })): Json<
-        Object<ExplainPredictionRequest>,
-    >,
+    api: SharedState,
+    Json(Object(request)): Json<Object<ExplainPredictionRequest>>,
 ) -> Result<Json<ExplainPredictionResponse>, Problem> {
-    let (_, record) = api.findings.get(&parse_id(&threat_event_id)?).await?;
+    let (_, record) = api.findings.get(&parse_id(&request.threat_event_id)?).await?;
     let depth = ExplainOptions { budget: Budget::PerMillion(10.0), verify: false };
     let (explained, missing) = api.findings.explain(record.id, &depth).await?;
-    let verdicts = explained.iter().map(|item| explain_event(item, explanation_type)).collect();
-    Ok(Json(ExplainPredictionResponse {
-        threat_event_id: record.id.to_string(),
-        verdicts,
-        missing,
-    }))
+    let verdicts = explained.iter().map(|it| explain_event(it, request.explanation_type)).collect();
+    let threat_event_id = record.id.to_string();
+    Ok(Json(ExplainPredictionResponse { threat_event_id, verdicts, missing }))
 }
 
 fn explain_event(explained: &ExplainedVerdict, method: ExplanationType) -> EventExplanation {
@@ -164,22 +157,12 @@ fn explain_event(explained: &ExplainedVerdict, method: ExplanationType) -> Event
     if method == ExplanationType::Influence {
         let changes = dossier.counterfactual.iter().flatten();
         reason.benign_with = changes.map(|item| describe_change(item, &dossier.columns)).collect();
-        reason.nearest = dossier
-            .nearest
-            .iter()
-            .map(|neighbor| BenignNeighbor {
-                distance: neighbor.distance,
-                differences: neighbor
-                    .differences
-                    .iter()
-                    .map(|(name, value, benign_value)| FeatureDifference {
-                        name: name.clone(),
-                        value: *value,
-                        benign_value: *benign_value,
-                    })
-                    .collect(),
-            })
-            .collect();
+        let difference =
+            |(name, value, benign_value)| FeatureDifference { name, value, benign_value };
+        for neighbor in &dossier.nearest {
+            let differences = neighbor.differences.iter().cloned().map(difference).collect();
+            reason.nearest.push(BenignNeighbor { distance: neighbor.distance, differences });
+        }
     }
     reason
 }

@@ -1,17 +1,17 @@
 //! Endpoints to list, explain and triage findings, singly or in bulk.
 
-use super::ApiState;
+use super::SharedState;
 use super::body::{Object, deserialize_ids};
 use super::cursor::{decode_cursor, encode_cursor};
 use super::limits::{BULK_SIZES, PAGE_SIZES};
 use super::problem::Problem;
 use admin::describe_changes;
 use axum::Json;
-use axum::extract::{Path, Query, State};
+use axum::extract::{Path, Query};
 use axum::http::header::{ETAG, HeaderMap, IF_MATCH, IF_NONE_MATCH};
 use axum::http::{HeaderName, HeaderValue, StatusCode};
 use axum::response::{AppendHeaders, IntoResponse, Response};
-use cluster::replication::{FindingQuery as Wanted, FindingRank, ReplicatedFinding, TriageUpdate};
+use cluster::replication::{FindingQuery, FindingRank, ReplicatedFinding, TriageUpdate};
 use coordination::findings::TriageStatus;
 use detection::calibration::Budget;
 use domain::{Classification, FindingId, Severity};
@@ -22,7 +22,6 @@ use report::evidence::rules_json;
 use report::terminal::incident_json;
 use serde::{Deserialize, Deserializer, Serialize};
 use serde_json::{Value, json};
-use std::sync::Arc;
 use utoipa::{IntoParams, ToSchema};
 
 /// Filters and pagination for a list of findings.
@@ -45,19 +44,19 @@ pub struct FindingFilter {
 }
 
 impl FindingFilter {
-    pub(super) fn to_query(&self) -> Result<Wanted, Problem> {
+    fn to_query(&self) -> Result<FindingQuery, Problem> {
         let limit = self.limit.unwrap_or(100);
         if !PAGE_SIZES.contains(&limit) {
             let detail = format!("limit: {} to {}", PAGE_SIZES.start(), PAGE_SIZES.end());
-            return Err(Problem::new(StatusCode::BAD_REQUEST, detail));
+            return Err(Problem::bad_request(detail));
         }
-        Ok(Wanted {
+        Ok(FindingQuery {
             severity: self.severity.as_deref().map(parse_severity).transpose()?,
             open: self.open,
             entity: self.entity.clone(),
             after: self.cursor.as_deref().map(decode_cursor::<FindingRank>).transpose()?,
             limit,
-            ..Wanted::default()
+            ..FindingQuery::default()
         })
     }
 }
@@ -65,7 +64,7 @@ impl FindingFilter {
 pub(super) fn parse_severity(text: &str) -> Result<Severity, Problem> {
     Severity::parse(text).ok_or_else(|| {
         let levels = Severity::ALL.map(|level| level.name().to_lowercase()).join(", ");
-        Problem::new(StatusCode::BAD_REQUEST, format!("{text:?} is no severity: use {levels}"))
+        Problem::bad_request(format!("{text:?} is no severity: use {levels}"))
     })
 }
 
@@ -96,16 +95,13 @@ pub struct FindingPage {
     extensions(("x-permission" = json!("*:read"))),
 )]
 pub async fn findings(
-    State(api): State<Arc<ApiState>>,
+    api: SharedState,
     Query(filter): Query<FindingFilter>,
 ) -> Result<Json<FindingPage>, Problem> {
     let page = api.findings.list(filter.to_query()?).await?;
     let has_more = page.matching > page.records.len() as u64;
-    let next_cursor = page
-        .records
-        .last()
-        .filter(|_| has_more)
-        .map(|r| encode_cursor(&FindingRank::from_record(r)));
+    let last = page.records.last().filter(|_| has_more);
+    let next_cursor = last.map(|record| encode_cursor(&FindingRank::from_record(record)));
     let findings = page.records.iter().map(FindingView::from).collect();
     let (matching, known, node) = (page.matching, page.total, page.node);
     Ok(Json(FindingPage { findings, next_cursor, matching, known, node }))
@@ -114,12 +110,9 @@ pub async fn findings(
 /// Returns a finding's ETag: a hash of its triage state, then a hash of the whole finding.
 fn etag(view: &FindingView) -> String {
     let short_hash = |text: Vec<u8>| blake3::hash(&text).to_hex()[..16].to_owned();
-    let triage_state = serde_json::to_vec(&view.handled()).unwrap_or_default();
-    format!(
-        "\"{}-{}\"",
-        short_hash(triage_state),
-        short_hash(serde_json::to_vec(view).unwrap_or_default())
-    )
+    let triage_state = short_hash(serde_json::to_vec(&view.handled()).unwrap_or_default());
+    let whole = short_hash(serde_json::to_vec(view).unwrap_or_default());
+    format!("\"{triage_state}-{whole}\"")
 }
 
 /// Returns whether the triage state is unchanged since `known` was issued. New events do not count
@@ -130,7 +123,7 @@ fn is_triage_unchanged(known: &HeaderValue, view: &FindingView) -> bool {
 }
 
 pub(super) fn parse_id(id: &str) -> Result<FindingRef, Problem> {
-    parse_finding_id(id).map_err(|error| Problem::new(StatusCode::BAD_REQUEST, error.to_string()))
+    parse_finding_id(id).map_err(Problem::bad_request)
 }
 
 fn with_etag(view: FindingView) -> (AppendHeaders<[(HeaderName, String); 1]>, Json<FindingView>) {
@@ -150,7 +143,7 @@ fn with_etag(view: FindingView) -> (AppendHeaders<[(HeaderName, String); 1]>, Js
     extensions(("x-permission" = json!("*:read"))),
 )]
 pub async fn finding(
-    State(api): State<Arc<ApiState>>,
+    api: SharedState,
     Path(id): Path<String>,
     headers: HeaderMap,
 ) -> Result<Response, Problem> {
@@ -175,10 +168,7 @@ pub async fn finding(
     responses((status = 200, description = "Why it was reported.", body = Object)),
     extensions(("x-permission" = json!("*:read"))),
 )]
-pub async fn explanation(
-    State(api): State<Arc<ApiState>>,
-    Path(id): Path<String>,
-) -> Result<Json<Value>, Problem> {
+pub async fn explanation(api: SharedState, Path(id): Path<String>) -> Result<Json<Value>, Problem> {
     let (_, record) = api.findings.get(&parse_id(&id)?).await?;
     let depth = ExplainOptions { budget: Budget::PerMillion(10.0), verify: false };
     let (explained, missing) = api.findings.explain(record.id, &depth).await?;
@@ -196,7 +186,8 @@ pub async fn explanation(
 /// The triage status of a finding.
 #[derive(Clone, Copy, Debug, Deserialize, ToSchema)]
 #[serde(rename_all = "kebab-case")]
-enum Stands {
+#[schema(as = Stands)]
+enum RequestedStatus {
     Open,
     InProgress,
     Closed,
@@ -217,7 +208,7 @@ enum TriageClassification {
 #[schema(as = Change)]
 pub struct TriageRequest {
     /// The triage status.
-    status: Option<Stands>,
+    status: Option<RequestedStatus>,
     /// The assigned user.
     #[serde(default, deserialize_with = "deserialize_present")]
     #[schema(value_type = Option<String>)]
@@ -253,9 +244,9 @@ impl TriageRequest {
 
     fn into_update(self) -> Result<TriageUpdate, Problem> {
         let status = self.status.map(|status| match status {
-            Stands::Open => TriageStatus::Open,
-            Stands::InProgress => TriageStatus::InProgress,
-            Stands::Closed => TriageStatus::Closed,
+            RequestedStatus::Open => TriageStatus::Open,
+            RequestedStatus::InProgress => TriageStatus::InProgress,
+            RequestedStatus::Closed => TriageStatus::Closed,
         });
         let classification = self.classification.map(|label| {
             label.map(|label| match label {
@@ -272,7 +263,7 @@ impl TriageRequest {
         };
         if update == TriageUpdate::default() {
             let detail = "say what changes: status, assignee, classification or severity";
-            return Err(Problem::new(StatusCode::UNPROCESSABLE_ENTITY, detail));
+            return Err(Problem::invalid(detail));
         }
         Ok(update)
     }
@@ -297,7 +288,7 @@ impl TriageRequest {
     extensions(("x-permission" = json!("threats:write"))),
 )]
 pub async fn triage(
-    State(api): State<Arc<ApiState>>,
+    api: SharedState,
     Path(id): Path<String>,
     headers: HeaderMap,
     Json(Object(change)): Json<Object<TriageRequest>>,
@@ -369,16 +360,15 @@ struct TriageFailure {
     extensions(("x-permission" = json!("threats:write"))),
 )]
 pub async fn triage_many(
-    State(api): State<Arc<ApiState>>,
-    Json(Object(BulkTriageRequest { mut ids, change: Object(change) })): Json<
-        Object<BulkTriageRequest>,
-    >,
+    api: SharedState,
+    Json(Object(request)): Json<Object<BulkTriageRequest>>,
 ) -> Result<Json<BulkTriageResponse>, Problem> {
+    let BulkTriageRequest { mut ids, change: Object(change) } = request;
     ids.sort_unstable();
     ids.dedup();
     if !BULK_SIZES.contains(&ids.len()) {
         let detail = format!("ids: {} to {}", BULK_SIZES.start(), BULK_SIZES.end());
-        return Err(Problem::new(StatusCode::UNPROCESSABLE_ENTITY, detail));
+        return Err(Problem::invalid(detail));
     }
     let count = ids.len();
     let failed = api.findings.triage_all(ids, &change.into_update()?).await;
@@ -415,7 +405,7 @@ pub struct IncidentPage {
     extensions(("x-permission" = json!("*:read"))),
 )]
 pub async fn incidents(
-    State(api): State<Arc<ApiState>>,
+    api: SharedState,
     Query(IncidentPage { limit, offset }): Query<IncidentPage>,
 ) -> Result<impl IntoResponse, Problem> {
     let (all, omitted) = api.findings.incidents().await?;

@@ -27,7 +27,6 @@ use std::sync::Arc;
 use text::visible;
 use utoipa::openapi::OpenApi;
 
-/// The OpenAPI extension that holds an operation's required permission.
 pub const PERMISSION_EXTENSION: &str = "x-permission";
 
 /// The access requirement of a route.
@@ -35,7 +34,6 @@ pub const PERMISSION_EXTENSION: &str = "x-permission";
 pub enum Requirement {
     /// No credentials are required, as for sign-in and health checks.
     Public,
-    /// The caller's role must have this permission.
     Permission(Permission),
 }
 
@@ -58,15 +56,13 @@ pub fn route_requirements(openapi: &OpenApi) -> Result<RouteRequirements, String
         ];
         for (method, operation) in operations {
             let Some(operation) = operation else { continue };
-            let declared = operation
-                .extensions
-                .as_ref()
-                .and_then(|all| all.get(PERMISSION_EXTENSION)?.as_str());
-            let requirement = match declared {
-                Some("none") => Some(Requirement::Public),
-                Some(text) => text.parse().ok().map(Requirement::Permission),
-                None => None,
-            };
+            let extensions = operation.extensions.as_ref();
+            let requirement =
+                match extensions.and_then(|all| all.get(PERMISSION_EXTENSION)?.as_str()) {
+                    Some("none") => Some(Requirement::Public),
+                    Some(text) => text.parse().ok().map(Requirement::Permission),
+                    None => None,
+                };
             let requirement = requirement
                 .ok_or_else(|| format!("{method} {path} has no {PERMISSION_EXTENSION}"))?;
             requirements.insert((path.clone(), method), requirement);
@@ -75,7 +71,6 @@ pub fn route_requirements(openapi: &OpenApi) -> Result<RouteRequirements, String
     Ok(requirements)
 }
 
-/// The state of the authorization middleware.
 pub struct Guard {
     pub requirements: RouteRequirements,
     pub state: Arc<ApiState>,
@@ -120,10 +115,7 @@ pub async fn authorize(
             uploads.record_refusal(&caller, problem);
         }
     })?;
-    if !caller.role.allows(permission) {
-        let detail = format!("the role {} has no permission for {permission}", caller.role);
-        return Err(Problem::new(StatusCode::FORBIDDEN, detail));
-    }
+    require_permission(&caller, permission)?;
     request.extensions_mut().insert(caller.clone());
     // Logs are not audited, and their routes read the body themselves under other limits.
     if is_ingest {
@@ -147,9 +139,19 @@ pub async fn authorize(
     // Spawn the write so that it runs to completion even if the client disconnects.
     let change = async move { guard.run_write(&caller, parts, body, next).await };
     tokio::spawn(change).await.unwrap_or_else(|_| {
-        let detail = "it failed, and may be half done: the log of this node says why";
-        Err(Problem::new(StatusCode::INTERNAL_SERVER_ERROR, detail))
+        Err(Problem::internal("it failed, and may be half done: the log of this node says why"))
     })
+}
+
+/// Returns 403 unless the caller's role has `permission`.
+pub(super) fn require_permission(
+    caller: &AuthenticatedCaller,
+    permission: Permission,
+) -> Result<(), Problem> {
+    if caller.role.allows(permission) {
+        return Ok(());
+    }
+    Err(Problem::forbidden(format!("the role {} has no permission for {permission}", caller.role)))
 }
 
 impl Guard {
@@ -173,35 +175,27 @@ impl Guard {
     ) -> Result<Response, Problem> {
         let action = format!("{} {}", parts.method, parts.uri);
         let mut hasher = blake3::Hasher::new();
-        let fingerprint = hasher.update(action.as_bytes()).update(b"\n").update(&body).finalize();
+        let hash =
+            *hasher.update(action.as_bytes()).update(b"\n").update(&body).finalize().as_bytes();
         let (idempotency, now) = (&self.state.idempotency, self.state.clock.now());
-        let reservation = match idempotency.reserve(
-            &caller.name,
-            &parts.headers,
-            *fingerprint.as_bytes(),
-            now,
-        )? {
+        let reservation = match idempotency.reserve(&caller.name, &parts.headers, hash, now)? {
             CacheLookup::Completed(response) => return Ok(response),
             CacheLookup::New(reservation) => reservation,
         };
-        let response =
-            match self.state.audit(caller, &action, audit_detail(parts.uri.path(), &body)).await {
-                Ok(()) => next.run(Request::from_parts(parts, Body::from(body))).await,
-                Err(problem) => {
-                    return Ok(idempotency.store(reservation, problem.into_response()).await);
-                }
-            };
-        let response = idempotency.store(reservation, response).await;
-        if !response.status().is_success() {
-            // After a server error, such as a timeout, the change may still have been applied.
-            let is_unknown = response.status().is_server_error();
-            let outcome = if is_unknown { "outcome unknown" } else { "not done" };
-            // Best effort: the first entry already records the attempt.
-            let _ignored =
-                self.state.audit(caller, &action, format!("{outcome}: {}", response.status()));
-            let _ignored = _ignored.await.is_err();
+        let detail = audit_detail(parts.uri.path(), &body);
+        if let Err(problem) = self.state.audit(caller, &action, detail).await {
+            return Ok(idempotency.store(reservation, problem.into_response()).await);
         }
-        Ok(response.into_response())
+        let response = next.run(Request::from_parts(parts, Body::from(body))).await;
+        let response = idempotency.store(reservation, response).await;
+        let status = response.status();
+        if !status.is_success() {
+            // After a server error, such as a timeout, the change may still have been applied.
+            let outcome = if status.is_server_error() { "outcome unknown" } else { "not done" };
+            // Best effort: the first entry already records the attempt.
+            let _ = self.state.audit(caller, &action, format!("{outcome}: {status}")).await;
+        }
+        Ok(response)
     }
 }
 
@@ -240,7 +234,7 @@ pub fn check_same_origin(headers: &HeaderMap) -> Result<(), Problem> {
     if site && origin {
         return Ok(());
     }
-    Err(Problem::new(StatusCode::FORBIDDEN, "another site sent this: changes come from here alone"))
+    Err(Problem::forbidden("another site sent this: changes come from here alone"))
 }
 
 /// Builds a `Set-Cookie` value that scripts cannot read and cross-site requests do not carry.
@@ -263,10 +257,7 @@ pub fn extract_secret<'a>(headers: &'a HeaderMap, cookie: &str) -> Option<&'a st
 }
 
 impl ApiState {
-    /// Appends an entry to the audit log.
-    ///
-    /// # Errors
-    /// See [`ControlLogHandle::propose`](super::ControlLogHandle::propose).
+    /// Appends an entry to the audit log, and waits for it to commit.
     pub async fn audit(
         &self,
         caller: &AuthenticatedCaller,
@@ -313,15 +304,13 @@ impl ApiState {
             None => None,
             Some(id) => self.control.read(|log| log.authenticate(&id, self.clock.wall()))?,
         };
-        caller.ok_or_else(|| {
-            let detail = match secret {
-                None => {
-                    "sign in, or send `Authorization: Bearer KEY` with a key of `watchfire access \
-                     key`"
-                }
-                Some(_) => "the session or the key has ended, or never was: sign in again",
-            };
-            Problem::new(StatusCode::UNAUTHORIZED, detail)
+        caller.ok_or_else(|| match secret {
+            None => Problem::unauthorized(
+                "sign in, or send `Authorization: Bearer KEY` with a key of `watchfire access key`",
+            ),
+            Some(_) => Problem::unauthorized(
+                "the session or the key has ended, or never was: sign in again",
+            ),
         })
     }
 }

@@ -1,11 +1,9 @@
 //! The health check endpoint.
 
-use super::ApiState;
+use super::SharedState;
 use axum::Json;
-use axum::extract::State;
 use axum::http::StatusCode;
 use serde::Serialize;
-use std::sync::Arc;
 use utoipa::ToSchema;
 
 /// The node's health. The two flags are separate because a node can serve requests without a
@@ -32,7 +30,7 @@ pub struct Health {
     ),
     extensions(("x-permission" = json!("none"))),
 )]
-pub async fn health(State(api): State<Arc<ApiState>>) -> (StatusCode, Json<Health>) {
+pub async fn health(api: SharedState) -> (StatusCode, Json<Health>) {
     let (serving, durable) = api.control.health();
     let code = if serving { StatusCode::OK } else { StatusCode::SERVICE_UNAVAILABLE };
     (code, Json(Health { serving, durable }))

@@ -46,7 +46,6 @@ pub struct StreamEvent {
     /// The affected entity, for single-finding events.
     pub entity: String,
     pub audience: Audience,
-    /// The JSON payload.
     pub data: String,
     /// The publication time by this node's clock, in Unix milliseconds.
     published_at: i64,
@@ -155,12 +154,10 @@ impl EventHub {
         self.next.send_replace(next);
     }
 
-    /// Waits until the hub is closed.
     pub async fn closed(&self) {
         let _dropped = self.next.subscribe().wait_for(|next| *next == CLOSED).await.is_err();
     }
 
-    /// Closes all streams.
     pub fn close(&self) {
         self.next.send_replace(CLOSED);
     }
@@ -209,12 +206,10 @@ impl EventHub {
         self.push("findings", key.severity, class, String::new(), Audience::Grouped, &data);
     }
 
-    /// Returns the number of open streams.
     pub fn open_streams(&self) -> usize {
         MAX_STREAMS - self.stream_permits.available_permits()
     }
 
-    /// Returns a receiver that is notified of each new event.
     pub fn subscribe(&self) -> watch::Receiver<u64> {
         self.next.subscribe()
     }

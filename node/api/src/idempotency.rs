@@ -5,8 +5,8 @@
 use super::limits::{MAX_CACHED_RESPONSE_BYTES, MAX_CACHED_RESPONSES, SECS_PER_DAY};
 use super::problem::Problem;
 use axum::body::{Body, Bytes, to_bytes};
+use axum::http::HeaderMap;
 use axum::http::response::Parts;
-use axum::http::{HeaderMap, StatusCode};
 use axum::response::Response;
 use domain::{Text, lock};
 use std::collections::BTreeMap;
@@ -62,30 +62,22 @@ impl IdempotencyCache {
         let cache_key = (caller.clone(), String::from_utf8_lossy(key.as_bytes()).into_owned());
         let mut entries = lock(&self.0);
         if let Some(entry) = entries.get(&cache_key) {
-            let problem = |status, detail: &str| Err(Problem::new(status, detail));
             return match &entry.response {
-                _ if entry.fingerprint != fingerprint => problem(
-                    StatusCode::UNPROCESSABLE_ENTITY,
+                _ if entry.fingerprint != fingerprint => Err(Problem::invalid(
                     "this Idempotency-Key was used for another request: take a new one",
-                ),
+                )),
                 Some(cached) => Ok(CacheLookup::Completed(clone_response(cached))),
-                None => problem(StatusCode::CONFLICT, "the same request is under way: ask again"),
+                None => Err(Problem::conflict("the same request is under way: ask again")),
             };
         }
         if entries.len() >= MAX_CACHED_RESPONSES {
-            entries.retain(|_, entry| {
-                (now.saturating_sub(entry.created_at)).as_secs_f64() < SECS_PER_DAY
-            });
+            entries.retain(|_, it| now.saturating_sub(it.created_at).as_secs_f64() < SECS_PER_DAY);
         }
         if entries.len() >= MAX_CACHED_RESPONSES {
-            let oldest = entries.iter().filter(|(_, entry)| entry.response.is_some());
-            let Some(oldest) =
-                oldest.min_by_key(|(_, entry)| entry.created_at).map(|(n, _)| n.clone())
-            else {
-                let detail = "too many requests with an Idempotency-Key are under way";
-                return Err(Problem::new(StatusCode::SERVICE_UNAVAILABLE, detail));
-            };
-            entries.remove(&oldest);
+            let completed = entries.iter().filter(|(_, entry)| entry.response.is_some());
+            let oldest = completed.min_by_key(|(_, it)| it.created_at).map(|(key, _)| key.clone());
+            let detail = "too many requests with an Idempotency-Key are under way";
+            entries.remove(&oldest.ok_or_else(|| Problem::unavailable(detail))?);
         }
         entries
             .insert(cache_key.clone(), CacheEntry { fingerprint, created_at: now, response: None });

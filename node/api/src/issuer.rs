@@ -13,7 +13,6 @@ use super::signatures;
 use crate::adapters::issuer::get;
 use actors::ports::{Clock, ThreadMode};
 use admin::api_config::OidcConfig;
-use axum::http::StatusCode;
 use domain::lock;
 use host::http::{is_local, is_safe};
 use jsonwebtoken::jwk::{Jwk, PublicKeyUse};
@@ -28,7 +27,6 @@ pub struct Issuer {
     pub settings: OidcConfig,
     clock: Arc<dyn Clock>,
     fetch_limiter: RateLimiter,
-    /// Rate limit on authorization code exchanges.
     pub exchange_limiter: RateLimiter,
     /// Lets one task refresh on behalf of all waiters.
     refresh_lock: tokio::sync::Mutex<()>,
@@ -90,8 +88,7 @@ impl Issuer {
     /// Returns 503 until the first successful fetch.
     pub fn discovery(&self) -> Result<DiscoveryDocument, Problem> {
         lock(&self.cache).discovery.clone().ok_or_else(|| {
-            let detail = "the issuer was not reached yet: the log of this node says why";
-            Problem::new(StatusCode::SERVICE_UNAVAILABLE, detail)
+            Problem::unavailable("the issuer was not reached yet: the log of this node says why")
         })
     }
 
@@ -147,20 +144,17 @@ fn fetch_metadata(settings: &OidcConfig) -> Result<(DiscoveryDocument, Vec<Jwk>)
     if discovery.issuer != *issuer {
         return Err(format!("it calls itself {:?}: `issuer` has to be the same", discovery.issuer));
     }
-    let DiscoveryDocument {
-        jwks_uri,
-        authorization_endpoint,
-        token_endpoint,
-        userinfo_endpoint,
-        ..
-    } = &discovery;
-    let others = [authorization_endpoint, token_endpoint, userinfo_endpoint].into_iter().flatten();
-    for url in others.chain([jwks_uri]) {
+    let others = [
+        &discovery.authorization_endpoint,
+        &discovery.token_endpoint,
+        &discovery.userinfo_endpoint,
+    ];
+    for url in others.into_iter().flatten().chain([&discovery.jwks_uri]) {
         if !is_safe(url) || is_local(url) && !is_local(issuer) {
             return Err(format!("it names {url:?}, which is not https"));
         }
     }
-    let url = jwks_uri;
+    let url = &discovery.jwks_uri;
     let mut keys = get(url, None).map_err(|error| format!("{url}: {error}"))?;
     // Skip keys of unsupported types instead of rejecting the whole set.
     let keys = keys["keys"].as_array_mut().map(std::mem::take).unwrap_or_default();

@@ -1,16 +1,14 @@
 //! Endpoints for model status, feature importance, drift and retraining.
 
-use super::ApiState;
+use super::SharedState;
 use super::body::Object;
 use super::problem::{Problem, unprocessable};
 use admin::RetrainingUpdate;
 use axum::Json;
-use axum::extract::State;
 use axum::http::StatusCode;
 use learning::insight::{ClassInsight, FeatureInsight};
 use models::retraining::message::{ScoreRequest, ScoreResponse};
 use serde_json::{Map, Value, json};
-use std::sync::Arc;
 
 /// Get model and training status
 ///
@@ -24,7 +22,7 @@ use std::sync::Arc;
     responses((status = 200, description = "How they stand.", body = Object)),
     extensions(("x-permission" = json!("*:read"))),
 )]
-pub async fn model_status(State(api): State<Arc<ApiState>>) -> Result<Json<Value>, Problem> {
+pub async fn model_status(api: SharedState) -> Result<Json<Value>, Problem> {
     let cluster = api.cluster()?;
     let (learning, insights, rollouts, new_devices) = tokio::try_join!(
         cluster.retraining_status(),
@@ -58,7 +56,7 @@ pub async fn model_status(State(api): State<Arc<ApiState>>) -> Result<Json<Value
     responses((status = 200, description = "How they stand.", body = Object)),
     extensions(("x-permission" = json!("*:read"))),
 )]
-pub async fn post_model_status(api: State<Arc<ApiState>>) -> Result<Json<Value>, Problem> {
+pub async fn post_model_status(api: SharedState) -> Result<Json<Value>, Problem> {
     model_status(api).await
 }
 
@@ -72,7 +70,7 @@ pub async fn post_model_status(api: State<Arc<ApiState>>) -> Result<Json<Value>,
     responses((status = 200, description = "By class of events.", body = Object)),
     extensions(("x-permission" = json!("*:read"))),
 )]
-pub async fn feature_importance(State(api): State<Arc<ApiState>>) -> Result<Json<Value>, Problem> {
+pub async fn feature_importance(api: SharedState) -> Result<Json<Value>, Problem> {
     let insights = api.cluster()?.insights().await?;
     let feature = |it: &FeatureInsight| json!({ "name": it.name, "importance": it.importance });
     let class = |it: &ClassInsight| {
@@ -97,7 +95,7 @@ pub async fn feature_importance(State(api): State<Arc<ApiState>>) -> Result<Json
     responses((status = 200, description = "By class of events.", body = Object)),
     extensions(("x-permission" = json!("*:read"))),
 )]
-pub async fn drift_detection(State(api): State<Arc<ApiState>>) -> Result<Json<Value>, Problem> {
+pub async fn drift_detection(api: SharedState) -> Result<Json<Value>, Problem> {
     let insights = api.cluster()?.insights().await?;
     let action =
         if insights.classes.iter().any(|class| class.drifted) { "retrain" } else { "none" };
@@ -117,9 +115,7 @@ pub async fn drift_detection(State(api): State<Arc<ApiState>>) -> Result<Json<Va
     responses((status = 202, description = "Its number, as `cycle`.", body = Object)),
     extensions(("x-permission" = json!("bundles:write"))),
 )]
-pub async fn retraining(
-    State(api): State<Arc<ApiState>>,
-) -> Result<(StatusCode, Json<Value>), Problem> {
+pub async fn retraining(api: SharedState) -> Result<(StatusCode, Json<Value>), Problem> {
     Ok((StatusCode::ACCEPTED, Json(json!({ "cycle": api.cluster()?.retrain().await? }))))
 }
 
@@ -133,7 +129,7 @@ pub async fn retraining(
     extensions(("x-permission" = json!("bundles:write"))),
 )]
 pub async fn steer_learning(
-    State(api): State<Arc<ApiState>>,
+    api: SharedState,
     Json(Object(request)): Json<Object<RetrainingUpdate>>,
 ) -> Result<Json<Value>, Problem> {
     Ok(Json(json!(api.cluster()?.update_retraining(request).await.map_err(unprocessable)?)))
@@ -152,7 +148,7 @@ pub async fn steer_learning(
     extensions(("x-permission" = json!("*:read"))),
 )]
 pub async fn custom_scoring(
-    State(api): State<Arc<ApiState>>,
+    api: SharedState,
     Json(Object(scoring)): Json<Object<ScoreRequest>>,
 ) -> Result<Json<ScoreResponse>, Problem> {
     api.cluster()?.score(scoring).await.map(Json).map_err(unprocessable)

@@ -64,9 +64,8 @@ use crate::adapters::experiments::ExperimentRunner;
 use ::domain::Timestamp;
 use actors::ports::Clock;
 use actors::service::Service;
-use admin::{FindingSource, issue_token};
-use axum::extract::DefaultBodyLimit;
-use axum::http::StatusCode;
+use admin::{ClusterClient, FindingSource, issue_token};
+use axum::extract::{DefaultBodyLimit, State};
 use axum::{Router, middleware};
 use cluster::replication::{ReplicatedFinding, Replication};
 use cluster::tcp::PeerListener;
@@ -132,6 +131,9 @@ pub const FIRST_ADMIN: &str = "admin";
 pub fn sign_in_path(secret: &str) -> String {
     format!("/sign-in#{secret}")
 }
+
+/// The extractor through which handlers get the [`ApiState`].
+type SharedState = State<Arc<ApiState>>;
 
 /// State shared by all request handlers.
 pub struct ApiState {
@@ -202,8 +204,31 @@ impl ApiState {
         }
     }
 
+    pub const fn findings(&self) -> &FindingSource {
+        &self.findings
+    }
+
+    /// Returns the cluster client, or 404 in standalone mode.
+    fn cluster(&self) -> Result<&ClusterClient, Problem> {
+        let detail = "these are the findings of one run, not a cluster";
+        self.findings.cluster().ok_or_else(|| Problem::not_found(detail))
+    }
+
     pub fn experiments(&self) -> Option<&Arc<ExperimentRunner>> {
         self.experiments.get()
+    }
+
+    /// Returns the monotonic time.
+    pub fn now(&self) -> Duration {
+        self.clock.now()
+    }
+
+    pub fn wall(&self) -> Timestamp {
+        self.clock.wall()
+    }
+
+    pub const fn is_secure(&self) -> bool {
+        self.secure
     }
 
     /// Polls the local control log until `query` returns a value, so that a handler can read its
@@ -220,7 +245,7 @@ impl ApiState {
             sleep(Duration::from_millis(5)).await;
         }
         let detail = "this node does not hear of what the others agree on: ask another";
-        Err(Problem::new(StatusCode::SERVICE_UNAVAILABLE, detail))
+        Err(Problem::unavailable(detail))
     }
 }
 
@@ -257,17 +282,14 @@ impl Api {
     ) -> Self {
         let issuer = settings.openid.clone();
         state.issuer = issuer.map(|issuer| Issuer::new(issuer, Arc::clone(&state.clock)));
-        let (bound, shutdown_requested, shutdown_complete) =
-            (watch::Sender::new(None), watch::Sender::new(false), false);
-        let shutdown_complete = watch::Sender::new(shutdown_complete);
         Self {
             state: Arc::new(state),
             frontend: None,
             settings,
             listen_address,
-            bound,
-            shutdown_requested,
-            shutdown_complete,
+            bound: watch::Sender::default(),
+            shutdown_requested: watch::Sender::default(),
+            shutdown_complete: watch::Sender::default(),
         }
     }
 
@@ -279,21 +301,15 @@ impl Api {
         Self { frontend: Some(Arc::new(create(Arc::clone(&self.state)))), ..self }
     }
 
-    /// Enables chaos experiments. Call this before the API starts listening.
+    /// Enables chaos experiments. Call this once, before the API starts listening.
     pub fn enable_experiments(&self, experiments: ExperimentRunner) {
-        // Only the first call has an effect.
-        let _result = self.state.experiments.set(Arc::new(experiments));
+        let _ = self.state.experiments.set(Arc::new(experiments));
     }
 
     /// Creates a standalone API over the findings of a single run.
     pub fn standalone(findings: FindingSource, address: SocketAddr) -> Self {
-        let state = ApiState::new(
-            ControlLogHandle::Standalone(Box::default()),
-            findings,
-            "run",
-            None,
-            false,
-        );
+        let control = ControlLogHandle::Standalone(Box::default());
+        let state = ApiState::new(control, findings, "run", None, false);
         Self::new(state, ApiConfig::default(), Some(address))
     }
 
@@ -420,9 +436,8 @@ impl Api {
     async fn poll_changes(&self) {
         let last = self.state.audit_file.as_ref().map_or(Ok(0), AuditFile::last_number);
         let mut last_audit_number = last.unwrap_or_else(|error| {
-            self.state
-                .audit_file_problem
-                .set(Some(format!("{error}; repair it and restart the node")));
+            let problem = format!("{error}; repair it and restart the node");
+            self.state.audit_file_problem.set(Some(problem));
             u64::MAX
         });
         loop {
@@ -527,10 +542,10 @@ fn api_routes(in_cluster: bool, has_experiments: bool) -> OpenApiRouter<Arc<ApiS
         .routes(routes!(nodes::actors))
         .routes(routes!(actor_commands::act))
         .routes(routes!(nodes::forecasts))
-        .merge(response_routes())
+        .merge(learning_and_response_routes())
 }
 
-fn response_routes() -> OpenApiRouter<Arc<ApiState>> {
+fn learning_and_response_routes() -> OpenApiRouter<Arc<ApiState>> {
     OpenApiRouter::new()
         .routes(routes!(learning::model_status, learning::post_model_status))
         .routes(routes!(learning::feature_importance))
@@ -555,28 +570,6 @@ fn experiment_routes() -> OpenApiRouter<Arc<ApiState>> {
         .routes(routes!(experiments::stop_experiment))
         .routes(routes!(experiments::replay_experiment))
         .routes(routes!(experiments::experiment_report))
-}
-
-/// Accessors for console pages.
-impl ApiState {
-    pub const fn findings(&self) -> &FindingSource {
-        &self.findings
-    }
-
-    /// Returns the monotonic time.
-    pub fn now(&self) -> Duration {
-        self.clock.now()
-    }
-
-    /// Returns the wall-clock time.
-    pub fn wall(&self) -> Timestamp {
-        self.clock.wall()
-    }
-
-    /// Returns whether connections use TLS.
-    pub const fn is_secure(&self) -> bool {
-        self.secure
-    }
 }
 
 #[cfg(test)]

@@ -1,5 +1,6 @@
 //! The API's limits and the reason for each value.
 
+use std::ops::RangeInclusive;
 use std::time::Duration;
 
 /// Enough for a large team's browsers, with several tabs each, plus their API clients.
@@ -39,7 +40,6 @@ pub const SHUTDOWN_TIMEOUT: Duration = Duration::from_secs(3);
 /// page to load ten resources five times a second.
 pub const REQUESTS_PER_SECOND: f64 = 50.0;
 
-/// The burst size of the request rate limit.
 pub const REQUEST_BURST: f64 = 200.0;
 
 /// The number of rate-limit buckets above which full ones are dropped. It matches the maximum
@@ -50,19 +50,17 @@ pub const MAX_CALLERS: usize = 1_024;
 /// log's limit.
 pub const MAX_AUDIT_TEXT_BYTES: usize = 256;
 
-/// The lifetime of a browser session.
 pub const SESSION_TTL_SECS: f64 = 7.0 * 24.0 * 3_600.0;
 
-/// The lifetime of a sign-in link.
 pub const LINK_TTL_SECS: f64 = 24.0 * 3_600.0;
 
 pub const SECS_PER_DAY: f64 = 24.0 * 3_600.0;
 
 /// The permitted lifetimes of an API key, in days.
-pub const KEY_DAYS: std::ops::RangeInclusive<u16> = 1..=3_650;
+pub const KEY_DAYS: RangeInclusive<u16> = 1..=3_650;
 
 /// The permitted lifetimes of an exception, in days.
-pub const EXCEPTION_DAYS: std::ops::RangeInclusive<u16> = 1..=3_650;
+pub const EXCEPTION_DAYS: RangeInclusive<u16> = 1..=3_650;
 
 /// The per-user rate limit on password attempts. One every five seconds defeats brute force.
 pub const PASSWORD_ATTEMPTS_PER_SECOND: f64 = 0.2;
@@ -94,10 +92,10 @@ pub const OIDC_LOGIN_TTL_SECS: f64 = 600.0;
 pub const OIDC_SESSION_TTL_SECS: f64 = 12.0 * 3_600.0;
 
 /// The permitted page sizes for findings. The maximum is the most that a node returns per query.
-pub const PAGE_SIZES: std::ops::RangeInclusive<u32> = 1..=1_000;
+pub const PAGE_SIZES: RangeInclusive<u32> = 1..=1_000;
 
 /// The permitted number of findings in a bulk update.
-pub const BULK_SIZES: std::ops::RangeInclusive<usize> = 1..=10_000;
+pub const BULK_SIZES: RangeInclusive<usize> = 1..=10_000;
 
 /// The most findings in one export, which a spreadsheet still handles well.
 pub const MAX_EXPORT_FINDINGS: u32 = 100_000;
@@ -105,7 +103,6 @@ pub const MAX_EXPORT_FINDINGS: u32 = 100_000;
 /// The number of events retained for reconnecting clients: several minutes of a busy cluster.
 pub const MAX_BUFFERED_EVENTS: usize = 8_192;
 
-/// The total size of retained events.
 pub const MAX_BUFFERED_BYTES: usize = 16 << 20;
 
 /// Changes to a finding within this window are sent as one event.
@@ -128,7 +125,7 @@ pub const MAX_CACHED_RESPONSE_BYTES: usize = 4 << 20;
 pub const MAX_TREND_POINTS: i64 = 2_400;
 
 /// The permitted prediction horizons in hours, bounded by the forecast length.
-pub const FORECAST_HOURS: std::ops::RangeInclusive<i64> = 1..=72;
+pub const FORECAST_HOURS: RangeInclusive<i64> = 1..=72;
 
 /// The most findings in one grouped event. Their IDs take about 35 KB.
 pub const MAX_GROUP_SIZE: usize = 1_000;

@@ -1,11 +1,10 @@
 //! Log ingest endpoints. Records are analyzed before they are acknowledged.
 
-use super::ApiState;
 use super::problem::Problem;
 use super::upload::Upload;
+use super::{ApiState, SharedState};
 use axum::Json;
-use axum::extract::{Query, State};
-use axum::http::StatusCode;
+use axum::extract::Query;
 use cluster::replication::ReplicatedFinding;
 use datapath::message::Durability;
 use detection::incidents::group;
@@ -18,7 +17,6 @@ use report::terminal::incident_json;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use std::collections::BTreeMap;
-use std::sync::Arc;
 use utoipa::{IntoParams, ToSchema};
 
 /// Options for log ingestion.
@@ -86,7 +84,7 @@ pub async fn send(
     upload: Upload,
 ) -> Result<Json<IngestResponse>, Problem> {
     let durability = query.durability.as_deref().unwrap_or(Durability::Local.name());
-    let invalid = |e: String| upload.refuse(Problem::new(StatusCode::BAD_REQUEST, e));
+    let invalid = |e: String| upload.refuse(Problem::bad_request(e));
     let outcome = analyze(&upload, durability.parse().map_err(invalid)?).await?;
     let example = |(line, reason, prefix)| RejectedRecord { line, reason, prefix };
     Ok(Json(IngestResponse {
@@ -101,7 +99,7 @@ async fn analyze(upload: &Upload, durability: Durability) -> Result<PushOutcome,
     let outcome = upload.submit(durability, &mut |_, _| ()).await?;
     match parse_failure(&outcome) {
         // Not 400, which syslog-ng retries forever.
-        Some(detail) => Err(Problem::new(StatusCode::UNPROCESSABLE_ENTITY, detail)),
+        Some(detail) => Err(Problem::invalid(detail)),
         None => Ok(outcome),
     }
 }
@@ -164,10 +162,7 @@ impl ApiState {
     responses((status = 200, description = "What they tell.", body = DetectionResponse)),
     extensions(("x-permission" = json!("events:write"))),
 )]
-pub async fn detect(
-    State(api): State<Arc<ApiState>>,
-    upload: Upload,
-) -> Result<Json<DetectionResponse>, Problem> {
+pub async fn detect(api: SharedState, upload: Upload) -> Result<Json<DetectionResponse>, Problem> {
     api.analyze_and_report(&upload, |_| true).await
 }
 
@@ -183,7 +178,7 @@ pub async fn detect(
     extensions(("x-permission" = json!("events:write"))),
 )]
 pub async fn behaviour(
-    State(api): State<Arc<ApiState>>,
+    api: SharedState,
     upload: Upload,
 ) -> Result<Json<DetectionResponse>, Problem> {
     let is_behaviour = |record: &ReplicatedFinding| {
@@ -205,10 +200,7 @@ pub async fn behaviour(
     responses((status = 200, description = "What they tell.", body = DetectionResponse)),
     extensions(("x-permission" = json!("events:write"))),
 )]
-pub async fn network(
-    State(api): State<Arc<ApiState>>,
-    upload: Upload,
-) -> Result<Json<DetectionResponse>, Problem> {
+pub async fn network(api: SharedState, upload: Upload) -> Result<Json<DetectionResponse>, Problem> {
     let is_network = |record: &ReplicatedFinding| {
         matches!(record.entity, Entity::Host(_)) && !record.class.is_on_host()
     };

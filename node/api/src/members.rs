@@ -1,10 +1,11 @@
 //! Endpoints for cluster membership, the certificate deny list and flags.
 
-use super::ApiState;
 use super::body::Object;
+use super::guard::require_permission;
 use super::problem::Problem;
+use super::{ApiState, SharedState};
 use admin::{DenyList, Error, MembershipChange};
-use axum::extract::{Path, Query, State};
+use axum::extract::{Path, Query};
 use axum::http::StatusCode;
 use axum::{Extension, Json};
 use coordination::control_log::access::AuthenticatedCaller;
@@ -14,7 +15,6 @@ use coordination::roles::Permission;
 use serde::Deserialize;
 use serde_json::{Map, Value, json};
 use std::collections::BTreeMap;
-use std::sync::Arc;
 use utoipa::{IntoParams, ToSchema};
 
 /// List members
@@ -25,16 +25,11 @@ use utoipa::{IntoParams, ToSchema};
     responses((status = 200, description = "How each is, by name.", body = Object)),
     extensions(("x-permission" = json!("*:read"))),
 )]
-pub async fn members(
-    State(api): State<Arc<ApiState>>,
-) -> Result<Json<Map<String, Value>>, Problem> {
+pub async fn members(api: SharedState) -> Result<Json<Map<String, Value>>, Problem> {
     let statuses = api.cluster()?.member_statuses().await?;
-    let value = |(name, result): (String, Result<_, Error>)| {
-        let value = match result {
-            Ok(status) => json!(status),
-            Err(error) => json!({ "name": name, "unreachable": error.to_string() }),
-        };
-        (name, value)
+    let value = |(name, result): (String, Result<_, Error>)| match result {
+        Ok(status) => (name, json!(status)),
+        Err(error) => (name.clone(), json!({ "name": name, "unreachable": error.to_string() })),
     };
     Ok(Json(statuses.into_iter().map(value).collect()))
 }
@@ -62,7 +57,7 @@ pub struct VoteRequest {
     extensions(("x-permission" = json!("members:write"))),
 )]
 pub async fn vote(
-    State(api): State<Arc<ApiState>>,
+    api: SharedState,
     Path(name): Path<String>,
     Json(Object(VoteRequest { votes, plan })): Json<Object<VoteRequest>>,
 ) -> Result<Json<Value>, Problem> {
@@ -96,7 +91,7 @@ pub struct RemoveMemberQuery {
     extensions(("x-permission" = json!("members:write"))),
 )]
 pub async fn remove(
-    State(api): State<Arc<ApiState>>,
+    api: SharedState,
     Path(name): Path<String>,
     Query(RemoveMemberQuery { bar, plan }): Query<RemoveMemberQuery>,
 ) -> Result<Json<Value>, Problem> {
@@ -127,7 +122,7 @@ impl ApiState {
                body = DenyList)),
     extensions(("x-permission" = json!("*:read"))),
 )]
-pub async fn barred(State(api): State<Arc<ApiState>>) -> Result<Json<DenyList>, Problem> {
+pub async fn barred(api: SharedState) -> Result<Json<DenyList>, Problem> {
     Ok(Json(api.cluster()?.deny_list().await?))
 }
 
@@ -155,7 +150,7 @@ pub enum PrincipalKind {
     extensions(("x-permission" = json!("members:write"))),
 )]
 pub async fn bar(
-    State(api): State<Arc<ApiState>>,
+    api: SharedState,
     Path((kind, name)): Path<(PrincipalKind, String)>,
 ) -> Result<StatusCode, Problem> {
     api.cluster()?.set_denied(&name, matches!(kind, PrincipalKind::Operator), true).await?;
@@ -173,7 +168,7 @@ pub async fn bar(
     extensions(("x-permission" = json!("members:write"))),
 )]
 pub async fn unbar(
-    State(api): State<Arc<ApiState>>,
+    api: SharedState,
     Path((kind, name)): Path<(PrincipalKind, String)>,
 ) -> Result<StatusCode, Problem> {
     api.cluster()?.set_denied(&name, matches!(kind, PrincipalKind::Operator), false).await?;
@@ -189,9 +184,7 @@ pub async fn unbar(
                body = BTreeMap<String, String>)),
     extensions(("x-permission" = json!("*:read"))),
 )]
-pub async fn flags(
-    State(api): State<Arc<ApiState>>,
-) -> Result<Json<BTreeMap<String, String>>, Problem> {
+pub async fn flags(api: SharedState) -> Result<Json<BTreeMap<String, String>>, Problem> {
     Ok(Json(api.cluster()?.flags(false).await?.1))
 }
 
@@ -215,14 +208,13 @@ pub struct FlagRequest {
     extensions(("x-permission" = json!("flags:write"))),
 )]
 pub async fn set_flag(
-    State(api): State<Arc<ApiState>>,
+    api: SharedState,
     Extension(caller): Extension<AuthenticatedCaller>,
     Path(name): Path<String>,
     Json(Object(FlagRequest { value })): Json<Object<FlagRequest>>,
 ) -> Result<StatusCode, Problem> {
     if value.len() > MAX_FLAG_BYTES {
-        let detail = format!("value: at most {MAX_FLAG_BYTES} bytes");
-        return Err(Problem::new(StatusCode::UNPROCESSABLE_ENTITY, detail));
+        return Err(Problem::invalid(format!("value: at most {MAX_FLAG_BYTES} bytes")));
     }
     api.update_flag(&caller, &name, Some(&value)).await
 }
@@ -237,7 +229,7 @@ pub async fn set_flag(
     extensions(("x-permission" = json!("flags:write"))),
 )]
 pub async fn clear_flag(
-    State(api): State<Arc<ApiState>>,
+    api: SharedState,
     Extension(caller): Extension<AuthenticatedCaller>,
     Path(name): Path<String>,
 ) -> Result<StatusCode, Problem> {
@@ -251,11 +243,7 @@ impl ApiState {
         name: &str,
         value: Option<&str>,
     ) -> Result<StatusCode, Problem> {
-        let required = Permission::Write(flag_resource(name));
-        if !caller.role.allows(required) {
-            let detail = format!("the role {} has no permission for {required}", caller.role);
-            return Err(Problem::new(StatusCode::FORBIDDEN, detail));
-        }
+        require_permission(caller, Permission::Write(flag_resource(name)))?;
         self.cluster()?.set_flag(name, value).await?;
         Ok(StatusCode::NO_CONTENT)
     }

@@ -1,12 +1,11 @@
 //! The node's Prometheus metrics. They follow Prometheus conventions: base units, and no labels of
 //! unbounded cardinality.
 
-use super::ApiState;
 use super::problem::Problem;
+use super::{ApiState, SharedState};
 use crate::adapters::audit::AuditFile;
 use admin::FindingSource;
 use admin::actor_admin::message::{ActorView, HealthView, event_counts};
-use axum::extract::State;
 use axum::http::HeaderName;
 use axum::http::header::CONTENT_TYPE;
 use cluster::control::NodeStatus;
@@ -16,67 +15,66 @@ use host::usage::{cpu_time, memory_mib};
 use monitor::Metrics;
 use pipeline::findings::view::severity_name;
 use serde_json::Value;
-use std::sync::Arc;
 
 /// The content type of the Prometheus text format.
 const TEXT_FORMAT: &str = "text/plain; version=0.0.4";
 
-fn write_node(tripped: &mut Metrics, status: &NodeStatus, (serving, durable): (bool, bool)) {
+fn write_node(metrics: &mut Metrics, status: &NodeStatus, (serving, durable): (bool, bool)) {
     let version =
         [("version", host::VERSION), ("node", &*status.name), ("region", &*status.region)];
-    tripped.add(("info", "gauge", "What runs here."), [(&version[..], 1.0)]);
-    let gauge = f64::from;
-    tripped.one(("serving", "gauge", "Whether the node answers."), gauge(u8::from(serving)));
+    metrics.add(("info", "gauge", "What runs here."), [(&version[..], 1.0)]);
+    let gauge = |is_set: bool| f64::from(is_set);
+    metrics.one(("serving", "gauge", "Whether the node answers."), gauge(serving));
     let help = "Whether a majority keeps what the node is told.";
-    tripped.one(("durable", "gauge", help), gauge(u8::from(durable)));
+    metrics.one(("durable", "gauge", help), gauge(durable));
     let is_leader = status.leader == Some(status.id);
-    tripped.one(("raft_is_leader", "gauge", "Whether the node leads."), gauge(u8::from(is_leader)));
+    metrics.one(("raft_is_leader", "gauge", "Whether the node leads."), gauge(is_leader));
     let help = "The latest term of the control log.";
-    tripped.one(("raft_term", "gauge", help), status.term as f64);
+    metrics.one(("raft_term", "gauge", help), status.term as f64);
     let help = "The last applied entry of the control log.";
-    tripped.one(("raft_applied_index", "gauge", help), status.applied as f64);
+    metrics.one(("raft_applied_index", "gauge", help), status.applied as f64);
     let help = "The last entry of the control log that the node has.";
-    tripped.one(("raft_last_log_index", "gauge", help), status.last_log as f64);
+    metrics.one(("raft_last_log_index", "gauge", help), status.last_log as f64);
     let help = "Connections that were refused, of strangers and of members.";
     let refused = status.connections.refused as f64;
-    tripped.one(("connections_refused_total", "counter", help), refused);
+    metrics.one(("connections_refused_total", "counter", help), refused);
     let findings = &status.threats;
-    tripped.one(("threats", "gauge", "Threats that the node knows."), findings.records as f64);
+    metrics.one(("threats", "gauge", "Threats that the node knows."), findings.records as f64);
     let help = "Threats for which there was no room.";
-    tripped.one(("threats_turned_away_total", "counter", help), findings.turned_away as f64);
+    metrics.one(("threats_turned_away_total", "counter", help), findings.turned_away as f64);
     let help = "Closed findings that were removed after their retention period.";
-    tripped.one(("findings_expired_total", "counter", help), findings.collected as f64);
+    metrics.one(("findings_expired_total", "counter", help), findings.collected as f64);
     let help = "Changes of threats that other nodes lack.";
-    tripped.one(("threats_untold", "gauge", help), findings.unsent as f64);
+    metrics.one(("threats_untold", "gauge", help), findings.unsent as f64);
     let name = |id: &u64| status.members.get(id).map_or("?", |member| &*member.name);
     let peers: Vec<_> =
         findings.peers.iter().map(|(id, peer)| ([("peer", name(id))], peer)).collect();
-    let equal = peers.iter().map(|(label, peer)| (&label[..], gauge(u8::from(peer.equal))));
-    tripped.add(("threats_equal", "gauge", "Whether a peer knew the same threats."), equal);
+    let equal = peers.iter().map(|(label, peer)| (&label[..], gauge(peer.equal)));
+    metrics.add(("threats_equal", "gauge", "Whether a peer knew the same threats."), equal);
 }
 
 /// Adds the counts of open findings, which are the same on all nodes.
-fn write_open(tripped: &mut Metrics, open: &[(String, u64)]) {
+fn write_open(metrics: &mut Metrics, open: &[(String, u64)]) {
     let labels: Vec<_> =
         open.iter().map(|(severity, count)| ([("severity", &**severity)], *count)).collect();
     let open = labels.iter().map(|(label, count)| (&label[..], *count as f64));
     let help = "Threats that are not closed; all nodes count the same.";
-    tripped.add(("threats_open", "gauge", help), open);
+    metrics.add(("threats_open", "gauge", help), open);
 }
 
 /// Adds the number of health warnings and the certificate expiry time.
-fn write_health(tripped: &mut Metrics, health: &HealthView, now: Timestamp) {
+fn write_health(metrics: &mut Metrics, health: &HealthView, now: Timestamp) {
     let help = "What will hurt the node before long: `watchfire cluster status` says what.";
-    tripped.one(("warnings", "gauge", help), health.warnings.len() as f64);
+    metrics.one(("warnings", "gauge", help), health.warnings.len() as f64);
     if let Some(remaining) = health.certificate_secs {
         let help = "When the node's certificate ends.";
         let end = now.secs() as f64 + remaining as f64;
-        tripped.one(("certificate_expiry_timestamp_seconds", "gauge", help), end);
+        metrics.one(("certificate_expiry_timestamp_seconds", "gauge", help), end);
     }
 }
 
 /// Adds, for each detector, the number of shards on which its circuit breaker is not closed.
-fn write_detectors(tripped: &mut Metrics, actors: &[ActorView]) {
+fn write_detectors(metrics: &mut Metrics, actors: &[ActorView]) {
     let ensembles = actors.iter().filter(|actor| actor.path.ends_with("/ensemble"));
     let states: Vec<Value> =
         ensembles.filter_map(|actor| serde_json::from_str(actor.state.as_deref()?).ok()).collect();
@@ -90,25 +88,25 @@ fn write_detectors(tripped: &mut Metrics, actors: &[ActorView]) {
     });
     let shards = shards.iter().map(|(label, tripped)| (&label[..], *tripped));
     let help = "Shards that go on without a detector, since it failed or was slow.";
-    tripped.add(("detector_shards_out", "gauge", help), shards);
+    metrics.add(("detector_shards_out", "gauge", help), shards);
 }
 
-fn write_actors(tripped: &mut Metrics, actors: &[ActorView]) {
+fn write_actors(metrics: &mut Metrics, actors: &[ActorView]) {
     let labels: Vec<_> = actors.iter().map(|actor| ([("actor", &*actor.path)], actor)).collect();
     let all = |value: fn(&ActorView) -> Option<f64>| {
         labels.iter().filter_map(move |(label, actor)| Some((&label[..], value(actor)?)))
     };
     let up = all(|actor| Some(f64::from(u8::from(actor.status.name() == "up"))));
-    tripped.add(("actor_up", "gauge", "Whether an actor is up."), up);
+    metrics.add(("actor_up", "gauge", "Whether an actor is up."), up);
     let restarts = all(|actor| Some(actor.restarts as f64));
-    tripped.add(("actor_restarts_total", "counter", "Times it was started again."), restarts);
+    metrics.add(("actor_restarts_total", "counter", "Times it was started again."), restarts);
     let waiting = all(|actor| Some(actor.mailbox?.depth as f64));
-    tripped.add(("actor_mailbox_messages", "gauge", "Messages that wait for it."), waiting);
+    metrics.add(("actor_mailbox_messages", "gauge", "Messages that wait for it."), waiting);
     let handled = all(|actor| Some(actor.mailbox?.handled as f64));
-    tripped.add(("actor_messages_total", "counter", "Messages that it handled."), handled);
+    metrics.add(("actor_messages_total", "counter", "Messages that it handled."), handled);
     let help = "Seconds that a message took of late, on average.";
     let time = all(|actor| Some(actor.mailbox?.handling_ms / 1_000.0));
-    tripped.add(("actor_handling_seconds", "gauge", help), time);
+    metrics.add(("actor_handling_seconds", "gauge", help), time);
 }
 
 impl ApiState {
@@ -120,7 +118,7 @@ impl ApiState {
                 open: true,
                 severity: Some(severity),
                 limit: 0,
-                ..FindingQuery::default()
+                ..Default::default()
             };
             let matching = self.findings.list(query).await?.matching;
             // Findings may change between two queries.
@@ -143,7 +141,7 @@ impl ApiState {
     extensions(("x-permission" = json!("*:read"))),
 )]
 pub async fn read_metrics(
-    State(api): State<Arc<ApiState>>,
+    api: SharedState,
 ) -> Result<([(HeaderName, &'static str); 1], String), Problem> {
     let mut metrics = Metrics::default();
     if let (Some(status), FindingSource::Cluster(cluster, local)) =
@@ -160,8 +158,7 @@ pub async fn read_metrics(
         if let Ok(health) = local.health().await {
             write_health(&mut metrics, &health, api.clock.wall());
         }
-        let local_actors = cluster.actors(Some(&status.name), true).await?;
-        for node in local_actors {
+        for node in cluster.actors(Some(&status.name), true).await? {
             if let Some((events, attacks)) = event_counts(&node) {
                 metrics.one(("events_total", "counter", "Events that were judged."), events as f64);
                 let help = "Events that were judged to be threats.";

@@ -1,29 +1,14 @@
 //! Endpoints for regions, workloads, actors and forecasts. They return the same JSON as the CLI.
 
-use super::ApiState;
+use super::SharedState;
 use super::body::Object;
 use super::problem::Problem;
-use admin::ClusterClient;
 use axum::Json;
-use axum::extract::{Path, Query, State};
-use axum::http::StatusCode;
+use axum::extract::{Path, Query};
 use coordination::directives::RegionDirective;
 use serde::Deserialize;
 use serde_json::{Value, json};
-use std::sync::Arc;
 use utoipa::{IntoParams, ToSchema};
-
-impl ApiState {
-    /// Returns the cluster client.
-    ///
-    /// # Errors
-    /// Returns 404 in standalone mode.
-    pub(super) fn cluster(&self) -> Result<&ClusterClient, Problem> {
-        self.findings.cluster().ok_or_else(|| {
-            Problem::new(StatusCode::NOT_FOUND, "these are the findings of one run, not a cluster")
-        })
-    }
-}
 
 /// List regions and workloads
 #[utoipa::path(
@@ -33,7 +18,7 @@ impl ApiState {
     responses((status = 200, description = "Their health, as the leader sees it.", body = Object)),
     extensions(("x-permission" = json!("*:read"))),
 )]
-pub async fn regions(State(api): State<Arc<ApiState>>) -> Result<Json<Value>, Problem> {
+pub async fn regions(api: SharedState) -> Result<Json<Value>, Problem> {
     Ok(Json(json!(api.cluster()?.regions().await?)))
 }
 
@@ -69,7 +54,7 @@ pub struct RegionOrderRequest {
     extensions(("x-permission" = json!("regions:write"))),
 )]
 pub async fn order(
-    State(api): State<Arc<ApiState>>,
+    api: SharedState,
     Path(name): Path<String>,
     Json(Object(RegionOrderRequest { order, plan, .. })): Json<Object<RegionOrderRequest>>,
 ) -> Result<Json<Value>, Problem> {
@@ -89,10 +74,7 @@ pub async fn order(
     responses((status = 200, description = "What moved back.", body = Object)),
     extensions(("x-permission" = json!("regions:write"))),
 )]
-pub async fn end_order(
-    State(api): State<Arc<ApiState>>,
-    Path(name): Path<String>,
-) -> Result<Json<Value>, Problem> {
+pub async fn end_order(api: SharedState, Path(name): Path<String>) -> Result<Json<Value>, Problem> {
     Ok(Json(json!(api.cluster()?.set_region_order(&name, None).await?)))
 }
 
@@ -121,7 +103,7 @@ pub struct MoveWorkloadRequest {
     extensions(("x-permission" = json!("regions:write"))),
 )]
 pub async fn own(
-    State(api): State<Arc<ApiState>>,
+    api: SharedState,
     Path(workload): Path<u32>,
     Json(Object(MoveWorkloadRequest { node, plan })): Json<Object<MoveWorkloadRequest>>,
 ) -> Result<Json<Value>, Problem> {
@@ -140,7 +122,7 @@ pub async fn own(
     responses((status = 200, description = "Those of all nodes.", body = [Object])),
     extensions(("x-permission" = json!("*:read"))),
 )]
-pub async fn actors(State(api): State<Arc<ApiState>>) -> Result<Json<Vec<Value>>, Problem> {
+pub async fn actors(api: SharedState) -> Result<Json<Vec<Value>>, Problem> {
     let nodes = api.cluster()?.actors(None, false).await?;
     let value = |node: &admin::actor_admin::message::NodeActors| match &node.actors {
         Ok(actors) => json!({ "node": node.node, "region": node.region, "actors": actors }),
@@ -170,7 +152,7 @@ pub struct ForecastParams {
     extensions(("x-permission" = json!("*:read"))),
 )]
 pub async fn forecasts(
-    State(api): State<Arc<ApiState>>,
+    api: SharedState,
     Query(ForecastParams { region, class }): Query<ForecastParams>,
 ) -> Result<Json<Value>, Problem> {
     let node = api.cluster()?.node(None).await?;

@@ -1,10 +1,10 @@
 //! Endpoints for notification channels. Channel secrets are write-only.
 
-use super::ApiState;
+use super::SharedState;
 use super::problem::{Problem, unprocessable};
 use admin::Error;
 use axum::body::Bytes;
-use axum::extract::{Path, State};
+use axum::extract::Path;
 use axum::http::StatusCode;
 use axum::{Extension, Json};
 use coordination::control_log::access::AuthenticatedCaller;
@@ -12,7 +12,6 @@ use notify::config::{ChannelSpec, describe_parse_error};
 use notify::message::{ChannelView, DeliveryLogEntry};
 use serde::Serialize;
 use std::collections::BTreeMap;
-use std::sync::Arc;
 use utoipa::ToSchema;
 
 /// The path prefix of the routes whose bodies contain secrets.
@@ -61,7 +60,7 @@ pub fn audit_detail(body: &[u8]) -> String {
     responses((status = 200, description = "All, and how it is with each.", body = ChannelList)),
     extensions(("x-permission" = json!("*:read"))),
 )]
-pub async fn targets(State(api): State<Arc<ApiState>>) -> Result<Json<ChannelList>, Problem> {
+pub async fn targets(api: SharedState) -> Result<Json<ChannelList>, Problem> {
     let (channels, missing) = api.cluster()?.channels().await?;
     Ok(Json(ChannelList { channels, missing }))
 }
@@ -80,15 +79,14 @@ pub async fn targets(State(api): State<Arc<ApiState>>) -> Result<Json<ChannelLis
     extensions(("x-permission" = json!("playbooks:write"))),
 )]
 pub async fn put_target(
-    State(api): State<Arc<ApiState>>,
+    api: SharedState,
     Extension(caller): Extension<AuthenticatedCaller>,
     Path(name): Path<String>,
     body: Bytes,
 ) -> Result<StatusCode, Problem> {
     // Serde's error message could quote a secret.
-    let config = serde_json::from_slice::<ChannelSpec>(&body).map_err(|error| {
-        Problem::new(StatusCode::UNPROCESSABLE_ENTITY, describe_parse_error(&error))
-    })?;
+    let config = serde_json::from_slice::<ChannelSpec>(&body)
+        .map_err(|error| Problem::invalid(describe_parse_error(&error)))?;
     api.cluster()?.put_channel(&name, config, &caller.name).await.map_err(unprocessable)?;
     Ok(StatusCode::NO_CONTENT)
 }
@@ -103,7 +101,7 @@ pub async fn put_target(
     extensions(("x-permission" = json!("playbooks:write"))),
 )]
 pub async fn remove_target(
-    State(api): State<Arc<ApiState>>,
+    api: SharedState,
     Path(name): Path<String>,
 ) -> Result<StatusCode, Problem> {
     api.cluster()?.remove_channel(&name).await?;
@@ -120,7 +118,7 @@ pub async fn remove_target(
     extensions(("x-permission" = json!("playbooks:write"))),
 )]
 pub async fn test_target(
-    State(api): State<Arc<ApiState>>,
+    api: SharedState,
     Path(name): Path<String>,
 ) -> Result<StatusCode, Problem> {
     match api.cluster()?.test_channel(&name).await {
@@ -140,7 +138,7 @@ pub async fn test_target(
     responses((status = 200, description = "Of all nodes.", body = DeliveryLog)),
     extensions(("x-permission" = json!("*:read"))),
 )]
-pub async fn messages(State(api): State<Arc<ApiState>>) -> Result<Json<DeliveryLog>, Problem> {
+pub async fn messages(api: SharedState) -> Result<Json<DeliveryLog>, Problem> {
     let (messages, missing) = api.cluster()?.deliveries().await?;
     Ok(Json(DeliveryLog { messages, missing }))
 }

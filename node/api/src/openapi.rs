@@ -6,9 +6,6 @@ use utoipa::openapi::OpenApi;
 
 /// Builds the OpenAPI document, adding the security schemes and error responses common to all
 /// routes.
-///
-/// # Errors
-/// Returns an error if serialization fails, which is not expected.
 pub fn openapi_document(routes: &OpenApi) -> Result<Value, serde_json::Error> {
     let mut spec = serde_json::to_value(routes)?;
     spec["info"] = json!({

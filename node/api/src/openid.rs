@@ -8,19 +8,18 @@ use super::guard::{build_cookie, extract_secret};
 use super::issuer::{DiscoveryDocument, Issuer};
 use super::limits::{OIDC_LOGIN_TTL_SECS, OIDC_SESSION_TTL_SECS};
 use super::problem::Problem;
-use super::{ApiState, tokens};
+use super::{ApiState, SharedState, tokens};
 use crate::adapters::issuer::{Error, get, post};
 use actors::ports::ThreadMode;
 use admin::api_config::OidcConfig;
 use admin::{IssuedToken, issue_token};
-use axum::extract::State;
 use axum::http::header::{HOST, LOCATION, SET_COOKIE};
 use axum::http::{HeaderMap, StatusCode};
 use axum::response::{AppendHeaders, IntoResponse};
 use base64::Engine as _;
 use base64::prelude::{BASE64_STANDARD, BASE64_URL_SAFE_NO_PAD};
 use coordination::control_log::Command;
-use coordination::control_log::access::TokenKind;
+use coordination::control_log::access::{AuthenticatedCaller, TokenKind};
 use coordination::roles::Role;
 use form_urlencoded::{Serializer, byte_serialize};
 use host::entropy::secret;
@@ -53,22 +52,16 @@ impl LoginAttempt {
 }
 
 impl ApiState {
-    /// Returns the issuer and this API's client ID.
-    ///
-    /// # Errors
-    /// Returns 404 if OIDC sign-in is not configured.
+    /// Returns the issuer and this API's client ID, or 404 if OIDC sign-in is not configured.
     pub fn oidc_client(&self) -> Result<(&Arc<Issuer>, &str), Problem> {
         let issuer = self.issuer.as_ref();
-        issuer.and_then(|issuer| Some((issuer, issuer.settings.client_id.as_deref()?))).ok_or_else(
-            || {
-                let detail = "nobody signs in through an issuer here; `client_id` under \
-                              [api.openid] has it so";
-                Problem::new(StatusCode::NOT_FOUND, detail)
-            },
-        )
+        let client =
+            issuer.and_then(|issuer| Some((issuer, issuer.settings.client_id.as_deref()?)));
+        let detail =
+            "nobody signs in through an issuer here; `client_id` under [api.openid] has it so";
+        client.ok_or_else(|| Problem::not_found(detail))
     }
 
-    /// Returns the name of the cookie that holds a login attempt's secret.
     pub fn login_cookie_name(&self) -> String {
         format!("{}-openid", self.cookie)
     }
@@ -77,8 +70,7 @@ impl ApiState {
     fn redirect_uri(&self, settings: &OidcConfig, headers: &HeaderMap) -> String {
         let host = headers.get(HOST).and_then(|host| host.to_str().ok()).unwrap_or_default();
         let scheme = if self.secure { "https" } else { "http" };
-        let from_host = || format!("{scheme}://{host}");
-        let url = settings.url.clone().unwrap_or_else(from_host);
+        let url = settings.url.clone().unwrap_or_else(|| format!("{scheme}://{host}"));
         format!("{}/sign-in", url.trim_end_matches('/'))
     }
 }
@@ -94,10 +86,7 @@ impl ApiState {
     responses((status = 303, description = "To the issuer.")),
     extensions(("x-permission" = json!("none"))),
 )]
-pub async fn begin(
-    State(api): State<Arc<ApiState>>,
-    headers: HeaderMap,
-) -> Result<impl IntoResponse, Problem> {
+pub async fn begin(api: SharedState, headers: HeaderMap) -> Result<impl IntoResponse, Problem> {
     let (issuer, client) = api.oidc_client()?;
     issuer.ensure_loaded().await;
     let Some(endpoint) = issuer.discovery()?.authorization_endpoint else {
@@ -122,11 +111,7 @@ pub async fn begin(
 }
 
 fn issuer_unavailable(reason: &str) -> Problem {
-    Problem::new(StatusCode::SERVICE_UNAVAILABLE, format!("the issuer cannot help now: {reason}"))
-}
-
-fn unauthorized(detail: &str) -> Problem {
-    Problem::new(StatusCode::UNAUTHORIZED, detail)
+    Problem::unavailable(format!("the issuer cannot help now: {reason}"))
 }
 
 /// Exchanges an authorization code, creates or updates the user, and returns a new session for the
@@ -146,7 +131,9 @@ pub async fn complete_login(
     let Some(LoginAttempt { nonce, verifier, .. }) =
         attempt.filter(|attempt| attempt.state == state)
     else {
-        return Err(unauthorized("this browser did not begin this, or long ago: begin again"));
+        return Err(Problem::unauthorized(
+            "this browser did not begin this, or long ago: begin again",
+        ));
     };
     issuer.exchange_limiter.acquire("")?;
     issuer.ensure_loaded().await;
@@ -161,7 +148,7 @@ pub async fn complete_login(
         }
         Ok(Err(Error::Refused(status, error_code))) if status < 500 => {
             tracing::warn!("issuer {}: a code: {status} {error_code}", issuer.settings.issuer);
-            return Err(unauthorized(
+            return Err(Problem::unauthorized(
                 "the issuer did not take the code, which counts once: begin again",
             ));
         }
@@ -170,7 +157,9 @@ pub async fn complete_login(
     };
     let is_for_other_client = claims.get("azp").is_some_and(|azp| azp != client);
     if claims["nonce"] != *nonce || is_for_other_client {
-        return Err(unauthorized("the issuer's answer belongs to another sign-in: begin again"));
+        return Err(Problem::unauthorized(
+            "the issuer's answer belongs to another sign-in: begin again",
+        ));
     }
     // Some issuers report groups only through the UserInfo endpoint.
     if let Some(Value::Object(user_info)) =
@@ -179,36 +168,24 @@ pub async fn complete_login(
     {
         user_info.into_iter().for_each(|(name, value)| _ = claims.entry(name).or_insert(value));
     }
-    let (caller, existing) = api.control.read(|log| {
+    let (caller, current_role, current_regions) = api.control.read(|log| {
         let caller = issuer.resolve_caller(&claims, log.access())?;
-        let existing = log.access().users().get(&caller.name).map(|person| person.role);
+        let role = log.access().users().get(&caller.name).map(|user| user.role);
         let regions = log.region_scopes().for_user(&caller.name);
-        Ok::<_, Problem>((caller, (existing, regions)))
+        Ok::<_, Problem>((caller, role, regions))
     })??;
-    let (name, role, regions, now) =
-        (caller.name.clone(), caller.role, caller.regions.clone(), api.clock.wall());
-    let person = match existing {
-        (Some(current_role), current_regions)
-            if (current_role, &current_regions) == (role, &regions) =>
-        {
-            None
-        }
+    let AuthenticatedCaller { name: user, role, regions, .. } = caller;
+    if current_role != Some(role) || current_regions != regions {
+        let (name, now) = (user.clone(), api.clock.wall());
         // Prefer the command that nodes on the previous release can also read.
-        (_, current_regions) if current_regions.is_empty() && regions.is_empty() => {
-            Some(Command::PutPerson { name, role, locked: false, now })
-        }
-        _ => Some(Command::PutPersonIn { name, role, regions, locked: None, now }),
-    };
-    if let Some(person) = person {
-        api.control.propose(person).await?;
+        let command = if current_regions.is_empty() && regions.is_empty() {
+            Command::PutPerson { name, role, locked: false, now }
+        } else {
+            Command::PutPersonIn { name, role, regions, locked: None, now }
+        };
+        api.control.propose(command).await?;
     }
-    Ok(issue_token(
-        TokenKind::Session,
-        &caller.name,
-        Role::Viewer,
-        &caller.name,
-        OIDC_SESSION_TTL_SECS,
-    ))
+    Ok(issue_token(TokenKind::Session, &user, Role::Viewer, &user, OIDC_SESSION_TTL_SECS))
 }
 
 /// Exchanges an authorization code. Returns the ID token and, if available, the UserInfo claims.

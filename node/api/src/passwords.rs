@@ -4,7 +4,6 @@ use super::problem::Problem;
 use actors::ports::ThreadMode;
 use argon2::Argon2;
 use argon2::password_hash::{PasswordHasher as _, PasswordVerifier as _};
-use axum::http::StatusCode;
 use domain::Text;
 use host::entropy::random_bytes;
 use std::ops::RangeInclusive;
@@ -23,17 +22,11 @@ const DUMMY_HASH: &str = "$argon2id$v=19$m=19456,t=2,p=1$AAAAAAAAAAAAAAAAAAAAAA\
                       $AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA";
 
 /// Hashes and verifies passwords on blocking threads, with bounded concurrency.
-pub struct PasswordService {
-    permits: Arc<Semaphore>,
-    threads: ThreadMode,
-}
+pub struct PasswordService(Arc<Semaphore>);
 
 impl Default for PasswordService {
     fn default() -> Self {
-        Self {
-            permits: Arc::new(Semaphore::new(MAX_CONCURRENT_HASHES)),
-            threads: ThreadMode::default(),
-        }
+        Self(Arc::new(Semaphore::new(MAX_CONCURRENT_HASHES)))
     }
 }
 
@@ -45,21 +38,16 @@ impl PasswordService {
     pub async fn hash(&self, password: String) -> Result<Text, Problem> {
         if !PASSWORD_LENGTHS.contains(&password.chars().count()) {
             let (min, max) = (PASSWORD_LENGTHS.start(), PASSWORD_LENGTHS.end());
-            let detail = format!("a password has {min} to {max} characters");
-            return Err(Problem::new(StatusCode::UNPROCESSABLE_ENTITY, detail));
+            return Err(Problem::invalid(format!("a password has {min} to {max} characters")));
         }
         let hash = self.run_blocking(move || {
             let salt = random_bytes();
             let hash = Argon2::default().hash_password_with_salt(password.as_bytes(), &salt[..16]);
             hash.map(|hash| Text::from(hash.to_string())).map_err(|error| error.to_string())
         });
-        hash.await?.map_err(|error| Problem::new(StatusCode::INTERNAL_SERVER_ERROR, error))
+        hash.await?.map_err(Problem::internal)
     }
 
-    /// Returns whether `password` matches `hash`.
-    ///
-    /// # Errors
-    /// Returns 503 if the node is shutting down.
     pub async fn verify(&self, password: String, hash: Option<Text>) -> Result<bool, Problem> {
         self.run_blocking(move || {
             let expected = hash.as_deref().unwrap_or(DUMMY_HASH);
@@ -73,14 +61,10 @@ impl PasswordService {
         &self,
         job: impl FnOnce() -> T + Send + 'static,
     ) -> Result<T, Problem> {
-        let shutting_down =
-            |_| Problem::new(StatusCode::SERVICE_UNAVAILABLE, "this node is about to end");
-        let permit = Arc::clone(&self.permits)
-            .acquire_owned()
-            .await
-            .map_err(|error| shutting_down(error.to_string()))?;
+        let shutting_down = || Problem::unavailable("this node is about to end");
+        let permit = Arc::clone(&self.0).acquire_owned().await.map_err(|_| shutting_down())?;
         // The job outlives a cancelled caller, so it holds the permit itself.
-        let result = self.threads.run_blocking(move || (job(), permit).0).await;
-        result.map_err(|error| shutting_down(error.to_string()))
+        let result = ThreadMode::default().run_blocking(move || (job(), permit).0).await;
+        result.map_err(|_| shutting_down())
     }
 }

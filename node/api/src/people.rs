@@ -3,9 +3,9 @@
 use super::body::Object;
 use super::limits::{KEY_DAYS, LINK_TTL_SECS, SECS_PER_DAY};
 use super::problem::Problem;
-use super::{ApiState, sign_in_path};
+use super::{SharedState, sign_in_path};
 use admin::{find_token, issue_token, region_set};
-use axum::extract::{Path, State};
+use axum::extract::Path;
 use axum::http::StatusCode;
 use axum::{Extension, Json};
 use coordination::control_log::access::{
@@ -16,7 +16,6 @@ use coordination::roles::Role;
 use domain::Text;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
-use std::sync::Arc;
 use text::time;
 use utoipa::ToSchema;
 
@@ -177,13 +176,9 @@ impl KeyView {
     responses((status = 200, description = "All who may sign in.", body = [UserView])),
     extensions(("x-permission" = json!("*:read"))),
 )]
-pub async fn people(State(api): State<Arc<ApiState>>) -> Result<Json<Vec<UserView>>, Problem> {
+pub async fn people(api: SharedState) -> Result<Json<Vec<UserView>>, Problem> {
     let all = api.control.read(|log| {
-        log.access()
-            .users()
-            .iter()
-            .map(|person| UserView::new(person, log.region_scopes()))
-            .collect()
+        log.access().users().iter().map(|user| UserView::new(user, log.region_scopes())).collect()
     });
     Ok(Json(all?))
 }
@@ -199,19 +194,18 @@ pub async fn people(State(api): State<Arc<ApiState>>) -> Result<Json<Vec<UserVie
     extensions(("x-permission" = json!("people:write"))),
 )]
 pub async fn change_person(
-    State(api): State<Arc<ApiState>>,
+    api: SharedState,
     Path(name): Path<String>,
     Json(Object(request)): Json<Object<UpdateUserRequest>>,
 ) -> Result<StatusCode, Problem> {
     if !api.control.read(|log| log.access().users().contains_key(&*name))? {
         let detail = format!("nobody is called {name}; `POST /api/v1/links` invites people");
-        return Err(Problem::new(StatusCode::NOT_FOUND, detail));
+        return Err(Problem::not_found(detail));
     }
     let unrestricted = request.regions.as_ref().is_none_or(Vec::is_empty);
     let remains_admin = !request.locked && request.role == Role::Admin && unrestricted;
-    if !remains_admin && api.control.read(|log| is_last_admin(log, &name))? {
-        let detail = format!("{name} is the only administrator: make another one first");
-        return Err(Problem::new(StatusCode::CONFLICT, detail));
+    if !remains_admin {
+        api.control.read(|log| protect_last_admin(log, &name))??;
     }
     let (name, now) = (name.into(), api.clock.wall());
     let UpdateUserRequest { role, locked, regions } = request;
@@ -223,12 +217,16 @@ pub async fn change_person(
     Ok(StatusCode::NO_CONTENT)
 }
 
-/// Returns whether `name` is the only enabled administrator that is not limited to regions.
-fn is_last_admin(log: &ControlLog, name: &str) -> bool {
+/// Returns 409 if `name` is the only enabled administrator that is not limited to regions.
+fn protect_last_admin(log: &ControlLog, name: &str) -> Result<(), Problem> {
     let people = log.access().users().iter();
     let admins = people.filter(|(_, user)| user.role == Role::Admin && !user.locked);
     let unrestricted = admins.filter(|(name, _)| log.region_scopes().for_user(name).is_empty());
-    unrestricted.map(|(name, _)| &**name).eq([name])
+    if unrestricted.map(|(name, _)| &**name).eq([name]) {
+        let detail = format!("{name} is the only administrator: make another one first");
+        return Err(Problem::conflict(detail));
+    }
+    Ok(())
 }
 
 /// Remove a user
@@ -241,13 +239,10 @@ fn is_last_admin(log: &ControlLog, name: &str) -> bool {
     extensions(("x-permission" = json!("people:write"))),
 )]
 pub async fn remove_person(
-    State(api): State<Arc<ApiState>>,
+    api: SharedState,
     Path(name): Path<String>,
 ) -> Result<StatusCode, Problem> {
-    if api.control.read(|log| is_last_admin(log, &name))? {
-        let detail = format!("{name} is the only administrator: make another one first");
-        return Err(Problem::new(StatusCode::CONFLICT, detail));
-    }
+    api.control.read(|log| protect_last_admin(log, &name))??;
     api.control.propose(Command::RemovePerson(name.into())).await?;
     Ok(StatusCode::NO_CONTENT)
 }
@@ -265,7 +260,7 @@ pub async fn remove_person(
     extensions(("x-permission" = json!("people:write"))),
 )]
 pub async fn invite(
-    State(api): State<Arc<ApiState>>,
+    api: SharedState,
     Extension(caller): Extension<AuthenticatedCaller>,
     Json(Object(request)): Json<Object<InviteRequest>>,
 ) -> Result<(StatusCode, Json<InviteResponse>), Problem> {
@@ -285,7 +280,7 @@ pub async fn invite(
     responses((status = 200, description = "All keys, without their secrets.", body = [KeyView])),
     extensions(("x-permission" = json!("*:read"))),
 )]
-pub async fn keys(State(api): State<Arc<ApiState>>) -> Result<Json<Vec<KeyView>>, Problem> {
+pub async fn keys(api: SharedState) -> Result<Json<Vec<KeyView>>, Problem> {
     let all = api.control.read(|log| {
         let keys = log.access().tokens().iter().filter(|(_, token)| token.kind == TokenKind::Key);
         keys.map(|key| KeyView::new(key, log.region_scopes())).collect()
@@ -304,14 +299,13 @@ pub async fn keys(State(api): State<Arc<ApiState>>) -> Result<Json<Vec<KeyView>>
     extensions(("x-permission" = json!("people:write"))),
 )]
 pub async fn make_key(
-    State(api): State<Arc<ApiState>>,
+    api: SharedState,
     Extension(caller): Extension<AuthenticatedCaller>,
     Json(Object(request)): Json<Object<CreateKeyRequest>>,
 ) -> Result<(StatusCode, Json<CreateKeyResponse>), Problem> {
     if !KEY_DAYS.contains(&request.days) {
         let (min, max) = (KEY_DAYS.start(), KEY_DAYS.end());
-        let detail = format!("a key holds for {min} to {max} days");
-        return Err(Problem::new(StatusCode::UNPROCESSABLE_ENTITY, detail));
+        return Err(Problem::invalid(format!("a key holds for {min} to {max} days")));
     }
     let seconds = f64::from(request.days) * SECS_PER_DAY;
     let issued = issue_token(TokenKind::Key, &request.name, request.role, &caller.name, seconds)
@@ -330,10 +324,7 @@ pub async fn make_key(
     responses((status = 204, description = "It counts no more.")),
     extensions(("x-permission" = json!("people:write"))),
 )]
-pub async fn revoke_key(
-    State(api): State<Arc<ApiState>>,
-    Path(id): Path<String>,
-) -> Result<StatusCode, Problem> {
+pub async fn revoke_key(api: SharedState, Path(id): Path<String>) -> Result<StatusCode, Problem> {
     let (id, _) = api.control.read(|log| find_token(log.access(), &id))??;
     api.control.propose(Command::EndPass(id)).await?;
     Ok(StatusCode::NO_CONTENT)

@@ -8,7 +8,6 @@ use coordination::control_log::Rejection;
 use serde::Serialize;
 use utoipa::ToSchema;
 
-/// The media type of problem details.
 pub const PROBLEM_MEDIA_TYPE: &str = "application/problem+json";
 
 /// An error response in the RFC 9457 format.
@@ -35,15 +34,41 @@ pub struct Problem {
 }
 
 impl Problem {
-    pub fn new(status: StatusCode, detail: impl Into<String>) -> Self {
-        let title = status.canonical_reason().unwrap_or("Error");
-        Self {
-            kind: "about:blank",
-            title,
-            status: status.as_u16(),
-            detail: detail.into(),
-            retry_after_secs: 1,
-        }
+    pub fn new(status: StatusCode, detail: impl ToString) -> Self {
+        let (title, detail) = (status.canonical_reason().unwrap_or("Error"), detail.to_string());
+        Self { kind: "about:blank", title, status: status.as_u16(), detail, retry_after_secs: 1 }
+    }
+
+    pub fn bad_request(detail: impl ToString) -> Self {
+        Self::new(StatusCode::BAD_REQUEST, detail)
+    }
+
+    pub fn unauthorized(detail: impl ToString) -> Self {
+        Self::new(StatusCode::UNAUTHORIZED, detail)
+    }
+
+    pub fn forbidden(detail: impl ToString) -> Self {
+        Self::new(StatusCode::FORBIDDEN, detail)
+    }
+
+    pub fn not_found(detail: impl ToString) -> Self {
+        Self::new(StatusCode::NOT_FOUND, detail)
+    }
+
+    pub fn conflict(detail: impl ToString) -> Self {
+        Self::new(StatusCode::CONFLICT, detail)
+    }
+
+    pub fn invalid(detail: impl ToString) -> Self {
+        Self::new(StatusCode::UNPROCESSABLE_ENTITY, detail)
+    }
+
+    pub fn internal(detail: impl ToString) -> Self {
+        Self::new(StatusCode::INTERNAL_SERVER_ERROR, detail)
+    }
+
+    pub fn unavailable(detail: impl ToString) -> Self {
+        Self::new(StatusCode::SERVICE_UNAVAILABLE, detail)
     }
 
     /// Sets the `Retry-After` value, which is sent with 429 and 503.
@@ -80,7 +105,7 @@ impl From<Error> for Problem {
 /// Converts an error, mapping a node's rejection of the input to 422 instead of 409.
 pub fn unprocessable(error: Error) -> Problem {
     match error {
-        Error::Declined(reason) => Problem::new(StatusCode::UNPROCESSABLE_ENTITY, reason),
+        Error::Declined(reason) => Problem::invalid(reason),
         other => other.into(),
     }
 }

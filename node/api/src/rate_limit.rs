@@ -23,10 +23,7 @@ impl RateLimiter {
         Self { clock, per_second, burst, buckets: Mutex::default() }
     }
 
-    /// Takes one token from the bucket of `key`.
-    ///
-    /// # Errors
-    /// Returns 429 if the bucket is empty.
+    /// Takes one token from the bucket of `key`, or returns 429 if it is empty.
     pub fn acquire(&self, key: &str) -> Result<(), Problem> {
         let now = self.clock.now();
         let refilled = |(tokens, updated_at): (f64, Duration)| {

@@ -2,7 +2,6 @@
 
 use super::ApiState;
 use super::problem::Problem;
-use axum::http::StatusCode;
 use coordination::control_log::ControlLog;
 use coordination::control_log::access::AuthenticatedCaller;
 use coordination::roles::{Permission, Resource};
@@ -10,10 +9,7 @@ use domain::Text;
 use serde_json::Value;
 
 impl ApiState {
-    /// Checks that a write stays within the caller's regions.
-    ///
-    /// # Errors
-    /// Returns 403 if it does not.
+    /// Returns 403 unless a write stays within the caller's regions.
     pub fn check_region_scope(
         &self,
         caller: &AuthenticatedCaller,
@@ -29,7 +25,7 @@ impl ApiState {
         let (name, regions) = (&caller.name, &caller.regions);
         let regions = regions.iter().map(|region| &**region).collect::<Vec<_>>().join(", ");
         let detail = format!("{name} has {permission} in {regions} alone: this reaches further");
-        Err(Problem::new(StatusCode::FORBIDDEN, detail))
+        Err(Problem::forbidden(detail))
     }
 }
 

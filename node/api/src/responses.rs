@@ -1,9 +1,9 @@
 //! Endpoints for playbook runs.
 
-use super::ApiState;
+use super::SharedState;
 use super::problem::{Problem, unprocessable};
 use admin::Error;
-use axum::extract::{Path, Query, State};
+use axum::extract::{Path, Query};
 use axum::http::StatusCode;
 use axum::{Extension, Json};
 use coordination::control_log::access::AuthenticatedCaller;
@@ -13,7 +13,6 @@ use respond::message::{
 };
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
-use std::sync::Arc;
 use text::visible;
 use utoipa::{IntoParams, ToSchema};
 
@@ -84,7 +83,7 @@ pub struct ProposalQuery {
     responses((status = 200, description = "The latest first.", body = RunList)),
     extensions(("x-permission" = json!("*:read"))),
 )]
-pub async fn runs(State(api): State<Arc<ApiState>>) -> Result<Json<RunList>, Problem> {
+pub async fn runs(api: SharedState) -> Result<Json<RunList>, Problem> {
     Ok(Json(RunList { runs: api.cluster()?.runs().await? }))
 }
 
@@ -100,12 +99,11 @@ pub async fn runs(State(api): State<Arc<ApiState>>) -> Result<Json<RunList>, Pro
     extensions(("x-permission" = json!("*:read"))),
 )]
 pub async fn proposals(
-    State(api): State<Arc<ApiState>>,
+    api: SharedState,
     Query(query): Query<ProposalQuery>,
 ) -> Result<Json<ProposalList>, Problem> {
-    Ok(Json(ProposalList {
-        proposals: api.cluster()?.proposals(&query.finding).await.map_err(not_found)?,
-    }))
+    let proposals = api.cluster()?.proposals(&query.finding).await.map_err(not_found)?;
+    Ok(Json(ProposalList { proposals }))
 }
 
 /// Dry-run a playbook
@@ -120,7 +118,7 @@ pub async fn proposals(
     extensions(("x-permission" = json!("approvals:write"))),
 )]
 pub async fn plan(
-    State(api): State<Arc<ApiState>>,
+    api: SharedState,
     Json(request): Json<StartRunRequest>,
 ) -> Result<Json<PlaybookPlan>, Problem> {
     api.cluster()?.plan_run(request).await.map(Json).map_err(unprocessable)
@@ -139,7 +137,7 @@ pub async fn plan(
     extensions(("x-permission" = json!("playbooks:write"))),
 )]
 pub async fn replay_playbook(
-    State(api): State<Arc<ApiState>>,
+    api: SharedState,
     Json(replay): Json<ReplayRequest>,
 ) -> Result<Json<ReplayReport>, Problem> {
     api.cluster()?.replay_playbook(replay).await.map(Json).map_err(unprocessable)
@@ -155,7 +153,7 @@ pub async fn replay_playbook(
     extensions(("x-permission" = json!("approvals:write"))),
 )]
 pub async fn begin_run(
-    State(api): State<Arc<ApiState>>,
+    api: SharedState,
     Extension(caller): Extension<AuthenticatedCaller>,
     Json(request): Json<StartRunRequest>,
 ) -> Result<(StatusCode, Json<StartRunResponse>), Problem> {
@@ -173,7 +171,7 @@ pub async fn begin_run(
     extensions(("x-permission" = json!("approvals:write"))),
 )]
 pub async fn stop_all(
-    State(api): State<Arc<ApiState>>,
+    api: SharedState,
     Json(request): Json<EmergencyStopRequest>,
 ) -> Result<StatusCode, Problem> {
     api.cluster()?.stop_responses(request.stopped).await?;
@@ -191,10 +189,7 @@ pub async fn stop_all(
     responses((status = 200, description = "The run.", body = RunDetail)),
     extensions(("x-permission" = json!("*:read"))),
 )]
-pub async fn run(
-    State(api): State<Arc<ApiState>>,
-    Path(id): Path<String>,
-) -> Result<Json<RunDetail>, Problem> {
+pub async fn run(api: SharedState, Path(id): Path<String>) -> Result<Json<RunDetail>, Problem> {
     api.cluster()?.get_run(&id).await.map(Json).map_err(not_found)
 }
 
@@ -209,7 +204,7 @@ pub async fn run(
     extensions(("x-permission" = json!("approvals:write"))),
 )]
 pub async fn answer(
-    State(api): State<Arc<ApiState>>,
+    api: SharedState,
     Extension(caller): Extension<AuthenticatedCaller>,
     Path(id): Path<String>,
     Json(reply): Json<AnswerRequest>,
@@ -230,7 +225,7 @@ pub async fn answer(
     extensions(("x-permission" = json!("approvals:write"))),
 )]
 pub async fn undo(
-    State(api): State<Arc<ApiState>>,
+    api: SharedState,
     Extension(caller): Extension<AuthenticatedCaller>,
     Path(id): Path<String>,
 ) -> Result<StatusCode, Problem> {
@@ -241,7 +236,7 @@ pub async fn undo(
 /// Converts an error, mapping a node's rejection to 404 because it means an unknown run or finding.
 fn not_found(error: Error) -> Problem {
     match error {
-        Error::Declined(reason) => Problem::new(StatusCode::NOT_FOUND, reason),
+        Error::Declined(reason) => Problem::not_found(reason),
         other => other.into(),
     }
 }

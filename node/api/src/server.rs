@@ -50,13 +50,9 @@ impl ConnectionTable {
         }
         // Either an old connection is closed, or the new one.
         losses.record(Loss::ApiConnectionDropped, 1);
-        let evictable =
-            self.0.iter().position(|(authenticated, _)| !authenticated.0.load(Ordering::Relaxed));
-        if let Some((_, task)) = evictable.and_then(|index| self.0.remove(index)) {
-            task.abort();
-            return true;
-        }
-        false
+        let index = self.0.iter().position(|(flag, _)| !flag.0.load(Ordering::Relaxed));
+        let evicted = index.and_then(|index| self.0.remove(index));
+        evicted.inspect(|(_, task)| task.abort()).is_some()
     }
 }
 
@@ -97,7 +93,6 @@ async fn wait_for_shutdown(shutdown: &mut watch::Receiver<bool>) {
     let _dropped = shutdown.wait_for(|shutdown| *shutdown).await.is_err();
 }
 
-/// Serves one connection until it closes.
 async fn serve_connection(
     stream: BoxStream,
     tls: Option<TlsAcceptor>,

@@ -4,9 +4,8 @@ use super::body::Object;
 use super::guard::{build_cookie, extract_secret};
 use super::limits::{OIDC_SESSION_TTL_SECS, SESSION_TTL_SECS};
 use super::problem::Problem;
-use super::{ApiState, openid, tokens};
+use super::{SharedState, openid, tokens};
 use admin::{IssuedToken, issue_token};
-use axum::extract::State;
 use axum::http::StatusCode;
 use axum::http::header::{HeaderMap, SET_COOKIE};
 use axum::response::{AppendHeaders, IntoResponse};
@@ -16,7 +15,6 @@ use coordination::control_log::{Command, ControlLog};
 use coordination::roles::{Permission, Role};
 use domain::{Text, Timestamp};
 use serde::{Deserialize, Serialize};
-use std::sync::Arc;
 use utoipa::ToSchema;
 
 /// Sign-in credentials.
@@ -111,7 +109,7 @@ fn current_user(caller: &AuthenticatedCaller) -> CurrentUser {
     extensions(("x-permission" = json!("none"))),
 )]
 pub async fn sign_in(
-    State(api): State<Arc<ApiState>>,
+    api: SharedState,
     headers: HeaderMap,
     Json(Object(credentials)): Json<Object<SignInRequest>>,
 ) -> Result<impl IntoResponse, Problem> {
@@ -136,8 +134,7 @@ pub async fn sign_in(
                 person.password.clone().filter(|_| !person.locked)
             })?;
             if !api.passwords.verify(password, hash).await? {
-                let detail = "there is no such person with this password";
-                return Err(Problem::new(StatusCode::UNAUTHORIZED, detail));
+                return Err(Problem::unauthorized("there is no such person with this password"));
             }
             let session =
                 issue_token(TokenKind::Session, &name, Role::Viewer, BY_PASSWORD, SESSION_TTL_SECS);
@@ -165,20 +162,18 @@ pub async fn sign_in(
     extensions(("x-permission" = json!("me:write"))),
 )]
 pub async fn sign_out(
-    State(api): State<Arc<ApiState>>,
+    api: SharedState,
     Extension(caller): Extension<AuthenticatedCaller>,
     headers: HeaderMap,
 ) -> Result<impl IntoResponse, Problem> {
     let secret = extract_secret(&headers, &api.cookie).unwrap_or_default();
     if caller.kind != Some(TokenKind::Session) {
         let detail = "only browsers have sessions; `DELETE /api/v1/keys/{id}` revokes a key";
-        return Err(Problem::new(StatusCode::CONFLICT, detail));
+        return Err(Problem::conflict(detail));
     }
     api.control.propose(Command::EndPass(TokenId::from_secret(secret.as_bytes()))).await?;
-    Ok((
-        StatusCode::NO_CONTENT,
-        AppendHeaders([(SET_COOKIE, build_cookie(&api, &api.cookie, "", 0.0))]),
-    ))
+    let cookie = build_cookie(&api, &api.cookie, "", 0.0);
+    Ok((StatusCode::NO_CONTENT, AppendHeaders([(SET_COOKIE, cookie)])))
 }
 
 /// Get the current user
@@ -206,18 +201,17 @@ pub async fn who(Extension(caller): Extension<AuthenticatedCaller>) -> Json<Curr
     extensions(("x-permission" = json!("me:write"))),
 )]
 pub async fn set_password(
-    State(api): State<Arc<ApiState>>,
+    api: SharedState,
     Extension(caller): Extension<AuthenticatedCaller>,
     headers: HeaderMap,
     Json(Object(request)): Json<Object<Password>>,
 ) -> Result<StatusCode, Problem> {
     if caller.kind != Some(TokenKind::Session) {
-        let detail = "only who is signed in by a browser sets a password";
-        return Err(Problem::new(StatusCode::CONFLICT, detail));
+        return Err(Problem::conflict("only who is signed in by a browser sets a password"));
     }
     if tokens::is_oidc_user(&caller.name) {
         let detail = "the issuer has your password: with one here, you would stay when you left it";
-        return Err(Problem::new(StatusCode::CONFLICT, detail));
+        return Err(Problem::conflict(detail));
     }
     let keep =
         extract_secret(&headers, &api.cookie).map(|secret| TokenId::from_secret(secret.as_bytes()));
@@ -227,7 +221,7 @@ pub async fn set_password(
         if !api.passwords.verify(request.current_password.unwrap_or_default(), required).await? {
             let detail = "the current password is missing or wrong. If you forgot it, ask an \
                           administrator for a new sign-in link";
-            return Err(Problem::new(StatusCode::FORBIDDEN, detail));
+            return Err(Problem::forbidden(detail));
         }
     }
     let (name, hash) = (caller.name, api.passwords.hash(request.password).await?);

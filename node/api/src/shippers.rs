@@ -4,13 +4,12 @@
 mod bulk;
 mod hec;
 
-use super::ApiState;
+use super::SharedState;
 use super::logs::parse_failure;
 use super::problem::Problem;
 use super::upload::Upload;
 use axum::Json;
-use axum::extract::{Path, State};
-use axum::http::StatusCode;
+use axum::extract::Path;
 use axum::http::header::{AUTHORIZATION, HeaderMap, HeaderValue};
 use axum::response::{IntoResponse, Response};
 use base64::Engine as _;
@@ -18,7 +17,6 @@ use base64::engine::general_purpose::STANDARD;
 use datapath::accounting::RejectReason;
 use datapath::message::Durability;
 use serde::Serialize;
-use std::sync::Arc;
 use utoipa::ToSchema;
 
 /// Rewrites the `Authorization` schemes that shippers use to `Bearer KEY`. Accepts `Splunk KEY`,
@@ -164,13 +162,13 @@ pub struct BulkResponse {
     extensions(("x-permission" = json!("events:write"))),
 )]
 pub async fn take_documents(
-    State(api): State<Arc<ApiState>>,
+    api: SharedState,
     mut upload: Upload,
 ) -> Result<Json<BulkResponse>, Problem> {
     let started = api.clock.now();
     let actions = upload.convert(bulk::to_lines).await?;
     let bulk::BulkActions { mut items, ids } =
-        actions.map_err(|detail| upload.refuse(Problem::new(StatusCode::BAD_REQUEST, detail)))?;
+        actions.map_err(|detail| upload.refuse(Problem::bad_request(detail)))?;
     upload.key = upload.key.take().or(ids.map(|hash| hash.as_bytes().to_vec()));
     let mut invalid = items.iter().filter_map(|item| item.error.as_ref());
     let (count, example) = (invalid.clone().count() as u64, invalid.next().cloned());
@@ -198,7 +196,7 @@ pub async fn take_documents(
     extensions(("x-permission" = json!("events:write"))),
 )]
 pub async fn take_documents_of(
-    api: State<Arc<ApiState>>,
+    api: SharedState,
     Path(_): Path<String>,
     upload: Upload,
 ) -> Result<Json<BulkResponse>, Problem> {

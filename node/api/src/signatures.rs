@@ -20,7 +20,6 @@ static PROVIDER: CryptoProvider = CryptoProvider {
     key_utils: KeyUtils::new_unimplemented(),
 };
 
-/// Installs the provider for this process.
 pub fn install() {
     // Fails harmlessly if another API instance has already installed it.
     let _already_installed = PROVIDER.install_default().is_err();
@@ -58,11 +57,8 @@ impl Verifier<Vec<u8>> for RingVerifier {
                 verify_with(&ECDSA_P256_SHA256_FIXED, key)
             }
             (Algorithm::RS256, DecodingKeyKind::RsaModulusExponent { n, e }) => {
-                RsaPublicKeyComponents { n, e }.verify(
-                    &RSA_PKCS1_2048_8192_SHA256,
-                    message,
-                    signature,
-                )
+                let key = RsaPublicKeyComponents { n, e };
+                key.verify(&RSA_PKCS1_2048_8192_SHA256, message, signature)
             }
             _ => return Err(Error::new()),
         };

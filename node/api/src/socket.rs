@@ -1,27 +1,23 @@
 //! The change stream over WebSocket. One socket multiplexes several channels, each with its own
 //! filter, priority and credit-based flow control.
 
-use super::ApiState;
 use super::events::{StreamCursor, StreamMessage, StreamQuery};
 use super::guard::check_same_origin;
 use super::hub::CLOSED;
 use super::limits::PING_INTERVAL;
 use super::problem::Problem;
-use axum::extract::State;
+use super::{ApiState, SharedState};
 use axum::extract::ws::{Message, WebSocket, WebSocketUpgrade};
 use axum::http::HeaderMap;
 use axum::response::Response;
 use serde::Deserialize;
 use serde_json::json;
 use std::collections::BTreeMap;
-use std::sync::Arc;
 use std::time::Duration;
 use tokio::time::{sleep, timeout};
 
-/// The most channels on one socket.
 const MAX_CHANNELS: usize = 32;
 
-/// The size limit for a client message.
 const MAX_MESSAGE_BYTES: usize = 4 << 10;
 
 /// A client that accepts no data for this long is disconnected.
@@ -35,8 +31,7 @@ enum ClientMessage {
     Subscribe {
         channel: String,
         /// The same filter as the query of `/api/v1/events`.
-        #[serde(default)]
-        #[serde(rename = "wants")]
+        #[serde(default, rename = "wants")]
         filter: StreamQuery,
         /// Channels with a higher priority are served first.
         #[serde(default)]
@@ -78,7 +73,7 @@ struct Subscription {
     extensions(("x-permission" = json!("*:read"))),
 )]
 pub async fn socket(
-    State(api): State<Arc<ApiState>>,
+    api: SharedState,
     headers: HeaderMap,
     upgrade: WebSocketUpgrade,
 ) -> Result<Response, Problem> {
@@ -159,9 +154,8 @@ fn handle_message(
         }
         ClientMessage::Unsubscribe { channel } => drop(channels.remove(&channel)),
         ClientMessage::Credit { channel, more } => {
-            let subscription = channels.get_mut(&channel);
-            let subscription =
-                subscription.ok_or_else(|| format!("there is no channel {channel:?}"))?;
+            let unknown = || format!("there is no channel {channel:?}");
+            let subscription = channels.get_mut(&channel).ok_or_else(unknown)?;
             subscription.credit = subscription.credit.map(|credit| credit.saturating_add(more));
         }
     }

@@ -6,7 +6,6 @@ use super::problem::Problem;
 use super::signatures::ACCEPTED_ALGORITHMS;
 use admin::api_config::GroupMapping;
 use admin::region_set;
-use axum::http::StatusCode;
 use coordination::control_log::AccessControl;
 use coordination::control_log::access::AuthenticatedCaller;
 use domain::Text;
@@ -17,7 +16,6 @@ use serde_json::Value;
 /// The required claims, in addition to `iat`.
 const REQUIRED_CLAIMS: [&str; 4] = ["iss", "sub", "aud", "exp"];
 
-/// The tolerated clock skew.
 const MAX_CLOCK_SKEW_SECS: u64 = 60;
 
 /// The claims used for a display name, in order of preference. They do not establish identity.
@@ -47,11 +45,9 @@ pub fn is_oidc_user(name: &str) -> bool {
 pub fn parse_header(token: &str) -> Result<Header, Problem> {
     let header =
         decode_header(token).ok().filter(|header| ACCEPTED_ALGORITHMS.contains(&header.alg));
-    header.ok_or_else(|| unauthorized("this is no token that is signed by EdDSA, ES256 or RS256"))
-}
-
-fn unauthorized(detail: impl Into<String>) -> Problem {
-    Problem::new(StatusCode::UNAUTHORIZED, detail)
+    header.ok_or_else(|| {
+        Problem::unauthorized("this is no token that is signed by EdDSA, ES256 or RS256")
+    })
 }
 
 impl Issuer {
@@ -69,16 +65,16 @@ impl Issuer {
         // The same keys also sign other token types, such as ID and logout tokens.
         let kind = header.typ.as_deref().unwrap_or("jwt").to_lowercase();
         if !["jwt", "at+jwt"].contains(&kind.trim_start_matches("application/")) {
-            return Err(unauthorized("this is no access token"));
+            return Err(Problem::unauthorized("this is no access token"));
         }
         let Some(audience) = &self.settings.audience else {
-            return Err(unauthorized(
+            return Err(Problem::unauthorized(
                 "no tokens are taken here; `audience` under [api.openid] has it so",
             ));
         };
         let claims = self.verify(token, &header, audience)?;
         if claims.get("cnf").is_some() {
-            return Err(unauthorized(
+            return Err(Problem::unauthorized(
                 "the token counts only with proof of a key, which is not taken here",
             ));
         }
@@ -91,14 +87,15 @@ impl Issuer {
     /// Returns 401 if the token is invalid, and 503 until the issuer's metadata has been fetched.
     pub fn verify(&self, token: &str, header: &Header, audience: &str) -> Result<Value, Problem> {
         self.discovery()?;
-        let key = self.key(header).ok_or_else(|| unauthorized("the issuer has no such key"))?;
+        let key =
+            self.key(header).ok_or_else(|| Problem::unauthorized("the issuer has no such key"))?;
         let mut validation = Validation::new(header.alg);
         validation.set_issuer(&[&self.settings.issuer]);
         validation.set_audience(&[audience]);
         validation.set_required_spec_claims(&REQUIRED_CLAIMS);
         (validation.leeway, validation.validate_nbf) = (MAX_CLOCK_SKEW_SECS, true);
         let claims = decode::<Value>(token, &key, &validation).map_err(|error| {
-            unauthorized(match error.kind() {
+            Problem::unauthorized(match error.kind() {
                 ErrorKind::InvalidSignature => "no key of the issuer made the signature".into(),
                 ErrorKind::ExpiredSignature => "the token has ended: get a new one".into(),
                 ErrorKind::ImmatureSignature => {
@@ -115,7 +112,7 @@ impl Issuer {
         })?;
         let claims = claims.claims;
         if !claims["iat"].is_number() || claims["sub"] == "" {
-            return Err(unauthorized("the token has no `iat` or no `sub`"));
+            return Err(Problem::unauthorized("the token has no `iat` or no `sub`"));
         }
         Ok(claims)
     }
@@ -129,14 +126,14 @@ impl Issuer {
         claims: &Value,
         access: &AccessControl,
     ) -> Result<AuthenticatedCaller, Problem> {
-        let forbidden = |detail: String| Problem::new(StatusCode::FORBIDDEN, detail);
         let name = self.user_name(claims, access);
         if access.users().get(&name).is_some_and(|person| person.locked) {
-            return Err(forbidden(format!("an administrator keeps {name} out")));
+            return Err(Problem::forbidden(format!("an administrator keeps {name} out")));
         }
         let Some(group) = self.find_group(claims) else {
             let claim = &self.settings.claim;
-            return Err(forbidden(format!("{name} is in no group that may come in, by `{claim}`")));
+            let detail = format!("{name} is in no group that may come in, by `{claim}`");
+            return Err(Problem::forbidden(detail));
         };
         let regions = region_set(&group.regions);
         Ok(AuthenticatedCaller { name, role: group.role, kind: None, regions })

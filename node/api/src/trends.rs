@@ -1,18 +1,15 @@
 //! Endpoints for trend analysis and predictions of hourly counts.
 
-use super::ApiState;
+use super::SharedState;
 use super::body::Object;
 use super::limits::{FORECAST_HOURS, MAX_TREND_POINTS};
 use super::problem::Problem;
 use axum::Json;
-use axum::extract::State;
-use axum::http::StatusCode;
 use domain::{EventClass, FindingClass, Timestamp};
 use forecast::trend::Trend;
 use forecast::{Forecast, Measure, Subject};
 use report::forecasting::OutlookQuery;
 use serde::{Deserialize, Serialize};
-use std::sync::Arc;
 use text::time;
 use utoipa::ToSchema;
 
@@ -129,7 +126,7 @@ struct TrendPoint {
     extensions(("x-permission" = json!("*:read"))),
 )]
 pub async fn trends(
-    State(api): State<Arc<ApiState>>,
+    api: SharedState,
     Json(Object(TrendRequest { time_range, categories, granularity })): Json<Object<TrendRequest>>,
 ) -> Result<Json<TrendList>, Problem> {
     let (hours, season) = granularity.bucket_shape();
@@ -139,7 +136,7 @@ pub async fn trends(
     if !(1..=MAX_TREND_POINTS).contains(&steps) {
         let detail =
             format!("timeRange: it has {steps} steps, and may have 1 to {MAX_TREND_POINTS}");
-        return Err(invalid(detail));
+        return Err(Problem::invalid(detail));
     }
     let measures =
         categories.iter().map(|name| parse_measure(name)).collect::<Result<Vec<_>, _>>()?;
@@ -178,36 +175,26 @@ fn point((hour, count): (i64, u64)) -> TrendPoint {
     TrendPoint { time: time(Timestamp::from_micros(hour * 3_600_000_000)), count }
 }
 
-fn invalid(detail: impl Into<String>) -> Problem {
-    Problem::new(StatusCode::UNPROCESSABLE_ENTITY, detail)
-}
-
 fn parse_time(name: &str, text: &str) -> Result<Timestamp, Problem> {
     let time = text.parse::<jiff::Timestamp>().map_err(|_| {
-        invalid(format!("{name}: {text:?} is no time as 2026-12-01T00:00:00Z is one"))
+        Problem::invalid(format!("{name}: {text:?} is no time as 2026-12-01T00:00:00Z is one"))
     })?;
     Ok(Timestamp::from_micros(time.as_microsecond()))
 }
 
 /// Parses a category name.
 fn parse_measure(name: &str) -> Result<Measure, Problem> {
-    let finding_class = || FindingClass::ALL.into_iter().find(|class| class.name() == name);
-    let events = || EventClass::ALL.into_iter().find(|class| class.name() == name);
-    Ok(match name {
-        "threats" => Measure::Findings(None),
-        "attacks" => Measure::Attacks(None),
-        "events" => Measure::Events(None),
-        _ => match finding_class() {
-            Some(class) => Measure::Findings(Some(class)),
-            None => Measure::Events(Some(events().ok_or_else(|| {
-                let classes = FindingClass::ALL.map(FindingClass::name).join(", ");
-                let events = EventClass::ALL.map(EventClass::name).join(", ");
-                invalid(format!(
-                    "nothing is called {name:?}: there are threats, attacks and events; of \
-                     threats {classes}; of events {events}"
-                ))
-            })?)),
-        },
+    let findings = FindingClass::ALL.map(|class| Measure::Findings(Some(class)));
+    let events = EventClass::ALL.map(|class| Measure::Events(Some(class)));
+    let totals = [Measure::Findings(None), Measure::Attacks(None), Measure::Events(None)];
+    let mut all = totals.into_iter().chain(findings).chain(events);
+    all.find(|measure| category(*measure) == name).ok_or_else(|| {
+        let classes = FindingClass::ALL.map(FindingClass::name).join(", ");
+        let events = EventClass::ALL.map(EventClass::name).join(", ");
+        Problem::invalid(format!(
+            "nothing is called {name:?}: there are threats, attacks and events; of threats \
+             {classes}; of events {events}"
+        ))
     })
 }
 
@@ -244,7 +231,7 @@ pub struct Predictions {
 }
 
 /// The prediction for one metric.
-#[derive(Serialize, ToSchema)]
+#[derive(Default, Serialize, ToSchema)]
 struct Prediction {
     /// The metric's name.
     metric: String,
@@ -291,19 +278,19 @@ struct PredictedPoint {
     extensions(("x-permission" = json!("*:read"))),
 )]
 pub async fn predictions(
-    State(api): State<Arc<ApiState>>,
+    api: SharedState,
     Json(Object(request)): Json<Object<PredictionRequest>>,
 ) -> Result<Json<Predictions>, Problem> {
     let PredictionRequest { target_metrics, forecast_period, confidence_level } = request;
     if !FORECAST_HOURS.contains(&forecast_period) {
         let (min, max) = FORECAST_HOURS.into_inner();
-        return Err(invalid(format!("forecastPeriod: {min} to {max} hours")));
+        return Err(Problem::invalid(format!("forecastPeriod: {min} to {max} hours")));
     }
     if !(0.5..=0.99).contains(&confidence_level) {
-        return Err(invalid("confidenceLevel: 0.5 to 0.99"));
+        return Err(Problem::invalid("confidenceLevel: 0.5 to 0.99"));
     }
     if target_metrics.is_empty() {
-        return Err(invalid("targetMetrics: name some, such as threats or scan"));
+        return Err(Problem::invalid("targetMetrics: name some, such as threats or scan"));
     }
     let measures =
         target_metrics.iter().map(|name| parse_measure(name)).collect::<Result<Vec<_>, _>>()?;
@@ -318,18 +305,9 @@ pub async fn predictions(
                 Err("none of it was seen in an hour that ended a quarter of an hour ago".into())
             }
         };
-        predictions.push(match forecast {
-            Ok(forecast) => to_prediction(
-                metric,
-                forecast.truncated(forecast_period as usize),
-                confidence_level,
-            ),
-            Err(reason) => Prediction {
-                metric,
-                methods: Vec::new(),
-                points: Vec::new(),
-                missing: Some(reason),
-            },
+        predictions.push(match forecast.map(|all| all.truncated(forecast_period as usize)) {
+            Ok(forecast) => to_prediction(metric, forecast, confidence_level),
+            Err(reason) => Prediction { metric, missing: Some(reason), ..Prediction::default() },
         });
     }
     Ok(Json(Predictions { predictions }))

@@ -62,7 +62,6 @@ impl Uploads {
         self.gateway.stats().record_error(source, &error);
     }
 
-    /// Creates the state for a node's gateway.
     pub fn new(gateway: Arc<Gateway>, timezones: BTreeMap<String, Timezone>) -> Self {
         let (node_budget, sender_budgets) =
             (Semaphores::new(BUDGET_BYTES), Semaphores::new(BUDGET_BYTES / 2));
@@ -83,7 +82,6 @@ pub struct Upload {
     budget: Option<[OwnedSemaphorePermit; 2]>,
 }
 
-/// Returns the `source` label of a caller's records.
 fn source_name(caller: &AuthenticatedCaller) -> String {
     format!("http:{}", caller.name)
 }
@@ -96,7 +94,7 @@ impl FromRequest<Arc<ApiState>> for Upload {
         let (Some(uploads), Some(caller)) =
             (&api.uploads, parts.extensions.get::<AuthenticatedCaller>())
         else {
-            return Err(Problem::new(StatusCode::NOT_FOUND, "only cluster nodes ingest logs"));
+            return Err(Problem::not_found("only cluster nodes ingest logs"));
         };
         let mut upload = Self {
             records: Vec::new(),
@@ -112,7 +110,6 @@ impl FromRequest<Arc<ApiState>> for Upload {
 }
 
 impl Upload {
-    /// Returns the node's gateway.
     pub fn gateway(&self) -> &Gateway {
         &self.uploads.gateway
     }
@@ -123,7 +120,6 @@ impl Upload {
         problem
     }
 
-    /// Analyzes the records.
     pub async fn submit(
         &self,
         durability: Durability,
@@ -137,7 +133,7 @@ impl Upload {
         };
         outcome.map_err(|error| {
             let detail = format!("the records are not acknowledged, send them again: {error}");
-            Problem::new(StatusCode::SERVICE_UNAVAILABLE, detail)
+            Problem::unavailable(detail)
         })
     }
 
@@ -156,9 +152,8 @@ impl Upload {
         let mut query = form_urlencoded::parse(parts.uri.query().unwrap_or_default().as_bytes());
         if let Some((_, name)) = query.find(|(name, _)| name == "timezone") {
             // A plus sign that was not escaped arrives as a space.
-            let timezone = name.replace(' ', "+").parse();
-            self.timezone =
-                timezone.map_err(|e: String| Problem::new(StatusCode::BAD_REQUEST, e))?;
+            let timezone: Result<_, String> = name.replace(' ', "+").parse();
+            self.timezone = timezone.map_err(Problem::bad_request)?;
         }
         let is_gzip = is_declared_gzip(&parts.headers)?;
         let length = parts.headers.get(CONTENT_LENGTH).and_then(|n| n.to_str().ok()?.parse().ok());
@@ -214,8 +209,7 @@ impl Upload {
 async fn blocking<T: Send + 'static>(
     work: impl FnOnce() -> T + Send + 'static,
 ) -> Result<T, Problem> {
-    let result = tokio::task::spawn_blocking(work).await;
-    result.map_err(|error| Problem::new(StatusCode::INTERNAL_SERVER_ERROR, error.to_string()))
+    tokio::task::spawn_blocking(work).await.map_err(Problem::internal)
 }
 
 fn is_declared_gzip(headers: &HeaderMap) -> Result<bool, Problem> {
@@ -232,9 +226,8 @@ fn is_declared_gzip(headers: &HeaderMap) -> Result<bool, Problem> {
 
 fn gunzip(compressed: &[u8], limit: usize) -> Result<Vec<u8>, Problem> {
     let mut records = Vec::new();
-    MultiGzDecoder::new(compressed).take(limit as u64).read_to_end(&mut records).map_err(|e| {
-        Problem::new(StatusCode::BAD_REQUEST, format!("the body is not valid gzip: {e}"))
-    })?;
+    let read = MultiGzDecoder::new(compressed).take(limit as u64).read_to_end(&mut records);
+    read.map_err(|e| Problem::bad_request(format!("the body is not valid gzip: {e}")))?;
     Ok(records)
 }
 

@@ -110,9 +110,6 @@ impl AuditFile {
     }
 
     /// Returns the number of the last entry, or 0, after truncating a torn final line.
-    ///
-    /// # Errors
-    /// Fails if the file is unreadable or malformed.
     pub fn last_number(&self) -> Result<u64, Error> {
         if !self.0.exists() {
             return Ok(0);
@@ -128,9 +125,6 @@ impl AuditFile {
     }
 
     /// Appends entries and fsyncs them.
-    ///
-    /// # Errors
-    /// Returns [`Error::Io`] if writing fails.
     pub fn append(&self, lines: &[AuditLine]) -> Result<(), Error> {
         let mut text = Vec::new();
         for line in lines {
@@ -144,9 +138,6 @@ impl AuditFile {
 }
 
 /// Reads an audit log file, ignoring a torn final line.
-///
-/// # Errors
-/// Returns [`Error::Io`], or [`Error::Content`] with the line number.
 pub fn read(path: &Path) -> Result<Vec<AuditLine>, Error> {
     let io_error = |error| Error::Io { path: path.to_owned(), error };
     let mut lines = Vec::new();

@@ -33,13 +33,10 @@ const REPLAY_TIMEOUT: Duration = Duration::from_secs(600);
 /// The captured output of a child process: enough for a full replay or an error message.
 const MAX_OUTPUT_BYTES: usize = 64 << 10;
 
-/// The number of final events that a replay prints.
 const REPLAY_EVENTS: &str = "40";
 
-/// The metadata file in a run's directory.
 const INDEX: &str = "run.json";
 
-/// The active run or replay.
 struct ActiveRun {
     number: u32,
     /// The seed being replayed, or `None` for the run itself.
@@ -66,7 +63,6 @@ pub struct ExperimentRunner {
 struct ProcessOutcome {
     /// The reason it was stopped early.
     cut: Option<String>,
-    /// The captured standard error.
     error: String,
 }
 
@@ -142,12 +138,11 @@ impl ExperimentRunner {
         let all = Arc::clone(self);
         tokio::spawn(async move {
             let on_line = |line: &str| {
-                if let Some(far) = RunProgress::parse(line) {
-                    all.update(number, |run| run.progress = far);
+                if let Some(progress) = RunProgress::parse(line) {
+                    all.update(number, |run| run.progress = progress);
                 }
             };
-            let outcome = supervise(child, minutes, stop, on_line).await;
-            all.finish(number, outcome);
+            all.finish(number, supervise(child, minutes, stop, on_line).await);
         });
         Ok(run)
     }
@@ -173,8 +168,9 @@ impl ExperimentRunner {
             let outcome = supervise(child, REPLAY_TIMEOUT, stop, on_line).await;
             output += &outcome.cut.unwrap_or(outcome.error);
             all.update(number, |run| {
-                let report = run.progress.reports.iter_mut().find(|report| report.seed == seed);
-                report.into_iter().for_each(|report| report.replay = Some(output.clone()));
+                if let Some(report) = run.progress.reports.iter_mut().find(|it| it.seed == seed) {
+                    report.replay = Some(output);
+                }
             });
             all.release(number);
         });
@@ -182,9 +178,6 @@ impl ExperimentRunner {
     }
 
     /// Stops an active run or replay, keeping its results so far.
-    ///
-    /// # Errors
-    /// Returns [`Error::Unknown`] if the run is not active.
     pub fn stop(&self, number: u32, by: &str) -> Result<(), Error> {
         let mut all = lock(&self.table);
         let active = all.active.as_mut().filter(|active| active.number == number);
@@ -198,9 +191,6 @@ impl ExperimentRunner {
     }
 
     /// Returns a run and one of its reports. `kind` is `json` or `html`.
-    ///
-    /// # Errors
-    /// Fails if the report does not exist or cannot be read.
     pub fn report(
         &self,
         number: u32,
@@ -296,7 +286,6 @@ fn spawn(arguments: &[&str], path: &Path) -> Result<Child, Error> {
     command.kill_on_drop(true).spawn().map_err(host_error)
 }
 
-/// Returns the disk usage of all runs.
 fn disk_usage(dir: &Path) -> u64 {
     let runs = fs::read_dir(dir).into_iter().flatten().flatten();
     let files = runs.flat_map(|run| fs::read_dir(run.path()).into_iter().flatten().flatten());
@@ -345,7 +334,6 @@ async fn supervise(
 async fn read_stderr(error: Option<ChildStderr>) -> String {
     let Some(mut error) = error else { return String::new() };
     let mut output = Vec::new();
-    // Ignore read errors.
     let _read = (&mut error).take(MAX_OUTPUT_BYTES as u64).read_to_end(&mut output).await;
     let _read = tokio::io::copy(&mut error, &mut tokio::io::sink()).await;
     String::from_utf8_lossy(&output).trim().to_owned()

@@ -18,10 +18,8 @@ const MAX_ERROR_CODE_CHARS: usize = 64;
 /// A failed request to an issuer.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
-    /// The host has no root certificates.
     #[error("this machine has no trusted authorities: install ca-certificates")]
     NoRoots,
-    /// The client secret cannot be read.
     #[error(transparent)]
     Secret(#[from] host::files::Error),
     /// The HTTP request failed. Redirects are not followed.
@@ -30,15 +28,11 @@ pub enum Error {
     /// The issuer returned this status and, optionally, an error code.
     #[error("it answered {0} {1}")]
     Refused(u16, String),
-    /// The response is not JSON.
     #[error("it answered no JSON: {0}")]
     Json(#[from] serde_json::Error),
 }
 
 /// Fetches JSON, with an optional `Authorization` header.
-///
-/// # Errors
-/// Fails unless the issuer returns status 200 with JSON.
 pub fn get(address: &str, authorization: Option<&str>) -> Result<Value, Error> {
     let mut request = agent(address)?.get(address);
     if let Some(value) = authorization {
@@ -48,9 +42,6 @@ pub fn get(address: &str, authorization: Option<&str>) -> Result<Value, Error> {
 }
 
 /// Posts a form and returns the JSON response.
-///
-/// # Errors
-/// Fails unless the issuer returns status 200 with JSON.
 pub fn post(
     address: &str,
     authorization: Option<&str>,
