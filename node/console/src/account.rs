@@ -1,15 +1,13 @@
 //! The account page: the user's role, password and session.
 
-use super::{Fragment, PageContent, PageRequest};
-use crate::Console;
+use super::{Console, PageContent, PageRequest};
 use api::is_oidc_user;
 use coordination::roles::Resource;
 use maud::html;
 
 pub async fn page(_: &Console, request: &PageRequest) -> PageContent {
     let name = request.user.clone().unwrap_or_default();
-    let writes: Vec<String> =
-        request.role.writes().iter().map(|resource| resource_label(*resource).to_owned()).collect();
+    let writes: Vec<&str> = request.role.writes().iter().copied().map(resource_label).collect();
     let permissions = match writes.as_slice() {
         [] => "You may look at everything and change nothing.".to_owned(),
         all => format!("You may look at everything, and change {}.", all.join(", ")),
@@ -52,17 +50,11 @@ pub async fn page(_: &Console, request: &PageRequest) -> PageContent {
             }
         }
     };
-    PageContent {
-        title: "You".into(),
-        class: "incident",
-        head: Fragment::from(head),
-        // OIDC users have no local password.
-        left: if is_oidc_user(&name) { Vec::new() } else { vec![password.into()] },
-        right: vec![more.into()],
-    }
+    // OIDC users have no local password.
+    let left = if is_oidc_user(&name) { Vec::new() } else { vec![password] };
+    PageContent { title: "You".into(), class: "incident", head, left, right: vec![more] }
 }
 
-/// Returns the display name of a resource.
 const fn resource_label(resource: Resource) -> &'static str {
     match resource {
         Resource::Events => "logs",

@@ -4,12 +4,12 @@
 use super::exceptions::parse_rules;
 use super::layout::render_error;
 use super::sign_in::{self, safe_redirect};
-use super::widgets::url_encode;
+use super::widgets::{sign_in_url, url_encode};
 use crate::Console;
 use admin::{EXPECTED_REASON, assignee, label_of};
 use api::PROBLEM_MEDIA_TYPE;
 use axum::Router;
-use axum::body::{Body, Bytes, to_bytes};
+use axum::body::{Body, to_bytes};
 use axum::http::header::{CONTENT_TYPE, COOKIE, HOST, HeaderMap, HeaderName, ORIGIN, SET_COOKIE};
 use axum::http::{Request, StatusCode};
 use axum::response::{IntoResponse, Redirect, Response};
@@ -28,22 +28,46 @@ use text::plural;
 /// The number of actions that can be undone: several minutes' worth for a large team.
 const MAX_HISTORY: usize = 256;
 
-/// The size limit for reading an API response.
 const MAX_RESPONSE_BYTES: usize = 4 << 20;
 
 /// The API router, for in-process calls.
 #[derive(Clone)]
 pub struct ApiRouter(pub Router);
 
-/// The fields of a form, in order.
-pub type FormFields = Vec<(String, String)>;
+/// The fields of a submitted form, in order.
+pub struct Form(pub Vec<(String, String)>);
+
+impl Form {
+    fn all(&self, name: &'static str) -> impl Iterator<Item = &str> {
+        self.0.iter().filter(move |(field, _)| field == name).map(|(_, value)| value.as_str())
+    }
+
+    fn get(&self, name: &'static str) -> Option<&str> {
+        self.all(name).next()
+    }
+
+    fn reason(&self) -> Result<&str, &'static str> {
+        self.get("reason").filter(|reason| !reason.trim().is_empty()).ok_or("give a reason")
+    }
+}
 
 /// An API request made on a user's behalf.
-#[derive(Clone, Debug, PartialEq)]
+#[derive(Clone, Debug)]
 struct ApiCall {
-    pub method: &'static str,
-    pub path: String,
-    pub body: Value,
+    method: &'static str,
+    path: String,
+    body: Value,
+}
+
+impl ApiCall {
+    fn new(method: &'static str, path: impl Into<String>, body: Value) -> Self {
+        Self { method, path: path.into(), body }
+    }
+
+    /// Returns a plan that consists of this call and cannot be undone.
+    fn confirmed_by(self, message: impl Into<String>) -> ActionPlan {
+        Ok((vec![self], message.into(), Vec::new()))
+    }
 }
 
 /// A completed action and the calls that undo it.
@@ -71,10 +95,7 @@ impl ActionHistory {
     }
 
     fn find(&self, user: &Text, token: &str) -> Option<CompletedAction> {
-        lock(&self.0)
-            .iter()
-            .find(|completed| completed.token == token && completed.user == *user)
-            .cloned()
+        lock(&self.0).iter().find(|action| action.token == token && action.user == *user).cloned()
     }
 
     /// Returns an action's confirmation message and whether it can be undone.
@@ -90,40 +111,38 @@ pub async fn handle_form(
     routes: &ApiRouter,
     action: &str,
     headers: &HeaderMap,
-    form: &FormFields,
+    form: &Form,
 ) -> Response {
-    let field = |name: &str| form.iter().find(|(n, _)| n == name).map(|(_, value)| value);
     if action == "sign-in" {
-        return sign_in(api, routes, headers, form, safe_redirect(field("to"))).await;
+        return sign_in(api, routes, headers, form).await;
     }
-    let to = safe_redirect(field("back"));
+    let to = safe_redirect(form.get("back"));
     let Ok(caller) = api.authenticate(headers) else {
-        return Redirect::to(&sign_in::url(to)).into_response();
+        return Redirect::to(&sign_in_url(to)).into_response();
     };
     // Some forms read findings before they call the API.
     if !api.can_read(headers) {
         return render_error(StatusCode::FORBIDDEN, "this role may only send logs");
     }
-    let token = field("token").map_or("", String::as_str);
     let planned = match action {
         "sign-out" => return sign_out(routes, headers).await,
-        "password" => plan_password(field("password"), field("again"), field("current")),
-        "undo" => match api.history.find(&caller.name, token) {
+        "password" => plan_password(form),
+        "undo" => match api.history.find(&caller.name, form.get("token").unwrap_or_default()) {
             Some(completed) => Ok((completed.undo, "Taken back".to_owned(), Vec::new())),
             None => Err("this can no longer be taken back here".to_owned()),
         },
         "triage" => plan_triage(api, &caller, form).await,
-        "order" => plan_region_order(field("region"), field("order"), field("reason")),
-        "bundle" => plan_bundle_stage(&field),
-        "act" => plan_actor_command(&field),
-        "experiment" | "stop-experiment" | "replay" => plan_experiment(action, &field),
-        "except" => plan_add_exception(&field),
-        "unexcept" => plan_remove_exception(field("id")),
-        "playbook" => plan_playbook_activation(&field),
-        "learning" => plan_retraining(&field),
-        "respond" => plan_response(&field),
-        "notify" => plan_channel(&field),
-        "end-order" => plan_region_order(field("region"), None, field("reason")),
+        "order" => plan_region_order(form, form.get("order")),
+        "end-order" => plan_region_order(form, None),
+        "bundle" => plan_bundle_stage(form),
+        "act" => plan_actor_command(form),
+        "experiment" | "stop-experiment" | "replay" => plan_experiment(action, form),
+        "except" => plan_add_exception(form),
+        "unexcept" => plan_remove_exception(form),
+        "playbook" => plan_playbook_activation(form),
+        "learning" => plan_retraining(form),
+        "respond" => plan_response(form),
+        "notify" => plan_channel(form),
         _ => Err(format!("there is no deed {action}")),
     };
     let (calls, message, mut undo) = match planned {
@@ -136,7 +155,7 @@ pub async fn handle_form(
         match response.status() {
             StatusCode::CREATED => undo.extend(undo_creation(&path, response).await),
             status if status.is_success() => {}
-            _ => return error_page(response).await,
+            status => return render_error(status, &error_detail(response).await),
         }
     }
     let token = api.history.record(&caller.name, message, undo);
@@ -158,10 +177,8 @@ async fn call_api(routes: &ApiRouter, headers: &HeaderMap, call: ApiCall) -> Res
     let Ok(request) = request.body(Body::from(body.to_string())) else {
         return render_error(StatusCode::UNPROCESSABLE_ENTITY, "this cannot be asked for");
     };
-    match TowerToHyperService::new(routes.0.clone()).call(request).await {
-        Ok(response) => response.into_response(),
-        Err(never) => match never {},
-    }
+    let Ok(response) = TowerToHyperService::new(routes.0.clone()).call(request).await;
+    response.into_response()
 }
 
 /// Returns the call that deletes a resource, given the response that created it.
@@ -169,49 +186,34 @@ async fn undo_creation(path: &str, response: Response) -> Option<ApiCall> {
     let created = to_bytes(response.into_body(), MAX_RESPONSE_BYTES).await.ok()?;
     let created: Value = serde_json::from_slice(&created).ok()?;
     let path = format!("{path}/{}", url_encode(created["id"].as_str()?));
-    Some(ApiCall { method: "DELETE", path, body: Value::Null })
+    Some(ApiCall::new("DELETE", path, Value::Null))
 }
 
-/// Extracts the status and error detail from an API response.
-async fn error_detail(response: Response) -> (StatusCode, String) {
-    let status = response.status();
-    let is_problem = response
-        .headers()
-        .get(CONTENT_TYPE)
-        .is_some_and(|k| k.as_bytes() == PROBLEM_MEDIA_TYPE.as_bytes());
-    let bytes: Bytes = to_bytes(response.into_body(), MAX_RESPONSE_BYTES).await.unwrap_or_default();
+/// Extracts the error message from an API response.
+async fn error_detail(response: Response) -> String {
+    let content_type = response.headers().get(CONTENT_TYPE);
+    let is_problem = content_type.is_some_and(|kind| kind == PROBLEM_MEDIA_TYPE);
+    let bytes = to_bytes(response.into_body(), MAX_RESPONSE_BYTES).await.unwrap_or_default();
     let body: Value = serde_json::from_slice(&bytes).unwrap_or_default();
     let detail = body["detail"].as_str().filter(|_| is_problem);
-    (status, detail.map_or_else(|| String::from_utf8_lossy(&bytes).into_owned(), str::to_owned))
+    detail.map_or_else(|| String::from_utf8_lossy(&bytes).into_owned(), str::to_owned)
 }
 
-async fn error_page(response: Response) -> Response {
-    let (status, detail) = error_detail(response).await;
-    render_error(status, &detail)
-}
-
-async fn sign_in(
-    api: &Console,
-    routes: &ApiRouter,
-    headers: &HeaderMap,
-    form: &FormFields,
-    to: &str,
-) -> Response {
-    let credentials = form.iter().filter(|(name, _)| name != "to");
-    let body: BTreeMap<&String, &String> = credentials.map(|(name, value)| (name, value)).collect();
-    let call = ApiCall { method: "POST", path: "/api/v1/sessions".into(), body: json!(body) };
+async fn sign_in(api: &Console, routes: &ApiRouter, headers: &HeaderMap, form: &Form) -> Response {
+    let to = safe_redirect(form.get("to"));
+    let body: BTreeMap<_, _> = form.0.iter().filter(|(name, _)| name != "to").cloned().collect();
+    let call = ApiCall::new("POST", "/api/v1/sessions", json!(body));
     let response = call_api(routes, headers, call).await;
     if !response.status().is_success() {
-        let (status, detail) = error_detail(response).await;
-        return sign_in::error_page(api, to, status, &detail, headers);
+        let (status, detail) = (response.status(), error_detail(response).await);
+        return (status, sign_in::form(api, to, Some(&detail), headers)).into_response();
     }
     with_cookies(&response, Redirect::to(to).into_response())
 }
 
 async fn sign_out(routes: &ApiRouter, headers: &HeaderMap) -> Response {
-    let path = "/api/v1/sessions/current".into();
-    let response =
-        call_api(routes, headers, ApiCall { method: "DELETE", path, body: Value::Null }).await;
+    let call = ApiCall::new("DELETE", "/api/v1/sessions/current", Value::Null);
+    let response = call_api(routes, headers, call).await;
     with_cookies(&response, Redirect::to("/sign-in").into_response())
 }
 
@@ -225,33 +227,24 @@ fn with_cookies(response: &Response, mut redirect: Response) -> Response {
 /// The calls to make, the confirmation message, and the calls that undo them.
 type ActionPlan = Result<(Vec<ApiCall>, String, Vec<ApiCall>), String>;
 
-fn plan_password(
-    new: Option<&String>,
-    confirmation: Option<&String>,
-    current: Option<&String>,
-) -> ActionPlan {
-    if new.is_none() || new != confirmation {
+fn plan_password(form: &Form) -> ActionPlan {
+    let new = form.get("password");
+    if new.is_none() || new != form.get("again") {
         return Err("both passwords have to be the same".into());
     }
-    let path = "/api/v1/me/password".into();
-    let call = ApiCall {
-        method: "PUT",
-        path,
-        body: json!({ "password": new, "current_password": current }),
-    };
-    Ok((vec![call], "Your password is set; other sessions have ended".into(), Vec::new()))
+    let body = json!({ "password": new, "current_password": form.get("current") });
+    ApiCall::new("PUT", "/api/v1/me/password", body)
+        .confirmed_by("Your password is set; other sessions have ended")
 }
 
-/// Plans an actor command.
-fn plan_actor_command<'a>(field: &impl Fn(&str) -> Option<&'a String>) -> ActionPlan {
-    let (node, path) = field("node").zip(field("path")).ok_or("name an actor")?;
-    let act = field("act").ok_or("say what is to be done")?;
-    let reason = field("reason").filter(|r| !r.trim().is_empty()).ok_or("give a reason")?;
+fn plan_actor_command(form: &Form) -> ActionPlan {
+    let (node, path) = form.get("node").zip(form.get("path")).ok_or("name an actor")?;
+    let (act, reason) = (form.get("act").ok_or("say what is to be done")?, form.reason()?);
     let call = |act: &str| {
         let body = json!({ "node": node, "path": path, "act": act, "reason": reason });
-        ApiCall { method: "POST", path: "/api/v1/actors/acts".into(), body }
+        ApiCall::new("POST", "/api/v1/actors/acts", body)
     };
-    let (word, undo) = match &**act {
+    let (word, undo) = match act {
         "suspend" => ("is suspended", Some("resume")),
         "resume" => ("goes on", Some("suspend")),
         "stop" => ("is stopped", Some("start")),
@@ -262,11 +255,9 @@ fn plan_actor_command<'a>(field: &impl Fn(&str) -> Option<&'a String>) -> Action
     Ok((vec![call(act)], message, undo.map(call).into_iter().collect()))
 }
 
-/// Plans the creation of an exception.
-fn plan_add_exception<'a>(field: &impl Fn(&str) -> Option<&'a String>) -> ActionPlan {
-    let non_empty =
-        |name: &str| field(name).map(|text| text.trim()).filter(|text| !text.is_empty());
-    let rules: Vec<&str> = field("rules").map_or_else(Vec::new, |r| parse_rules(r).collect());
+fn plan_add_exception(form: &Form) -> ActionPlan {
+    let non_empty = |name| form.get(name).map(str::trim).filter(|text| !text.is_empty());
+    let rules: Vec<&str> = parse_rules(form.get("rules").unwrap_or_default()).collect();
     let days: u16 =
         non_empty("days").and_then(|days| days.parse().ok()).ok_or("say for how long")?;
     let body = json!({
@@ -277,162 +268,141 @@ fn plan_add_exception<'a>(field: &impl Fn(&str) -> Option<&'a String>) -> Action
         "reason": non_empty("reason").ok_or("give a reason")?,
         "days": days,
     });
-    let call = ApiCall { method: "POST", path: "/api/v1/exceptions".into(), body };
-    Ok((vec![call], "The exception holds from now on".into(), Vec::new()))
+    ApiCall::new("POST", "/api/v1/exceptions", body).confirmed_by("The exception holds from now on")
 }
 
-fn plan_remove_exception(id: Option<&String>) -> ActionPlan {
-    let path = format!("/api/v1/exceptions/{}", url_encode(id.ok_or("name an exception")?));
-    let call = ApiCall { method: "DELETE", path, body: Value::Null };
-    Ok((vec![call], "What it hid is reported from now on".into(), Vec::new()))
+fn plan_remove_exception(form: &Form) -> ActionPlan {
+    let id = url_encode(form.get("id").ok_or("name an exception")?);
+    ApiCall::new("DELETE", format!("/api/v1/exceptions/{id}"), Value::Null)
+        .confirmed_by("What it hid is reported from now on")
 }
 
 /// Plans adding, testing or removing a notification channel.
-fn plan_channel<'a>(field: &impl Fn(&str) -> Option<&'a String>) -> ActionPlan {
-    let name = field("name").ok_or("name a target")?;
+fn plan_channel(form: &Form) -> ActionPlan {
+    let name = form.get("name").ok_or("name a target")?;
     let path = format!("/api/v1/notify/targets/{}", url_encode(name));
-    let call = |method, path, body| vec![ApiCall { method, path, body }];
-    let (calls, message) = match field("act").map(String::as_str) {
-        Some("test") => {
-            let path = format!("{path}/test");
-            (call("POST", path, Value::Null), format!("{name} took the test message"))
-        }
-        Some("remove") => (call("DELETE", path, Value::Null), format!("{name} is told no more")),
+    match form.get("act") {
+        Some("test") => ApiCall::new("POST", format!("{path}/test"), Value::Null)
+            .confirmed_by(format!("{name} took the test message")),
+        Some("remove") => ApiCall::new("DELETE", path, Value::Null)
+            .confirmed_by(format!("{name} is told no more")),
         _ => {
-            let kind = field("kind").ok_or("choose a kind")?;
-            let secret = field("secret").ok_or("give an address or a key")?.trim();
+            let kind = form.get("kind").ok_or("choose a kind")?;
+            let secret = form.get("secret").ok_or("give an address or a key")?.trim();
             let secret_field = if kind == "pagerduty" { "key" } else { "url" };
             let body = json!({
                 "target": { "kind": kind, secret_field: secret },
-                "filter": { "severity": field("severity") },
-                "internal": field("internal").is_some(),
+                "filter": { "severity": form.get("severity") },
+                "internal": form.get("internal").is_some(),
             });
-            (call("PUT", path, body), format!("{name} is told from now on"))
+            ApiCall::new("PUT", path, body).confirmed_by(format!("{name} is told from now on"))
         }
-    };
-    Ok((calls, message, Vec::new()))
+    }
 }
 
 /// Plans starting, answering or undoing a playbook run, or toggling the emergency stop.
-fn plan_response<'a>(field: &impl Fn(&str) -> Option<&'a String>) -> ActionPlan {
-    let act = field("act").map_or("", String::as_str);
-    let run = || field("run").map(|run| url_encode(run)).ok_or("name a run");
-    let (method, path, body, message) = match act {
+fn plan_response(form: &Form) -> ActionPlan {
+    let call =
+        |method, path: &str, body| ApiCall::new(method, format!("/api/v1/responses{path}"), body);
+    let run = || form.get("run").map(url_encode).ok_or("name a run");
+    match form.get("act").unwrap_or_default() {
         "run" => {
-            let playbook = field("playbook").ok_or("name a playbook")?;
-            let body = json!({ "playbook": playbook, "finding": field("finding") });
-            ("POST", String::new(), body, format!("{playbook} has begun"))
+            let playbook = form.get("playbook").ok_or("name a playbook")?;
+            let body = json!({ "playbook": playbook, "finding": form.get("finding") });
+            call("POST", "", body).confirmed_by(format!("{playbook} has begun"))
         }
-        "stop-all" | "resume" => {
+        act @ ("stop-all" | "resume") => {
             let stopped = act == "stop-all";
             let message = if stopped { "All responses are stopped" } else { "Responses go on" };
-            ("PUT", "/stopped".into(), json!({ "stopped": stopped }), message.to_owned())
+            call("PUT", "/stopped", json!({ "stopped": stopped })).confirmed_by(message)
         }
-        "undo" => ("POST", format!("/{}/undo", run()?), Value::Null, "It is being undone".into()),
+        "undo" => call("POST", &format!("/{}/undo", run()?), Value::Null)
+            .confirmed_by("It is being undone"),
         answer => {
-            let reason = field("reason").map_or("", |reason| reason.trim());
-            let body = json!({ "question": field("question"), "answer": answer, "reason": reason });
-            ("POST", format!("/{}/answers", run()?), body, "The run was told".into())
+            let (question, reason) =
+                (form.get("question"), form.get("reason").map_or("", str::trim));
+            let body = json!({ "question": question, "answer": answer, "reason": reason });
+            call("POST", &format!("/{}/answers", run()?), body).confirmed_by("The run was told")
         }
-    };
-    let path = format!("/api/v1/responses{path}");
-    Ok((vec![ApiCall { method, path, body }], message, Vec::new()))
+    }
 }
 
 /// Plans starting a training cycle or changing the retraining mode.
-fn plan_retraining<'a>(field: &impl Fn(&str) -> Option<&'a String>) -> ActionPlan {
-    let act = field("act").ok_or("say what learning is to do")?;
-    let (method, path, body, message) = match &**act {
-        "run" => ("POST", "/api/ml/retraining", Value::Null, "A cycle is asked for".into()),
-        mode => {
-            ("PATCH", "/api/v1/learning", json!({ "mode": mode }), format!("Learning is {mode}"))
-        }
-    };
-    Ok((vec![ApiCall { method, path: path.into(), body }], message, Vec::new()))
+fn plan_retraining(form: &Form) -> ActionPlan {
+    match form.get("act").ok_or("say what learning is to do")? {
+        "run" => ApiCall::new("POST", "/api/ml/retraining", Value::Null)
+            .confirmed_by("A cycle is asked for"),
+        mode => ApiCall::new("PATCH", "/api/v1/learning", json!({ "mode": mode }))
+            .confirmed_by(format!("Learning is {mode}")),
+    }
 }
 
-/// Plans the activation of a playbook version.
-fn plan_playbook_activation<'a>(field: &impl Fn(&str) -> Option<&'a String>) -> ActionPlan {
-    let name = field("name").ok_or("name a playbook")?;
-    let version: u64 = field("version").and_then(|v| v.parse().ok()).ok_or("name a version")?;
-    let body = json!({ "version": version, "reason": field("reason") });
-    let path = format!("/api/v1/playbooks/{}/active", url_encode(name));
-    let message = format!("Version {version} of {name} is active");
-    Ok((vec![ApiCall { method: "PUT", path, body }], message, Vec::new()))
+fn plan_playbook_activation(form: &Form) -> ActionPlan {
+    let name = form.get("name").ok_or("name a playbook")?;
+    let version: u64 = form.get("version").and_then(|v| v.parse().ok()).ok_or("name a version")?;
+    let body = json!({ "version": version, "reason": form.get("reason") });
+    ApiCall::new("PUT", format!("/api/v1/playbooks/{}/active", url_encode(name)), body)
+        .confirmed_by(format!("Version {version} of {name} is active"))
 }
 
-/// Plans promoting or rolling back a model bundle.
-fn plan_bundle_stage<'a>(field: &impl Fn(&str) -> Option<&'a String>) -> ActionPlan {
+fn plan_bundle_stage(form: &Form) -> ActionPlan {
     let version: u64 =
-        field("version").and_then(|v| v.parse().ok()).ok_or("name the version of a bundle")?;
-    let stage = field("stage").ok_or("say how far the bundle is to be")?;
-    let reason = field("reason").filter(|r| !r.trim().is_empty()).ok_or("give a reason")?;
-    let mut body = json!({ "stage": stage, "reason": reason });
-    if let Some(region) = field("region") {
+        form.get("version").and_then(|v| v.parse().ok()).ok_or("name the version of a bundle")?;
+    let stage = form.get("stage").ok_or("say how far the bundle is to be")?;
+    let mut body = json!({ "stage": stage, "reason": form.reason()? });
+    if let Some(region) = form.get("region") {
         body["region"] = json!(region);
     }
-    let path = format!("/api/v1/bundles/{version}/stage");
-    let message = format!("Bundle {version}: {}", stage.replace('-', " "));
-    Ok((vec![ApiCall { method: "PUT", path, body }], message, Vec::new()))
+    ApiCall::new("PUT", format!("/api/v1/bundles/{version}/stage"), body)
+        .confirmed_by(format!("Bundle {version}: {}", stage.replace('-', " ")))
 }
 
-/// Translates a form of this page into API calls.
-fn plan_experiment<'a>(action: &str, field: &impl Fn(&str) -> Option<&'a String>) -> ActionPlan {
-    let count = |name: &str| -> Result<u64, String> {
-        let text = field(name).and_then(|text| text.trim().parse().ok());
-        text.ok_or_else(|| format!("{name}: a whole number"))
+/// Plans starting or stopping a chaos experiment, or replaying a seed.
+fn plan_experiment(action: &str, form: &Form) -> ActionPlan {
+    let count = |name: &'static str| -> Result<u64, String> {
+        let number = form.get(name).and_then(|text| text.trim().parse().ok());
+        number.ok_or_else(|| format!("{name}: a whole number"))
     };
-    let post = |path: String, body: Value| vec![ApiCall { method: "POST", path, body }];
-    let runs = "/api/v1/experiments/runs";
-    let (calls, message) = match action {
+    let post =
+        |path: &str, body| ApiCall::new("POST", format!("/api/v1/experiments/runs{path}"), body);
+    match action {
         "experiment" => {
-            let name = field("experiment").ok_or("name an experiment")?;
+            let name = form.get("experiment").ok_or("name an experiment")?;
             let body = json!({
                 "experiment": name,
-                "world": field("world"),
+                "world": form.get("world"),
                 "first": count("first")?,
                 "seeds": count("seeds")?,
                 "minutes": count("minutes")?,
             });
-            (post(runs.into(), body), format!("{name} has begun"))
+            post("", body).confirmed_by(format!("{name} has begun"))
         }
         "stop-experiment" => {
             let run = count("run")?;
-            (post(format!("{runs}/{run}/stop"), json!({})), format!("Run {run} ends"))
+            post(&format!("/{run}/stop"), json!({})).confirmed_by(format!("Run {run} ends"))
         }
         _ => {
             let (run, seed) = (count("run")?, count("seed")?);
-            let body = json!({ "seed": seed });
-            (post(format!("{runs}/{run}/replays"), body), format!("Seed {seed} runs again"))
+            post(&format!("/{run}/replays"), json!({ "seed": seed }))
+                .confirmed_by(format!("Seed {seed} runs again"))
         }
-    };
-    Ok((calls, message, Vec::new()))
+    }
 }
 
 /// Plans a region operation, or its end if `order` is `None`.
-fn plan_region_order(
-    region: Option<&String>,
-    order: Option<&String>,
-    reason: Option<&String>,
-) -> ActionPlan {
-    let region = region.ok_or("name a region")?;
-    let reason = reason.filter(|reason| !reason.trim().is_empty()).ok_or("give a reason")?;
+fn plan_region_order(form: &Form, order: Option<&str>) -> ActionPlan {
+    let (region, reason) = (form.get("region").ok_or("name a region")?, form.reason()?);
     let path = format!("/api/v1/regions/{}/order", url_encode(region));
-    let end = ApiCall { method: "DELETE", path: path.clone(), body: json!({ "reason": reason }) };
-    Ok(match order {
-        None => (vec![end], format!("The order for {region} has ended"), Vec::new()),
-        Some(order) => {
-            let body = json!({ "order": order, "reason": reason });
-            let message = format!("{region} has the order {order}");
-            (vec![ApiCall { method: "PUT", path, body }], message, vec![end])
-        }
-    })
+    let end = ApiCall::new("DELETE", &path, json!({ "reason": reason }));
+    let Some(order) = order else {
+        return end.confirmed_by(format!("The order for {region} has ended"));
+    };
+    let call = ApiCall::new("PUT", path, json!({ "order": order, "reason": reason }));
+    Ok((vec![call], format!("{region} has the order {order}"), vec![end]))
 }
 
-/// Returns a bulk triage call.
 fn triage_call(ids: &[String], change: &Value) -> ApiCall {
-    let body = json!({ "ids": ids, "change": change });
-    ApiCall { method: "POST", path: "/api/v1/findings/changes".into(), body }
+    ApiCall::new("POST", "/api/v1/findings/changes", json!({ "ids": ids, "change": change }))
 }
 
 /// Returns the triage update that restores a finding's current state. A standalone run stores only
@@ -449,15 +419,14 @@ fn previous_state(record: &ReplicatedFinding, in_cluster: bool) -> Value {
 
 /// Plans a triage update. Each `row` field selects a whole row of the list, and each `finding`
 /// field one finding.
-async fn plan_triage(api: &Console, caller: &AuthenticatedCaller, form: &FormFields) -> ActionPlan {
+async fn plan_triage(api: &Console, caller: &AuthenticatedCaller, form: &Form) -> ActionPlan {
     let snapshot = api.finding_snapshot().await.map_err(|error| error.to_string())?;
-    let all = |name: &'static str| form.iter().filter(move |(n, _)| n == name).map(|(_, v)| v);
     let mut records: BTreeMap<String, &ReplicatedFinding> = BTreeMap::new();
-    for id in all("row").filter_map(|id| id.parse().ok()) {
+    for id in form.all("row").filter_map(|id| id.parse().ok()) {
         let row = snapshot.row(id).into_iter().flat_map(|row| row.records());
         records.extend(row.map(|record| (record.id.to_string(), record)));
     }
-    for id in all("finding").filter_map(|id| id.parse().ok()) {
+    for id in form.all("finding").filter_map(|id| id.parse().ok()) {
         records.extend(snapshot.record(id).map(|record| (record.id.to_string(), record)));
     }
     if records.is_empty() {
@@ -468,7 +437,7 @@ async fn plan_triage(api: &Console, caller: &AuthenticatedCaller, form: &FormFie
         true => json!({ "classification": label, "status": "closed" }),
         false => json!({ "classification": label }),
     };
-    let choice = all("say").next().map_or("", String::as_str);
+    let choice = form.get("say").unwrap_or_default();
     let (update, message) = match choice {
         "take" => (json!({ "status": "in-progress", "assignee": caller.name }), "taken by you"),
         "tp" => (closed("true_positive"), "labelled as true positive"),
@@ -483,11 +452,8 @@ async fn plan_triage(api: &Console, caller: &AuthenticatedCaller, form: &FormFie
     let mut by_previous: BTreeMap<String, (Value, Vec<String>)> = BTreeMap::new();
     for (id, record) in &records {
         let previous = previous_state(record, in_cluster);
-        by_previous
-            .entry(previous.to_string())
-            .or_insert((previous, Vec::new()))
-            .1
-            .push(id.clone());
+        let (_, ids) = by_previous.entry(previous.to_string()).or_insert((previous, Vec::new()));
+        ids.push(id.clone());
     }
     let mut undo: Vec<ApiCall> =
         by_previous.into_values().map(|(previous, ids)| triage_call(&ids, &previous)).collect();
@@ -514,10 +480,7 @@ fn exception_calls<'a>(
     for record in records {
         let exception = api.findings().exception_for(record).map_err(|error| error.to_string())?;
         let body = json!({ "finding": record.id.to_string(), "reason": EXPECTED_REASON });
-        all.insert(
-            exception.id(),
-            ApiCall { method: "POST", path: "/api/v1/exceptions".into(), body },
-        );
+        all.insert(exception.id(), ApiCall::new("POST", "/api/v1/exceptions", body));
     }
     Ok(all.into_values().collect())
 }

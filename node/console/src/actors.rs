@@ -3,9 +3,8 @@
 
 mod inspect;
 
-use super::widgets::{coarse_duration, error_state, freshness, icon, url_encode};
-use super::{Fragment, PageContent, PageRequest};
-use crate::Console;
+use super::widgets::{coarse_duration, error_panel, freshness, icon, url_encode};
+use super::{Console, PageContent, PageRequest};
 use admin::actor_admin::message::{ActorView, NodeActors};
 use flow::tree::LifecycleStatus;
 use inspect::inspect;
@@ -25,7 +24,6 @@ const FAILURE_DISPLAY_MS: u64 = 10 * 60_000;
 
 const MAX_PROBLEMS: usize = 50;
 
-/// The length of the list of busiest actors.
 const MAX_BUSIEST: usize = 100;
 
 /// The width in pixels of the strip of all nodes, and the maximum width per node.
@@ -39,10 +37,19 @@ pub struct NodeActor<'a> {
     pub actor: &'a ActorView,
 }
 
-impl NodeActor<'_> {
+impl<'a> NodeActor<'a> {
+    pub fn all(node: &'a NodeActors) -> impl Iterator<Item = Self> {
+        node.actors.iter().flatten().map(|actor| Self { node: &node.node, actor })
+    }
+
     /// Returns the key that identifies the actor in URLs.
     pub fn key(&self) -> String {
         format!("{}/{}", self.node, self.actor.path)
+    }
+
+    /// Returns the URL that selects the actor.
+    pub fn url(&self) -> String {
+        format!("/actors?on={}", url_encode(&self.key()))
     }
 }
 
@@ -72,38 +79,25 @@ pub fn diagnose(actor: &ActorView) -> Option<ActorProblem> {
     let recent = actor.failures.iter().filter(|failure| failure.ms_ago < 60_000).count();
     let last = actor.failures.first().filter(|failure| failure.ms_ago < FAILURE_DISPLAY_MS);
     let last_reason = || last.map_or_else(String::new, |last| visible(&last.reason));
+    let queued = || plural(actor.mailbox.map_or(0, |m| m.depth), "message waits", "messages wait");
     match (&actor.status, actor.mailbox) {
         (LifecycleStatus::Down, _) => report(0, "bad", "bad", "Down", last_reason()),
         (LifecycleStatus::Stopped, _) => {
             report(1, "clock", "warn", "Stopped", "by somebody".into())
         }
         (LifecycleStatus::Suspended, _) => {
-            let waits = actor.mailbox.map_or(0, |mailbox| mailbox.depth);
-            let text =
-                format!("by somebody; {} for it", plural(waits, "message waits", "messages wait"));
-            report(1, "clock", "warn", "Suspended", text)
+            report(1, "clock", "warn", "Suspended", format!("by somebody; {} for it", queued()))
         }
         (_, Some(stats)) if stats.depth > 0 && stats.handled > 0 && stats.per_second == 0.0 => {
-            let text = format!(
-                "{} and none was handled for 5 s",
-                plural(stats.depth, "message waits", "messages wait")
-            );
-            report(1, "bad", "bad", "Stuck", text)
+            report(1, "bad", "bad", "Stuck", format!("{} and none was handled for 5 s", queued()))
         }
         (LifecycleStatus::Restarting, _) => report(2, "loop", "warn", "Restarting", last_reason()),
-        _ if recent >= RESTART_STORM_FAILURES => report(
-            3,
-            "warn",
-            "warn",
-            "Restart storm",
-            format!("{recent} in the last minute; {}", last_reason()),
-        ),
+        _ if recent >= RESTART_STORM_FAILURES => {
+            let text = format!("{recent} in the last minute; {}", last_reason());
+            report(3, "warn", "warn", "Restart storm", text)
+        }
         (_, Some(stats)) if stats.depth >= BUSY_MAILBOX_DEPTH => {
-            let text = format!(
-                "{} messages wait, {:.0} are handled in a second",
-                number(stats.depth),
-                stats.per_second
-            );
+            let text = format!("{}, {:.0} are handled in a second", queued(), stats.per_second);
             report(4, "up", "warn", "Busy", text)
         }
         _ => {
@@ -120,27 +114,14 @@ pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
 
 fn render(request: &PageRequest, cached: &CachedActors, now: Duration) -> PageContent {
     let Some(nodes) = &cached.value else {
-        let left =
-            vec![html! { section.panel #tree { (error_state(cached.error.as_deref())) } }.into()];
-        let head = html! { div.head #head { h1 { "Actors" } } }.into();
-        return PageContent {
-            title: "Actors".into(),
-            class: "actors",
-            head,
-            left,
-            right: Vec::new(),
-        };
+        let panel = error_panel("tree", cached.error.as_deref());
+        return PageContent::unavailable("Actors", "actors", "Actors", panel);
     };
     // Keep the nodes of a region adjacent.
     let mut nodes: Vec<&NodeActors> = nodes.iter().collect();
     nodes.sort_by(|a, b| (&a.region, &a.node).cmp(&(&b.region, &b.node)));
     let nodes = &nodes[..];
-    let all: Vec<NodeActor<'_>> = nodes
-        .iter()
-        .flat_map(|node| {
-            node.actors.iter().flatten().map(|actor| NodeActor { node: &node.node, actor })
-        })
-        .collect();
+    let all: Vec<NodeActor<'_>> = nodes.iter().flat_map(|node| NodeActor::all(node)).collect();
     let mut problems: Vec<(NodeActor<'_>, ActorProblem)> =
         all.iter().filter_map(|at| Some((*at, diagnose(at.actor)?))).collect();
     problems.sort_by(|(a, one), (b, other)| {
@@ -151,36 +132,29 @@ fn render(request: &PageRequest, cached: &CachedActors, now: Duration) -> PageCo
     let selected = selected
         .or_else(|| problems.first().map(|(at, _)| *at))
         .or_else(|| all.iter().max_by_key(|at| at.actor.mailbox.map(|m| m.handled)).copied());
-    let left = vec![
-        problem_list(&problems, selected, now, cached),
-        if request.param("view") == "top" {
-            busiest_table(request, &all, now, cached)
-        } else {
-            tree(request, nodes, &all, now, cached)
-        },
-    ];
-    let right = selected.map(|at| inspect(request, at, &all, freshness(cached, now)));
+    let fresh = freshness(cached, now);
+    let table = match request.param("view") {
+        "top" => busiest_table(request, &all, &fresh),
+        _ => tree(request, nodes, &all, &fresh),
+    };
     PageContent {
         title: "Actors".into(),
         class: "actors",
         head: head(nodes, all.len(), &problems),
-        left,
-        right: right.into_iter().collect(),
+        left: vec![problem_list(&problems, selected, &fresh), table],
+        right: selected.map(|at| inspect(request, at, &all, &fresh)).into_iter().collect(),
     }
 }
 
 type CachedActors = super::cluster_cache::Cached<Vec<NodeActors>>;
 
-fn head(nodes: &[&NodeActors], all: usize, problems: &[(NodeActor<'_>, ActorProblem)]) -> Fragment {
+fn head(nodes: &[&NodeActors], all: usize, problems: &[(NodeActor<'_>, ActorProblem)]) -> Markup {
     let bad = problems.iter().filter(|(_, problem)| problem.rank < 5).count() as u64;
     let count = plural(all as u64, "actor", "actors");
     let headline = match bad {
         0 => format!("All {count} are well"),
-        bad => format!(
-            "{} of {count} {}",
-            number(bad),
-            if bad == 1 { "needs attention" } else { "need attention" }
-        ),
+        1 => format!("1 of {count} needs attention"),
+        bad => format!("{} of {count} need attention", number(bad)),
     };
     let unreachable = nodes.iter().filter(|node| node.actors.is_err());
     let unreachable: Vec<String> = unreachable.map(|node| node.node.clone()).collect();
@@ -194,12 +168,6 @@ fn head(nodes: &[&NodeActors], all: usize, problems: &[(NodeActor<'_>, ActorProb
             }
         } }
     }
-    .into()
-}
-
-/// Returns the URL that selects an actor on this page.
-fn link(at: &NodeActor<'_>) -> String {
-    format!("/actors?on={}", url_encode(&at.key()))
 }
 
 /// Formats a path for display, without its root.
@@ -210,41 +178,37 @@ pub fn display_path(path: &str) -> String {
 fn problem_list(
     problems: &[(NodeActor<'_>, ActorProblem)],
     selected: Option<NodeActor<'_>>,
-    now: Duration,
-    cached: &CachedActors,
-) -> Fragment {
+    fresh: &Markup,
+) -> Markup {
     html! {
         section.panel #lints aria-labelledby="lints-title" {
             header { h2 #lints-title { "Problems" }
-                span.more { "found by themselves, the worst first" } (freshness(cached, now)) }
-            @if problems.is_empty() { p.none {
-                "None. What is stuck, restarts or falls behind appears \
-                                                here." } }
-            ol.lints #problems data-hold { @for (at, problem)
-                in problems.iter().take(MAX_PROBLEMS) {
+                span.more { "found by themselves, the worst first" } (fresh) }
+            @if problems.is_empty() {
+                p.none { "None. What is stuck, restarts or falls behind appears here." }
+            }
+            @let listed = problems.iter().take(MAX_PROBLEMS);
+            ol.lints #problems data-hold { @for (at, problem) in listed {
                 @let is = selected.is_some_and(|selected| selected.key() == at.key());
                 li id={ "lint-" (at.key()) } tabindex="-1" data-row
                     aria-current=[is.then_some("true")] {
                     (icon(problem.icon, problem.class)) b { (problem.label) }
-                    a href=(link(at)) { (at.node) " / " (display_path(&at.actor.path)) }
+                    a href=(at.url()) { (at.node) " / " (display_path(&at.actor.path)) }
                     span { (problem.text) }
                 }
             } }
         }
     }
-    .into()
 }
 
 /// Returns whether every word of the filter occurs in the node name or the path.
 fn matches_filter(request: &PageRequest, node: &str, path: &str) -> bool {
     let words = request.param("q").to_lowercase();
-    words
-        .split_whitespace()
-        .all(|label| node.contains(label) || path.to_lowercase().contains(label))
+    words.split_whitespace().all(|word| node.contains(word) || path.to_lowercase().contains(word))
 }
 
-fn tree_toolbar(request: &PageRequest, now: Duration, cached: &CachedActors) -> Markup {
-    let views = [("", "All nodes"), ("top", "Busiest")];
+fn tree_toolbar(request: &PageRequest, fresh: &Markup) -> Markup {
+    let views = [("", "/actors", "All nodes"), ("top", "/actors?view=top", "Busiest")];
     html! {
         header {
             h2 #tree-title { "Supervision tree" }
@@ -253,13 +217,11 @@ fn tree_toolbar(request: &PageRequest, now: Duration, cached: &CachedActors) -> 
                 input.ask type="search" name="q" data-filter value=(request.param("q"))
                     placeholder="Filter: eu-1 detectors" aria-label="Filter actors";
             }
-            nav.chips aria-label="View" { @for (view, name) in views {
-                a.chip aria-current=[(request.param("view") == view).then_some("true")]
-                    href=(if view.is_empty() { "/actors".into() } else {
-                        format!("/actors?view={view}") }) {
-                    (name) }
+            nav.chips aria-label="View" { @for (view, url, name) in views {
+                @let current = (request.param("view") == view).then_some("true");
+                a.chip aria-current=[current] href=(url) { (name) }
             } }
-            (freshness(cached, now))
+            (fresh)
         }
     }
 }
@@ -269,9 +231,8 @@ fn tree(
     request: &PageRequest,
     nodes: &[&NodeActors],
     all: &[NodeActor<'_>],
-    now: Duration,
-    cached: &CachedActors,
-) -> Fragment {
+    fresh: &Markup,
+) -> Markup {
     let mut roles: Vec<(String, Vec<NodeActor<'_>>)> = Vec::new();
     let mut places: BTreeMap<String, usize> = BTreeMap::new();
     for at in all.iter().filter(|at| matches_filter(request, at.node, &at.actor.path)) {
@@ -284,7 +245,7 @@ fn tree(
     }
     html! {
         section.panel #tree aria-labelledby="tree-title" {
-            (tree_toolbar(request, now, cached))
+            (tree_toolbar(request, fresh))
             div.scroll { table.tree {
                 thead { tr {
                     th scope="col" { "Actor" } th.r scope="col" { "Actors" }
@@ -299,7 +260,6 @@ fn tree(
                 li { i.n {} "no response" } } }
         }
     }
-    .into()
 }
 
 /// Returns the width of one node's column, including its gap.
@@ -307,25 +267,14 @@ fn node_width(nodes: &[&NodeActors]) -> f64 {
     (STRIP_WIDTH / nodes.len().max(1) as f64).min(MAX_NODE_WIDTH)
 }
 
-/// Renders the region labels above the node columns.
 fn regions(nodes: &[&NodeActors]) -> Markup {
-    let mut names: Vec<(&str, usize)> = Vec::new();
-    for node in nodes {
-        match names.last_mut().filter(|(name, _)| *name == node.region) {
-            Some((_, count)) => *count += 1,
-            None => names.push((&node.region, 1)),
-        }
-    }
     let each = node_width(nodes);
-    let mut at = 0.0;
-    let places: Vec<(f64, f64, &str)> = names
-        .into_iter()
-        .map(|(name, count)| {
-            let (from, wide) = (at, count as f64 * each - 3.0);
-            at += count as f64 * each;
-            (from, wide, name)
-        })
-        .collect();
+    let (mut places, mut at) = (Vec::new(), 0.0);
+    for region in nodes.chunk_by(|a, b| a.region == b.region) {
+        let width = region.len() as f64 * each;
+        places.push((at, width - 3.0, &region[0].region));
+        at += width;
+    }
     html! {
         svg.by-region width=(STRIP_WIDTH) height="18" role="img" aria-label="by node" {
             @for (from, wide, name) in places {
@@ -346,7 +295,7 @@ fn row(role: &str, actors: &[NodeActor<'_>], nodes: &[&NodeActors]) -> Markup {
     let worst = actors.iter().filter_map(|at| Some((at, diagnose(at.actor)?)));
     let worst = worst.filter(|(_, p)| p.rank < 5).min_by_key(|(_, p)| p.rank);
     let name = role.rsplit('/').next().unwrap_or_default();
-    let link = worst.as_ref().map(|(at, _)| **at).or(actors.first().copied()).map(|at| link(&at));
+    let link = worst.as_ref().map(|(at, _)| *at).or(actors.first()).map(NodeActor::url);
     html! {
         tr id={ "role-" (role) } tabindex="-1" data-row class={ "l" (depth) } {
             th scope="row" { span.node { a.name href=[link] { (visible(name)) }
@@ -405,12 +354,7 @@ fn strip(actors: &[NodeActor<'_>], nodes: &[&NodeActors]) -> Markup {
 }
 
 /// Renders the actors with the deepest mailboxes.
-fn busiest_table(
-    request: &PageRequest,
-    all: &[NodeActor<'_>],
-    now: Duration,
-    cached: &CachedActors,
-) -> Fragment {
+fn busiest_table(request: &PageRequest, all: &[NodeActor<'_>], fresh: &Markup) -> Markup {
     let mut busiest: Vec<&NodeActor<'_>> = all
         .iter()
         .filter(|at| at.actor.mailbox.is_some() && matches_filter(request, at.node, &at.actor.path))
@@ -422,7 +366,7 @@ fn busiest_table(
     busiest.sort_by_key(|at| std::cmp::Reverse(rank(at)));
     html! {
         section.panel #tree aria-labelledby="tree-title" {
-            (tree_toolbar(request, now, cached))
+            (tree_toolbar(request, fresh))
             div.scroll { table.rank {
                 thead { tr { th scope="col" { "Actor" } th scope="col" { "Node" }
                     th.r scope="col" { "Waiting" } th.r scope="col" { "Msgs/s" }
@@ -430,7 +374,7 @@ fn busiest_table(
                 tbody #busiest data-hold { @for at in busiest.into_iter().take(MAX_BUSIEST) {
                     @let mailbox = at.actor.mailbox.unwrap_or_default();
                     tr id={ "top-" (at.key()) } tabindex="-1" data-row {
-                        th scope="row" { a.name href=(link(at)) { (display_path(&at.actor.path)) } }
+                        th scope="row" { a.name href=(at.url()) { (display_path(&at.actor.path)) } }
                         td { (at.node) } td.r { (number(mailbox.depth)) }
                         td.r { (format!("{:.1}", mailbox.per_second)) }
                         td.r { (format!("{:.2}", mailbox.handling_ms)) }
@@ -440,7 +384,6 @@ fn busiest_table(
             } }
         }
     }
-    .into()
 }
 
 #[cfg(test)]

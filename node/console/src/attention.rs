@@ -1,5 +1,6 @@
 //! The attention queue: everything that needs a user's action, most urgent first.
 
+use super::actors::NodeActor;
 use super::cluster_cache::Cached;
 use super::finding_cache::FindingSnapshot;
 use super::widgets::{incident_url, waiting_time};
@@ -17,7 +18,6 @@ pub struct AttentionItem {
     /// A DOM ID that is stable for as long as the item exists.
     pub id: String,
     pub icon: &'static str,
-    /// The CSS class of the icon.
     pub class: &'static str,
     pub title: String,
     /// The details below the title.
@@ -28,11 +28,9 @@ pub struct AttentionItem {
     pub since: String,
     /// The page on which to act.
     pub link: String,
-    /// The label of the link.
     pub verb: &'static str,
 }
 
-/// Collects all items that need attention.
 pub fn attention_items(
     snapshot: &Result<Arc<FindingSnapshot>, Error>,
     survey: &Cached<ClusterSurvey>,
@@ -41,19 +39,10 @@ pub fn attention_items(
     now: Timestamp,
     is_standalone: bool,
 ) -> Vec<AttentionItem> {
-    let mut all = Vec::new();
-    if let Some(survey) = &survey.value {
-        all.extend(region_items(survey, now));
-    }
-    if let Ok(snapshot) = snapshot {
-        all.extend(unassigned(snapshot, now, is_standalone));
-    }
-    if let Some(health) = &health.value {
-        all.extend(warnings(health));
-    }
-    if let Some(actors) = &actors.value {
-        all.extend(down_actors(actors));
-    }
+    let mut all = survey.value.as_ref().map_or_else(Vec::new, |survey| region_items(survey, now));
+    all.extend(snapshot.iter().filter_map(|snapshot| unassigned(snapshot, now, is_standalone)));
+    all.extend(health.value.iter().flat_map(|health| warnings(health)));
+    all.extend(actors.value.iter().filter_map(|actors| down_actors(actors)));
     all
 }
 
@@ -66,17 +55,11 @@ fn region_items(survey: &ClusterSurvey, now: Timestamp) -> Vec<AttentionItem> {
         let title = match (region.serving, region.durable) {
             (false, _) => format!("Region {name} does not serve"),
             (true, false) => format!("Region {name} is not durable"),
-            (true, true) if !names.is_empty() => {
-                format!(
-                    "{} not respond",
-                    if names.len() == 1 {
-                        format!("{} does", names[0])
-                    } else {
-                        format!("{} do", list(&names))
-                    }
-                )
-            }
-            _ => continue,
+            (true, true) => match &names[..] {
+                [] => continue,
+                [one] => format!("{one} does not respond"),
+                names => format!("{} do not respond", list(names)),
+            },
         };
         let silent = unreachable().filter_map(|(_, node)| node.heard_ms).max();
         let silent = silent.map(|ms| now.plus_secs(-(ms as f64) / 1e3));
@@ -92,11 +75,11 @@ fn region_items(survey: &ClusterSurvey, now: Timestamp) -> Vec<AttentionItem> {
             [one] => format!("{one} does not respond. {impact}"),
             names => format!("{} do not respond. {impact}", list(names)),
         };
-        let bad = !region.serving || !region.durable;
+        let level = if region.serving && region.durable { "warn" } else { "bad" };
         all.push(AttentionItem {
             id: format!("need-region-{name}"),
-            icon: if bad { "bad" } else { "warn" },
-            class: if bad { "bad" } else { "warn" },
+            icon: level,
+            class: level,
             title,
             text,
             due,
@@ -129,27 +112,15 @@ fn unassigned(
     let oldest = waiting.iter().map(|one| one.first_seen).min()?;
     let (due, since) = waiting_time(oldest, now);
     let class = if first.severity >= Severity::High { "high" } else { "medium" };
-    let common = AttentionItem {
-        icon: "eye",
-        class,
-        due,
-        since,
-        id: "need-triage".into(),
-        ..AttentionItem::default()
-    };
+    let id = "need-triage".into();
+    let common =
+        AttentionItem { id, icon: "eye", class, due, since, verb: "Triage", ..Default::default() };
     if let [one] = waiting.as_slice() {
         let (title, text) = (visible(&one.title), visible(&one.advice));
-        return Some(AttentionItem {
-            title,
-            text,
-            link: incident_url(one),
-            verb: "Triage",
-            ..common
-        });
+        return Some(AttentionItem { title, text, link: incident_url(one), ..common });
     }
-    let mut kinds: Vec<String> = Vec::new();
-    for one in &waiting {
-        let kind = one.class.title().to_owned();
+    let mut kinds = Vec::new();
+    for kind in waiting.iter().map(|one| one.class.title()) {
         if !kinds.contains(&kind) {
             kinds.push(kind);
         }
@@ -161,7 +132,7 @@ fn unassigned(
         false => ("are unassigned", "/threats?view=nobody"),
     };
     let title = format!("{} incidents {state}", waiting.len());
-    Some(AttentionItem { title, text, link: link.into(), verb: "Triage", ..common })
+    Some(AttentionItem { title, text, link: link.into(), ..common })
 }
 
 /// Returns one item per distinct node health warning.
@@ -185,14 +156,10 @@ fn warnings(health: &NodeResults<HealthView>) -> Vec<AttentionItem> {
     nodes_by_warning.into_iter().enumerate().map(item).collect()
 }
 
-/// Returns an item for actors that are down.
 fn down_actors(nodes: &[NodeActors]) -> Option<AttentionItem> {
-    let all = nodes.iter().flat_map(|node| {
-        let actors =
-            node.actors.iter().flatten().filter(|actor| actor.status == LifecycleStatus::Down);
-        actors.map(move |actor| format!("{} {}", node.node, actor.path))
-    });
-    let all: Vec<String> = all.collect();
+    let all = nodes.iter().flat_map(NodeActor::all);
+    let down = all.filter(|at| at.actor.status == LifecycleStatus::Down);
+    let all: Vec<String> = down.map(|at| format!("{} {}", at.node, at.actor.path)).collect();
     Some(AttentionItem {
         id: "need-actors".into(),
         icon: "bad",

@@ -1,11 +1,10 @@
 //! The audit page: recent changes, and the integrity of their hash chain.
 
 use super::widgets::{empty_state, icon, time_tag, url_encode};
-use super::{Fragment, PageContent, PageRequest, changes};
-use crate::Console;
+use super::{Console, PageContent, PageRequest, changes};
 use api::adapters::audit::{AuditLine, verify_chain};
 use coordination::control_log::audit::{AuditEntry, ChainHash};
-use maud::html;
+use maud::{Markup, html};
 use text::{number, plural, visible};
 
 const PAGE_SIZE: usize = 100;
@@ -26,14 +25,9 @@ pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
     let broken = verify_chain(&lines, (first, before));
     let words = request.param("q").to_lowercase();
     let matches_filter = |entry: &AuditEntry| {
-        let text = format!(
-            "{} {} {} {}",
-            entry.actor,
-            entry.action,
-            entry.detail,
-            changes::describe(entry)
-        );
-        words.split_whitespace().all(|word| text.to_lowercase().contains(word))
+        let AuditEntry { actor, action, detail, .. } = entry;
+        let text = format!("{actor} {action} {detail} {}", changes::describe(entry)).to_lowercase();
+        words.split_whitespace().all(|word| text.contains(word))
     };
     let matching: Vec<&(u64, AuditEntry, ChainHash)> =
         all.iter().rev().filter(|(_, entry, _)| matches_filter(entry)).collect();
@@ -45,12 +39,12 @@ pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
             @if shown.is_empty() { (empty_state("find", "", "Nothing here", &html! {
                 @if words.is_empty() { "Nobody has changed anything yet." } @else {
                     a href="/audit" { "Clear the filter" } } })) } @else {
-                div.scroll { table.audit { thead { tr { th scope="col" { "Time" } th scope="col" {
-                    "Who" }
-                    th scope="col" { "What" } th scope="col" { "Sent" } th.r scope="col" { "Entry" }
-                        } }
-                tbody #rows data-hold { @for (number, entry, _) in shown { tr id={ "entry-" (number)
-                    } {
+                div.scroll { table.audit { thead { tr {
+                    th scope="col" { "Time" } th scope="col" { "Who" } th scope="col" { "What" }
+                    th scope="col" { "Sent" } th.r scope="col" { "Entry" }
+                } }
+                tbody #rows data-hold { @for (number, entry, _) in shown {
+                    tr id={ "entry-" (number) } {
                     td.num { (time_tag(entry.at, now)) }
                     th scope="row" { b { (visible(&entry.actor)) } }
                     td { (visible(&changes::describe(entry))) }
@@ -72,16 +66,11 @@ pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
             } }
         }
     };
-    PageContent {
-        title: "Audit".into(),
-        class: "whole",
-        head: head(request, count, all.len() as u64, broken.first().map(ToString::to_string)),
-        left: vec![table.into()],
-        right: Vec::new(),
-    }
+    let head = head(request, count, all.len() as u64, broken.first().map(ToString::to_string));
+    PageContent::single_column("Audit", head, vec![table])
 }
 
-fn head(request: &PageRequest, count: u64, retained: u64, broken: Option<String>) -> Fragment {
+fn head(request: &PageRequest, count: u64, retained: u64, broken: Option<String>) -> Markup {
     let headline = match (&broken, count) {
         (Some(_), _) => "The audit log was changed".to_owned(),
         (None, 0) => "No changes yet".to_owned(),
@@ -108,5 +97,4 @@ fn head(request: &PageRequest, count: u64, retained: u64, broken: Option<String>
             } }
         }
     }
-    .into()
 }

@@ -1,9 +1,8 @@
 //! The chaos page: start an experiment on a simulated cluster, follow it, and inspect violated
 //! invariants.
 
-use super::widgets::{bar, empty_state, icon, time_tag};
-use super::{Fragment, PageContent, PageRequest};
-use crate::Console;
+use super::widgets::{bar, empty_state, icon, time_tag, with_code_spans};
+use super::{Console, PageContent, PageRequest};
 use api::adapters::experiments::ExperimentRunner;
 use api::chaos::{
     ExperimentInfo, ExperimentRequest, ExperimentRun, MINUTES, RunProgress, SEEDS, SeedReport,
@@ -19,7 +18,7 @@ type ActiveRun = Option<(u32, Option<u64>)>;
 
 pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
     let Some(all) = api.experiments() else {
-        let head = html! { div.head #head { h1 { "No experiments here" } } }.into();
+        let head = html! { div.head #head { h1 { "No experiments here" } } };
         return PageContent { title: "Chaos".into(), class: "", head, left: vec![], right: vec![] };
     };
     let (runs, busy, now) = (all.runs(), all.active_run(), api.wall());
@@ -36,7 +35,7 @@ pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
     }
 }
 
-fn head(last: Option<&ExperimentRun>) -> Fragment {
+fn head(last: Option<&ExperimentRun>) -> Markup {
     let headline = last.map_or_else(
         || "No experiment has run here".to_owned(),
         |run| format!("{}: {}", run.request.experiment, outcome(run)),
@@ -48,7 +47,6 @@ fn head(last: Option<&ExperimentRun>) -> Fragment {
                       Your nodes, logs and findings are not touched." }
         } }
     }
-    .into()
 }
 
 /// Summarizes a run's progress or result.
@@ -67,20 +65,19 @@ fn outcome(run: &ExperimentRun) -> String {
 }
 
 fn render_time(text: &str, now: Timestamp) -> Markup {
-    let read = text.parse::<jiff::Timestamp>();
-    read.map_or_else(
-        |_| html! { (text) },
-        |at| time_tag(Timestamp::from_micros(at.as_microsecond()), now),
-    )
+    match text.parse::<jiff::Timestamp>() {
+        Ok(at) => time_tag(Timestamp::from_micros(at.as_microsecond()), now),
+        Err(_) => html! { (text) },
+    }
 }
 
 fn verdict(verdict: &str) -> Markup {
-    let (mark, class) = match verdict {
-        "pass" => ("ok", "ok"),
-        "fail" => ("bad", "bad"),
-        _ => ("warn", "warn"),
+    let level = match verdict {
+        "pass" => "ok",
+        "fail" => "bad",
+        _ => "warn",
     };
-    html! { span.tagline { (icon(mark, class)) (verdict) } }
+    html! { span.tagline { (icon(level, level)) (verdict) } }
 }
 
 fn run_panel(
@@ -88,13 +85,11 @@ fn run_panel(
     busy: ActiveRun,
     can_write: bool,
     now: Timestamp,
-) -> Fragment {
+) -> Markup {
     let Some(run) = run else {
         let choose = html! { "Choose an experiment and start it." };
-        return html! {
-            section.panel #run { (empty_state("loop", "", "Nothing to show yet", &choose)) }
-        }
-        .into();
+        let placeholder = empty_state("loop", "", "Nothing to show yet", &choose);
+        return html! { section.panel #run { (placeholder) } };
     };
     let (params, progress) = (&run.request, &run.progress);
     html! {
@@ -121,7 +116,6 @@ fn run_panel(
             }
         }
     }
-    .into()
 }
 
 fn counts(run: &ExperimentRun) -> Markup {
@@ -144,7 +138,6 @@ fn counts(run: &ExperimentRun) -> Markup {
     }
 }
 
-/// Renders the report of one seed.
 fn seed_report(
     run: &ExperimentRun,
     report: &SeedReport,
@@ -179,7 +172,7 @@ fn seed_report(
     }
 }
 
-fn run_list(runs: &[ExperimentRun], shown: Option<&ExperimentRun>, now: Timestamp) -> Fragment {
+fn run_list(runs: &[ExperimentRun], shown: Option<&ExperimentRun>, now: Timestamp) -> Markup {
     html! {
         section.panel #runs aria-labelledby="runs-title" {
             header { h2 #runs-title { "Runs" } span.more { "kept on this node" } }
@@ -200,7 +193,6 @@ fn run_list(runs: &[ExperimentRun], shown: Option<&ExperimentRun>, now: Timestam
             } } }
         }
     }
-    .into()
 }
 
 fn experiments(
@@ -208,7 +200,7 @@ fn experiments(
     available: &[ExperimentInfo],
     busy: ActiveRun,
     can_write: bool,
-) -> Fragment {
+) -> Markup {
     html! {
         section.panel #experiments aria-labelledby="experiments-title" {
             header { h2 #experiments-title { "Experiments" } }
@@ -217,20 +209,12 @@ fn experiments(
                 li id={ "experiment-" (experiment.name) } tabindex="-1" data-row
                     aria-current=[is_chosen.then_some("true")] {
                     a.name href={ "/chaos?experiment=" (experiment.name) } { (experiment.name) }
-                    p { (render_description(&experiment.description)) }
+                    p { (with_code_spans(&experiment.description)) }
                     @if is_chosen { (start_form(experiment, busy, can_write)) }
                 }
             } }
         }
     }
-    .into()
-}
-
-/// Renders a description, formatting text between backticks as code.
-fn render_description(about: &str) -> Markup {
-    html! { @for (n, part) in about.split('`').enumerate() {
-        @if n % 2 == 1 { code { (part) } } @else { (part) }
-    } }
 }
 
 fn start_form(experiment: &ExperimentInfo, busy: ActiveRun, can_write: bool) -> Markup {

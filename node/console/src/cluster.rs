@@ -1,18 +1,15 @@
 //! The cluster page: links between regions, nodes, Raft state, workload ownership, and region
 //! operations with their plans.
 
-use super::cluster_cache::Cached;
 use super::map::{MAX_REGIONS, RegionBox, map};
 use super::throughput::NodeRate;
-use super::widgets::{bar, error_state, format_age, freshness, icon};
-use super::{Fragment, PageContent, PageRequest};
-use crate::Console;
+use super::widgets::{bar, error_panel, error_state, format_age, freshness, icon, reason_field};
+use super::{Console, PageContent, PageRequest};
 use admin::{ClusterSurvey, Error, MemberSummary, MovePlan, RegionStatus};
 use coordination::directives::RegionDirective;
 use coordination::roles::Resource;
 use maud::{Markup, html};
 use std::collections::BTreeMap;
-use std::time::Duration;
 use text::{list, number, plural, visible};
 
 /// A link whose last heartbeat is older than this is shown as down. Nodes send heartbeats twice a
@@ -21,18 +18,15 @@ const MAX_SILENCE_MS: u64 = 3_000;
 
 pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
     let (survey, actors) = tokio::join!(api.survey(), api.actors());
-    let now = api.now();
+    let fresh = freshness(&survey, api.now());
     let Some(snapshot) = &survey.value else {
-        let error = error_state(survey.error.as_deref());
-        let left = vec![html! { section.panel #links { (error) } }.into()];
-        let head = html! { div.head #head { h1 { "The cluster does not answer" } } }.into();
-        return PageContent {
-            title: "Cluster".into(),
-            class: "cluster",
-            head,
-            left,
-            right: Vec::new(),
-        };
+        let panel = error_panel("links", survey.error.as_deref());
+        return PageContent::unavailable(
+            "Cluster",
+            "cluster",
+            "The cluster does not answer",
+            panel,
+        );
     };
     let rates = api.throughput.rates(&actors);
     let (region, order) = selection(request, snapshot);
@@ -45,10 +39,10 @@ pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
         class: "cluster",
         head: head(snapshot),
         left: vec![
-            links(&survey, snapshot, now),
-            nodes(&survey, snapshot, &rates, now),
-            raft(&survey, snapshot, now),
-            workloads(&survey, snapshot, now),
+            links(snapshot, &fresh),
+            nodes(snapshot, &rates, &fresh),
+            raft(snapshot, &fresh),
+            workloads(snapshot, &fresh),
         ],
         right: vec![orders(request, snapshot, &region, order, plan)],
     }
@@ -63,13 +57,12 @@ fn selection(request: &PageRequest, snapshot: &ClusterSurvey) -> (String, Option
     (region, RegionDirective::parse(request.param("order")))
 }
 
-/// Returns the names of the region's unreachable nodes.
 fn unreachable_nodes(region: &RegionStatus) -> Vec<String> {
     let unreachable = region.nodes.iter().filter(|(_, node)| !node.reachable);
     unreachable.map(|(name, _)| name.clone()).collect()
 }
 
-fn head(snapshot: &ClusterSurvey) -> Fragment {
+fn head(snapshot: &ClusterSurvey) -> Markup {
     let regions = &snapshot.regions.regions;
     let regions_without = |is: fn(&RegionStatus) -> bool| {
         let all = regions.iter().filter(|(_, region)| !is(region));
@@ -82,9 +75,9 @@ fn head(snapshot: &ClusterSurvey) -> Fragment {
         ([], [], []) => "All nodes respond".to_owned(),
         ([], [], [one]) => format!("{one} does not respond"),
         ([], [], all) => format!("{} nodes do not respond", all.len()),
-        ([], all, _) if all.len() == 1 => format!("Region {} is not durable", all[0]),
+        ([], [one], _) => format!("Region {one} is not durable"),
         ([], all, _) => format!("Regions {} are not durable", list(all)),
-        (all, ..) if all.len() == 1 => format!("Region {} does not serve", all[0]),
+        ([one], ..) => format!("Region {one} does not serve"),
         (all, ..) => format!("Regions {} do not serve", list(all)),
     };
     let nodes = snapshot.members.len() as u64;
@@ -103,7 +96,6 @@ fn head(snapshot: &ClusterSurvey) -> Fragment {
             }
         } }
     }
-    .into()
 }
 
 /// Returns the age in milliseconds of the latest heartbeat that any node in `by` received from
@@ -118,7 +110,7 @@ fn heartbeat_age(snapshot: &ClusterSurvey, from: &str, by: &str) -> Option<u64> 
     heartbeats.filter(|(name, _)| is_from(name)).filter_map(|(_, ms)| *ms).min()
 }
 
-fn links(survey: &Cached<ClusterSurvey>, snapshot: &ClusterSurvey, now: Duration) -> Fragment {
+fn links(snapshot: &ClusterSurvey, fresh: &Markup) -> Markup {
     let names: Vec<&str> = snapshot.regions.regions.keys().map(String::as_str).collect();
     let is_reachable = |region: &str| {
         let mut all = snapshot.members.values().filter(|member| member.region == region);
@@ -133,24 +125,16 @@ fn links(survey: &Cached<ClusterSurvey>, snapshot: &ClusterSurvey, now: Duration
         .collect();
     let leader =
         snapshot.members.values().find(|member| is_leader(member)).map(|member| &member.region);
-    let place = |name: &&'_ str| {
-        let region = &snapshot.regions.regions[*name];
-        let (all, reachable) =
-            (region.nodes.len(), region.nodes.len() - unreachable_nodes(region).len());
-        let count = if all == reachable {
-            plural(all as u64, "node", "nodes")
-        } else {
-            format!("{reachable} of {all} nodes")
+    let mut places = Vec::new();
+    for (name, region) in &snapshot.regions.regions {
+        let all = region.nodes.len();
+        let count = match unreachable_nodes(region).len() {
+            0 => plural(all as u64, "node", "nodes"),
+            down => format!("{} of {all} nodes", all - down),
         };
-        let leads = leader.is_some_and(|leader| leader == name);
-        (count + if leads { ", leader" } else { "" }, !region.serving || !region.durable)
-    };
-    let notes: Vec<(String, bool)> = names.iter().map(place).collect();
-    let places: Vec<RegionBox<'_>> = names
-        .iter()
-        .zip(notes)
-        .map(|(name, (note, is_unhealthy))| RegionBox { name, note, is_unhealthy })
-        .collect();
+        let note = count + if leader == Some(name) { ", leader" } else { "" };
+        places.push(RegionBox { name, note, is_unhealthy: !region.serving || !region.durable });
+    }
     let cell = |from: &str, by: &str| match heartbeat_age(snapshot, from, by) {
         _ if from == by || !is_reachable(by) => html! { td.r.soft { "–" } },
         Some(ms) if ms < MAX_SILENCE_MS => html! { td.r { (format_age(ms)) } },
@@ -159,8 +143,7 @@ fn links(survey: &Cached<ClusterSurvey>, snapshot: &ClusterSurvey, now: Duration
     };
     html! {
         section.panel #links aria-labelledby="links-title" {
-            header { h2 #links-title { "Links" } span.more { "one arrow per direction" }
-                (freshness(survey, now)) }
+            header { h2 #links-title { "Links" } span.more { "one arrow per direction" } (fresh) }
             div.body.cols.links {
                 @if places.len() <= MAX_REGIONS { figure { (map(&places, &link_states)) } }
                 @if names.len() > 1 { div.scroll { table.plain.heard {
@@ -174,32 +157,24 @@ fn links(survey: &Cached<ClusterSurvey>, snapshot: &ClusterSurvey, now: Duration
             }
         }
     }
-    .into()
 }
 
 fn is_leader(member: &MemberSummary) -> bool {
     member.report.as_ref().is_some_and(|report| report.role == "leader")
 }
 
-fn nodes(
-    survey: &Cached<ClusterSurvey>,
-    snapshot: &ClusterSurvey,
-    rates: &BTreeMap<String, NodeRate>,
-    now: Duration,
-) -> Fragment {
+fn nodes(snapshot: &ClusterSurvey, rates: &BTreeMap<String, NodeRate>, fresh: &Markup) -> Markup {
     let reachable = snapshot.members.values().filter(|member| member.report.is_some()).count();
     let max_rate = rates.values().map(|rate| rate.events).fold(1.0, f64::max);
     html! {
         section.panel #nodes aria-labelledby="nodes-title" {
             header { h2 #nodes-title { "Nodes" }
-                span.soft { (reachable) " of " (snapshot.members.len()) " respond" }
-                (freshness(survey, now)) }
+                span.soft { (reachable) " of " (snapshot.members.len()) " respond" } (fresh) }
             div.body.cols.three {
                 @for (name, region) in &snapshot.regions.regions {
                     section aria-label={ "Region " (name) } {
                         h3 { (name) " " span.soft {
-                            @if region.serving { "serving, " } @else { b.bad { "not serving" } ", "
-                                }
+                            @if region.serving { "serving" } @else { b.bad { "not serving" } } ", "
                             @if region.durable { "durable" } @else { b.bad { "not durable" } }
                         } }
                         table.plain.nodes-of {
@@ -228,7 +203,6 @@ fn nodes(
             }
         }
     }
-    .into()
 }
 
 fn role(member: Option<&MemberSummary>) -> &str {
@@ -239,7 +213,7 @@ fn role(member: Option<&MemberSummary>) -> &str {
     }
 }
 
-fn raft(survey: &Cached<ClusterSurvey>, snapshot: &ClusterSurvey, now: Duration) -> Fragment {
+fn raft(snapshot: &ClusterSurvey, fresh: &Markup) -> Markup {
     let voters: Vec<(&String, &MemberSummary)> =
         snapshot.members.iter().filter(|(_, member)| member.is_voter).collect();
     let applied = |member: &MemberSummary| member.report.as_ref().map(|report| report.applied);
@@ -254,7 +228,7 @@ fn raft(survey: &Cached<ClusterSurvey>, snapshot: &ClusterSurvey, now: Duration)
                 span.more { "term " (snapshot.term) ", "
                     @match leader { Some((name, _)) => { "led by " (name) } None => { b.bad {
                         "no leader" } } } }
-                (freshness(survey, now)) }
+                (fresh) }
             div.body {
                 table.plain.raft {
                     thead { tr { th scope="col" { "Voter" } th scope="col" { "Log applied" }
@@ -280,10 +254,9 @@ fn raft(survey: &Cached<ClusterSurvey>, snapshot: &ClusterSurvey, now: Duration)
             }
         }
     }
-    .into()
 }
 
-fn workloads(survey: &Cached<ClusterSurvey>, snapshot: &ClusterSurvey, now: Duration) -> Fragment {
+fn workloads(snapshot: &ClusterSurvey, fresh: &Markup) -> Markup {
     let all = &snapshot.regions.workloads;
     let squares = |home: &str| {
         let own: Vec<_> = all.iter().filter(|(_, workload)| workload.home == home).collect();
@@ -320,23 +293,19 @@ fn workloads(survey: &Cached<ClusterSurvey>, snapshot: &ClusterSurvey, now: Dura
     };
     html! {
         section.panel #workloads aria-labelledby="work-title" {
-            header { h2 #work-title { "Workloads" } span.more { "by home region" }
-                (freshness(survey, now)) }
+            header { h2 #work-title { "Workloads" } span.more { "by home region" } (fresh) }
             ul.body.works { @for home in snapshot.regions.regions.keys() {
                 li { b { (home) } (squares(home)) span { (words(home)) } }
             } }
         }
     }
-    .into()
 }
 
-/// Describes the effect of a region operation.
 const fn describe_order(order: RegionDirective) -> &'static str {
     match order {
         RegionDirective::Drain => {
             "Its nodes hand over what they have, one workload after the other, and keep running. \
-                Meant \
-             for maintenance."
+             Meant for maintenance."
         }
         RegionDirective::Failover => "It counts as failed: other regions take over its workloads.",
         RegionDirective::Isolate => {
@@ -357,7 +326,7 @@ fn orders(
     region: &str,
     order: Option<RegionDirective>,
     plan: Option<Result<MovePlan, Error>>,
-) -> Fragment {
+) -> Markup {
     let current = snapshot.regions.regions.get(region).and_then(|region| region.order);
     let can_write = request.can_write(Resource::Regions);
     let troubled = snapshot.regions.regions.get(region).is_some_and(|r| !r.serving || !r.durable);
@@ -395,7 +364,6 @@ fn orders(
             }
         }
     }
-    .into()
 }
 
 fn resume_form(region: &str, current: RegionDirective, can_write: bool) -> Markup {
@@ -409,14 +377,6 @@ fn resume_form(region: &str, current: RegionDirective, can_write: bool) -> Marku
             (reason_field("maintenance is over"))
             div.acts { button.btn.main disabled[!can_write] { "End the order" } }
         }
-    }
-}
-
-/// Renders the input for the reason that is recorded in the audit log.
-pub fn reason_field(example: &str) -> Markup {
-    html! {
-        label.field { span { "Reason (goes to the audit log)" }
-            input name="reason" required maxlength="120" placeholder={ "e.g. " (example) }; }
     }
 }
 

@@ -9,7 +9,6 @@ use domain::lock;
 use report::forecasting::OutlookQuery;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
-use tokio::sync::Mutex as Turn;
 
 /// The maximum age of fast-changing data.
 const FAST_POLL_INTERVAL: Duration = Duration::from_millis(900);
@@ -44,12 +43,12 @@ impl<T> Default for Cached<T> {
 struct PollCache<T> {
     state: Mutex<(Option<Duration>, Cached<T>)>,
     /// Allows only one refresh at a time.
-    refresh_lock: Turn<()>,
+    refresh_lock: tokio::sync::Mutex<()>,
 }
 
 impl<T> Default for PollCache<T> {
     fn default() -> Self {
-        Self { state: Mutex::default(), refresh_lock: Turn::default() }
+        Self { state: Mutex::default(), refresh_lock: Default::default() }
     }
 }
 
@@ -102,7 +101,6 @@ pub struct ClusterCache {
 }
 
 impl Console {
-    /// Returns the state of regions, workloads and nodes.
     pub(super) async fn survey(&self) -> Cached<ClusterSurvey> {
         let Some(cluster) = self.findings().cluster() else { return Cached::default() };
         self.sources.survey.get(self, FAST_POLL_INTERVAL, cluster.survey()).await
@@ -114,7 +112,6 @@ impl Console {
         self.sources.actors.get(self, FAST_POLL_INTERVAL, cluster.actors(None, true)).await
     }
 
-    /// Returns the nodes' health warnings.
     pub(super) async fn health(&self) -> Cached<NodeResults<HealthView>> {
         let Some(cluster) = self.findings().cluster() else { return Cached::default() };
         self.sources.health.get(self, SLOW_POLL_INTERVAL, cluster.health()).await

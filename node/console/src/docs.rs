@@ -1,38 +1,24 @@
 //! The page that documents the API.
 
-use super::layout::bare_page;
+use super::widgets::with_code_spans;
 use api::openapi::TAGS;
-use axum::http::HeaderMap;
-use maud::{Markup, PreEscaped, html};
+use maud::{Markup, html};
 use serde_json::Value;
 
-/// The pre-rendered body of the API documentation page.
-#[derive(Clone)]
-pub struct DocsPage(PreEscaped<String>);
-
-impl DocsPage {
-    /// Renders the page in the user's chosen theme.
-    pub fn page(&self, headers: &HeaderMap) -> String {
-        bare_page("API", headers, &self.0).into_string()
-    }
-}
-
-/// Renders the documentation from an OpenAPI document.
-pub fn render_docs(spec: &Value) -> DocsPage {
+/// Renders the body of the page from an OpenAPI document.
+pub fn render_docs(spec: &Value) -> Markup {
     let routes = |section: &str| -> Vec<(String, &str, &Value)> {
         let paths = spec["paths"].as_object().into_iter().flatten();
         let operations = paths.flat_map(|(path, item)| {
-            item.as_object()
-                .into_iter()
-                .flatten()
-                .map(move |(method, operation)| (method, &**path, operation))
+            let methods = item.as_object().into_iter().flatten();
+            methods.map(move |(method, operation)| (method, &**path, operation))
         });
         operations
             .filter(|(.., operation)| operation["tags"][0] == section)
             .map(|(method, path, operation)| (method.to_uppercase(), path, operation))
             .collect()
     };
-    DocsPage(html! {
+    html! {
         main.docs {
             p.path { a href="/" { "Console" } " /" }
             h1 { "The API of Watchfire" }
@@ -54,16 +40,11 @@ pub fn render_docs(spec: &Value) -> DocsPage {
                 }
             }
         }
-    })
+    }
 }
 
-/// Renders a description, formatting text between backticks as code.
-fn render_description(value: &Value) -> Markup {
-    html! {
-        @for (at, segment) in text(value).split('`').enumerate() {
-            @if at % 2 == 1 { code { (segment) } } @else { (segment) }
-        }
-    }
+fn render_description(item: &Value) -> Markup {
+    with_code_spans(text(&item["description"]))
 }
 
 fn text(value: &Value) -> &str {
@@ -81,24 +62,16 @@ fn render_route(method: &str, path: &str, operation: &Value, spec: &Value) -> Ma
                 span.soft { (text(&operation["summary"])) }
             }
             div {
-                @if operation["description"].is_string() {
-                    p { (render_description(&operation["description"])) }
-                }
+                @if operation["description"].is_string() { p { (render_description(operation)) } }
                 p.soft { "Permission: " code { (text(&operation["x-permission"])) } }
-                @if !parameters.is_empty() {
-                    table {
-                        @for parameter in parameters {
-                            tr {
-                                td { code { (text(&parameter["name"])) } }
-                                td { (render_description(&parameter["description"])) }
-                            }
-                        }
-                    }
-                }
+                @if !parameters.is_empty() { table { @for parameter in parameters { tr {
+                    td { code { (text(&parameter["name"])) } }
+                    td { (render_description(parameter)) }
+                } } } }
                 @if !body_schema.is_null() { h3 { "Body" } (render_fields(body_schema, spec)) }
                 h3 { "Answers" }
                 @for (status, response) in responses {
-                    p { code { (status) } " " (render_description(&response["description"])) }
+                    p { code { (status) } " " (render_description(response)) }
                     @if let Some(json) = response["content"].get("application/json") {
                         (render_fields(&json["schema"], spec))
                     }
@@ -125,7 +98,7 @@ fn render_fields(schema: &Value, spec: &Value) -> Markup {
                         tr {
                             td { code { (name) } }
                             td.soft { (type_name(field)) }
-                            td { (render_description(&field["description"])) }
+                            td { (render_description(field)) }
                         }
                     }
                 }

@@ -21,7 +21,6 @@ const MAX_VALUE_CHARS: usize = 120;
 /// The width of the chart that shows a value against its baseline.
 const WIDTH: f32 = 104.0;
 
-/// Returns a feature's display name.
 fn feature_name(feature: &str) -> String {
     let words = describe_column(feature).unwrap_or(feature);
     let mut letters = words.chars();
@@ -39,7 +38,6 @@ fn rarity(tail: f32) -> String {
     }
 }
 
-/// Renders each model's vote.
 pub fn votes(example: &Example) -> Markup {
     let tail = |vote: &Vote| match vote.ballot {
         Ballot::Voted { tail, .. } if tail.is_finite() => tail,
@@ -53,8 +51,8 @@ pub fn votes(example: &Example) -> Markup {
                 th scope="row" { (vote.detector.name()) }
                 @match vote.ballot {
                     Ballot::Voted { tail, flagged, .. } => {
-                        td.bar { (bar(f64::from(tail / top), None, if flagged { "odd" } else { "v"
-                            })) }
+                        @let class = if flagged { "odd" } else { "v" };
+                        td.bar { (bar(f64::from(tail / top), None, class)) }
                         td { (rarity(tail)) }
                         td class=(if flagged { "high" } else { "soft" }) {
                             (if flagged { "threat" } else { "benign" }) }
@@ -68,8 +66,7 @@ pub fn votes(example: &Example) -> Markup {
         }
         @if example.verdict.votes.iter().any(|vote| matches!(vote.ballot, Ballot::Voted { .. })) {
             p.note { "How rare an event like this is among benign ones. Two of three have to \
-                find it \
-                      rare enough." }
+                      find it rare enough." }
         }
     }
 }
@@ -102,7 +99,6 @@ fn hit(hit: &RuleHit) -> Markup {
     }
 }
 
-/// Describes a feature's baseline.
 fn baseline_text(c: &Contribution) -> String {
     match c.baseline {
         Some([low, middle, high]) if low < high => {
@@ -171,11 +167,9 @@ pub fn features(all: &[Contribution]) -> Markup {
 
 /// Renders the most convincing reason: the top feature whose value lies outside its baseline.
 pub fn main_reason(all: &[Contribution]) -> Option<Markup> {
-    let outside = |c: &&Contribution| {
-        let (value, [low, _, high]) = c.value.zip(c.baseline)?;
-        (value > high || value < low).then_some(())
-    };
-    let found = all.iter().find(|c| outside(c).is_some())?;
+    let found = all.iter().find(|c| {
+        c.value.zip(c.baseline).is_some_and(|(value, [low, _, high])| value > high || value < low)
+    })?;
     Some(html! {
         p.reason {
             (feature_name(&found.feature)) ": " strong.high { (observed_text(found)) }

@@ -1,10 +1,9 @@
 //! The exceptions page: the current list, and a form that previews which findings a new exception
 //! would suppress.
 
-use super::widgets::{empty_state, error_state, time_tag};
-use super::{Fragment, PageContent, PageRequest};
-use crate::Console;
-use admin::{Error, ExceptionStatus};
+use super::widgets::{empty_state, error_panel, not_allowed, time_tag};
+use super::{Console, PageContent, PageRequest};
+use admin::{DEFAULT_EXCEPTION_DAYS, Error, ExceptionStatus};
 use cluster::replication::ReplicatedFinding;
 use coordination::roles::Resource;
 use detection::exceptions::{propose, suppresses};
@@ -18,10 +17,9 @@ use text::{number, plural, visible};
 const MAX_SCANNED: usize = 10_000;
 const MAX_LISTED: usize = 5;
 
-/// The selectable lifetimes in days, followed by the default.
+/// The selectable lifetimes in days.
 const LIFETIMES: [(u16, &str); 5] =
     [(1, "a day"), (7, "a week"), (30, "30 days"), (90, "90 days"), (365, "a year")];
-const DEFAULT_DAYS: u16 = 30;
 
 pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
     let now = api.wall();
@@ -30,7 +28,7 @@ pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
     let finding =
         request.param("finding").parse::<FindingId>().ok().and_then(|id| snapshot.record(id));
     // Preview the exception with the default lifetime.
-    let until = now.plus_secs(f64::from(DEFAULT_DAYS) * 86_400.0);
+    let until = now.plus_secs(f64::from(DEFAULT_EXCEPTION_DAYS) * 86_400.0);
     let draft = draft_exception(request, finding).map(|one| Exception { until, ..one });
     let records = || snapshot.rows.iter().flat_map(|row| row.records()).take(MAX_SCANNED);
     let hidden: Vec<&ReplicatedFinding> = match &draft {
@@ -72,7 +70,7 @@ pub fn parse_rules(text: &str) -> impl Iterator<Item = &str> {
     text.lines().map(str::trim).filter(|line| !line.is_empty())
 }
 
-fn head(count: usize) -> Fragment {
+fn head(count: usize) -> Markup {
     let headline = match count as u64 {
         0 => "No exceptions".to_owned(),
         count => plural(count, "exception", "exceptions"),
@@ -85,19 +83,15 @@ fn head(count: usize) -> Fragment {
                 learn from it. Everything else is still reported." }
         } }
     }
-    .into()
 }
 
 type ExceptionListing = Result<(Vec<ExceptionStatus>, BTreeMap<String, String>), Error>;
 
-fn list(request: &PageRequest, listed: ExceptionListing, now: Timestamp) -> Fragment {
+fn list(request: &PageRequest, listed: ExceptionListing, now: Timestamp) -> Markup {
     let can_write = request.can_write(Resource::Threats);
     let (mut all, missing) = match listed {
         Ok(listed) => listed,
-        Err(error) => {
-            return html! { section.panel #exceptions { (error_state(Some(&error.to_string()))) } }
-                .into();
-        }
+        Err(error) => return error_panel("exceptions", Some(&error.to_string())),
     };
     all.sort_by_key(|one| (one.is_over, one.exception.until));
     html! {
@@ -129,7 +123,6 @@ fn list(request: &PageRequest, listed: ExceptionListing, now: Timestamp) -> Frag
                 (missing.keys().cloned().collect::<Vec<_>>().join(", ")) "." } }
         }
     }
-    .into()
 }
 
 fn add_form(
@@ -138,7 +131,7 @@ fn add_form(
     draft: Option<Exception>,
     hidden: &[&ReplicatedFinding],
     scanned: usize,
-) -> Fragment {
+) -> Markup {
     let can_write = request.can_write(Resource::Threats);
     let values = draft.clone().unwrap_or_default();
     let text = |part: &Option<Text>| part.as_ref().map_or(String::new(), ToString::to_string);
@@ -173,16 +166,15 @@ fn add_form(
                         placeholder="e.g. our own scanner"; }
                     label.field { span { "For" } select name="days" {
                         @for (days, name) in LIFETIMES {
-                            option value=(days) selected[days == DEFAULT_DAYS] { (name) }
+                            option value=(days) selected[days == DEFAULT_EXCEPTION_DAYS] { (name) }
                         }
                     } }
                     div.acts { button.btn.main disabled[!can_write] { "Add exception" } }
                 } }
-                @if !can_write { (super::findings::not_allowed(request)) }
+                @if !can_write { (not_allowed(request)) }
             }
         }
     }
-    .into()
 }
 
 /// Renders the findings that an exception would have suppressed.

@@ -13,7 +13,7 @@ use domain::{Classification, FindingId, Incident, Severity, Text, Timestamp, loc
 use std::collections::{BTreeMap, HashMap};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
-use tokio::sync::{Mutex as Turn, watch};
+use tokio::sync::watch;
 
 /// Sorting may use one part in this many of a CPU core.
 const SORT_BUDGET_DIVISOR: u32 = 30;
@@ -50,19 +50,16 @@ impl FindingRow {
         self.first().effective_severity()
     }
 
-    /// Returns the total number of verdicts.
     pub fn verdicts(&self) -> u64 {
         self.records().map(ReplicatedFinding::verdicts).sum()
     }
 
-    /// Returns the first-seen and last-seen times.
     pub fn time_range(&self) -> (Timestamp, Timestamp) {
         let first = self.records().map(|r| r.first_seen).min();
         let last = self.records().map(|r| r.last_seen).max();
         (first.unwrap_or_default(), last.unwrap_or_default())
     }
 
-    /// Returns whether the findings have not been closed.
     pub fn is_open(&self) -> bool {
         self.first().status() != TriageStatus::Closed
     }
@@ -71,7 +68,6 @@ impl FindingRow {
         self.records().find_map(assignee)
     }
 
-    /// Returns the analyst's classification, if any.
     pub fn label(&self) -> Option<Classification> {
         self.records().find_map(label_of)
     }
@@ -99,11 +95,10 @@ impl FindingSnapshot {
         let open = records.iter().filter(is_open).count();
         let incidents =
             incidents(records.iter().filter(is_open).take(MAX_GROUPED_FINDINGS).map(|r| &**r));
-        let (mut rows, mut row_index): (Vec<FindingRow>, HashMap<_, usize>) =
-            (Vec::new(), HashMap::new());
+        let (mut rows, mut row_by_key) = (Vec::<FindingRow>::new(), HashMap::new());
         for record in &records {
             let key = (&record.entity, record.class, record.status() == TriageStatus::Closed);
-            let index = *row_index.entry(key).or_insert(rows.len());
+            let index = *row_by_key.entry(key).or_insert(rows.len());
             match rows.get_mut(index) {
                 Some(row) => row.records.push(Arc::clone(record)),
                 None => rows.push(FindingRow { records: vec![Arc::clone(record)] }),
@@ -153,7 +148,7 @@ struct SortState {
 #[derive(Default)]
 pub struct FindingCache {
     state: Mutex<CacheState>,
-    last: Turn<SortState>,
+    last: tokio::sync::Mutex<SortState>,
     version: watch::Sender<u64>,
 }
 
@@ -176,17 +171,12 @@ impl FindingCache {
         self.version.send_modify(|version| *version += 1);
     }
 
-    /// Returns a receiver that is notified of each change.
     pub fn subscribe(&self) -> watch::Receiver<u64> {
         self.version.subscribe()
     }
 }
 
 impl Console {
-    /// Returns a sorted snapshot of all findings.
-    ///
-    /// # Errors
-    /// Returns an error if the findings cannot be read.
     pub(super) async fn finding_snapshot(&self) -> Result<Arc<FindingSnapshot>, Error> {
         let cache = &self.findings;
         let mut last = cache.last.lock().await;
@@ -223,9 +213,8 @@ impl Console {
         // Sorting 100,000 findings is too slow for an async worker.
         let sorted = tokio::task::spawn_blocking(move || FindingSnapshot::new(records)).await;
         let sorted = Arc::new(sorted.unwrap_or_default());
-        let took = self.now().saturating_sub(start);
         (last.snapshot, last.version) = (Arc::clone(&sorted), Some(version));
-        (last.sorted_at, last.sort_time) = (self.now(), took);
+        (last.sorted_at, last.sort_time) = (self.now(), self.now().saturating_sub(start));
         Ok(sorted)
     }
 }

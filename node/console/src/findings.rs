@@ -2,16 +2,16 @@
 
 use super::finding_cache::{FindingRow, FindingSnapshot};
 use super::widgets::{
-    Lanes, assignee_tag, badge, empty_state, error_state, icon, severity_tag, short_time,
-    url_encode,
+    Lanes, age_indicator, assignee_tag, badge, classification_label, empty_state, error_panel,
+    icon, not_allowed, pagination, severity_tag, short_time, url_encode,
 };
-use super::{Fragment, PageContent, PageRequest};
-use crate::Console;
+use super::{Console, PageContent, PageRequest};
+use cluster::replication::ReplicatedFinding;
+use coordination::findings::TextSample;
 use coordination::roles::Resource;
-use domain::{Classification, FindingId, Severity, Text, Timestamp};
+use domain::{FindingId, Severity, Text, Timestamp};
 use maud::{Markup, html};
 use pipeline::findings::view::{severity_name, voters};
-use std::sync::Arc;
 use std::time::Duration;
 use text::{list, number, plural, severity_key, span, visible};
 
@@ -36,7 +36,6 @@ struct ListFilter<'a> {
 }
 
 impl ListFilter<'_> {
-    /// Returns whether a row belongs to `view`.
     fn is_in_view(&self, view: &str, row: &FindingRow) -> bool {
         let is_open = row.is_open() && !(self.is_standalone && row.label().is_some());
         match view {
@@ -56,9 +55,7 @@ impl ListFilter<'_> {
             let first = row.first();
             let entity = || first.entity.with_text(|entity| has(entity, text));
             let class = || has(first.class.title(), text) || has(first.class.name(), text);
-            let any = |sample: fn(
-                &cluster::replication::ReplicatedFinding,
-            ) -> &coordination::findings::TextSample| {
+            let any = |sample: fn(&ReplicatedFinding) -> &TextSample| {
                 row.records().any(|record| sample(record).iter().any(|one| has(one, text)))
             };
             match field {
@@ -91,12 +88,9 @@ fn url_with(request: &PageRequest, name: &str, value: &str) -> String {
 pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
     let (snapshot, now) = (api.finding_snapshot().await, api.wall());
     let is_standalone = api.findings().cluster().is_none();
+    let view = VIEWS.iter().find(|(view, _)| *view == request.param("view"));
     let filter = ListFilter {
-        view: VIEWS
-            .iter()
-            .map(|(view, _)| *view)
-            .find(|v| *v == request.param("view"))
-            .unwrap_or("open"),
+        view: view.map_or("open", |(view, _)| view),
         terms: request.param("q").to_lowercase().split_whitespace().map(str::to_owned).collect(),
         severity: Severity::parse(request.param("severity")),
         user: request.user.as_ref(),
@@ -105,16 +99,8 @@ pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
     let snapshot = match snapshot {
         Ok(snapshot) => snapshot,
         Err(error) => {
-            let placeholder = error_state(Some(&error.to_string()));
-            let left = vec![html! { section.panel #list { (placeholder) } }.into()];
-            let head = html! { div.head #head { h1 { "Threats" } } }.into();
-            return PageContent {
-                title: "Threats".into(),
-                class: "threats",
-                head,
-                left,
-                right: vec![],
-            };
+            let panel = error_panel("list", Some(&error.to_string()));
+            return PageContent::unavailable("Threats", "threats", "Threats", panel);
         }
     };
     let matching: Vec<&FindingRow> =
@@ -140,7 +126,7 @@ fn head(
     filter: &ListFilter<'_>,
     matching: &[&FindingRow],
     viewed: &[&FindingRow],
-) -> Fragment {
+) -> Markup {
     let count =
         |view: &str| matching.iter().filter(|row| filter.is_in_view(view, row)).count() as u64;
     let (open, unassigned) = (count("open"), count("nobody"));
@@ -149,11 +135,8 @@ fn head(
         (open, 0) => plural(open, "open threat", "open threats"),
         (open, _) if filter.is_standalone => plural(open, "threat", "threats"),
         (open, unassigned) => {
-            format!(
-                "{}, {} unassigned",
-                plural(open, "open threat", "open threats"),
-                number(unassigned)
-            )
+            let open = plural(open, "open threat", "open threats");
+            format!("{open}, {} unassigned", number(unassigned))
         }
     };
     let views = VIEWS
@@ -166,14 +149,10 @@ fn head(
                 nav.acts.views aria-label="Views" {
                     @for (view, name) in views {
                         @let current = (*view == filter.view).then_some("true");
-                        a.chip aria-current=[current]
-                            href=(url_with(request, "view",
-                                if *view == "open" { "" } else { view })) {
-                            (if filter.is_standalone && *view == "closed" {
-                                "Labelled"
-                            } else {
-                                name
-                            })
+                        @let value = if *view == "open" { "" } else { view };
+                        a.chip aria-current=[current] href=(url_with(request, "view", value)) {
+                            @if filter.is_standalone && *view == "closed" { "Labelled" }
+                            @else { (name) }
                             // Only a per-user rendering knows the count for "Mine".
                             @if *view != "mine" || filter.user.is_some() { " " i {
                                 (number(count(view))) } }
@@ -209,17 +188,16 @@ fn head(
             }
         }
     }
-    .into()
 }
 
 fn table(
     request: &PageRequest,
-    snapshot: &Arc<FindingSnapshot>,
+    snapshot: &FindingSnapshot,
     listed: &[&FindingRow],
     selected: Option<&FindingRow>,
     now: Timestamp,
     is_standalone: bool,
-) -> Fragment {
+) -> Markup {
     let from = request.param("from").parse().unwrap_or(0).min(listed.len());
     let page = &listed[from..listed.len().min(from + PAGE_SIZE)];
     let lanes = Lanes::covering(page.iter().map(|row| row.time_range()), now);
@@ -230,10 +208,10 @@ fn table(
                 input type="hidden" name="back" value=(back);
                 header {
                     span.soft { "By source and kind, most severe first" }
-                    button.chip.new type="button" data-show="rows" hidden { span {} " " i { "show" }
-                        }
+                    button.chip.new type="button" data-show="rows" hidden {
+                        span {} " " i { "show" } }
                     span.more { kbd { "j" } " " kbd { "k" } " move, " kbd { "x" } " select" }
-                    (super::widgets::age_indicator(Some(Duration::ZERO)))
+                    (age_indicator(Some(Duration::ZERO)))
                 }
                 @if page.is_empty() { (empty_list(request, snapshot)) } @else {
                     div.scroll { table.cards {
@@ -254,44 +232,24 @@ fn table(
                 }
                 (bulk_actions(request, is_standalone))
             }
-            (pagination(&url_with(request, "", ""), from, PAGE_SIZE, listed.len()))
+            (pagination(&back, from, PAGE_SIZE, listed.len()))
         }
     }
-    .into()
 }
 
 fn empty_list(request: &PageRequest, snapshot: &FindingSnapshot) -> Markup {
-    let is_filtered = ["q", "severity"].iter().any(|name| !request.param(name).is_empty());
-    match (is_filtered, snapshot.total) {
-        (true, _) => {
-            let all = url_with(
-                &PageRequest { query: Default::default(), ..request.clone() },
-                "view",
-                request.param("view"),
-            );
-            empty_state(
-                "find",
-                "",
-                "Nothing matches",
-                &html! { a href=(all) { "Clear the filter" } },
-            )
-        }
-        (false, 0) => empty_state(
-            "ok",
-            "ok",
-            "No threat has been found yet",
-            &html! {
-                "Events are judged as soon as logs come in: " code { "watchfire send PATH" }
-            },
-        ),
-        (false, _) => empty_state(
-            "ok",
-            "ok",
-            "Nothing here",
-            &html! {
-                (plural(snapshot.total as u64, "finding is", "findings are")) " known in all"
-            },
-        ),
+    if ["q", "severity"].iter().any(|name| !request.param(name).is_empty()) {
+        let unfiltered = PageRequest { query: Default::default(), ..request.clone() };
+        let url = url_with(&unfiltered, "view", request.param("view"));
+        let link = html! { a href=(url) { "Clear the filter" } };
+        empty_state("find", "", "Nothing matches", &link)
+    } else if snapshot.total == 0 {
+        let hint =
+            html! { "Events are judged as soon as logs come in: " code { "watchfire send PATH" } };
+        empty_state("ok", "ok", "No threat has been found yet", &hint)
+    } else {
+        let total = plural(snapshot.total as u64, "finding is", "findings are");
+        empty_state("ok", "ok", "Nothing here", &html! { (total) " known in all" })
     }
 }
 
@@ -333,14 +291,6 @@ fn table_row(
     }
 }
 
-/// Returns the display name of a classification.
-pub fn classification_label(label: Classification) -> &'static str {
-    match label {
-        Classification::TruePositive => "True positive",
-        Classification::FalsePositive => "False positive",
-    }
-}
-
 /// Returns the available triage actions, as (form value, label, shortcut key).
 pub fn triage_actions(
     is_standalone: bool,
@@ -373,31 +323,6 @@ fn bulk_actions(request: &PageRequest, is_standalone: bool) -> Markup {
     }
 }
 
-/// Renders the hint that explains disabled buttons.
-pub fn not_allowed(request: &PageRequest) -> Markup {
-    html! { span.soft { "Your role " (request.role) " may look; an analyst may change this." } }
-}
-
-/// Renders the pagination links for the list at `base`, which shows `rows` of `all` entries.
-pub fn pagination(base: &str, from: usize, rows: usize, all: usize) -> Markup {
-    let sign = if base.contains('?') { '&' } else { '?' };
-    let to = |from: usize| format!("{base}{sign}from={from}");
-    html! {
-        @if all > rows {
-            footer.foot {
-                span { (number(from as u64 + 1)) " to " (number((from + rows).min(all) as u64))
-                    " of "
-                    (number(all as u64)) }
-                span.acts {
-                    @if from > 0 { a href=(to(from.saturating_sub(rows))) rel="prev" { "Previous" }
-                        }
-                    @if from + rows < all { a href=(to(from + rows)) rel="next" { "Next" } }
-                }
-            }
-        }
-    }
-}
-
 /// Formats the first few distinct values as a list.
 fn short_list<'a>(all: impl Iterator<Item = &'a Text>) -> Option<String> {
     let mut names: Vec<String> = all.map(|one| visible(one)).collect();
@@ -411,14 +336,13 @@ fn short_list<'a>(all: impl Iterator<Item = &'a Text>) -> Option<String> {
     (!names.is_empty()).then(|| list(&names))
 }
 
-/// Renders the preview pane for the selected row.
 fn preview_pane(
     request: &PageRequest,
     selected: Option<&FindingRow>,
     now: Timestamp,
     is_standalone: bool,
-) -> Fragment {
-    let Some(row) = selected else { return html! { div #peek {} }.into() };
+) -> Markup {
+    let Some(row) = selected else { return html! { div #peek {} } };
     let (first, (from, to)) = (row.first(), row.time_range());
     let id = first.id.to_string();
     let (subject, class_title) = (visible(&first.entity.to_string()), first.class.title());
@@ -465,7 +389,6 @@ fn preview_pane(
             }
         }
     }
-    .into()
 }
 
 /// Parses a full finding ID from a URL.

@@ -2,8 +2,7 @@
 
 use super::plot::{self, ChartSize};
 use super::widgets::{empty_state, error_state, short_time, slow_freshness};
-use super::{Fragment, PageContent, PageRequest};
-use crate::Console;
+use super::{Console, PageContent, PageRequest};
 use domain::Timestamp;
 use forecast::windows::WindowRule;
 use forecast::{ForecastConfig, Measure, Outlook};
@@ -42,45 +41,36 @@ pub async fn page(api: &Console, _: &PageRequest) -> PageContent {
     let (totals, mut classes): (Vec<&SeriesView<'_>>, Vec<&SeriesView<'_>>) =
         all.iter().partition(|view| view.outlook.subject.measure.class().is_none());
     classes.sort_by_key(|view| std::cmp::Reverse(last_day_total(view.outlook)));
-    let mut left: Vec<Fragment> =
+    let mut left: Vec<Markup> =
         totals.iter().map(|view| large_chart(view, wall, slow_freshness(&cached, now))).collect();
     if left.is_empty() {
         let placeholder = match (&cached.value, &cached.error) {
             (None, Some(error)) => error_state(Some(error)),
-            _ => empty_state(
-                "clock",
-                "",
-                "There is nothing to go by yet",
-                &html! {
+            _ => {
+                let hint = html! {
                     "Forecasts begin with the hours that are counted from now on. Logs of other \
-                        days \
-                        tell \
-                     nothing of tomorrow; " code { "watchfire forecast" } " forecasts any table."
-                },
-            ),
+                     days tell nothing of tomorrow; " code { "watchfire forecast" }
+                    " forecasts any table."
+                };
+                empty_state("clock", "", "There is nothing to go by yet", &hint)
+            }
         };
-        left.push(html! { section.panel #forecast-none { (placeholder) } }.into());
+        left.push(html! { section.panel #forecast-none { (placeholder) } });
     }
     let right = if all.is_empty() {
         Vec::new()
     } else {
         vec![critical_windows(&all, wall), by_class(&classes, wall)]
     };
-    PageContent {
-        title: "Forecast".into(),
-        class: "cluster forecast",
-        head: head(&all, wall),
-        left,
-        right,
-    }
+    let head = head(&all, wall);
+    PageContent { title: "Forecast".into(), class: "cluster forecast", head, left, right }
 }
 
-fn last_day_total(outlook: &Outlook) -> u64 {
+pub fn last_day_total(outlook: &Outlook) -> u64 {
     let values = outlook.series.values();
     values[values.len().saturating_sub(24)..].iter().sum::<f64>() as u64
 }
 
-/// Returns the display name of a measure.
 const fn measure_label(measure: Measure) -> &'static str {
     match measure {
         Measure::Events(_) => "Events",
@@ -89,7 +79,7 @@ const fn measure_label(measure: Measure) -> &'static str {
     }
 }
 
-fn head(all: &[SeriesView<'_>], now: Timestamp) -> Fragment {
+fn head(all: &[SeriesView<'_>], now: Timestamp) -> Markup {
     let windows = || {
         all.iter().filter_map(|view| view.analysis.as_ref()).flat_map(|analysis| &analysis.critical)
     };
@@ -98,12 +88,8 @@ fn head(all: &[SeriesView<'_>], now: Timestamp) -> Fragment {
         let view = all.iter().find(|view| view.outlook.subject.measure == measure)?;
         let analysis = view.analysis.as_ref()?;
         let sum = analysis.forecast.sum(0..24.min(analysis.forecast.mean.len()), 0.8);
-        Some(format!(
-            "{} {} (up to {})",
-            format_compact(sum.expected),
-            measure_label(measure).to_lowercase(),
-            format_compact(sum.high)
-        ))
+        let (expected, high) = (format_compact(sum.expected), format_compact(sum.high));
+        Some(format!("{expected} {} (up to {high})", measure_label(measure).to_lowercase()))
     };
     let summaries: Vec<String> =
         [Measure::Events(None), Measure::Findings(None)].into_iter().filter_map(day).collect();
@@ -118,10 +104,9 @@ fn head(all: &[SeriesView<'_>], now: Timestamp) -> Fragment {
                 @else { "In the next 24 hours: " (list(&summaries)) "." } }
         } }
     }
-    .into()
 }
 
-fn large_chart(view: &SeriesView<'_>, now: Timestamp, fresh: Markup) -> Fragment {
+fn large_chart(view: &SeriesView<'_>, now: Timestamp, fresh: Markup) -> Markup {
     let subject = &view.outlook.subject;
     let id = format!("forecast-{}", subject.to_string().replace(' ', "-"));
     let critical = view.analysis.as_ref().map_or(&[][..], |analysis| &analysis.critical[..]);
@@ -141,11 +126,10 @@ fn large_chart(view: &SeriesView<'_>, now: Timestamp, fresh: Markup) -> Fragment
             }
         }
     }
-    .into()
 }
 
 /// Renders the critical windows, in which unusually high counts are likely.
-fn critical_windows(all: &[SeriesView<'_>], now: Timestamp) -> Fragment {
+fn critical_windows(all: &[SeriesView<'_>], now: Timestamp) -> Markup {
     let mut windows: Vec<_> = all
         .iter()
         .filter_map(|view| Some((view.outlook, view.analysis.as_ref()?)))
@@ -157,9 +141,8 @@ fn critical_windows(all: &[SeriesView<'_>], now: Timestamp) -> Fragment {
     html! {
         section.panel #critical aria-labelledby="critical-title" {
             header { h2 #critical-title { "Critical windows" } }
-            @if windows.is_empty() { p.none { "None in the next days: nothing is likely to go \
-                far above \
-                                               what is usual." } }
+            @if windows.is_empty() { p.none {
+                "None in the next days: nothing is likely to go far above what is usual." } }
             @else { div.scroll { table {
                 thead { tr { th scope="col" { "What" } th scope="col" { "When" }
                     th.r scope="col" { "Chance" } th.r scope="col" { "Up to" } } }
@@ -172,10 +155,9 @@ fn critical_windows(all: &[SeriesView<'_>], now: Timestamp) -> Fragment {
             } } }
         }
     }
-    .into()
 }
 
-fn by_class(classes: &[&SeriesView<'_>], now: Timestamp) -> Fragment {
+fn by_class(classes: &[&SeriesView<'_>], now: Timestamp) -> Markup {
     html! {
         section.panel #classes aria-labelledby="classes-title" {
             header { h2 #classes-title { "By class" } span.more { "the busiest first" } }
@@ -185,5 +167,4 @@ fn by_class(classes: &[&SeriesView<'_>], now: Timestamp) -> Fragment {
             } }
         }
     }
-    .into()
 }

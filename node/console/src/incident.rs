@@ -1,12 +1,12 @@
 //! The incident page for one finding: explanation, timeline, related entities and next steps.
 
 use super::finding_cache::FindingSnapshot;
-use super::findings::{classification_label, not_allowed, triage_actions};
+use super::findings::triage_actions;
 use super::widgets::{
-    badge, error_state, icon, incident_url, severity_tag, short_time, time_tag, url_encode,
+    badge, classification_label, error_panel, error_state, icon, incident_url, not_allowed,
+    severity_tag, short_time, time_tag, url_encode,
 };
-use super::{Fragment, PageContent, PageRequest, evidence, responses};
-use crate::Console;
+use super::{Console, PageContent, PageRequest, evidence, responses};
 use admin::{DEFAULT_EXCEPTION_DAYS, Error, assignee, group_incidents};
 use cluster::replication::ReplicatedFinding;
 use coordination::findings::TriageStatus;
@@ -49,7 +49,7 @@ pub struct ExplanationCache(Mutex<BTreeMap<FindingId, (Duration, u64, Explanatio
 
 impl Console {
     /// Returns the explanation of a finding, from the cache if it is still current.
-    async fn explanation_panel(&self, record: &ReplicatedFinding) -> ExplanationResult {
+    async fn explanation(&self, record: &ReplicatedFinding) -> ExplanationResult {
         let (now, verdicts) = (self.now(), record.verdicts());
         if let Some((at, known, explanation)) = lock(&self.explanations.0).get(&record.id)
             && (*known == verdicts && explanation.is_ok()
@@ -58,8 +58,7 @@ impl Console {
             return explanation.clone();
         }
         let depth = ExplainOptions { budget: Budget::PerMillion(10.0), verify: false };
-        let result = self.findings().explain(record.id, &depth).await;
-        let explanation = match result {
+        let explanation = match self.findings().explain(record.id, &depth).await {
             Ok((all, missing)) if all.is_empty() && !missing.is_empty() => {
                 let names: Vec<&str> = missing.keys().map(String::as_str).collect();
                 Err(format!("{} does not respond, and judged it", names.join(", ")))
@@ -85,9 +84,8 @@ fn incident_of(snapshot: &FindingSnapshot, record: &ReplicatedFinding) -> Option
         return Some(incident.clone());
     }
     let same = snapshot.rows.iter().filter(|row| row.first().entity == record.entity);
-    group_incidents(same.flat_map(|row| row.records()))
-        .into_iter()
-        .find(|one| contains_finding(&one))
+    let incidents = group_incidents(same.flat_map(|row| row.records()));
+    incidents.iter().find(contains_finding).cloned()
 }
 
 pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
@@ -105,8 +103,7 @@ pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
     // The requested finding first, then the others in the incident's order.
     records.sort_by_key(|one| one.id != record.id);
     let to_explain = records.iter().take(MAX_EXPLAINED_FINDINGS);
-    let all: Vec<ExplanationResult> =
-        join_all(to_explain.map(|record| api.explanation_panel(record))).await;
+    let all = join_all(to_explain.map(|record| api.explanation(record))).await;
     let is_standalone = api.findings().cluster().is_none();
     let id = record.id.to_string();
     let (proposals, mut runs) = match api.findings().cluster() {
@@ -116,26 +113,24 @@ pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
         None => Default::default(),
     };
     runs.retain(|run| run.entity == record.entity.to_string());
-    let explained = || all.iter().flatten().flat_map(|all| all.iter());
+    let examples = || all.iter().flatten().flat_map(|all| all.iter()).map(|one| &one.example);
+    let mut right = vec![next_steps_panel(request, &incident, &records, is_standalone)];
+    if !is_standalone {
+        right.push(responses::proposals(request, &id, &proposals, &runs));
+    }
+    right.push(label(request, &records, is_standalone));
+    right.push(related(snapshot, &incident, &records, now));
     PageContent {
         title: visible(&incident.title),
         class: "incident",
         head: head(&incident, &records, now),
         left: vec![
             explanation_panel(all.first(), &incident),
-            rules(explained().map(|one| &one.example), &records),
-            timeline(explained().map(|one| &one.example), &incident, now),
-            raw(explained().map(|one| &one.example), incident.count, now),
+            rules(examples(), &records),
+            timeline(examples(), &incident, now),
+            raw(examples(), incident.count, now),
         ],
-        right: [Some(next_steps_panel(request, &incident, &records, is_standalone))]
-            .into_iter()
-            .chain(
-                [(!is_standalone).then(|| responses::proposals(request, &id, &proposals, &runs))],
-            )
-            .chain([Some(label(request, &records, is_standalone))])
-            .chain([Some(related(snapshot, &incident, &records, now))])
-            .flatten()
-            .collect(),
+        right,
     }
 }
 
@@ -147,19 +142,11 @@ fn not_found(id: FindingId, error: Option<&Error>) -> PageContent {
             p.lede { "It was closed long ago, or never was. " a href="/threats" { "All threats" } }
         } }
     };
-    let left =
-        error.map(|error| html! { section.panel #why { (error_state(Some(&error.to_string()))) } });
-    let left = left.into_iter().map(Fragment::from).collect();
-    PageContent {
-        title: "Unknown".into(),
-        class: "incident",
-        head: head.into(),
-        left,
-        right: Vec::new(),
-    }
+    let left = error.iter().map(|error| error_panel("why", Some(&error.to_string()))).collect();
+    PageContent { title: "Unknown".into(), class: "incident", head, left, right: Vec::new() }
 }
 
-fn head(incident: &Incident, records: &[&ReplicatedFinding], now: Timestamp) -> Fragment {
+fn head(incident: &Incident, records: &[&ReplicatedFinding], now: Timestamp) -> Markup {
     let targets: BTreeSet<_> = records.iter().flat_map(|r| r.targets.iter()).collect();
     let length = incident.last_seen.since(incident.first_seen);
     html! {
@@ -177,10 +164,9 @@ fn head(incident: &Incident, records: &[&ReplicatedFinding], now: Timestamp) -> 
             }
         } }
     }
-    .into()
 }
 
-fn explanation_panel(first: Option<&ExplanationResult>, incident: &Incident) -> Fragment {
+fn explanation_panel(first: Option<&ExplanationResult>, incident: &Incident) -> Markup {
     let explained = match first {
         Some(Ok(all)) => all.iter().max_by(|a, b| {
             let rank =
@@ -205,7 +191,6 @@ fn explanation_panel(first: Option<&ExplanationResult>, incident: &Incident) -> 
             (body)
         }
     }
-    .into()
 }
 
 /// Summarizes the rules and model votes behind a verdict.
@@ -243,7 +228,7 @@ fn render_explanation(one: &ExplainedVerdict) -> Markup {
 fn rules<'a>(
     examples: impl Iterator<Item = &'a Example>,
     records: &[&ReplicatedFinding],
-) -> Fragment {
+) -> Markup {
     let matched = matched_rules(examples);
     let mut others = BTreeMap::new();
     for record in records {
@@ -269,7 +254,6 @@ fn rules<'a>(
             } }
         }
     }
-    .into()
 }
 
 /// A run of consecutive examples that matched the same rule.
@@ -302,7 +286,7 @@ fn timeline<'a>(
     examples: impl Iterator<Item = &'a Example>,
     incident: &Incident,
     now: Timestamp,
-) -> Fragment {
+) -> Markup {
     let steps = steps(examples);
     let omitted = steps.len().saturating_sub(MAX_TIMELINE_STEPS);
     let day = |at: Timestamp| time(at).split_once('T').map(|(day, _)| day.to_owned());
@@ -339,10 +323,9 @@ fn timeline<'a>(
             }
         }
     }
-    .into()
 }
 
-fn raw<'a>(examples: impl Iterator<Item = &'a Example>, count: u64, now: Timestamp) -> Fragment {
+fn raw<'a>(examples: impl Iterator<Item = &'a Example>, count: u64, now: Timestamp) -> Markup {
     let mut all: Vec<&Example> = examples.filter(|example| !example.raw.is_empty()).collect();
     // One record for each rule comes first, so that repetitions cannot crowd out the rest.
     let best: Vec<&Example> = matched_rules(all.clone()).iter().map(|rule| rule.example).collect();
@@ -363,7 +346,6 @@ fn raw<'a>(examples: impl Iterator<Item = &'a Example>, count: u64, now: Timesta
             } } }
         }
     }
-    .into()
 }
 
 /// Renders the hidden form fields that identify the incident's findings.
@@ -371,7 +353,6 @@ fn finding_fields(records: &[&ReplicatedFinding]) -> Markup {
     html! { @for record in records { input type="hidden" name="finding" value=(record.id); } }
 }
 
-/// Returns the URL of this page.
 fn page_url(records: &[&ReplicatedFinding]) -> String {
     records.first().map_or_else(|| "/threats".into(), |first| format!("/threats/{}", first.id))
 }
@@ -391,7 +372,7 @@ fn next_steps_panel(
     incident: &Incident,
     records: &[&ReplicatedFinding],
     is_standalone: bool,
-) -> Fragment {
+) -> Markup {
     let owner = records.iter().find_map(|record| assignee(record));
     let is_closed = records.iter().all(|record| record.status() == TriageStatus::Closed);
     let can_write = request.can_write(Resource::Threats);
@@ -425,10 +406,9 @@ fn next_steps_panel(
             }
         }
     }
-    .into()
 }
 
-fn label(request: &PageRequest, records: &[&ReplicatedFinding], is_standalone: bool) -> Fragment {
+fn label(request: &PageRequest, records: &[&ReplicatedFinding], is_standalone: bool) -> Markup {
     let current = records.iter().find_map(|record| admin::label_of(record));
     let can_write = request.can_write(Resource::Threats);
     let count = plural(records.len() as u64, "finding", "findings");
@@ -482,7 +462,6 @@ fn label(request: &PageRequest, records: &[&ReplicatedFinding], is_standalone: b
             }
         }
     }
-    .into()
 }
 
 /// Renders related entities and other incidents that involve the same hosts or accounts.
@@ -491,12 +470,10 @@ fn related(
     incident: &Incident,
     records: &[&ReplicatedFinding],
     now: Timestamp,
-) -> Fragment {
-    let names: BTreeSet<String> = records
-        .iter()
-        .flat_map(|r| r.targets.iter().map(|target| host(target)))
-        .chain([incident.entity.to_string()])
-        .collect();
+) -> Markup {
+    let entity = incident.entity.to_string();
+    let targets = records.iter().flat_map(|r| r.targets.iter().map(|target| host(target)));
+    let names: BTreeSet<String> = targets.chain([entity.clone()]).collect();
     let others = snapshot.incidents.iter().filter(|one| {
         let about = one.findings.iter().filter_map(|id| snapshot.record(*id));
         let mut named = about.flat_map(|r| r.targets.iter().map(|target| host(target)));
@@ -504,17 +481,15 @@ fn related(
             && (names.contains(&one.entity.to_string()) || named.any(|name| names.contains(&name)))
     });
     let others: Vec<&Incident> = others.take(6).collect();
-    let actors = incident.actors.iter().filter(|(name, _)| **name != *incident.entity.to_string());
-    let targets: Vec<&String> =
-        names.iter().filter(|n| **n != incident.entity.to_string()).collect();
+    let actors = incident.actors.iter().filter(|(name, _)| **name != *entity);
+    let targets: Vec<&String> = names.iter().filter(|name| **name != entity).collect();
     let find = |name: &str| format!("/threats?q={}", url_encode(name));
     html! {
         section.panel #related aria-labelledby="related-title" {
             header { h2 #related-title { "Related" } }
             ul.related {
                 li { (icon("host", "")) div {
-                    a href=(find(&incident.entity.to_string())) {
-                        (visible(&incident.entity.to_string())) }
+                    a href=(find(&entity)) { (visible(&entity)) }
                     p { "All findings about it" }
                 } }
                 @if !targets.is_empty() { li { (icon("net", "")) div {
@@ -526,15 +501,16 @@ fn related(
                     a href=(find(name)) { (visible(name)) } p {
                         (plural(*count, "verdict", "verdicts")) }
                 } } }
-                @for one in &others { li class=(severity_key(one.severity)) { (icon("eye", "")) div
-                    {
-                    a href=(incident_url(one)) { (visible(&one.title)) }
-                    p { (one.severity.name()) ", " (short_time(one.first_seen, now)) }
-                } } }
+                @for one in &others { li class=(severity_key(one.severity)) {
+                    (icon("eye", ""))
+                    div {
+                        a href=(incident_url(one)) { (visible(&one.title)) }
+                        p { (one.severity.name()) ", " (short_time(one.first_seen, now)) }
+                    }
+                } }
             }
         }
     }
-    .into()
 }
 
 /// Returns a target's host without its port.

@@ -2,9 +2,8 @@
 //! shortcuts.
 
 use super::peers::peer_consoles;
-use super::widgets::icon;
-use super::{Fragment, PageContent, PageRequest};
-use crate::Console;
+use super::widgets::{icon, sign_in_url};
+use super::{Console, PageContent, PageRequest};
 use axum::body::to_bytes;
 use axum::extract::Request;
 use axum::http::header::{
@@ -77,7 +76,6 @@ fn theme(headers: &HeaderMap) -> Option<&'static str> {
     })
 }
 
-/// Renders the document head.
 fn head(title: &str, extra: &Markup) -> Markup {
     html! {
         head {
@@ -108,7 +106,6 @@ pub fn bare_page(title: &str, headers: &HeaderMap, body: &Markup) -> Markup {
     }
 }
 
-/// Renders an error page.
 pub fn render_error(status: StatusCode, detail: &str) -> Response {
     let body = html! {
         main.narrow {
@@ -133,8 +130,7 @@ pub async fn handle_errors(uri: Uri, request: Request, next: Next) -> Response {
     }
     if response.status() == StatusCode::UNAUTHORIZED {
         let to = uri.path_and_query().map_or("/", |to| to.as_str());
-        return Redirect::to(&format!("/sign-in?to={}", super::widgets::url_encode(to)))
-            .into_response();
+        return Redirect::to(&sign_in_url(to)).into_response();
     }
     let (status, bytes) =
         (response.status(), to_bytes(response.into_body(), MAX_ERROR_BYTES).await);
@@ -150,7 +146,7 @@ pub(super) fn page(
     caller: &AuthenticatedCaller,
     headers: &HeaderMap,
     uri: &Uri,
-    indicators: &Fragment,
+    indicators: &Markup,
     content: &PageContent,
 ) -> Response {
     let others = peer_consoles(api, headers);
@@ -179,7 +175,7 @@ pub(super) fn page(
                             }
                         }
                     }
-                    (PreEscaped(&*indicators.0))
+                    (indicators)
                     span.fresh #link role="status" { "live" }
                     a.icon href="/search" data-dialog="find" aria-label="Search"
                         title="Search (Ctrl K)" { (icon("find", "")) }
@@ -200,14 +196,13 @@ pub(super) fn page(
 }
 
 fn main(content: &PageContent) -> Markup {
-    let text = |part: &Fragment| PreEscaped(part.0.to_string());
     html! {
         main #main {
-            (text(&content.head))
+            (content.head)
             div class={ "cols " (content.class) } {
-                div.stack { @for part in &content.left { (text(part)) } }
+                div.stack { @for part in &content.left { (part) } }
                 @if !content.right.is_empty() {
-                    div.stack { @for part in &content.right { (text(part)) } }
+                    div.stack { @for part in &content.right { (part) } }
                 }
             }
         }
@@ -248,7 +243,6 @@ fn connection_lost_banner(others: &[(String, String)]) -> Markup {
     }
 }
 
-/// Renders the global search dialog.
 fn search_dialog() -> Markup {
     html! {
         dialog #find closedby="any" aria-label="Search" {
@@ -262,7 +256,6 @@ fn search_dialog() -> Markup {
     }
 }
 
-/// Renders the keyboard shortcut dialog.
 fn shortcuts_dialog<'a>(items: impl Iterator<Item = &'a NavItem>) -> Markup {
     html! {
         dialog #help closedby="any" aria-labelledby="help-title" {

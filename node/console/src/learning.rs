@@ -1,8 +1,7 @@
 //! The retraining panels of the models page: training cycles, drift and new devices.
 
 use super::widgets::error_state;
-use super::{Fragment, PageRequest};
-use crate::Console;
+use super::{Console, PageRequest};
 use coordination::roles::Resource;
 use maud::{Markup, html};
 use models::retraining::cluster_state::LearningMode;
@@ -10,7 +9,7 @@ use models::retraining::display;
 use models::retraining::message::LearningStatus;
 
 /// Renders the panels. There are none in standalone mode.
-pub async fn panels(api: &Console, request: &PageRequest) -> Vec<Fragment> {
+pub async fn panels(api: &Console, request: &PageRequest) -> Vec<Markup> {
     let Some(cluster) = api.findings().cluster() else { return Vec::new() };
     let (status, insights, new) =
         tokio::join!(cluster.retraining_status(), cluster.insights(), cluster.new_devices());
@@ -48,7 +47,7 @@ pub async fn panels(api: &Console, request: &PageRequest) -> Vec<Fragment> {
             }
         }
     };
-    vec![learning.into(), drift.into(), new.into()]
+    vec![learning, drift, new]
 }
 
 fn cycles(request: &PageRequest, status: &LearningStatus) -> Markup {

@@ -54,7 +54,7 @@ use coordination::control_log::access::AuthenticatedCaller;
 use coordination::roles::{Permission, Resource, Role};
 use domain::{FindingId, Text};
 use finding_cache::FindingCache;
-use maud::Markup;
+use maud::{Markup, html};
 use std::collections::BTreeMap;
 use std::ops::Deref;
 use std::sync::{Arc, LazyLock};
@@ -127,25 +127,28 @@ impl PageRequest {
     }
 }
 
-/// An HTML element with an ID, which is resent whenever its markup changes.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Fragment(Arc<str>);
-
-impl From<Markup> for Fragment {
-    fn from(markup: Markup) -> Self {
-        Self(markup.into_string().into())
-    }
-}
-
-/// A rendered page.
+/// A rendered page. Each part is a fragment: an element with an ID, which is resent whenever its
+/// markup changes.
 struct PageContent {
     title: String,
     /// The CSS class that lays out the columns.
     class: &'static str,
     /// The heading above the columns.
-    head: Fragment,
-    left: Vec<Fragment>,
-    right: Vec<Fragment>,
+    head: Markup,
+    left: Vec<Markup>,
+    right: Vec<Markup>,
+}
+
+impl PageContent {
+    fn single_column(title: &str, head: Markup, panels: Vec<Markup>) -> Self {
+        Self { title: title.into(), class: "whole", head, left: panels, right: Vec::new() }
+    }
+
+    /// Returns the page to show when its data could not be loaded.
+    fn unavailable(title: &str, class: &'static str, heading: &str, error: Markup) -> Self {
+        let head = html! { div.head #head { h1 { (heading) } } };
+        Self { class, ..Self::single_column(title, head, vec![error]) }
+    }
 }
 
 /// The stylesheet, followed by the script for behavior that plain HTML lacks.
@@ -162,18 +165,13 @@ fn versioned_url(path: &str, text: &str) -> String {
 
 /// Returns the router for static assets and the sign-in page.
 fn assets() -> Router<Arc<Console>> {
-    let css = |uri: Uri| async move { file(&uri, "text/css", STYLE) };
-    let js = |uri: Uri| async move { file(&uri, "text/javascript", SCRIPT) };
-    let sign_in = include_str!("sign-in.js");
-    let sign_in = move |uri: Uri| async move { file(&uri, "text/javascript", sign_in) };
-    let icon = include_str!("icon.svg");
-    let icon = move |uri: Uri| async move { file(&uri, "image/svg+xml", icon) };
+    let asset = |kind, text| get(move |uri: Uri| async move { file(&uri, kind, text) });
     Router::new()
         .route("/sign-in", get(sign_in::page))
-        .route("/console.css", get(css))
-        .route("/console.js", get(js))
-        .route("/sign-in.js", get(sign_in))
-        .route("/icon.svg", get(icon))
+        .route("/console.css", asset("text/css", STYLE))
+        .route("/console.js", asset("text/javascript", SCRIPT))
+        .route("/sign-in.js", asset("text/javascript", include_str!("sign-in.js")))
+        .route("/icon.svg", asset("image/svg+xml", include_str!("icon.svg")))
 }
 
 fn file(uri: &Uri, kind: &'static str, text: &'static str) -> Response {
@@ -196,10 +194,8 @@ async fn serve_page(
     headers: HeaderMap,
 ) -> Response {
     let Some(request) = PageRequest::from_uri(&uri, &caller) else {
-        return layout::render_error(
-            StatusCode::BAD_REQUEST,
-            "this address is none of the console's",
-        );
+        let detail = "this address is none of the console's";
+        return layout::render_error(StatusCode::BAD_REQUEST, detail);
     };
     let (indicators, content) =
         tokio::join!(overview::status_indicators(&api), pages::render(&api, &request));

@@ -1,8 +1,7 @@
 //! Live page updates. Each tab has its own event stream, and all tabs that show the same page share
 //! one rendering.
 
-use super::{Fragment, PageContent, PageRequest, overview, pages};
-use crate::Console;
+use super::{Console, PageContent, PageRequest, overview, pages};
 use axum::Extension;
 use axum::extract::{Query, State};
 use axum::http::header::HeaderMap;
@@ -12,6 +11,7 @@ use axum::response::{IntoResponse, Response};
 use coordination::control_log::access::AuthenticatedCaller;
 use domain::lock;
 use futures_util::stream;
+use maud::Markup;
 use serde::Deserialize;
 use std::collections::BTreeMap;
 use std::convert::Infallible;
@@ -30,7 +30,7 @@ const POLL_INTERVAL: Duration = Duration::from_secs(1);
 /// unreachable.
 const PING_INTERVAL: Duration = Duration::from_secs(2);
 
-type Fragments = Arc<Vec<Fragment>>;
+type Fragments = Arc<Vec<String>>;
 
 /// The latest rendering of a page that has viewers.
 struct LivePage(watch::Sender<Fragments>);
@@ -54,11 +54,11 @@ impl LivePages {
     }
 }
 
-/// Collects all fragments of a page that can change.
-fn collect_fragments(indicators: Fragment, content: PageContent) -> Fragments {
+fn collect_fragments(indicators: Markup, content: PageContent) -> Fragments {
     let title = maud::html! { title #title { (content.title) " · Watchfire" } };
-    let first = [title.into(), indicators, content.head];
-    Arc::new(first.into_iter().chain(content.left).chain(content.right).collect())
+    let all =
+        [title, indicators, content.head].into_iter().chain(content.left).chain(content.right);
+    Arc::new(all.map(Markup::into_string).collect())
 }
 
 /// Re-renders a page for as long as it has viewers.
@@ -137,7 +137,7 @@ async fn next_event(mut tab: Tab) -> Option<(Result<Event, Infallible>, Tab)> {
         let fragments = Arc::clone(&tab.updates.borrow_and_update());
         let new = fragments.iter().filter(|fragment| !tab.sent.contains(fragment));
         // SSE treats a carriage return as a line break.
-        let text: String = new.map(|fragment| fragment.0.replace('\r', "")).collect();
+        let text: String = new.map(|fragment| fragment.replace('\r', "")).collect();
         tab.sent = fragments;
         if !text.is_empty() {
             return Some((Ok(Event::default().event("patch").data(text)), tab));

@@ -15,9 +15,7 @@ pub const MAX_REGIONS: usize = 8;
 /// A region in the diagram.
 pub struct RegionBox<'a> {
     pub name: &'a str,
-    /// The caption below the name.
     pub note: String,
-    /// Whether the region is unhealthy.
     pub is_unhealthy: bool,
 }
 
@@ -56,19 +54,12 @@ fn line(from: (f64, f64), to: (f64, f64)) -> [(f64, f64); 2] {
     ]
 }
 
-/// Renders the diagram.
 pub fn map(regions: &[RegionBox<'_>], links: &LinkStates<'_>) -> Markup {
     let at = |n: usize| center(n, regions.len());
-    let broken: Vec<String> = links
-        .iter()
-        .filter(|(_, is_up)| !**is_up)
-        .map(|((a, b), _)| format!("{b} does not hear {a}"))
-        .collect();
-    let label = if broken.is_empty() {
-        "All regions hear each other".to_owned()
-    } else {
-        broken.join("; ")
-    };
+    let down = links.iter().filter(|(_, is_up)| !**is_up);
+    let broken: Vec<String> = down.map(|((a, b), _)| format!("{b} does not hear {a}")).collect();
+    let label =
+        if broken.is_empty() { "All regions hear each other".into() } else { broken.join("; ") };
     html! {
         svg.map viewBox=(format!("0 0 {WIDTH} {HEIGHT}")) role="img" aria-label=(label) {
             defs {

@@ -1,10 +1,8 @@
 //! The models page: each bundle's rollout stage and evidence, the bundle that each node uses, and
 //! rollout steps with their plans.
 
-use super::cluster::reason_field;
-use super::widgets::{bar, empty_state, error_state, freshness};
-use super::{Fragment, PageContent, PageRequest, learning};
-use crate::Console;
+use super::widgets::{bar, empty_state, error_panel, freshness, reason_field};
+use super::{Console, PageContent, PageRequest, learning};
 use admin::{BundleStep, Rollouts};
 use coordination::roles::Resource;
 use coordination::rollout::PairedCounts;
@@ -14,7 +12,6 @@ use coordination::rollout::limits::{
 use maud::{Markup, html};
 use models::rollout::message::{BundleView, RolloutStatus};
 use std::collections::{BTreeMap, BTreeSet};
-use std::time::Duration;
 use text::{number, plural, truncate, visible};
 
 /// The rollout stages in order, as (name, title).
@@ -25,47 +22,30 @@ const STAGES: [(&str, &str); 4] = [
     ("active", "Active"),
 ];
 
-type CachedRollouts = super::cluster_cache::Cached<Rollouts>;
-
 pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
-    let (cached, now) = (api.rollouts().await, api.now());
+    let cached = api.rollouts().await;
+    let fresh = freshness(&cached, api.now());
     let Some(rollouts) = &cached.value else {
-        let left = vec![
-            html! { section.panel #bundles { (error_state(cached.error.as_deref())) }
-            }
-            .into(),
-        ];
-        let head = html! { div.head #head { h1 { "Models" } } }.into();
-        return PageContent {
-            title: "Models".into(),
-            class: "models",
-            head,
-            left,
-            right: Vec::new(),
-        };
+        let panel = error_panel("bundles", cached.error.as_deref());
+        return PageContent::unavailable("Models", "models", "Models", panel);
     };
     let known = &rollouts.latest.bundles;
     let trial = known.iter().rev().find(|(_, b)| matches!(&*b.stage, "canary" | "shadow"));
     let named =
         request.param("bundle").parse().ok().and_then(|version| known.get_key_value(&version));
     let selected = named.or(trial).or_else(|| known.last_key_value());
-    let mut right = vec![usage_panel(rollouts, &cached, now)];
+    let mut right = vec![usage_panel(rollouts, &fresh)];
     if let Some((version, bundle)) = selected {
-        right.insert(0, evidence(*version, rollouts, &cached, now));
+        right.insert(0, evidence(*version, rollouts, &fresh));
         right.push(steps_panel(request, *version, bundle, rollouts));
     }
-    let mut left = vec![bundles(rollouts, selected.map(|(version, _)| *version), &cached, now)];
+    let mut left = vec![bundles(rollouts, selected.map(|(version, _)| *version), &fresh)];
     left.extend(learning::panels(api, request).await);
-    PageContent {
-        title: "Models".into(),
-        class: "models",
-        head: head(rollouts, trial),
-        left,
-        right,
-    }
+    let head = head(rollouts, trial);
+    PageContent { title: "Models".into(), class: "models", head, left, right }
 }
 
-fn head(rollouts: &Rollouts, trial: Option<(&u64, &BundleView)>) -> Fragment {
+fn head(rollouts: &Rollouts, trial: Option<(&u64, &BundleView)>) -> Markup {
     let headline = match (trial, rollouts.latest.active) {
         (Some((version, bundle)), _) => match &bundle.region {
             Some(region) => format!("Bundle {version} is in canary in {region}"),
@@ -78,38 +58,32 @@ fn head(rollouts: &Rollouts, trial: Option<(&u64, &BundleView)>) -> Fragment {
         div.head #head { div {
             h1 { (headline) }
             p.lede { @match (trial, rollouts.latest.active) {
-                (Some(_), Some(active)) => { "It is compared with bundle " (active)
-                    " on the same events. If it \
-                                             does clearly worse, it is rolled back by itself." }
-                (Some(_), None) => { "It is compared with what nodes learned themselves. If it \
-                    does clearly \
-                                      worse, it is rolled back by itself." }
+                (Some(_), active) => {
+                    "It is compared with "
+                    @if let Some(active) = active { "bundle " (active) " on the same events" }
+                    @else { "what nodes learned themselves" }
+                    ". If it does clearly worse, it is rolled back by itself."
+                }
                 (None, _) => { "A bundle that all nodes share is learnt, or made by "
                     code { "watchfire train" }
                     " and registered by " code { "watchfire bundle register FILE" } "." }
             } }
         } }
     }
-    .into()
 }
 
-fn bundles(
-    rollouts: &Rollouts,
-    selected: Option<u64>,
-    cached: &CachedRollouts,
-    now: Duration,
-) -> Fragment {
+fn bundles(rollouts: &Rollouts, selected: Option<u64>, fresh: &Markup) -> Markup {
     html! {
         section.panel #bundles aria-labelledby="ladder-title" {
             header { h2 #ladder-title { "Bundles" }
-                span.more { "taken further step by step, on evidence" } (freshness(cached, now)) }
+                span.more { "taken further step by step, on evidence" } (fresh) }
             @if rollouts.latest.bundles.is_empty() {
                 (empty_state("model", "", "No bundle is registered", &html! {
                     "Nodes learn from what they see, and vote once they have seen enough." }))
             } @else { div.scroll { table.ladder {
                 thead { tr { th scope="col" { "Bundle" }
-                    @for (_, title) in STAGES { th scope="col" { (title) } } th scope="col" { "Now"
-                        } } }
+                    @for (_, title) in STAGES { th scope="col" { (title) } }
+                    th scope="col" { "Now" } } }
                 tbody #ladder data-hold {
                     @for (version, bundle) in rollouts.latest.bundles.iter().rev() {
                         (bundle_row(*version, bundle, selected == Some(*version)))
@@ -118,7 +92,6 @@ fn bundles(
             } } }
         }
     }
-    .into()
 }
 
 fn bundle_row(version: u64, bundle: &BundleView, is_chosen: bool) -> Markup {
@@ -144,15 +117,17 @@ fn bundle_row(version: u64, bundle: &BundleView, is_chosen: bool) -> Markup {
                     (_, true) => "step past",
                     _ => "step none",
                 };
-                td class=(class) { i {}
-                    span { @if *stage == "registered" { (plural(bundle.ready.len() as u64,
-                        "node is", "nodes are"))
-                        " ready" } @else if *stage == "canary" {
-                            (bundle.region.as_deref().unwrap_or("done")) }
-                        @else { "done" } } }
-            }
-            td class=(class) { (bundle.stage) @if bundle.auto { " " span.soft { "goes on by itself"
+                td class=(class) { i {} span { @match *stage {
+                    "registered" => {
+                        (plural(bundle.ready.len() as u64, "node is", "nodes are")) " ready"
+                    }
+                    "canary" => { (bundle.region.as_deref().unwrap_or("done")) }
+                    _ => { "done" }
                 } } }
+            }
+            td class=(class) {
+                (bundle.stage) @if bundle.auto { " " span.soft { "goes on by itself" } }
+            }
         }
     }
 }
@@ -167,7 +142,7 @@ fn total_comparisons(version: u64, rollouts: &Rollouts) -> PairedCounts {
     sum
 }
 
-fn evidence(version: u64, rollouts: &Rollouts, cached: &CachedRollouts, now: Duration) -> Fragment {
+fn evidence(version: u64, rollouts: &Rollouts, fresh: &Markup) -> Markup {
     let pairs = total_comparisons(version, rollouts);
     let share = |some: u64| some as f64 / pairs.rows.max(1) as f64;
     let each = |micros: u64| micros as f64 / pairs.rows.max(1) as f64;
@@ -181,8 +156,7 @@ fn evidence(version: u64, rollouts: &Rollouts, cached: &CachedRollouts, now: Dur
     let more = (share(pairs.lacking) - share(pairs.lacked)).max(0.0);
     html! {
         section.panel #evidence aria-labelledby="evidence-title" {
-            header { h2 #evidence-title { "Bundle " (version) " beside what it replaces" }
-                (freshness(cached, now)) }
+            header { h2 #evidence-title { "Bundle " (version) " beside what it replaces" } (fresh) }
             div.body {
                 @if pairs.rows == 0 { p.soft {
                     "Nothing is measured: it is in no trial, or no event came." } }
@@ -198,8 +172,7 @@ fn evidence(version: u64, rollouts: &Rollouts, cached: &CachedRollouts, now: Dur
                     } }
                     p.note { (plural(pairs.rows, "event was", "events were")) " judged under both; "
                         (number(pairs.both)) " same alerts, " (number(pairs.gone))
-                            " gone. Clearly over a limit, \
-                        it is rolled back by itself." }
+                        " gone. Clearly over a limit, it is rolled back by itself." }
                 }
                 @if let Some(bundle) = rollouts.latest.bundles.get(&version) {
                     details.deeper { summary { "Steps and their evidence" } ol {
@@ -210,33 +183,24 @@ fn evidence(version: u64, rollouts: &Rollouts, cached: &CachedRollouts, now: Dur
             }
         }
     }
-    .into()
 }
 
-/// Renders the bundle that each node uses.
-fn usage_panel(rollouts: &Rollouts, cached: &CachedRollouts, now: Duration) -> Fragment {
+fn usage_panel(rollouts: &Rollouts, fresh: &Markup) -> Markup {
     let mut regions: BTreeMap<&str, Vec<&RolloutStatus>> = BTreeMap::new();
     for status in rollouts.nodes.values().flatten() {
         regions.entry(&status.region).or_default().push(status);
     }
-    let unreachable: Vec<&str> = rollouts
-        .nodes
-        .iter()
-        .filter(|(_, result)| result.is_err())
-        .map(|(name, _)| &**name)
-        .collect();
+    let unreachable = rollouts.nodes.iter().filter(|(_, result)| result.is_err());
+    let unreachable: Vec<&str> = unreachable.map(|(name, _)| &**name).collect();
     let words = |nodes: &[&RolloutStatus]| {
-        let rollouts: BTreeSet<String> = nodes
-            .iter()
-            .map(|s| {
-                s.uses.map_or_else(|| "their own".into(), |version| format!("bundle {version}"))
-            })
-            .collect();
-        rollouts.into_iter().collect::<Vec<_>>().join(", ")
+        let name =
+            |version: Option<u64>| version.map_or("their own".into(), |v| format!("bundle {v}"));
+        let names: BTreeSet<String> = nodes.iter().map(|status| name(status.uses)).collect();
+        Vec::from_iter(names).join(", ")
     };
     html! {
         section.panel #uses aria-labelledby="uses-title" {
-            header { h2 #uses-title { "Models by node" } (freshness(cached, now)) }
+            header { h2 #uses-title { "Models by node" } (fresh) }
             ul.body.works.uses {
                 @for (region, nodes) in &regions { li { b { (region) }
                     svg width=(nodes.len().min(10) * 15) height="13" aria-hidden="true" {
@@ -256,7 +220,6 @@ fn usage_panel(rollouts: &Rollouts, cached: &CachedRollouts, now: Duration) -> F
             }
         }
     }
-    .into()
 }
 
 /// Returns the steps available to a bundle, as (form value, label, step).
@@ -292,7 +255,7 @@ fn steps_panel(
     version: u64,
     bundle: &BundleView,
     rollouts: &Rollouts,
-) -> Fragment {
+) -> Markup {
     let next = available_steps(bundle, rollouts);
     let selected = next.iter().find(|(stage, ..)| *stage == request.param("step"));
     let can_write = request.can_write(Resource::Bundles);
@@ -332,5 +295,4 @@ fn steps_panel(
             }
         }
     }
-    .into()
 }

@@ -1,8 +1,7 @@
 //! The notifications page: channels, their status and recent deliveries.
 
-use super::widgets::{empty_state, error_state, icon};
-use super::{Fragment, PageContent, PageRequest};
-use crate::Console;
+use super::widgets::{empty_state, error_panel, icon};
+use super::{Console, PageContent, PageRequest};
 use admin::Error;
 use coordination::roles::Resource;
 use domain::Severity;
@@ -23,9 +22,7 @@ type UnreachableNodes = BTreeMap<String, String>;
 pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
     let (channels, messages) = match api.findings().cluster() {
         Some(cluster) => tokio::join!(cluster.channels(), cluster.deliveries()),
-        None => {
-            (Ok((Vec::new(), UnreachableNodes::new())), Ok((Vec::new(), UnreachableNodes::new())))
-        }
+        None => (Ok(Default::default()), Ok(Default::default())),
     };
     let count = channels.as_ref().map_or(0, |(all, _)| all.len() as u64);
     let failing =
@@ -46,7 +43,7 @@ pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
     PageContent {
         title: "Notify".into(),
         class: "incident",
-        head: head.into(),
+        head,
         left: vec![list(request, channels), delivery_log(messages)],
         right: vec![add_form(request)],
     }
@@ -60,13 +57,10 @@ fn delivery_error(channel: &ChannelView) -> Option<&str> {
 fn list(
     request: &PageRequest,
     channels: Result<(Vec<ChannelView>, UnreachableNodes), Error>,
-) -> Fragment {
+) -> Markup {
     let all = match channels {
         Ok((all, _)) => all,
-        Err(error) => {
-            return html! { section.panel #targets { (error_state(Some(&error.to_string()))) } }
-                .into();
-        }
+        Err(error) => return error_panel("targets", Some(&error.to_string())),
     };
     html! {
         section.panel #targets aria-label="Targets" {
@@ -79,7 +73,6 @@ fn list(
             } } }
         }
     }
-    .into()
 }
 
 fn row(request: &PageRequest, one: &ChannelView) -> Markup {
@@ -108,7 +101,7 @@ fn row(request: &PageRequest, one: &ChannelView) -> Markup {
     }
 }
 
-fn delivery_log(messages: Result<(Vec<DeliveryLogEntry>, UnreachableNodes), Error>) -> Fragment {
+fn delivery_log(messages: Result<(Vec<DeliveryLogEntry>, UnreachableNodes), Error>) -> Markup {
     let all = messages.map(|(all, _)| all).unwrap_or_default();
     html! {
         section.panel #sent aria-labelledby="sent-title" {
@@ -128,10 +121,9 @@ fn delivery_log(messages: Result<(Vec<DeliveryLogEntry>, UnreachableNodes), Erro
             } } } }
         }
     }
-    .into()
 }
 
-fn add_form(request: &PageRequest) -> Fragment {
+fn add_form(request: &PageRequest) -> Markup {
     let can_write = request.can_write(Resource::Playbooks);
     html! {
         section.panel #add aria-labelledby="add-title" {
@@ -159,5 +151,4 @@ fn add_form(request: &PageRequest) -> Fragment {
             }
         }
     }
-    .into()
 }

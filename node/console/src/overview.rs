@@ -3,14 +3,14 @@
 use super::attention::{AttentionItem, attention_items};
 use super::cluster_cache::Cached;
 use super::finding_cache::FindingSnapshot;
-use super::findings::{classification_label, pagination};
+use super::forecast::last_day_total;
 use super::plot::{self, ChartSize};
 use super::throughput::NodeRate;
 use super::widgets::{
-    Lanes, empty_state, error_state, freshness, icon, incident_url, severity_tag, yes_no,
+    Lanes, age_indicator, assignee_tag, classification_label, empty_state, error_state, freshness,
+    icon, incident_url, pagination, severity_tag, time_tag, yes_no,
 };
-use super::{Fragment, PageContent, PageRequest, changes};
-use crate::Console;
+use super::{Console, PageContent, PageRequest, changes};
 use admin::actor_admin::message::NodeActors;
 use admin::{ClusterSurvey, Error, RegionsStatus, assignee, label_of};
 use datapath::forecast_client::ForecastResponse as Forecasts;
@@ -24,10 +24,8 @@ use text::{number, plural, visible};
 
 const PAGE_SIZE: usize = 20;
 
-/// The number of recent changes listed.
 const MAX_CHANGES: usize = 6;
 
-/// The size of the event rate chart.
 const EVENTS_CHART: ChartSize = ChartSize { past: 24, next: 8, height: 110.0 };
 
 pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
@@ -42,14 +40,12 @@ pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
     let rates = api.throughput.rates(&actors);
     let in_cluster = api.findings().cluster().is_some();
     let items = attention_items(&snapshot, &survey, &actors, &health, wall, !in_cluster);
-    let right = match in_cluster {
-        true => vec![
-            events(&rates, &api.throughput.recent(now), &actors, &outlooks, (now, wall)),
-            regions(&survey, &rates, now),
-            recent_changes(api, wall),
-        ],
-        false => vec![recent_changes(api, wall)],
-    };
+    let mut right = Vec::new();
+    if in_cluster {
+        right.push(events(&rates, &api.throughput.recent(now), &actors, &outlooks, (now, wall)));
+        right.push(regions(&survey, &rates, now));
+    }
+    right.push(recent_changes(api, wall));
     PageContent {
         title: match items.len() {
             0 => "Overview".into(),
@@ -66,7 +62,7 @@ fn head(
     items: &[AttentionItem],
     snapshot: &Result<Arc<FindingSnapshot>, Error>,
     survey: &Cached<ClusterSurvey>,
-) -> Fragment {
+) -> Markup {
     let headline = match items.len() {
         0 => "Nothing needs you".to_owned(),
         1 => "One thing needs you".to_owned(),
@@ -90,16 +86,14 @@ fn head(
             @if let Some(survey) = &survey.value { (health_summary(&survey.regions)) }
         }
     }
-    .into()
 }
 
 /// Summarizes the detection status in one sentence.
 fn summary(regions: &RegionsStatus) -> Markup {
-    let not_serving: Vec<&str> =
-        regions.regions.iter().filter(|(_, r)| !r.serving).map(|(name, _)| &**name).collect();
+    let not_serving = failing_regions(regions, |region| region.serving);
     html! {
         @if not_serving.is_empty() { "Detection is running in every region. " }
-        @else { "Some events wait for a node in " b { (not_serving.join(", ")) } ". " }
+        @else { "Some events wait for a node in " b { (not_serving) } ". " }
     }
 }
 
@@ -139,7 +133,7 @@ fn health_summary(regions: &RegionsStatus) -> Markup {
 }
 
 /// Renders the serving and durable indicators of the navigation bar.
-pub async fn status_indicators(api: &Console) -> Fragment {
+pub async fn status_indicators(api: &Console) -> Markup {
     let survey = api.survey().await;
     let (serving, durable) = match &survey.value {
         Some(survey) => {
@@ -153,29 +147,28 @@ pub async fn status_indicators(api: &Console) -> Fragment {
         }
     };
     let light = |name: &str, failing: &str| {
-        let (mark, class) = if failing.is_empty() { ("ok", "ok") } else { ("bad", "bad") };
+        let level = if failing.is_empty() { "ok" } else { "bad" };
         html! {
-            span class=(class) {
-                (icon(mark, "")) b { (name) }
+            span class=(level) {
+                (icon(level, "")) b { (name) }
                 @if !failing.is_empty() { span.sr { ": not in " (failing) } }
             }
         }
     };
     let place = api.findings().cluster().map(|_| "/cluster");
-    html! { a.lights #lights href=[place] { (light("Serving", &serving))
-    (light("Durable", &durable)) } }
-    .into()
+    html! {
+        a.lights #lights href=[place] { (light("Serving", &serving)) (light("Durable", &durable)) }
+    }
 }
 
-fn queue(items: &[AttentionItem]) -> Fragment {
+fn queue(items: &[AttentionItem]) -> Markup {
     html! {
         section.panel #needs aria-labelledby="needs-title" {
             header {
                 h2 #needs-title { "Needs you now" }
-                @if !items.is_empty() {
-                    span.more { kbd { "j" } " " kbd { "k" } " to move, " kbd { "Enter" } " to open"
-                        }
-                }
+                @if !items.is_empty() { span.more {
+                    kbd { "j" } " " kbd { "k" } " to move, " kbd { "Enter" } " to open"
+                } }
             }
             @if items.is_empty() {
                 (empty_state("ok", "ok", "All is done", &html! {
@@ -193,7 +186,6 @@ fn queue(items: &[AttentionItem]) -> Fragment {
             }
         }
     }
-    .into()
 }
 
 fn incidents(
@@ -201,7 +193,7 @@ fn incidents(
     snapshot: &Result<Arc<FindingSnapshot>, Error>,
     now: Timestamp,
     is_standalone: bool,
-) -> Fragment {
+) -> Markup {
     let body = match snapshot {
         Err(error) => error_state(Some(&error.to_string())),
         Ok(snapshot) if snapshot.incidents.is_empty() => {
@@ -219,13 +211,12 @@ fn incidents(
             header {
                 h2 #incidents-title { "Open incidents" }
                 @if count > 0 { span.soft.num { (count) } }
-                (super::widgets::age_indicator(Some(Duration::ZERO)))
+                (age_indicator(Some(Duration::ZERO)))
                 a.more href="/threats" { "All threats" }
             }
             (body)
         }
     }
-    .into()
 }
 
 fn table(
@@ -283,7 +274,7 @@ fn row(
             td.c-n.r { (number(incident.count)) }
             td.c-own {
                 @if is_standalone { span.soft { (label.map_or("none", classification_label)) } }
-                @else { (super::widgets::assignee_tag(owner, incident.severity)) }
+                @else { (assignee_tag(owner, incident.severity)) }
             }
         }
     }
@@ -291,8 +282,7 @@ fn row(
 
 /// Returns the forecast of total event volume.
 fn event_outlook(outlooks: &Cached<Forecasts>) -> Option<&Outlook> {
-    let all = outlooks.value.as_ref()?.outlooks.iter();
-    all.into_iter().find(|outlook| outlook.subject.measure == Measure::Events(None))
+    outlooks.value.as_ref()?.outlooks.iter().find(|it| it.subject.measure == Measure::Events(None))
 }
 
 fn events(
@@ -301,17 +291,14 @@ fn events(
     actors: &Cached<Vec<NodeActors>>,
     outlooks: &Cached<Forecasts>,
     (now, wall): (Duration, Timestamp),
-) -> Fragment {
+) -> Markup {
     let sum = |field: fn(&NodeRate) -> f64| rates.values().map(field).sum::<f64>().round() as u64;
     let format_rate = |value: u64| if rates.is_empty() { "–".to_owned() } else { number(value) };
     let all =
         actors.value.iter().flat_map(|nodes| nodes.iter().filter_map(|n| n.actors.as_ref().ok()));
     let waiting = all.flatten().filter_map(|actor| Some(actor.mailbox?.depth)).sum::<u64>();
     let load = event_outlook(outlooks).filter(|load| !load.series.is_empty());
-    let day = load.map(|load| {
-        let values = load.series.values();
-        values[values.len().saturating_sub(24)..].iter().sum::<f64>() as u64
-    });
+    let day = load.map(last_day_total);
     html! {
         section.panel #events aria-labelledby="events-title" {
             header { h2 #events-title { "Events per second" } (freshness(actors, now)) }
@@ -331,7 +318,6 @@ fn events(
             }
         }
     }
-    .into()
 }
 
 /// Renders a square per node, filled if the node is reachable.
@@ -353,7 +339,7 @@ fn regions(
     survey: &Cached<ClusterSurvey>,
     rates: &BTreeMap<String, NodeRate>,
     now: Duration,
-) -> Fragment {
+) -> Markup {
     let rate = |region: &admin::RegionStatus| {
         let all = region.nodes.keys().filter_map(|name| Some(rates.get(name)?.events));
         all.sum::<f64>().round() as u64
@@ -385,39 +371,34 @@ fn regions(
             }
         }
     }
-    .into()
 }
 
 /// Renders the latest audit entries.
-fn recent_changes(api: &Console, now: Timestamp) -> Fragment {
+fn recent_changes(api: &Console, now: Timestamp) -> Markup {
     let last = api.control.read(|log| {
         let (_, entries) =
             log.audit().after(log.audit().count().saturating_sub(MAX_CHANGES as u64));
-        let summarize =
-            |(number, entry, _): (u64, &coordination::control_log::audit::AuditEntry, _)| {
-                (number, entry.at, entry.actor.clone(), changes::describe(entry))
-            };
-        entries.map(summarize).collect::<Vec<_>>()
+        entries
+            .map(|(number, it, _)| (number, it.at, it.actor.clone(), changes::describe(it)))
+            .collect::<Vec<_>>()
     });
     let last = last.unwrap_or_default();
     html! {
         section.panel #changes aria-labelledby="changes-title" {
             header {
                 h2 #changes-title { "Recent changes" }
-                (super::widgets::age_indicator(Some(Duration::ZERO)))
+                (age_indicator(Some(Duration::ZERO)))
                 a.more href="/audit" { "Audit log" }
             }
             @if last.is_empty() { p.none { "Nobody has changed anything yet." } }
             ol.log {
                 @for (number, at, user, description) in last.iter().rev() {
                     li id={ "change-" (number) } {
-                        (super::widgets::time_tag(*at, now))
-                        p { b { (visible(user)) } " " (visible(description))
-                            }
+                        (time_tag(*at, now))
+                        p { b { (visible(user)) } " " (visible(description)) }
                     }
                 }
             }
         }
     }
-    .into()
 }

@@ -54,7 +54,6 @@ pub fn find(path: &str) -> Option<&'static Page> {
     PAGES.iter().find(|page| page.path == path)
 }
 
-/// Renders the requested page.
 pub(super) async fn render(console: &Console, request: &PageRequest) -> PageContent {
     (find(request.page).unwrap_or(&PAGES[0]).render)(console, request).await
 }

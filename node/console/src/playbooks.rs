@@ -1,25 +1,18 @@
 //! The playbooks page: published response playbooks and their versions.
 
-use super::cluster::reason_field;
-use super::widgets::{empty_state, error_state, freshness};
-use super::{Fragment, PageContent, PageRequest};
-use crate::Console;
+use super::widgets::{empty_state, error_panel, freshness, reason_field};
+use super::{Console, PageContent, PageRequest};
 use admin::Rollouts;
 use coordination::roles::Resource;
 use maud::{Markup, html};
 use models::rollout::message::PlaybookView;
-use std::time::Duration;
 use text::{plural, visible};
 
-type CachedRollouts = super::cluster_cache::Cached<Rollouts>;
-
 pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
-    let (cached, now) = (api.rollouts().await, api.now());
+    let cached = api.rollouts().await;
     let list = match &cached.value {
-        Some(all) => list(request, all, &cached, now),
-        None => {
-            html! { section.panel #playbooks { (error_state(cached.error.as_deref())) } }.into()
-        }
+        Some(all) => list(request, all, &freshness(&cached, api.now())),
+        None => error_panel("playbooks", cached.error.as_deref()),
     };
     let count = cached.value.as_ref().map_or(0, |all| all.latest.playbooks.len() as u64);
     let headline = match count {
@@ -33,20 +26,14 @@ pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
                 their versions. " a href="/responses" { "What was run" } }
         } }
     };
-    PageContent {
-        title: "Playbooks".into(),
-        class: "whole",
-        head: head.into(),
-        left: vec![list],
-        right: Vec::new(),
-    }
+    PageContent::single_column("Playbooks", head, vec![list])
 }
 
-fn list(request: &PageRequest, all: &Rollouts, cached: &CachedRollouts, now: Duration) -> Fragment {
+fn list(request: &PageRequest, all: &Rollouts, fresh: &Markup) -> Markup {
     let known = &all.latest.playbooks;
     html! {
         section.panel #playbooks aria-labelledby="playbooks-title" {
-            header { h2 #playbooks-title { "By name" } (freshness(cached, now)) }
+            header { h2 #playbooks-title { "By name" } (fresh) }
             @if known.is_empty() { (empty_state("act", "", "None is published", &html! {
                 "Publish one: " code { "watchfire playbook publish FILE" } })) }
             @else { div.scroll { table.cards {
@@ -58,7 +45,6 @@ fn list(request: &PageRequest, all: &Rollouts, cached: &CachedRollouts, now: Dur
             } } }
         }
     }
-    .into()
 }
 
 fn row(request: &PageRequest, name: &str, playbook: &PlaybookView) -> Markup {

@@ -6,7 +6,6 @@ use forecast::windows::CriticalWindow;
 use forecast::{Forecast, Outlook};
 use maud::{Markup, html};
 use report::forecasting::format_compact;
-use std::fmt::Write as _;
 
 /// The width of the view box. The chart is stretched to fit its container.
 const WIDTH: f64 = 720.0;
@@ -40,22 +39,18 @@ impl Scale {
         self.height - (value / self.top).clamp(0.0, 1.0) * (self.height - 4.0)
     }
 
+    fn point(&self, at: usize, value: f64) -> String {
+        format!("{:.1},{:.1} ", self.x(at), self.y(value))
+    }
+
     fn points(&self, from: usize, values: &[f64]) -> String {
-        let mut text = String::new();
-        for (at, value) in values.iter().enumerate() {
-            // Writing to a string does not fail.
-            let _ = write!(text, "{:.1},{:.1} ", self.x(from + at), self.y(*value));
-        }
-        text
+        values.iter().enumerate().map(|(at, value)| self.point(from + at, *value)).collect()
     }
 
     /// Returns the polygon between the lower and upper bounds.
     fn band(&self, from: usize, low: &[f64], high: &[f64]) -> String {
-        let mut text = self.points(from, high);
-        for (at, value) in low.iter().enumerate().rev() {
-            let _ = write!(text, "{:.1},{:.1} ", self.x(from + at), self.y(*value));
-        }
-        text
+        let back = low.iter().enumerate().rev().map(|(at, value)| self.point(from + at, *value));
+        self.points(from, high) + &back.collect::<String>()
     }
 }
 
@@ -145,7 +140,6 @@ fn grid(height: f64) -> String {
     format!("M0 {height}H{WIDTH}M0 {:.1}H{WIDTH}M0 4H{WIDTH}", height / 2.0)
 }
 
-/// Renders the chart's legend.
 pub fn legend(forecast: Option<&Forecast>) -> Markup {
     html! {
         ul.key {

@@ -1,11 +1,9 @@
 //! The responses page: playbook runs with their pending approvals and actions, and recommendations
 //! for a finding.
 
-use super::cluster::reason_field;
 use super::graph::graph;
-use super::widgets::{empty_state, error_state};
-use super::{Fragment, PageContent, PageRequest};
-use crate::Console;
+use super::widgets::{empty_state, error_state, reason_field};
+use super::{Console, PageContent, PageRequest};
 use coordination::roles::Resource;
 use futures_util::future::join_all;
 use maud::{Markup, html};
@@ -15,48 +13,39 @@ use text::{plural, visible};
 /// The number of runs shown with their steps: active ones first, then the latest finished.
 const MAX_DETAILED_RUNS: usize = 20;
 
+/// The headline when no run is active.
+const NONE_ACTIVE: &str = "No response is under way";
+
+fn is_open(run: &RunSummary) -> bool {
+    matches!(&*run.status, "waiting" | "running")
+}
+
 pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
-    let cluster = api.findings().cluster();
-    let runs = match cluster {
-        Some(cluster) => cluster.runs().await.map_err(|error| error.to_string()),
-        None => Err("a single run of `detect` runs no playbooks".to_owned()),
+    let Some(cluster) = api.findings().cluster() else {
+        let error = "a single run of `detect` runs no playbooks".to_owned();
+        let (head, list) = (head(request, NONE_ACTIVE), list(request, Some(&error), &[], &[]));
+        return PageContent::single_column("Responses", head, vec![list]);
     };
-    let (mut open, mut finished) = (Vec::new(), Vec::new());
-    for run in runs.iter().flatten() {
-        let is_open = matches!(&*run.status, "waiting" | "running");
-        if is_open { open.push(run) } else { finished.push(run) }
-    }
+    let runs = cluster.runs().await.map_err(|error| error.to_string());
+    let (open, finished): (Vec<_>, Vec<_>) = runs.iter().flatten().partition(|run| is_open(run));
     // The URL may select a single run.
     let selected = request.param("run");
     let all = open.iter().chain(&finished).filter(|run| selected.is_empty() || run.id == selected);
     let older: Vec<&RunSummary> = all.clone().skip(MAX_DETAILED_RUNS).copied().collect();
-    let details = match cluster {
-        Some(cluster) => {
-            join_all(all.take(MAX_DETAILED_RUNS).map(|run| cluster.get_run(&run.id))).await
-        }
-        None => Vec::new(),
-    };
+    let details = join_all(all.take(MAX_DETAILED_RUNS).map(|run| cluster.get_run(&run.id))).await;
     let details: Vec<RunDetail> = details.into_iter().flatten().collect();
     let waiting = open.iter().filter(|run| run.status == "waiting").count();
-    let stopped = match cluster {
-        Some(cluster) => cluster.are_responses_stopped().await.unwrap_or(false),
-        None => false,
-    };
+    let stopped = cluster.are_responses_stopped().await.unwrap_or(false);
     let headline = match (open.len(), waiting) {
         _ if stopped => "All responses are stopped".to_owned(),
-        (0, _) => "No response is under way".to_owned(),
+        (0, _) => NONE_ACTIVE.to_owned(),
         (open, 0) => format!("{} under way", plural(open as u64, "response", "responses")),
         (_, waiting) => {
             format!("{} for you", plural(waiting as u64, "response waits", "responses wait"))
         }
     };
-    PageContent {
-        title: "Responses".into(),
-        class: "whole",
-        head: head(request, &headline).into(),
-        left: vec![list(request, runs.as_ref().err(), &details, &older).into()],
-        right: Vec::new(),
-    }
+    let list = list(request, runs.as_ref().err(), &details, &older);
+    PageContent::single_column("Responses", head(request, &headline), vec![list])
 }
 
 fn head(request: &PageRequest, headline: &str) -> Markup {
@@ -109,7 +98,6 @@ fn list(
     }
 }
 
-/// Returns the URL of one run.
 fn link(run: &str) -> String {
     format!("/responses?run={run}")
 }
@@ -125,7 +113,7 @@ fn title(run: &RunSummary) -> Markup {
 }
 
 fn run_details(request: &PageRequest, run: &RunDetail) -> Markup {
-    let is_open = matches!(&*run.summary.status, "waiting" | "running");
+    let is_open = is_open(&run.summary);
     html! {
         details id={ "run-" (run.summary.id) }
             open[is_open || request.param("run") == run.summary.id] {
@@ -180,7 +168,7 @@ pub fn proposals(
     finding: &str,
     all: &[PlaybookProposal],
     runs: &[RunSummary],
-) -> Fragment {
+) -> Markup {
     let can_write = request.can_write(Resource::Approvals);
     let (fits, others): (Vec<&PlaybookProposal>, Vec<&PlaybookProposal>) =
         all.iter().partition(|proposal| proposal.is_eligible);
@@ -219,5 +207,4 @@ pub fn proposals(
             }
         }
     }
-    .into()
 }

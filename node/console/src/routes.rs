@@ -1,6 +1,6 @@
 //! Mounts the console on the API's server.
 
-use super::actions::{self, ApiRouter, FormFields};
+use super::actions::{self, ApiRouter, Form};
 use super::docs::render_docs;
 use super::{Console, layout, live, pages};
 use api::Frontend;
@@ -33,7 +33,7 @@ impl Frontend for Console {
     fn routes(self: Arc<Self>, guard: Arc<guard::Guard>, api: Router, openapi: &Value) -> Router {
         let (docs, openapi) = (render_docs(openapi), openapi.to_string());
         let page = move |headers: HeaderMap| {
-            let page = docs.page(&headers);
+            let page = layout::bare_page("API", &headers, &docs).into_string();
             async move { Html(page) }
         };
         // These routes hold no data, or take a form that becomes a request to the API.
@@ -68,17 +68,13 @@ async fn submit_form(
     request: Request,
 ) -> Result<Response, Problem> {
     let (parts, body) = request.into_parts();
-    let limit = if api.authenticate(&parts.headers).is_ok() {
-        MAX_BODY_BYTES
-    } else {
-        MAX_UNAUTHENTICATED_BYTES
-    };
+    let is_signed_in = api.authenticate(&parts.headers).is_ok();
+    let limit = if is_signed_in { MAX_BODY_BYTES } else { MAX_UNAUTHENTICATED_BYTES };
     let (headers, body) = (parts.headers.clone(), read_body(body, limit).await?);
-    let form = Request::from_parts(parts, Body::from(body));
-    match axum::Form::<FormFields>::from_request(form, &()).await {
-        Ok(axum::Form(form)) => {
-            Ok(actions::handle_form(&api, &routes, &action, &headers, &form).await)
-        }
-        Err(rejection) => Ok(rejection.into_response()),
-    }
+    let form =
+        match axum::Form::from_request(Request::from_parts(parts, Body::from(body)), &()).await {
+            Ok(axum::Form(fields)) => Form(fields),
+            Err(rejection) => return Ok(rejection.into_response()),
+        };
+    Ok(actions::handle_form(&api, &routes, &action, &headers, &form).await)
 }

@@ -1,21 +1,20 @@
 //! Global search over pages, findings, nodes, actors, model bundles, playbooks and region
 //! operations.
 
-use super::actors::display_path;
-use super::finding_cache::FindingSnapshot;
+use super::actors::{NodeActor, display_path};
+use super::finding_cache::{FindingRow, FindingSnapshot};
 use super::layout::nav_items;
 use super::widgets::{icon, url_encode};
-use super::{Fragment, PageContent, PageRequest};
-use crate::Console;
+use super::{Console, PageContent, PageRequest};
+use cluster::replication::ReplicatedFinding;
 use coordination::directives::RegionDirective;
-use maud::html;
+use maud::{Markup, html};
 use text::{number, plural, visible};
 
 /// The result limit per kind, followed by the overall limit. The individual pages list the rest.
 const MAX_PER_KIND: usize = 6;
 const MAX_RESULTS: usize = 24;
 
-/// A search result.
 struct SearchResult {
     icon: &'static str,
     name: String,
@@ -54,24 +53,15 @@ pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
         if let Some(all) = &rollouts.value {
             found.extend(documents(&all.latest, &terms));
         }
-        let nodes = actors.value.iter().flat_map(|nodes| nodes.iter());
-        let all = nodes.flat_map(|node| node.actors.iter().flatten().map(move |one| (node, one)));
-        let matching = all.filter(|(node, actor)| {
-            let path = display_path(&actor.path);
+        let all = actors.value.iter().flat_map(|nodes| nodes.iter()).flat_map(NodeActor::all);
+        let matching = all.map(|at| (at, display_path(&at.actor.path))).filter(|(at, path)| {
             // A query that names only a node should not list all its actors.
             terms.0.iter().any(|word| path.contains(&**word))
-                && terms.all_in(&format!("{} {path}", node.node))
+                && terms.all_in(&format!("{} {path}", at.node))
         });
-        found.extend(matching.take(MAX_PER_KIND).map(|(node, actor)| {
-            let link =
-                format!("/actors?on={}", url_encode(&format!("{}/{}", node.node, actor.path)));
-            SearchResult::new(
-                "tree",
-                &display_path(&actor.path),
-                format!("actor on {}", node.node),
-                link,
-            )
-        }));
+        for (at, path) in matching.take(MAX_PER_KIND) {
+            found.push(SearchResult::new("tree", &path, format!("actor on {}", at.node), at.url()));
+        }
     }
     found.truncate(MAX_RESULTS);
     let head = html! {
@@ -82,16 +72,10 @@ pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
                     placeholder="an address, an account, a node, a page";
             } } }
     };
-    PageContent {
-        title: "Search".into(),
-        class: "whole",
-        head: head.into(),
-        left: vec![results(&found, query)],
-        right: Vec::new(),
-    }
+    PageContent::single_column("Search", head, vec![results(&found, query)])
 }
 
-fn results(found: &[SearchResult], query: &str) -> Fragment {
+fn results(found: &[SearchResult], query: &str) -> Markup {
     html! {
         section.panel #results aria-label="Results" {
             ul.found { @for one in found { li { a href=(one.link) {
@@ -100,7 +84,6 @@ fn results(found: &[SearchResult], query: &str) -> Fragment {
             @if found.is_empty() { p.none { "Nothing has " b { (visible(query)) } "." } }
         }
     }
-    .into()
 }
 
 fn pages(api: &Console, terms: &SearchTerms) -> Vec<SearchResult> {
@@ -119,17 +102,14 @@ fn pages(api: &Console, terms: &SearchTerms) -> Vec<SearchResult> {
 
 /// Searches findings by ID, entity, class, rule and target.
 fn findings(snapshot: &FindingSnapshot, terms: &SearchTerms, query: &str) -> Vec<SearchResult> {
-    let by_id = query.parse().ok().and_then(|id| snapshot.record(id));
-    if let Some(record) = by_id {
+    let result = |record: &ReplicatedFinding, description: &str| {
         let link = format!("/threats/{}", record.id);
-        return vec![SearchResult::new(
-            "eye",
-            &record.entity.to_string(),
-            record.class.title(),
-            link,
-        )];
+        SearchResult::new("eye", &record.entity.to_string(), description, link)
+    };
+    if let Some(record) = query.parse().ok().and_then(|id| snapshot.record(id)) {
+        return vec![result(record, record.class.title())];
     }
-    let is_match = |row: &&super::finding_cache::FindingRow| {
+    let is_match = |row: &&FindingRow| {
         row.first().entity.with_text(|entity| terms.all_in(entity))
             || terms.all_in(row.first().class.title())
             || row.records().any(|record| {
@@ -137,49 +117,29 @@ fn findings(snapshot: &FindingSnapshot, terms: &SearchTerms, query: &str) -> Vec
             })
     };
     let matching: Vec<_> = snapshot.rows.iter().filter(is_match).collect();
-    let mut found: Vec<SearchResult> = matching
-        .iter()
-        .take(MAX_PER_KIND)
-        .map(|row| {
-            let first = row.first();
-            let state = if row.is_open() { "" } else { ", closed" };
-            let description = format!("{}, {}{state}", first.class.title(), row.severity().name());
-            SearchResult::new(
-                "eye",
-                &first.entity.to_string(),
-                description,
-                format!("/threats/{}", first.id),
-            )
-        })
-        .collect();
+    let mut found = Vec::new();
+    for row in matching.iter().take(MAX_PER_KIND) {
+        let (class, severity) = (row.first().class.title(), row.severity().name());
+        let state = if row.is_open() { "" } else { ", closed" };
+        found.push(result(row.first(), &format!("{class}, {severity}{state}")));
+    }
     if matching.len() > MAX_PER_KIND {
         let all = format!("All {} threats with {query}", number(matching.len() as u64));
-        found.push(SearchResult::new(
-            "find",
-            &all,
-            "",
-            format!("/threats?q={}", url_encode(query)),
-        ));
+        let link = format!("/threats?q={}", url_encode(query));
+        found.push(SearchResult::new("find", &all, "", link));
     }
     found
 }
 
-/// Searches nodes, regions and region operations.
 fn nodes(survey: &admin::ClusterSurvey, terms: &SearchTerms) -> Vec<SearchResult> {
     let regions = &survey.regions.regions;
     let mut found = Vec::new();
     for name in regions.keys() {
         let page = format!("/cluster?region={}", url_encode(name));
         if terms.all_in(&format!("region {name}")) {
-            let node_count =
-                survey.members.values().filter(|member| member.region == *name).count();
-            let description = plural(node_count as u64, "node", "nodes");
-            found.push(SearchResult::new(
-                "net",
-                &format!("Region {name}"),
-                description,
-                page.clone(),
-            ));
+            let count = survey.members.values().filter(|member| member.region == *name).count();
+            let nodes = plural(count as u64, "node", "nodes");
+            found.push(SearchResult::new("net", &format!("Region {name}"), nodes, page.clone()));
         }
         for (order, word) in
             [(RegionDirective::Drain, "Drain"), (RegionDirective::Failover, "Fail over")]
@@ -200,7 +160,6 @@ fn nodes(survey: &admin::ClusterSurvey, terms: &SearchTerms) -> Vec<SearchResult
     found
 }
 
-/// Searches model bundles and playbooks.
 fn documents(
     status: &models::rollout::message::RolloutStatus,
     terms: &SearchTerms,

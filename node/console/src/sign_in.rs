@@ -1,22 +1,18 @@
 //! The sign-in page.
 
 use super::layout::{bare_response, logo};
-use super::widgets::url_encode;
 use crate::Console;
 use axum::extract::State;
+use axum::http::Uri;
 use axum::http::header::HeaderMap;
-use axum::http::{StatusCode, Uri};
-use axum::response::{IntoResponse as _, Response};
+use axum::response::Response;
 use maud::html;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
 /// Returns `to` if it is a path on this origin and `/` otherwise, which prevents open redirects.
-pub fn safe_redirect(to: Option<&String>) -> &str {
-    to.map(String::as_str)
-        .filter(|to| {
-            to.starts_with('/') && !to.starts_with("//") && !to.contains(['\\', '\r', '\n'])
-        })
+pub fn safe_redirect(to: Option<&str>) -> &str {
+    to.filter(|to| to.starts_with('/') && !to.starts_with("//") && !to.contains(['\\', '\r', '\n']))
         .unwrap_or("/")
 }
 
@@ -24,7 +20,7 @@ pub fn safe_redirect(to: Option<&String>) -> &str {
 pub async fn page(State(api): State<Arc<Console>>, uri: Uri, headers: HeaderMap) -> Response {
     let query = axum::extract::Query::<BTreeMap<String, String>>::try_from_uri(&uri);
     let query = query.map(|query| query.0).unwrap_or_default();
-    let to = safe_redirect(query.get("to"));
+    let to = safe_redirect(query.get("to").map(String::as_str));
     if let (Some(code), Some(state)) = (query.get("code"), query.get("state")) {
         return oidc_callback(to, code, state, &headers);
     }
@@ -36,17 +32,6 @@ pub async fn page(State(api): State<Arc<Console>>, uri: Uri, headers: HeaderMap)
         format!("The company's sign-in did not let you in: {error}")
     });
     form(&api, to, error.as_deref(), &headers)
-}
-
-/// Returns the sign-in page with an error message.
-pub fn error_page(
-    api: &Console,
-    to: &str,
-    status: StatusCode,
-    error: &str,
-    headers: &HeaderMap,
-) -> Response {
-    (status, form(api, to, Some(error), headers)).into_response()
 }
 
 /// Returns a page that posts the OIDC code. The `SameSite` login cookie is only sent with a request
@@ -67,7 +52,7 @@ fn oidc_callback(to: &str, code: &str, state: &str, headers: &HeaderMap) -> Resp
     bare_response("Sign in", headers, &body)
 }
 
-fn form(api: &Console, to: &str, error: Option<&str>, headers: &HeaderMap) -> Response {
+pub fn form(api: &Console, to: &str, error: Option<&str>, headers: &HeaderMap) -> Response {
     let body = html! {
         main.narrow {
             h1.brand { (logo()) "Watchfire" }
@@ -100,18 +85,13 @@ fn form(api: &Console, to: &str, error: Option<&str>, headers: &HeaderMap) -> Re
     bare_response("Sign in", headers, &body)
 }
 
-/// Returns the sign-in URL that redirects to `to` afterwards.
-pub fn url(to: &str) -> String {
-    format!("/sign-in?to={}", url_encode(to))
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
 
     #[test]
     fn external_redirects_are_rejected() {
-        let to = |to: &str| safe_redirect(Some(&to.to_owned())).to_owned();
+        let to = |to: &str| safe_redirect(Some(to)).to_owned();
         assert_eq!(to("/threats?view=open"), "/threats?view=open");
         for other in ["https://evil.example", "//evil.example", "/\\evil.example", "/a\r\nb"] {
             assert_eq!(to(other), "/", "{other}");

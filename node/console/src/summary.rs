@@ -2,15 +2,13 @@
 //! printing or saving as PDF.
 
 use super::finding_cache::FindingSnapshot;
-use super::findings::classification_label;
-use super::widgets::{badge, error_state, incident_url, time_tag};
-use super::{Fragment, PageContent, PageRequest};
-use crate::Console;
+use super::widgets::{badge, classification_label, error_panel, incident_url, time_tag};
+use super::{Console, PageContent, PageRequest};
 use admin::{assignee, group_incidents, label_of};
 use cluster::replication::ReplicatedFinding;
 use coordination::findings::TriageStatus;
 use domain::{Classification, Timestamp};
-use maud::html;
+use maud::{Markup, html};
 use std::collections::BTreeMap;
 use text::{number, plural, visible};
 
@@ -53,28 +51,15 @@ pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
     let snapshot = match api.finding_snapshot().await {
         Ok(snapshot) => snapshot,
         Err(error) => {
-            let left =
-                vec![html! { section.panel #kinds { (error_state(Some(&error.to_string()))) } }];
-            let head = html! { div.head #head { h1 { "Summary" } } }.into();
-            let left = left.into_iter().map(Fragment::from).collect();
-            return PageContent {
-                title: "Summary".into(),
-                class: "whole",
-                head,
-                left,
-                right: vec![],
-            };
+            let panel = error_panel("kinds", Some(&error.to_string()));
+            return PageContent::unavailable("Summary", "whole", "Summary", panel);
         }
     };
     let current = PeriodFindings::between(&snapshot, periods_ago(1.0), now.plus_secs(1.0));
     let previous = PeriodFindings::between(&snapshot, periods_ago(2.0), periods_ago(1.0));
-    PageContent {
-        title: "Summary".into(),
-        class: "whole",
-        head: head(days, periods_ago(1.0), now, &current, &previous),
-        left: vec![kinds(&current, &previous), incidents(&current, now), sources(&current)],
-        right: Vec::new(),
-    }
+    let head = head(days, periods_ago(1.0), now, &current, &previous);
+    let panels = vec![kinds(&current, &previous), incidents(&current, now), sources(&current)];
+    PageContent::single_column("Summary", head, panels)
 }
 
 fn head(
@@ -83,7 +68,7 @@ fn head(
     now: Timestamp,
     current: &PeriodFindings<'_>,
     previous: &PeriodFindings<'_>,
-) -> Fragment {
+) -> Markup {
     let (total, earlier) = (current.0.len() as u64, previous.0.len() as u64);
     let headline = match total {
         0 => "Nothing was found".to_owned(),
@@ -111,10 +96,9 @@ fn head(
             } }
         }
     }
-    .into()
 }
 
-fn kinds(current: &PeriodFindings<'_>, previous: &PeriodFindings<'_>) -> Fragment {
+fn kinds(current: &PeriodFindings<'_>, previous: &PeriodFindings<'_>) -> Markup {
     let (now, earlier) = (current.kinds(), previous.kinds());
     let mut all: Vec<(&str, u64, u64)> = Vec::new();
     for kind in now.keys().chain(earlier.keys().filter(|kind| !now.contains_key(*kind))) {
@@ -135,10 +119,9 @@ fn kinds(current: &PeriodFindings<'_>, previous: &PeriodFindings<'_>) -> Fragmen
             } }
         }
     }
-    .into()
 }
 
-fn incidents(current: &PeriodFindings<'_>, now: Timestamp) -> Fragment {
+fn incidents(current: &PeriodFindings<'_>, now: Timestamp) -> Markup {
     let is_false = |r: &&&ReplicatedFinding| label_of(r) == Some(Classification::FalsePositive);
     let all = group_incidents(current.0.iter().filter(|record| !is_false(record)).copied());
     let by_id: BTreeMap<_, _> = current.0.iter().map(|record| (record.id, *record)).collect();
@@ -166,10 +149,9 @@ fn incidents(current: &PeriodFindings<'_>, now: Timestamp) -> Fragment {
                 (plural((all.len() - MAX_INCIDENTS) as u64, "incident more", "incidents more")) } }
         }
     }
-    .into()
 }
 
-fn sources(current: &PeriodFindings<'_>) -> Fragment {
+fn sources(current: &PeriodFindings<'_>) -> Markup {
     let mut verdicts: BTreeMap<String, u64> = BTreeMap::new();
     for record in &current.0 {
         *verdicts.entry(record.entity.to_string()).or_default() += record.verdicts();
@@ -186,5 +168,4 @@ fn sources(current: &PeriodFindings<'_>) -> Fragment {
             } } }
         }
     }
-    .into()
 }

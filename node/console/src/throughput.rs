@@ -44,21 +44,19 @@ impl ThroughputTracker {
     /// Records a poll of the actors and returns each node's rate by name. Nodes with only one
     /// sample are omitted.
     pub fn rates(&self, poll: &Cached<Vec<NodeActors>>) -> BTreeMap<String, NodeRate> {
+        let age = |at: Duration| poll.fetched_at.saturating_sub(at);
         let mut all = lock(&self.counts);
         for node in poll.value.iter().flat_map(|nodes| nodes.iter()) {
-            let Some(count) = count(node, poll.fetched_at) else { continue };
+            let Some((events, flagged)) = event_counts(node) else { continue };
             let counts = all.entry(node.node.clone()).or_default();
             match counts.back() {
                 Some(last) if last.at == poll.fetched_at => continue,
                 // The node has restarted and its counters were reset.
-                Some(last) if last.events > count.events => counts.clear(),
+                Some(last) if last.events > events => counts.clear(),
                 _ => {}
             }
-            counts.push_back(count);
-            while counts
-                .front()
-                .is_some_and(|c| poll.fetched_at.saturating_sub(c.at) > FLAGGED_WINDOW)
-            {
+            counts.push_back(CounterSample { at: poll.fetched_at, events, flagged });
+            while counts.front().is_some_and(|count| age(count.at) > FLAGGED_WINDOW) {
                 counts.pop_front();
             }
         }
@@ -69,10 +67,7 @@ impl ThroughputTracker {
         if !rates.is_empty() && recent.back().is_none_or(|(at, _)| *at < poll.fetched_at) {
             recent.push_back((poll.fetched_at, rates.values().map(|rate| rate.events).sum()));
         }
-        while recent
-            .front()
-            .is_some_and(|(at, _)| poll.fetched_at.saturating_sub(*at) > HISTORY_LENGTH)
-        {
+        while recent.front().is_some_and(|(at, _)| age(*at) > HISTORY_LENGTH) {
             recent.pop_front();
         }
         rates
@@ -84,10 +79,6 @@ impl ThroughputTracker {
         let age = |at: &Duration| now.saturating_sub(*at).as_secs_f64();
         lock(&self.recent).iter().map(|(at, events)| (age(at), *events)).collect()
     }
-}
-
-fn count(node: &NodeActors, at: Duration) -> Option<CounterSample> {
-    event_counts(node).map(|(events, flagged)| CounterSample { at, events, flagged })
 }
 
 fn rate(counts: &VecDeque<CounterSample>) -> Option<NodeRate> {

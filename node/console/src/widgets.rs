@@ -1,12 +1,13 @@
 //! Small widgets shared by all pages: icons, severities, times and freshness indicators.
 
+use super::PageRequest;
 use super::cluster_cache::Cached;
-use domain::{Incident, Severity, Text, Timestamp};
+use domain::{Classification, Incident, Severity, Text, Timestamp};
 use jiff::Timestamp as Instant;
 use maud::{Markup, html};
 use std::collections::BTreeSet;
 use std::time::Duration;
-use text::{duration, severity_key, time, visible};
+use text::{duration, number, severity_key, time, visible};
 
 /// The staleness threshold for data that is polled every 15 seconds.
 const SLOW_STALE_AFTER: Duration = Duration::from_secs(40);
@@ -18,7 +19,6 @@ const STALE_AFTER: Duration = Duration::from_secs(5);
 /// Beyond this age in seconds, the start time is shown instead of the duration.
 const MAX_RELATIVE_SECS: f64 = 2.0 * 24.0 * 3_600.0;
 
-/// Renders an icon from the console's sprite.
 pub fn icon(name: &str, class: &str) -> Markup {
     html! {
         svg class={ "i " (class) } aria-hidden="true" { use href={ "#i-" (name) } {} }
@@ -27,11 +27,10 @@ pub fn icon(name: &str, class: &str) -> Markup {
 
 /// Renders a yes or no icon, with text for screen readers.
 pub fn yes_no(value: bool) -> Markup {
-    let (name, class, word) = if value { ("ok", "ok", "yes") } else { ("bad", "bad", "no") };
-    html! { (icon(name, class)) span.sr { (word) } }
+    let (level, word) = if value { ("ok", "yes") } else { ("bad", "no") };
+    html! { (icon(level, level)) span.sr { (word) } }
 }
 
-/// Renders a severity with its marker.
 pub fn severity_tag(severity: Severity) -> Markup {
     html! { span class={ "sev " (severity_key(severity)) } { (severity.name()) } }
 }
@@ -136,6 +135,59 @@ pub fn error_state(error: Option<&str>) -> Markup {
     empty_state("bad", "bad", "This could not be read", &html! { (error) })
 }
 
+/// Renders a whole panel whose data could not be loaded.
+pub fn error_panel(id: &str, error: Option<&str>) -> Markup {
+    html! { section.panel id=(id) { (error_state(error)) } }
+}
+
+/// Renders the hint that explains disabled buttons.
+pub fn not_allowed(request: &PageRequest) -> Markup {
+    html! { span.soft { "Your role " (request.role) " may look; an analyst may change this." } }
+}
+
+/// Renders the input for the reason that is recorded in the audit log.
+pub fn reason_field(example: &str) -> Markup {
+    html! {
+        label.field { span { "Reason (goes to the audit log)" }
+            input name="reason" required maxlength="120" placeholder={ "e.g. " (example) }; }
+    }
+}
+
+/// Renders text, formatting the parts between backticks as code.
+pub fn with_code_spans(text: &str) -> Markup {
+    html! { @for (n, part) in text.split('`').enumerate() {
+        @if n % 2 == 1 { code { (part) } } @else { (part) }
+    } }
+}
+
+pub fn classification_label(label: Classification) -> &'static str {
+    match label {
+        Classification::TruePositive => "True positive",
+        Classification::FalsePositive => "False positive",
+    }
+}
+
+/// Renders the pagination links for the list at `base`, which shows `rows` of `all` entries.
+pub fn pagination(base: &str, from: usize, rows: usize, all: usize) -> Markup {
+    let sign = if base.contains('?') { '&' } else { '?' };
+    let to = |from: usize| format!("{base}{sign}from={from}");
+    html! {
+        @if all > rows {
+            footer.foot {
+                span {
+                    (number(from as u64 + 1)) " to " (number((from + rows).min(all) as u64))
+                    " of " (number(all as u64))
+                }
+                span.acts {
+                    @let previous = from.saturating_sub(rows);
+                    @if from > 0 { a href=(to(previous)) rel="prev" { "Previous" } }
+                    @if from + rows < all { a href=(to(from + rows)) rel="next" { "Next" } }
+                }
+            }
+        }
+    }
+}
+
 /// Renders a bar filled to the fraction `part`, with an optional threshold mark.
 pub fn bar(part: f64, limit: Option<f64>, class: &str) -> Markup {
     let at = |part: f64| format!("{:.1}", part.clamp(0.0, 1.0) * 100.0);
@@ -174,7 +226,6 @@ impl Lanes {
         Self { from, to, now }
     }
 
-    /// Renders the axis labels.
     pub fn axis(&self) -> Markup {
         let end = if self.to >= self.now { "now".into() } else { short_time(self.to, self.now) };
         html! { span.axis { span { (short_time(self.from, self.now)) } span { (end) } } }
@@ -213,7 +264,11 @@ pub fn incident_url(incident: &Incident) -> String {
     incident.findings.first().map_or_else(|| "/threats".into(), |id| format!("/threats/{id}"))
 }
 
-/// Percent-encodes a URL component.
+/// Returns the sign-in URL that redirects to `to` afterwards.
+pub fn sign_in_url(to: &str) -> String {
+    format!("/sign-in?to={}", url_encode(to))
+}
+
 pub fn url_encode(text: &str) -> String {
     let plain = |b: u8| b.is_ascii_alphanumeric() || b"-_.~".contains(&b);
     let one = |b: u8| if plain(b) { char::from(b).to_string() } else { format!("%{b:02X}") };

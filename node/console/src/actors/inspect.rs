@@ -1,9 +1,8 @@
 //! The actor details panel: mailbox statistics, reported state, failures and commands.
 
 use super::{NodeActor, diagnose, display_path};
-use crate::cluster::reason_field;
-use crate::widgets::{coarse_duration, icon, url_encode};
-use crate::{Fragment, PageRequest};
+use crate::PageRequest;
+use crate::widgets::{coarse_duration, icon, reason_field, url_encode};
 use coordination::roles::Resource;
 use flow::supervision::Strategy;
 use flow::tree::LifecycleStatus;
@@ -25,24 +24,20 @@ const fn describe_strategy(strategy: Strategy) -> &'static str {
     }
 }
 
-/// Renders the panel for the actor `at`.
 pub fn inspect(
     request: &PageRequest,
     at: NodeActor<'_>,
     all: &[NodeActor<'_>],
-    fresh: Markup,
-) -> Fragment {
+    fresh: &Markup,
+) -> Markup {
     let actor = at.actor;
     let (parent, name) = actor.path.rsplit_once('/').unwrap_or(("", &actor.path));
     let policy = supervisor_policy(&actor.path);
     let mailbox = actor.mailbox;
     let others = all.iter().filter(|other| other.actor.path == actor.path && other.node != at.node);
+    let view = if request.param("view") == "top" { "&view=top" } else { "" };
     let actor_url = |node: &str, path: &str| {
-        format!(
-            "/actors?on={}{}",
-            url_encode(&format!("{node}/{path}")),
-            if request.param("view") == "top" { "&view=top" } else { "" }
-        )
+        format!("/actors?on={}{view}", url_encode(&format!("{node}/{path}")))
     };
     html! {
         aside.panel.inspect #inspect data-of=(at.key()) aria-labelledby="inspect-title" {
@@ -67,11 +62,11 @@ pub fn inspect(
                         dt { "Waiting" } dd { b { (number(mailbox.depth)) } ", at most "
                             (number(mailbox.max_depth)) }
                         dt { "Handles" } dd { (format!("{:.1} a second, {:.2} ms each",
-                            mailbox.per_second,
-                            mailbox.handling_ms)) }
-                        dt { "Handled" } dd { (number(mailbox.handled))
+                            mailbox.per_second, mailbox.handling_ms)) }
+                        dt { "Handled" } dd {
+                            (number(mailbox.handled))
                             @if mailbox.lost > 0 { ", " b.warn { (number(mailbox.lost)) " lost" } }
-                                }
+                        }
                     }
                     dt { "Restarts" } dd { (number(actor.restarts)) }
                     @if let Some(policy) = policy {
@@ -96,7 +91,6 @@ pub fn inspect(
             }
         }
     }
-    .into()
 }
 
 /// Renders the available commands, each with its consequences.
@@ -120,12 +114,8 @@ fn command_forms(request: &PageRequest, at: NodeActor<'_>) -> Markup {
         all.push(("suspend", "Suspend", vec![suspended, impact]));
     }
     if is_restartable(path) && at.actor.status != LifecycleStatus::Stopped {
-        let restart_effect = "It alone is ended and started again, within a second.";
-        all.push((
-            "restart",
-            "Restart",
-            vec![restart_effect, "A message that it works on is lost."],
-        ));
+        let effect = "It alone is ended and started again, within a second.";
+        all.push(("restart", "Restart", vec![effect, "A message that it works on is lost."]));
     }
     if is_stoppable(path) && at.actor.status != LifecycleStatus::Stopped {
         let until = "It ends, and stays so until somebody starts it or the node starts anew.";
@@ -146,9 +136,10 @@ fn command_forms(request: &PageRequest, at: NodeActor<'_>) -> Markup {
                     input type="hidden" name="node" value=(at.node);
                     input type="hidden" name="path" value=(path);
                     input type="hidden" name="act" value=(act);
-                    input type="hidden" name="back" value={ "/actors?on=" (url_encode(&at.key())) };
-                    div.plan { h3 { "What will happen" } ul { @for step in plan { li { (step) } } }
-                        }
+                    input type="hidden" name="back" value=(at.url());
+                    div.plan {
+                        h3 { "What will happen" } ul { @for step in plan { li { (step) } } }
+                    }
                     (reason_field("it hangs since noon"))
                     div.acts { button.btn.main disabled[!can_write] { (name) " on " (at.node) } }
                 }
