@@ -5,7 +5,7 @@ use crate::invariants::{SOMETIMES, is_observable};
 use crate::plan::{Plan, expand};
 use crate::run::{OperationCounts, Run, RunVerdict};
 use domain::lock;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Mutex, PoisonError};
 
@@ -15,7 +15,6 @@ const MAX_FAILURES: usize = 3;
 /// The aggregated results of many seeds.
 #[derive(Debug, Default)]
 pub struct Campaign {
-    /// Number of seeds run.
     pub seeds: u64,
     pub passed: u64,
     pub inconclusive: u64,
@@ -30,18 +29,15 @@ pub struct Campaign {
     pub sometimes: BTreeMap<&'static str, u64>,
     /// Number of inconclusive runs, by reason.
     pub inconclusive_reasons: BTreeMap<String, u64>,
-    /// Operation counts across all runs.
     pub tally: OperationCounts,
     /// Total simulated time, in microseconds.
     pub virtual_time: u64,
-    /// Total number of simulation steps.
     pub steps: u64,
     /// The limit that aborted the campaign before its last seed, if any.
     pub aborted_by: Option<Limit>,
 }
 
 impl Campaign {
-    /// Adds a finished run.
     pub fn add(&mut self, run: Run) {
         self.seeds += 1;
         self.virtual_time += run.plan.end();
@@ -69,24 +65,23 @@ impl Campaign {
             while failures.len() > MAX_FAILURES {
                 failures.pop_last();
             }
-        } else {
-            let best_seed = self.examples.get(&run.verdict()).map(|best_seed| best_seed.plan.seed);
-            if best_seed.is_none_or(|best_seed| run.plan.seed < best_seed) {
-                self.examples.insert(run.verdict(), Box::new(run));
-            }
+        } else if self
+            .examples
+            .get(&run.verdict())
+            .is_none_or(|best| run.plan.seed < best.plan.seed)
+        {
+            self.examples.insert(run.verdict(), Box::new(run));
         }
     }
 
     /// Returns the coverage goals that the experiment requires and no seed reached.
     pub fn missed_goals(&self, experiment: &Experiment) -> Vec<&'static str> {
-        let required: BTreeSet<&str> =
-            experiment.invariants.sometimes.iter().map(String::as_str).collect();
+        let is_required = |id| experiment.invariants.sometimes.iter().any(|goal| goal == id);
         let goals = SOMETIMES.iter().map(|(id, _)| *id);
-        let goals = goals.filter(|id| required.contains(id) && is_observable(id, experiment.world));
+        let goals = goals.filter(|id| is_required(*id) && is_observable(id, experiment.world));
         goals.filter(|id| !self.sometimes.contains_key(id)).collect()
     }
 
-    /// Returns the overall verdict.
     pub fn verdict(&self, experiment: &Experiment) -> RunVerdict {
         if self.failed > 0 {
             return RunVerdict::Fail;
@@ -100,11 +95,7 @@ impl Campaign {
     }
 }
 
-/// A hook that modifies a plan before it runs.
-pub type PlanHook<'a> = &'a (dyn Fn(&mut Plan) + Sync);
-
-/// A hook that is called with each finished run.
-pub type RunHook<'a> = &'a (dyn Fn(&Run) + Sync);
+type PlanHook<'a> = &'a (dyn Fn(&mut Plan) + Sync);
 
 /// Runs `seeds` until all are done or `stop` is set. Calls `change` on each plan before it runs,
 /// and `on_run` after each run.
@@ -113,7 +104,7 @@ pub fn run(
     seeds: SeedRange,
     threads: usize,
     stop: &AtomicBool,
-    (change, on_run): (PlanHook<'_>, RunHook<'_>),
+    (change, on_run): (PlanHook<'_>, &(dyn Fn(&Run) + Sync)),
 ) -> Campaign {
     let next = AtomicU64::new(seeds.from);
     let campaign = Mutex::new(Campaign::default());

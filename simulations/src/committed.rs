@@ -3,11 +3,25 @@
 
 use crate::journal::JournalEvent;
 use coordination::control_log::{Client, Command, CommandReply, CommandRequest, ControlLog};
-use domain::Text;
+use domain::entropy::mix64;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Name prefix of the flags that clients write.
 pub const KEY_PREFIX: &str = "key-";
+
+/// Extends a hash chain with `bytes`.
+pub fn hash_words(chain: u64, bytes: &[u8]) -> u64 {
+    bytes.chunks(8).fold(chain, |chain, part| {
+        let mut word = [0; 8];
+        word[..part.len()].copy_from_slice(part);
+        mix64(chain ^ u64::from_le_bytes(word))
+    })
+}
+
+/// Returns the first 64 bits of a hexadecimal digest.
+pub fn digest_prefix(hex: &str) -> Option<u64> {
+    u64::from_str_radix(hex.get(..16).unwrap_or(hex), 16).ok()
+}
 
 /// The control log state committed so far.
 #[derive(Debug, Default)]
@@ -30,12 +44,9 @@ pub struct CommittedState {
 impl CommittedState {
     /// Records an applied entry. Returns `true` if no node has applied it before.
     pub fn is_first(&mut self, index: u64, chain: u64) -> bool {
-        let known = self.chains.len() as u64;
-        if index > known {
-            self.chains.push(chain);
-            return true;
-        }
-        false
+        let is_first = index > self.last();
+        self.chains.extend(is_first.then_some(chain));
+        is_first
     }
 
     /// Returns the highest index that any node has applied.
@@ -49,13 +60,7 @@ impl CommittedState {
         at.copied().unwrap_or_default()
     }
 
-    /// Returns whether the last recorded value of `key` differs from `value`.
-    fn is_overwritten(&self, key: u32, value: Option<&Text>) -> bool {
-        let value = value.and_then(|v| v.parse().ok());
-        self.values.get(&key).copied() != value
-    }
-
-    /// Emits the journal events for a request that is applied for the first time.
+    /// Returns the journal events for a request that is applied for the first time.
     ///
     /// `log` is the state after the request, `regions` are the plan's regions, and `index_of` maps
     /// a node ID to its index in the plan.
@@ -65,27 +70,28 @@ impl CommittedState {
         log: &ControlLog,
         regions: &[String],
         index_of: impl Fn(u64) -> Option<usize>,
-        mut emit: impl FnMut(JournalEvent),
-    ) {
+    ) -> Vec<JournalEvent> {
+        let mut events = Vec::new();
         if let (Command::SetFlag { name, value }, None) = (&request.command, reply.rejection())
             && let Some(key) = name.strip_prefix(KEY_PREFIX).and_then(|k| k.parse().ok())
         {
             // A retry of an applied request is not a new write.
             let done = self.writes.insert((request.client, request.sequence));
             let again = log.settings().flags().get(name) == value.as_ref();
-            if done || (again && self.is_overwritten(key, value.as_ref())) {
-                let value = value.as_ref().and_then(|v| v.parse().ok()).unwrap_or_default();
+            let value = value.as_ref().and_then(|v| v.parse().ok());
+            if done || (again && self.values.get(&key).copied() != value) {
+                let value = value.unwrap_or_default();
                 self.values.insert(key, value);
-                emit(JournalEvent::Set { index, key, value });
+                events.push(JournalEvent::Set { index, key, value });
             }
         }
         if !request.command.is_watched() {
-            return;
+            return events;
         }
         if let CommandReply::Epoch(epoch) = reply
             && self.epochs.insert((request.client, request.sequence))
         {
-            emit(JournalEvent::Epoch { epoch: *epoch });
+            events.push(JournalEvent::Epoch { epoch: *epoch });
         }
         self.active_bundles.resize(regions.len(), (0, 0));
         for (region, name) in regions.iter().enumerate() {
@@ -93,7 +99,7 @@ impl CommittedState {
             let uses = (bundles.used_in(name).unwrap_or_default(), bundles.epoch());
             if self.active_bundles[region] != uses {
                 self.active_bundles[region] = uses;
-                emit(JournalEvent::Uses { region, version: uses.0, epoch: uses.1 });
+                events.push(JournalEvent::Uses { region, version: uses.0, epoch: uses.1 });
             }
         }
         if let Command::AssignWorkload { workload, .. } = &request.command
@@ -102,8 +108,9 @@ impl CommittedState {
             let now = (known.owner, known.epoch);
             if self.owners.insert(*workload, now) != Some(now) {
                 let owner = known.owner.and_then(index_of);
-                emit(JournalEvent::Assigned { workload: *workload, owner, epoch: now.1 });
+                events.push(JournalEvent::Assigned { workload: *workload, owner, epoch: now.1 });
             }
         }
+        events
     }
 }

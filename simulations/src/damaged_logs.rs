@@ -1,25 +1,22 @@
 //! Clients that send corrupted logs, with lines that are binary, truncated, oversized or in another
 //! format. A node must quarantine those and score the rest.
 
-use crate::ingest::{self, options};
+use crate::ingest;
 use crate::journal::JournalEvent;
 use crate::plan::{Micros, Plan, SECOND};
 use cluster::transport::Transport;
-use datapath::client::{Error, SendProgress, SingleLogSender};
-use datapath::message::Durability;
+use datapath::client::{Error, SendProgress};
 use domain::entropy::mix64;
 use std::time::Duration;
 use tokio::time::timeout;
 use traffic::corruption::{Damage, DamagedLog, damage};
 
-/// Interval between logs.
 pub const SEND_INTERVAL: Micros = SECOND;
 
 /// Records per log, and the corrupted fraction: about one record of each kind.
 const RECORDS: u64 = 200;
 const DAMAGED_FRACTION: f64 = 0.025;
 
-/// Random stream ID.
 const DAMAGE_STREAM: u64 = 121;
 
 const SEND_TIMEOUT: Duration = Duration::from_secs(15);
@@ -28,7 +25,6 @@ const SEND_TIMEOUT: Duration = Duration::from_secs(15);
 const KINDS: [Damage; 5] =
     [Damage::Garbage, Damage::Truncated, Damage::OtherFormat, Damage::Giant, Damage::Blank];
 
-/// Generates a corrupted log from `seed`.
 fn log(seed: u64) -> DamagedLog {
     damage(seed, ingest::benign_log(RECORDS).as_bytes(), DAMAGED_FRACTION, &KINDS)
 }
@@ -45,14 +41,7 @@ pub async fn send(
     let log = log(seed);
     let first = mix64(seed) as usize % nodes.len().max(1);
     nodes.rotate_left(first);
-    let sending = SingleLogSender {
-        transport,
-        nodes,
-        source: format!("damaged-{seed:x}"),
-        durability: Durability::Region,
-        options: options(),
-        timeout: Duration::MAX,
-    };
+    let sending = ingest::sender(transport, nodes, format!("damaged-{seed:x}"));
     let (mut sent, mut rest) = (SendProgress::default(), Some(&log.bytes));
     let read = |buf: &mut Vec<u8>| {
         let all = rest.take().map_or(&[][..], Vec::as_slice);
@@ -84,7 +73,7 @@ mod tests {
     fn intact_records_parse_and_the_rest_are_quarantined() {
         for seed in 0..64 {
             let log = log(seed);
-            let mut decoder = parsers::Decoder::new(SourceId(0), options());
+            let mut decoder = parsers::Decoder::new(SourceId(0), ingest::options());
             decoder.push(&log.bytes);
             decoder.finish();
             let mut read = domain::IntakeCounts::default();

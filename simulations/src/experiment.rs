@@ -32,14 +32,12 @@ use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-/// The supported file format version.
 const FORMAT_VERSION: u32 = 1;
 
 /// Maximum number of nodes in an experiment. A cluster of the largest supported size would exhaust
 /// one machine's memory.
 pub const MAX_NODES: usize = 64;
 
-/// Maximum simulated duration of a run.
 pub const MAX_DURATION: Duration = Duration::from_secs(24 * 3_600);
 
 /// An error in an experiment file.
@@ -48,13 +46,8 @@ pub enum Error {
     /// The file does not match the format. The message includes line and column.
     #[error("{0}")]
     Toml(#[from] toml::de::Error),
-    /// A field has an invalid value.
     #[error("{field}: {reason}")]
-    Invalid {
-        field: String,
-        /// The problem and the accepted values.
-        reason: String,
-    },
+    Invalid { field: String, reason: String },
 }
 
 impl Error {
@@ -64,10 +57,11 @@ impl Error {
 }
 
 /// The environment in which an experiment runs.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum WorldKind {
     /// The engine's state machines, driven by one virtual-time event queue.
+    #[default]
     Virtual,
     /// Real node components on a simulated network and disk, in one process.
     InProcess,
@@ -122,38 +116,19 @@ impl SwarmConfig {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum FaultFamily {
-    /// Network faults.
     Net,
     /// Process crashes, pauses and restarts.
     Process,
-    /// Disk faults.
     Storage,
-    /// Clock steps and drift.
     Clock,
     /// Actor failures inside nodes.
     Actor,
-    /// Membership changes.
     Membership,
     /// Load spikes and malformed input.
     Load,
     /// Authentication and message integrity.
     Access,
-    /// CPU and memory limits.
     Resource,
-}
-
-impl FaultFamily {
-    pub const ALL: [Self; 9] = [
-        Self::Net,
-        Self::Process,
-        Self::Storage,
-        Self::Clock,
-        Self::Actor,
-        Self::Membership,
-        Self::Load,
-        Self::Access,
-        Self::Resource,
-    ];
 }
 
 /// The reports to write in addition to the verdict.
@@ -189,7 +164,6 @@ impl Default for ReportConfig {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Experiment {
-    /// The file format version. Must be [`FORMAT_VERSION`].
     pub format: u32,
     /// The experiment name, also used in report file names.
     pub name: String,
@@ -197,7 +171,7 @@ pub struct Experiment {
     #[serde(default)]
     pub about: String,
     /// The world to run in, unless overridden on the command line.
-    #[serde(default = "Experiment::world")]
+    #[serde(default)]
     pub world: WorldKind,
     #[serde(default)]
     pub seeds: SeedRange,
@@ -207,7 +181,6 @@ pub struct Experiment {
     /// Length of the subsequent liveness phase, during which a healthy core must make progress.
     #[serde(default = "Experiment::heal", with = "units::duration")]
     pub heal: Duration,
-    /// The nodes that are healed for the liveness phase.
     #[serde(default)]
     pub core: HealthyCore,
     pub topology: Topology,
@@ -216,7 +189,6 @@ pub struct Experiment {
     pub links: Vec<Link>,
     #[serde(default, rename = "workload")]
     pub workloads: Vec<Workload>,
-    /// Conditions that must hold before the first fault.
     #[serde(default, skip_serializing_if = "is_default")]
     pub steady_state: SteadyState,
     /// Explicitly scheduled faults.
@@ -224,7 +196,6 @@ pub struct Experiment {
     pub faults: Vec<FaultOptions>,
     /// Randomly generated faults.
     pub swarm: Option<SwarmConfig>,
-    /// Limits that abort the experiment.
     #[serde(default, skip_serializing_if = "StopConditions::is_never")]
     pub stop: StopConditions,
     #[serde(default, skip_serializing_if = "is_default")]
@@ -232,14 +203,14 @@ pub struct Experiment {
     #[serde(default, skip_serializing_if = "is_default")]
     pub report: ReportConfig,
     /// Overrides of node-internal parameters. A shrunk run records its randomized values here.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[serde(skip_serializing_if = "Option::is_none")]
     pub tuning: Option<Tuning>,
     /// Name of the injected bug to enable, in builds that include mutants.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[serde(skip_serializing_if = "Option::is_none")]
     pub mutant: Option<String>,
 }
 
-fn is_default<T: Default + PartialEq>(value: &T) -> bool {
+pub(crate) fn is_default<T: Default + PartialEq>(value: &T) -> bool {
     *value == T::default()
 }
 
@@ -256,36 +227,22 @@ pub enum HealthyCore {
 }
 
 impl Experiment {
-    const fn world() -> WorldKind {
-        WorldKind::Virtual
-    }
-
     const fn heal() -> Duration {
         Duration::from_secs(20)
     }
 
     /// Parses and validates an experiment file.
-    ///
-    /// # Errors
-    /// Returns [`Error::Toml`] with the position, or [`Error::Invalid`] with the field.
     pub fn parse(text: &str) -> Result<Self, Error> {
         let experiment: Self = toml::from_str(text)?;
         experiment.validate()?;
         Ok(experiment)
     }
 
-    /// Serializes the experiment to TOML that [`Self::parse`] accepts.
-    ///
-    /// # Errors
-    /// Fails if a value cannot be represented in TOML.
     pub fn to_toml(&self) -> Result<String, String> {
         toml::to_string(self).map_err(|error| error.to_string())
     }
 
     /// Validates the constraints that the schema cannot express.
-    ///
-    /// # Errors
-    /// Returns [`Error::Invalid`] for the first violated constraint.
     pub fn validate(&self) -> Result<(), Error> {
         if self.format != FORMAT_VERSION {
             let reason = format!(

@@ -16,7 +16,6 @@ mod actors;
 mod actuators;
 mod auth;
 mod bad_disks;
-mod bad_input;
 mod clients;
 mod detection;
 mod disks;
@@ -32,27 +31,27 @@ mod setup;
 mod stepping;
 mod stream;
 
+use crate::committed::digest_prefix;
 use crate::experiment::Trigger;
 use crate::ingest;
 use crate::intruders::Intruders;
 use crate::journal::JournalEvent;
-use crate::plan::{FaultAction, MILLI, Micros, Plan, PlannedFault, PlannedNode, SECOND};
+use crate::plan::{FaultAction, MILLI, Micros, Plan, PlannedNode, SECOND};
 use crate::schedule::{self, FaultInjector as _};
 use crate::world::{NodeState, RunOutcome};
 use auth::AuthMode;
-use clients::{ClientContext, HARNESS_CLIENT};
+use clients::ClientContext;
 use cluster::coordinator::SharedFence;
 use coordination::findings::TriageState;
 use domain::entropy::mix64;
 use domain::lock;
 use host::{ClientHost, Host, SharedEnv};
 use net::SimNetwork;
-use observer::{Observer, lock_observer};
+use observer::Observer;
 use std::collections::BTreeMap;
 use std::sync::atomic::AtomicU64;
 use std::sync::{Arc, Mutex};
 
-/// Interval at which the state of all nodes is polled.
 const POLL_INTERVAL: Micros = 20 * MILLI;
 
 /// Delay before a process that exited on its own is restarted, as a service manager would do.
@@ -109,9 +108,6 @@ pub fn run(plan: &Plan) -> Result<RunOutcome, String> {
 }
 
 /// Runs a plan up to `until` and returns the state of every node.
-///
-/// # Errors
-/// See [`run`].
 pub fn states(plan: &Plan, until: Micros) -> Result<Vec<NodeState>, String> {
     let mut world = InProcessWorld::new(plan)?;
     world.set_up()?;
@@ -156,9 +152,8 @@ impl InProcessWorld {
             env.models = Some(crate::learnt::trained_bundle()?);
         }
         let nodes = env.plan.nodes.len();
-        let needs_intruders =
-            |fault: &PlannedFault| matches!(fault.action, FaultAction::Intruders(_));
-        let intruders = if env.plan.faults.iter().any(needs_intruders) {
+        let intruders = if env.plan.has_fault(|action| matches!(action, FaultAction::Intruders(_)))
+        {
             intruders::intruders(&env).map_err(|e| e.to_string())?
         } else {
             None
@@ -188,7 +183,7 @@ impl InProcessWorld {
     }
 
     fn record(&self, node: impl Into<Option<usize>>, event: JournalEvent) {
-        lock_observer(&self.env.observer).record(node, event);
+        lock(&self.env.observer).record(node, event);
     }
 
     fn record_violation(&self, invariant: &'static str, node: usize, message: String) {
@@ -207,7 +202,7 @@ impl InProcessWorld {
                 if self.can_start(at) {
                     self.boot(at);
                 } else {
-                    self.push(self.now + POLL_INTERVAL, ScheduledEvent::Restart(at, incarnation));
+                    self.restart_after(at, POLL_INTERVAL);
                 }
             }
             ScheduledEvent::Resume(at) => self.resume(at),
@@ -220,7 +215,6 @@ impl InProcessWorld {
         }
     }
 
-    /// Starts a node's process.
     fn boot(&mut self, at: usize) {
         match self.hosts[at].boot(&self.env) {
             Ok(()) => self.record(at, JournalEvent::Up),
@@ -228,7 +222,6 @@ impl InProcessWorld {
         }
     }
 
-    /// Terminates a node's process, and schedules its restart if `restart` is set.
     fn terminate(&mut self, at: usize, power_cut: bool, restart: Option<Micros>) {
         if !self.hosts[at].is_up() {
             return;
@@ -240,9 +233,12 @@ impl InProcessWorld {
         }
         self.record(at, JournalEvent::Down);
         if let Some(after) = restart {
-            let incarnation = self.hosts[at].incarnation;
-            self.push(self.now + after, ScheduledEvent::Restart(at, incarnation));
+            self.restart_after(at, after);
         }
+    }
+
+    fn restart_after(&mut self, at: usize, delay: Micros) {
+        self.push(self.now + delay, ScheduledEvent::Restart(at, self.hosts[at].incarnation));
     }
 
     /// Polls all nodes and records changes of leadership and workload ownership.
@@ -254,7 +250,7 @@ impl InProcessWorld {
             let id = *lock(&self.hosts[at].process.id);
             if id.is_some() {
                 self.hosts[at].id = id;
-                lock_observer(&self.env.observer).ids[at] = id;
+                lock(&self.env.observer).ids[at] = id;
             }
             let Some((term, acting, view)) = self.hosts[at].with_node(|part| {
                 (part.view.leader_term(), part.ownership.active_leases(), part.view.clone())
@@ -272,13 +268,13 @@ impl InProcessWorld {
             self.record_ownership(at, &acting);
         }
         self.poll_failed_actors();
-        let installed = std::mem::take(&mut lock_observer(&self.env.observer).installed);
+        let installed = std::mem::take(&mut lock(&self.env.observer).installed);
         installed.into_iter().for_each(|at| self.on_trigger(Trigger::Snapshot, at));
     }
 
     fn record_ownership(&mut self, at: usize, all: &BTreeMap<u32, u64>) {
         for (&workload, &epoch) in all {
-            let mut observer = lock_observer(&self.env.observer);
+            let mut observer = lock(&self.env.observer);
             if observer.committed.acted.insert(workload, (epoch, at)) == Some((epoch, at)) {
                 continue;
             }
@@ -303,24 +299,22 @@ impl InProcessWorld {
         }
     }
 
-    /// Records the final state of every node and returns the outcome.
     fn finish(mut self) -> RunOutcome {
         for host in &self.hosts {
             let state = host.with_node(|part| {
                 let status = (part.status)();
                 let floor = part.replication.status().floor.map(|f| f.micros());
                 let finding_ids = self.client_context.iter().flat_map(|a| &a.findings);
-                let word = |id: &domain::FindingId| {
+                let last_stamp = |id: &domain::FindingId| {
                     let record = part.replication.get(*id)?;
                     Some((*id, record.triage().and_then(TriageState::last_stamp)?))
                 };
-                (status, floor, finding_ids.filter_map(word).collect::<Vec<_>>())
+                (status, floor, finding_ids.filter_map(last_stamp).collect::<Vec<_>>())
             });
             let Some((Some(status), floor, stamps)) = state else { continue };
-            let number = |hex: &str| u64::from_str_radix(hex.get(..16).unwrap_or(hex), 16);
-            let digest = number(&status.digest.unwrap_or_default()).unwrap_or_default();
+            let digest = status.digest.as_deref().and_then(digest_prefix).unwrap_or_default();
             self.record(host.index, JournalEvent::State { index: status.applied, digest });
-            let digest = number(&status.threats.digest).unwrap_or_default();
+            let digest = digest_prefix(&status.threats.digest).unwrap_or_default();
             let findings = status.threats.records;
             self.record(host.index, JournalEvent::FindingsDigest { digest, floor, findings });
             for (finding, stamp) in stamps {
@@ -330,19 +324,16 @@ impl InProcessWorld {
             counted.into_iter().for_each(|event| self.record(host.index, event));
         }
         self.check_supervision_trees();
-        for event in panics::take() {
-            self.record(None, JournalEvent::Broken { invariant: "X1", message: event });
+        for message in panics::take() {
+            self.record(None, JournalEvent::Broken { invariant: "X1", message });
         }
         for at in 0..self.hosts.len() {
             self.hosts[at].kill(false, &self.env.net);
             match self.hosts[at].stored_verdicts() {
                 Ok(stored) => stored.into_iter().for_each(|event| self.record(at, event)),
-                Err(event) => {
-                    self.record_violation(
-                        "X3",
-                        at,
-                        format!("its file of events cannot be read: {event}"),
-                    );
+                Err(error) => {
+                    let message = format!("its file of events cannot be read: {error}");
+                    self.record_violation("X3", at, message);
                 }
             }
         }
@@ -350,9 +341,9 @@ impl InProcessWorld {
             let net = lock(&self.env.net);
             (net.trace, net.steps)
         };
-        let checked = lock_observer(&self.env.observer).promises;
+        let checked = lock(&self.env.observer).promises;
         self.record(None, JournalEvent::Promised(checked));
-        let mut journal = std::mem::take(&mut lock_observer(&self.env.observer).journal);
+        let mut journal = std::mem::take(&mut lock(&self.env.observer).journal);
         // Hosts run one after another within a tick, so their entries may be out of time order.
         journal.entries.sort_by_key(|entry| entry.at);
         for entry in &journal.entries {
@@ -375,19 +366,6 @@ impl InProcessWorld {
         self.client_context = Some(Arc::clone(&context));
         self.poll_nodes();
         clients::start(&self.clients, &context);
-    }
-
-    /// Wraps `command` in the harness's next control log request.
-    fn request(
-        &mut self,
-        command: coordination::control_log::Command,
-    ) -> coordination::control_log::CommandRequest {
-        self.requests += 1;
-        coordination::control_log::CommandRequest {
-            client: HARNESS_CLIENT,
-            sequence: self.requests,
-            command,
-        }
     }
 }
 

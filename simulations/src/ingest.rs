@@ -5,8 +5,8 @@
 //! All lines have the same length, so a byte offset maps directly to an event count.
 
 use crate::journal::{GroundTruth, JournalEvent, Operation, OperationResult};
-use crate::operations::zipf_key;
-use crate::plan::{Plan, unit};
+use crate::operations::{describe_event, pick_node};
+use crate::plan::Plan;
 use cluster::transport::Transport;
 use coordination::findings::ReplicatedFinding;
 use datapath::client::{Error, SendProgress, SingleLogSender};
@@ -28,23 +28,8 @@ const SEND_TIMEOUT: Duration = Duration::from_secs(15);
 /// The reference year, because syslog timestamps have none.
 const YEAR: i16 = 2026;
 
-/// Random stream IDs, shared with the virtual world.
-const EVENT_STREAM: u64 = 52;
-const HOST_STREAM: u64 = 54;
-
 /// Source names are this prefix followed by the client index.
 const SOURCE_PREFIX: &str = "chaos-";
-
-/// The identity and destination of a sending client.
-pub struct LogSender<'a> {
-    pub plan: &'a Plan,
-    /// The client's global index, and the index of its workload.
-    pub client: usize,
-    pub workload: usize,
-    /// The transport, and the node addresses in order of preference.
-    pub transport: &'a Transport,
-    pub nodes: Vec<String>,
-}
 
 /// A client's progress through its log.
 #[derive(Default)]
@@ -67,23 +52,23 @@ impl ClientLog {
         Operation::Ingest { source: client as u32, start, end: self.lines }
     }
 
-    /// Sends all unacknowledged lines.
-    pub async fn send(&mut self, sender: LogSender<'_>) -> OperationResult {
-        let LogSender { plan, client, workload, transport, nodes } = sender;
-        let sending = SingleLogSender {
-            transport,
-            nodes,
-            source: format!("{SOURCE_PREFIX}{client}"),
-            durability: Durability::Region,
-            options: options(),
-            timeout: Duration::MAX,
-        };
+    /// Sends all unacknowledged lines to `nodes`, starting with the client's home node.
+    pub async fn send(
+        &mut self,
+        plan: &Plan,
+        (client, workload): (usize, usize),
+        transport: &Transport,
+        mut nodes: Vec<String>,
+    ) -> OperationResult {
+        nodes.rotate_left(pick_node(plan, client, 0));
+        let sending = sender(transport, nodes, format!("{SOURCE_PREFIX}{client}"));
         let mut next = self.acknowledged();
         let end = self.lines;
         let read = |buf: &mut Vec<u8>| {
             let before = buf.len();
             for line in next..end {
-                buf.extend(client_line(plan, (client, workload), line).into_bytes());
+                let (host, truth) = describe_event(plan, client, &plan.workloads[workload], line);
+                buf.extend(format_line(line, host, truth).into_bytes());
             }
             next = end;
             Ok(buf.len() - before)
@@ -95,25 +80,6 @@ impl ClientLog {
             Ok(Err(_)) | Err(_) => OperationResult::Unknown,
         }
     }
-}
-
-/// Returns the host and ground truth of a line in a client's log.
-pub fn describe_line(
-    plan: &Plan,
-    (client, workload): (usize, usize),
-    line: u64,
-) -> (u32, GroundTruth) {
-    let work = &plan.workloads[workload];
-    let drawn = plan.draw(EVENT_STREAM, client as u64, line);
-    let all = work.mix.benign + work.mix.known_bad + work.mix.unusual;
-    // All events of one batch concern the same host.
-    let host_roll = plan.draw(HOST_STREAM, client as u64, line / u64::from(work.batch));
-    let truth = match unit(drawn) * all {
-        part if part < work.mix.benign => GroundTruth::Benign,
-        part if part < work.mix.benign + work.mix.known_bad => GroundTruth::KnownBad,
-        _ => GroundTruth::Unusual,
-    };
-    (zipf_key(unit(host_roll), work), truth)
 }
 
 /// A rule that matches a known-bad line without any context.
@@ -128,14 +94,7 @@ detection:
 level: high
 ";
 
-/// Returns a line of a client's log: a successful login, a login to a closed account, or a failed
-/// login.
-fn client_line(plan: &Plan, origin: (usize, usize), line: u64) -> String {
-    let (host, truth) = describe_line(plan, origin, line);
-    format_line(line, host, truth)
-}
-
-/// Formats a log line for `host`.
+/// Formats a successful login, a login to a closed account, or a failed login.
 fn format_line(line: u64, host: u32, truth: GroundTruth) -> String {
     let (minute, second) = (line / 60 % 60, line % 60);
     let (hour, process) = (10 + line / 3_600 % 10, 100_000 + line % 900_000);
@@ -158,20 +117,21 @@ pub fn benign_log(lines: u64) -> String {
     (0..lines).map(|line| format_line(line, host(line) as u32, GroundTruth::Benign)).collect()
 }
 
-/// Returns the parser options for client logs.
 pub fn options() -> parsers::DecoderOptions {
     parsers::DecoderOptions { reference_year: YEAR, ..parsers::DecoderOptions::default() }
 }
 
-/// Returns the client index encoded in a source name.
+/// Returns a sender that retries until it is dropped.
+pub fn sender(transport: &Transport, nodes: Vec<String>, source: String) -> SingleLogSender<'_> {
+    let (durability, timeout) = (Durability::Region, Duration::MAX);
+    SingleLogSender { transport, nodes, source, durability, options: options(), timeout }
+}
+
 pub fn client_of(source: &str) -> Option<u32> {
     source.strip_prefix(SOURCE_PREFIX)?.parse().ok()
 }
 
 /// Returns journal events for the verdicts in a node's store.
-///
-/// # Errors
-/// Fails if the store cannot be read.
 pub fn stored_verdicts(store: &Store) -> store::Result<Vec<JournalEvent>> {
     let (view, mut all) = (store.view()?, Vec::new());
     for name in view.ledger_sources()? {
@@ -204,12 +164,9 @@ pub fn verdict_counts(plan: &Plan, findings: &[ReplicatedFinding]) -> Vec<Journa
             }
         }
         let host = host_of(&finding.entity);
-        all.extend(sums.into_iter().map(|(source, verdicts)| JournalEvent::Counted {
-            host,
-            known_bad: false,
-            source,
-            verdicts,
-        }));
+        for (source, verdicts) in sums {
+            all.push(JournalEvent::Counted { host, known_bad: false, source, verdicts });
+        }
     }
     all
 }

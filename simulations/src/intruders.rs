@@ -6,7 +6,6 @@ use domain::entropy::mix64;
 use std::sync::Arc;
 use std::time::{Duration, SystemTime};
 
-/// Interval between attempts.
 pub const ATTEMPT_INTERVAL: crate::plan::Micros = 500 * crate::plan::MILLI;
 
 /// The name of another cluster of the same organization.
@@ -17,21 +16,17 @@ const REQUEST_TIMEOUT: Duration = Duration::from_secs(2);
 /// Time since the expired certificate expired.
 const EXPIRED_FOR: Duration = Duration::from_secs(30 * 24 * 3_600);
 
-/// The kinds of invalid credential.
 const CREDENTIAL_KINDS: [&str; 4] =
     ["no-certificate", "another-authority", "another-cluster", "expired-certificate"];
 
 /// The material from which invalid credentials are built.
 pub struct IntruderConfig<'a> {
-    /// The cluster name.
     pub cluster: &'a str,
     /// The cluster's CA, used to issue the expired certificate.
     pub authority: &'a authority::CertifiedKeyPem,
-    /// The CA of another cluster.
     pub other: &'a authority::CertifiedKeyPem,
     /// The CA certificates that the intruders trust.
     pub trusted_roots: &'a str,
-    /// Creation time of the CAs.
     pub created: SystemTime,
 }
 
@@ -44,9 +39,6 @@ pub struct Intruders {
 
 impl Intruders {
     /// Creates the intruders, which connect through `net`.
-    ///
-    /// # Errors
-    /// Fails if a certificate cannot be issued.
     pub fn new(
         config: &IntruderConfig<'_>,
         net: &Arc<dyn Connector>,
@@ -88,7 +80,6 @@ impl Intruders {
 
 /// Sends a status request and returns whether the node served it.
 pub async fn is_served(transport: Arc<Transport>, address: String) -> bool {
-    call(&transport, &address, &ControlRequest::Status { digest: false }, REQUEST_TIMEOUT)
-        .await
-        .is_ok()
+    let request = ControlRequest::Status { digest: false };
+    call(&transport, &address, &request, REQUEST_TIMEOUT).await.is_ok()
 }

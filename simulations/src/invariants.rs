@@ -1,5 +1,5 @@
-//! The invariants that must hold in every run, under any faults. Each has an ID, a source and a
-//! checker that reads the [`Journal`].
+//! The invariants that must hold in every run, under any faults. Each has an ID and a checker that
+//! reads the [`Journal`].
 //!
 //! To add one, create a file in `invariants/` and list it in [`CATALOGUE`].
 
@@ -47,15 +47,10 @@ use std::time::Duration;
 
 /// An invariant and its checker.
 pub struct Invariant {
-    /// The short ID used in reports.
     pub id: &'static str,
-    /// The property that must hold.
     pub description: &'static str,
-    /// The document that makes this guarantee.
-    pub source: &'static str,
     /// The default time bound, for liveness invariants.
     pub bound: Option<Duration>,
-    /// Searches a run for a violation.
     pub check: fn(&CheckContext<'_>) -> CheckResult,
 }
 
@@ -74,9 +69,7 @@ pub struct CheckContext<'a> {
 pub enum CheckResult {
     /// The invariant held in this many cases.
     Held(u64),
-    /// The invariant was violated.
     Broken {
-        /// Time of the first violation.
         at: Micros,
         #[serde(rename = "what")]
         message: String,
@@ -100,11 +93,45 @@ impl CheckResult {
     pub const fn is_broken(&self) -> bool {
         matches!(self, Self::Broken { .. })
     }
+
+    pub const fn broken_at(&self) -> Option<Micros> {
+        if let Self::Broken { at, .. } = self { Some(*at) } else { None }
+    }
 }
 
 impl CheckContext<'_> {
     fn entries(&self) -> impl Iterator<Item = (usize, &JournalEntry)> {
         self.journal.entries.iter().enumerate()
+    }
+
+    /// Checks each entry on its own. `check` returns `None` for entries that are no case of the
+    /// invariant.
+    fn check_entries(
+        &self,
+        check: impl Fn(&JournalEntry) -> Option<Result<(), String>>,
+    ) -> CheckResult {
+        let mut checked = 0;
+        for (pos, entry) in self.entries() {
+            match check(entry) {
+                Some(Ok(())) => checked += 1,
+                Some(Err(message)) => return CheckResult::broken(entry.at, message, [pos]),
+                None => {}
+            }
+        }
+        CheckResult::Held(checked)
+    }
+
+    /// Returns whether lost disks may have held the only copies of some verdicts: two disks, or one
+    /// if a region has a single node.
+    fn may_have_lost_verdicts(&self) -> bool {
+        let lost = self.entries().filter(|(_, e)| matches!(e.event, JournalEvent::DiskReplaced));
+        let size = |region| self.plan.nodes.iter().filter(|node| node.region == region).count();
+        lost.count() > usize::from((0..self.plan.regions.len()).all(|region| size(region) > 1))
+    }
+
+    /// Returns whether a link loses packets permanently. Updates may then always be in flight.
+    fn is_lossy(&self) -> bool {
+        self.plan.links.iter().flatten().any(|link| link.loss > 0.0)
     }
 
     /// Checks every playbook run. `check` receives the run's events in order and the time of the
@@ -135,7 +162,6 @@ impl CheckContext<'_> {
         self.healed_at().is_some_and(|healed| since.max(healed) + self.bound <= self.plan.end())
     }
 
-    /// Returns the start time of the liveness phase.
     fn healed_at(&self) -> Option<Micros> {
         let heals = |e: &&JournalEntry| matches!(e.event, JournalEvent::Heals { .. });
         self.journal.entries.iter().rev().find(heals).map(|e| e.at)
@@ -146,12 +172,10 @@ impl CheckContext<'_> {
     fn up_at_end(&self) -> Vec<Option<Micros>> {
         let mut up = vec![None; self.plan.nodes.len()];
         for (_, entry) in self.entries() {
-            let Some(node) = entry.subject.map(|w| w as usize).filter(|w| *w < up.len()) else {
-                continue;
-            };
+            let Some(since) = entry.subject.and_then(|n| up.get_mut(n as usize)) else { continue };
             match entry.event {
-                JournalEvent::Up | JournalEvent::Resumed => up[node] = Some(entry.at),
-                JournalEvent::Down | JournalEvent::Paused => up[node] = None,
+                JournalEvent::Up | JournalEvent::Resumed => *since = Some(entry.at),
+                JournalEvent::Down | JournalEvent::Paused => *since = None,
                 _ => {}
             }
         }
@@ -168,12 +192,10 @@ impl CheckContext<'_> {
 
     /// Returns the nodes that have been up, with all links healed, for at least the bound.
     fn settled_nodes(&self) -> BTreeSet<u32> {
-        let Some(healed) = self.healed_at() else { return BTreeSet::new() };
-        let long = |since: &Option<Micros>| {
-            since.is_some_and(|since| since.max(healed) + self.bound <= self.plan.end())
-        };
-        let up = self.up_at_end();
-        (0u32..).zip(up).filter(|(_, since)| long(since)).map(|(node, _)| node).collect()
+        let up = (0u32..).zip(self.up_at_end());
+        up.filter(|(_, since)| since.is_some_and(|at| self.is_overdue(at)))
+            .map(|(n, _)| n)
+            .collect()
     }
 }
 
@@ -186,7 +208,6 @@ const ANTI_ENTROPY_ROUNDS: Micros = 6;
 
 macro_rules! catalogue {
     ($($module:ident),+ $(,)?) => {
-        /// All invariants.
         pub const CATALOGUE: &[Invariant] = &[$($module::INVARIANT),+];
     };
 }
@@ -244,7 +265,6 @@ const IN_PROCESS_INVARIANTS: &[&str] = &[
     "O1", "O2", "M3", "A1", "A2", "P1", "P2", "P3", "X1", "X2",
 ];
 
-/// Goals that the in-process world can reach.
 const IN_PROCESS_GOALS: &[&str] = &[
     "leader-changed",
     "split-vote",
@@ -263,7 +283,6 @@ const PLAYBOOK_GOALS: &[&str] = &["outcome-unknown", "run-taken-over"];
 /// Goals that can be observed from outside a process.
 const PROCESS_GOALS: &[&str] = &["leader-changed", "split-vote", "disk-error-ended-node"];
 
-/// Returns whether an invariant is checked in `world`.
 pub fn is_checked(id: &str, world: WorldKind) -> bool {
     match world {
         WorldKind::Processes => PROCESS_INVARIANTS.contains(&id),
@@ -272,7 +291,6 @@ pub fn is_checked(id: &str, world: WorldKind) -> bool {
     }
 }
 
-/// Returns whether a goal can be observed in `world`.
 pub fn is_observable(goal: &str, world: WorldKind) -> bool {
     match world {
         WorldKind::Processes => PROCESS_GOALS.contains(&goal),
@@ -280,6 +298,10 @@ pub fn is_observable(goal: &str, world: WorldKind) -> bool {
         WorldKind::Virtual => !PLAYBOOK_GOALS.contains(&goal),
         WorldKind::All => true,
     }
+}
+
+pub fn description(id: &str) -> &'static str {
+    CATALOGUE.iter().find(|invariant| invariant.id == id).map_or("", |found| found.description)
 }
 
 /// Checks all invariants and returns their results by ID.

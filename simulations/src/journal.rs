@@ -18,7 +18,6 @@ use serde::Serialize;
 #[derive(Clone, Debug, PartialEq, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Operation {
-    /// Writes a control log key.
     Write {
         key: u32,
         /// A value that is unique to this write.
@@ -37,12 +36,10 @@ pub enum Operation {
         /// The offset after the last event.
         end: u64,
     },
-    /// Updates the triage state of a finding.
     #[serde(rename = "handle")]
     Triage {
         #[serde(rename = "threat")]
         finding: FindingId,
-        /// Whether the update closes the finding.
         closes: bool,
     },
 }
@@ -67,7 +64,6 @@ pub enum OperationResult {
         /// Whether the update was the finding's latest immediately after the write.
         #[serde(rename = "stands")]
         is_latest: bool,
-        /// The node that wrote it.
         node: usize,
     },
     /// Refused for a reason that the client can act on.
@@ -76,6 +72,12 @@ pub enum OperationResult {
     Failed,
     /// May or may not have been performed.
     Unknown,
+}
+
+impl OperationResult {
+    pub const fn is_failed_or_unknown(&self) -> bool {
+        matches!(self, Self::Failed | Self::Unknown)
+    }
 }
 
 /// An observed event.
@@ -88,23 +90,24 @@ pub enum JournalEvent {
         /// The affected nodes. Empty for link faults.
         nodes: Vec<usize>,
     },
-    /// A fault ended.
-    FaultEnds { fault: usize },
+    FaultEnds {
+        fault: usize,
+    },
     /// A fault had no matching target, or no effect.
-    FaultMissed { fault: usize },
+    FaultMissed {
+        fault: usize,
+    },
     /// The liveness phase started with these healthy nodes.
-    Heals { core: Vec<usize> },
+    Heals {
+        core: Vec<usize>,
+    },
     /// Recorded at healing: the number of heartbeats until enough previously silent voters trust
     /// each other again.
     #[serde(rename = "owed")]
     HeartbeatsOwed(u32),
-    /// A node started.
     Up,
-    /// A node terminated.
     Down,
-    /// A node was suspended.
     Paused,
-    /// A node resumed.
     Resumed,
     /// A node lost its disk and has a new identity.
     #[serde(rename = "reborn")]
@@ -117,20 +120,15 @@ pub enum JournalEvent {
         /// The kind of invalid credential.
         #[serde(rename = "way")]
         credential: &'static str,
-        /// Whether the node served the request.
         #[serde(rename = "entered")]
         served: bool,
     },
     /// A corrupted log was fully acknowledged.
     Damaged {
-        /// Total number of records.
         records: u64,
-        /// Number of intact records.
         whole: u64,
-        /// Number of records scored.
         #[serde(rename = "judged")]
         scored: u64,
-        /// Number of records quarantined.
         #[serde(rename = "aside")]
         quarantined: u64,
     },
@@ -138,27 +136,29 @@ pub enum JournalEvent {
     BadModels(u64),
     /// The bad bundle was rolled back.
     BadModelsGone(u64),
-    /// A node rotated its certificate.
     CertificateChanged {
         /// The highest index that any node was known to have applied at the time.
         applied: u64,
     },
     /// A node became the leader of a term.
-    Leads { term: u64 },
-    /// A node applied a log entry.
+    Leads {
+        term: u64,
+    },
     Applied {
         index: u64,
         /// Hash chain over this entry and all earlier ones.
         chain: u64,
     },
-    /// A node installed a snapshot.
     Installed {
         index: u64,
-        /// See [`JournalEvent::Applied`].
         chain: u64,
     },
     /// A key was written. Recorded once, when the entry is first applied.
-    Set { index: u64, key: u32, value: u64 },
+    Set {
+        index: u64,
+        key: u32,
+        value: u64,
+    },
     /// A region's active bundle changed. Recorded once.
     Uses {
         region: usize,
@@ -167,7 +167,9 @@ pub enum JournalEvent {
         epoch: u64,
     },
     /// An assignment, activation or rollback received an epoch. Recorded once.
-    Epoch { epoch: u64 },
+    Epoch {
+        epoch: u64,
+    },
     /// A workload's owner changed. Recorded once.
     Assigned {
         workload: u32,
@@ -176,15 +178,15 @@ pub enum JournalEvent {
         epoch: u64,
     },
     /// The number of workloads for which a node holds a valid lease changed.
-    Acts { workloads: u32 },
-    /// A client started an operation.
+    Acts {
+        workloads: u32,
+    },
     #[serde(rename = "asked")]
     Invoked {
         op: u64,
         #[serde(rename = "ask")]
         operation: Operation,
     },
-    /// A client's operation completed.
     #[serde(rename = "answered")]
     Completed {
         op: u64,
@@ -192,15 +194,16 @@ pub enum JournalEvent {
         result: OperationResult,
     },
     /// A node started an external effect immediately after checking its lease.
-    Effect { workload: u32, epoch: u64 },
+    Effect {
+        workload: u32,
+        epoch: u64,
+    },
     /// An effect reached a receiver that enforces fencing tokens.
     Received {
         workload: u32,
         epoch: u64,
-        /// Whether the receiver accepted the epoch.
         accepted: bool,
     },
-    /// A node scored an event.
     Verdict(VerdictRecord),
     /// A node's admission control totals, as counted by the harness.
     Admitted {
@@ -219,20 +222,15 @@ pub enum JournalEvent {
         peak: u64,
         limit: u64,
     },
-    /// An actor failed.
     ActorDown {
-        /// The actor's path in the supervision tree.
         path: &'static str,
     },
     /// A reply from an actor arrived after the actor had exited.
     #[serde(rename = "former_answer")]
     StaleReply {
-        /// Whether a verdict used the reply.
         used: bool,
     },
-    /// A failed actor restarted.
     ActorUp {
-        /// The actor's path in the supervision tree.
         path: &'static str,
     },
     /// A digest of a node's findings, with its GC floor and finding count.
@@ -261,9 +259,7 @@ pub enum JournalEvent {
     },
     /// Final state: a node's control log state machine.
     State {
-        /// The last applied index.
         index: u64,
-        /// Digest of the whole state.
         digest: u64,
     },
     /// Final state: a difference between a node's supervision tree and the declared one.
@@ -327,7 +323,6 @@ impl Journal {
         Self { entries: Vec::with_capacity(1 << 15) }
     }
 
-    /// Appends an entry.
     pub fn record(&mut self, at: Micros, subject: impl Into<Option<usize>>, event: JournalEvent) {
         self.entries.push(JournalEntry { at, subject: subject.into().map(|w| w as u32), event });
     }

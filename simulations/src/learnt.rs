@@ -13,9 +13,6 @@ const TRAINING_LOGINS: u64 = 10 * CLASS_MIN_ROWS as u64;
 
 /// Returns a bundle trained on benign client traffic. It is trained once per process and shared by
 /// all nodes and runs.
-///
-/// # Errors
-/// Fails if training fails.
 pub fn trained_bundle() -> Result<Arc<Bundle>, String> {
     static BUNDLE: OnceLock<Result<Arc<Bundle>, String>> = OnceLock::new();
     BUNDLE.get_or_init(train).clone()
@@ -41,9 +38,6 @@ fn train() -> Result<Arc<Bundle>, String> {
 
 /// Returns an encoded copy of `bundle` that passes all integrity checks but flags every event as an
 /// attack, because it is calibrated on impossibly low benign scores.
-///
-/// # Errors
-/// Fails if the bundle cannot be built.
 pub fn broken_bundle(bundle: &Bundle) -> Result<Vec<u8>, String> {
     let low: Vec<f32> = (0..100u8).map(|n| f32::from(n) - 1e6).collect();
     let mut classes = bundle.classes.clone();

@@ -33,7 +33,6 @@ pub const EXPERIMENTS: &[(&str, &str)] = &[
     ("strangers", include_str!("../experiments/strangers.toml")),
 ];
 
-/// Returns the text of the built-in experiment `name`.
 pub fn find(name: &str) -> Option<&'static str> {
     EXPERIMENTS.iter().find(|(known, _)| *known == name).map(|(_, text)| *text)
 }

@@ -4,10 +4,7 @@ use crate::campaign;
 use crate::experiment::{Experiment, SeedRange};
 use crate::plan::Plan;
 use crate::run::{Run, RunVerdict};
-use domain::lock;
 use domain::mutants::Mutant;
-use std::sync::Mutex;
-use std::sync::PoisonError;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 /// Whether this build includes the injected bugs.
@@ -19,7 +16,6 @@ pub struct MutantResult {
     pub mutant: Mutant,
     /// The lowest failing seed and its run, or `None` if no seed failed.
     pub caught_by: Option<(u64, Box<Run>)>,
-    /// Number of seeds run.
     pub seeds: u64,
 }
 
@@ -31,19 +27,14 @@ pub fn hunt(
     threads: usize,
 ) -> MutantResult {
     let stop = AtomicBool::new(false);
-    let found: Mutex<Option<Box<Run>>> = Mutex::new(None);
     let change = |plan: &mut Plan| plan.mutant = Some(mutant.name().into());
     let on_run = |run: &Run| {
         if run.verdict() == RunVerdict::Fail {
             stop.store(true, Ordering::Relaxed);
-            let mut found = lock(&found);
-            if found.as_ref().is_none_or(|known| run.plan.seed < known.plan.seed) {
-                *found = Some(Box::new(run.clone()));
-            }
         }
     };
     let seeds = SeedRange { from: 1, count: max_seeds };
-    let ran = campaign::run(experiment, seeds, threads, &stop, (&change, &on_run)).seeds;
-    let run = found.into_inner().unwrap_or_else(PoisonError::into_inner);
-    MutantResult { mutant, caught_by: run.map(|run| (run.plan.seed, run)), seeds: ran }
+    let campaign = campaign::run(experiment, seeds, threads, &stop, (&change, &on_run));
+    let caught_by = campaign.failures.into_values().flatten().min_by_key(|(seed, _)| *seed);
+    MutantResult { mutant, caught_by, seeds: campaign.seeds }
 }

@@ -2,7 +2,8 @@
 //! node that lost its disk.
 
 use crate::committed::KEY_PREFIX;
-use crate::plan::{Plan, PlannedWorkload};
+use crate::journal::{GroundTruth, Operation, OperationResult};
+use crate::plan::{Micros, Plan, PlannedWorkload, SECOND, unit};
 use cluster::control::{ControlRequest, ControlResponse, call_leader};
 use cluster::transport::Transport;
 use coordination::control_log::{BundleStage, Client, Command, CommandRequest, ControlLog};
@@ -17,13 +18,98 @@ const REMOVAL_TIMEOUT: Duration = Duration::from_secs(15);
 /// for as long as it takes to elect a leader and reach a quorum.
 const MAX_REMOVAL_ATTEMPTS: u32 = 30;
 
+/// Timeouts for one attempt and for a whole operation.
+pub const REQUEST_TIMEOUT: Duration = Duration::from_secs(5);
+pub const OPERATION_TIMEOUT: Micros = 15 * SECOND;
+pub const RETRY_DELAY: Duration = Duration::from_millis(200);
+/// No operation starts this close to the end of the run, so that those in flight can complete.
+pub const QUIET_PERIOD: Micros = 3 * SECOND;
+
+pub const START_STREAM: u64 = 50;
+pub const OPERATION_STREAM: u64 = 51;
+pub const EVENT_STREAM: u64 = 52;
+const NODE_STREAM: u64 = 53;
+const HOST_STREAM: u64 = 54;
+
+/// The result of one attempt at an operation.
+pub enum AttemptResult {
+    Done(OperationResult),
+    /// The operation had no effect and can be retried.
+    Retry,
+    /// The operation may have taken effect.
+    Unknown,
+}
+
+impl AttemptResult {
+    /// Interprets the response to a control log read or write.
+    pub fn from_response(response: &ControlResponse, operation: &Operation) -> Self {
+        match (response, operation) {
+            (ControlResponse::Reply(reply), _) => Self::Done(match reply.rejection() {
+                Some(_) => OperationResult::Refused,
+                // The reply has no log index. The checker takes it from the applied entries.
+                None => OperationResult::At { index: 0, value: None },
+            }),
+            (ControlResponse::Flags(index, flags), Operation::Read { key }) => {
+                let value = flags.get(&format!("{KEY_PREFIX}{key}")).and_then(|v| v.parse().ok());
+                Self::Done(OperationResult::At { index: *index, value })
+            }
+            (ControlResponse::Flags(..) | ControlResponse::Elsewhere { .. }, _) => Self::Retry,
+            _ => Self::Unknown,
+        }
+    }
+}
+
+/// Returns the ID of a client's `number`-th operation, which is also the value that it writes.
+pub fn operation_id(client: usize, number: u32) -> u64 {
+    (client as u64) << 32 | u64::from(number)
+}
+
+/// Picks the node for an attempt: the client's home node first, then the others.
+pub fn pick_node(plan: &Plan, client: usize, attempt: u64) -> usize {
+    let (nodes, home) = (plan.nodes.len() as u64, plan.draw(NODE_STREAM, client as u64, 0));
+    ((home + attempt * (1 + home / nodes % 3)) % nodes) as usize
+}
+
+/// Returns the host and ground truth of a client's event. All events of a batch share their host.
+pub fn describe_event(
+    plan: &Plan,
+    client: usize,
+    work: &PlannedWorkload,
+    offset: u64,
+) -> (u32, GroundTruth) {
+    let total = work.mix.benign + work.mix.known_bad + work.mix.unusual;
+    let truth = match unit(plan.draw(EVENT_STREAM, client as u64, offset)) * total {
+        part if part < work.mix.benign => GroundTruth::Benign,
+        part if part < work.mix.benign + work.mix.known_bad => GroundTruth::KnownBad,
+        _ => GroundTruth::Unusual,
+    };
+    let host_roll = plan.draw(HOST_STREAM, client as u64, offset / u64::from(work.batch));
+    (zipf_key(unit(host_roll), work), truth)
+}
+
+/// The evidence given for every bundle command. Trace hashes and state digests depend on it.
+pub fn evidence() -> Text {
+    "a trial".into()
+}
+
+/// Returns the commands that register three bundles and mark them as ready on `nodes`.
+pub fn prepare_bundles(nodes: &[u64]) -> Vec<Command> {
+    let mut commands = Vec::new();
+    for version in 1..=3 {
+        commands.push(Command::RegisterBundle { hash: [version as u8; 32], evidence: evidence() });
+        commands.push(Command::ShadowBundle { version, evidence: evidence() });
+        let ready = |&node| Command::ReadyBundle { version, node, evidence: evidence() };
+        commands.extend(nodes.iter().map(ready));
+    }
+    commands
+}
+
 /// Builds a client's `number`-th request. Its identity is stable, so retries are idempotent.
 pub fn request(client: usize, number: u32, command: Command) -> CommandRequest {
     let name = Client { opened: 0, nonce: 1_000 + client as u64 };
     CommandRequest { client: name, sequence: number.into(), command }
 }
 
-/// Builds the command that writes `value` to `key`.
 pub fn write(key: u32, value: u64) -> Command {
     let name = format!("{KEY_PREFIX}{key}").into();
     Command::SetFlag { name, value: Some(value.to_string().into()) }
@@ -33,7 +119,6 @@ pub fn write(key: u32, value: u64) -> Command {
 pub fn bundle_step(plan: &Plan, log: &ControlLog, drawn: u64) -> Option<Command> {
     let bundles = log.bundles();
     let expected_epoch = bundles.epoch();
-    let evidence = || Text::from("a trial");
     if drawn >> 8 & 3 == 0
         && let Some(version) = bundles.active()
     {
@@ -49,10 +134,9 @@ pub fn bundle_step(plan: &Plan, log: &ControlLog, drawn: u64) -> Option<Command>
     if let Some((&version, _)) = shadow {
         return Some(Command::CanaryBundle { version, region, evidence: evidence() });
     }
-    let old = all
-        .iter()
-        .find(|(_, b)| matches!(b.stage, BundleStage::RolledBack | BundleStage::Registered));
-    let (&version, _) = old?;
+    let is_idle =
+        |stage: &BundleStage| matches!(stage, BundleStage::RolledBack | BundleStage::Registered);
+    let (&version, _) = all.iter().find(|(_, b)| is_idle(&b.stage))?;
     Some(Command::ShadowBundle { version, evidence: evidence() })
 }
 
@@ -70,7 +154,6 @@ pub fn zipf_key(unit: f64, planned: &PlannedWorkload) -> u32 {
     (at.max(0.0) as u32).min(planned.keys - 1)
 }
 
-/// Derives a triage update from a random number.
 pub fn triage_update(drawn: u64) -> TriageUpdate {
     let mut update = TriageUpdate::default();
     match drawn >> 4 & 7 {
@@ -94,16 +177,9 @@ pub async fn remove_member(
     addresses: &[String],
     name: &str,
 ) -> Result<(), String> {
-    let mut last_error = String::new();
+    let (request, mut last_error) = (ControlRequest::Remove(name.into()), String::new());
     for _ in 0..MAX_REMOVAL_ATTEMPTS {
-        match call_leader(
-            transport,
-            addresses,
-            &ControlRequest::Remove(name.into()),
-            REMOVAL_TIMEOUT,
-        )
-        .await
-        {
+        match call_leader(transport, addresses, &request, REMOVAL_TIMEOUT).await {
             Ok(ControlResponse::Done) => return Ok(()),
             // An earlier attempt succeeded.
             Ok(ControlResponse::Refused(reason)) if reason.contains("no member") => return Ok(()),

@@ -26,36 +26,29 @@ pub struct PlannedNode {
     pub name: String,
     /// Index into [`Plan::regions`].
     pub region: usize,
-    /// Whether the node is a Raft voter.
     pub voter: bool,
 }
 
 /// A directed link between two regions.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 pub struct PlannedLink {
-    /// One-way latency.
     pub delay: Micros,
-    /// Maximum additional latency.
     pub jitter: Micros,
     /// Packet loss probability, from 0 to 1.
     pub loss: f64,
 }
 
-/// A client workload in a plan.
+/// A [`Workload`](crate::experiment::Workload) in a plan.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct PlannedWorkload {
     pub kind: WorkloadKind,
     /// Interval between the operations of one client.
     pub every: Micros,
     pub clients: u32,
-    /// Events per batch.
     pub batch: u32,
-    /// Number of distinct hosts, findings or keys.
     pub keys: u32,
-    /// Zipf exponent of the key distribution.
     pub zipf: f64,
     pub mix: OperationMix,
-    /// If set, restricts the workload to these `(client, operation number)` pairs.
     pub only: Option<Vec<(u32, u32)>>,
 }
 
@@ -63,7 +56,6 @@ pub struct PlannedWorkload {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum FaultStart {
-    /// At a fixed time.
     At(Micros),
     /// This long after the start of the fault with this index.
     After(usize, Micros),
@@ -83,78 +75,51 @@ pub enum LinkScope {
     Of(Option<Target>),
 }
 
-/// The effect of a fault.
+/// A [`FaultKind`](crate::experiment::FaultKind) with its parameters. An `Option<Micros>` is the
+/// restart delay, and an `f64` is a fraction of the messages, the actors or one CPU core.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum FaultAction {
-    /// Drops all traffic.
     Partition(LinkScope, Direction),
     /// Drops all traffic in every other period.
     Flap(LinkScope, Direction, Micros),
-    /// Adds latency.
     Delay(LinkScope, Micros),
-    /// Drops this fraction of messages.
     Loss(LinkScope, f64),
-    /// Duplicates this fraction of messages.
     Duplicate(LinkScope, f64),
-    /// Reorders this fraction of messages.
     Reorder(LinkScope, f64),
-    /// Limits bandwidth to this many kbit/s.
+    /// In kbit/s.
     Bandwidth(LinkScope, u64),
-    /// Holds messages until the fault ends.
     Clog(LinkScope),
-    /// Resets connections.
     Reset(LinkScope),
-    /// Silently drops connections.
     HalfOpen(LinkScope),
-    /// Kills processes and restarts them after the delay.
     Kill(Target, Option<Micros>),
-    /// Suspends processes.
     Pause(Target),
-    /// Cuts the power and restores it after the delay.
     PowerCut(Target, Option<Micros>),
-    /// Adds latency to each fsync.
     DiskSlow(Target, Micros),
-    /// Fails the next fsync. The node exits and restarts after the delay.
     DiskError(Target, Option<Micros>),
-    /// Fills the disk. The node exits and restarts once there is space again.
     DiskFull(Target),
-    /// Flips bits on the disk while the node is down for the given time.
     DiskRot(Target, Option<Micros>),
-    /// Discards the disk. The node restarts with an empty one after the delay.
     DiskLost(Target, Option<Micros>),
     /// Steps the wall clock by this many microseconds.
     ClockStep(Target, i64),
     /// Makes clocks run fast by this many parts per million.
     ClockDrift(Target, f64),
-    /// Kills this fraction of the actors.
     ActorKill(Target, f64),
-    /// Hangs this fraction of the actors.
     ActorHang(Target, f64),
     /// Multiplies the client request rate.
     Burst(f64),
-    /// Sends corrupted logs.
     BadInput,
-    /// Deploys models to a region that flag every event as an attack.
     BrokenModel(Target),
-    /// Drains a region.
     Drain(Target),
-    /// Sends requests from unauthenticated peers.
     #[serde(rename = "strangers")]
     Intruders(Target),
-    /// Rotates certificates.
     NewCertificates(Target),
-    /// Flips a bit in this fraction of messages.
     Corrupt(LinkScope, f64),
-    /// Limits each node to this fraction of one CPU core.
     CpuLimit(Target, f64),
-    /// Limits each node to this many MiB of memory.
+    /// In MiB.
     MemoryLimit(Target, u64),
-    /// Stops nodes and restarts them with the newer binary after the delay.
     Upgrade(Target, Option<Micros>),
-    /// Starts a second process on a running node's data.
     DoubleStart(Target),
-    /// Restarts nodes after they were removed from the cluster.
     Zombie(Target),
 }
 
@@ -177,6 +142,34 @@ impl FaultAction {
             _ => None,
         }
     }
+
+    /// Returns the nodes or actors that a fault applies to, or `None` for link and load faults.
+    pub const fn target(&self) -> Option<&Target> {
+        match self {
+            Self::Kill(target, _)
+            | Self::PowerCut(target, _)
+            | Self::DiskSlow(target, _)
+            | Self::DiskError(target, _)
+            | Self::DiskRot(target, _)
+            | Self::DiskLost(target, _)
+            | Self::ClockStep(target, _)
+            | Self::ClockDrift(target, _)
+            | Self::ActorKill(target, _)
+            | Self::ActorHang(target, _)
+            | Self::CpuLimit(target, _)
+            | Self::MemoryLimit(target, _)
+            | Self::Upgrade(target, _)
+            | Self::Pause(target)
+            | Self::DiskFull(target)
+            | Self::BrokenModel(target)
+            | Self::Drain(target)
+            | Self::Intruders(target)
+            | Self::NewCertificates(target)
+            | Self::DoubleStart(target)
+            | Self::Zombie(target) => Some(target),
+            _ => None,
+        }
+    }
 }
 
 /// A fault in a plan.
@@ -192,16 +185,14 @@ pub struct PlannedFault {
 /// The complete description of one run.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Plan {
-    /// The experiment's name.
     pub experiment: String,
     pub seed: u64,
-    #[serde(default = "Plan::default_world", skip_serializing_if = "Plan::is_default_world")]
+    #[serde(default, skip_serializing_if = "crate::experiment::is_default")]
     pub world: WorldKind,
     /// Length of the safety phase.
     pub duration: Micros,
     /// Length of the liveness phase that follows.
     pub heal: Micros,
-    /// The nodes that are healed for the liveness phase.
     pub core: HealthyCore,
     pub regions: Vec<String>,
     pub nodes: Vec<PlannedNode>,
@@ -210,7 +201,6 @@ pub struct Plan {
     pub workloads: Vec<PlannedWorkload>,
     pub faults: Vec<PlannedFault>,
     pub tuning: Tuning,
-    /// Name of the injected bug to enable, in builds that include mutants.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub mutant: Option<String>,
 }
@@ -222,30 +212,33 @@ impl Plan {
         domain::mutants::set_live(Mutant::ALL.iter().find(named).copied());
     }
 
-    /// Returns whether the plan has a workload of this kind.
     pub fn has_workload(&self, kind: WorkloadKind) -> bool {
         self.workloads.iter().any(|work| work.kind == kind)
     }
 
-    /// Maps a global client index to the index of its workload.
-    pub fn workload_of(&self, client: usize) -> Option<usize> {
-        let mut before = 0;
-        self.workloads.iter().position(|work| {
-            before += work.clients as usize;
-            client < before
-        })
+    /// Returns each client's workload and its index within that workload.
+    pub fn clients(&self) -> impl Iterator<Item = (usize, u32)> {
+        let workloads = self.workloads.iter().enumerate();
+        workloads.flat_map(|(at, work)| (0..work.clients).map(move |index| (at, index)))
     }
 
-    const fn default_world() -> WorldKind {
-        WorldKind::Virtual
+    pub fn has_fault(&self, predicate: impl Fn(&FaultAction) -> bool) -> bool {
+        self.faults.iter().any(|fault| predicate(&fault.action))
     }
 
-    #[allow(clippy::trivially_copy_pass_by_ref, reason = "serde hands it over so")]
-    const fn is_default_world(world: &WorldKind) -> bool {
-        matches!(world, WorldKind::Virtual)
+    pub fn node_names(&self) -> Vec<String> {
+        self.nodes.iter().map(|node| node.name.clone()).collect()
     }
 
-    /// Returns the end time of the run.
+    pub fn voters(&self) -> Vec<usize> {
+        (0..self.nodes.len()).filter(|at| self.nodes[*at].voter).collect()
+    }
+
+    /// Returns the link between two nodes, or `None` if either index is past the last node.
+    pub fn link(&self, from: usize, to: usize) -> Option<PlannedLink> {
+        Some(self.links[self.nodes.get(from)?.region][self.nodes.get(to)?.region])
+    }
+
     pub const fn end(&self) -> Micros {
         self.duration + self.heal
     }

@@ -50,38 +50,22 @@ pub enum Error {
         "{resource} cannot be had: {error}. `watchfire simulate probe` tells what this host can do"
     )]
     Host { resource: &'static str, error: std::io::Error },
-    /// A cluster file could not be read or written.
     #[error(transparent)]
     Config(#[from] admin::adapters::cluster_files::Error),
     #[error(transparent)]
     Files(#[from] host::files::Error),
-    /// A certificate could not be issued or read.
     #[error("a certificate cannot be made or read: {0}")]
     Certificate(String),
-    /// A node exited before the cluster was ready.
     #[error("{name} ended before the run began: {last_line}")]
-    NodeExited {
-        name: String,
-        /// The last line of the node's log.
-        last_line: String,
-    },
+    NodeExited { name: String, last_line: String },
     /// The cluster did not become ready in time.
     #[error(
         "the cluster did not come up: {ready} of {count} nodes are ready, {acting} workloads have \
          an owner that acts. With --keep the nodes' logs stay"
     )]
-    NotReady {
-        /// Number of ready nodes.
-        ready: usize,
-        /// Total number of nodes.
-        count: usize,
-        /// Number of workloads with an active owner.
-        acting: usize,
-    },
-    /// The user interrupted the run.
+    NotReady { ready: usize, count: usize, acting: usize },
     #[error("interrupted: all that was started has ended")]
     Interrupted,
-    /// A harness thread exited unexpectedly.
     #[error("a thread of the harness has ended")]
     ThreadExited,
 }
@@ -100,11 +84,9 @@ impl Error {
 #[derive(Debug)]
 pub struct Progress<'a> {
     pub seed: u64,
-    /// The current phase of the run.
     pub phase: &'static str,
     /// Microseconds since the start of the run.
     pub now: Micros,
-    /// End time of the run.
     pub end: Micros,
     /// IDs of the active faults.
     pub faults: Vec<&'a str>,
@@ -114,7 +96,6 @@ pub struct Progress<'a> {
 
 /// Options for a run in the process world.
 pub struct ProcessOptions<'a> {
-    /// The node binary.
     pub executable: PathBuf,
     /// The binary that nodes run until they are upgraded, if any.
     pub older: Option<PathBuf>,
@@ -138,7 +119,6 @@ pub struct ProcessRun {
     pub ready: Duration,
     /// Time taken to remove the cluster.
     pub tear_down: Duration,
-    /// The run's directory, if it was kept.
     pub dir: Option<PathBuf>,
 }
 
@@ -150,7 +130,7 @@ pub struct ProcessRun {
 pub fn run(plan: &Plan, options: &ProcessOptions<'_>) -> Result<ProcessRun, Error> {
     let capabilities = capabilities::HostCapabilities::probe(plan, options.older.is_some());
     let since = Instant::now();
-    if plan.faults.iter().any(|fault| matches!(fault.action, FaultAction::BrokenModel(_))) {
+    if plan.has_fault(|action| matches!(action, FaultAction::BrokenModel(_))) {
         // Train up front, because it would block the harness for a second or two. Errors are
         // reported where the bundle is used.
         let _bundle = crate::learnt::trained_bundle();
@@ -175,7 +155,7 @@ pub fn run(plan: &Plan, options: &ProcessOptions<'_>) -> Result<ProcessRun, Erro
     let corrupted = std::mem::take(&mut harness.bad_disks.corrupted);
     final_state::query_nodes(&cluster, &shared, &paused, plan.end())?;
     final_state::inspect_disks(&mut cluster, &shared, &corrupted, plan)?;
-    let steps = cluster.emulator.delivered();
+    let steps = cluster.emulator.queue().delivered();
     let dir = options.keep.then(|| cluster.dir.path.clone());
     let since = Instant::now();
     drop(cluster);

@@ -4,14 +4,13 @@ pub mod html;
 mod timeline;
 
 use crate::experiment::Experiment;
-use crate::invariants::{CATALOGUE, CheckResult};
+use crate::invariants::{self, CheckResult};
 use crate::journal::{JournalEntry, JournalEvent};
 use crate::plan::{Micros, Plan};
 use crate::run::{OperationCounts, Run, RunVerdict};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
-/// The format version of [`RunReport`].
 pub const FORMAT_VERSION: u32 = 1;
 
 /// Number of journal entries shown before a violation.
@@ -20,13 +19,11 @@ pub const CONTEXT_ENTRIES: usize = 200;
 /// The JSON report of a run. Its plan is sufficient to replay the run.
 #[derive(Debug, Serialize, Deserialize)]
 pub struct RunReport {
-    /// Always [`FORMAT_VERSION`].
     pub format: u32,
     /// Version of the program that produced the report.
     pub version: String,
     pub seed: u64,
     pub verdict: RunVerdict,
-    /// The reasons why the run is inconclusive, if any.
     #[serde(rename = "doubts")]
     pub inconclusive_reasons: Vec<String>,
     /// A hash of all delivered events, in hex.
@@ -36,7 +33,6 @@ pub struct RunReport {
     pub plan: Plan,
     pub experiment: Experiment,
     pub operations: OperationCounts,
-    /// The result of each invariant.
     pub invariants: Vec<InvariantReport>,
     /// The coverage goals reached.
     pub sometimes: Vec<String>,
@@ -44,7 +40,6 @@ pub struct RunReport {
     pub measures: BTreeMap<String, f64>,
     /// The results of the same seed without faults, if it was run.
     pub control: Option<ControlRun>,
-    /// The recovery time after each fault.
     pub recovery: Vec<Recovery>,
     /// Lifecycle, leadership, ownership and fault events, and the entries just before a violation.
     pub timeline: Vec<ReportEntry>,
@@ -54,19 +49,16 @@ pub struct RunReport {
 #[derive(Debug, Serialize, Deserialize)]
 pub struct InvariantReport {
     pub id: String,
-    /// The property that must hold.
     #[serde(rename = "says")]
     pub description: String,
     pub held: bool,
     /// Whether the invariant is unobservable in this world, so that it neither held nor failed.
-    #[serde(default)]
-    #[serde(rename = "not_judged")]
+    #[serde(default, rename = "not_judged")]
     pub not_checked: bool,
     /// Number of cases in which it held.
     pub checked: u64,
     /// Time of the violation.
     pub at: Option<Micros>,
-    /// Description of the violation.
     #[serde(rename = "what")]
     pub message: Option<String>,
     /// The journal entries that show the violation.
@@ -84,9 +76,7 @@ pub struct ControlRun {
 /// The recovery time after a fault.
 #[derive(Debug, Serialize, Deserialize)]
 pub struct Recovery {
-    /// The fault's ID.
     pub fault: String,
-    /// The fault's start time.
     pub at: Micros,
     /// Time from the fault's start until every workload had an active owner again. `None` if
     /// ownership was never disturbed or never recovered.
@@ -109,15 +99,10 @@ pub struct ReportEntry {
 
 fn line(plan: &Plan, index: usize, entry: &JournalEntry) -> ReportEntry {
     let event = serde_json::to_value(&entry.event).unwrap_or_default();
-    ReportEntry {
-        index,
-        at: entry.at,
-        subject: entry.subject.map(|subject| name(plan, subject)),
-        event,
-    }
+    let subject = entry.subject.map(|subject| name(plan, subject));
+    ReportEntry { index, at: entry.at, subject, event }
 }
 
-/// Returns the display name of a node or client index.
 pub fn name(plan: &Plan, subject: u32) -> String {
     let nodes = plan.nodes.len() as u32;
     match plan.nodes.get(subject as usize) {
@@ -141,11 +126,7 @@ pub fn build(run: &Run, experiment: &Experiment, control: Option<&Run>) -> RunRe
         plan: plan.clone(),
         experiment: experiment.clone(),
         operations: run.tally,
-        invariants: run
-            .results
-            .iter()
-            .map(|(id, result)| invariant_report(run, id, result))
-            .collect(),
+        invariants: run.results.iter().map(|found| invariant_report(run, found)).collect(),
         sometimes: run.sometimes.iter().map(|goal| (*goal).into()).collect(),
         measures: measures(run),
         control: control.map(|control| ControlRun {
@@ -158,12 +139,10 @@ pub fn build(run: &Run, experiment: &Experiment, control: Option<&Run>) -> RunRe
     }
 }
 
-fn invariant_report(run: &Run, id: &str, result: &CheckResult) -> InvariantReport {
-    let description =
-        CATALOGUE.iter().find(|i| i.id == id).map(|i| i.description.into()).unwrap_or_default();
+fn invariant_report(run: &Run, (id, result): &(&str, CheckResult)) -> InvariantReport {
     let plain = |held, checked| InvariantReport {
-        id: id.into(),
-        description,
+        id: (*id).into(),
+        description: invariants::description(id).into(),
         held,
         not_checked: !held,
         checked,
@@ -186,10 +165,7 @@ fn invariant_report(run: &Run, id: &str, result: &CheckResult) -> InvariantRepor
 
 /// Returns the entries shown in the timeline, and those just before the first violation.
 fn lines(run: &Run) -> Vec<ReportEntry> {
-    let first = run.first_violation().and_then(|(_, result)| match result {
-        CheckResult::Broken { at, .. } => Some(*at),
-        CheckResult::Held(_) | CheckResult::NotChecked => None,
-    });
+    let first = run.first_violation().and_then(|(_, result)| result.broken_at());
     let all = run.journal.entries.iter().enumerate();
     let end = first.map_or(0, |at| run.journal.entries.partition_point(|e| e.at <= at));
     let selected = all.filter(|(index, entry)| {

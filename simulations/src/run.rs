@@ -1,9 +1,9 @@
 //! Runs one plan and evaluates the result.
 
-use crate::experiment::{Experiment, ProbeMode, Threshold, WorkloadKind, WorldKind as Place};
+use crate::experiment::{Experiment, ProbeMode, Threshold, WorkloadKind, WorldKind};
 use crate::in_process;
 use crate::invariants::{self, CheckResult};
-use crate::journal::{Journal, JournalEvent, Operation, OperationResult};
+use crate::journal::{Journal, JournalEntry, JournalEvent, Operation, OperationResult};
 use crate::plan::{FaultAction, Micros, Plan};
 use crate::world::{RunOutcome, VirtualWorld};
 use serde::{Deserialize, Serialize};
@@ -14,12 +14,10 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum RunVerdict {
-    /// All invariants held.
     Pass,
     /// The run proves nothing: a fault could not be applied, the steady state did not hold, or a
     /// coverage goal was missed.
     Inconclusive,
-    /// An invariant was violated.
     Fail,
 }
 
@@ -27,7 +25,6 @@ pub enum RunVerdict {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct OperationCounts {
     pub ok: u64,
-    /// Refused with a reason.
     pub refused: u64,
     /// Definitely not performed.
     pub failed: u64,
@@ -44,11 +41,9 @@ pub struct Run {
     pub trace: u64,
     /// Number of delivered events.
     pub steps: u64,
-    /// The result of each invariant, by ID.
     pub results: Vec<(&'static str, CheckResult)>,
     /// The coverage goals reached.
     pub sometimes: BTreeSet<&'static str>,
-    /// The reasons why the run is inconclusive, if any.
     pub inconclusive_reasons: Vec<String>,
     pub tally: OperationCounts,
     /// Metrics over the whole run, in microseconds or percent.
@@ -59,7 +54,7 @@ impl Run {
     /// Runs a plan and evaluates it. A panic in the code under test violates X1.
     pub fn execute(plan: &Plan, experiment: &Experiment) -> Self {
         let ran = catch_unwind(AssertUnwindSafe(|| match plan.world {
-            Place::InProcess => in_process::run(plan).unwrap_or_else(|error| RunOutcome {
+            WorldKind::InProcess => in_process::run(plan).unwrap_or_else(|error| RunOutcome {
                 skipped: vec![format!("there was no cluster: {error}")],
                 ..RunOutcome::default()
             }),
@@ -74,27 +69,21 @@ impl Run {
         Self::evaluate(plan, experiment, outcome)
     }
 
-    /// Checks the invariants against an outcome.
     pub fn evaluate(plan: &Plan, experiment: &Experiment, outcome: RunOutcome) -> Self {
         let RunOutcome { journal, trace, steps, skipped } = outcome;
-        let results = invariants::check(plan, &journal, &experiment.invariants);
-        let sometimes = goals(&journal);
-        let mut reasons = inconclusive_reasons(plan, &journal, experiment);
-        reasons.extend(skipped);
-        let tally = tally(&journal);
-        let measures =
-            Threshold::MEASURES.map(|(name, _)| (name, measure(&journal, name, plan.end())));
-        let (plan, measures) = (plan.clone(), measures.into());
+        let mut inconclusive_reasons = inconclusive_reasons(plan, &journal, experiment);
+        inconclusive_reasons.extend(skipped);
+        let measures = Threshold::MEASURES.map(|name| (name, measure(&journal, name, plan.end())));
         Self {
-            plan,
-            journal,
+            plan: plan.clone(),
             trace,
             steps,
-            results,
-            sometimes,
-            inconclusive_reasons: reasons,
-            tally,
-            measures,
+            results: invariants::check(plan, &journal, &experiment.invariants),
+            sometimes: goals(&journal),
+            inconclusive_reasons,
+            tally: tally(&journal.entries),
+            measures: measures.into(),
+            journal,
         }
     }
 
@@ -110,11 +99,8 @@ impl Run {
 
     /// Returns the earliest invariant violation.
     pub fn first_violation(&self) -> Option<(&'static str, &CheckResult)> {
-        let broken = self.results.iter().filter_map(|(id, result)| match result {
-            CheckResult::Broken { at, .. } => Some((*at, *id, result)),
-            CheckResult::Held(_) | CheckResult::NotChecked => None,
-        });
-        broken.min_by_key(|(at, ..)| *at).map(|(_, id, result)| (id, result))
+        let broken = self.results.iter().filter(|(_, result)| result.is_broken());
+        broken.min_by_key(|(_, result)| result.broken_at()).map(|(id, result)| (*id, result))
     }
 }
 
@@ -151,10 +137,9 @@ fn goals(journal: &Journal) -> BTreeSet<&'static str> {
     goals
 }
 
-/// Returns the reasons why the run is inconclusive.
 fn inconclusive_reasons(plan: &Plan, journal: &Journal, experiment: &Experiment) -> Vec<String> {
     let mut reasons = Vec::new();
-    if plan.has_workload(WorkloadKind::Responses) && plan.world != Place::InProcess {
+    if plan.has_workload(WorkloadKind::Responses) && plan.world != WorldKind::InProcess {
         reasons.push("responses are run in the world in-process alone".to_owned());
     }
     let mut started = BTreeSet::new();
@@ -208,9 +193,9 @@ fn inconclusive_reasons(plan: &Plan, journal: &Journal, experiment: &Experiment)
     reasons
 }
 
-fn tally(journal: &Journal) -> OperationCounts {
+fn tally<'a>(entries: impl IntoIterator<Item = &'a JournalEntry>) -> OperationCounts {
     let mut tally = OperationCounts::default();
-    for entry in &journal.entries {
+    for entry in entries {
         if let JournalEvent::Completed { result, .. } = &entry.event {
             match result {
                 OperationResult::At { .. }
@@ -226,7 +211,7 @@ fn tally(journal: &Journal) -> OperationCounts {
 }
 
 /// Computes the metric `name` over the journal up to `until`.
-pub fn measure(journal: &Journal, name: &str, until: Micros) -> f64 {
+fn measure(journal: &Journal, name: &str, until: Micros) -> f64 {
     let entries = || journal.entries.iter().take_while(|e| e.at <= until);
     match name {
         "verdict_gap_max" => {
@@ -248,17 +233,8 @@ pub fn measure(journal: &Journal, name: &str, until: Micros) -> f64 {
             gap as f64
         }
         "failed_share" => {
-            let (mut all, mut failed) = (0u64, 0u64);
-            for entry in entries() {
-                if let JournalEvent::Completed { result, .. } = &entry.event {
-                    all += 1;
-                    failed += u64::from(matches!(
-                        result,
-                        OperationResult::Failed | OperationResult::Unknown
-                    ));
-                }
-            }
-            failed as f64 * 100.0 / all.max(1) as f64
+            let OperationCounts { ok, refused, failed, unknown } = tally(entries());
+            (failed + unknown) as f64 * 100.0 / (ok + refused + failed + unknown).max(1) as f64
         }
         _ => {
             let events = name.starts_with("verdict");

@@ -30,7 +30,6 @@ pub struct LinkFaults {
     pub corrupt: f64,
     /// Fraction of messages reordered.
     pub reorder: f64,
-    /// Bandwidth limit in kbit/s, if any.
     pub kbit: Option<u64>,
 }
 
@@ -62,14 +61,17 @@ impl Schedule {
         (Self { faults, ..Self::default() }, first)
     }
 
-    /// Returns the active faults and their nodes.
     pub fn active(&self) -> impl Iterator<Item = (usize, &FaultAction, &[usize])> {
         self.active.iter().map(|(at, nodes)| (*at, &self.faults[*at].action, &nodes[..]))
     }
 
+    pub fn actions_on(&self, node: usize) -> impl Iterator<Item = &FaultAction> {
+        self.active().filter(move |(.., nodes)| nodes.contains(&node)).map(|(_, action, _)| action)
+    }
+
     /// Returns the nodes of a fault, if it is active.
-    pub fn affected_nodes(&self, at: usize) -> Option<&[usize]> {
-        self.active.get(&at).map(|nodes| &nodes[..])
+    pub fn affected_nodes(&self, at: usize) -> Option<Vec<usize>> {
+        self.active.get(&at).cloned()
     }
 
     /// Returns the combined effect of all active faults on each link.
@@ -183,20 +185,16 @@ pub trait FaultInjector: TargetResolver {
     /// Returns the time since the start of the run.
     fn now(&self) -> Micros;
 
-    /// Schedules `due` after a delay of `time`.
     fn schedule_after(&mut self, time: Micros, due: FaultEvent);
 
-    /// Records a fault event in the journal.
     fn record_fault(&mut self, event: JournalEvent);
 
-    /// Returns whether a node is running.
     fn is_up(&self, node: usize) -> bool;
 
     /// Injects a fault. Returns the affected nodes, or `None` if there is no target or this world
     /// does not support the fault.
     fn inject(&mut self, at: usize) -> Result<Option<Vec<usize>>, Self::Error>;
 
-    /// Reverts a fault on `nodes`.
     fn revert(&mut self, at: usize, nodes: &[usize]) -> Result<(), Self::Error>;
 
     /// Applies [`Schedule::link_faults`] to the network.
@@ -205,7 +203,6 @@ pub trait FaultInjector: TargetResolver {
     /// Applies the active faults to the machines, in worlds that model them.
     fn set_machines(&mut self) {}
 
-    /// Handles a scheduled change.
     fn handle_fault_event(&mut self, due: FaultEvent) -> Result<(), Self::Error> {
         match due {
             FaultEvent::Start(_) if self.schedule().healing => {}

@@ -6,7 +6,7 @@
 //! unchanged.
 
 use crate::experiment::{Experiment, ReportConfig};
-use crate::invariants::CATALOGUE;
+use crate::invariants;
 use crate::journal::JournalEvent;
 use crate::plan::{FaultStart, Micros, Plan, PlannedFault, SECOND, Tuning, to_experiment};
 use crate::run::Run;
@@ -14,9 +14,7 @@ use crate::run::Run;
 /// The result of shrinking.
 #[derive(Debug)]
 pub struct ShrinkResult {
-    /// The minimized plan.
     pub plan: Plan,
-    /// The ID of the violated invariant.
     pub invariant: &'static str,
     /// Number of runs that the search took.
     pub runs: u64,
@@ -30,8 +28,7 @@ impl ShrinkResult {
     /// # Errors
     /// Fails if part of the plan cannot be expressed in an experiment file.
     pub fn regression(&self, original: &Experiment) -> Result<String, String> {
-        let description =
-            CATALOGUE.iter().find(|i| i.id == self.invariant).map_or("", |i| i.description);
+        let description = invariants::description(self.invariant);
         let file = to_experiment(&self.plan, original)?;
         let about = format!("Broke {}: {description}.", self.invariant);
         Experiment { about, report: ReportConfig::default(), ..file }.to_toml()
@@ -72,17 +69,11 @@ impl Search<'_> {
         let mut parts = 2;
         while retained.len() >= 2 && self.runs < self.max_runs {
             let size = retained.len().div_ceil(parts);
-            let mut smaller = None;
-            for start in (0..retained.len()).step_by(size) {
-                let end = (start + size).min(retained.len());
-                let rest: Vec<usize> =
-                    retained[..start].iter().chain(&retained[end..]).copied().collect();
-                if self.try_plan(with_only(&from, &rest)) {
-                    smaller = Some(rest);
-                    break;
-                }
-            }
-            match smaller {
+            let without = |start: usize| {
+                [&retained[..start], &retained[(start + size).min(retained.len())..]].concat()
+            };
+            let mut candidates = (0..retained.len()).step_by(size).map(without);
+            match candidates.find(|rest| self.try_plan(with_only(&from, rest))) {
                 Some(rest) => (retained, parts) = (rest, (parts - 1).max(2)),
                 None if size == 1 => break,
                 None => parts = (parts * 2).min(retained.len()),
@@ -103,12 +94,9 @@ pub fn shrink(plan: &Plan, experiment: &Experiment, max_runs: u64) -> Option<Shr
     shrink_operations(&mut search);
     shrink_durations(&mut search);
     shrink_faults(&mut search);
-    let operations = Run::execute(&search.best, experiment)
-        .journal
-        .entries
-        .iter()
-        .filter(|e| matches!(e.event, JournalEvent::Invoked { .. }))
-        .count();
+    let entries = Run::execute(&search.best, experiment).journal.entries;
+    let operations =
+        entries.iter().filter(|e| matches!(e.event, JournalEvent::Invoked { .. })).count();
     let Search { best, runs, .. } = search;
     Some(ShrinkResult { plan: best, invariant, runs, operations })
 }
@@ -163,10 +151,7 @@ fn shrink_operations(search: &mut Search<'_>) {
     let run = Run::execute(&search.best, search.experiment);
     search.runs += 1;
     let nodes = search.best.nodes.len() as u32;
-    let mut clients = Vec::new();
-    for (workload, planned) in search.best.workloads.iter().enumerate() {
-        clients.extend((0..planned.clients).map(|number| (workload, number)));
-    }
+    let clients: Vec<(usize, u32)> = search.best.clients().collect();
     let invoked = run.journal.entries.iter().filter_map(|entry| match entry.event {
         JournalEvent::Invoked { op, .. } => {
             let client = entry.subject?.checked_sub(nodes)? as usize;

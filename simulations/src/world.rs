@@ -9,7 +9,6 @@
 
 mod actors;
 mod clients;
-mod committed;
 mod consensus;
 mod coordinator;
 mod data;
@@ -21,11 +20,10 @@ mod final_state;
 mod flap_damping;
 mod garbage_collection;
 mod gossip;
-pub(crate) mod net;
+mod net;
 mod node;
 mod queue;
 mod raft;
-mod targets;
 mod verdicts;
 
 pub(crate) use verdicts::finding_record;
@@ -40,10 +38,11 @@ use coordination::control_log::ControlLog;
 use domain::entropy::mix64;
 use event::{Event, NodeMessage, NodeRequest, NodeResponse, Timer};
 pub use final_state::NodeState;
-use net::{Lane, VirtualNetwork};
+use net::VirtualNetwork;
 use node::{Node, RunningNode};
 use queue::EventQueue;
 use std::rc::Rc;
+use std::time::Duration;
 
 /// Wall time at the start of a run. It is arbitrary, but the same for all runs.
 pub const START_TIME: i64 = 1_790_000_000_000_000;
@@ -59,7 +58,7 @@ pub struct VirtualWorld<'a> {
     queue: EventQueue,
     trace: u64,
     steps: u64,
-    shape: raft::RaftConfig,
+    raft_config: raft::RaftConfig,
     nodes: Vec<Node>,
     net: VirtualNetwork,
     clients: Vec<VirtualClient>,
@@ -98,11 +97,9 @@ pub struct RunOutcome {
 }
 
 impl<'a> VirtualWorld<'a> {
-    /// Creates the world at time zero.
     pub fn new(plan: &'a Plan) -> Self {
         plan.activate_mutant();
         let nodes = plan.nodes.len();
-        let voters = (0..nodes).filter(|n| plan.nodes[*n].voter).collect();
         let initial_log = Rc::new(node::initial_log(plan));
         let mut world = Self {
             plan,
@@ -110,7 +107,7 @@ impl<'a> VirtualWorld<'a> {
             queue: EventQueue::default(),
             trace: mix64(plan.seed),
             steps: 0,
-            shape: raft::RaftConfig::new(nodes, voters, plan.tuning.clone()),
+            raft_config: raft::RaftConfig::new(nodes, plan.voters(), plan.tuning.clone()),
             nodes: (0..nodes).map(|n| Node::new(plan, n)).collect(),
             net: VirtualNetwork::new(nodes),
             clients: Vec::new(),
@@ -139,7 +136,6 @@ impl<'a> VirtualWorld<'a> {
         world
     }
 
-    /// Runs the plan to its end.
     pub fn run(mut self) -> RunOutcome {
         self.run_until(self.plan.end());
         self.finish()
@@ -155,7 +151,8 @@ impl<'a> VirtualWorld<'a> {
             self.now = at;
             self.steps += 1;
             if self.steps > max_steps {
-                self.record_violation("X1", None, format!("a storm: over {max_steps} events"));
+                let message = format!("a storm: over {max_steps} events");
+                self.record(None, JournalEvent::Broken { invariant: "X1", message });
                 self.stopped = true;
             }
             self.step(event);
@@ -172,13 +169,8 @@ impl<'a> VirtualWorld<'a> {
         self.journal.record(self.now, subject, event);
     }
 
-    fn record_violation(
-        &mut self,
-        invariant: &'static str,
-        subject: Option<usize>,
-        message: String,
-    ) {
-        self.record(subject, JournalEvent::Broken { invariant, message });
+    fn record_violation(&mut self, invariant: &'static str, node: usize, message: String) {
+        self.record(node, JournalEvent::Broken { invariant, message });
     }
 
     fn trace(&mut self, kind: u64, a: usize, b: u64) {
@@ -226,7 +218,7 @@ impl<'a> VirtualWorld<'a> {
                 self.trace(4, client, ticket);
                 self.on_client_response(client, ticket, response);
             }
-            Event::Client { client, number } => {
+            Event::StartOperation { client, number } => {
                 self.trace(5, client, u64::from(number));
                 self.start_operation(client, number);
             }
@@ -248,7 +240,7 @@ impl<'a> VirtualWorld<'a> {
             Event::Resume { node } => self.resume(node),
             Event::Effect { node, workload, epoch } => self.on_effect(node, workload, epoch),
             Event::Heal => self.heal(),
-            Event::Undrain(fault) => self.retry_undrain(fault),
+            Event::Undrain { fault } => self.retry_undrain(fault),
         }
     }
 
@@ -268,7 +260,9 @@ impl<'a> VirtualWorld<'a> {
 
     fn deliver(&mut self, run: &mut RunningNode, from: usize, body: NodeMessage) {
         match body {
-            NodeMessage::Raft(message) => self.raft_message(run, from, message),
+            NodeMessage::Raft(message) => {
+                self.step_raft(run, |run, step| run.raft.handle(from, message, step))
+            }
             NodeMessage::Heartbeat(heartbeat) => self.on_heartbeat(run, from, &heartbeat),
             NodeMessage::Renew(renewals) => self.renew(run, from, renewals),
             NodeMessage::Renewed(index, answers) => self.renewed(run, index, &answers),
@@ -288,13 +282,11 @@ impl<'a> VirtualWorld<'a> {
             }
             NodeMessage::Compared(ticket, reply) => self.on_compared(run, from, (ticket, reply)),
             NodeMessage::Part(part) => self.on_part(run, from, &part),
-            NodeMessage::PartResponse(ticket, result) => {
-                self.on_part_response(run, from, ticket, result)
-            }
+            NodeMessage::PartResponse(ticket, result) => self.on_part_response(run, ticket, result),
             NodeMessage::Replicate(ticket, copies) => {
                 self.store_replica(run, from, ticket, &copies)
             }
-            NodeMessage::Replicated(ticket) => self.on_replica_stored(run, from, ticket),
+            NodeMessage::Replicated(ticket) => self.on_replica_stored(run, ticket),
         }
     }
 
@@ -309,7 +301,7 @@ impl<'a> VirtualWorld<'a> {
                 self.raft_timer(run)
             }
             Timer::Raft(_) => {}
-            Timer::Synced => self.raft_synced(run),
+            Timer::Synced => self.step_raft(run, |run, step| run.raft.on_synced(step)),
             Timer::Detection => self.detection_due(run),
             Timer::Recorded(ticket) => self.on_part_durable(run, ticket),
             Timer::RetryAppend(ticket) => self.retry_append(run, ticket),
@@ -321,21 +313,28 @@ impl<'a> VirtualWorld<'a> {
         let node = &self.nodes[run.index];
         // Round up, so that the timer never fires early.
         let after = (after as f64 / node.rate) as Micros + 1;
-        let event = Event::Timer { node: run.index, incarnation: node.incarnation, timer };
-        self.push(self.now + after, event);
+        self.set_timer_at(run, self.now + after, timer);
     }
 
     /// Schedules a timer at a simulation time, unaffected by the node's clock. Used for disks and
     /// detectors.
     fn set_timer_at(&mut self, run: &RunningNode, at: Micros, timer: Timer) {
-        let event =
-            Event::Timer { node: run.index, incarnation: self.nodes[run.index].incarnation, timer };
-        self.push(at, event);
+        let incarnation = self.nodes[run.index].incarnation;
+        self.push(at, Event::Timer { node: run.index, incarnation, timer });
     }
 
     fn next_ticket(&mut self) -> u64 {
         self.tickets += 1;
         self.tickets
+    }
+
+    /// Returns the time on a node's monotonic clock.
+    fn local(&self, run: &RunningNode) -> Micros {
+        self.nodes[run.index].local(self.now)
+    }
+
+    fn clock(&self, run: &RunningNode) -> Duration {
+        Duration::from_micros(self.local(run))
     }
 }
 

@@ -46,7 +46,6 @@ pub enum ProbeMode {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct SteadyStateProbe {
-    /// The probe's name in reports.
     pub id: String,
     pub mode: ProbeMode,
     pub check: Threshold,
@@ -55,33 +54,32 @@ pub struct SteadyStateProbe {
 /// A metric and its exclusive upper bound.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Threshold {
-    /// One of [`Threshold::MEASURES`].
+    /// One of `Threshold::MEASURES`.
     pub measure: String,
     /// The bound, in microseconds or percent.
     pub below: f64,
 }
 
 impl Threshold {
-    /// The supported metrics and their descriptions.
-    pub const MEASURES: [(&'static str, &'static str); 4] = [
-        ("verdict_gap_max", "longest time without a verdict"),
-        ("verdict_latency_p99", "time from sending events to their acknowledgement"),
-        ("command_latency_p99", "time from asking for a command to its acknowledgement"),
-        ("failed_share", "share of operations that failed or are unknown, in percent"),
-    ];
+    /// The longest time without a verdict, the acknowledgement latencies of events and of commands,
+    /// and the percentage of operations that failed or have an unknown outcome.
+    pub(crate) const MEASURES: [&str; 4] =
+        ["verdict_gap_max", "verdict_latency_p99", "command_latency_p99", "failed_share"];
 }
 
 impl FromStr for Threshold {
     type Err = String;
 
     fn from_str(text: &str) -> Result<Self, String> {
-        let known = || Self::MEASURES.map(|(name, _)| name).join(", ");
         let (measure, below) = text
             .split_once('<')
             .ok_or_else(|| format!("`{text}` is no check such as verdict_gap_max < 2s"))?;
         let measure = measure.trim();
-        if !Self::MEASURES.iter().any(|(name, _)| *name == measure) {
-            return Err(format!("`{measure}` is not measured; there are {}", known()));
+        if !Self::MEASURES.contains(&measure) {
+            return Err(format!(
+                "`{measure}` is not measured; there are {}",
+                Self::MEASURES.join(", ")
+            ));
         }
         let below = below.trim();
         let below = match below.strip_suffix('%').map(str::parse) {
@@ -103,17 +101,7 @@ impl std::fmt::Display for Threshold {
     }
 }
 
-impl Serialize for Threshold {
-    fn serialize<S: serde::Serializer>(&self, s: S) -> Result<S::Ok, S::Error> {
-        s.collect_str(self)
-    }
-}
-
-impl<'de> Deserialize<'de> for Threshold {
-    fn deserialize<D: serde::Deserializer<'de>>(d: D) -> Result<Self, D::Error> {
-        String::deserialize(d)?.parse().map_err(serde::de::Error::custom)
-    }
-}
+units::serde_as_text!(Threshold);
 
 /// Conditions that must hold before the first fault. Otherwise the run is inconclusive.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]

@@ -23,13 +23,6 @@ pub enum Direction {
     In,
 }
 
-impl Direction {
-    #[allow(clippy::trivially_copy_pass_by_ref, reason = "serde hands it over so")]
-    const fn is_both(&self) -> bool {
-        matches!(self, Self::Both)
-    }
-}
-
 /// A partition layout whose sides are resolved when the fault starts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
@@ -50,18 +43,15 @@ pub enum PartitionShape {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Trigger {
-    /// A node became the Raft leader.
     Leader,
-    /// A node granted a vote.
     Vote,
     /// A node started acting as the owner of a workload.
     Owner,
-    /// A node installed a snapshot.
     Snapshot,
 }
 
 /// A fault as written in an experiment file. Ranges are sampled from the seed.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct FaultOptions {
     /// The fault's name, for reports and for `after`.
@@ -76,9 +66,7 @@ pub struct FaultOptions {
     /// Instead of `at`: start whenever this event occurs. Requires `target = "subject"`.
     pub on: Option<Trigger>,
     /// Maximum number of times that `on` triggers the fault.
-    #[serde(default)]
     pub times: Option<u32>,
-    /// Duration of the fault.
     #[serde(rename = "for")]
     pub lasts: Option<DurationRange>,
     pub target: Option<Target>,
@@ -87,8 +75,7 @@ pub struct FaultOptions {
     pub sides: Vec<String>,
     /// The layout of a partition, as an alternative to `sides`.
     pub shape: Option<PartitionShape>,
-    /// The direction of a partition.
-    #[serde(default, skip_serializing_if = "Direction::is_both")]
+    #[serde(default, skip_serializing_if = "super::is_default")]
     pub direction: Direction,
     /// Delay before a terminated process restarts. If unset, it stays down.
     pub restart: Option<DurationRange>,
@@ -104,40 +91,12 @@ pub struct FaultOptions {
     pub factor: Option<f64>,
     /// Time between state changes of a flapping link.
     pub period: Option<DurationRange>,
-    /// Bandwidth limit, in kbit/s.
     pub kbit: Option<u64>,
     /// Memory limit per node, in MiB.
     pub mib: Option<u64>,
 }
 
 impl FaultOptions {
-    /// Creates a fault of the given kind with no options set.
-    pub const fn new(kind: FaultKind) -> Self {
-        Self {
-            id: None,
-            kind,
-            at: None,
-            after: None,
-            plus: None,
-            on: None,
-            times: None,
-            lasts: None,
-            target: None,
-            sides: Vec::new(),
-            shape: None,
-            direction: Direction::Both,
-            restart: None,
-            percent: None,
-            delay: None,
-            by: None,
-            ppm: None,
-            factor: None,
-            period: None,
-            kbit: None,
-            mib: None,
-        }
-    }
-
     /// Validates the fault. `known` holds the IDs of the faults that precede it in the file.
     pub(super) fn validate(
         &self,
@@ -164,13 +123,13 @@ impl FaultOptions {
         self.check_names(topology).or_else(invalid)
     }
 
-    /// Checks that the options required by the fault kind are set.
     fn check_options(&self) -> Result<(), String> {
         let need = |present: bool, reason: &str| {
             if present { Ok(()) } else { Err(format!("{} needs {reason}", self.kind.name())) }
         };
         let has_percent = self.percent.is_some_and(|p| p > 0.0 && p <= 100.0);
         let actors = matches!(self.target, Some(Target::Actor(_)));
+        let need_nodes = || need(self.target.is_some() && !actors, "a `target` of nodes");
         match self.kind {
             FaultKind::Partition => {
                 let (sides, shape) = (self.sides.len() > 1, self.shape.is_some());
@@ -186,17 +145,11 @@ impl FaultOptions {
             }
             FaultKind::CpuLimit => {
                 // The kernel's minimum CPU quota is 1%.
-                need(
-                    has_percent && self.percent >= Some(1.0),
-                    "`percent` of one core, from 1 to 100",
-                )?;
-                need(self.target.is_some() && !actors, "a `target` of nodes")
+                let valid = has_percent && self.percent >= Some(1.0);
+                need(valid, "`percent` of one core, from 1 to 100").and(need_nodes())
             }
             FaultKind::Bandwidth => need(self.kbit > Some(0), "`kbit` over 0, per second"),
-            FaultKind::MemoryLimit => {
-                need(self.mib > Some(0), "`mib` over 0")?;
-                need(self.target.is_some() && !actors, "a `target` of nodes")
-            }
+            FaultKind::MemoryLimit => need(self.mib > Some(0), "`mib` over 0").and(need_nodes()),
             FaultKind::ActorKill | FaultKind::ActorHang => {
                 need(actors, "a `target` such as \"actor:detection/**/sequence\"")
             }
@@ -225,7 +178,7 @@ impl FaultOptions {
             | FaultKind::NewCertificates
             | FaultKind::Upgrade
             | FaultKind::DoubleStart
-            | FaultKind::Zombie => need(self.target.is_some() && !actors, "a `target` of nodes"),
+            | FaultKind::Zombie => need_nodes(),
         }
     }
 

@@ -4,20 +4,18 @@ use super::{FaultFamily, WorldKind};
 use serde::{Deserialize, Serialize};
 
 /// A kind of fault.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum FaultKind {
     /// No traffic passes between the sides.
+    #[default]
     Partition,
     /// Links repeatedly go down and come back.
     Flap,
-    /// Messages are delayed.
     Delay,
-    /// Messages are dropped.
     Loss,
     /// Messages are delivered twice.
     Duplicate,
-    /// Packets are reordered.
     Reorder,
     /// Link bandwidth is limited. To the sender this looks like a slow reader.
     Bandwidth,
@@ -31,11 +29,9 @@ pub enum FaultKind {
     HalfOpen,
     /// Processes are killed. Data they have written survives.
     Kill,
-    /// Processes are suspended, then resumed.
     Pause,
     /// Machines lose power. Unsynced data is lost.
     PowerCut,
-    /// Disk latency increases.
     DiskSlow,
     /// An fsync fails. The node must exit.
     DiskError,
@@ -50,7 +46,6 @@ pub enum FaultKind {
     ClockStep,
     /// The clocks run fast or slow.
     ClockDrift,
-    /// Actors crash.
     ActorKill,
     /// Actors stop responding.
     ActorHang,
@@ -199,9 +194,7 @@ impl FaultKind {
 
     /// Returns the name used in experiment files.
     pub fn name(self) -> String {
-        serde_json::to_value(self)
-            .ok()
-            .and_then(|value| value.as_str().map(str::to_owned))
-            .unwrap_or_default()
+        let value = serde_json::to_value(self).unwrap_or_default();
+        value.as_str().unwrap_or_default().to_owned()
     }
 }

@@ -1,7 +1,7 @@
 //! Limits that abort an experiment before it uses too much of the host's time or memory.
 
 use super::units;
-use serde::{Deserialize, Deserializer, Serialize, Serializer, de};
+use serde::{Deserialize, Serialize};
 use std::fmt;
 use std::str::FromStr;
 use std::time::{Duration, Instant};
@@ -19,7 +19,6 @@ pub struct StopConditions {
 }
 
 impl StopConditions {
-    /// Returns whether no limit is set.
     pub const fn is_never(&self) -> bool {
         self.when.is_empty()
     }
@@ -40,7 +39,6 @@ impl StopConditions {
 /// A resource limit, such as `wall > 10m`, `host_free_mem < 2GiB` or `rss_node > 1GiB`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Limit {
-    /// Maximum wall-clock time.
     Wall(Duration),
     /// Minimum available host memory, in bytes.
     HostFree(u64),
@@ -77,17 +75,7 @@ impl fmt::Display for Limit {
     }
 }
 
-impl Serialize for Limit {
-    fn serialize<S: Serializer>(&self, s: S) -> Result<S::Ok, S::Error> {
-        s.collect_str(self)
-    }
-}
-
-impl<'de> Deserialize<'de> for Limit {
-    fn deserialize<D: Deserializer<'de>>(d: D) -> Result<Self, D::Error> {
-        String::deserialize(d)?.parse().map_err(de::Error::custom)
-    }
-}
+units::serde_as_text!(Limit);
 
 fn parse_bytes(text: &str) -> Result<u64, String> {
     let invalid = || format!("`{}` is not a size such as 512MiB or 2GiB", text.trim());
@@ -108,7 +96,6 @@ pub(crate) fn host_available_memory() -> Option<u64> {
     parse_proc_bytes(&std::fs::read_to_string("/proc/meminfo").ok()?, "MemAvailable:")
 }
 
-/// Returns this process's resident memory in bytes.
 fn own_rss() -> Option<u64> {
     parse_proc_bytes(&std::fs::read_to_string("/proc/self/status").ok()?, "VmRSS:")
 }

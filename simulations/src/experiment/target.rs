@@ -1,31 +1,24 @@
 //! Fault targets, such as `node:eu-1`, `region:us`, `role:raft-leader`, `any:2`, `percent:50` or
 //! `actor:detection/**/sequence`.
 
-use serde::{Deserialize, Deserializer, Serialize, Serializer, de};
 use std::fmt;
 use std::str::FromStr;
 
 /// A node's role at the time a fault starts.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Role {
-    /// The Raft leader.
     Leader,
     /// The owner of this workload.
     Owner(u32),
-    /// A Raft voter.
     Voter,
-    /// A Raft learner.
     Learner,
 }
 
 /// The nodes or actors that a fault applies to.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Target {
-    /// A node by name.
     Node(String),
-    /// All nodes of a region.
     Region(String),
-    /// The nodes that have this role when the fault starts.
     Role(Role),
     /// This many random nodes.
     Any(u32),
@@ -33,7 +26,6 @@ pub enum Target {
     Percent(u32),
     /// The node that triggered the fault, for example by becoming leader or owner, or by voting.
     Subject,
-    /// Every node.
     All,
     /// Actors on all nodes whose supervision tree path matches this glob. `*` matches one segment
     /// and `**` any number.
@@ -51,29 +43,24 @@ impl FromStr for Target {
                  owner:WORKLOAD, any:N, percent:P, actor:PATH, subject or all"
             )
         };
-        if text == "all" {
-            return Ok(Self::All);
-        }
-        if text == "subject" {
-            return Ok(Self::Subject);
-        }
-        let (kind, name) = text.split_once(':').ok_or_else(invalid)?;
-        Ok(match (kind, name) {
-            ("node", name) => Self::Node(name.into()),
-            ("region", name) => Self::Region(name.into()),
-            ("role", "raft-leader") => Self::Role(Role::Leader),
-            ("role", "voter") => Self::Role(Role::Voter),
-            ("role", "learner") => Self::Role(Role::Learner),
-            ("role", name) => {
+        Ok(match text.split_once(':') {
+            None if text == "all" => Self::All,
+            None if text == "subject" => Self::Subject,
+            Some(("node", name)) => Self::Node(name.into()),
+            Some(("region", name)) => Self::Region(name.into()),
+            Some(("role", "raft-leader")) => Self::Role(Role::Leader),
+            Some(("role", "voter")) => Self::Role(Role::Voter),
+            Some(("role", "learner")) => Self::Role(Role::Learner),
+            Some(("role", name)) => {
                 let workload = name.strip_prefix("owner:").ok_or_else(invalid)?;
                 Self::Role(Role::Owner(number(workload)?))
             }
-            ("any", n) => Self::Any(number(n)?),
-            ("percent", p) => match number(p)? {
+            Some(("any", n)) => Self::Any(number(n)?),
+            Some(("percent", p)) => match number(p)? {
                 p @ 0..=100 => Self::Percent(p),
                 p => return Err(format!("{p} percent is more than all")),
             },
-            ("actor", path) => Self::Actor(path.into()),
+            Some(("actor", path)) => Self::Actor(path.into()),
             _ => return Err(invalid()),
         })
     }
@@ -97,17 +84,7 @@ impl fmt::Display for Target {
     }
 }
 
-impl Serialize for Target {
-    fn serialize<S: Serializer>(&self, s: S) -> Result<S::Ok, S::Error> {
-        s.collect_str(self)
-    }
-}
-
-impl<'de> Deserialize<'de> for Target {
-    fn deserialize<D: Deserializer<'de>>(d: D) -> Result<Self, D::Error> {
-        String::deserialize(d)?.parse().map_err(de::Error::custom)
-    }
-}
+super::units::serde_as_text!(Target);
 
 /// Returns whether a supervision tree path matches a glob pattern.
 pub fn matches(pattern: &str, path: &str) -> bool {

@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 /// The regions of a cluster and their node counts.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Topology {
     /// Number of nodes per region. Nodes are named `eu-1`, `eu-2` and so on.
@@ -19,12 +19,10 @@ pub struct Topology {
 }
 
 impl Topology {
-    /// Returns the total number of nodes.
     pub fn nodes(&self) -> usize {
         self.regions.values().map(|n| *n as usize).sum()
     }
 
-    /// Returns the number of voters per region, applying the default if none are configured.
     pub fn voters_by_region(&self) -> BTreeMap<String, u32> {
         if !self.voters.is_empty() {
             return self.voters.clone();
@@ -49,10 +47,8 @@ impl Topology {
     pub(super) fn validate(&self) -> Result<(), Error> {
         let nodes = self.nodes();
         if nodes == 0 || nodes > MAX_NODES {
-            return Err(Error::invalid(
-                "topology.regions",
-                format!("1 to {MAX_NODES} nodes, not {nodes}"),
-            ));
+            let reason = format!("1 to {MAX_NODES} nodes, not {nodes}");
+            return Err(Error::invalid("topology.regions", reason));
         }
         let plain = |name: &String| {
             !name.is_empty() && name.chars().all(|c| c.is_ascii_alphanumeric() || c == '_')
@@ -89,7 +85,7 @@ pub struct Link {
     /// One-way latency.
     pub delay: DurationRange,
     /// Maximum additional latency, sampled per message.
-    #[serde(default = "none", with = "super::units::duration")]
+    #[serde(default, with = "super::units::duration")]
     pub jitter: Duration,
     /// Packet loss, in percent.
     #[serde(default)]
@@ -98,10 +94,6 @@ pub struct Link {
 
 const fn both() -> bool {
     true
-}
-
-const fn none() -> Duration {
-    Duration::ZERO
 }
 
 impl Link {

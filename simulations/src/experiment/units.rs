@@ -10,7 +10,6 @@ use std::time::Duration;
 pub type Micros = u64;
 
 pub const SECOND: Micros = 1_000_000;
-
 pub const MILLI: Micros = 1_000;
 
 /// Time units, longest suffix first.
@@ -37,7 +36,6 @@ pub fn parse_micros(text: &str) -> Result<i64, String> {
     Ok(if text.starts_with('-') { -total } else { total })
 }
 
-/// Parses a non-negative duration.
 pub fn parse(text: &str) -> Result<Duration, String> {
     let micros = parse_micros(text)?;
     u64::try_from(micros).map(Duration::from_micros).map_err(|_| format!("`{text}` is negative"))
@@ -78,7 +76,6 @@ pub struct ValueRange<T> {
 pub type DurationRange = ValueRange<Duration>;
 
 impl DurationRange {
-    /// Creates a range that contains only `duration`.
     pub const fn exactly(duration: Duration) -> Self {
         Self { from: duration, to: duration }
     }
@@ -97,7 +94,6 @@ impl DurationRange {
 }
 
 impl ValueRange<u32> {
-    /// Samples a value uniformly.
     pub fn sample(&self, rng: &mut Rng) -> u32 {
         self.from + rng.below((self.to.saturating_sub(self.from) + 1) as usize) as u32
     }
@@ -153,17 +149,27 @@ impl<T: RangeValue> fmt::Display for ValueRange<T> {
     }
 }
 
-impl<T: RangeValue> Serialize for ValueRange<T> {
-    fn serialize<S: Serializer>(&self, s: S) -> Result<S::Ok, S::Error> {
-        s.collect_str(self)
-    }
-}
+/// Implements `Serialize` and `Deserialize` through `Display` and `FromStr`.
+macro_rules! serde_as_text {
+    ($type:ty) => {
+        impl serde::Serialize for $type {
+            fn serialize<S: serde::Serializer>(&self, s: S) -> Result<S::Ok, S::Error> {
+                s.collect_str(self)
+            }
+        }
 
-impl<'de, T: RangeValue> Deserialize<'de> for ValueRange<T> {
-    fn deserialize<D: Deserializer<'de>>(d: D) -> Result<Self, D::Error> {
-        String::deserialize(d)?.parse().map_err(de::Error::custom)
-    }
+        impl<'de> serde::Deserialize<'de> for $type {
+            fn deserialize<D: serde::Deserializer<'de>>(d: D) -> Result<Self, D::Error> {
+                let text: String = serde::Deserialize::deserialize(d)?;
+                text.parse().map_err(serde::de::Error::custom)
+            }
+        }
+    };
 }
+pub(super) use serde_as_text;
+
+serde_as_text!(DurationRange);
+serde_as_text!(ValueRange<u32>);
 
 /// A rate per second, written as `2000/s` or `30/m`.
 #[derive(Clone, Copy, Debug, PartialEq)]

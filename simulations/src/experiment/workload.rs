@@ -28,7 +28,6 @@ pub struct Workload {
     /// Number of clients. Each performs one operation at a time.
     #[serde(default = "Workload::clients")]
     pub clients: u32,
-    /// Events per batch.
     #[serde(default = "Workload::batch")]
     pub batch: u32,
     /// Number of distinct hosts, findings or keys.
@@ -48,7 +47,6 @@ pub struct Workload {
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct OperationMix {
-    /// Benign events.
     pub benign: f64,
     /// Events that match a rule.
     pub known_bad: f64,
@@ -56,7 +54,6 @@ pub struct OperationMix {
     pub unusual: f64,
     /// Linearizable reads.
     pub read: f64,
-    /// Plain writes.
     pub write: f64,
     /// Compare-and-set writes: bundle activations and rollbacks.
     pub cas: f64,

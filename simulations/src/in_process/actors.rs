@@ -14,11 +14,13 @@ use flow::tree::{LifecycleStatus, diff};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Mutex;
 
-/// Random stream ID.
 const ACTOR_STREAM: u64 = 120;
 
-/// Failed actors by node and detector kind, with their restart count before the failure.
-pub type FailedActors = BTreeMap<(usize, DetectorKind), u64>;
+/// A detector actor: its node and its kind.
+type Detector = (usize, DetectorKind);
+
+/// Failed actors, with their restart count before the failure.
+pub type FailedActors = BTreeMap<Detector, u64>;
 
 /// The fault points currently enabled in a node's detectors.
 #[derive(Debug, Default)]
@@ -29,7 +31,6 @@ impl FaultPoints {
         lock(&self.0).insert(point);
     }
 
-    /// Disables all fault points.
     pub fn clear(&self) {
         lock(&self.0).clear();
     }
@@ -53,7 +54,6 @@ const fn experiment_path(kind: DetectorKind) -> &'static str {
     }
 }
 
-/// Returns a detector's path in the node's actor directory.
 fn directory_path(kind: DetectorKind) -> String {
     format!("node/detection/shard[0]/detectors/{}", kind.name())
 }
@@ -67,7 +67,7 @@ fn directory(host: &Host) -> Option<Directory> {
 
 impl InProcessWorld {
     /// Selects a random `share` of the detectors that match `pattern`.
-    fn detectors(&self, fault: usize, pattern: &str, share: f64) -> Vec<(usize, DetectorKind)> {
+    pub(super) fn detectors(&self, fault: usize, pattern: &str, share: f64) -> Vec<Detector> {
         let drawn = |at: usize, kind: DetectorKind| {
             let which = mix64((at * DetectorKind::ALL.len() + kind as usize) as u64);
             unit(self.env.plan.draw(ACTOR_STREAM, fault as u64, which))
@@ -79,14 +79,9 @@ impl InProcessWorld {
     }
 
     /// Kills the selected detectors. Returns the affected nodes.
-    pub(super) fn kill_actors(
-        &mut self,
-        fault: usize,
-        pattern: &str,
-        share: f64,
-    ) -> Option<Vec<usize>> {
+    pub(super) fn kill_actors(&mut self, detectors: Vec<Detector>) -> Option<Vec<usize>> {
         let mut nodes = BTreeSet::new();
-        for (at, kind) in self.detectors(fault, pattern, share) {
+        for (at, kind) in detectors {
             let path = directory_path(kind);
             let Some(directory) = directory(&self.hosts[at]) else { continue };
             let Some(actor) = directory.actor(&path) else { continue };
@@ -101,14 +96,9 @@ impl InProcessWorld {
     }
 
     /// Hangs the selected detectors until the fault ends. Returns the affected nodes.
-    pub(super) fn hang_actors(
-        &mut self,
-        fault: usize,
-        pattern: &str,
-        share: f64,
-    ) -> Option<Vec<usize>> {
+    pub(super) fn hang_actors(&self, detectors: Vec<Detector>) -> Option<Vec<usize>> {
         let mut nodes = BTreeSet::new();
-        for (at, kind) in self.detectors(fault, pattern, share) {
+        for (at, kind) in detectors {
             if directory(&self.hosts[at]).is_some() {
                 let [_, _, stuck, _] = fault_points(kind);
                 self.hosts[at].fault_points.enable(stuck);

@@ -1,11 +1,12 @@
 //! Mock response integrations: a firewall and a ticketing system. Both lose some requests and
 //! replies, and record every effect. All nodes share one playbook.
 
-use super::observer::{Observer, lock_observer};
+use super::observer::Observer;
 use crate::journal::{JournalEvent, PlaybookAction, PlaybookEvent};
 use crate::plan::MILLI;
 use cluster::BoxFuture;
 use coordination::control_log::{Command, Hash};
+use domain::lock;
 use pipeline::adapters::documents::RESPONSE_CONFIG;
 use respond::ResponseIo;
 use response::actions::{IoReply, IoRequest};
@@ -19,7 +20,6 @@ pub const PLAYBOOK: &str = "block and report";
 /// Raises the rate limits, because an experiment does in a minute as much as a site does in a day.
 const CONFIG: &str = "[site.safety]\neffects_per_hour = 10000\neffects_per_playbook = 10000\n";
 
-/// Random stream ID.
 const LOSS_STREAM: u64 = 130;
 
 /// One in this many requests is lost, and so is one in this many replies.
@@ -28,7 +28,6 @@ const LOSS_ONE_IN: u64 = 10;
 /// Maximum reply latency in microseconds. It is long enough for nodes to fail in the meantime.
 const MAX_LATENCY: u64 = 800 * MILLI;
 
-/// Returns the commands that install the configuration and the playbook, in order.
 pub fn commands() -> [Command; 3] {
     let (name, hash) = (RESPONSE_CONFIG.into(), [9; 32]);
     [
@@ -61,7 +60,7 @@ impl Actuators {
         let run: u64 = run.parse().ok()?;
         let action =
             if path.ends_with("blocks") { PlaybookAction::Block } else { PlaybookAction::Ticket };
-        let mut seen = lock_observer(&self.observer);
+        let mut seen = lock(&self.observer);
         if seen.effects.last_caller.insert(run, self.node).is_some_and(|before| before != self.node)
         {
             seen.record(self.node, JournalEvent::Sometimes("run-taken-over"));

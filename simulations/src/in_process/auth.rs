@@ -2,7 +2,7 @@
 
 use super::host::CLUSTER;
 use crate::intruders::OTHER_CLUSTER;
-use crate::plan::{FaultAction, Plan, PlannedFault};
+use crate::plan::{FaultAction, Plan};
 use cluster::BoxFuture;
 use cluster::transport::{
     AuthenticatedStream, Authenticator, BoxStream, Connector, Credentials, Error, Identity,
@@ -17,7 +17,6 @@ const READ_BUFFER: usize = 1 << 10;
 
 /// The way in which hosts authenticate each other.
 pub enum AuthMode {
-    /// Mutual TLS.
     Tls(Box<TestPki>),
     /// Each peer's claimed identity is trusted. TLS costs a sixth of the run time and tests nothing
     /// unless there are intruders or certificate rotations.
@@ -38,14 +37,11 @@ pub struct TestPki {
 
 impl AuthMode {
     /// Picks the mode that the plan's faults require.
-    ///
-    /// # Errors
-    /// Fails if a certificate cannot be issued.
     pub fn new(plan: &Plan) -> Result<Self, Error> {
-        let needs_tls = |fault: &PlannedFault| {
-            matches!(fault.action, FaultAction::Intruders(_) | FaultAction::NewCertificates(_))
+        let needs_tls = |action: &FaultAction| {
+            matches!(action, FaultAction::Intruders(_) | FaultAction::NewCertificates(_))
         };
-        if !plan.faults.iter().any(needs_tls) {
+        if !plan.has_fault(needs_tls) {
             return Ok(Self::Plaintext);
         }
         let now = SystemTime::now();
@@ -60,9 +56,6 @@ impl AuthMode {
     }
 
     /// Builds the transport for host `at`.
-    ///
-    /// # Errors
-    /// Fails if the host's name is not a valid identity.
     pub fn transport(
         &self,
         plan: &Plan,
@@ -72,21 +65,16 @@ impl AuthMode {
     ) -> Result<Transport, Error> {
         Ok(match self {
             Self::Tls(pki) => Transport::new(pki.credentials[at].clone(), net, None, seed),
-            Self::Plaintext => Transport::with_authenticator(
-                Arc::new(PlaintextHandshake(identity(plan, at)?)),
-                net,
-                None,
-                seed,
-            ),
+            Self::Plaintext => {
+                let handshake = Arc::new(PlaintextHandshake(identity(plan, at)?));
+                Transport::with_authenticator(handshake, net, None, seed)
+            }
         })
     }
 }
 
 impl TestPki {
     /// Issues a new certificate and key for host `at`.
-    ///
-    /// # Errors
-    /// Fails if the certificate cannot be issued.
     pub fn issue(&self, plan: &Plan, at: usize) -> Result<Credentials, Error> {
         let (now, lifetime) = (SystemTime::now(), authority::CERTIFICATE_LIFETIME);
         let issued = authority::issue(&self.authority.key, &identity(plan, at)?, now, lifetime)?;

@@ -1,19 +1,16 @@
 //! Lost and corrupted disks, zombie nodes that return after removal, and nodes that rejoin with a
 //! new disk.
 
-use super::observer::lock_observer;
-use super::{InProcessWorld, RESTART_DELAY, ScheduledEvent};
-use crate::experiment::Target;
+use super::{InProcessWorld, RESTART_DELAY};
 use crate::journal::JournalEvent;
 use crate::operations::remove_member;
-use crate::plan::{FaultAction, Micros};
-use crate::schedule::FaultInjector as _;
+use crate::plan::Micros;
 use crate::targeting::TargetResolver;
+use domain::lock;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
-/// Random stream ID.
 const ROT_STREAM: u64 = 130;
 
 /// Number of bytes in which bit rot flips a bit.
@@ -24,7 +21,6 @@ const CORRUPT_BYTES: usize = 3;
 pub struct SimDiskFaults {
     /// Nodes that have lost their disk, or may have to replace it.
     lost: BTreeSet<usize>,
-    /// Nodes with a corrupted disk.
     corrupted: BTreeSet<usize>,
     /// Nodes that were removed from the cluster but still have their old state.
     zombies: BTreeSet<usize>,
@@ -33,7 +29,6 @@ pub struct SimDiskFaults {
 }
 
 impl SimDiskFaults {
-    /// Returns whether a node may exit because its disk is corrupted or it was removed.
     pub fn is_exit_expected(&self, node: usize) -> bool {
         self.corrupted.contains(&node) || self.zombies.contains(&node)
     }
@@ -44,8 +39,7 @@ impl InProcessWorld {
     pub(super) fn recover_disk(&mut self, node: usize) {
         let plan = Arc::clone(&self.env.plan);
         self.hosts[node].disks.recover(&plan);
-        for (_, action, _) in self.faults.schedule.active().filter(|(.., hit)| hit.contains(&node))
-        {
+        for action in self.faults.schedule.actions_on(node) {
             self.hosts[node].disks.apply_fault(&plan, action);
         }
     }
@@ -63,40 +57,30 @@ impl InProcessWorld {
         true
     }
 
-    /// Loses or corrupts the disks of `nodes`. Returns the affected nodes.
+    /// Corrupts the disks of `nodes`, or discards them so that they rejoin as new nodes.
+    /// Retains only the affected nodes.
     pub(super) fn damage_disks(
         &mut self,
-        mut nodes: Vec<usize>,
-        action: &FaultAction,
+        nodes: &mut Vec<usize>,
+        rot: bool,
         restart: Option<Micros>,
-    ) -> Option<Vec<usize>> {
-        let rots = matches!(action, FaultAction::DiskRot(..));
-        nodes.retain(|node| match rots {
-            true => self.rot_disk(*node, restart),
-            false => self.lose_disk(*node, restart),
+    ) {
+        nodes.retain(|&node| {
+            let stopped = self.stop_for_disk_loss(node, restart);
+            if stopped && rot {
+                self.rot_disk(node);
+            } else if stopped {
+                self.replace_disk(node);
+            }
+            stopped
         });
-        (!nodes.is_empty()).then_some(nodes)
     }
 
-    /// Discards a node's disk. The node rejoins with a new identity.
-    fn lose_disk(&mut self, node: usize, restart: Option<Micros>) -> bool {
-        let stopped = self.stop_for_disk_loss(node, restart);
-        if stopped {
-            self.replace_disk(node);
-        }
-        stopped
-    }
-
-    /// Flips bits on a node's disk while the node is down.
-    fn rot_disk(&mut self, node: usize, restart: Option<Micros>) -> bool {
-        let stopped = self.stop_for_disk_loss(node, restart);
-        if stopped {
-            let drawn = self.env.plan.draw(ROT_STREAM, node as u64, self.hosts[node].incarnation);
-            let all = self.hosts[node].disks.all();
-            all[drawn as usize % all.len()].rot(CORRUPT_BYTES);
-            self.faults.bad_disks.corrupted.insert(node);
-        }
-        stopped
+    fn rot_disk(&mut self, node: usize) {
+        let drawn = self.env.plan.draw(ROT_STREAM, node as u64, self.hosts[node].incarnation);
+        let all = self.hosts[node].disks.all();
+        all[drawn as usize % all.len()].rot(CORRUPT_BYTES);
+        self.faults.bad_disks.corrupted.insert(node);
     }
 
     /// Replaces a node's disk if it is corrupted, as an operator would after a failed start.
@@ -111,14 +95,12 @@ impl InProcessWorld {
 
     /// Removes nodes from the cluster as if they were lost, then restarts them with their old
     /// state.
-    pub(super) fn make_zombies(&mut self, at: usize, target: &Target) -> Option<Vec<usize>> {
-        let mut nodes = self.running_targets(at, target)?;
+    pub(super) fn make_zombies(&mut self, nodes: &mut Vec<usize>) {
         nodes.retain(|node| self.stop_for_disk_loss(*node, Some(RESTART_DELAY)));
-        for &node in &nodes {
+        for &node in &*nodes {
             self.faults.bad_disks.zombies.insert(node);
             self.remove(node);
         }
-        (!nodes.is_empty()).then_some(nodes)
     }
 
     /// Gives a zombie a new identity, unless it already has one.
@@ -143,7 +125,7 @@ impl InProcessWorld {
 
     /// Removes a node's old identity from the cluster, which must happen before it can rejoin.
     fn remove(&mut self, node: usize) {
-        let all: Vec<String> = self.env.plan.nodes.iter().map(|n| n.name.clone()).collect();
+        let all: Vec<String> = self.env.plan.node_names();
         let (name, removed) = (all[node].clone(), Arc::new(AtomicBool::new(false)));
         self.faults.bad_disks.leaving.insert(node, Arc::clone(&removed));
         let (transport, observer) =
@@ -153,7 +135,7 @@ impl InProcessWorld {
                 Ok(()) => removed.store(true, Ordering::Relaxed),
                 Err(reason) => {
                     let message = format!("{name}, which is lost, was not removed: {reason}");
-                    lock_observer(&observer).record(None, JournalEvent::Inconclusive(message));
+                    lock(&observer).record(None, JournalEvent::Inconclusive(message));
                 }
             }
         });
@@ -173,14 +155,10 @@ impl InProcessWorld {
     /// violation.
     pub(super) fn handle_start_failure(&mut self, node: usize, message: &str) {
         if self.hosts[node].disks.are_full() || self.replace_corrupted_disk(node) {
-            let incarnation = self.hosts[node].incarnation;
-            self.push(self.now + RESTART_DELAY, ScheduledEvent::Restart(node, incarnation));
+            self.restart_after(node, RESTART_DELAY);
         } else {
-            self.record_violation(
-                "X3",
-                node,
-                format!("does not start with what its disks have: {message}"),
-            );
+            let message = format!("does not start with what its disks have: {message}");
+            self.record_violation("X3", node, message);
         }
     }
 }

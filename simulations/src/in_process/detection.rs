@@ -4,11 +4,12 @@
 use super::actors::FaultPoints;
 use super::actuators::Actuators;
 use super::host::SharedEnv;
-use super::observer::{Observer, lock_observer};
+use super::observer::Observer;
 use super::process::ProcessState;
 use crate::experiment::WorkloadKind;
-use crate::ingest::{LINE_LEN, RULE, client_of, describe_line};
-use crate::journal::{Decider, JournalEvent, VerdictRecord};
+use crate::ingest::{LINE_LEN, RULE, client_of};
+use crate::journal::{JournalEvent, VerdictRecord};
+use crate::operations::describe_event;
 use crate::plan::Micros;
 use actors::detection::models::ModelHost;
 use actors::detection::observer::VerdictObserver;
@@ -18,16 +19,15 @@ use actors::service::Service;
 use cluster::coordinator::{self, TokioClock};
 use cluster::member::Member;
 use cluster::rpc::Registry;
+use cluster::topology::{ClusterView, cluster_view};
 use cluster::transport::Transport;
+use datapath::traces::Tracer;
+use datapath::{DataPath, DataPathDeps};
 use detection::bundle::Bundle;
 use detection::calibration::Budget;
 use detection::features::FeatureBatch;
 use detection::rules::RuleSet;
-
-use cluster::topology::{ClusterView, cluster_view};
-use datapath::traces::Tracer;
-use datapath::{DataPath, DataPathDeps};
-use domain::{Ballot, SourceNames, Timestamp, Verdict, VerdictSource, lock};
+use domain::{Ballot, SourceNames, Timestamp, Verdict, lock};
 use node::bootstrap::services;
 use pipeline::recorder;
 use pipeline::supervision_tree::{EDGE, LEARNING, PipelineDeps};
@@ -37,6 +37,9 @@ use std::sync::atomic::Ordering;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 use store::Store;
+
+/// A process's wall clock.
+pub type WallClock = Arc<dyn Fn() -> Timestamp + Send + Sync>;
 
 /// The dependencies of a node's detection pipeline.
 pub struct DetectionDeps {
@@ -48,7 +51,7 @@ pub struct DetectionDeps {
     pub models: Option<Arc<Bundle>>,
     pub fault_points: Arc<FaultPoints>,
     pub observer: Arc<Mutex<Observer>>,
-    pub wall: Arc<dyn Fn() -> Timestamp + Send + Sync>,
+    pub wall: WallClock,
     pub checkpoint_every: Duration,
 }
 
@@ -59,15 +62,11 @@ pub fn rules() -> Arc<RuleSet> {
 }
 
 impl DetectionDeps {
-    /// Opens the event store on `disk`.
-    ///
-    /// # Errors
-    /// Fails if the store cannot be opened.
     pub fn open(
         (node, data, fault_points): (usize, Arc<DataPath>, Arc<FaultPoints>),
         disk: &store::sim::SimDisk,
         env: &SharedEnv,
-        wall: Arc<dyn Fn() -> Timestamp + Send + Sync>,
+        wall: WallClock,
     ) -> store::Result<Self> {
         Ok(Self {
             node,
@@ -86,7 +85,7 @@ impl DetectionDeps {
     /// Returns the outward-facing services. Only responses run in this world; the rest are idle.
     fn edge(&self, member: &Member, clock: Arc<SimClock>) -> [Service; EDGE.len()] {
         let mut edge = EDGE.map(idle);
-        if lock_observer(&self.observer).plan.has_workload(WorkloadKind::Responses) {
+        if lock(&self.observer).plan.has_workload(WorkloadKind::Responses) {
             let responses = ResponseService::new(respond::ResponseDeps {
                 control_log: member.reader(),
                 cluster: Arc::new(cluster_view(member)),
@@ -139,6 +138,7 @@ impl DetectionDeps {
             clock,
         });
         if let Ok(pipeline) = pipeline {
+            let unused = ["teacher", "health", "logs"].map(idle);
             let deps = DataPathDeps {
                 pipeline,
                 store: self.store,
@@ -147,8 +147,8 @@ impl DetectionDeps {
                 view,
                 findings: Arc::clone(member.replication()),
                 traces: Tracer::default(),
-                // This world has no model rollouts or actor admin requests.
-                services: services(member, &Arc::default(), &Arc::default(), idle_services()),
+                // This world has no model rollouts, actor admin, feedback or health checks.
+                services: services(member, &Arc::default(), &Arc::default(), unused),
                 learning: LEARNING.map(idle),
                 edge,
                 checkpoint_interval: self.checkpoint_every,
@@ -166,7 +166,7 @@ impl DetectionDeps {
 /// A process's monotonic and wall clocks, driven by the simulation.
 struct SimClock {
     steady: TokioClock,
-    wall: Arc<dyn Fn() -> Timestamp + Send + Sync>,
+    wall: WallClock,
 }
 
 impl std::fmt::Debug for SimClock {
@@ -196,49 +196,39 @@ struct VerdictRecorder {
 impl VerdictObserver for VerdictRecorder {
     fn on_verdicts(&self, features: &Arc<FeatureBatch>, verdicts: &[Verdict], took: Duration) {
         let batch = &features.batch;
-        let mut seen = lock_observer(&self.observer);
+        let mut seen = lock(&self.observer);
         let (plan, now) = (Arc::clone(&seen.plan), seen.now());
         let epochs: BTreeMap<u32, u64> = self.view.leased_workloads();
         for verdict in verdicts {
             let source = self.sources.get(batch.source_of(verdict.event));
             let Some(client) = source.and_then(|s| client_of(&s)) else { continue };
-            let Some(workload) = plan.workload_of(client as usize) else { continue };
+            let Some((workload, _)) = plan.clients().nth(client as usize) else { continue };
             let Some(event) = batch.events.get(verdict.event as usize) else { continue };
             let shard = event.entity().id().shard(self.view.shards());
             let Some(owner) = self.view.owner(shard) else { continue };
             let line = event.position.offset / LINE_LEN;
-            let (host, truth) = describe_line(&plan, (client as usize, workload), line);
+            let (host, truth) =
+                describe_event(&plan, client as usize, &plan.workloads[workload], line);
             let voted = |ballot: &Ballot| matches!(ballot, Ballot::Voted { .. });
             let dispatched = now.saturating_sub(took.as_micros() as Micros);
-            seen.record(
-                self.node,
-                JournalEvent::Verdict(VerdictRecord {
-                    source: client,
-                    offset: line + 1,
-                    workload: owner.workload,
-                    epoch: epochs.get(&owner.workload).copied().unwrap_or_default(),
-                    taken: dispatched,
-                    dispatched,
-                    decided: now,
-                    bundle: verdict.bundle,
-                    host,
-                    truth,
-                    voted: verdict.votes.iter().filter(|vote| voted(&vote.ballot)).count() as u32,
-                    by: match verdict.source {
-                        VerdictSource::Ml => Decider::Ml,
-                        VerdictSource::Rules => Decider::Rules,
-                    },
-                    flagged: verdict.flagged,
-                }),
-            );
+            let record = VerdictRecord {
+                source: client,
+                offset: line + 1,
+                workload: owner.workload,
+                epoch: epochs.get(&owner.workload).copied().unwrap_or_default(),
+                taken: dispatched,
+                dispatched,
+                decided: now,
+                bundle: verdict.bundle,
+                host,
+                truth,
+                voted: verdict.votes.iter().filter(|vote| voted(&vote.ballot)).count() as u32,
+                by: verdict.source.into(),
+                flagged: verdict.flagged,
+            };
+            seen.record(self.node, JournalEvent::Verdict(record));
         }
     }
-}
-
-/// Returns idle stand-ins for the feedback, health and log services, which this world does not
-/// exercise.
-fn idle_services() -> [Service; 3] {
-    ["teacher", "health", "logs"].map(idle)
 }
 
 fn idle(name: &str) -> Service {

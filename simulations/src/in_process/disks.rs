@@ -22,7 +22,6 @@ pub struct Disks {
 }
 
 impl Disks {
-    /// Creates empty disks.
     pub fn new(plan: &Plan, seed: u64) -> Self {
         let disk = |n: u64| SimDisk::new(mix64(seed ^ n));
         Self {
@@ -52,7 +51,6 @@ impl Disks {
         }
     }
 
-    /// Clears all faults.
     pub fn recover(&self, plan: &Plan) {
         self.max_latency.set_max(sync_latency(plan, 0));
         self.all().iter().for_each(|disk| disk.set_full(false));

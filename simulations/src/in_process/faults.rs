@@ -1,16 +1,15 @@
 //! Fault injection for the in-process world.
 
 use super::bad_disks::SimDiskFaults;
-use domain::lock;
-
-use super::observer::lock_observer;
 use super::{InProcessWorld, ScheduledEvent};
-use crate::experiment::{HealthyCore, Role, Target};
+use crate::damaged_logs;
+use crate::experiment::Target;
 use crate::journal::JournalEvent;
 use crate::plan::{FaultAction, MILLI, Micros, Plan};
 use crate::schedule::{self, FaultInjector, Schedule};
 use crate::targeting::{TargetResolver, healthy_core};
 use coordination::directives::{self, RegionDirective};
+use domain::lock;
 use std::collections::BTreeMap;
 use std::convert::Infallible;
 use std::sync::Arc;
@@ -30,24 +29,14 @@ impl TargetResolver for InProcessWorld {
         &self.env.plan
     }
 
-    fn role(&self, role: &Role) -> Vec<usize> {
-        match role {
-            Role::Leader => {
-                let leads = self.leader_terms.iter().enumerate();
-                let leads = leads.filter_map(|(at, term)| term.map(|term| (term, at)));
-                leads.max().map(|(_, at)| at).into_iter().collect()
-            }
-            Role::Owner(workload) => {
-                let all = lock_observer(&self.env.observer);
-                let owner = all.committed.owners.get(workload).and_then(|(id, _)| *id);
-                owner.and_then(|id| all.index_of(id)).into_iter().collect()
-            }
-            Role::Voter => self.voters().into_iter().take(1).collect(),
-            Role::Learner => {
-                let all = 0..self.hosts.len();
-                all.filter(|n| !self.env.plan.nodes[*n].voter).take(1).collect()
-            }
-        }
+    fn leader(&self) -> Option<usize> {
+        let terms = self.leader_terms.iter().enumerate();
+        terms.filter_map(|(at, term)| Some(((*term)?, at))).max().map(|(_, at)| at)
+    }
+
+    fn owner(&self, workload: u32) -> Option<usize> {
+        let observer = lock(&self.env.observer);
+        observer.index_of(observer.committed.owners.get(&workload)?.0?)
     }
 }
 
@@ -126,132 +115,108 @@ impl InProcessWorld {
                 let mut net = lock(&self.env.net);
                 (!pairs.is_empty() && net.forget_connections(&pairs, reset)).then(Vec::new)
             }
-            FaultAction::Kill(target, restart) | FaultAction::PowerCut(target, restart) => {
-                let nodes = self.running_targets(at, target)?;
-                let power = matches!(action, FaultAction::PowerCut(..));
-                nodes.iter().for_each(|n| self.terminate(*n, power, *restart));
-                Some(nodes)
-            }
-            FaultAction::DiskError(target, restart) => self.fail_disks(at, target, *restart),
-            FaultAction::DiskLost(target, restart) | FaultAction::DiskRot(target, restart) => {
-                let nodes = self.running_targets(at, target)?;
-                self.damage_disks(nodes, action, *restart)
-            }
-            FaultAction::Zombie(target) => self.make_zombies(at, target),
-            FaultAction::Pause(target) => self.pause(at, target),
-            FaultAction::ClockDrift(target, ppm) => {
-                let nodes = self.running_targets(at, target)?;
-                nodes.iter().for_each(|n| self.hosts[*n].rate = 1.0 + ppm / 1e6);
-                Some(nodes)
-            }
-            FaultAction::DiskSlow(target, _) | FaultAction::DiskFull(target) => {
-                let nodes = self.running_targets(at, target)?;
-                nodes.iter().for_each(|n| self.hosts[*n].disks.apply_fault(&self.env.plan, action));
-                Some(nodes)
-            }
-            FaultAction::ClockStep(target, by) => {
-                let nodes = self.running_targets(at, target)?;
-                let clocks = nodes.iter().map(|n| &self.hosts[*n].offset);
-                clocks.for_each(|clock| _ = clock.fetch_add(*by, Ordering::Relaxed));
-                Some(nodes)
-            }
             FaultAction::Burst(factor) => self.burst(*factor),
-            FaultAction::BadInput => self.start_bad_input(at),
-            FaultAction::Drain(Target::Region(name)) => {
-                let nodes = self.running_targets(at, &Target::Region(name.clone()))?;
-                self.propose(directives::command(name, Some(RegionDirective::Drain)));
-                Some(nodes)
+            FaultAction::BadInput if self.env.has_ingest() => {
+                self.push(self.now, ScheduledEvent::Attempt(at));
+                Some(Vec::new())
             }
-            FaultAction::Intruders(target) => self.start_intrusions(at, target),
-            FaultAction::NewCertificates(target) => self.rotate_certificates(at, target),
             FaultAction::ActorKill(Target::Actor(pattern), share) => {
-                self.kill_actors(at, pattern, *share)
+                self.kill_actors(self.detectors(at, pattern, *share))
             }
             FaultAction::ActorHang(Target::Actor(pattern), share) => {
-                self.hang_actors(at, pattern, *share)
+                self.hang_actors(self.detectors(at, pattern, *share))
+            }
+            _ => self.start_node_fault(at, action),
+        }
+    }
+
+    fn start_node_fault(&mut self, at: usize, action: &FaultAction) -> Option<Vec<usize>> {
+        let mut nodes = self.running_targets(at, action.target()?)?;
+        match action {
+            FaultAction::Kill(_, restart) | FaultAction::PowerCut(_, restart) => {
+                let power = matches!(action, FaultAction::PowerCut(..));
+                nodes.iter().for_each(|n| self.terminate(*n, power, *restart));
+            }
+            FaultAction::DiskError(_, restart) => {
+                nodes.iter().for_each(|n| self.hosts[*n].disks.fail_sync());
+                self.faults.disk_restart.extend(nodes.iter().map(|n| (*n, *restart)));
+            }
+            FaultAction::DiskLost(_, restart) => self.damage_disks(&mut nodes, false, *restart),
+            FaultAction::DiskRot(_, restart) => self.damage_disks(&mut nodes, true, *restart),
+            FaultAction::Zombie(_) => self.make_zombies(&mut nodes),
+            FaultAction::Pause(_) => nodes.iter().for_each(|n| self.pause(at, *n)),
+            FaultAction::ClockDrift(_, ppm) => {
+                nodes.iter().for_each(|n| self.hosts[*n].rate = 1.0 + ppm / 1e6)
+            }
+            FaultAction::DiskSlow(..) | FaultAction::DiskFull(_) => {
+                nodes.iter().for_each(|n| self.hosts[*n].disks.apply_fault(&self.env.plan, action));
+            }
+            FaultAction::ClockStep(_, by) => {
+                let clocks = nodes.iter().map(|n| &self.hosts[*n].offset);
+                clocks.for_each(|clock| _ = clock.fetch_add(*by, Ordering::Relaxed));
+            }
+            FaultAction::Drain(Target::Region(name)) => {
+                self.propose(directives::command(name, Some(RegionDirective::Drain)))
+            }
+            FaultAction::Intruders(_) => self.push(self.now, ScheduledEvent::Attempt(at)),
+            FaultAction::NewCertificates(_) => {
+                nodes.iter().for_each(|n| self.rotate_certificate(*n))
             }
             // Not supported here: streams hide duplicated, reordered and corrupted packets,
             // computation takes no simulated time, and all nodes run one binary with one bundle.
-            FaultAction::Duplicate(..)
-            | FaultAction::Corrupt(..)
-            | FaultAction::CpuLimit(..)
-            | FaultAction::Reorder(..)
-            | FaultAction::MemoryLimit(..)
-            | FaultAction::Upgrade(..)
-            | FaultAction::DoubleStart(_)
-            | FaultAction::BrokenModel(_)
-            | FaultAction::ActorKill(..)
-            | FaultAction::ActorHang(..)
-            | FaultAction::Drain(_) => None,
+            _ => return None,
         }
+        (!nodes.is_empty()).then_some(nodes)
     }
 
-    /// Makes the next fsync fail on the target nodes.
-    fn fail_disks(
-        &mut self,
-        at: usize,
-        target: &Target,
-        restart: Option<Micros>,
-    ) -> Option<Vec<usize>> {
-        let nodes = self.running_targets(at, target)?;
-        for node in &nodes {
-            self.hosts[*node].disks.fail_sync();
-            self.faults.disk_restart.insert(*node, restart);
+    fn pause(&mut self, fault: usize, node: usize) {
+        let until = self.now + self.env.plan.faults[fault].lasts;
+        if self.hosts[node].paused.is_none() {
+            self.paused_at[node] = self.now;
         }
-        Some(nodes)
+        self.hosts[node].paused = self.hosts[node].paused.max(Some(until));
+        self.record(node, JournalEvent::Paused);
+        self.push(until, ScheduledEvent::Resume(node));
     }
 
-    fn pause(&mut self, at: usize, target: &Target) -> Option<Vec<usize>> {
-        let nodes = self.running_targets(at, target)?;
-        let until = self.now + self.env.plan.faults[at].lasts;
-        for &node in &nodes {
-            if self.hosts[node].paused.is_none() {
-                self.paused_at[node] = self.now;
-            }
-            let previous = self.hosts[node].paused;
-            self.hosts[node].paused = previous.max(Some(until));
-            self.record(node, JournalEvent::Paused);
-            self.push(until, ScheduledEvent::Resume(node));
-        }
-        Some(nodes)
-    }
-
-    /// Multiplies the client request rate by `factor`.
     fn burst(&self, factor: f64) -> Option<Vec<usize>> {
         let context = self.client_context.as_ref()?;
         context.burst.store((factor * 100.0) as u64, Ordering::Relaxed);
         Some(Vec::new())
     }
 
-    fn start_intrusions(&mut self, at: usize, target: &Target) -> Option<Vec<usize>> {
-        let nodes = self.running_targets(at, target)?;
-        self.push(self.now, ScheduledEvent::Attempt(at));
-        Some(nodes)
-    }
-
-    fn rotate_certificates(&mut self, at: usize, target: &Target) -> Option<Vec<usize>> {
-        let nodes = self.running_targets(at, target)?;
-        for &node in &nodes {
-            match self.hosts[node].rotate_certificate(&self.env) {
-                Ok(()) => {
-                    let applied = lock_observer(&self.env.observer).committed.last();
-                    self.record(node, JournalEvent::CertificateChanged { applied });
-                }
-                Err(error) => self.record_violation("X1", node, format!("a certificate: {error}")),
-            }
+    fn rotate_certificate(&self, node: usize) {
+        if let Err(error) = self.hosts[node].rotate_certificate(&self.env) {
+            return self.record_violation("X1", node, format!("a certificate: {error}"));
         }
-        Some(nodes)
+        let applied = lock(&self.env.observer).committed.last();
+        self.record(node, JournalEvent::CertificateChanged { applied });
     }
 
     /// Makes the next unauthenticated connection attempt, or sends the next corrupted log, while
     /// the fault is active.
     pub(super) fn next_attempt(&mut self, at: usize) {
-        if let Some(nodes) = self.faults.schedule.affected_nodes(at).map(<[usize]>::to_vec) {
+        if let Some(nodes) = self.faults.schedule.affected_nodes(at) {
             let damaged = matches!(self.env.plan.faults[at].action, FaultAction::BadInput);
             let interval =
                 if damaged { self.send_damaged(at) } else { self.attempt_intrusion(&nodes) };
             self.push(self.now + interval, ScheduledEvent::Attempt(at));
         }
+    }
+
+    /// Sends one corrupted log in the background. Returns the delay until the next one.
+    fn send_damaged(&self, at: usize) -> Micros {
+        let (plan, now) = (Arc::clone(&self.env.plan), self.now);
+        let (transport, observer) =
+            (Arc::clone(&self.clients.transport), Arc::clone(&self.env.observer));
+        self.clients.runtime.spawn(async move {
+            if let Some(event) =
+                damaged_logs::send(&transport, plan.node_names(), &plan, (at, now)).await
+            {
+                lock(&observer).record(None, event);
+            }
+        });
+        damaged_logs::SEND_INTERVAL
     }
 
     pub(super) fn resume(&mut self, at: usize) {
@@ -264,11 +229,7 @@ impl InProcessWorld {
 
     /// Starts the liveness phase: restores all links and heals the core nodes.
     pub(super) fn heal(&mut self) {
-        let plan = Arc::clone(&self.env.plan);
-        let core = match plan.core {
-            HealthyCore::All => (0..plan.nodes.len()).collect(),
-            HealthyCore::RandomMajority => healthy_core(&plan, |_| false),
-        };
+        let core = healthy_core(&self.env.plan, |_| false);
         let Ok(()) = self.end_faults(&core);
         lock(&self.env.net).reset_half_open();
         for &node in &core {
@@ -277,8 +238,7 @@ impl InProcessWorld {
                 *restart = Some(MILLI);
             }
             if !self.hosts[node].is_up() {
-                let incarnation = self.hosts[node].incarnation;
-                self.push(self.now + MILLI, ScheduledEvent::Restart(node, incarnation));
+                self.restart_after(node, MILLI);
             } else if self.hosts[node].paused.is_some() {
                 self.hosts[node].paused = Some(self.now);
                 self.resume(node);

@@ -3,10 +3,10 @@
 
 use super::actors::FaultPoints;
 use super::auth::AuthMode;
-use super::detection::DetectionDeps;
+use super::detection::{DetectionDeps, WallClock};
 use super::disks::Disks;
 use super::net::{SharedNetwork, TICK};
-use super::observer::{LogObserver, Observer, lock_observer};
+use super::observer::{LogObserver, Observer};
 use super::process::{NodeHandle, ProcessState, run_node};
 use super::stream::{SimConnector, SimListener};
 use crate::experiment::WorkloadKind;
@@ -18,7 +18,7 @@ use cluster::consensus::{ConsensusStorage, TimingProfile};
 use cluster::coordinator::{Clock, TokioClock};
 use cluster::member::{LocalNode, MemberDeps};
 use cluster::replication::{self, FindingQuery, FindingRank, ReplicatedFinding};
-use cluster::transport::{NoopHandler, Transport};
+use cluster::transport::{Connector, NoopHandler, Transport};
 use datapath::DataPath;
 use detection::bundle::Bundle;
 use detection::rules::RuleSet;
@@ -30,12 +30,8 @@ use std::time::Duration;
 use tokio::runtime::{Builder, Runtime};
 use tokio::time::{advance, sleep};
 
-/// A process's wall clock.
-type WallClock = Arc<dyn Fn() -> Timestamp + Send + Sync>;
-
 pub const CLUSTER: &str = "simulated";
 
-/// Random stream IDs.
 const DISK_STREAM: u64 = 110;
 const INCARNATION_STREAM: u64 = 111;
 
@@ -72,9 +68,13 @@ pub struct SharedEnv {
 }
 
 impl SharedEnv {
-    /// Returns whether the plan has an ingest workload.
     pub fn has_ingest(&self) -> bool {
         self.plan.has_workload(WorkloadKind::Ingest)
+    }
+
+    pub fn connector(&self, host: usize) -> Arc<dyn Connector> {
+        let (net, addresses) = (Arc::clone(&self.net), Arc::clone(&self.addresses));
+        Arc::new(SimConnector { net, host, addresses })
     }
 }
 
@@ -102,9 +102,6 @@ impl Host {
 
     /// Starts the process from the current disk contents. The first process of the first node
     /// bootstraps the cluster.
-    ///
-    /// # Errors
-    /// Fails if the node's files cannot be opened.
     pub fn boot(&mut self, env: &SharedEnv) -> Result<(), String> {
         self.incarnation += 1;
         self.disks.on_open();
@@ -123,7 +120,6 @@ impl Host {
         Ok(())
     }
 
-    /// Opens the Raft storage and the replicated finding store on this host's disks.
     fn open_storage(
         &self,
         env: &SharedEnv,
@@ -138,13 +134,8 @@ impl Host {
         let log_observer =
             LogObserver::new(Arc::clone(&env.observer), at, storage.applied(), disks);
         let storage = storage.with_observer(Arc::new(log_observer));
-        let findings = findings.backend();
-        let findings = replication::ReplicaStorage::with_backend(
-            findings,
-            max_latency.clone(),
-            CLUSTER,
-            fatal,
-        );
+        let (backend, latency) = (findings.backend(), max_latency.clone());
+        let findings = replication::ReplicaStorage::with_backend(backend, latency, CLUSTER, fatal);
         let findings = findings.map_err(|e| format!("file of threats: {e}"))?;
         let compare = Duration::from_micros(plan.tuning.compare_every);
         let all = Arc::clone(&env.observer);
@@ -152,7 +143,7 @@ impl Host {
             .with_retention(Duration::from_micros(plan.tuning.retention))
             .with_sync_interval(compare, compare * 2)
             .with_observer(Arc::new(move |id, last| {
-                lock_observer(&all).record(at, JournalEvent::Collected(id, last))
+                lock(&all).record(at, JournalEvent::Collected(id, last))
             }));
         Ok((storage, findings))
     }
@@ -165,12 +156,7 @@ impl Host {
         let (plan, at) = (&env.plan, self.index);
         let process = Arc::clone(&self.process);
         let (storage, findings) = self.open_storage(env)?;
-        let from = SimConnector {
-            net: Arc::clone(&env.net),
-            host: at,
-            addresses: Arc::clone(&env.addresses),
-        };
-        let transport = env.trust.transport(plan, at, Arc::new(from), seed);
+        let transport = env.trust.transport(plan, at, env.connector(at), seed);
         let transport = Arc::new(transport.map_err(|e| format!("its name: {e}"))?);
         let (net, offset) = (Arc::clone(&env.net), Arc::clone(&self.offset));
         let wall: WallClock = Arc::new(move || {
@@ -194,8 +180,8 @@ impl Host {
             is_voter: node.voter,
         };
         let bootstrap = at == 0 && self.incarnation == 1;
-        let others = plan.nodes.iter().map(|n| n.name.clone());
-        let seeds: Vec<String> = others.filter(|name| *name != local.name && !bootstrap).collect();
+        let mut seeds = plan.node_names();
+        seeds.retain(|name| *name != local.name && !bootstrap);
         let first =
             if self.incarnation > 1 { seeds.clone() } else { vec![plan.nodes[0].name.clone()] };
         let parts = MemberDeps {
@@ -254,7 +240,6 @@ impl Host {
         Some(act(&handle))
     }
 
-    /// Spawns a task on the process's runtime.
     pub fn spawn(&self, task: impl Future<Output = ()> + Send + 'static) {
         if let Some(runtime) = &self.runtime {
             runtime.spawn(task);
@@ -277,9 +262,6 @@ impl Host {
     }
 
     /// Rotates the node's certificate. The new one is used until the next restart.
-    ///
-    /// # Errors
-    /// Fails if no certificate can be issued.
     pub fn rotate_certificate(&self, env: &SharedEnv) -> Result<(), cluster::transport::Error> {
         if let AuthMode::Tls(pki) = &env.trust {
             let credentials = pki.issue(&env.plan, self.index)?;
@@ -312,9 +294,6 @@ impl Host {
     }
 
     /// Returns journal events for the verdicts stored on this node's disk.
-    ///
-    /// # Errors
-    /// Fails if the event store cannot be read.
     pub fn stored_verdicts(&self) -> store::Result<Vec<JournalEvent>> {
         ingest::stored_verdicts(&store::Store::with_backend(self.disks.events.backend())?)
     }
@@ -327,11 +306,9 @@ pub fn runtime(seed: u64) -> Result<Runtime, String> {
     builder.enable_time().start_paused(true);
     #[cfg(tokio_unstable)]
     builder.rng_seed(tokio::runtime::RngSeed::from_bytes(&seed.to_le_bytes()));
-    let built = builder.build();
-    built.map_err(|e| format!("no runtime: {e}"))
+    builder.build().map_err(|e| format!("no runtime: {e}"))
 }
 
-/// Returns the plan's Raft timeouts.
 fn profile(plan: &Plan) -> TimingProfile {
     let (heartbeat, election_min, election_max) = plan.tuning.consensus;
     let micros = Duration::from_micros;
@@ -352,21 +329,14 @@ pub struct ClientHost {
 }
 
 impl ClientHost {
-    /// Creates the client host.
-    ///
-    /// # Errors
-    /// Fails if its transport or runtime cannot be built.
     pub fn new(env: &SharedEnv) -> Result<Self, String> {
         let (at, seed) = (env.plan.nodes.len(), env.plan.draw(INCARNATION_STREAM, u64::MAX, 0));
-        let (net, addresses) = (Arc::clone(&env.net), Arc::clone(&env.addresses));
-        let from = SimConnector { net, host: at, addresses };
         lock(&env.net).power_on(at);
-        let transport = env.trust.transport(&env.plan, at, Arc::new(from), seed);
+        let transport = env.trust.transport(&env.plan, at, env.connector(at), seed);
         let transport = Arc::new(transport.map_err(|e| e.to_string())?);
         Ok(Self { runtime: runtime(seed)?, transport, stepped_to: 0 })
     }
 
-    /// Runs the clients up to simulation time `to`.
     pub fn step(&mut self, to: Micros, net: &SharedNetwork) {
         if to <= self.stepped_to {
             return;

@@ -3,18 +3,14 @@
 use super::InProcessWorld;
 use super::auth::AuthMode;
 use super::host::{CLUSTER, SharedEnv};
-use super::observer::lock_observer;
-use super::stream::SimConnector;
 use crate::intruders::{ATTEMPT_INTERVAL, IntruderConfig, Intruders, is_served};
 use crate::journal::JournalEvent;
 use crate::plan::Micros;
-use cluster::transport::{Connector, Error};
+use cluster::transport::Error;
+use domain::lock;
 use std::sync::Arc;
 
 /// Creates the unauthenticated peers. Returns `None` if the cluster runs without certificates.
-///
-/// # Errors
-/// Fails if a certificate cannot be issued.
 pub fn intruders(env: &SharedEnv) -> Result<Option<Intruders>, Error> {
     let AuthMode::Tls(pki) = &env.trust else { return Ok(None) };
     let config = IntruderConfig {
@@ -24,10 +20,7 @@ pub fn intruders(env: &SharedEnv) -> Result<Option<Intruders>, Error> {
         trusted_roots: &pki.trusted_roots,
         created: pki.created,
     };
-    let (net, addresses) = (Arc::clone(&env.net), Arc::clone(&env.addresses));
-    let from: Arc<dyn Connector> =
-        Arc::new(SimConnector { net, host: env.plan.nodes.len(), addresses });
-    Intruders::new(&config, &from, env.plan.seed).map(Some)
+    Intruders::new(&config, &env.connector(env.plan.nodes.len()), env.plan.seed).map(Some)
 }
 
 impl InProcessWorld {
@@ -39,7 +32,7 @@ impl InProcessWorld {
         let observer = Arc::clone(&self.env.observer);
         self.clients.runtime.spawn(async move {
             let served = is_served(transport, address).await;
-            lock_observer(&observer).record(node, JournalEvent::Intrusion { credential, served });
+            lock(&observer).record(node, JournalEvent::Intrusion { credential, served });
         });
         ATTEMPT_INTERVAL
     }

@@ -32,7 +32,6 @@ const WINDOW: usize = 256 << 10;
 const MIN_RTO: Micros = 200 * MILLI;
 const MAX_RTO: Micros = 5 * SECOND;
 
-/// Random stream IDs.
 const JITTER_STREAM: u64 = 101;
 const LOSS_STREAM: u64 = 102;
 
@@ -50,7 +49,6 @@ struct Pipe {
     /// Whether the stream was closed cleanly, and whether it was reset.
     closed: bool,
     reset: bool,
-    /// The reading side has been dropped.
     reader_dropped: bool,
     /// A middlebox has dropped the flow, so only a reset can pass.
     forgotten: bool,
@@ -59,7 +57,7 @@ struct Pipe {
 }
 
 /// A simulated TCP segment.
-#[derive(Clone, Debug)]
+#[derive(Debug, PartialEq, Eq, PartialOrd, Ord)]
 enum Segment {
     /// SYN.
     Open,
@@ -72,7 +70,8 @@ enum Segment {
     Reset,
 }
 
-#[derive(Debug)]
+/// Ordered by arrival time, and then by `order`, which is unique.
+#[derive(Debug, PartialEq, Eq, PartialOrd, Ord)]
 struct InFlight {
     at: Micros,
     order: u64,
@@ -81,30 +80,9 @@ struct InFlight {
     segment: Segment,
 }
 
-impl PartialEq for InFlight {
-    fn eq(&self, other: &Self) -> bool {
-        self.order == other.order
-    }
-}
-
-impl Eq for InFlight {}
-
-impl PartialOrd for InFlight {
-    fn partial_cmp(&self, other: &Self) -> Option<std::cmp::Ordering> {
-        Some(self.cmp(other))
-    }
-}
-
-impl Ord for InFlight {
-    fn cmp(&self, other: &Self) -> std::cmp::Ordering {
-        (self.at, self.order).cmp(&(other.at, other.order))
-    }
-}
-
 /// A host's listening socket and power state.
 #[derive(Debug, Default)]
 struct ListenSocket {
-    /// Whether a process is listening.
     listening: bool,
     powered: bool,
     /// Connections not yet accepted.
@@ -137,8 +115,7 @@ pub enum ConnectState {
 /// The simulated network.
 pub struct SimNetwork {
     plan: Arc<Plan>,
-    /// Number of hosts that are nodes. The client host follows them.
-    nodes: usize,
+    /// Number of hosts: the nodes, followed by the client host.
     hosts: usize,
     now: Micros,
     /// The simulation time span of the current host step, and its start on that host's clock.
@@ -169,14 +146,11 @@ pub struct SimNetwork {
 pub type SharedNetwork = Arc<Mutex<SimNetwork>>;
 
 impl SimNetwork {
-    /// Creates a network with the plan's nodes and one extra host for the clients.
     pub fn new(plan: Arc<Plan>) -> Self {
-        let nodes = plan.nodes.len();
-        let hosts = nodes + 1;
+        let hosts = plan.nodes.len() + 1;
         Self {
             trace: mix64(plan.seed),
             plan,
-            nodes,
             hosts,
             now: 0,
             current_step: None,
@@ -201,7 +175,6 @@ impl SimNetwork {
         self.current_step = Some((span, Instant::now()));
     }
 
-    /// Ends the current host step.
     pub fn end_step(&mut self) {
         self.current_step = None;
     }
@@ -227,12 +200,9 @@ impl SimNetwork {
 
     /// Samples the one-way latency of a segment, including jitter, faults and retransmissions.
     fn sample_latency(&mut self, from: usize, to: usize) -> Micros {
-        if from >= self.nodes || to >= self.nodes {
-            return TICK;
-        }
+        let Some(base) = self.plan.link(from, to) else { return TICK };
         let link = self.link(from, to);
         let (plan, fault) = (&self.plan, self.faults[link]);
-        let base = &plan.links[plan.nodes[from].region][plan.nodes[to].region];
         let sequence = self.sent[link];
         self.sent[link] += 1;
         let drawn = plan.draw(JITTER_STREAM, link as u64, sequence);

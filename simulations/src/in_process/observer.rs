@@ -2,7 +2,7 @@
 
 use super::actuators::Effects;
 use super::net::SharedNetwork;
-use crate::committed::CommittedState;
+use crate::committed::{CommittedState, hash_words};
 use crate::journal::{Journal, JournalEvent};
 use crate::plan::Plan;
 use cluster::consensus::{Promise, RaftObserver, RecoveredState};
@@ -11,7 +11,7 @@ use domain::codec;
 use domain::entropy::mix64;
 use domain::lock;
 use std::sync::atomic::{AtomicU64, Ordering};
-use std::sync::{Arc, Mutex, MutexGuard};
+use std::sync::{Arc, Mutex};
 use store::sim::SimDisk;
 
 /// The journal and the state needed to write it.
@@ -29,11 +29,6 @@ pub struct Observer {
     pub installed: Vec<usize>,
     /// Number of durability promises verified against the disks.
     pub promises: u64,
-}
-
-/// Locks the observer. No holder can leave it in an inconsistent state.
-pub fn lock_observer(observer: &Mutex<Observer>) -> MutexGuard<'_, Observer> {
-    lock(observer)
 }
 
 impl Observer {
@@ -56,7 +51,6 @@ impl Observer {
         self.started.map_or(0, |started| lock(&self.net).now().saturating_sub(started))
     }
 
-    /// Records an event at the current time.
     pub fn record(&mut self, subject: impl Into<Option<usize>>, event: JournalEvent) {
         let now = self.now();
         self.journal.record(now, subject, event);
@@ -69,22 +63,18 @@ impl Observer {
 
     fn record_entry(
         &mut self,
+        index: u64,
         requests: &[CommandRequest],
         replies: &[CommandReply],
-        index: u64,
         log: &ControlLog,
     ) {
-        let plan = Arc::clone(&self.plan);
-        let mut committed = std::mem::take(&mut self.committed);
-        let mut events = Vec::new();
         for (request, reply) in requests.iter().zip(replies) {
-            let index_of = |id| self.index_of(id);
-            let entry = (index, request, reply);
-            committed
-                .record_applied(entry, log, &plan.regions, index_of, |event| events.push(event));
+            let index_of = |id| self.ids.iter().position(|known| *known == Some(id));
+            let (entry, regions) = ((index, request, reply), &self.plan.regions);
+            for event in self.committed.record_applied(entry, log, regions, index_of) {
+                self.record(None, event);
+            }
         }
-        self.committed = committed;
-        events.into_iter().for_each(|event| self.record(None, event));
     }
 }
 
@@ -123,17 +113,11 @@ impl LogObserver {
         applied: u64,
         disks: [SimDisk; 2],
     ) -> Self {
-        let chain = Mutex::new(lock_observer(&observer).committed.chain_at(applied));
+        let chain = Mutex::new(lock(&observer).committed.chain_at(applied));
         let (promised, inspected) = (AtomicU64::new(0), Mutex::default());
         Self { observer, node, chain, disks, promised, inspected }
     }
 
-    fn chain(&self) -> MutexGuard<'_, u64> {
-        lock(&self.chain)
-    }
-}
-
-impl LogObserver {
     /// Checks R4: the promised state would survive an immediate power cut.
     fn is_durable(&self, promise: Promise) -> bool {
         let number = self.promised.fetch_add(1, Ordering::Relaxed);
@@ -150,7 +134,7 @@ impl LogObserver {
             *inspected =
                 DiskSnapshot { changes, durable: RecoveredState::from_backends(copies).ok() };
         }
-        lock_observer(&self.observer).promises += 1;
+        lock(&self.observer).promises += 1;
         inspected.durable.is_some_and(|durable| durable.honors(promise))
     }
 }
@@ -163,14 +147,10 @@ impl RaftObserver for LogObserver {
         replies: &[CommandReply],
         log: &ControlLog,
     ) {
-        let mut chain = self.chain();
+        let mut chain = lock(&self.chain);
         for request in requests {
             // Encoding cannot fail, because the request was already sent over the network.
-            for part in codec::encode(0, request).unwrap_or_default().chunks(8) {
-                let mut word = [0; 8];
-                word[..part.len()].copy_from_slice(part);
-                *chain = mix64(*chain ^ u64::from_le_bytes(word));
-            }
+            *chain = hash_words(*chain, &codec::encode(0, request).unwrap_or_default());
         }
         *chain = mix64(*chain ^ index);
         if index == 0 {
@@ -180,17 +160,17 @@ impl RaftObserver for LogObserver {
         }
         // An entry must be durable before it is applied, regardless of its term.
         self.on_promise(Promise::Log { term: u64::MAX, index });
-        let mut observer = lock_observer(&self.observer);
+        let mut observer = lock(&self.observer);
         observer.record(self.node, JournalEvent::Applied { index, chain: *chain });
         if observer.committed.is_first(index, *chain) {
-            observer.record_entry(requests, replies, index, log);
+            observer.record_entry(index, requests, replies, log);
         }
     }
 
     fn on_snapshot_installed(&self, index: u64, _: &ControlLog) {
-        let mut observer = lock_observer(&self.observer);
+        let mut observer = lock(&self.observer);
         let chain = observer.committed.chain_at(index);
-        *self.chain() = chain;
+        *lock(&self.chain) = chain;
         observer.record(self.node, JournalEvent::Installed { index, chain });
         observer.record(self.node, JournalEvent::Sometimes("snapshot-installed"));
         observer.installed.push(self.node);
@@ -199,7 +179,7 @@ impl RaftObserver for LogObserver {
     fn on_promise(&self, promise: Promise) {
         if !self.is_durable(promise) {
             let message = format!("what was promised would be lost in a power cut: {promise:?}");
-            lock_observer(&self.observer)
+            lock(&self.observer)
                 .record(self.node, JournalEvent::Broken { invariant: "R4", message });
         }
     }

@@ -25,7 +25,6 @@ pub fn capture() {
     drop(take());
 }
 
-/// Returns and clears the recorded panics.
 pub fn take() -> Vec<String> {
     PANICS.take()
 }

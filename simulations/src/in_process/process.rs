@@ -13,7 +13,6 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
-/// Time for which a new node tries to obtain an ID.
 const JOIN_TIMEOUT: Duration = Duration::from_secs(60);
 
 /// The harness's handle to a running cluster member.
@@ -33,13 +32,11 @@ pub struct NodeHandle {
 #[derive(Default)]
 pub struct ProcessState {
     pub handle: Mutex<Option<NodeHandle>>,
-    /// The node ID, once assigned.
     pub id: Mutex<Option<u64>>,
     /// Set when the disk or the detection pipeline has failed and the process must exit.
     pub fatal: AtomicBool,
     /// The disk error or startup error.
     pub error: Mutex<Option<String>>,
-    /// The error that stopped the detection pipeline.
     pub detection_error: Mutex<Option<String>>,
 }
 
@@ -48,8 +45,7 @@ impl ProcessState {
     pub fn fatal(state: &Arc<Self>) -> FatalHandler {
         let state = Arc::clone(state);
         FatalHandler::new(move |error| {
-            let mut failed = lock(&state.error);
-            failed.get_or_insert_with(|| error.to_string());
+            lock(&state.error).get_or_insert_with(|| error.to_string());
             state.fatal.store(true, Ordering::Relaxed);
         })
     }
@@ -73,7 +69,7 @@ pub async fn run_node(
     let id = match local.id {
         0 if bootstrap => Ok(1),
         0 => member::reserve_node_id(&transport, &peers, &local.address, JOIN_TIMEOUT).await,
-        peers => Ok(peers),
+        id => Ok(id),
     };
     let started = match id {
         Ok(id) => {
@@ -86,8 +82,7 @@ pub async fn run_node(
     let member = match started {
         Ok(member) => Arc::new(member),
         Err(error) => {
-            let mut failed = lock(&state.error);
-            *failed = Some(error.to_string());
+            *lock(&state.error) = Some(error.to_string());
             return;
         }
     };

@@ -4,9 +4,9 @@
 
 use super::actuators::PLAYBOOK;
 use super::clients::ClientContext;
-use super::observer::lock_observer;
 use crate::journal::{JournalEvent, PlaybookAction, PlaybookEvent};
 use cluster::rpc;
+use domain::lock;
 use respond::ResponseService;
 use respond::message::{
     AnswerKind, AnswerRequest, PlaybookRequest, PlaybookResponse, RunDetail, StartRunRequest,
@@ -16,11 +16,9 @@ use std::sync::Arc;
 use std::time::Duration;
 use tokio::time::sleep;
 
-/// Random stream ID.
 const DECISION_STREAM: u64 = 131;
 
 const POLL_INTERVAL: Duration = Duration::from_millis(400);
-
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// A client that starts playbook runs and answers their questions.
@@ -38,12 +36,8 @@ impl Responder {
     pub async fn drive(mut self) {
         let id = self.run.to_string();
         let values = BTreeMap::from([("__number__".into(), id.clone())]);
-        let start = StartRunRequest {
-            id: Some(id),
-            playbook: PLAYBOOK.into(),
-            values,
-            ..StartRunRequest::default()
-        };
+        let (id, playbook) = (Some(id), PLAYBOOK.into());
+        let start = StartRunRequest { id, playbook, values, ..StartRunRequest::default() };
         let start = PlaybookRequest::Start(start, String::new());
         while !matches!(self.call(&start).await, Some(PlaybookResponse::Started(_))) {
             sleep(POLL_INTERVAL).await;
@@ -74,7 +68,7 @@ impl Responder {
         let answer = if question.answers.contains(&AnswerKind::Again) {
             let is_block = run.steps.iter().any(|s| s.name == "block" && s.status == "unknown");
             let action = if is_block { PlaybookAction::Block } else { PlaybookAction::Ticket };
-            let mut seen = lock_observer(&self.context.observer);
+            let mut seen = lock(&self.context.observer);
             seen.record(None, JournalEvent::Sometimes("outcome-unknown"));
             if seen.effects.active.contains(&(self.run, action)) {
                 AnswerKind::Done
@@ -127,14 +121,8 @@ impl Responder {
         self.requests += 1;
         let nodes = &self.context.plan.nodes;
         let address = &nodes[self.requests % nodes.len()].name;
-        match rpc::call::<ResponseService>(
-            &self.context.transport,
-            address,
-            request,
-            REQUEST_TIMEOUT,
-        )
-        .await
-        {
+        let transport = &self.context.transport;
+        match rpc::call::<ResponseService>(transport, address, request, REQUEST_TIMEOUT).await {
             Ok(response) => Some(response),
             Err(rpc::Error::Transport(_)) => None,
             Err(error) => Some(PlaybookResponse::Failed(error.to_string())),
@@ -146,6 +134,6 @@ impl Responder {
     }
 
     fn record(&self, event: PlaybookEvent) {
-        lock_observer(&self.context.observer).record(None, JournalEvent::Response(self.run, event));
+        lock(&self.context.observer).record(None, JournalEvent::Response(self.run, event));
     }
 }

@@ -1,21 +1,23 @@
 //! Forms the cluster as in production: the first node bootstraps it, and the others request IDs and
 //! join.
 
-use super::observer::lock_observer;
 use super::{InProcessWorld, ScheduledEvent, actuators};
 use crate::experiment::WorkloadKind;
 use crate::journal::GroundTruth;
+use crate::operations::prepare_bundles;
 use crate::plan::{MILLI, Micros, SECOND};
 use crate::world::{START_TIME, finding_record};
 use cluster::control::{self, ControlRequest, ControlResponse};
-use coordination::control_log::Command;
+use coordination::control_log::{Client, Command, CommandRequest};
 use coordination::findings::{ReplicatedFinding, SourceCount};
 use coordination::spread::WORKLOADS;
 use domain::lock;
 use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
-/// Timeout of each setup step.
+const HARNESS_CLIENT: Client = Client { opened: 0, nonce: 1 };
+
 const SETUP_TIMEOUT: Micros = 120 * SECOND;
 
 const COMMIT_TIMEOUT: Duration = Duration::from_secs(10);
@@ -24,7 +26,6 @@ const COMMIT_TIMEOUT: Duration = Duration::from_secs(10);
 const MAX_FINDINGS: u32 = 256;
 
 impl InProcessWorld {
-    /// Bootstraps the cluster and waits until it is fully formed.
     pub(super) fn set_up(&mut self) -> Result<(), String> {
         self.boot(0);
         self.wait_until("the first node founds a cluster", |world| world.active_workloads() > 0)?;
@@ -45,7 +46,7 @@ impl InProcessWorld {
         let findings = self.seed_findings();
         let settled = self.now + SECOND;
         self.wait_until("threats are told", |world| world.now >= settled)?;
-        lock_observer(&self.env.observer).started = Some(lock(&self.env.net).now());
+        lock(&self.env.observer).started = Some(lock(&self.env.net).now());
         self.now = 0;
         self.due.clear();
         self.schedule_faults();
@@ -83,7 +84,7 @@ impl InProcessWorld {
     /// owner.
     fn is_formed(&self) -> bool {
         let plan = &self.env.plan;
-        let voters = plan.nodes.iter().filter(|n| n.voter).count().max(1);
+        let voters = plan.voters().len().max(1);
         let is_ready = |host: &super::Host| {
             let status = host.with_node(|handle| (handle.status)()).flatten();
             status.is_some_and(|status| {
@@ -98,39 +99,28 @@ impl InProcessWorld {
     /// Registers three bundles that are ready on all nodes, matching the initial state of
     /// [`crate::world`].
     fn register_bundles(&mut self) -> Result<(), String> {
-        let evidence = || domain::Text::from("a trial");
-        for bundle in 1..=3u8 {
-            let version = u64::from(bundle);
-            let mut all = vec![
-                Command::RegisterBundle { hash: [bundle; 32], evidence: evidence() },
-                Command::ShadowBundle { version, evidence: evidence() },
-            ];
-            let ids: Vec<u64> = self.hosts.iter().filter_map(|host| host.id).collect();
-            let ready = |node| Command::ReadyBundle { version, node, evidence: evidence() };
-            all.extend(ids.into_iter().map(ready));
-            for command in all {
-                self.propose(command);
-            }
-        }
+        let ids: Vec<u64> = self.hosts.iter().filter_map(|host| host.id).collect();
+        prepare_bundles(&ids).into_iter().for_each(|command| self.propose(command));
         let (transport, first) =
             (Arc::clone(&self.clients.transport), vec![self.env.plan.nodes[0].name.clone()]);
-        let done = Arc::new(std::sync::atomic::AtomicBool::new(false));
+        let done = Arc::new(AtomicBool::new(false));
         let flag = Arc::clone(&done);
         self.clients.runtime.spawn(async move {
             let request = ControlRequest::Flags { linearizable: true };
             let response = control::call_leader(&transport, &first, &request, COMMIT_TIMEOUT).await;
             let ok = matches!(response, Ok(ControlResponse::Flags(..)));
-            flag.store(ok, std::sync::atomic::Ordering::Relaxed);
+            flag.store(ok, Ordering::Relaxed);
         });
-        let relaxed = std::sync::atomic::Ordering::Relaxed;
-        self.wait_until("bundles are known", |_| done.load(relaxed))
+        self.wait_until("bundles are known", |_| done.load(Ordering::Relaxed))
     }
 
     /// Proposes a command in the background.
     pub(super) fn propose(&mut self, command: Command) {
-        let request = ControlRequest::Propose(Box::new(self.request(command)));
+        self.requests += 1;
+        let request = CommandRequest { client: HARNESS_CLIENT, sequence: self.requests, command };
+        let request = ControlRequest::Propose(Box::new(request));
         let transport = Arc::clone(&self.clients.transport);
-        let all: Vec<String> = self.env.plan.nodes.iter().map(|n| n.name.clone()).collect();
+        let all: Vec<String> = self.env.plan.node_names();
         self.clients.runtime.spawn(async move {
             // The log shows whether the command was committed.
             let _ = control::call_leader(&transport, &all, &request, COMMIT_TIMEOUT).await;

@@ -1,7 +1,6 @@
 //! The simulation loop: delivers segments, steps hosts, and starts and ends faults.
 
 use super::net::{MAX_LAG, StepSet, TICK};
-use super::observer::lock_observer;
 use super::{InProcessWorld, RESTART_DELAY};
 use crate::journal::JournalEvent;
 use crate::plan::Micros;
@@ -9,10 +8,9 @@ use domain::lock;
 use std::sync::atomic::Ordering;
 
 impl InProcessWorld {
-    /// Advances the simulation by one tick.
     pub(super) fn tick(&mut self) {
         self.now += TICK;
-        let started = lock_observer(&self.env.observer).started.unwrap_or_default();
+        let started = lock(&self.env.observer).started.unwrap_or_default();
         self.step_hosts(started + self.now);
         for at in 0..self.hosts.len() {
             let process = &self.hosts[at].process;
@@ -38,13 +36,9 @@ impl InProcessWorld {
                 self.replace_corrupted_disk(at);
             }
         }
-        while let Some((&(at, order), _)) = self.due.first_key_value() {
-            if at > self.now {
-                break;
-            }
-            if let Some(due) = self.due.remove(&(at, order)) {
-                self.handle(due);
-            }
+        while let Some(next) = self.due.first_entry().filter(|next| next.key().0 <= self.now) {
+            let due = next.remove();
+            self.handle(due);
         }
     }
 

@@ -73,9 +73,7 @@ impl Connector for SimConnector {
             poll_fn(|cx| match lock(&self.net).poll_connect(out, cx.waker()) {
                 ConnectState::Pending => Poll::Pending,
                 ConnectState::Open => Poll::Ready(Ok(())),
-                ConnectState::Refused => {
-                    Poll::Ready(Err(Error::from(ErrorKind::ConnectionRefused)))
-                }
+                ConnectState::Refused => Poll::Ready(Err(ErrorKind::ConnectionRefused)),
             })
             .await?;
             Ok(Box::new(stream) as BoxStream)
@@ -92,12 +90,8 @@ pub struct SimListener {
 impl Listener for SimListener {
     fn accept(&mut self) -> BoxFuture<'_, Result<BoxStream>> {
         Box::pin(async move {
-            let poll_accept =
-                |cx: &mut Context<'_>| match lock(&self.net).accept(self.host, cx.waker()) {
-                    Some(out) => Poll::Ready(out),
-                    None => Poll::Pending,
-                };
-            let out = poll_fn(poll_accept).await;
+            let accept = |cx: &mut Context<'_>| lock(&self.net).accept(self.host, cx.waker());
+            let out = poll_fn(|cx| accept(cx).map_or(Poll::Pending, Poll::Ready)).await;
             Ok(Box::new(SimStream { net: Arc::clone(&self.net), out }) as BoxStream)
         })
     }

@@ -7,7 +7,6 @@ use crate::journal::PlaybookEvent::{Applied, Approves};
 pub(super) const INVARIANT: Invariant = Invariant {
     id: "P1",
     description: "no action of a playbook happens twice, or without its approval",
-    source: "docs/respond.md",
     bound: None,
     check,
 };

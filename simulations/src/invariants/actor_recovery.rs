@@ -8,7 +8,6 @@ use std::time::Duration;
 pub(super) const INVARIANT: Invariant = Invariant {
     id: "T1",
     description: "an actor that failed is up again soon, and the tree is the declared one",
-    source: "chaos T1; design 6",
     bound: Some(Duration::from_secs(10)),
     check,
 };

@@ -6,23 +6,18 @@ use crate::journal::JournalEvent;
 pub(super) const INVARIANT: Invariant = Invariant {
     id: "A1",
     description: "nobody without a good certificate of the cluster is answered",
-    source: "chaos A1; design 6, fabric",
     bound: None,
     check,
 };
 
 fn check(case: &CheckContext<'_>) -> CheckResult {
-    let mut attempts = 0;
-    for (pos, entry) in case.entries() {
-        if let JournalEvent::Intrusion { credential, served } = &entry.event {
-            if *served {
-                let message = format!("a stranger was let in with {credential}");
-                return CheckResult::broken(entry.at, message, [pos]);
-            }
-            attempts += 1;
+    case.check_entries(|entry| match entry.event {
+        JournalEvent::Intrusion { credential, served: true } => {
+            Some(Err(format!("a stranger was let in with {credential}")))
         }
-    }
-    CheckResult::Held(attempts)
+        JournalEvent::Intrusion { served: false, .. } => Some(Ok(())),
+        _ => None,
+    })
 }
 
 #[cfg(test)]

@@ -2,7 +2,7 @@
 //! nodes' state. TigerBeetle's simulator calls this liveness mode.
 
 use super::{CheckContext, CheckResult, Invariant, one_owner};
-use crate::journal::{JournalEvent, Operation, OperationResult};
+use crate::journal::{JournalEvent, Operation};
 use crate::plan::{Micros, SECOND};
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -10,7 +10,6 @@ use std::time::Duration;
 pub(super) const INVARIANT: Invariant = Invariant {
     id: "X2",
     description: "with a healthy core every kind of operation succeeds again",
-    source: "chaos X2",
     bound: Some(Duration::from_secs(15)),
     check,
 };
@@ -49,8 +48,7 @@ fn check(case: &CheckContext<'_>) -> CheckResult {
                 }
             }
             JournalEvent::Completed { op, result } => {
-                let completed =
-                    !matches!(result, OperationResult::Failed | OperationResult::Unknown);
+                let completed = !result.is_failed_or_unknown();
                 if let Some(kind) = open.remove(op).filter(|_| completed && entry.at > healed) {
                     *succeeded.entry(kind).or_default() += 1;
                 }
@@ -71,6 +69,7 @@ fn check(case: &CheckContext<'_>) -> CheckResult {
 mod tests {
     use super::super::test_bench::JournalBuilder;
     use super::*;
+    use crate::journal::OperationResult;
 
     #[test]
     fn detects_unavailable_cluster() {

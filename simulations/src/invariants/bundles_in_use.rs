@@ -13,7 +13,6 @@ use std::collections::BTreeMap;
 pub(super) const INVARIANT: Invariant = Invariant {
     id: "R5",
     description: "verdicts come from the bundle in use, or the one before for a lease at most",
-    source: "chaos R5, R6; design 8",
     bound: None,
     check,
 };

@@ -8,7 +8,6 @@ use std::time::Duration;
 pub(super) const INVARIANT: Invariant = Invariant {
     id: "A2",
     description: "a node whose certificate was changed applies what is agreed on later",
-    source: "chaos A2; design 6, fabric",
     bound: Some(Duration::from_secs(10)),
     check,
 };

@@ -8,17 +8,12 @@ use std::time::Duration;
 pub(super) const INVARIANT: Invariant = Invariant {
     id: "C3",
     description: "nodes that can talk know the same threats",
-    source: "chaos C1, C3; design 7, anti-entropy",
     bound: Some(Duration::from_secs(10)),
     check,
 };
 
 fn check(case: &CheckContext<'_>) -> CheckResult {
-    if case.plan.links.iter().flatten().any(|link| link.loss > 0.0) {
-        // With permanent packet loss, the last updates may still be in flight.
-        return CheckResult::Held(0);
-    }
-    if !case.must_converge() {
+    if case.is_lossy() || !case.must_converge() {
         return CheckResult::Held(0);
     }
     // A node that returns late may bring updates that have no time to spread.

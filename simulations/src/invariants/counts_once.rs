@@ -9,7 +9,6 @@ use std::time::Duration;
 pub(super) const INVARIANT: Invariant = Invariant {
     id: "C5",
     description: "threats count no event twice, and each that was acknowledged",
-    source: "design 4, counts; chaos C2",
     bound: Some(Duration::from_secs(10)),
     check,
 };

@@ -7,7 +7,6 @@ use std::time::Duration;
 pub(super) const INVARIANT: Invariant = Invariant {
     id: "D2",
     description: "the voters decide again soon after they are back",
-    source: "chaos D2; design 5, fallback",
     bound: Some(Duration::from_secs(10)),
     check,
 };
@@ -15,20 +14,17 @@ pub(super) const INVARIANT: Invariant = Invariant {
 fn check(case: &CheckContext<'_>) -> CheckResult {
     let Some(healed) = case.healed_at() else { return CheckResult::Held(0) };
     let settled = case.settled_nodes();
-    let mut checked = 0;
-    for (pos, entry) in case.entries() {
-        let JournalEvent::Verdict(verdict) = entry.event else { continue };
-        let is_settled = entry.subject.is_some_and(|node| settled.contains(&node));
-        if !is_settled || verdict.dispatched < healed + case.bound {
-            continue;
-        }
-        checked += 1;
-        if verdict.by == Decider::Rules {
-            let message = "the rules decide alone although nothing is broken any more";
-            return CheckResult::broken(entry.at, message, [pos]);
-        }
-    }
-    CheckResult::Held(checked)
+    case.check_entries(|entry| {
+        let JournalEvent::Verdict(verdict) = entry.event else { return None };
+        let has_recovered =
+            settled.contains(&entry.subject?) && verdict.dispatched >= healed + case.bound;
+        has_recovered.then(|| match verdict.by {
+            Decider::Ml => Ok(()),
+            Decider::Rules => {
+                Err("the rules decide alone although nothing is broken any more".into())
+            }
+        })
+    })
 }
 
 #[cfg(test)]

@@ -7,7 +7,6 @@ use crate::journal::JournalEvent;
 pub(super) const INVARIANT: Invariant = Invariant {
     id: "R4",
     description: "nothing is answered or applied that a power cut would take back",
-    source: "chaos R4; Raft, figure 2",
     bound: None,
     check,
 };

@@ -5,37 +5,22 @@ use crate::journal::{JournalEvent, Operation, OperationResult};
 use crate::plan::Micros;
 use coordination::clock::Stamp;
 use domain::FindingId;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::time::Duration;
 
 pub(super) const INVARIANT: Invariant = Invariant {
     id: "C4",
     description: "no acknowledged word of an analyst is lost",
-    source: "chaos C3; design 7, threat state",
     bound: Some(Duration::from_secs(10)),
     check,
 };
 
-/// The latest triage stamp that was garbage-collected, by finding.
-#[derive(Default)]
-struct Collected(BTreeMap<FindingId, Stamp>);
-
-impl Collected {
-    fn record(&mut self, finding: FindingId, stamp: Stamp) {
-        let last = self.0.entry(finding).or_insert(stamp);
-        *last = (*last).max(stamp);
-    }
-
-    fn covers(&self, finding: FindingId, stamp: Stamp) -> bool {
-        self.0.get(&finding).is_some_and(|last| *last >= stamp)
-    }
-}
-
 fn check(case: &CheckContext<'_>) -> CheckResult {
     let settled = case.settled_nodes();
     let (mut requests, mut disk_lost_at) = (BTreeMap::new(), BTreeMap::<u32, Micros>::new());
-    let mut removed = Collected::default();
-    let mut final_stamps: BTreeMap<u32, BTreeMap<_, _>> = BTreeMap::new();
+    // The latest triage stamp that was garbage-collected, by finding.
+    let mut collected: BTreeMap<FindingId, Stamp> = BTreeMap::new();
+    let mut final_stamps = BTreeMap::new();
     let mut updates: Vec<(Micros, usize, _, _, usize)> = Vec::new();
     for (at, entry) in case.entries() {
         match &entry.event {
@@ -59,37 +44,30 @@ fn check(case: &CheckContext<'_>) -> CheckResult {
                 disk_lost_at.extend(entry.subject.map(|subject| (subject, entry.at)));
             }
             JournalEvent::LatestTriage { finding, stamp } => {
-                if let Some(subject) = entry.subject {
-                    final_stamps.entry(subject).or_default().insert(*finding, *stamp);
-                }
+                final_stamps.insert((entry.subject, *finding), *stamp);
             }
-            JournalEvent::Collected(finding, stamp) => removed.record(*finding, *stamp),
+            JournalEvent::Collected(finding, stamp) => {
+                let last = collected.entry(*finding).or_insert(*stamp);
+                *last = (*last).max(*stamp);
+            }
             _ => {}
         }
     }
-    // With permanent packet loss, the last updates may still be in flight.
-    let is_lossy = case.plan.links.iter().flatten().any(|link| link.loss > 0.0);
-    let cutoff = if is_lossy { case.plan.end().saturating_sub(case.bound) } else { Micros::MAX };
-    let empty = BTreeMap::new();
-    let nodes: BTreeSet<u32> = settled.iter().copied().collect();
+    let cutoff =
+        if case.is_lossy() { case.plan.end().saturating_sub(case.bound) } else { Micros::MAX };
     for (when, at, finding, stamp, node) in &updates {
         let writer = *node as u32;
         let gone = disk_lost_at.get(&writer).is_some_and(|lost| lost >= when);
-        if gone || !nodes.contains(&writer) {
+        if gone || !settled.contains(&writer) {
             // The writer may have held the only copy.
             continue;
         }
         let spreads = case.must_converge() && *when <= cutoff;
-        for node in nodes.iter().filter(|node| spreads || **node == writer) {
-            let latest = final_stamps.get(node).unwrap_or(&empty).get(finding);
-            let ok = match latest {
-                // A returning node may reintroduce a collected finding without its later triage
-                // updates.
-                Some(latest) => latest >= stamp || removed.covers(*finding, *stamp),
-                // A closed finding is collected together with its earlier updates.
-                None => removed.covers(*finding, *stamp),
-            };
-            if !ok {
+        for node in settled.iter().filter(|node| spreads || **node == writer) {
+            // A closed finding is collected together with its updates, and a returning node may
+            // reintroduce it without the later ones.
+            let latest = final_stamps.get(&(Some(*node), *finding)).max(collected.get(finding));
+            if latest < Some(stamp) {
                 let message = format!("node {node} lacks what was said of threat {finding}");
                 return CheckResult::broken(case.plan.end(), message, [*at]);
             }

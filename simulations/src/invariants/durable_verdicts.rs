@@ -8,7 +8,6 @@ use std::collections::BTreeMap;
 pub(super) const INVARIANT: Invariant = Invariant {
     id: "E4",
     description: "every acknowledged event has its verdict on a disk, once",
-    source: "chaos E1, E2; design 4, durability",
     bound: None,
     check,
 };
@@ -18,7 +17,6 @@ fn check(case: &CheckContext<'_>) -> CheckResult {
     let mut acknowledged: BTreeMap<u32, (u64, usize)> = BTreeMap::new();
     // By source and workload.
     let mut stored: BTreeMap<(u32, u32), Vec<Range>> = BTreeMap::new();
-    let mut lost_disks = 0;
     for (at, entry) in case.entries() {
         match &entry.event {
             JournalEvent::Invoked { op, operation: Operation::Ingest { source, end, .. } } => {
@@ -29,7 +27,6 @@ fn check(case: &CheckContext<'_>) -> CheckResult {
                     acknowledged.insert(*source, (*end, at));
                 }
             }
-            JournalEvent::DiskReplaced => lost_disks += 1,
             JournalEvent::StoredVerdicts { workload, source, start, end, events } => {
                 let range = Range { start: *start, end: *end, events: *events, at };
                 stored.entry((*source, *workload)).or_default().push(range);
@@ -50,10 +47,7 @@ fn check(case: &CheckContext<'_>) -> CheckResult {
             }
         }
     }
-    // Two lost disks, or one in a single-node region, may have held the only copies.
-    let alone = (0..case.plan.regions.len())
-        .any(|region| case.plan.nodes.iter().filter(|n| n.region == region).count() < 2);
-    let may_lack = lost_disks > usize::from(!alone);
+    let may_lack = case.may_have_lost_verdicts();
     let mut checked = 0;
     for (source, (end, at)) in acknowledged {
         let bounds =

@@ -10,7 +10,6 @@ use std::collections::BTreeMap;
 pub(super) const INVARIANT: Invariant = Invariant {
     id: "O1",
     description: "effects of a workload begin, and are let through, in the order of epochs",
-    source: "chaos O1; design 7, leases and fencing",
     bound: None,
     check,
 };

@@ -7,7 +7,6 @@ use std::collections::BTreeMap;
 pub(super) const INVARIANT: Invariant = Invariant {
     id: "E3",
     description: "the events of a source are judged in its order",
-    source: "chaos E3; design 4",
     bound: None,
     check,
 };

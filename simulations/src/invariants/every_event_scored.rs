@@ -7,7 +7,6 @@ use std::collections::BTreeMap;
 pub(super) const INVARIANT: Invariant = Invariant {
     id: "E1",
     description: "every acknowledged event has a verdict, and none is lost",
-    source: "chaos E1; design 4",
     bound: None,
     check,
 };
@@ -17,7 +16,7 @@ fn check(case: &CheckContext<'_>) -> CheckResult {
     let mut requests = BTreeMap::new();
     let mut acknowledged: BTreeMap<(u32, u32), (u64, usize)> = BTreeMap::new();
     let mut ledger: BTreeMap<(u32, u32), u64> = BTreeMap::new();
-    let (mut lost_disks, mut checked) = (0, 0);
+    let mut checked = 0;
     for (pos, entry) in case.entries() {
         match &entry.event {
             JournalEvent::Verdict(verdict) => {
@@ -37,7 +36,6 @@ fn check(case: &CheckContext<'_>) -> CheckResult {
                     checked += 1;
                 }
             }
-            JournalEvent::DiskReplaced => lost_disks += 1,
             JournalEvent::Ledger { workload, source, end } => {
                 let ledger_end = ledger.entry((*workload, *source)).or_default();
                 *ledger_end = (*ledger_end).max(*end);
@@ -45,10 +43,7 @@ fn check(case: &CheckContext<'_>) -> CheckResult {
             _ => {}
         }
     }
-    // Two lost disks, or one in a single-node region, may have held the only copies.
-    let alone = (0..case.plan.regions.len())
-        .any(|region| case.plan.nodes.iter().filter(|n| n.region == region).count() < 2);
-    if lost_disks > usize::from(!alone) {
+    if case.may_have_lost_verdicts() {
         return CheckResult::Held(checked);
     }
     for ((workload, source), (offset, pos)) in acknowledged {

@@ -8,7 +8,6 @@ use std::time::Duration;
 pub(super) const INVARIANT: Invariant = Invariant {
     id: "R7",
     description: "models that take everything for an attack are soon taken back",
-    source: "chaos B, models; design 8",
     bound: Some(Duration::from_secs(30)),
     check,
 };

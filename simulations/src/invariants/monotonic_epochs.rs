@@ -6,7 +6,6 @@ use crate::journal::JournalEvent;
 pub(super) const INVARIANT: Invariant = Invariant {
     id: "R6",
     description: "each change of owners and each activation has an epoch of its own, and they grow",
-    source: "chaos R5, O1; design 7, control log",
     bound: None,
     check,
 };

@@ -6,7 +6,6 @@ use crate::journal::JournalEvent;
 pub(super) const INVARIANT: Invariant = Invariant {
     id: "X1",
     description: "no panic, no storm, nothing that a node cannot read again",
-    source: "chaos X1, X3",
     bound: None,
     check,
 };

@@ -8,7 +8,6 @@ use std::time::Duration;
 pub(super) const INVARIANT: Invariant = Invariant {
     id: "R2",
     description: "no acknowledged command is lost",
-    source: "chaos R2; features, durability",
     bound: Some(Duration::from_secs(10)),
     check,
 };

@@ -7,23 +7,16 @@ use crate::journal::JournalEvent;
 pub(super) const INVARIANT: Invariant = Invariant {
     id: "C6",
     description: "no threat is removed that others lack, and none comes back as it was",
-    source: "chaos C3; design 7, threat state",
     bound: None,
     check,
 };
 
 fn check(case: &CheckContext<'_>) -> CheckResult {
-    let mut collected = 0;
-    for (pos, entry) in case.entries() {
-        match &entry.event {
-            JournalEvent::Broken { invariant: "C6", message } => {
-                return CheckResult::broken(entry.at, message.clone(), [pos]);
-            }
-            JournalEvent::Sometimes("closed-threat-collected") => collected += 1,
-            _ => {}
-        }
-    }
-    CheckResult::Held(collected)
+    case.check_entries(|entry| match &entry.event {
+        JournalEvent::Broken { invariant: "C6", message } => Some(Err(message.clone())),
+        JournalEvent::Sometimes("closed-threat-collected") => Some(Ok(())),
+        _ => None,
+    })
 }
 
 #[cfg(test)]

@@ -12,7 +12,6 @@ use std::collections::BTreeMap;
 pub(super) const INVARIANT: Invariant = Invariant {
     id: "R3",
     description: "one leader a term, one history on all nodes, one state at one index",
-    source: "chaos R3; Raft, figure 3",
     bound: None,
     check,
 };

@@ -9,7 +9,6 @@ use std::time::Duration;
 pub(super) const INVARIANT: Invariant = Invariant {
     id: "O2",
     description: "every workload has one owner that may act, soon after the links are mended",
-    source: "chaos O2; design 7, regions",
     bound: Some(Duration::from_secs(10)),
     check,
 };
@@ -72,11 +71,8 @@ fn check(case: &CheckContext<'_>) -> CheckResult {
 /// The quorum may then depend on a voter that only started at healing. That voter counts after a
 /// few heartbeats, and the leader then waits once more in case others return.
 fn quorum_delay(case: &CheckContext<'_>, healed: Micros) -> Micros {
-    let votes = |subject: Option<u32>| {
-        subject
-            .and_then(|subject| case.plan.nodes.get(subject as usize))
-            .is_some_and(|node| node.voter)
-    };
+    let voters = case.plan.voters();
+    let votes = |subject: Option<u32>| subject.is_some_and(|n| voters.contains(&(n as usize)));
     let (mut lost, mut started) = (false, false);
     for (_, entry) in case.entries().filter(|(_, entry)| votes(entry.subject)) {
         match entry.event {

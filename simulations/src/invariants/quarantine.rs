@@ -7,27 +7,23 @@ use crate::journal::JournalEvent;
 pub(super) const INVARIANT: Invariant = Invariant {
     id: "M3",
     description: "whole records of a damaged log are judged, the others are set aside and counted",
-    source: "chaos B, load; design 4",
     bound: None,
     check,
 };
 
 fn check(case: &CheckContext<'_>) -> CheckResult {
-    let mut logs = 0;
-    for (pos, entry) in case.entries() {
-        if let JournalEvent::Damaged { records, whole, scored, quarantined } = entry.event {
-            // A truncated record may still parse.
-            if scored < whole || scored + quarantined != records {
-                let message = format!(
-                    "of {records} records {whole} were whole; {scored} judged, {quarantined} set \
-                     aside"
-                );
-                return CheckResult::broken(entry.at, message, [pos]);
-            }
-            logs += 1;
+    case.check_entries(|entry| {
+        let JournalEvent::Damaged { records, whole, scored, quarantined } = entry.event else {
+            return None;
+        };
+        // A truncated record may still parse.
+        if scored >= whole && scored + quarantined == records {
+            return Some(Ok(()));
         }
-    }
-    CheckResult::Held(logs)
+        Some(Err(format!(
+            "of {records} records {whole} were whole; {scored} judged, {quarantined} set aside"
+        )))
+    })
 }
 
 #[cfg(test)]

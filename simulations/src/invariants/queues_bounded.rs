@@ -3,26 +3,17 @@
 use super::{CheckContext, CheckResult, Invariant};
 use crate::journal::JournalEvent;
 
-pub(super) const INVARIANT: Invariant = Invariant {
-    id: "M1",
-    description: "no queue outgrows its limit",
-    source: "chaos M1; design 3, everything is bounded",
-    bound: None,
-    check,
-};
+pub(super) const INVARIANT: Invariant =
+    Invariant { id: "M1", description: "no queue outgrows its limit", bound: None, check };
 
 fn check(case: &CheckContext<'_>) -> CheckResult {
-    let mut checked = 0;
-    for (pos, entry) in case.entries() {
-        if let JournalEvent::Queue { name, peak, limit } = entry.event {
-            checked += 1;
-            if peak > limit {
-                let message = format!("{peak} were in the queue of {name}, its limit is {limit}");
-                return CheckResult::broken(entry.at, message, [pos]);
-            }
+    case.check_entries(|entry| match entry.event {
+        JournalEvent::Queue { name, peak, limit } if peak > limit => {
+            Some(Err(format!("{peak} were in the queue of {name}, its limit is {limit}")))
         }
-    }
-    CheckResult::Held(checked)
+        JournalEvent::Queue { .. } => Some(Ok(())),
+        _ => None,
+    })
 }
 
 #[cfg(test)]

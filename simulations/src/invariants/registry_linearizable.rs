@@ -9,13 +9,8 @@ use super::{CheckContext, CheckResult, Invariant};
 use crate::journal::{JournalEvent, Operation, OperationResult};
 use std::collections::BTreeMap;
 
-pub(super) const INVARIANT: Invariant = Invariant {
-    id: "R1",
-    description: "the control log is linearizable",
-    source: "chaos R1; design 7, consensus",
-    bound: None,
-    check,
-};
+pub(super) const INVARIANT: Invariant =
+    Invariant { id: "R1", description: "the control log is linearizable", bound: None, check };
 
 fn check(case: &CheckContext<'_>) -> CheckResult {
     let mut sets: BTreeMap<u32, Vec<(u64, u64)>> = BTreeMap::new();
@@ -41,37 +36,37 @@ fn check(case: &CheckContext<'_>) -> CheckResult {
             JournalEvent::Completed { op, result } => {
                 let Some((invoked, before, operation)) = open.remove(op) else { continue };
                 let OperationResult::At { index, value } = *result else { continue };
-                let evidence = vec![before.1, invoked, pos];
+                let (floor_index, floor_pos) = before;
+                let broken =
+                    |message| CheckResult::broken(entry.at, message, [floor_pos, invoked, pos]);
                 let index = match operation {
-                    Operation::Write { value, .. } => {
-                        let Some(index) = written.get(value).copied() else {
-                            let message =
-                                format!("the write of {value} was acknowledged, never done");
-                            return CheckResult::broken(entry.at, message, evidence);
-                        };
-                        if index <= before.0 {
-                            let message = format!(
-                                "a write lies at {index}; {} was acknowledged before it began",
-                                before.0
-                            );
-                            return CheckResult::broken(entry.at, message, evidence);
+                    Operation::Write { value, .. } => match written.get(value) {
+                        None => {
+                            return broken(format!(
+                                "the write of {value} was acknowledged, never done"
+                            ));
                         }
-                        index
+                        Some(index) if *index <= floor_index => {
+                            return broken(format!(
+                                "a write lies at {index}; {floor_index} was acknowledged before \
+                                 it began"
+                            ));
+                        }
+                        Some(index) => *index,
+                    },
+                    Operation::Read { .. } if index < floor_index => {
+                        return broken(format!(
+                            "a read saw the log up to {index}; {floor_index} was acknowledged \
+                             before"
+                        ));
                     }
                     Operation::Read { key } => {
-                        if index < before.0 {
-                            let message = format!(
-                                "a read saw the log up to {index}; {} was acknowledged before",
-                                before.0
-                            );
-                            return CheckResult::broken(entry.at, message, evidence);
-                        }
                         let all = sets.get(key).map_or(&[][..], Vec::as_slice);
                         let last = all.iter().rev().find(|(pos, _)| *pos <= index).map(|s| s.1);
                         if last != value {
-                            let message =
-                                format!("key {key} was read as {value:?}, it was {last:?}");
-                            return CheckResult::broken(entry.at, message, evidence);
+                            return broken(format!(
+                                "key {key} was read as {value:?}, it was {last:?}"
+                            ));
                         }
                         index
                     }

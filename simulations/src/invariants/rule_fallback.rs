@@ -9,7 +9,6 @@ use std::time::Duration;
 pub(super) const INVARIANT: Invariant = Invariant {
     id: "D1",
     description: "known bad events are found without voters, and no event waits for them",
-    source: "chaos D1; design 5, fallback",
     bound: Some(Duration::from_secs(2)),
     check,
 };

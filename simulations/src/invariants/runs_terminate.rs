@@ -9,7 +9,6 @@ use std::time::Duration;
 pub(super) const INVARIANT: Invariant = Invariant {
     id: "P2",
     description: "no run of a playbook is lost, and no action of one that succeeded",
-    source: "docs/respond.md",
     bound: Some(Duration::from_secs(30)),
     check,
 };

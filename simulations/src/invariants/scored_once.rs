@@ -8,37 +8,25 @@ use std::collections::BTreeMap;
 pub(super) const INVARIANT: Invariant = Invariant {
     id: "E2",
     description: "events are judged again only after a change of owners or a crash",
-    source: "chaos E2; design 4",
     bound: None,
     check,
 };
 
 fn check(case: &CheckContext<'_>) -> CheckResult {
-    let mut incarnations = vec![0u32; case.plan.nodes.len()];
-    let mut seen: BTreeMap<(u32, u64), Vec<(u32, u32, usize)>> = BTreeMap::new();
-    let mut checked = 0;
+    let mut incarnations: BTreeMap<Option<u32>, u32> = BTreeMap::new();
+    let (mut seen, mut checked) = (BTreeMap::new(), 0);
     for (pos, entry) in case.entries() {
         match entry.event {
-            JournalEvent::Up => {
-                if let Some(incarnation) =
-                    entry.subject.and_then(|w| incarnations.get_mut(w as usize))
-                {
-                    *incarnation += 1;
-                }
-            }
+            JournalEvent::Up => *incarnations.entry(entry.subject).or_default() += 1,
             JournalEvent::Verdict(verdict) => {
-                let scorer = entry.subject.unwrap_or_default();
-                let incarnation = incarnations.get(scorer as usize).copied().unwrap_or_default();
-                let before = seen.entry((verdict.source, verdict.offset)).or_default();
-                let same = before.iter().find(|(node, l, _)| (*node, *l) == (scorer, incarnation));
-                if let Some((.., first)) = same {
+                let scorer = (entry.subject, incarnations.get(&entry.subject).copied());
+                if let Some(first) = seen.insert((scorer, verdict.source, verdict.offset), pos) {
                     let message = format!(
                         "event {} of source {} was judged twice by one node",
                         verdict.offset, verdict.source
                     );
-                    return CheckResult::broken(entry.at, message, [*first, pos]);
+                    return CheckResult::broken(entry.at, message, [first, pos]);
                 }
-                before.push((scorer, incarnation, pos));
                 checked += 1;
             }
             _ => {}

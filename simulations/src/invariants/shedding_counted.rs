@@ -8,30 +8,24 @@ pub(super) const INVARIANT: Invariant = Invariant {
     id: "M2",
     description: "offered = accepted + shed as the node counts it, and room is held for what \
                   is in hand",
-    source: "chaos M2; design 4, admission",
     bound: None,
     check,
 };
 
 fn check(case: &CheckContext<'_>) -> CheckResult {
-    let mut checked = 0;
-    for (pos, entry) in case.entries() {
-        if let JournalEvent::Admitted { offered, accepted, shed, counted, rooms } = entry.event {
-            checked += 1;
-            if offered != accepted + shed || counted != (offered, accepted, shed) {
-                let message = format!(
-                    "offered {offered}, accepted {accepted}, shed {shed}; counted {counted:?}"
-                );
-                return CheckResult::broken(entry.at, message, [pos]);
-            }
-            let (held, in_flight) = rooms;
-            if held != in_flight {
-                let message = format!("room is held for {held} batches, {in_flight} are in hand");
-                return CheckResult::broken(entry.at, message, [pos]);
-            }
-        }
-    }
-    CheckResult::Held(checked)
+    case.check_entries(|entry| {
+        let JournalEvent::Admitted { offered, accepted, shed, counted, rooms } = entry.event else {
+            return None;
+        };
+        let (held, in_flight) = rooms;
+        Some(if offered != accepted + shed || counted != (offered, accepted, shed) {
+            Err(format!("offered {offered}, accepted {accepted}, shed {shed}; counted {counted:?}"))
+        } else if held != in_flight {
+            Err(format!("room is held for {held} batches, {in_flight} are in hand"))
+        } else {
+            Ok(())
+        })
+    })
 }
 
 #[cfg(test)]

@@ -6,23 +6,18 @@ use crate::journal::JournalEvent;
 pub(super) const INVARIANT: Invariant = Invariant {
     id: "T2",
     description: "no verdict rests on the answer of an actor that was known to have ended",
-    source: "chaos T2; design 6",
     bound: None,
     check,
 };
 
 fn check(case: &CheckContext<'_>) -> CheckResult {
-    let mut late = 0;
-    for (pos, entry) in case.entries() {
-        match entry.event {
-            JournalEvent::StaleReply { used: true } => {
-                return CheckResult::broken(entry.at, "a former actor's answer was counted", [pos]);
-            }
-            JournalEvent::StaleReply { used: false } => late += 1,
-            _ => {}
+    case.check_entries(|entry| match entry.event {
+        JournalEvent::StaleReply { used: true } => {
+            Some(Err("a former actor's answer was counted".into()))
         }
-    }
-    CheckResult::Held(late)
+        JournalEvent::StaleReply { used: false } => Some(Ok(())),
+        _ => None,
+    })
 }
 
 #[cfg(test)]

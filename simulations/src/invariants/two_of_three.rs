@@ -6,23 +6,18 @@ use crate::journal::{Decider, JournalEvent};
 pub(super) const INVARIANT: Invariant = Invariant {
     id: "D3",
     description: "the voters decide only where at least two of them answered",
-    source: "design 1, ensemble vote",
     bound: None,
     check,
 };
 
 fn check(case: &CheckContext<'_>) -> CheckResult {
-    let mut checked = 0;
-    for (pos, entry) in case.entries() {
-        if let JournalEvent::Verdict(verdict) = entry.event {
-            checked += 1;
-            if (verdict.by == Decider::Ml) != (verdict.voted >= 2) {
-                let message = format!("{:?} decided with {} voters", verdict.by, verdict.voted);
-                return CheckResult::broken(entry.at, message, [pos]);
-            }
+    case.check_entries(|entry| match entry.event {
+        JournalEvent::Verdict(verdict) if (verdict.by == Decider::Ml) != (verdict.voted >= 2) => {
+            Some(Err(format!("{:?} decided with {} voters", verdict.by, verdict.voted)))
         }
-    }
-    CheckResult::Held(checked)
+        JournalEvent::Verdict(_) => Some(Ok(())),
+        _ => None,
+    })
 }
 
 #[cfg(test)]

@@ -8,7 +8,6 @@ use std::time::Duration;
 pub(super) const INVARIANT: Invariant = Invariant {
     id: "P3",
     description: "each run of a playbook is undone as asked",
-    source: "docs/respond.md",
     // A stopped run waits a minute for action requests that may be in flight.
     bound: Some(Duration::from_secs(75)),
     check,

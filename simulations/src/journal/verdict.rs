@@ -1,16 +1,24 @@
 //! Verdicts as recorded by the harness.
 
 use crate::plan::Micros;
+use domain::VerdictSource;
 use serde::Serialize;
 
 /// The component that decided a verdict.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Decider {
-    /// The ensemble.
     Ml,
-    /// The rules alone.
     Rules,
+}
+
+impl From<VerdictSource> for Decider {
+    fn from(source: VerdictSource) -> Self {
+        match source {
+            VerdictSource::Ml => Self::Ml,
+            VerdictSource::Rules => Self::Rules,
+        }
+    }
 }
 
 /// The true nature of a generated event.
@@ -40,9 +48,7 @@ pub struct VerdictRecord {
     pub dispatched: Micros,
     /// Time at which the owner reached the verdict.
     pub decided: Micros,
-    /// Version of the bundle that scored the event.
     pub bundle: u64,
-    /// The host that the event concerns.
     pub host: u32,
     pub truth: GroundTruth,
     /// Number of ensemble voters that responded.

@@ -18,11 +18,10 @@ pub(super) const LOCAL_LINK: PlannedLink = PlannedLink { delay: 150, jitter: 100
 /// The default link between regions: two buildings in one city.
 pub(super) const METRO_LINK: PlannedLink = PlannedLink { delay: 500, jitter: 200, loss: 0.0 };
 
-pub(super) fn micros(duration: Duration) -> Micros {
+fn micros(duration: Duration) -> Micros {
     duration.as_micros() as Micros
 }
 
-/// Builds the plan for `experiment` and `seed`.
 pub fn expand(experiment: &Experiment, seed: u64) -> Plan {
     let mut rng = Rng::fork(seed, "plan");
     let swarm = experiment.swarm.as_ref();
@@ -115,17 +114,8 @@ fn links(regions: &[String], configured: &[Link], rng: &mut Rng) -> Vec<Vec<Plan
 
 fn workload(config: &Workload) -> PlannedWorkload {
     let Workload { kind, rate, clients, batch, keys, zipf, mix, ref only } = *config;
-    let only = only.clone();
-    PlannedWorkload {
-        kind,
-        every: client_interval(clients, rate),
-        clients,
-        batch,
-        keys,
-        zipf,
-        mix,
-        only,
-    }
+    let every = client_interval(clients, rate);
+    PlannedWorkload { kind, every, clients, batch, keys, zipf, mix, only: only.clone() }
 }
 
 /// Returns the interval between one client's operations, when `clients` clients share `rate`.

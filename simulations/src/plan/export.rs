@@ -7,8 +7,7 @@ use super::{
     expand,
 };
 use crate::experiment::{
-    DurationRange, Experiment, FaultKind, FaultOptions, Link, Rate, SeedRange, Target, Topology,
-    Workload,
+    DurationRange, Experiment, FaultKind, FaultOptions, Link, Rate, SeedRange, Topology, Workload,
 };
 use std::time::Duration;
 
@@ -60,7 +59,7 @@ const fn span(micros: Micros) -> DurationRange {
 }
 
 fn topology(plan: &Plan) -> Result<Topology, String> {
-    let mut topology = Topology { regions: Default::default(), voters: Default::default() };
+    let mut topology = Topology::default();
     for node in &plan.nodes {
         let region = plan.regions.get(node.region).ok_or("a node is of no region")?;
         *topology.regions.entry(region.clone()).or_default() += 1;
@@ -70,11 +69,9 @@ fn topology(plan: &Plan) -> Result<Topology, String> {
 }
 
 fn links(plan: &Plan) -> Vec<Link> {
-    let pairs = plan
-        .links
-        .iter()
-        .enumerate()
-        .flat_map(|(from, row)| row.iter().enumerate().map(move |(to, link)| (from, to, link)));
+    let rows = plan.links.iter().enumerate();
+    let pairs =
+        rows.flat_map(|(from, row)| row.iter().enumerate().map(move |(to, link)| (from, to, link)));
     let link = |(from, to, link): (usize, usize, &PlannedLink)| Link {
         from: plan.regions[from].clone(),
         to: plan.regions[to].clone(),
@@ -97,26 +94,15 @@ fn percent(fraction: f64) -> f64 {
 }
 
 fn workload(planned: &PlannedWorkload) -> Workload {
-    let clients = f64::from(planned.clients);
+    let PlannedWorkload { kind, every, clients, batch, keys, zipf, mix, only } = planned.clone();
     // Add half a microsecond if truncation would otherwise lose one.
-    let rates = [0.0, 0.5].map(|more| Rate(clients * 1e6 / (planned.every as f64 + more)));
-    let exact =
-        rates.into_iter().find(|rate| client_interval(planned.clients, *rate) == planned.every);
-    Workload {
-        kind: planned.kind,
-        rate: exact.unwrap_or(rates[0]),
-        clients: planned.clients,
-        batch: planned.batch,
-        keys: planned.keys,
-        zipf: planned.zipf,
-        mix: planned.mix,
-        only: planned.only.clone(),
-    }
+    let rates = [0.0, 0.5].map(|more| Rate(f64::from(clients) * 1e6 / (every as f64 + more)));
+    let exact = rates.into_iter().find(|rate| client_interval(clients, *rate) == every);
+    Workload { kind, rate: exact.unwrap_or(rates[0]), clients, batch, keys, zipf, mix, only }
 }
 
 fn fault(plan: &Plan, planned: &PlannedFault) -> FaultOptions {
-    let mut options = FaultOptions::new(FaultKind::Kill);
-    options.id = Some(planned.id.clone());
+    let mut options = FaultOptions { id: Some(planned.id.clone()), ..FaultOptions::default() };
     match planned.when {
         FaultStart::At(at) => options.at = Some(span(at)),
         FaultStart::After(first, plus) => {
@@ -174,72 +160,38 @@ const fn kind(action: &FaultAction) -> FaultKind {
     }
 }
 
-/// Sets the kind and options that describe `action`.
 fn set_action(plan: &Plan, action: &FaultAction, options: &mut FaultOptions) {
-    let nodes = |target: &Target| Some(target.clone());
     options.kind = kind(action);
-    match action {
-        FaultAction::Partition(scope, direction) => {
-            options.direction = *direction;
-            set_scope(plan, scope, options);
-        }
-        FaultAction::Flap(scope, direction, period) => {
-            (options.direction, options.period) = (*direction, Some(span(*period)));
-            set_scope(plan, scope, options);
-        }
-        FaultAction::Delay(scope, delay) => {
-            options.delay = Some(span(*delay));
-            set_scope(plan, scope, options);
-        }
-        FaultAction::Loss(scope, fraction)
-        | FaultAction::Duplicate(scope, fraction)
-        | FaultAction::Corrupt(scope, fraction)
-        | FaultAction::Reorder(scope, fraction) => {
-            options.percent = Some(percent(*fraction));
-            set_scope(plan, scope, options);
-        }
-        FaultAction::Bandwidth(scope, kbit) => {
-            options.kbit = Some(*kbit);
-            set_scope(plan, scope, options);
-        }
-        FaultAction::Clog(scope) | FaultAction::Reset(scope) | FaultAction::HalfOpen(scope) => {
-            set_scope(plan, scope, options);
-        }
-        FaultAction::Kill(t, after)
-        | FaultAction::PowerCut(t, after)
-        | FaultAction::DiskError(t, after)
-        | FaultAction::DiskRot(t, after)
-        | FaultAction::DiskLost(t, after)
-        | FaultAction::Upgrade(t, after) => {
-            (options.target, options.restart) = (nodes(t), after.map(span))
-        }
-        FaultAction::DiskSlow(t, delay) => {
-            (options.target, options.delay) = (nodes(t), Some(span(*delay)))
-        }
-        FaultAction::ClockStep(t, by) => {
-            (options.target, options.by) = (nodes(t), Some(format!("{by}us")))
-        }
-        FaultAction::ClockDrift(t, ppm) => (options.target, options.ppm) = (nodes(t), Some(*ppm)),
-        FaultAction::ActorKill(t, fraction)
-        | FaultAction::ActorHang(t, fraction)
-        | FaultAction::CpuLimit(t, fraction) => {
-            (options.target, options.percent) = (nodes(t), Some(percent(*fraction)));
-        }
-        FaultAction::MemoryLimit(t, mib) => (options.target, options.mib) = (nodes(t), Some(*mib)),
-        FaultAction::Burst(factor) => options.factor = Some(*factor),
-        FaultAction::BadInput => {}
-        FaultAction::Pause(t)
-        | FaultAction::DiskFull(t)
-        | FaultAction::BrokenModel(t)
-        | FaultAction::Drain(t)
-        | FaultAction::Intruders(t)
-        | FaultAction::NewCertificates(t)
-        | FaultAction::DoubleStart(t)
-        | FaultAction::Zombie(t) => options.target = nodes(t),
+    options.target = action.target().cloned();
+    if let Some((scope, direction)) = action.links() {
+        options.direction = direction;
+        set_scope(plan, scope, options);
+    }
+    match *action {
+        FaultAction::Flap(_, _, period) => options.period = Some(span(period)),
+        FaultAction::Delay(_, by) | FaultAction::DiskSlow(_, by) => options.delay = Some(span(by)),
+        FaultAction::Loss(_, fraction)
+        | FaultAction::Duplicate(_, fraction)
+        | FaultAction::Corrupt(_, fraction)
+        | FaultAction::Reorder(_, fraction)
+        | FaultAction::ActorKill(_, fraction)
+        | FaultAction::ActorHang(_, fraction)
+        | FaultAction::CpuLimit(_, fraction) => options.percent = Some(percent(fraction)),
+        FaultAction::Bandwidth(_, kbit) => options.kbit = Some(kbit),
+        FaultAction::Kill(_, after)
+        | FaultAction::PowerCut(_, after)
+        | FaultAction::DiskError(_, after)
+        | FaultAction::DiskRot(_, after)
+        | FaultAction::DiskLost(_, after)
+        | FaultAction::Upgrade(_, after) => options.restart = after.map(span),
+        FaultAction::ClockStep(_, by) => options.by = Some(format!("{by}us")),
+        FaultAction::ClockDrift(_, ppm) => options.ppm = Some(ppm),
+        FaultAction::MemoryLimit(_, mib) => options.mib = Some(mib),
+        FaultAction::Burst(factor) => options.factor = Some(factor),
+        _ => {}
     }
 }
 
-/// Sets the options that describe `scope`.
 fn set_scope(plan: &Plan, scope: &LinkScope, options: &mut FaultOptions) {
     match scope {
         LinkScope::Sides(sides) => {

@@ -24,7 +24,7 @@ const ACCESS_FAULT_PROBABILITY: f64 = 0.15;
 pub(super) fn topology(rng: &mut Rng) -> Topology {
     const NAMES: [&str; 5] = ["ap", "eu", "sa", "uk", "us"];
     let regions = [1, 2, 3, 3, 5][rng.below(5)];
-    let mut topology = Topology { regions: Default::default(), voters: Default::default() };
+    let mut topology = Topology::default();
     for name in &NAMES[..regions] {
         let max_nodes = if regions > 3 { 2 } else { 3 };
         topology.regions.insert((*name).into(), 1 + rng.below(max_nodes) as u32);
@@ -37,7 +37,6 @@ fn between(rng: &mut Rng, from: Micros, to: Micros) -> Micros {
     span.sample(rng).as_micros() as Micros
 }
 
-/// Adds random faults to a plan.
 pub(super) fn add_random_faults(swarm: &SwarmConfig, plan: &mut Plan, rng: &mut Rng) {
     if swarm.buggify {
         plan.tuning = tuning(&plan.tuning, rng);
@@ -45,18 +44,15 @@ pub(super) fn add_random_faults(swarm: &SwarmConfig, plan: &mut Plan, rng: &mut 
     if rng.chance(0.5) {
         plan.core = HealthyCore::RandomMajority;
     }
-    let kinds: Vec<FaultKind> = FaultKind::ALL
-        .into_iter()
-        .filter(|kind| swarm.enable.contains(&kind.family()))
-        .filter(|kind| kind.is_sampled_in(plan.world))
-        .filter(|kind| {
-            rng.chance(if kind.family() == FaultFamily::Access {
-                ACCESS_FAULT_PROBABILITY
-            } else {
-                0.5
-            })
+    let mut kinds = FaultKind::ALL.to_vec();
+    kinds.retain(|kind| swarm.enable.contains(&kind.family()) && kind.is_sampled_in(plan.world));
+    kinds.retain(|kind| {
+        rng.chance(if kind.family() == FaultFamily::Access {
+            ACCESS_FAULT_PROBABILITY
+        } else {
+            0.5
         })
-        .collect();
+    });
     let lanes = swarm.intensity.sample(rng);
     for lane in 0..lanes {
         // Leave the first seconds for the steady state.
@@ -65,14 +61,11 @@ pub(super) fn add_random_faults(swarm: &SwarmConfig, plan: &mut Plan, rng: &mut 
             let Some(kind) = rng.pick(&kinds).copied() else { return };
             let lasts = between(rng, 50 * MILLI, 15 * SECOND);
             let id = format!("{}-{lane}-{}", kind.name(), plan.faults.len());
-            let trigger = trigger(kind, rng);
-            let target = match trigger {
-                Some(_) => Target::Subject,
-                None => target(plan, rng),
-            };
-            let when = match trigger {
-                Some((trigger, plus)) => FaultStart::On(trigger, plus, 1 + rng.below(3) as u32),
-                None => FaultStart::At(at),
+            let (target, when) = match trigger(kind, rng) {
+                Some((on, plus)) => {
+                    (Target::Subject, FaultStart::On(on, plus, 1 + rng.below(3) as u32))
+                }
+                None => (target(plan, rng), FaultStart::At(at)),
             };
             let action = action(plan, kind, target, rng);
             let lasts = if kind.is_instant() { 0 } else { lasts };
@@ -149,20 +142,14 @@ fn drained_while_clocks_drift(plan: &mut Plan, rng: &mut Rng) {
     let region = || Target::Region(named.clone());
     let at = between(rng, 6 * SECOND, plan.duration.saturating_sub(10 * SECOND).max(7 * SECOND));
     let slow = plan.faults.len();
-    let drifts = |target, ppm| FaultAction::ClockDrift(target, ppm);
-    let cut = FaultAction::Partition(
-        LinkScope::Shape(PartitionShape::Isolate, Some(region())),
-        Direction::Both,
-    );
+    let slow_clocks = FaultAction::ClockDrift(region(), -45_000.0);
+    let fast_clock = FaultAction::ClockDrift(Target::Role(Role::Leader), 45_000.0);
+    let isolated = LinkScope::Shape(PartitionShape::Isolate, Some(region()));
+    let cut = FaultAction::Partition(isolated, Direction::Both);
     let then = |after: Micros| FaultStart::After(slow, 3 * SECOND + after);
     let all = [
-        ("slow-region", FaultStart::At(at), 20 * SECOND, drifts(region(), -45_000.0)),
-        (
-            "fast-leader",
-            FaultStart::At(at),
-            20 * SECOND,
-            drifts(Target::Role(Role::Leader), 45_000.0),
-        ),
+        ("slow-region", FaultStart::At(at), 20 * SECOND, slow_clocks),
+        ("fast-leader", FaultStart::At(at), 20 * SECOND, fast_clock),
         ("region-cut-off", then(0), 6 * SECOND, cut),
         ("region-drained", then(5 * MILLI), 6 * SECOND, FaultAction::Drain(region())),
     ];
@@ -190,10 +177,14 @@ fn target(plan: &Plan, rng: &mut Rng) -> Target {
         0 | 1 => Target::Role(Role::Leader),
         2 => Target::Role(Role::Owner(rng.below(64) as u32)),
         3 => Target::Role(Role::Voter),
-        4 => Target::Region(plan.regions[rng.below(plan.regions.len())].clone()),
+        4 => region(plan, rng),
         5 => Target::Percent(30 + rng.below(71) as u32),
         _ => Target::Any(1 + rng.below(2) as u32),
     }
+}
+
+fn region(plan: &Plan, rng: &mut Rng) -> Target {
+    Target::Region(plan.regions[rng.below(plan.regions.len())].clone())
 }
 
 fn scope(plan: &Plan, target: Target, rng: &mut Rng) -> LinkScope {
@@ -275,14 +266,8 @@ fn action(plan: &Plan, kind: FaultKind, target: Target, rng: &mut Rng) -> FaultA
         FaultKind::Upgrade => FaultAction::Upgrade(target, restart),
         FaultKind::DoubleStart => FaultAction::DoubleStart(target),
         FaultKind::Zombie => FaultAction::Zombie(Target::Any(1)),
-        FaultKind::Drain | FaultKind::BrokenModel => {
-            let region = Target::Region(plan.regions[rng.below(plan.regions.len())].clone());
-            if kind == FaultKind::Drain {
-                FaultAction::Drain(region)
-            } else {
-                FaultAction::BrokenModel(region)
-            }
-        }
+        FaultKind::Drain => FaultAction::Drain(region(plan, rng)),
+        FaultKind::BrokenModel => FaultAction::BrokenModel(region(plan, rng)),
     }
 }
 

@@ -10,7 +10,6 @@ use crate::targeting::TargetResolver as _;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-/// Random stream ID.
 const ROT_STREAM: u64 = 130;
 
 /// Tracks lost and corrupted disks.
@@ -18,7 +17,6 @@ const ROT_STREAM: u64 = 130;
 pub struct DiskFaults {
     /// Nodes that have lost their disk, or may have to replace it.
     pub lost: BTreeSet<usize>,
-    /// Nodes with a corrupted disk.
     pub corrupted: BTreeSet<usize>,
     /// Nodes that were removed from the cluster but still have their old state.
     zombies: BTreeSet<usize>,
@@ -43,9 +41,8 @@ impl Harness<'_> {
         }
         match action {
             FaultAction::DiskRot(_, restart) => {
-                let (namespace, disk) = self.disk(node);
                 let incarnation = self.cluster.nodes[node].incarnation;
-                disk.rot(&namespace, self.plan.draw(ROT_STREAM, node as u64, incarnation.into()))?;
+                self.disk(node).rot(self.plan.draw(ROT_STREAM, node as u64, incarnation.into()))?;
                 self.bad_disks.corrupted.insert(node);
                 // A node without a restart delay still comes back for the liveness phase.
                 let until = self.plan.duration.saturating_sub(self.shared.recorder.now());
@@ -87,8 +84,7 @@ impl Harness<'_> {
     }
 
     fn wipe_disk(&mut self, node: usize) -> Result<(), Error> {
-        let (namespace, disk) = self.disk(node);
-        disk.wipe(&namespace)?;
+        self.disk(node).wipe()?;
         self.bad_disks.zombies.remove(&node);
         self.bad_disks.corrupted.remove(&node);
         self.record(node, JournalEvent::DiskReplaced);
@@ -99,7 +95,8 @@ impl Harness<'_> {
     /// node restarts once that is done and `restart` has elapsed.
     fn remove(&self, node: usize, restart: Option<Micros>) -> Result<(), Error> {
         let name = self.cluster.nodes[node].name.clone();
-        let (transport, addresses) = (self.new_transport()?, Arc::clone(&self.cluster.addresses));
+        let (transport, addresses) =
+            (self.cluster.new_transport()?, Arc::clone(&self.cluster.addresses));
         let shared = Arc::clone(&self.shared);
         let incarnation = self.cluster.nodes[node].incarnation;
         // A node without a restart delay still comes back for the liveness phase.

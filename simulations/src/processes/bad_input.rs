@@ -5,6 +5,7 @@ use super::harness::{Harness, HarnessEvent};
 use super::orders::propose;
 use crate::experiment::Target;
 use crate::journal::JournalEvent;
+use crate::operations::evidence;
 use crate::{damaged_logs, learnt};
 use cluster::transport::Transport;
 use coordination::control_log::Command;
@@ -18,7 +19,6 @@ use tokio::time::{sleep, timeout};
 /// Time allowed for a region to start using a bundle.
 const ROLLOUT_TIMEOUT: Duration = Duration::from_secs(10);
 
-/// Interval and timeout for polling a bundle's rollout status.
 const POLL_INTERVAL: Duration = Duration::from_millis(200);
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(1);
 
@@ -28,7 +28,7 @@ impl Harness<'_> {
         if self.schedule.affected_nodes(at).is_none() {
             return Ok(());
         }
-        let (transport, nodes) = (self.new_transport()?, self.cluster.addresses.to_vec());
+        let (transport, nodes) = (self.cluster.new_transport()?, self.cluster.addresses.to_vec());
         let (shared, plan) = (Arc::clone(&self.shared), self.plan.clone());
         let now = shared.recorder.now();
         self.cluster.clients.spawn(async move {
@@ -44,7 +44,8 @@ impl Harness<'_> {
     /// its rollback.
     pub(super) fn break_models(&self, at: usize, region: &Target) -> Result<(), Error> {
         let Target::Region(region) = region else { return Ok(()) };
-        let (transport, addresses) = (self.new_transport()?, Arc::clone(&self.cluster.addresses));
+        let (transport, addresses) =
+            (self.cluster.new_transport()?, Arc::clone(&self.cluster.addresses));
         let (shared, region) = (Arc::clone(&self.shared), Text::from(region.as_str()));
         let encoded = learnt::trained_bundle().and_then(|bundle| learnt::broken_bundle(&bundle));
         self.cluster.clients.spawn(async move {
@@ -83,7 +84,6 @@ async fn roll_out(
 ) -> Result<u64, String> {
     let first = addresses.first().ok_or("there are no nodes")?;
     let version = register(transport, first, bytes, false).await.map_err(|e| e.to_string())?;
-    let evidence = || Text::from("a trial");
     let shadow = Command::ShadowBundle { version, evidence: evidence() };
     if !propose(transport, addresses, shadow).await {
         return Err("the bundle may not be tried".into());

@@ -35,7 +35,7 @@ impl HostCapabilities {
     /// Probes the capabilities that `plan` needs. `has_older` is whether there is a binary to
     /// upgrade from.
     pub fn probe(plan: &Plan, has_older: bool) -> Self {
-        let any = |needs: fn(&FaultAction) -> bool| plan.faults.iter().any(|f| needs(&f.action));
+        let any = |needs: fn(&FaultAction) -> bool| plan.has_fault(needs);
         let mut capabilities = Self::default();
         let disks = if any(needs_disk) { probe::disks() } else { Ok(()) };
         capabilities.disks = any(needs_disk) && disks.is_ok();

@@ -25,9 +25,6 @@ pub struct CpuCgroup {
 
 impl CpuCgroup {
     /// Creates a cgroup without a limit.
-    ///
-    /// # Errors
-    /// Returns [`Error::Host`] if the cgroup cannot be created.
     pub fn new(name: &str) -> Result<Self, Error> {
         let (parent, unified) = own_parent();
         let group = parent.join(format!("{DIR_PREFIX}{}-{name}", std::process::id()));
@@ -38,17 +35,11 @@ impl CpuCgroup {
     }
 
     /// Adds a process and its future children to the cgroup.
-    ///
-    /// # Errors
-    /// Returns [`Error::Host`] if the write fails.
     pub fn add_process(&self, process: u32) -> Result<(), Error> {
         self.write("cgroup.procs", &process.to_string())
     }
 
     /// Limits the whole cgroup to `share` of one core, or lifts the limit.
-    ///
-    /// # Errors
-    /// Returns [`Error::Host`] if the write fails.
     pub fn limit(&self, share: Option<f64>) -> Result<(), Error> {
         let (file, unlimited) =
             if self.unified { ("cpu.max", "max") } else { ("cpu.cfs_quota_us", "-1") };

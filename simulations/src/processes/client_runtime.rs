@@ -20,13 +20,9 @@ pub struct ClientRuntime {
 
 impl ClientRuntime {
     /// Starts the runtime at `address` and returns it with its TUN device.
-    ///
-    /// # Errors
-    /// Returns [`Error::Host`] if the namespace, device or runtime cannot be created.
     pub fn open(address: Ipv4Addr) -> Result<(Self, OwnedFd), Error> {
         let namespace = Namespace::open("clients", false)?;
-        let device = namespace.run(move || sys::tun(address)).get()?;
-        let device = device.map_err(|e| Error::host("a TUN device", e))?;
+        let device = namespace.try_run("a TUN device", move || sys::tun(address))?;
         let runtime = Builder::new_current_thread().enable_all().build();
         let runtime = runtime.map_err(|e| Error::host("a runtime", e))?;
         let handle = runtime.handle().clone();
@@ -46,9 +42,6 @@ impl ClientRuntime {
     }
 
     /// Runs `task` on the runtime and blocks until it completes.
-    ///
-    /// # Errors
-    /// Returns [`Error::ThreadExited`] if the runtime has stopped.
     pub fn block_on<T: Send + 'static>(
         &self,
         task: impl Future<Output = T> + Send + 'static,

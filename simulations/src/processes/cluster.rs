@@ -21,6 +21,7 @@ use cluster::transport::{Connector, Identity, Transport, authority};
 use host::clock::now;
 use host::files;
 use rustix::process::Signal;
+use std::fmt::Display;
 use std::io;
 use std::os::fd::OwnedFd;
 use std::path::{Path, PathBuf};
@@ -30,10 +31,8 @@ use std::time::{Duration, Instant};
 
 const CLUSTER_NAME: &str = "chaos";
 
-/// The port on which every node listens.
 const PORT: u16 = 7800;
 
-/// Certificate lifetime.
 const CERTIFICATE_LIFETIME: Duration = Duration::from_secs(24 * 3_600);
 
 /// Time allowed for all nodes to join and take ownership of their workloads.
@@ -42,28 +41,24 @@ const READY_TIMEOUT: Duration = Duration::from_secs(90);
 /// The link between clients and nodes, which faults never affect.
 const CLIENT_LINK: PlannedLink = PlannedLink { delay: 120, jitter: 0, loss: 0.0 };
 
-/// Random stream ID.
 const BOOTSTRAP_STREAM: u64 = 72;
 
 /// Name prefix of directories and cgroups. It is followed by the harness's PID, and then the seed
 /// or node name.
 pub const DIR_PREFIX: &str = "watchfire-simulate-";
 
-/// The temporary directory of a run. It is removed on drop unless `keep` is set.
+/// The temporary directory of a run or a probe. It is removed on drop unless `keep` is set.
 pub struct RunDir {
     pub path: PathBuf,
     pub keep: bool,
 }
 
 impl RunDir {
-    /// Creates the directory, after removing the leftovers of killed harnesses.
-    fn create(seed: u64) -> Result<Self, Error> {
-        let root = std::env::temp_dir();
-        sweep(&root, |dir| std::fs::remove_dir_all(dir));
-        cgroup::remove_stale();
-        let path = root.join(format!("{DIR_PREFIX}{}-{seed}", std::process::id()));
-        std::fs::create_dir_all(&path).map_err(|e| Error::host("a folder of its own", e))?;
-        Ok(Self { path, keep: false })
+    /// Creates a directory whose name ends in `suffix`.
+    pub fn create(suffix: impl Display) -> io::Result<Self> {
+        let path =
+            std::env::temp_dir().join(format!("{DIR_PREFIX}{}-{suffix}", std::process::id()));
+        std::fs::create_dir_all(&path).map(|()| Self { path, keep: false })
     }
 }
 
@@ -91,27 +86,24 @@ pub fn sweep(root: &Path, remove: fn(&Path) -> io::Result<()>) {
 pub struct Cluster {
     // Fields are dropped in declaration order, which matters here.
     pub nodes: Vec<NodeProcess>,
-    /// The runtime on which clients run.
     pub clients: ClientRuntime,
     pub emulator: Emulator,
     /// Node addresses, by plan index.
     pub addresses: Arc<Vec<String>>,
-    /// The cluster's CA.
     authority: authority::CertifiedKeyPem,
     pub dir: RunDir,
 }
 
 impl Cluster {
     /// Creates the namespaces, disks, certificates and network, and starts every node.
-    ///
-    /// # Errors
-    /// Returns [`Error`] if any resource cannot be created.
     pub fn start(
         plan: &Plan,
         executable: &Path,
         capabilities: &HostCapabilities,
     ) -> Result<Self, Error> {
-        let dir = RunDir::create(plan.seed)?;
+        sweep(&std::env::temp_dir(), |dir| std::fs::remove_dir_all(dir));
+        cgroup::remove_stale();
+        let dir = RunDir::create(plan.seed).map_err(|e| Error::host("a folder of its own", e))?;
         let key = authority::create(CLUSTER_NAME, now()).map_err(Error::certificate)?;
         let root = &dir.path;
         files::write(&root.join("ca.pem"), key.certificate.as_bytes(), false)?;
@@ -122,8 +114,8 @@ impl Cluster {
                 scope.spawn(move || {
                     let name = &plan.nodes[index].name;
                     let namespace = Arc::new(Namespace::open(name, capabilities.disks)?);
-                    let device = namespace.run(move || sys::tun(address(index))).get()?;
-                    let device = device.map_err(|e| Error::host("a TUN device", e))?;
+                    let device =
+                        namespace.try_run("a TUN device", move || sys::tun(address(index)))?;
                     let disk = Disk::create(&namespace, root.join(name), capabilities.disks)?;
                     configure(plan, index, root, key)?;
                     let syncs =
@@ -136,27 +128,16 @@ impl Cluster {
             };
             let threads: Vec<_> = ends.clone().map(make).collect();
             // A panic in a setup thread becomes an error.
-            let join = |t: std::thread::ScopedJoinHandle<'_, _>| {
-                t.join().unwrap_or(Err(Error::ThreadExited))
-            };
-            threads.into_iter().map(join).collect()
+            threads.into_iter().map(|t| t.join().unwrap_or(Err(Error::ThreadExited))).collect()
         });
         let (nodes, mut devices): (Vec<NodeProcess>, Vec<OwnedFd>) = made?.into_iter().unzip();
         let (clients, device) = ClientRuntime::open(address(plan.nodes.len()))?;
         devices.push(device);
-        write_certificate(
-            root,
-            "operator",
-            &Identity::operator(CLUSTER_NAME, "operator"),
-            &key.key,
-        )?;
+        let identity = Identity::operator(CLUSTER_NAME, "operator");
+        write_certificate(root, "operator", &identity, &key.key)?;
         let addresses: Vec<String> = ends.map(|n| format!("{}:{PORT}", address(n))).collect();
         files::write(&root.join("operator.toml"), operator_config(&addresses).as_bytes(), false)?;
-        let region_of = |end: usize| plan.nodes.get(end).map(|node| node.region);
-        let link = |from, to| match (region_of(from), region_of(to)) {
-            (Some(from), Some(to)) => plan.links[from][to],
-            _ => CLIENT_LINK,
-        };
+        let link = |from, to| plan.link(from, to).unwrap_or(CLIENT_LINK);
         let queue = PacketQueue::new(devices.len(), plan.seed, link);
         let emulator = Emulator::start(queue, devices).map_err(|e| Error::host("a thread", e))?;
         let addresses = Arc::new(addresses);
@@ -170,9 +151,6 @@ impl Cluster {
     }
 
     /// Creates a client transport with its own connection to each node.
-    ///
-    /// # Errors
-    /// Fails if the operator certificate cannot be read.
     pub fn new_transport(&self) -> Result<Arc<Transport>, Error> {
         let config = self.dir.path.join("operator.toml");
         let made = self.clients.block_on(async move { operator(&config) })?;
@@ -180,19 +158,12 @@ impl Cluster {
     }
 
     /// Issues a new certificate and key for a node, and sends it `SIGHUP` to reload them.
-    ///
-    /// # Errors
-    /// Fails if the certificate cannot be issued or written.
     pub fn rotate_certificate(&self, plan: &Plan, index: usize) -> Result<(), Error> {
         write_node_certificate(plan, index, &self.dir.path, &self.authority.key)?;
         self.nodes[index].signal(Signal::HUP);
         Ok(())
     }
 
-    /// Creates unauthenticated peers for this cluster.
-    ///
-    /// # Errors
-    /// Fails if a certificate cannot be issued.
     pub fn intruders(&self, seed: u64) -> Result<Intruders, Error> {
         let created = now();
         let other = authority::create(OTHER_CLUSTER, created).map_err(Error::certificate)?;
@@ -208,13 +179,10 @@ impl Cluster {
     }
 
     /// Waits until all nodes are members, all voters vote and every workload has an active owner.
-    ///
-    /// # Errors
-    /// Returns [`Error::NotReady`] on timeout, [`Error::NodeExited`] or [`Error::Interrupted`].
     pub fn wait_ready(&mut self, plan: &Plan, stop: &AtomicBool) -> Result<(), Error> {
         let transport = self.new_transport()?;
         let since = Instant::now();
-        let voters = plan.nodes.iter().filter(|n| n.voter).count();
+        let voters = plan.voters().len();
         let count = self.nodes.len();
         loop {
             if stop.load(Ordering::Relaxed) {
@@ -222,10 +190,9 @@ impl Cluster {
             }
             for node in &mut self.nodes {
                 if node.try_wait().is_some() {
-                    return Err(Error::NodeExited {
-                        name: node.name.clone(),
-                        last_line: last_line(&node.read_log()),
-                    });
+                    let last_line =
+                        node.read_log().lines().last().unwrap_or("it said nothing").into();
+                    return Err(Error::NodeExited { name: node.name.clone(), last_line });
                 }
             }
             let (transport, addresses) = (Arc::clone(&transport), Arc::clone(&self.addresses));
@@ -250,7 +217,7 @@ impl Cluster {
 
 /// Picks a random voter to bootstrap the cluster. It is also the first leader.
 fn bootstrap_node(plan: &Plan) -> usize {
-    let voters = (0..plan.nodes.len()).filter(|n| plan.nodes[*n].voter);
+    let voters = plan.voters().into_iter();
     voters.min_by_key(|n| plan.draw(BOOTSTRAP_STREAM, *n as u64, 0)).unwrap_or_default()
 }
 
@@ -276,10 +243,6 @@ async fn node_readiness(
         _ => 0,
     };
     (ready, acts)
-}
-
-fn last_line(log: &str) -> String {
-    log.lines().next_back().unwrap_or("it said nothing").to_owned()
 }
 
 /// Writes a node's configuration and certificate.
@@ -316,15 +279,11 @@ fn profile(heartbeat: Micros) -> &'static str {
 
 fn write_node_certificate(plan: &Plan, index: usize, dir: &Path, key: &str) -> Result<(), Error> {
     let node = &plan.nodes[index];
-    write_certificate(
-        dir,
-        &node.name,
-        &Identity::node(CLUSTER_NAME, &plan.regions[node.region], &node.name),
-        key,
-    )
+    let identity = Identity::node(CLUSTER_NAME, &plan.regions[node.region], &node.name);
+    write_certificate(dir, &node.name, &identity, key)
 }
 
-fn write_certificate<E: std::fmt::Display>(
+fn write_certificate<E: Display>(
     dir: &Path,
     name: &str,
     identity: &Result<Identity, E>,
@@ -337,7 +296,6 @@ fn write_certificate<E: std::fmt::Display>(
     Ok(write_key_pair(&path("pem"), &path("key"), &made)?)
 }
 
-/// Returns the operator's client configuration.
 fn operator_config(addresses: &[String]) -> String {
     format!(
         "nodes = {addresses:?}\n\n[tls]\nauthorities = \"ca.pem\"\ncertificate = \"operator.pem\"\n\

@@ -9,7 +9,7 @@ use rustix::io::Errno;
 use rustix::mount::{UnmountFlags, unmount};
 use std::fs::{DirEntry, File};
 use std::io;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use std::process::{Command, Stdio};
 use std::sync::Arc;
 use std::time::Duration;
@@ -20,7 +20,6 @@ const SIZE: u64 = 512 << 20;
 /// The smallest allocation.
 const BLOCK: u64 = 4 << 10;
 
-/// Name of the file that fills the disk.
 const FILL_FILE: &str = "fill";
 
 /// Number of bits flipped in a file. Much of a file is free space, where a flip goes unnoticed.
@@ -30,33 +29,26 @@ const CORRUPT_BITS: usize = 64;
 const MAX_UNMOUNT_ATTEMPTS: u32 = 50;
 
 /// A node's disk.
-#[derive(Clone, Debug)]
 pub struct Disk {
     /// The data directory, which is also the mount point.
     pub dir: PathBuf,
     /// The backing image, if the disk has its own file system.
     image: Option<PathBuf>,
+    namespace: Arc<Namespace>,
 }
 
 impl Disk {
     /// Creates a node's disk. With `own_fs`, it gets a file system that is visible only in
     /// `namespace`.
-    ///
-    /// # Errors
-    /// Returns [`Error::Host`] if it cannot be created or mounted.
     pub fn create(namespace: &Arc<Namespace>, dir: PathBuf, own_fs: bool) -> Result<Self, Error> {
         std::fs::create_dir_all(&dir).map_err(|e| Error::host("a folder", e))?;
         let image = own_fs.then(|| dir.with_extension("img"));
-        let disk = Self { dir, image };
-        disk.format(namespace)?;
+        let disk = Self { dir, image, namespace: Arc::clone(namespace) };
+        disk.format()?;
         Ok(disk)
     }
 
-    pub const fn has_own_fs(&self) -> bool {
-        self.image.is_some()
-    }
-
-    fn format(&self, namespace: &Arc<Namespace>) -> Result<(), Error> {
+    fn format(&self) -> Result<(), Error> {
         let Some(image) = &self.image else { return Ok(()) };
         let made = File::create(image).and_then(|file| file.set_len(SIZE));
         made.map_err(|e| Error::host("the file of a disk", e))?;
@@ -64,44 +56,44 @@ impl Disk {
         // Skip zeroing the inode tables and discarding blocks.
         command.args(["-q", "-F", "-E", "lazy_itable_init=1,nodiscard"]).arg(image);
         run(&mut command).map_err(|e| Error::host("mkfs.ext4", e))?;
-        self.mount(namespace)
+        self.mount()
     }
 
-    fn mount(&self, namespace: &Arc<Namespace>) -> Result<(), Error> {
+    fn mount(&self) -> Result<(), Error> {
         let Some(image) = self.image.clone() else { return Ok(()) };
         let dir = self.dir.clone();
         let mount = move || run(Command::new("mount").args(["-o", "loop"]).arg(image).arg(dir));
-        namespace.run(mount).get()?.map_err(|e| Error::host("mount -o loop", e))
+        self.namespace.try_run("mount -o loop", mount)
+    }
+
+    fn unmount(&self) -> Result<(), Error> {
+        let dir = self.dir.clone();
+        self.namespace.try_run("umount", move || {
+            for _ in 1..MAX_UNMOUNT_ATTEMPTS {
+                if unmount(&dir, UnmountFlags::empty()).is_ok() {
+                    return Ok(());
+                }
+                std::thread::sleep(Duration::from_millis(20));
+            }
+            Ok(unmount(&dir, UnmountFlags::empty())?)
+        })
     }
 
     /// Shuts the file system down. Unsynced data is lost, and all further writes fail.
-    ///
-    /// # Errors
-    /// Returns [`Error::Host`] if the shutdown fails.
-    pub fn fail(&self, namespace: &Arc<Namespace>) -> Result<(), Error> {
+    pub fn fail(&self) -> Result<(), Error> {
         let dir = self.dir.clone();
         let cut = move || File::open(dir).and_then(sys::shut_down);
-        namespace.run(cut).get()?.map_err(|e| Error::host("the end of a file system", e))
+        self.namespace.try_run("the end of a file system", cut)
     }
 
     /// Remounts the disk after [`Disk::fail`]. No process may be using it.
-    ///
-    /// # Errors
-    /// Returns [`Error::Host`] if it cannot be remounted.
-    pub fn remount(&self, namespace: &Arc<Namespace>) -> Result<(), Error> {
-        let dir = self.dir.clone();
-        namespace
-            .run(move || unmount_with_retry(&dir))
-            .get()?
-            .map_err(|e| Error::host("umount", e))?;
-        self.mount(namespace)
+    pub fn remount(&self) -> Result<(), Error> {
+        self.unmount()?;
+        self.mount()
     }
 
     /// Allocates all free space. Existing files keep their blocks.
-    ///
-    /// # Errors
-    /// Returns [`Error::Host`] if the filler file cannot be written.
-    pub fn fill(&self, namespace: &Arc<Namespace>) -> Result<(), Error> {
+    pub fn fill(&self) -> Result<(), Error> {
         let file = self.dir.join(FILL_FILE);
         let fill = move || {
             let file = File::create(file)?;
@@ -117,29 +109,24 @@ impl Disk {
             }
             file.sync_all()
         };
-        namespace.run(fill).get()?.map_err(|e| Error::host("a file that fills a disk", e))
+        self.namespace.try_run("a file that fills a disk", fill)
     }
 
     /// Frees the space taken by [`Disk::fill`].
-    ///
-    /// # Errors
-    /// Returns [`Error::Host`] if the filler file cannot be removed.
-    pub fn free_space(&self, namespace: &Arc<Namespace>) -> Result<(), Error> {
+    pub fn free_space(&self) -> Result<(), Error> {
         let file = self.dir.join(FILL_FILE);
-        let removed = namespace.run(move || match std::fs::remove_file(file) {
-            // The disk may have been replaced in the meantime.
-            Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(()),
-            done => done,
-        });
-        removed.get()?.map_err(|e| Error::host("a file that fills a disk", e))
+        self.namespace.try_run("a file that fills a disk", move || {
+            match std::fs::remove_file(file) {
+                // The disk may have been replaced in the meantime.
+                Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(()),
+                done => done,
+            }
+        })
     }
 
     /// Flips bits in one data file, at positions derived from `seed`. No process may be using the
     /// disk.
-    ///
-    /// # Errors
-    /// Returns [`Error::Host`] if there is no data file or it cannot be rewritten.
-    pub fn rot(&self, namespace: &Arc<Namespace>, seed: u64) -> Result<(), Error> {
+    pub fn rot(&self, seed: u64) -> Result<(), Error> {
         let dir = self.dir.clone();
         let rot = move || {
             let all = std::fs::read_dir(dir)?.collect::<io::Result<Vec<_>>>()?;
@@ -158,37 +145,19 @@ impl Disk {
             }
             std::fs::write(path, bytes)
         };
-        namespace.run(rot).get()?.map_err(|e| Error::host("wrong bits on a disk", e))
+        self.namespace.try_run("wrong bits on a disk", rot)
     }
 
     /// Erases the disk. No process may be using it.
-    ///
-    /// # Errors
-    /// Returns [`Error::Host`] if it cannot be recreated.
-    pub fn wipe(&self, namespace: &Arc<Namespace>) -> Result<(), Error> {
-        let dir = self.dir.clone();
-        if self.has_own_fs() {
-            namespace
-                .run(move || unmount_with_retry(&dir))
-                .get()?
-                .map_err(|e| Error::host("umount", e))?;
-            return self.format(namespace);
+    pub fn wipe(&self) -> Result<(), Error> {
+        if self.image.is_some() {
+            self.unmount()?;
+            return self.format();
         }
-        let empty = std::fs::remove_dir_all(&dir).and_then(|()| std::fs::create_dir(&dir));
+        let empty =
+            std::fs::remove_dir_all(&self.dir).and_then(|()| std::fs::create_dir(&self.dir));
         empty.map_err(|e| Error::host("an empty folder", e))
     }
-}
-
-fn unmount_with_retry(dir: &Path) -> io::Result<()> {
-    let mut last = Ok(());
-    for _ in 0..MAX_UNMOUNT_ATTEMPTS {
-        last = unmount(dir, UnmountFlags::empty()).map_err(io::Error::from);
-        if last.is_ok() {
-            break;
-        }
-        std::thread::sleep(Duration::from_millis(20));
-    }
-    last
 }
 
 /// Runs a command to completion. On failure, the error contains its stderr.

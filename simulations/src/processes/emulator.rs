@@ -24,7 +24,6 @@ const POLL_INTERVAL: Micros = 5 * MILLI;
 /// A raised priority keeps packets on time when the CPUs are oversubscribed.
 const NICE: i32 = -10;
 
-/// Returns the address of an endpoint.
 pub fn address(endpoint: usize) -> Ipv4Addr {
     let [high, low] = (endpoint as u16 + 1).to_be_bytes();
     Ipv4Addr::new(SUBNET[0], SUBNET[1], high, low)
@@ -44,11 +43,6 @@ struct EmulatorState {
 }
 
 impl EmulatorState {
-    fn queue(&self) -> MutexGuard<'_, PacketQueue> {
-        // No holder of the lock can leave the queue in an inconsistent state.
-        lock(&self.queue)
-    }
-
     fn now(&self) -> Micros {
         self.start.elapsed().as_micros() as Micros
     }
@@ -62,9 +56,6 @@ pub struct Emulator {
 
 impl Emulator {
     /// Starts forwarding packets between `devices`, one for each endpoint of the queue.
-    ///
-    /// # Errors
-    /// Fails if the thread cannot be spawned.
     pub fn start(queue: PacketQueue, devices: Vec<OwnedFd>) -> std::io::Result<Self> {
         let (queue, stopped) = (Mutex::new(queue), AtomicBool::new(false));
         let shared = Arc::new(EmulatorState { queue, stopped, start: Instant::now() });
@@ -80,26 +71,14 @@ impl Emulator {
         Ok(Self { shared, thread: Some(thread) })
     }
 
-    /// Sets the faults of every link.
+    pub fn queue(&self) -> MutexGuard<'_, PacketQueue> {
+        lock(&self.shared.queue)
+    }
+
     pub fn set_faults(&self, faults: impl Fn(usize, usize) -> LinkFaults) {
-        let mut queue = self.shared.queue();
+        let mut queue = self.queue();
         let now = self.shared.now();
         queue.set_faults(now, faults);
-    }
-
-    /// Drops the existing connections between `pairs`, with a TCP reset or silently.
-    pub fn forget_connections(&self, pairs: &[(usize, usize)], reset: bool) {
-        self.shared.queue().forget_connections(pairs, reset);
-    }
-
-    /// From now on, answers packets of dropped connections with a reset.
-    pub fn reset_half_open(&self) {
-        self.shared.queue().reset_half_open();
-    }
-
-    /// Returns the number of packets delivered.
-    pub fn delivered(&self) -> u64 {
-        self.shared.queue().delivered()
     }
 }
 
@@ -115,7 +94,7 @@ impl Drop for Emulator {
 /// Delivers due packets, waits, and reads newly sent ones.
 fn forward(shared: &EmulatorState, devices: &[OwnedFd]) {
     let wait = {
-        let mut queue = shared.queue();
+        let mut queue = lock(&shared.queue);
         while let Some((to, packet)) = queue.pop_arrived(shared.now()) {
             // A full device drops packets, like any full buffer.
             let _full = rustix::io::write(&devices[to], &packet);
@@ -135,7 +114,7 @@ fn forward(shared: &EmulatorState, devices: &[OwnedFd]) {
     for from in ready {
         while let Ok(length) = rustix::io::read(&devices[from], &mut buffer) {
             let packet = &buffer[..length];
-            let mut queue = shared.queue();
+            let mut queue = lock(&shared.queue);
             if let Some(to) = destination(packet).filter(|to| *to < queue.endpoints()) {
                 let now = shared.now();
                 queue.send(now, (from, to), packet.to_vec());

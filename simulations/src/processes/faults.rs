@@ -1,19 +1,21 @@
 //! Fault injection for the process world.
 
+use super::Error;
 use super::harness::{Harness, HarnessEvent};
 use super::machines::DRIFT_STEP;
-use super::orders::set_order;
-use super::{Error, clients};
-use crate::experiment::{Role, Target};
+use super::orders::propose;
+use crate::experiment::Target;
 use crate::intruders;
 use crate::journal::JournalEvent;
+use crate::operations::OPERATION_TIMEOUT;
 use crate::plan::{FaultAction, Micros, Plan, SECOND};
 use crate::schedule::{self, FaultInjector, LinkFaults, Schedule};
 use crate::targeting::TargetResolver;
-use coordination::directives::RegionDirective;
+use coordination::directives::{self, RegionDirective};
 use rustix::process::Signal;
 use std::sync::Arc;
 use std::time::Duration;
+use tokio::time::timeout;
 
 /// Time for a node to reload its certificate and for the harness to poll its applied index.
 const RELOAD_TIME: Micros = SECOND;
@@ -23,20 +25,14 @@ impl TargetResolver for Harness<'_> {
         self.plan
     }
 
-    fn role(&self, role: &Role) -> Vec<usize> {
+    fn leader(&self) -> Option<usize> {
+        self.shared.observed().leader.map(|(_, node)| node)
+    }
+
+    fn owner(&self, workload: u32) -> Option<usize> {
         let observed = self.shared.observed();
-        let index_of = |id: u64| observed.nodes.iter().position(|node| node.id == id);
-        match role {
-            Role::Leader => observed.leader.map(|(_, node)| node).into_iter().collect(),
-            Role::Owner(workload) => {
-                observed.owners.get(workload).and_then(|id| index_of(*id)).into_iter().collect()
-            }
-            Role::Voter => self.voters().first().copied().into_iter().collect(),
-            Role::Learner => {
-                let voters = self.voters();
-                (0..self.plan.nodes.len()).filter(|n| !voters.contains(n)).take(1).collect()
-            }
-        }
+        let id = observed.owners.get(&workload)?;
+        observed.nodes.iter().position(|node| node.id == *id)
     }
 }
 
@@ -87,13 +83,14 @@ impl FaultInjector for Harness<'_> {
                 self.record(None, JournalEvent::FaultMissed { fault: at });
             }
             FaultAction::DiskFull(_) => {
-                let full =
-                    |n: &&usize| !self.has_fault(**n, |a| matches!(a, FaultAction::DiskFull(_)));
-                let over: Vec<usize> = nodes.iter().filter(full).copied().collect();
-                over.into_iter().for_each(|n| self.free_space(n));
+                for &node in nodes {
+                    if !self.has_fault(node, |a| matches!(a, FaultAction::DiskFull(_))) {
+                        self.free_space(node);
+                    }
+                }
             }
             FaultAction::Burst(_) => self.shared.observed().burst = 1.0,
-            FaultAction::Drain(Target::Region(name)) => self.set_region_order(name, None),
+            FaultAction::Drain(Target::Region(name)) => self.set_directive(name, None),
             FaultAction::Zombie(_) => nodes.iter().try_for_each(|n| self.replace_zombie(*n))?,
             _ => {}
         }
@@ -123,27 +120,7 @@ impl Harness<'_> {
         at: usize,
         action: &FaultAction,
     ) -> Result<Option<Vec<usize>>, Error> {
-        let (FaultAction::Kill(target, _)
-        | FaultAction::PowerCut(target, _)
-        | FaultAction::DiskError(target, _)
-        | FaultAction::DiskFull(target)
-        | FaultAction::DiskLost(target, _)
-        | FaultAction::DiskRot(target, _)
-        | FaultAction::Zombie(target)
-        | FaultAction::DiskSlow(target, _)
-        | FaultAction::Pause(target)
-        | FaultAction::ClockStep(target, _)
-        | FaultAction::ClockDrift(target, _)
-        | FaultAction::CpuLimit(target, _)
-        | FaultAction::MemoryLimit(target, _)
-        | FaultAction::Upgrade(target, _)
-        | FaultAction::DoubleStart(target)
-        | FaultAction::Intruders(target)
-        | FaultAction::NewCertificates(target)
-        | FaultAction::Drain(target)) = action
-        else {
-            return Ok(None);
-        };
+        let Some(target) = action.target() else { return Ok(None) };
         let Some(mut nodes) = self.running_targets(at, target) else { return Ok(None) };
         self.apply_to_nodes(at, action, &mut nodes)?;
         if nodes.is_empty() {
@@ -157,7 +134,9 @@ impl Harness<'_> {
                 self.after(DRIFT_STEP, HarnessEvent::Drift(at, self.shared.recorder.now()));
             }
             FaultAction::CpuLimit(..) => {
-                let new = nodes.iter().filter(|n| !active.is_some_and(|active| active.contains(n)));
+                let new = nodes
+                    .iter()
+                    .filter(|n| !active.as_ref().is_some_and(|active| active.contains(n)));
                 let new: Vec<usize> = new.copied().collect();
                 *self.throttled_at_start.entry(at).or_default() += self.throttled_periods(&new);
             }
@@ -196,26 +175,22 @@ impl Harness<'_> {
             }
             FaultAction::DiskError(_, restart) => {
                 for &node in &*nodes {
-                    let (namespace, disk) = self.disk(node);
-                    disk.fail(&namespace)?;
+                    self.disk(node).fail()?;
                     self.failing.insert(node, *restart);
                 }
             }
             FaultAction::DiskFull(_) => {
                 for &node in &*nodes {
-                    let (namespace, disk) = self.disk(node);
-                    disk.fill(&namespace)?;
+                    self.disk(node).fill()?;
                     self.full.insert(node, Micros::MAX);
                 }
             }
             FaultAction::DiskLost(..) | FaultAction::DiskRot(..) | FaultAction::Zombie(_) => {
-                let mut hit = Vec::new();
-                for &node in &*nodes {
+                for node in std::mem::take(nodes) {
                     if self.damage_disk(node, action)? {
-                        hit.push(node);
+                        nodes.push(node);
                     }
                 }
-                *nodes = hit;
             }
             FaultAction::Pause(_) => {
                 for &node in &*nodes {
@@ -233,7 +208,7 @@ impl Harness<'_> {
                 nodes.iter().try_for_each(|n| self.rotate_certificate(*n))?;
             }
             FaultAction::Drain(Target::Region(name)) => {
-                self.set_region_order(name, Some(RegionDirective::Drain))
+                self.set_directive(name, Some(RegionDirective::Drain))
             }
             FaultAction::Upgrade(_, restart) => {
                 nodes.iter().for_each(|n| self.upgrade(*n, *restart));
@@ -257,7 +232,7 @@ impl Harness<'_> {
         if let FaultAction::BadInput = self.plan.faults[at].action {
             return self.send_damaged(at);
         }
-        let Some(nodes) = self.schedule.affected_nodes(at).map(<[usize]>::to_vec) else {
+        let Some(nodes) = self.schedule.affected_nodes(at) else {
             return Ok(());
         };
         if self.intruders.is_none() {
@@ -286,39 +261,30 @@ impl Harness<'_> {
     /// Records that a node has loaded its new certificate. Entries committed until now may have
     /// arrived under the old one.
     pub(super) fn on_certificate_loaded(&self, node: usize, incarnation: u32) {
-        let process = &self.cluster.nodes[node];
-        if process.is_alive() && process.incarnation == incarnation {
-            let applied = self.shared.observed().nodes.iter().map(|n| n.applied).max();
-            self.record(
-                node,
-                JournalEvent::CertificateChanged { applied: applied.unwrap_or_default() },
-            );
+        if self.cluster.nodes[node].is_running_as(incarnation) {
+            let applied = self.shared.observed().nodes.iter().map(|n| n.applied).max().unwrap_or(0);
+            self.record(node, JournalEvent::CertificateChanged { applied });
         }
     }
 
-    fn set_region_order(&self, region: &str, directive: Option<RegionDirective>) {
-        let Ok(transport) = self.new_transport() else { return };
+    fn set_directive(&self, region: &str, directive: Option<RegionDirective>) {
+        let Ok(transport) = self.cluster.new_transport() else { return };
         let addresses = Arc::clone(&self.cluster.addresses);
         let (shared, region) = (Arc::clone(&self.shared), region.to_owned());
         self.cluster.clients.spawn(async move {
-            let done = set_order(&transport, &addresses, &region, directive);
-            let timeout = Duration::from_micros(2 * clients::OPERATION_TIMEOUT.as_micros() as u64);
-            let done = tokio::time::timeout(timeout, done).await;
-            if !matches!(done, Ok(true)) {
-                let directive = format!("the order for region {region} was not taken");
-                shared.recorder.record(None, JournalEvent::Inconclusive(directive));
+            let commit = propose(&transport, &addresses, directives::command(&region, directive));
+            if timeout(Duration::from_micros(2 * OPERATION_TIMEOUT), commit).await != Ok(true) {
+                let message = format!("the order for region {region} was not taken");
+                shared.recorder.record(None, JournalEvent::Inconclusive(message));
             }
         });
     }
 
-    /// Resets or silently drops existing connections.
     fn forget_connections(&mut self, at: usize) -> Option<Vec<usize>> {
         let mut pairs = self.pairs(at);
         pairs.retain(|(from, to)| self.is_up(*from) && self.is_up(*to));
         let reset = matches!(self.plan.faults[at].action, FaultAction::Reset(_));
-        if !pairs.is_empty() {
-            self.cluster.emulator.forget_connections(&pairs, reset);
-        }
+        self.cluster.emulator.queue().firewall.forget(&pairs, reset);
         (!pairs.is_empty()).then(Vec::new)
     }
 

@@ -2,11 +2,11 @@
 //! shutdown.
 
 use super::Error;
-use super::clients::KEY_PREFIX;
 use super::cluster::Cluster;
 use super::state::SharedState;
+use crate::committed::{KEY_PREFIX, digest_prefix, hash_words};
 use crate::ingest::stored_verdicts;
-use crate::journal::JournalEvent;
+use crate::journal::{JournalEntry, JournalEvent};
 use crate::plan::{Micros, Plan};
 use cluster::consensus::{HistoryEntry, LogHistory};
 use cluster::control::{ControlRequest, ControlResponse, call};
@@ -30,13 +30,9 @@ const PROMPT_RESPONSE: Duration = Duration::from_millis(500);
 /// Number of attempts per request, because a busy host makes nodes slow.
 const MAX_ATTEMPTS: u32 = 3;
 
-/// Memory limit per node, in MiB.
 const MAX_MEMORY_MIB: u64 = 1_024;
 
 /// Records the control log state and findings of every running node.
-///
-/// # Errors
-/// Returns [`Error::ThreadExited`] if the client runtime has stopped.
 pub fn query_nodes(
     cluster: &Cluster,
     shared: &Arc<SharedState>,
@@ -66,8 +62,8 @@ pub fn query_nodes(
     }
     for (index, reason) in silent {
         let event = if is_hung(cluster, &transport, index, &answered)? {
-            let event = format!("it answers nothing while all others do at once: {reason}");
-            JournalEvent::Broken { invariant: "X1", message: event }
+            let message = format!("it answers nothing while all others do at once: {reason}");
+            JournalEvent::Broken { invariant: "X1", message }
         } else {
             let name = &cluster.nodes[index].name;
             JournalEvent::Inconclusive(format!("{name} did not answer at the end: {reason}"))
@@ -87,12 +83,9 @@ fn is_hung(
 ) -> Result<bool, Error> {
     let responds = |index: usize, timeout: Duration| {
         let (transport, address) = (Arc::clone(transport), cluster.addresses[index].clone());
-        let request = async move {
-            call(&transport, &address, &ControlRequest::Status { digest: false }, timeout)
-                .await
-                .is_ok()
-        };
-        cluster.clients.block_on(request)
+        let request = ControlRequest::Status { digest: false };
+        let probe = async move { call(&transport, &address, &request, timeout).await.is_ok() };
+        cluster.clients.block_on(probe)
     };
     for index in others {
         if !responds(*index, PROMPT_RESPONSE)? {
@@ -109,30 +102,23 @@ async fn query_node(
     (index, end): (usize, Micros),
 ) -> Result<(), String> {
     let emit = |event| shared.recorder.record_at(end, index, event);
-    let status = match call_with_retry(transport, address, &ControlRequest::Status { digest: true })
-        .await?
-    {
+    let request = ControlRequest::Status { digest: true };
+    let status = match call_with_retry(transport, address, &request).await? {
         ControlResponse::Status(status) => status,
         other => return Err(format!("it told no status but {other:?}")),
     };
-    let digest = |text: &str| u64::from_str_radix(text.get(..16).unwrap_or(text), 16).ok();
-    if let Some(digest) = status.digest.as_deref().and_then(digest) {
+    if let Some(digest) = status.digest.as_deref().and_then(digest_prefix) {
         emit(JournalEvent::State { index: status.applied, digest });
     }
     let findings = &status.threats;
     let floor = findings.floor.map(domain::Timestamp::micros);
-    if let Some(digest) = digest(&findings.digest) {
+    if let Some(digest) = digest_prefix(&findings.digest) {
         emit(JournalEvent::FindingsDigest { digest, floor, findings: findings.records });
     }
     let mut query = FindingQuery::default();
     loop {
-        let page = match call_with_retry(
-            transport,
-            address,
-            &ControlRequest::Threats(Box::new(query.clone())),
-        )
-        .await?
-        {
+        let request = ControlRequest::Threats(Box::new(query.clone()));
+        let page = match call_with_retry(transport, address, &request).await? {
             ControlResponse::Threats(page) => page,
             other => return Err(format!("it told no threats but {other:?}")),
         };
@@ -148,7 +134,6 @@ async fn query_node(
     }
 }
 
-/// Sends a request, with retries.
 async fn call_with_retry(
     transport: &Transport,
     address: &str,
@@ -167,9 +152,6 @@ async fn call_with_retry(
 
 /// Shuts all nodes down and records the contents of their disks and logs. The disks of `corrupted`
 /// nodes are allowed to be unreadable.
-///
-/// # Errors
-/// Returns [`Error`] if a disk cannot be accessed.
 pub fn inspect_disks(
     cluster: &mut Cluster,
     shared: &SharedState,
@@ -184,35 +166,27 @@ pub fn inspect_disks(
     }
     let mut histories = Vec::new();
     for (index, node) in cluster.nodes.iter_mut().enumerate() {
+        let broken =
+            |invariant, message| emit(Some(index), JournalEvent::Broken { invariant, message });
         if node.is_alive() && !node.wait_for_exit() {
-            let event = "it did not end within 15 s of being told to".into();
-            emit(Some(index), JournalEvent::Broken { invariant: "X1", message: event });
+            broken("X1", "it did not end within 15 s of being told to".into());
         }
         let markers = ["panicked at", "the old certificates stay"];
-        let is_failure = |line: &&str| markers.iter().any(|markers| line.contains(markers));
+        let is_failure = |line: &&str| markers.iter().any(|marker| line.contains(marker));
         if let Some(line) = node.read_log().lines().find(is_failure) {
-            emit(
-                Some(index),
-                JournalEvent::Broken { invariant: "X1", message: line.trim().to_owned() },
-            );
+            broken("X1", line.trim().to_owned());
         }
         let peak = shared.observed().nodes[index].memory.div_ceil(1 << 20);
-        emit(
-            Some(index),
-            JournalEvent::Queue { name: "resident memory, in MiB", peak, limit: MAX_MEMORY_MIB },
-        );
+        let name = "resident memory, in MiB";
+        emit(Some(index), JournalEvent::Queue { name, peak, limit: MAX_MEMORY_MIB });
         let dir = node.disk.dir.clone();
-        let read = node.namespace.run(move || read(&dir)).get()?;
-        match read {
+        match node.namespace.run(move || read(&dir)).get()? {
             Ok((history, stored)) => {
                 histories.push((index, history));
                 stored.into_iter().for_each(|event| emit(Some(index), event));
             }
             Err(_) if corrupted.contains(&index) => emit(Some(index), JournalEvent::DiskReplaced),
-            Err(error) => {
-                let event = format!("what is on its disk cannot be read: {error}");
-                emit(Some(index), JournalEvent::Broken { invariant: "X3", message: event });
-            }
+            Err(error) => broken("X3", format!("what is on its disk cannot be read: {error}")),
         }
     }
     record_histories(&histories, emit, shared);
@@ -274,15 +248,10 @@ fn record_histories(
     replay_log(&merged, emit, shared);
 }
 
-/// Hashes a log entry.
 fn hash(entry: &HistoryEntry) -> u64 {
     // Serializing plain data cannot fail.
     let text = serde_json::to_vec(&entry.requests).unwrap_or_default();
-    text.chunks(8).fold(mix64(entry.index ^ entry.term << 32), |hash, bytes| {
-        let mut word = [0; 8];
-        word[..bytes.len()].copy_from_slice(bytes);
-        mix64(hash ^ u64::from_le_bytes(word))
-    })
+    hash_words(mix64(entry.index ^ entry.term << 32), &text)
 }
 
 /// Replays the log and records its writes, its epochs, and the state at each index that a node
@@ -292,13 +261,12 @@ fn replay_log(
     emit: impl Fn(Option<usize>, JournalEvent),
     shared: &SharedState,
 ) {
-    let reported: BTreeSet<u64> = shared.recorder.with_entries(|entries| {
-        let state = |event: &JournalEvent| match event {
-            JournalEvent::State { index, .. } => Some(*index),
-            _ => None,
-        };
-        entries.iter().filter_map(|entry| state(&entry.event)).collect()
-    });
+    let state_index = |entry: &JournalEntry| match entry.event {
+        JournalEvent::State { index, .. } => Some(index),
+        _ => None,
+    };
+    let reported: BTreeSet<u64> =
+        shared.recorder.lock().entries.iter().filter_map(state_index).collect();
     let mut log = ControlLog::default();
     let mut seen: BTreeSet<(Client, u64)> = BTreeSet::new();
     for (index, entry) in merged {
@@ -318,14 +286,11 @@ fn replay_log(
                 emit(None, JournalEvent::Set { index: *index, key, value });
             }
         }
-        let first = |digest: [u8; 32]| {
-            let (first, _) = digest.split_first_chunk().unwrap_or((&[0; 8], &[]));
-            u64::from_be_bytes(*first)
-        };
         if reported.contains(index)
             && let Ok(digest) = log.digest()
+            && let Some(prefix) = digest.first_chunk()
         {
-            emit(None, JournalEvent::State { index: *index, digest: first(digest) });
+            emit(None, JournalEvent::State { index: *index, digest: u64::from_be_bytes(*prefix) });
         }
     }
 }

@@ -5,17 +5,14 @@ use super::capabilities::HostCapabilities;
 use super::clients::Client;
 use super::cluster::Cluster;
 use super::disk::Disk;
-use super::namespace::Namespace;
 use super::state::SharedState;
 use super::watch::watch;
 use super::{Error, ProcessOptions, Progress};
-use crate::experiment::HealthyCore;
 use crate::intruders::Intruders;
 use crate::journal::JournalEvent;
 use crate::plan::{MILLI, Micros, Plan, SECOND};
 use crate::schedule::{self, FaultInjector as _, Schedule};
 use crate::targeting;
-use cluster::transport::Transport;
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet, BinaryHeap};
 use std::process::Child;
@@ -27,7 +24,6 @@ use std::time::Duration;
 /// connection at a time.
 const CLIENTS_PER_LINK: usize = 16;
 
-/// Interval for polling processes and trigger events.
 const POLL_INTERVAL: Duration = Duration::from_millis(20);
 
 /// A scheduled harness event. A `u32` is the incarnation of the node that it applies to.
@@ -46,7 +42,6 @@ pub enum HarnessEvent {
     Attempt(usize),
     /// Advance drifting clocks by the drift accumulated since this time.
     Drift(usize, Micros),
-    /// Start the liveness phase.
     Heal,
 }
 
@@ -115,9 +110,9 @@ impl<'a> Harness<'a> {
             restarts,
             restarting,
         };
-        first
-            .into_iter()
-            .for_each(|(time, due)| harness.schedule_at(time, HarnessEvent::Fault(due)));
+        for (time, due) in first {
+            harness.schedule_at(time, HarnessEvent::Fault(due));
+        }
         harness.schedule_at(plan.duration, HarnessEvent::Heal);
         harness
     }
@@ -135,14 +130,8 @@ impl<'a> Harness<'a> {
         self.schedule_at(self.shared.recorder.now() + time, due);
     }
 
-    /// Creates a client transport.
-    pub fn new_transport(&self) -> Result<Arc<Transport>, Error> {
-        self.cluster.new_transport()
-    }
-
-    pub fn disk(&self, node: usize) -> (Arc<Namespace>, Disk) {
-        let node = &self.cluster.nodes[node];
-        (Arc::clone(&node.namespace), node.disk.clone())
+    pub fn disk(&self, node: usize) -> &Disk {
+        &self.cluster.nodes[node].disk
     }
 
     /// Starts the clients and pollers, and runs the plan to its end.
@@ -164,10 +153,9 @@ impl<'a> Harness<'a> {
         let mut next_report = 0;
         loop {
             let now = self.shared.recorder.now();
-            while let Some(Reverse((at, _, due))) = self.due.peek().copied() {
-                if at > now {
-                    break;
-                }
+            while let Some(&Reverse((at, _, due))) = self.due.peek()
+                && at <= now
+            {
                 self.due.pop();
                 self.handle(due)?;
             }
@@ -199,31 +187,21 @@ impl<'a> Harness<'a> {
         let phase = if self.schedule.healing { "healing" } else { "faults" };
         let memory =
             self.shared.observed().nodes.iter().map(|n| n.memory).max().unwrap_or_default();
-        (self.options.on_progress)(&Progress {
-            seed: self.plan.seed,
-            phase,
-            now,
-            end,
-            faults,
-            memory,
-        });
+        let seed = self.plan.seed;
+        (self.options.on_progress)(&Progress { seed, phase, now, end, faults, memory });
     }
 
     fn start_tasks(&self) -> Result<(), Error> {
-        let watchers = self.new_transport()?;
+        let watchers = self.cluster.new_transport()?;
         for (index, address) in self.cluster.addresses.iter().enumerate() {
             let (shared, transport) = (Arc::clone(&self.shared), Arc::clone(&watchers));
             self.cluster.clients.spawn(watch(shared, transport, index, address.clone()));
         }
         let plan = Arc::new(self.plan.clone());
-        let workloads = plan.workloads.iter().enumerate();
-        let all = workloads.flat_map(|(w, work)| {
-            (0..work.clients).map(move |index_in_workload| (w, index_in_workload))
-        });
-        let mut transport = self.new_transport()?;
-        for (number, (workload, index_in_workload)) in all.enumerate() {
+        let mut transport = self.cluster.new_transport()?;
+        for (number, (workload, index_in_workload)) in plan.clients().enumerate() {
             if number % CLIENTS_PER_LINK == 0 {
-                transport = self.new_transport()?;
+                transport = self.cluster.new_transport()?;
             }
             let client = Client {
                 number,
@@ -262,7 +240,6 @@ impl<'a> Harness<'a> {
         Ok(())
     }
 
-    /// Kills a node with `SIGKILL`.
     pub fn kill(&mut self, node: usize) {
         self.cluster.nodes[node].kill();
         self.mark_down(node);
@@ -283,10 +260,8 @@ impl<'a> Harness<'a> {
         }
     }
 
-    /// Frees the space on a disk that was filled.
     pub fn free_space(&mut self, node: usize) {
-        let (namespace, disk) = self.disk(node);
-        if let Err(error) = disk.free_space(&namespace) {
+        if let Err(error) = self.disk(node).free_space() {
             self.record(node, JournalEvent::Inconclusive(error.to_string()));
         }
         self.full.insert(node, self.shared.recorder.now() + SECOND);
@@ -294,8 +269,7 @@ impl<'a> Harness<'a> {
 
     fn boot(&mut self, node: usize) -> Result<(), Error> {
         if self.failing.remove(&node).is_some() {
-            let (namespace, disk) = self.disk(node);
-            disk.remount(&namespace)?;
+            self.disk(node).remount()?;
         }
         if self.powered_off.remove(&node) {
             self.set_links();
@@ -333,7 +307,6 @@ impl<'a> Harness<'a> {
         Ok(())
     }
 
-    /// Passes newly observed trigger events to the schedule.
     fn poll_triggers(&mut self) {
         let triggers = std::mem::take(&mut self.shared.observed().triggers);
         triggers.into_iter().for_each(|(trigger, node)| self.on_trigger(trigger, node));
@@ -341,27 +314,18 @@ impl<'a> Harness<'a> {
 
     /// Starts the liveness phase: restores all links and heals the core nodes.
     fn heal(&mut self) -> Result<(), Error> {
-        let core = match self.plan.core {
-            HealthyCore::All => (0..self.plan.nodes.len()).collect(),
-            _ => targeting::healthy_core(self.plan, |node| self.bad_disks.lost.contains(&node)),
-        };
+        let core = targeting::healthy_core(self.plan, |node| self.bad_disks.lost.contains(&node));
         self.end_faults(&core)?;
-        self.cluster.emulator.reset_half_open();
+        self.cluster.emulator.queue().firewall.reset_half_open();
         for &node in &core {
             if self.failing.contains_key(&node) && self.cluster.nodes[node].is_alive() {
-                let message = "it went on for seconds with a disk that fails every write";
-                self.record(
-                    node,
-                    JournalEvent::Broken { invariant: "X3", message: message.into() },
-                );
+                let message = "it went on for seconds with a disk that fails every write".into();
+                self.record(node, JournalEvent::Broken { invariant: "X3", message });
                 self.kill(node);
             }
             // A node that lost its disk restarts only after its old identity is removed.
             if !self.cluster.nodes[node].is_alive() && !self.bad_disks.lost.contains(&node) {
-                self.after(
-                    MILLI,
-                    HarnessEvent::Restart(node, self.cluster.nodes[node].incarnation),
-                );
+                self.restart_all(&[node], Some(MILLI));
             }
         }
         self.record(None, JournalEvent::Heals { core });

@@ -5,7 +5,7 @@ use super::capabilities::clock_file;
 use super::cgroup::CpuCgroup;
 use super::harness::{Harness, HarnessEvent};
 use crate::journal::JournalEvent;
-use crate::plan::{FaultAction, MILLI, Micros, PlannedFault};
+use crate::plan::{FaultAction, MILLI, Micros};
 use crate::schedule::FaultInjector as _;
 
 /// Interval between the steps that simulate clock drift. Each step is at most a millisecond.
@@ -18,20 +18,12 @@ impl Harness<'_> {
         self.powered_off.extend(nodes);
         self.set_links();
         nodes.iter().for_each(|n| self.kill(*n));
-        for &node in nodes {
-            let (namespace, disk) = self.disk(node);
-            disk.fail(&namespace)?;
-        }
-        for &node in nodes {
-            let (namespace, disk) = self.disk(node);
-            disk.remount(&namespace)?;
-        }
-        Ok(())
+        nodes.iter().try_for_each(|n| self.disk(*n).fail())?;
+        nodes.iter().try_for_each(|n| self.disk(*n).remount())
     }
 
-    /// Returns whether an active fault that matches `kind` affects `node`.
     pub(super) fn has_fault(&self, node: usize, kind: impl Fn(&FaultAction) -> bool) -> bool {
-        self.schedule.active().any(|(_, action, nodes)| kind(action) && nodes.contains(&node))
+        self.schedule.actions_on(node).any(kind)
     }
 
     /// Ends all slow-disk and disk-full faults, because nodes need to sync and write as they shut
@@ -45,33 +37,32 @@ impl Harness<'_> {
         full.into_iter().for_each(|node| self.free_space(node));
     }
 
-    /// Sets each node's fsync delay from the active faults.
     pub(super) fn set_disks(&self) {
         for (index, node) in self.cluster.nodes.iter().enumerate() {
-            let slow = |(_, action, nodes): (usize, &FaultAction, &[usize])| match action {
-                FaultAction::DiskSlow(_, by) if nodes.contains(&index) => Some(*by),
+            let slow = |action: &FaultAction| match action {
+                FaultAction::DiskSlow(_, by) => Some(*by),
                 _ => None,
             };
             if let Some(syncs) = &node.syncs {
-                syncs.set(self.schedule.active().filter_map(slow).max().unwrap_or_default());
+                syncs.set(
+                    self.schedule.actions_on(index).filter_map(slow).max().unwrap_or_default(),
+                );
             }
         }
     }
 
-    /// Returns the total number of periods in which these nodes have been throttled.
     pub(super) fn throttled_periods(&self, nodes: &[usize]) -> u64 {
         let cores = nodes.iter().filter_map(|n| self.cluster.nodes[*n].cgroup.as_ref());
         cores.map(CpuCgroup::throttled_periods).sum()
     }
 
-    /// Sets each node's CPU limit from the active faults.
     pub(super) fn set_cpu_limits(&self) {
         for (index, node) in self.cluster.nodes.iter().enumerate() {
-            let share = |(_, action, nodes): (usize, &FaultAction, &[usize])| match action {
-                FaultAction::CpuLimit(_, share) if nodes.contains(&index) => Some(*share),
+            let share = |action: &FaultAction| match action {
+                FaultAction::CpuLimit(_, share) => Some(*share),
                 _ => None,
             };
-            let limit = self.schedule.active().filter_map(share).min_by(f64::total_cmp);
+            let limit = self.schedule.actions_on(index).filter_map(share).min_by(f64::total_cmp);
             let set = node.cgroup.as_ref().map_or(Ok(()), |cores| cores.limit(limit));
             if let Err(error) = set {
                 self.record(index, JournalEvent::Inconclusive(error.to_string()));
@@ -79,24 +70,22 @@ impl Harness<'_> {
         }
     }
 
-    /// Sets each node's memory limit from the active faults.
     pub(super) fn set_memory(&self) {
-        let limits = |fault: &PlannedFault| matches!(fault.action, FaultAction::MemoryLimit(..));
-        if !self.plan.faults.iter().any(limits) {
+        if !self.plan.has_fault(|action| matches!(action, FaultAction::MemoryLimit(..))) {
             return;
         }
         for (index, node) in self.cluster.nodes.iter().enumerate() {
-            let limit = |(_, action, nodes): (usize, &FaultAction, &[usize])| match action {
-                FaultAction::MemoryLimit(_, mib) if nodes.contains(&index) => Some(*mib),
+            let limit = |action: &FaultAction| match action {
+                FaultAction::MemoryLimit(_, mib) => Some(*mib),
                 _ => None,
             };
-            node.limit_memory(self.schedule.active().filter_map(limit).min());
+            node.limit_memory(self.schedule.actions_on(index).filter_map(limit).min());
         }
     }
 
     /// Applies the clock drift accumulated since `since`, if the fault is still active.
     pub(super) fn drift(&mut self, at: usize, since: Micros) -> Result<(), Error> {
-        let Some(nodes) = self.schedule.affected_nodes(at).map(<[usize]>::to_vec) else {
+        let Some(nodes) = self.schedule.affected_nodes(at) else {
             return Ok(());
         };
         let FaultAction::ClockDrift(_, ppm) = self.plan.faults[at].action else { return Ok(()) };

@@ -20,9 +20,6 @@ pub struct JobHandle<T>(mpsc::Receiver<T>);
 
 impl<T> JobHandle<T> {
     /// Blocks until the job has finished.
-    ///
-    /// # Errors
-    /// Returns [`Error::ThreadExited`] if the thread has exited.
     pub fn get(self) -> Result<T, Error> {
         self.0.recv().map_err(|_| Error::ThreadExited)
     }
@@ -30,16 +27,13 @@ impl<T> JobHandle<T> {
 
 impl Namespace {
     /// Creates a network namespace, and also a mount namespace if `mounts` is set.
-    ///
-    /// # Errors
-    /// Returns [`Error::Host`] if the host does not permit that.
     pub fn open(name: &str, mounts: bool) -> Result<Self, Error> {
         let (jobs, todo) = mpsc::channel::<Job>();
         let work = move || todo.into_iter().for_each(|job| job());
         let host = |error| Error::host("a thread of its own", error);
         let thread = std::thread::Builder::new().name(name.into()).spawn(work).map_err(host)?;
         let namespace = Self { jobs: Some(jobs), thread: Some(thread) };
-        let unshared = namespace.run(move || {
+        namespace.try_run("a network namespace", move || {
             sys::unshare(mounts)?;
             if mounts {
                 // Keep mounts from propagating to the host.
@@ -47,8 +41,7 @@ impl Namespace {
                 mount_change("/", all)?;
             }
             Ok(())
-        });
-        unshared.get()?.map_err(|error| Error::host("a network namespace", error))?;
+        })?;
         Ok(namespace)
     }
 
@@ -61,6 +54,15 @@ impl Namespace {
             let _gone = jobs.send(Box::new(job));
         }
         JobHandle(rx)
+    }
+
+    /// Runs `job` and waits for it. A failure is reported as a lack of `resource`.
+    pub fn try_run<T: Send + 'static>(
+        &self,
+        resource: &'static str,
+        job: impl FnOnce() -> std::io::Result<T> + Send + 'static,
+    ) -> Result<T, Error> {
+        self.run(job).get()?.map_err(|error| Error::host(resource, error))
     }
 }
 

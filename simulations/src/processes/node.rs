@@ -13,7 +13,6 @@ use std::process::{Child, Command, ExitStatus, Stdio};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-/// Time allowed for a graceful shutdown.
 pub const SHUTDOWN_TIMEOUT: Duration = Duration::from_secs(15);
 
 /// A node of the test cluster. Its process is killed on drop.
@@ -27,9 +26,9 @@ pub struct NodeProcess {
     pub cgroup: Option<CpuCgroup>,
     /// Incremented at each start.
     pub incarnation: u32,
-    /// Additional environment variables.
     pub environment: Vec<(String, PathBuf)>,
-    executable: PathBuf,
+    /// The binary for future starts.
+    pub executable: PathBuf,
     dir: PathBuf,
     child: Option<Child>,
 }
@@ -38,26 +37,21 @@ impl NodeProcess {
     /// Creates a stopped node. Its configuration is `NAME.toml`, next to its data directory.
     pub fn new(name: &str, namespace: Arc<Namespace>, disk: Disk, executable: &Path) -> Self {
         let dir = disk.dir.parent().unwrap_or(Path::new(".")).to_owned();
-        let (name, executable) = (name.to_owned(), executable.to_owned());
-        let (syncs, cgroup, incarnation, environment, child) = (None, None, 0, Vec::new(), None);
         Self {
-            name,
+            name: name.to_owned(),
             namespace,
             disk,
-            syncs,
-            cgroup,
-            incarnation,
-            environment,
-            executable,
+            syncs: None,
+            cgroup: None,
+            incarnation: 0,
+            environment: Vec::new(),
+            executable: executable.to_owned(),
             dir,
-            child,
+            child: None,
         }
     }
 
     /// Starts the process. With `bootstrap`, it creates a new cluster.
-    ///
-    /// # Errors
-    /// Returns [`Error::Host`] if the process cannot be started.
     pub fn start(&mut self, bootstrap: bool) -> Result<(), Error> {
         let child = self.spawn(bootstrap, &self.log_path())?;
         let child = self.child.insert(child);
@@ -67,16 +61,8 @@ impl NodeProcess {
 
     /// Starts a second process with the same configuration, which is expected to exit with an
     /// error.
-    ///
-    /// # Errors
-    /// Returns [`Error::Host`] if the process cannot be started.
     pub fn start_second(&self) -> Result<Child, Error> {
         self.spawn(false, &self.dir.join(format!("{}-second.log", self.name)))
-    }
-
-    /// Sets the binary for future starts.
-    pub fn set_executable(&mut self, executable: &Path) {
-        executable.clone_into(&mut self.executable);
     }
 
     fn spawn(&self, bootstrap: bool, log: &Path) -> Result<Child, Error> {
@@ -93,22 +79,18 @@ impl NodeProcess {
         // Ctrl-C must reach only the harness, which then stops its nodes.
         command.process_group(0);
         sys::kill_with_parent(&mut command);
-        let child = self.namespace.run(move || command.spawn()).get()?;
-        child.map_err(|e| Error::host("a node's process", e))
+        self.namespace.try_run("a node's process", move || command.spawn())
     }
 
-    /// Returns the path of the node's log file.
-    pub fn log_path(&self) -> PathBuf {
+    fn log_path(&self) -> PathBuf {
         self.dir.join(format!("{}.log", self.name))
     }
 
-    /// Returns the contents of the node's log file.
     pub fn read_log(&self) -> String {
         let bytes = std::fs::read(self.log_path()).unwrap_or_default();
         String::from_utf8_lossy(&bytes).into_owned()
     }
 
-    /// Returns the PID, if there is a process.
     pub fn pid(&self) -> Option<u32> {
         self.child.as_ref().map(Child::id)
     }
@@ -116,6 +98,10 @@ impl NodeProcess {
     /// Returns whether the node has a process, running or paused.
     pub const fn is_alive(&self) -> bool {
         self.child.is_some()
+    }
+
+    pub const fn is_running_as(&self, incarnation: u32) -> bool {
+        self.is_alive() && self.incarnation == incarnation
     }
 
     /// Returns the exit status if the process has exited since the last call.
@@ -136,17 +122,14 @@ impl NodeProcess {
         }
     }
 
-    /// Kills the process with `SIGKILL`.
     pub fn kill(&mut self) {
-        if let Some(mut child) = self.child.take() {
-            let _ended_before = child.kill();
-            let _status = child.wait();
+        if let Some(child) = self.child.take() {
+            sys::kill_and_wait(child);
         }
     }
 
     pub fn signal(&self, signal: Signal) {
-        let process = self.pid().and_then(|id| Pid::from_raw(id as i32));
-        if let Some(process) = process {
+        if let Some(process) = self.pid().and_then(|id| Pid::from_raw(id as i32)) {
             let _ended = kill_process(process, signal);
         }
     }

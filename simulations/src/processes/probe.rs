@@ -2,6 +2,7 @@
 //! temporary namespace and directory.
 
 use super::cgroup::CpuCgroup;
+use super::cluster::RunDir;
 use super::disk::{Disk, run};
 use super::emulator::address;
 use super::namespace::Namespace;
@@ -17,7 +18,6 @@ use std::process::{Command, Stdio};
 use std::sync::Arc;
 use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 
-/// The paths at which distributions install libfaketime.
 const FAKETIME_PATHS: [&str; 5] = [
     "/usr/lib/x86_64-linux-gnu/faketime/libfaketimeMT.so.1",
     "/usr/lib/aarch64-linux-gnu/faketime/libfaketimeMT.so.1",
@@ -35,7 +35,6 @@ const REQUIRED_MIB: (u64, u64) = (2_048, 2_048);
 /// The result of probing one host capability.
 #[derive(Clone, Debug, Serialize)]
 pub struct Capability {
-    /// The capability's name.
     pub ability: &'static str,
     /// Whether the host has it.
     pub can: bool,
@@ -47,7 +46,6 @@ pub struct Capability {
     pub help: &'static str,
 }
 
-/// Probes all capabilities.
 pub fn all() -> Vec<Capability> {
     let capability = |ability, tried: Result<String, String>, serves, help| Capability {
         ability,
@@ -110,17 +108,17 @@ fn root() -> Result<String, String> {
 }
 
 fn namespaces() -> Result<String, String> {
-    Namespace::open("probe", true).map(|_| "made one".into()).map_err(|e| describe(&e))
+    Namespace::open("probe", true).map(|_| "made one".into()).map_err(describe)
 }
 
 fn devices() -> Result<String, String> {
-    let namespace = Namespace::open("probe", false).map_err(|e| describe(&e))?;
-    let device = namespace.run(|| sys::tun(address(0))).get().map_err(|e| describe(&e))?;
+    let namespace = Namespace::open("probe", false).map_err(describe)?;
+    let device = namespace.run(|| sys::tun(address(0))).get().map_err(describe)?;
     device.map(|_| format!("made one at {}", address(0))).map_err(|e| e.to_string())
 }
 
 /// Formats an error without its hint to run this very command.
-fn describe(error: &super::Error) -> String {
+fn describe(error: super::Error) -> String {
     match error {
         super::Error::Host { resource, error } => format!("{resource}: {error}"),
         other => other.to_string(),
@@ -130,8 +128,7 @@ fn describe(error: &super::Error) -> String {
 fn pauses() -> Result<String, String> {
     let mut child = Command::new("sleep");
     sys::kill_with_parent(&mut child);
-    let mut child = child.arg("10").stdin(Stdio::null()).spawn();
-    let child = child.as_mut().map_err(|e| format!("sleep: {e}"))?;
+    let child = child.arg("10").stdin(Stdio::null()).spawn().map_err(|e| format!("sleep: {e}"))?;
     let process = Pid::from_raw(child.id() as i32);
     let mut seen = Err("it did not stop".into());
     if let Some(process) = process
@@ -148,37 +145,16 @@ fn pauses() -> Result<String, String> {
             std::thread::sleep(Duration::from_millis(2));
         }
     }
-    let _ended = child.kill();
-    let _status = child.wait();
+    sys::kill_and_wait(child);
     seen
 }
 
-/// A temporary directory for one probe.
-struct ProbeDir(PathBuf);
-
-impl ProbeDir {
-    fn new(name: &str) -> std::io::Result<Self> {
-        let name = format!("watchfire-simulate-{}-{name}", std::process::id());
-        let path = std::env::temp_dir().join(name);
-        std::fs::create_dir_all(&path).map(|()| Self(path))
-    }
-}
-
-impl Drop for ProbeDir {
-    fn drop(&mut self) {
-        let _gone = std::fs::remove_dir_all(&self.0);
-    }
-}
-
 /// Checks that a simulated power cut preserves synced data and loses unsynced data.
-///
-/// # Errors
-/// Returns a human-readable reason.
 pub fn disks() -> Result<(), String> {
-    let temp = ProbeDir::new("disk").map_err(|e| e.to_string())?;
-    let namespace = Arc::new(Namespace::open("probe", true).map_err(|e| describe(&e))?);
+    let temp = RunDir::create("disk").map_err(|e| e.to_string())?;
+    let namespace = Arc::new(Namespace::open("probe", true).map_err(describe)?);
     let tried = || -> Result<(bool, bool), super::Error> {
-        let disk = Disk::create(&namespace, temp.0.join("data"), true)?;
+        let disk = Disk::create(&namespace, temp.path.join("data"), true)?;
         let dir = disk.dir.clone();
         let write = move || -> std::io::Result<()> {
             let mut synced = File::create(dir.join("kept"))?;
@@ -187,16 +163,14 @@ pub fn disks() -> Result<(), String> {
             File::open(&dir)?.sync_all()?;
             File::create(dir.join("gone"))?.write_all(b"gone")
         };
-        let host = |e| super::Error::host("a file on it", e);
-        namespace.run(write).get()?.map_err(host)?;
-        disk.fail(&namespace)?;
-        disk.remount(&namespace)?;
+        namespace.try_run("a file on it", write)?;
+        disk.fail()?;
+        disk.remount()?;
         let dir = disk.dir.clone();
         let read = move |name: &str| std::fs::read(dir.join(name)).unwrap_or_default();
-        let seen = namespace.run(move || (read("kept") == b"kept", read("gone") == b"gone"));
-        seen.get()
+        namespace.run(move || (read("kept") == b"kept", read("gone") == b"gone")).get()
     };
-    match tried().map_err(|e| describe(&e))? {
+    match tried().map_err(describe)? {
         (true, false) => Ok(()),
         (false, _) => Err("what was synced was lost with the power".into()),
         (true, true) => Err("what was not synced outlived the power".into()),
@@ -204,22 +178,19 @@ pub fn disks() -> Result<(), String> {
 }
 
 /// Checks that an fsync can be delayed.
-///
-/// # Errors
-/// Returns a human-readable reason.
 pub fn syncs() -> Result<(), String> {
-    let temp = ProbeDir::new("syncs").map_err(|e| e.to_string())?;
-    let namespace = Namespace::open("probe", false).map_err(|e| describe(&e))?;
-    let syncs = SyncDelay::install(&namespace).map_err(|e| describe(&e))?;
+    let temp = RunDir::create("syncs").map_err(|e| e.to_string())?;
+    let namespace = Namespace::open("probe", false).map_err(describe)?;
+    let syncs = SyncDelay::install(&namespace).map_err(describe)?;
     let time = Duration::from_millis(20);
     syncs.set(time.as_micros() as u64);
-    let file = temp.0.join("file");
+    let file = temp.path.join("file");
     let sync = move || {
         let file = File::create(file)?;
         let since = Instant::now();
         file.sync_all().map(|()| since.elapsed())
     };
-    let took = namespace.run(sync).get().map_err(|e| describe(&e))?.map_err(|e| e.to_string())?;
+    let took = namespace.run(sync).get().map_err(describe)?.map_err(|e| e.to_string())?;
     if took >= time { Ok(()) } else { Err(format!("a sync took {took:?}")) }
 }
 
@@ -236,8 +207,8 @@ fn clocks() -> Result<String, String> {
 
 /// Checks that `library` shifts a child process's clock.
 fn check_faketime(library: &Path) -> Result<(), String> {
-    let temp = ProbeDir::new("clock").map_err(|e| e.to_string())?;
-    let file = temp.0.join("clock");
+    let temp = RunDir::create("clock").map_err(|e| e.to_string())?;
+    let file = temp.path.join("clock");
     std::fs::write(&file, format!("+{SHIFT}.0")).map_err(|e| e.to_string())?;
     let mut date = Command::new("date");
     date.arg("+%s").env("LD_PRELOAD", library).env("FAKETIME_TIMESTAMP_FILE", &file);
@@ -249,17 +220,14 @@ fn check_faketime(library: &Path) -> Result<(), String> {
 }
 
 /// Checks that a busy process can be throttled.
-///
-/// # Errors
-/// Returns a human-readable reason.
 pub fn cores() -> Result<(), String> {
-    let cores = CpuCgroup::new("probe").map_err(|e| describe(&e))?;
-    cores.limit(Some(0.05)).map_err(|e| describe(&e))?;
+    let cores = CpuCgroup::new("probe").map_err(describe)?;
+    cores.limit(Some(0.05)).map_err(describe)?;
     let mut child = Command::new("sh");
     sys::kill_with_parent(&mut child);
     let child = child.args(["-c", "while :; do :; done"]).stdin(Stdio::null()).spawn();
-    let mut child = child.map_err(|e| format!("sh: {e}"))?;
-    let mut seen = cores.add_process(child.id()).map_err(|e| describe(&e));
+    let child = child.map_err(|e| format!("sh: {e}"))?;
+    let mut seen = cores.add_process(child.id()).map_err(describe);
     let since = Instant::now();
     while seen.is_ok() && cores.throttled_periods() == 0 {
         if since.elapsed() > Duration::from_secs(2) {
@@ -267,8 +235,7 @@ pub fn cores() -> Result<(), String> {
         }
         std::thread::sleep(Duration::from_millis(10));
     }
-    let _ended = child.kill();
-    let _status = child.wait();
+    sys::kill_and_wait(child);
     seen
 }
 

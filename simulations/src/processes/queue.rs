@@ -20,10 +20,8 @@ const MAX_HELD: usize = 4_096;
 /// Maximum queueing delay on a bandwidth-limited link. Further packets are dropped.
 const MAX_QUEUE_DELAY: Micros = SECOND;
 
-/// Maximum extra delay of a reordered packet.
 const MAX_REORDER_DELAY: Micros = 20 * MILLI;
 
-/// Random stream IDs.
 const JITTER_STREAM: u64 = 1;
 const LOSS_STREAM: u64 = 2;
 const DUPLICATE_STREAM: u64 = 3;
@@ -53,7 +51,7 @@ pub struct PacketQueue {
     busy_until: Vec<Micros>,
     in_flight: BinaryHeap<Reverse<InFlight>>,
     held: Vec<InFlight>,
-    connections: Firewall,
+    pub firewall: Firewall,
     order: u64,
     delivered: u64,
 }
@@ -76,7 +74,7 @@ impl PacketQueue {
             busy_until: vec![0; endpoints * endpoints],
             in_flight: BinaryHeap::new(),
             held: Vec::new(),
-            connections: Firewall::default(),
+            firewall: Firewall::default(),
             order: 0,
             delivered: 0,
         }
@@ -86,7 +84,6 @@ impl PacketQueue {
         self.endpoints
     }
 
-    /// Returns the number of packets delivered.
     pub const fn delivered(&self) -> u64 {
         self.delivered
     }
@@ -104,7 +101,7 @@ impl PacketQueue {
         if fault.cut || lost || self.in_flight.len() >= MAX_IN_FLIGHT {
             return;
         }
-        match self.connections.filter((from, to), &mut packet) {
+        match self.firewall.filter((from, to), &mut packet) {
             FilterResult::Pass => {}
             FilterResult::Drop => return,
             FilterResult::Reset => {
@@ -168,19 +165,8 @@ impl PacketQueue {
         None
     }
 
-    /// Returns the arrival time of the next packet.
     pub fn next_arrival(&self) -> Option<Micros> {
         self.in_flight.peek().map(|Reverse(next)| next.at)
-    }
-
-    /// Drops the existing connections between `pairs`, with a TCP reset or silently.
-    pub fn forget_connections(&mut self, pairs: &[(usize, usize)], reset: bool) {
-        self.connections.forget(pairs, reset);
-    }
-
-    /// From now on, answers packets of dropped connections with a reset.
-    pub fn reset_half_open(&mut self) {
-        self.connections.reset_half_open();
     }
 
     /// Sets the faults of every link, and releases the packets held by links that are no longer

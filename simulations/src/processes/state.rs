@@ -1,7 +1,7 @@
 //! State shared by the harness's tasks: the journal and the latest observations of the nodes.
 
 use crate::experiment::Trigger;
-use crate::journal::{Journal, JournalEntry, JournalEvent};
+use crate::journal::{Journal, JournalEvent};
 use crate::plan::Micros;
 use domain::FindingId;
 use domain::lock;
@@ -16,13 +16,7 @@ pub struct Recorder {
 }
 
 impl Recorder {
-    /// Creates an empty journal and starts the clock.
-    pub fn start() -> Self {
-        Self { start: Instant::now(), journal: Mutex::default() }
-    }
-
-    fn lock(&self) -> MutexGuard<'_, Journal> {
-        // No holder of the lock can leave the journal in an inconsistent state.
+    pub fn lock(&self) -> MutexGuard<'_, Journal> {
         lock(&self.journal)
     }
 
@@ -31,12 +25,10 @@ impl Recorder {
         self.start.elapsed().as_micros() as Micros
     }
 
-    /// Returns the time remaining until `at`.
     pub fn until(&self, at: Micros) -> Duration {
         Duration::from_micros(at.saturating_sub(self.now()))
     }
 
-    /// Records an event at the current time.
     pub fn record(&self, subject: impl Into<Option<usize>>, event: JournalEvent) {
         let mut journal = self.lock();
         let at = self.now();
@@ -48,15 +40,10 @@ impl Recorder {
         self.lock().record(at, subject, event);
     }
 
-    /// Calls `read` with the entries recorded so far.
-    pub fn with_entries<T>(&self, read: impl FnOnce(&[JournalEntry]) -> T) -> T {
-        read(&self.lock().entries)
-    }
-
     /// Takes the journal, sorted by time.
     pub fn take(&self) -> Journal {
         let mut journal = std::mem::take(&mut *self.lock());
-        journal.entries.sort_by_key(|entry: &JournalEntry| entry.at);
+        journal.entries.sort_by_key(|entry| entry.at);
         journal
     }
 }
@@ -66,7 +53,6 @@ impl Recorder {
 pub struct ObservedNode {
     /// The node ID, or 0 until the node has responded.
     pub id: u64,
-    /// The PID, if the node is up.
     pub pid: Option<u32>,
     /// The last term in which the node was seen as leader.
     pub led: u64,
@@ -105,10 +91,10 @@ impl SharedState {
     pub fn new(nodes: usize) -> Self {
         let states = vec![ObservedNode::default(); nodes];
         let observed = ObservedCluster { nodes: states, burst: 1.0, ..ObservedCluster::default() };
-        Self { recorder: Recorder::start(), observed: Mutex::new(observed) }
+        let recorder = Recorder { start: Instant::now(), journal: Mutex::default() };
+        Self { recorder, observed: Mutex::new(observed) }
     }
 
-    /// Locks the observations.
     pub fn observed(&self) -> MutexGuard<'_, ObservedCluster> {
         lock(&self.observed)
     }

@@ -17,9 +17,6 @@ pub struct SyncDelay(Arc<AtomicU64>);
 impl SyncDelay {
     /// Installs the filter on the namespace's thread, initially with no delay. Processes started
     /// earlier are not affected.
-    ///
-    /// # Errors
-    /// Returns [`Error::Host`] if the filter cannot be installed.
     pub fn install(namespace: &Namespace) -> Result<Self, Error> {
         let host = |error| Error::host("a filter of system calls", error);
         let syncs = namespace.run(sys::hold_syncs).get()?.map_err(host)?;
@@ -30,7 +27,6 @@ impl SyncDelay {
         Ok(Self(delay))
     }
 
-    /// Sets the delay of future fsync calls.
     pub fn set(&self, time: Micros) {
         self.0.store(time, Ordering::Relaxed);
     }

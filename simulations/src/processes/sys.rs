@@ -18,7 +18,7 @@ use std::io;
 use std::net::{Ipv4Addr, UdpSocket};
 use std::os::fd::{AsFd, FromRawFd as _, OwnedFd};
 use std::os::unix::process::CommandExt as _;
-use std::process::Command;
+use std::process::{Child, Command};
 
 /// The name of every TUN device. Each is alone in its namespace.
 const NAME: &[u8] = b"wf0";
@@ -41,7 +41,6 @@ const TUN: u16 = 0x1001;
 const UP: u16 = 0x41;
 /// `EXT4_GOING_FLAGS_NOLOGFLUSH`: flush neither data nor the file system's journal.
 const NO_LOG_FLUSH: u32 = 2;
-/// `AF_INET`.
 const AF_INET: u16 = 2;
 
 /// `struct ifreq`, `linux/if.h`: an interface name and a request-specific union.
@@ -182,6 +181,12 @@ pub fn kill_with_parent(command: &mut Command) {
     let before = || set_parent_process_death_signal(Some(Signal::KILL)).map_err(Into::into);
     // SAFETY: between fork and exec, the closure makes one system call and does not allocate.
     unsafe { command.pre_exec(before) };
+}
+
+/// Kills and reaps a child, which may already have exited.
+pub fn kill_and_wait(mut child: Child) {
+    let _exited = child.kill();
+    let _status = child.wait();
 }
 
 #[cfg(test)]

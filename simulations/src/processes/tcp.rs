@@ -62,7 +62,6 @@ pub enum FilterResult {
 pub struct Firewall(BTreeMap<(usize, usize), TrackedFlows>);
 
 impl Firewall {
-    /// Forgets all existing connections between `pairs`.
     pub fn forget(&mut self, pairs: &[(usize, usize)], reset: bool) {
         for (from, to) in pairs {
             let flows = TrackedFlows { reset, ports: BTreeSet::new() };

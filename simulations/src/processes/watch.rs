@@ -10,7 +10,6 @@ use std::sync::Arc;
 use std::time::Duration;
 
 const POLL_INTERVAL: Duration = Duration::from_millis(250);
-
 const REQUEST_TIMEOUT: Duration = Duration::from_millis(1_500);
 
 /// Maximum number of findings offered to analysts.
@@ -23,17 +22,16 @@ pub async fn watch(
     index: usize,
     address: String,
 ) {
+    let (transport, address) = (&transport, &address);
+    let send = |request| async move { call(transport, address, &request, REQUEST_TIMEOUT).await };
     let mut polls = 0u32;
     loop {
         tokio::time::sleep(POLL_INTERVAL).await;
         record_memory(&shared, index);
-        let response =
-            call(&transport, &address, &ControlRequest::Status { digest: false }, REQUEST_TIMEOUT)
-                .await;
+        let response = send(ControlRequest::Status { digest: false }).await;
         let Ok(ControlResponse::Status(status)) = response else { continue };
         record_status(&shared, index, &status);
-        let response = call(&transport, &address, &ControlRequest::Regions, REQUEST_TIMEOUT).await;
-        if let Ok(ControlResponse::Regions(view)) = response {
+        if let Ok(ControlResponse::Regions(view)) = send(ControlRequest::Regions).await {
             let acts = view.leases.values().filter(|lease| lease.left_ms > 0).count() as u32;
             let owners = view.workloads.iter().filter_map(|(n, w)| Some((*n, w.owner?)));
             let mut observed = shared.observed();
@@ -53,13 +51,7 @@ pub async fn watch(
         polls += 1;
         if polls % 4 == 1 {
             let query = FindingQuery { limit: MAX_FINDINGS, ..FindingQuery::default() };
-            let response = call(
-                &transport,
-                &address,
-                &ControlRequest::Threats(Box::new(query)),
-                REQUEST_TIMEOUT,
-            )
-            .await;
+            let response = send(ControlRequest::Threats(Box::new(query))).await;
             if let Ok(ControlResponse::Threats(page)) = response
                 && !page.records.is_empty()
             {

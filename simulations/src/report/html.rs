@@ -200,7 +200,6 @@ fn numbers(file: &RunReport) -> Markup {
     }
 }
 
-/// Renders the events just before the violation.
 fn violation_context(run: &Run, file: &RunReport) -> Markup {
     if run.first_violation().is_none() {
         return html! {};
@@ -228,7 +227,6 @@ fn log(lines: &[ReportEntry]) -> Markup {
     }
 }
 
-/// Formats a count with a pluralized noun.
 fn pluralize(count: usize, noun: &str) -> String {
     format!("{count} {noun}{}", if count == 1 { "" } else { "s" })
 }

@@ -1,31 +1,38 @@
 //! Extracts the timeline's data series from a journal.
 
-use crate::journal::{Decider, JournalEvent, OperationResult};
+use crate::journal::{Decider, JournalEvent};
 use crate::plan::{Micros, SECOND};
 use crate::run::Run;
 use std::collections::BTreeMap;
 
-/// The lifecycle status of a node.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum NodeLifecycle {
-    Up,
-    Paused,
-    Down,
-}
-
-/// Returns each node's status changes.
-pub fn statuses(run: &Run) -> Vec<Vec<(Micros, NodeLifecycle)>> {
+/// Returns the changes in a value on each node. `value_after` extracts it from an event.
+pub fn by_node<T: Clone>(
+    run: &Run,
+    value_after: fn(&JournalEvent) -> Option<T>,
+) -> Vec<Vec<(Micros, T)>> {
     let mut nodes = vec![Vec::new(); run.plan.nodes.len()];
     for entry in &run.journal.entries {
         let Some(node) = entry.subject.and_then(|w| nodes.get_mut(w as usize)) else { continue };
-        match entry.event {
-            JournalEvent::Up | JournalEvent::Resumed => node.push((entry.at, NodeLifecycle::Up)),
-            JournalEvent::Paused => node.push((entry.at, NodeLifecycle::Paused)),
-            JournalEvent::Down => node.push((entry.at, NodeLifecycle::Down)),
-            _ => {}
-        }
+        node.extend(value_after(&entry.event).map(|value| (entry.at, value)));
     }
     nodes
+}
+
+pub fn lifecycle(event: &JournalEvent) -> Option<&'static str> {
+    match event {
+        JournalEvent::Up | JournalEvent::Resumed => Some("up"),
+        JournalEvent::Paused => Some("paused"),
+        JournalEvent::Down => Some("down"),
+        _ => None,
+    }
+}
+
+pub fn active_workloads(event: &JournalEvent) -> Option<u32> {
+    match event {
+        JournalEvent::Acts { workloads } => Some(*workloads),
+        JournalEvent::Down => Some(0),
+        _ => None,
+    }
 }
 
 /// Returns the leadership periods as `(node, from, to)`. A period ends at the next election or when
@@ -50,31 +57,14 @@ pub fn leaders(run: &Run) -> Vec<(usize, Micros, Micros)> {
     led
 }
 
-/// Returns the changes in each node's number of active workloads.
-pub fn owners(run: &Run) -> Vec<Vec<(Micros, u32)>> {
-    let mut nodes = vec![Vec::new(); run.plan.nodes.len()];
-    for entry in &run.journal.entries {
-        let Some(node) = entry.subject.and_then(|w| nodes.get_mut(w as usize)) else { continue };
-        match entry.event {
-            JournalEvent::Acts { workloads } => node.push((entry.at, workloads)),
-            JournalEvent::Down => node.push((entry.at, 0)),
-            _ => {}
-        }
-    }
-    nodes
-}
-
 /// Returns the changes in the cluster-wide number of workloads with an active owner.
 pub fn acting(run: &Run) -> Vec<(Micros, u32)> {
     let mut acts = vec![0u32; run.plan.nodes.len()];
     let mut changes = Vec::new();
     for entry in &run.journal.entries {
         let Some(node) = entry.subject.and_then(|w| acts.get_mut(w as usize)) else { continue };
-        match entry.event {
-            JournalEvent::Acts { workloads } => *node = workloads,
-            JournalEvent::Down => *node = 0,
-            _ => continue,
-        }
+        let Some(workloads) = active_workloads(&entry.event) else { continue };
+        *node = workloads;
         changes.push((entry.at, acts.iter().sum()));
     }
     changes
@@ -93,7 +83,6 @@ pub struct SecondStats {
     pub open: u64,
 }
 
-/// Returns the statistics for every second of a run.
 pub fn seconds(run: &Run) -> Vec<SecondStats> {
     let count = (run.plan.end() / SECOND + 1) as usize;
     let mut seconds = vec![SecondStats::default(); count];
@@ -111,7 +100,7 @@ pub fn seconds(run: &Run) -> Vec<SecondStats> {
                 open.insert(*op, entry.at);
             }
             JournalEvent::Completed { op, result } => {
-                if matches!(result, OperationResult::Failed | OperationResult::Unknown) {
+                if result.is_failed_or_unknown() {
                     second.failed += 1;
                 } else {
                     second.done += 1;

@@ -17,14 +17,14 @@ impl VirtualWorld<'_> {
         &mut self,
         run: &mut RunningNode,
         pattern: &str,
-        share: (f64, u64),
+        (share, seed): (f64, u64),
         hang: bool,
     ) -> usize {
         let mut hit = 0;
         for (index, path) in PATHS.iter().enumerate() {
-            let drawn = mix64(share.1 ^ mix64((run.index * 8 + index) as u64));
+            let drawn = mix64(seed ^ mix64((run.index * 8 + index) as u64));
             if !crate::experiment::matches(pattern, path)
-                || crate::plan::unit(drawn) >= share.0
+                || crate::plan::unit(drawn) >= share
                 || run.detection.voters[index] != VoterState::Up
             {
                 continue;
@@ -40,13 +40,10 @@ impl VirtualWorld<'_> {
         hit
     }
 
-    /// Resumes all hung actors.
     pub(super) fn unhang(&mut self, run: &mut RunningNode) {
         run.detection.hang = [false; 3];
-        for index in 0..PATHS.len() {
-            if run.detection.voters[index] == VoterState::Hung {
-                run.detection.voters[index] = VoterState::Up;
-            }
+        for voter in run.detection.voters.iter_mut().filter(|voter| **voter == VoterState::Hung) {
+            *voter = VoterState::Up;
         }
         self.set_timer(run, 1, Timer::Detection);
     }
@@ -62,7 +59,7 @@ impl VirtualWorld<'_> {
         }
         run.detection.voters[index] = VoterState::Down;
         let mut ended = vec![index];
-        let (now, mut out) = (self.monotonic(run), Vec::new());
+        let (now, mut out) = (self.clock(run), Vec::new());
         let input = flow::supervision::SupervisionInput::ChildExited { child: index, reason };
         run.detection.supervision.step(now, input, &mut out);
         for action in out {

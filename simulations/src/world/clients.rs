@@ -4,35 +4,28 @@
 use super::data::Batch;
 use super::{Event, NodeRequest, NodeResponse, VirtualWorld};
 use crate::experiment::WorkloadKind;
-use crate::journal::{self, GroundTruth, JournalEvent, OperationResult};
-use crate::operations::{self, request, triage_update, zipf_key};
-use crate::plan::{MILLI, Micros, Plan, PlannedWorkload, SECOND, unit};
+use crate::journal::{JournalEvent, Operation, OperationResult};
+use crate::operations::{
+    self, EVENT_STREAM, OPERATION_STREAM, OPERATION_TIMEOUT, QUIET_PERIOD, START_STREAM,
+    describe_event, operation_id, pick_node, request, triage_update, zipf_key,
+};
+use crate::plan::{Micros, Plan, SECOND, unit};
 use coordination::findings::TriageStatus;
 use domain::entropy::mix64;
 use std::rc::Rc;
 
-/// Timeouts for one attempt and for a whole operation.
-const REQUEST_TIMEOUT: Micros = 5 * SECOND;
-const OPERATION_TIMEOUT: Micros = 15 * SECOND;
-const RETRY_DELAY: Micros = 200 * MILLI;
-/// No operation starts this close to the end of the run, so that those in flight can complete.
-const QUIET_PERIOD: Micros = 3 * SECOND;
+const REQUEST_TIMEOUT: Micros = operations::REQUEST_TIMEOUT.as_micros() as Micros;
+const RETRY_DELAY: Micros = operations::RETRY_DELAY.as_micros() as Micros;
 /// One-way latency between a client and a node.
 const CLIENT_LATENCY: Micros = 120;
 
-/// Random stream IDs.
-const START_STREAM: u64 = 50;
-const OPERATION_STREAM: u64 = 51;
-const EVENT_STREAM: u64 = 52;
-const NODE_STREAM: u64 = 53;
-const HOST_STREAM: u64 = 54;
 const LOSS_STREAM: u64 = 55;
 
 /// A client's operation in progress.
 struct PendingOperation {
     op: u64,
     request: NodeRequest,
-    operation: journal::Operation,
+    operation: Operation,
     since: Micros,
     attempt: u64,
     ticket: u64,
@@ -50,17 +43,9 @@ pub struct VirtualClient {
     offset: u64,
 }
 
-/// Creates all clients of a plan.
 pub fn all(plan: &Plan) -> Vec<VirtualClient> {
-    let clients_of = |(workload, planned): (usize, &PlannedWorkload)| {
-        (0..planned.clients).map(move |number| VirtualClient {
-            workload,
-            number,
-            pending: None,
-            offset: 0,
-        })
-    };
-    plan.workloads.iter().enumerate().flat_map(clients_of).collect()
+    let client = |(workload, number)| VirtualClient { workload, number, pending: None, offset: 0 };
+    plan.clients().map(client).collect()
 }
 
 impl VirtualWorld<'_> {
@@ -69,16 +54,18 @@ impl VirtualWorld<'_> {
             let every = self.plan.workloads[self.clients[client].workload].every;
             // Give the nodes a second to acquire leases.
             let at = SECOND + self.plan.draw(START_STREAM, client as u64, 0) % every;
-            self.push(at, Event::Client { client, number: 0 });
+            self.push(at, Event::StartOperation { client, number: 0 });
         }
     }
 
-    /// Starts a client's next operation.
     pub(super) fn start_operation(&mut self, client: usize, number: u32) {
         let planned = &self.plan.workloads[self.clients[client].workload];
         let every = (planned.every as f64 / self.faults.burst) as Micros;
         if self.now + every.max(1) < self.plan.end().saturating_sub(QUIET_PERIOD) {
-            self.push(self.now + every.max(1), Event::Client { client, number: number + 1 });
+            self.push(
+                self.now + every.max(1),
+                Event::StartOperation { client, number: number + 1 },
+            );
         }
         let VirtualClient { number: index, pending, .. } = &self.clients[client];
         let index = *index;
@@ -89,7 +76,7 @@ impl VirtualWorld<'_> {
             return;
         }
         let Some((message, operation)) = self.operation(client, number) else { return };
-        let op = (client as u64) << 32 | u64::from(number);
+        let op = operation_id(client, number);
         let (since, ticket) = (self.now, self.next_ticket());
         let event = JournalEvent::Invoked { op, operation: operation.clone() };
         self.record(self.nodes.len() + client, event);
@@ -100,11 +87,7 @@ impl VirtualWorld<'_> {
         self.attempt(client, 0);
     }
 
-    fn operation(
-        &mut self,
-        client: usize,
-        number: u32,
-    ) -> Option<(NodeRequest, journal::Operation)> {
+    fn operation(&mut self, client: usize, number: u32) -> Option<(NodeRequest, Operation)> {
         let planned = &self.plan.workloads[self.clients[client].workload];
         let drawn = self.plan.draw(OPERATION_STREAM, client as u64, number.into());
         let key = zipf_key(unit(mix64(drawn)), planned);
@@ -112,25 +95,25 @@ impl VirtualWorld<'_> {
             WorkloadKind::Ingest => {
                 let batch = self.batch(client);
                 let (source, start, end) = (batch.source, batch.start, batch.end());
-                let payload = journal::Operation::Ingest { source, start, end };
+                let payload = Operation::Ingest { source, start, end };
                 Some((NodeRequest::Append(Rc::new(batch)), payload))
             }
             WorkloadKind::Control => {
                 let mix = planned.mix;
                 let part = unit(drawn) * (mix.read + mix.write + mix.cas);
                 if part < mix.read {
-                    return Some((NodeRequest::Read(key), journal::Operation::Read { key }));
+                    return Some((NodeRequest::Read(key), Operation::Read { key }));
                 }
                 if part < mix.read + mix.write {
-                    let value = (client as u64) << 32 | u64::from(number);
+                    let value = operation_id(client, number);
                     let command = operations::write(key, value);
                     let message = NodeRequest::Propose(Rc::new(request(client, number, command)));
-                    return Some((message, journal::Operation::Write { key, value }));
+                    return Some((message, Operation::Write { key, value }));
                 }
-                let near = self.nodes[self.pick_node(client, 0)].run.as_ref()?;
+                let near = self.nodes[pick_node(self.plan, client, 0)].run.as_ref()?;
                 let command = operations::bundle_step(self.plan, &near.log, drawn)?;
                 let message = NodeRequest::Propose(Rc::new(request(client, number, command)));
-                Some((message, journal::Operation::Activate))
+                Some((message, Operation::Activate))
             }
             WorkloadKind::Responses => None,
             WorkloadKind::Threats => {
@@ -138,7 +121,7 @@ impl VirtualWorld<'_> {
                 let payload = triage_update(drawn);
                 let closes = payload.status == Some(TriageStatus::Closed);
                 let message = NodeRequest::Triage(id, Rc::new(payload));
-                Some((message, journal::Operation::Triage { finding: id, closes }))
+                Some((message, Operation::Triage { finding: id, closes }))
             }
         }
     }
@@ -147,42 +130,24 @@ impl VirtualWorld<'_> {
     /// resent events are identical.
     fn batch(&self, client: usize) -> Batch {
         let planned = &self.plan.workloads[self.clients[client].workload];
-        let mix = planned.mix;
-        let total = mix.benign + mix.known_bad + mix.unusual;
         let start = self.clients[client].offset;
         let event = |offset: u64| {
+            let (host, truth) = describe_event(self.plan, client, planned, offset);
+            // Spread each batch over two neighbouring hosts.
             let drawn = self.plan.draw(EVENT_STREAM, client as u64, offset);
-            let truth = match unit(drawn) * total {
-                part if part < mix.benign => GroundTruth::Benign,
-                part if part < mix.benign + mix.known_bad => GroundTruth::KnownBad,
-                _ => GroundTruth::Unusual,
-            };
-            // The events of one batch concern only a few hosts.
-            let host_roll =
-                self.plan.draw(HOST_STREAM, client as u64, offset / u64::from(planned.batch));
-            (zipf_key(unit(host_roll), planned) & !1 | (drawn >> 20) as u32 & 1, truth)
+            (host & !1 | (drawn >> 20) as u32 & 1, truth)
         };
         let events = (start..start + u64::from(planned.batch)).map(event).collect();
         Batch { source: client as u32, start, events, cannot_wait: client % 4 == 3 }
     }
 
-    /// Picks the node for an attempt: the client's home node first, then the others.
-    fn pick_node(&self, client: usize, attempt: u64) -> usize {
-        let nodes = self.nodes.len() as u64;
-        let home = self.plan.draw(NODE_STREAM, client as u64, 0);
-        ((home + attempt * (1 + home / nodes % 3)) % nodes) as usize
-    }
-
     /// Sends the current operation to a node after `delay`.
     fn attempt(&mut self, client: usize, delay: Micros) {
         let Some(pending) = &self.clients[client].pending else { return };
-        let (attempt, ticket, message) = (pending.attempt, pending.ticket, pending.request.clone());
-        let node = self.pick_node(client, attempt);
+        let (attempt, ticket, request) = (pending.attempt, pending.ticket, pending.request.clone());
+        let node = pick_node(self.plan, client, attempt);
         let at = self.now + delay;
-        self.push(
-            at + CLIENT_LATENCY,
-            Event::FromClient { client, node, ticket, request: message },
-        );
+        self.push(at + CLIENT_LATENCY, Event::FromClient { client, node, ticket, request });
         self.push(at + REQUEST_TIMEOUT, Event::ClientTimeout { client, ticket });
     }
 
@@ -194,8 +159,7 @@ impl VirtualWorld<'_> {
         message: NodeRequest,
     ) {
         if self.nodes[node].down {
-            let event = Event::ToClient { client, ticket, response: NodeResponse::Retry };
-            return self.push(self.now + CLIENT_LATENCY, event);
+            return self.reply_to_client(client, ticket, NodeResponse::Retry);
         }
         let requester = super::consensus::Requester::Client(client, ticket);
         self.with_node(node, |world, run| world.handle_request(run, requester, message));
@@ -210,18 +174,11 @@ impl VirtualWorld<'_> {
     pub(super) fn reply_to_client_at(
         &mut self,
         node: usize,
-        client: usize,
-        ticket: u64,
+        (client, ticket): (usize, u64),
         at: Micros,
         response: NodeResponse,
     ) {
-        self.faults.deferred_responses.push((
-            node,
-            self.nodes[node].incarnation,
-            at,
-            client,
-            ticket,
-        ));
+        self.faults.deferred_responses.insert(ticket, (node, self.nodes[node].incarnation, at));
         self.push(at + CLIENT_LATENCY, Event::ToClient { client, ticket, response });
     }
 
@@ -239,7 +196,7 @@ impl VirtualWorld<'_> {
         let Some(pending) = &mut self.clients[client].pending else { return };
         // An analyst would check the current state before writing again, so triage is not retried
         // blindly.
-        let once = matches!(pending.operation, journal::Operation::Triage { .. });
+        let once = matches!(pending.operation, Operation::Triage { .. });
         if now > pending.since + OPERATION_TIMEOUT
             || (once && pending.unknown)
             || now + SECOND > self.plan.end()
@@ -259,7 +216,7 @@ impl VirtualWorld<'_> {
         ticket: u64,
         response: NodeResponse,
     ) {
-        if self.is_response_lost(client, ticket) {
+        if self.is_response_lost(ticket) {
             return;
         }
         let Some(pending) = &self.clients[client].pending else { return };
@@ -285,18 +242,16 @@ impl VirtualWorld<'_> {
     }
 
     /// Returns whether the node terminated before this deferred response was due to be sent.
-    fn is_response_lost(&mut self, client: usize, ticket: u64) -> bool {
-        let promises = &mut self.faults.deferred_responses;
-        let found = promises.iter().position(|p| (p.3, p.4) == (client, ticket));
-        let Some(found) = found else { return false };
-        let (node, incarnation, at, ..) = promises.swap_remove(found);
-        self.nodes[node].incarnation != incarnation && self.nodes[node].ended <= at
+    fn is_response_lost(&mut self, ticket: u64) -> bool {
+        self.faults.deferred_responses.remove(&ticket).is_some_and(|(node, incarnation, at)| {
+            self.nodes[node].incarnation != incarnation && self.nodes[node].ended <= at
+        })
     }
 
     fn complete(&mut self, client: usize, result: OperationResult) {
         let Some(pending) = self.clients[client].pending.take() else { return };
         if let (
-            journal::Operation::Ingest { end, .. },
+            Operation::Ingest { end, .. },
             OperationResult::Ingested | OperationResult::Refused,
         ) = (&pending.operation, &result)
         {

@@ -4,7 +4,7 @@
 mod duties;
 
 use super::node::RunningNode;
-use super::{Lane, NodeMessage, NodeRequest, NodeResponse, Timer, VirtualWorld, raft};
+use super::{NodeMessage, NodeRequest, NodeResponse, Timer, VirtualWorld, raft};
 use crate::committed::KEY_PREFIX;
 use crate::experiment::Trigger;
 use crate::journal::JournalEvent;
@@ -23,7 +23,6 @@ pub enum Requester {
     Node(usize, u64),
     /// A client of this node, with its ticket.
     Client(usize, u64),
-    /// This node itself.
     Own,
 }
 
@@ -75,42 +74,37 @@ impl RequestState {
 }
 
 impl VirtualWorld<'_> {
-    pub(super) fn raft_message(
-        &mut self,
-        run: &mut RunningNode,
-        from: usize,
-        message: raft::Message,
-    ) {
-        let (now, local) = (self.now, self.nodes[run.index].local(self.now));
-        let mut out = self.raft_out();
-        let disk = &mut self.nodes[run.index].disk;
-        run.raft.handle((now, local), (from, message), disk, &self.shape, &mut out);
-        self.after_raft(run, out);
-    }
-
     pub(super) fn raft_timer(&mut self, run: &mut RunningNode) {
-        let (now, local) = (self.now, self.nodes[run.index].local(self.now));
-        let mut out = self.raft_out();
-        if run.raft.leader_term().is_some() {
-            run.raft.heartbeat(now, &self.shape, &mut out);
-        } else {
-            let disk = &mut self.nodes[run.index].disk;
-            run.raft.start_election((now, local), disk, &self.shape, &mut out);
-        }
-        let leads = out.leads;
-        self.after_raft(run, out);
-        if !leads {
+        let mut elected = false;
+        self.step_raft(run, |run, step| {
+            match run.raft.leader_term() {
+                Some(_) => run.raft.heartbeat(step),
+                None => run.raft.start_election(step),
+            }
+            elected = step.out.leads;
+        });
+        if !elected {
             self.reset_raft_timer(run);
         }
     }
 
-    /// Returns an empty output that reuses the send buffer.
-    fn raft_out(&mut self) -> raft::StepOutput {
-        raft::StepOutput { sends: std::mem::take(&mut self.sends), ..raft::StepOutput::default() }
+    /// Runs one Raft step and acts on its output.
+    pub(super) fn step_raft(
+        &mut self,
+        run: &mut RunningNode,
+        act: impl FnOnce(&mut RunningNode, &mut raft::Step<'_>),
+    ) {
+        let out = raft::StepOutput { sends: std::mem::take(&mut self.sends), ..Default::default() };
+        let (now, local, config) = (self.now, self.local(run), &self.raft_config);
+        let mut step =
+            raft::Step { now, local, disk: &mut self.nodes[run.index].disk, config, out };
+        act(run, &mut step);
+        let out = step.out;
+        self.after_raft(run, out);
     }
 
     fn reset_raft_timer(&mut self, run: &mut RunningNode) {
-        let local = self.nodes[run.index].local(self.now);
+        let local = self.local(run);
         let wait = if run.raft.leader_term().is_some() {
             self.plan.tuning.consensus.0
         } else {
@@ -118,13 +112,6 @@ impl VirtualWorld<'_> {
         };
         run.requests.timer_generation += 1;
         self.set_timer(run, wait, Timer::Raft(run.requests.timer_generation));
-    }
-
-    pub(super) fn raft_synced(&mut self, run: &mut RunningNode) {
-        let mut out = self.raft_out();
-        let disk = &mut self.nodes[run.index].disk;
-        run.raft.on_synced(self.now, disk, &self.shape, &mut out);
-        self.after_raft(run, out);
     }
 
     fn after_raft(&mut self, run: &mut RunningNode, out: raft::StepOutput) {
@@ -137,7 +124,7 @@ impl VirtualWorld<'_> {
         }
         let mut sends = out.sends;
         for (to, message, at) in sends.drain(..) {
-            self.send((me, to), Lane::Raft, at.max(self.now), NodeMessage::Raft(message));
+            self.send_at(me, to, at.max(self.now), NodeMessage::Raft(message));
         }
         self.sends = sends;
         if let Some(at) = out.synced {
@@ -147,7 +134,7 @@ impl VirtualWorld<'_> {
             self.record(me, JournalEvent::Sometimes("snapshot-installed"));
             match ControlLog::decode(&snapshot.state) {
                 Ok(log) => run.log = log,
-                Err(error) => self.record_violation("X3", Some(me), format!("a snapshot: {error}")),
+                Err(error) => self.record_violation("X3", me, format!("a snapshot: {error}")),
             }
             (run.applied, run.chain) = (snapshot.last.0, self.committed.chain_at(snapshot.last.0));
             self.record(me, JournalEvent::Installed { index: run.applied, chain: run.chain });
@@ -160,7 +147,7 @@ impl VirtualWorld<'_> {
         if out.leads {
             let term = run.raft.term();
             self.record(me, JournalEvent::Leads { term });
-            let now = std::time::Duration::from_micros(self.nodes[me].local(self.now));
+            let now = self.clock(run);
             run.coordinator.begin_term(now, term);
             run.requests.leader_tasks.clear();
             run.requests.duties = None;
@@ -184,7 +171,11 @@ impl VirtualWorld<'_> {
                 let reply = run.log.apply(index, request);
                 followed |= request.command.is_watched();
                 if first {
-                    self.record_committed(run, index, request, &reply);
+                    let index_of = |id| self.nodes.iter().position(|node| node.id == id);
+                    let (entry, regions) = ((index, &**request, &reply), &self.plan.regions);
+                    for event in self.committed.record_applied(entry, &run.log, regions, index_of) {
+                        self.record(None, event);
+                    }
                 }
                 let key = (request.client, request.sequence);
                 if let Some(waiting) = run.requests.waiting.remove(&key) {
@@ -199,7 +190,7 @@ impl VirtualWorld<'_> {
             self.sync_from_log(run);
             run.requests.urgent = true;
         }
-        if run.raft.wants_snapshot(run.applied, &self.shape) {
+        if run.raft.wants_snapshot(run.applied, &self.raft_config) {
             match run.log.encode() {
                 Ok(state) => {
                     // All nodes produce the same snapshot, so verify it only once.
@@ -211,7 +202,7 @@ impl VirtualWorld<'_> {
                     run.raft.compact(run.applied, state, &mut self.nodes[run.index].disk);
                 }
                 Err(error) => {
-                    self.record_violation("X3", Some(run.index), format!("a snapshot: {error}"))
+                    self.record_violation("X3", run.index, format!("a snapshot: {error}"))
                 }
             }
         }
@@ -222,11 +213,7 @@ impl VirtualWorld<'_> {
         let state = Rc::new(state);
         match ControlLog::decode(&state) {
             Ok(log) if log == run.log => self.snapshot = Some((log, Rc::clone(&state))),
-            _ => self.record_violation(
-                "X3",
-                Some(run.index),
-                "a snapshot is not what it is of".into(),
-            ),
+            _ => self.record_violation("X3", run.index, "a snapshot is not what it is of".into()),
         }
         state
     }
@@ -250,7 +237,7 @@ impl VirtualWorld<'_> {
             run.requests.duties = None;
             return;
         }
-        let Some(round) = run.raft.confirmed(&self.shape) else { return };
+        let Some(round) = run.raft.confirmed(&self.raft_config) else { return };
         // Rounds are in ascending order.
         let due = run.requests.leader_tasks.partition_point(|(r, _)| *r <= round);
         let due: Vec<_> = run.requests.leader_tasks.drain(..due).collect();
@@ -268,22 +255,24 @@ impl VirtualWorld<'_> {
         }
     }
 
-    fn confirm(&mut self, run: &mut RunningNode, task: LeaderTask) -> bool {
-        let mut out = self.raft_out();
-        let Some(round) = run.raft.confirm(self.now, &self.shape, &mut out) else { return false };
-        run.requests.leader_tasks.push((round, task));
-        self.after_raft(run, out);
-        true
+    /// Runs `task` once a quorum has confirmed that this node is still the leader.
+    fn confirm(&mut self, run: &mut RunningNode, task: LeaderTask) {
+        self.step_raft(run, |run, step| {
+            let round = run.raft.confirm(step);
+            run.requests.leader_tasks.extend(round.map(|round| (round, task)));
+        });
     }
 
     /// Grants lease renewals once leadership is confirmed. `from` may be this node.
-    pub(super) fn confirm_grant(
+    pub(super) fn renew(
         &mut self,
         run: &mut RunningNode,
         from: usize,
         renewals: Rc<Vec<LeaseRenewal>>,
     ) {
-        self.confirm(run, LeaderTask::Grant(from, renewals));
+        if run.raft.leader_term().is_some() {
+            self.confirm(run, LeaderTask::Grant(from, renewals));
+        }
     }
 
     /// Handles a request, or forwards it if only the leader can.
@@ -294,21 +283,11 @@ impl VirtualWorld<'_> {
         message: NodeRequest,
     ) {
         match message {
-            NodeRequest::Propose(request) => {
-                if run.raft.leader_term().is_some() {
-                    return self.propose(run, requester, vec![request]);
-                }
-                self.forward(run, requester, NodeRequest::Propose(request));
+            NodeRequest::Propose(_) | NodeRequest::Read(_) if run.raft.leader_term().is_none() => {
+                self.forward(run, requester, message)
             }
-            NodeRequest::Read(key) => {
-                if run.raft.leader_term().is_some() {
-                    if !self.confirm(run, LeaderTask::Read(requester, key)) {
-                        self.respond(run, requester, NodeResponse::Retry);
-                    }
-                    return;
-                }
-                self.forward(run, requester, NodeRequest::Read(key));
-            }
+            NodeRequest::Propose(request) => self.propose(run, requester, vec![request]),
+            NodeRequest::Read(key) => self.confirm(run, LeaderTask::Read(requester, key)),
             NodeRequest::Append(batch) => self.append(run, requester, batch),
             NodeRequest::Triage(finding, update) => self.triage(run, requester, finding, &update),
         }
@@ -324,10 +303,7 @@ impl VirtualWorld<'_> {
             let key = (request.client, request.sequence);
             run.requests.waiting.entry(key).or_default().push(requester);
         }
-        let mut out = self.raft_out();
-        let disk = &mut self.nodes[run.index].disk;
-        run.raft.propose((self.now, requests), disk, &self.shape, &mut out);
-        self.after_raft(run, out);
+        self.step_raft(run, |run, step| run.raft.propose(requests, step));
     }
 
     /// Forwards a request to the leader. Already forwarded requests are not forwarded again, which
@@ -342,12 +318,7 @@ impl VirtualWorld<'_> {
         if run.requests.forwarded.len() > MAX_FORWARDED {
             run.requests.forwarded.pop_first();
         }
-        self.send(
-            (run.index, leader),
-            Lane::Control,
-            self.now,
-            NodeMessage::NodeRequest(ticket, message),
-        );
+        self.send(run.index, leader, NodeMessage::NodeRequest(ticket, message));
     }
 
     pub(super) fn on_forwarded_response(
@@ -369,12 +340,7 @@ impl VirtualWorld<'_> {
     ) {
         match requester {
             Requester::Node(node, ticket) => {
-                self.send(
-                    (run.index, node),
-                    Lane::Control,
-                    self.now,
-                    NodeMessage::NodeResponse(ticket, response),
-                );
+                self.send(run.index, node, NodeMessage::NodeResponse(ticket, response));
             }
             Requester::Client(client, ticket) => self.reply_to_client(client, ticket, response),
             Requester::Own => {

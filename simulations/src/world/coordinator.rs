@@ -2,7 +2,7 @@
 //! ownership.
 
 use super::node::RunningNode;
-use super::{Lane, NodeMessage, Timer, VirtualWorld};
+use super::{NodeMessage, Timer, VirtualWorld};
 use crate::experiment::Trigger;
 use crate::journal::JournalEvent;
 use crate::plan::MILLI;
@@ -10,13 +10,8 @@ use crate::schedule::FaultInjector as _;
 use coordination::lease::{LeaseRenewal, RenewalDecision};
 use domain::entropy::mix64;
 use std::rc::Rc;
-use std::time::Duration;
 
 impl VirtualWorld<'_> {
-    pub(super) fn clock(&self, run: &RunningNode) -> Duration {
-        Duration::from_micros(self.nodes[run.index].local(self.now))
-    }
-
     /// Runs the node's periodic work, ten times a second.
     pub(super) fn tick(&mut self, run: &mut RunningNode) {
         let now = self.clock(run);
@@ -40,7 +35,7 @@ impl VirtualWorld<'_> {
     /// Updates the coordinator, ownership and membership from the applied log.
     pub(super) fn sync_from_log(&mut self, run: &mut RunningNode) {
         let now = self.clock(run);
-        run.coordinator.observe(now, &run.log, &self.shape.ids);
+        run.coordinator.observe(now, &run.log, &self.raft_config.ids);
         let released = run.ownership.observe(&run.log);
         run.learned = run.log.applied();
         if !released.is_empty() {
@@ -55,7 +50,7 @@ impl VirtualWorld<'_> {
             Some(leader) if leader == run.index => run.coordinator.release(&released, &run.log),
             Some(leader) => {
                 let body = NodeMessage::Released(Rc::new(released));
-                self.send((run.index, leader), Lane::Control, self.now, body);
+                self.send(run.index, leader, body);
             }
             None => {}
         }
@@ -68,12 +63,7 @@ impl VirtualWorld<'_> {
             match run.raft.leader {
                 Some(leader) if leader == run.index => self.renew(run, run.index, due),
                 Some(leader) => {
-                    self.send(
-                        (run.index, leader),
-                        Lane::Control,
-                        self.now,
-                        NodeMessage::Renew(due),
-                    );
+                    self.send(run.index, leader, NodeMessage::Renew(due));
                 }
                 None => {}
             }
@@ -95,8 +85,8 @@ impl VirtualWorld<'_> {
         }
         for (workload, epoch) in all.drain(..) {
             // A lease holder acts immediately. Record an effect whenever the acting owner changes.
-            if self.committed.acted.get(&workload) != Some(&(epoch, run.index)) {
-                self.committed.acted.insert(workload, (epoch, run.index));
+            let owner = (epoch, run.index);
+            if self.committed.acted.insert(workload, owner) != Some(owner) {
                 self.acts += 1;
                 self.effect(run, workload, epoch);
             }
@@ -115,17 +105,6 @@ impl VirtualWorld<'_> {
         }
     }
 
-    pub(super) fn renew(
-        &mut self,
-        run: &mut RunningNode,
-        from: usize,
-        renewals: Rc<Vec<LeaseRenewal>>,
-    ) {
-        if run.raft.leader_term().is_some() {
-            self.confirm_grant(run, from, renewals);
-        }
-    }
-
     /// Answers lease renewals, after leadership has been confirmed.
     pub(super) fn grant(&mut self, run: &mut RunningNode, from: usize, renewals: &[LeaseRenewal]) {
         let (now, Some(term)) = (self.clock(run), run.raft.leader_term()) else { return };
@@ -138,7 +117,7 @@ impl VirtualWorld<'_> {
             self.renewed(run, run.log.applied(), &responses);
         } else {
             let body = NodeMessage::Renewed(run.log.applied(), Rc::new(responses));
-            self.send((run.index, from), Lane::Control, self.now, body);
+            self.send(run.index, from, body);
         }
     }
 
@@ -156,12 +135,7 @@ impl VirtualWorld<'_> {
         let now = self.clock(run);
         let heartbeat = Rc::new(run.coordinator.next_heartbeat(now, &run.log));
         for to in (0..self.nodes.len()).filter(|n| *n != run.index) {
-            self.send(
-                (run.index, to),
-                Lane::Control,
-                self.now,
-                NodeMessage::Heartbeat(Rc::clone(&heartbeat)),
-            );
+            self.send(run.index, to, NodeMessage::Heartbeat(Rc::clone(&heartbeat)));
         }
     }
 

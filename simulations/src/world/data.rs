@@ -3,7 +3,7 @@
 
 use super::consensus::Requester;
 use super::node::RunningNode;
-use super::{Event, Lane, NodeMessage, NodeResponse, Timer, VirtualWorld};
+use super::{Event, NodeMessage, NodeResponse, Timer, VirtualWorld};
 use crate::journal::{GroundTruth, JournalEvent, VerdictRecord};
 use crate::plan::{MILLI, Micros, SECOND};
 use coordination::findings::ReplicatedFinding;
@@ -16,7 +16,6 @@ use std::rc::Rc;
 const APPEND_TIMEOUT: Micros = 3 * SECOND;
 /// Delay before events that their owner did not accept are dispatched again.
 const RETRY_DELAY: Micros = 100 * MILLI;
-/// Maximum concurrent appends per node.
 const MAX_APPENDS: usize = 32;
 /// Maximum number of parts waiting for replication. Older ones are dropped and later retried by
 /// their sender.
@@ -106,19 +105,17 @@ pub struct DataPathState {
     pub recording: BTreeMap<u64, ScoredPart>,
 }
 
-/// Returns the shard of a host.
 pub fn shard(host: u32) -> u32 {
     (mix64(u64::from(host)) % u64::from(coordination::spread::SHARDS)) as u32
 }
 
 impl VirtualWorld<'_> {
-    /// Accepts a client's batch.
     pub(super) fn append(&mut self, run: &mut RunningNode, requester: Requester, batch: Rc<Batch>) {
         let Requester::Client(client, ticket) = requester else { return };
         if run.data.appends.len() >= MAX_APPENDS {
             return self.reply_to_client(client, ticket, NodeResponse::Retry);
         }
-        let started = self.nodes[run.index].local(self.now);
+        let started = self.local(run);
         let append = Append {
             client: (client, ticket),
             pending: vec![true; batch.events.len()],
@@ -155,7 +152,7 @@ impl VirtualWorld<'_> {
             if to == run.index {
                 self.on_part(run, run.index, &part);
             } else {
-                self.send((run.index, to), Lane::Data, self.now, NodeMessage::Part(part));
+                self.send(run.index, to, NodeMessage::Part(part));
             }
         }
         self.schedule_retry(run, ticket);
@@ -172,7 +169,7 @@ impl VirtualWorld<'_> {
 
     /// Retries the pending events, or gives up after the timeout.
     pub(super) fn retry_append(&mut self, run: &mut RunningNode, ticket: u64) {
-        let local = self.nodes[run.index].local(self.now);
+        let local = self.local(run);
         let Some(append) = run.data.appends.get_mut(&ticket) else { return };
         append.retries = false;
         if local >= append.started + APPEND_TIMEOUT {
@@ -192,11 +189,9 @@ impl VirtualWorld<'_> {
         }
     }
 
-    /// Handles an owner's response to a part.
     pub(super) fn on_part_response(
         &mut self,
         run: &mut RunningNode,
-        _from: usize,
         part: u64,
         response: PartResponse,
     ) {
@@ -210,14 +205,12 @@ impl VirtualWorld<'_> {
             PartResponse::Shed => append.shed = true,
             PartResponse::NotOwner | PartResponse::Busy => {}
         }
-        let (left, shed) = (append.in_flight.len(), append.shed);
-        let pending = append.pending.iter().any(|p| *p);
-        if left > 0 {
+        if !append.in_flight.is_empty() {
             return;
         }
-        if shed {
+        if append.shed {
             self.finish_append(run, ticket, NodeResponse::Refused);
-        } else if pending {
+        } else if append.pending.contains(&true) {
             self.schedule_retry(run, ticket);
         } else {
             self.finish_append(run, ticket, NodeResponse::Ingested);
@@ -231,14 +224,9 @@ impl VirtualWorld<'_> {
         response: PartResponse,
     ) {
         if to == run.index {
-            self.on_part_response(run, to, part, response);
+            self.on_part_response(run, part, response);
         } else {
-            self.send(
-                (run.index, to),
-                Lane::Data,
-                self.now,
-                NodeMessage::PartResponse(part, response),
-            );
+            self.send(run.index, to, NodeMessage::PartResponse(part, response));
         }
     }
 
@@ -248,16 +236,14 @@ impl VirtualWorld<'_> {
         let mut epochs = BTreeMap::new();
         for row in &part.rows {
             let shard = shard(part.batch.events[*row as usize].0);
-            let Some(workload) = run.ownership.workload_of(shard) else {
-                return self.respond_to_part(run, reply_to, PartResponse::NotOwner);
-            };
-            let Some(epoch) = run.ownership.lease_epoch(workload) else {
+            let lease = |workload| Some((workload, run.ownership.lease_epoch(workload)?));
+            let Some((workload, epoch)) = run.ownership.workload_of(shard).and_then(lease) else {
                 return self.respond_to_part(run, reply_to, PartResponse::NotOwner);
             };
             epochs.insert(workload, epoch);
         }
-        let worst = part.rows.iter().map(|r| part.batch.events[*r as usize].1);
-        let urgent = worst.clone().any(|truth| truth == GroundTruth::KnownBad);
+        let is_known_bad = |row: &u32| part.batch.events[*row as usize].1 == GroundTruth::KnownBad;
+        let urgent = part.rows.iter().any(is_known_bad);
         let priority = if urgent { Priority::High } else { Priority::Normal };
         let backpressure =
             if part.batch.cannot_wait { OverflowPolicy::Shed } else { OverflowPolicy::Wait };
@@ -300,7 +286,7 @@ impl VirtualWorld<'_> {
         let replica = Rc::new(VerdictReplica { ledger: done.ends, findings: done.findings });
         for to in peers {
             let body = NodeMessage::Replicate(replication, Rc::clone(&replica));
-            self.send((run.index, to), Lane::Data, self.now, body);
+            self.send(run.index, to, body);
         }
     }
 
@@ -323,7 +309,6 @@ impl VirtualWorld<'_> {
         self.record(node, JournalEvent::Received { workload, epoch, accepted });
     }
 
-    /// Stores a replica of another node's verdicts.
     pub(super) fn store_replica(
         &mut self,
         run: &mut RunningNode,
@@ -333,12 +318,12 @@ impl VirtualWorld<'_> {
     ) {
         for record in &replica.findings {
             if let Err(error) = run.findings.merge_local(record.clone()) {
-                self.record_violation("X1", Some(run.index), format!("a copy is refused: {error}"));
+                self.record_violation("X1", run.index, format!("a copy is refused: {error}"));
             }
         }
         let at = self.commit(run);
         self.write_ledger(run.index, &replica.ledger, at);
-        self.send((run.index, from), Lane::Data, at, NodeMessage::Replicated(ticket));
+        self.send_at(run.index, from, at, NodeMessage::Replicated(ticket));
     }
 
     /// Writes ledger entries that become durable at `at`.
@@ -352,7 +337,7 @@ impl VirtualWorld<'_> {
         }
     }
 
-    pub(super) fn on_replica_stored(&mut self, run: &mut RunningNode, _from: usize, ticket: u64) {
+    pub(super) fn on_replica_stored(&mut self, run: &mut RunningNode, ticket: u64) {
         let Some(replicating) = run.data.replicating.get_mut(&ticket) else { return };
         replicating.need = replicating.need.saturating_sub(1);
         if replicating.need == 0 {

@@ -5,13 +5,13 @@ use super::data::{BatchPart, ScoredPart, shard};
 use super::node::RunningNode;
 use super::verdicts::{finding_record, vote};
 use super::{START_TIME, Timer, VirtualWorld};
-use crate::journal::{Decider, GroundTruth, JournalEvent, VerdictRecord};
+use crate::journal::{GroundTruth, JournalEvent, VerdictRecord};
 use crate::plan::{MILLI, Micros, Plan};
 use coordination::findings::{ReplicatedFinding, SourceCount};
 use detection::ensemble::voters;
 use domain::entropy::mix64;
 use domain::verdict::Absence;
-use domain::{DetectorKind, EventClass, VerdictSource};
+use domain::{DetectorKind, EventClass};
 use flow::admission::{Admission, AdmissionDecision, OverflowPolicy, Priority};
 use flow::gather::{Gather, GatherEffect, GatherInput};
 use flow::supervision::{ExitReason, Restart, Strategy, Supervision, SupervisorPolicy};
@@ -64,7 +64,6 @@ pub struct AdmissionCounts {
 /// The state of a node's detection pipeline.
 pub struct Detection {
     admission: Admission,
-    capacity: usize,
     pub tally: AdmissionCounts,
     /// Peak number of parts in the pipeline.
     pub peak: usize,
@@ -76,7 +75,6 @@ pub struct Detection {
     /// Pending voter restarts and their times.
     pub restarts: Vec<(Micros, usize)>,
     scoring: BTreeMap<u64, ScoringPart>,
-    /// Replies in flight.
     pub replies: Vec<VoterReply>,
     /// The ticket and voter of each reply that came from an exited actor.
     stale: BTreeSet<(u64, DetectorKind)>,
@@ -100,7 +98,6 @@ impl Detection {
         }
         Self {
             admission: Admission::new(plan.tuning.room),
-            capacity: plan.tuning.room,
             tally: AdmissionCounts::default(),
             peak: 0,
             gather: Gather::new(VOTER_TIMEOUT, settings, seed),
@@ -117,20 +114,12 @@ impl Detection {
         }
     }
 
-    pub const fn capacity(&self) -> usize {
-        self.capacity
-    }
-
     /// Returns the product's offered, accepted and shed counts.
     pub fn counted(&self) -> (u64, u64, u64) {
-        let mut sum = (0, 0, 0);
-        for priority in Priority::ALL {
-            let tally = self.admission.counts(priority);
-            sum.0 += tally.offered;
-            sum.1 += tally.accepted;
-            sum.2 += tally.shed.iter().sum::<u64>();
-        }
-        sum
+        let counts = Priority::ALL.map(|priority| self.admission.counts(priority));
+        counts.iter().fold((0, 0, 0), |(offered, accepted, shed), more| {
+            (offered + more.offered, accepted + more.accepted, shed + more.shed.iter().sum::<u64>())
+        })
     }
 
     /// Returns the number of batches with reserved capacity, and the number actually in flight.
@@ -165,10 +154,6 @@ impl Detection {
 }
 
 impl VirtualWorld<'_> {
-    pub(super) fn monotonic(&self, run: &RunningNode) -> Duration {
-        Duration::from_micros(self.nodes[run.index].local(self.now))
-    }
-
     /// Sends an admitted part to the voters.
     pub(super) fn score(
         &mut self,
@@ -181,9 +166,8 @@ impl VirtualWorld<'_> {
         let bundle = run.log.bundles().used_in(region).unwrap_or_default();
         run.detection.tickets += 1;
         let ticket = run.detection.tickets;
-        run.detection
-            .scoring
-            .insert(ticket, ScoringPart { part, from, epochs, bundle, dispatched: self.now });
+        let scoring = ScoringPart { part, from, epochs, bundle, dispatched: self.now };
+        run.detection.scoring.insert(ticket, scoring);
         run.detection.peak = run.detection.peak.max(run.detection.scoring.len());
         let all = voters(EventClass::Flow).to_vec();
         self.gather(run, GatherInput::Submit { ticket, voters: all });
@@ -191,43 +175,32 @@ impl VirtualWorld<'_> {
 
     /// Steps the scatter-gather state machine and performs its effects.
     pub(super) fn gather(&mut self, run: &mut RunningNode, input: GatherInput<DetectorKind, ()>) {
-        let now = self.monotonic(run);
+        let now = self.clock(run);
         let mut effects = Vec::new();
         run.detection.gather.step(now, input, &mut effects);
-        let mut next = 0;
-        while next < effects.len() {
-            let mut more = Vec::new();
-            match std::mem::replace(
-                &mut effects[next],
-                GatherEffect::Abandon { voter: DetectorKind::Forest },
-            ) {
-                GatherEffect::Call { ticket, voter } => self.call(run, ticket, voter, &mut more),
+        while !effects.is_empty() {
+            match effects.remove(0) {
+                GatherEffect::Call { ticket, voter } => {
+                    if !self.call(run, ticket, Detection::index(voter)) {
+                        run.detection.gather.step(now, GatherInput::Down { voter }, &mut effects);
+                    }
+                }
                 GatherEffect::Abandon { voter } => {
                     let index = Detection::index(voter);
-                    if run.detection.voters[index] == VoterState::Hung && effects.len() > next {
+                    if run.detection.voters[index] == VoterState::Hung {
                         self.on_actor_exit(run, index, ExitReason::Cancelled);
                     }
                 }
                 GatherEffect::Completed { ticket, results } => self.decide(run, ticket, &results),
             }
-            for input in more {
-                run.detection.gather.step(now, input, &mut effects);
-            }
-            next += 1;
         }
     }
 
-    fn call(
-        &mut self,
-        run: &mut RunningNode,
-        ticket: u64,
-        voter: DetectorKind,
-        more: &mut Vec<GatherInput<DetectorKind, ()>>,
-    ) {
-        let index = Detection::index(voter);
+    /// Sends a part to a voter. Returns `false` if the voter is down.
+    fn call(&mut self, run: &mut RunningNode, ticket: u64, index: usize) -> bool {
         let reply = |at| VoterReply { at, ticket, voter: index, stale: false };
         match run.detection.voters[index] {
-            VoterState::Down => more.push(GatherInput::Down { voter }),
+            VoterState::Down => return false,
             VoterState::Hung => {
                 run.detection.replies.push(reply(self.now));
                 self.set_timer(run, 100 * MILLI, Timer::Detection);
@@ -239,6 +212,7 @@ impl VirtualWorld<'_> {
                 self.set_timer_at(run, at, Timer::Detection);
             }
         }
+        true
     }
 
     /// Delivers due replies, restarts actors and checks for timeouts.
@@ -266,7 +240,7 @@ impl VirtualWorld<'_> {
                 run.detection.voters[index] = if hangs { VoterState::Hung } else { VoterState::Up };
                 self.record(run.index, JournalEvent::ActorUp { path: PATHS[index] });
                 let input = flow::supervision::SupervisionInput::ChildStarted(index);
-                let local = self.monotonic(run);
+                let local = self.clock(run);
                 run.detection.supervision.step(local, input, &mut Vec::new());
             }
         }
@@ -303,7 +277,7 @@ impl VirtualWorld<'_> {
             }
             let verdict = vote(truth, answers);
             if verdict.flagged {
-                findings.push(self.fold_finding(run, (host, truth), (part.batch.source, offset)));
+                findings.extend(self.fold_finding(run, (host, truth), (part.batch.source, offset)));
             }
             verdicts.push(VerdictRecord {
                 source: part.batch.source,
@@ -317,17 +291,13 @@ impl VirtualWorld<'_> {
                 host,
                 truth,
                 voted: answers.values().filter(|a| a.is_ok()).count() as u32,
-                by: match verdict.source {
-                    VerdictSource::Ml => Decider::Ml,
-                    VerdictSource::Rules => Decider::Rules,
-                },
+                by: verdict.source.into(),
                 flagged: verdict.flagged,
             });
         }
         for verdict in &verdicts {
             self.record(run.index, JournalEvent::Verdict(*verdict));
         }
-        let findings: Vec<ReplicatedFinding> = findings.into_iter().flatten().collect();
         let at = self.commit(run);
         let ends: Vec<_> = ends.into_iter().collect();
         self.write_ledger(run.index, &ends, at);
@@ -337,7 +307,6 @@ impl VirtualWorld<'_> {
         self.set_timer_at(run, at, Timer::Recorded(own));
     }
 
-    /// Folds a flagged event into its finding.
     fn fold_finding(
         &mut self,
         run: &mut RunningNode,
@@ -356,11 +325,7 @@ impl VirtualWorld<'_> {
         // Replicate only the detection result, without triage state.
         let detected = record.clone();
         if let Err(error) = run.findings.merge_local(record) {
-            self.record_violation(
-                "X1",
-                Some(run.index),
-                format!("an own record is refused: {error}"),
-            );
+            self.record_violation("X1", run.index, format!("an own record is refused: {error}"));
             return None;
         }
         if !self.findings.contains(&id) && self.findings.len() < 4_096 {

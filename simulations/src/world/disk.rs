@@ -37,7 +37,6 @@ pub struct LedgerEntry {
 }
 
 impl LedgerEntry {
-    /// Returns the offset that is durable at `now`.
     pub const fn durable(&self, now: Micros) -> u64 {
         if self.at <= now { self.end } else { self.before }
     }
@@ -126,15 +125,9 @@ impl VirtualDisk {
         self.done.map_or((HardState::default(), 0), |s| (s.hard, s.last))
     }
 
-    /// Replaces the log with a snapshot.
     pub fn install(&mut self, snapshot: &Snapshot) {
         self.snapshot = Some(snapshot.clone());
         self.log.clear();
-    }
-
-    /// Sets the log entries that follow the snapshot.
-    pub fn set_log(&mut self, log: &VecDeque<Rc<Entry>>) {
-        self.log.clone_from(log);
     }
 
     /// Handles a process exit. All writes survive and count as durable.

@@ -67,60 +67,22 @@ pub enum Timer {
     Detection,
     /// A batch of verdicts has become durable.
     Recorded(u64),
-    /// Retries an append.
     RetryAppend(u64),
 }
 
 /// A scheduled simulation event.
 #[derive(Clone, Debug)]
 pub enum Event {
-    Deliver {
-        to: usize,
-        from: usize,
-        incarnation: u32,
-        sent_at: Micros,
-        body: NodeMessage,
-    },
-    Timer {
-        node: usize,
-        incarnation: u32,
-        timer: Timer,
-    },
-    /// A client starts its next operation.
-    Client {
-        client: usize,
-        number: u32,
-    },
-    /// A client's attempt times out.
-    ClientTimeout {
-        client: usize,
-        ticket: u64,
-    },
-    ToClient {
-        client: usize,
-        ticket: u64,
-        response: NodeResponse,
-    },
-    FromClient {
-        client: usize,
-        node: usize,
-        ticket: u64,
-        request: NodeRequest,
-    },
+    Deliver { to: usize, from: usize, incarnation: u32, sent_at: Micros, body: NodeMessage },
+    Timer { node: usize, incarnation: u32, timer: Timer },
+    StartOperation { client: usize, number: u32 },
+    ClientTimeout { client: usize, ticket: u64 },
+    ToClient { client: usize, ticket: u64, response: NodeResponse },
+    FromClient { client: usize, node: usize, ticket: u64, request: NodeRequest },
     Fault(FaultEvent),
-    Restart {
-        node: usize,
-        incarnation: u32,
-    },
-    Effect {
-        node: usize,
-        workload: u32,
-        epoch: u64,
-    },
-    Resume {
-        node: usize,
-    },
-    /// Retries ending the drain of the fault with this index.
-    Undrain(usize),
+    Restart { node: usize, incarnation: u32 },
+    Effect { node: usize, workload: u32, epoch: u64 },
+    Resume { node: usize },
+    Undrain { fault: usize },
     Heal,
 }

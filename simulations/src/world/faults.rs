@@ -1,15 +1,14 @@
 //! Fault injection for the virtual world.
 
 use super::{Event, VirtualWorld};
-use crate::experiment::{HealthyCore, Target};
+use crate::experiment::Target;
 use crate::journal::JournalEvent;
-use crate::plan::{FaultAction, MILLI, Micros};
+use crate::plan::{FaultAction, MILLI, Micros, Plan};
 use crate::schedule::{FaultEvent, FaultInjector, Schedule};
-use crate::targeting::TargetResolver as _;
+use crate::targeting::{TargetResolver, healthy_core};
 use std::collections::{BTreeMap, BTreeSet};
 use std::convert::Infallible;
 
-/// Random stream ID.
 const ACTOR_STREAM: u64 = 70;
 
 /// The state of past and active faults.
@@ -22,10 +21,28 @@ pub struct VirtualFaultState {
     pub disk_restart: BTreeMap<usize, Option<Micros>>,
     /// Multiplier for the client request rate.
     pub burst: f64,
-    /// Coverage goals that have already been recorded.
     pub goals_recorded: BTreeSet<&'static str>,
-    /// Responses deferred until a write is durable: node, incarnation, due time, client and ticket.
-    pub deferred_responses: Vec<(usize, u32, Micros, usize, u64)>,
+    /// Responses deferred until a write is durable: node, incarnation and due time, by ticket.
+    pub deferred_responses: BTreeMap<u64, (usize, u32, Micros)>,
+}
+
+impl TargetResolver for VirtualWorld<'_> {
+    fn plan(&self) -> &Plan {
+        self.plan
+    }
+
+    fn leader(&self) -> Option<usize> {
+        let term = |at: usize| Some((self.nodes[at].run.as_ref()?.raft.leader_term()?, at));
+        (0..self.nodes.len()).filter_map(term).max().map(|(_, at)| at)
+    }
+
+    fn owner(&self, workload: u32) -> Option<usize> {
+        let id = match self.committed.owners.get(&workload) {
+            Some((id, _)) => *id,
+            None => self.initial_log.workloads().all().get(&workload)?.owner,
+        };
+        self.index_of(id?)
+    }
 }
 
 impl FaultInjector for VirtualWorld<'_> {
@@ -98,41 +115,6 @@ impl VirtualWorld<'_> {
             | FaultAction::Loss(..)
             | FaultAction::Duplicate(..)
             | FaultAction::Clog(_) => self.apply_link_fault(at),
-            FaultAction::Kill(target, restart) | FaultAction::PowerCut(target, restart) => {
-                let nodes = self.running_targets(at, target)?;
-                let power = matches!(action, FaultAction::PowerCut(..));
-                nodes.iter().for_each(|n| self.terminate(*n, power, *restart));
-                Some(nodes)
-            }
-            FaultAction::DiskLost(target, restart) => {
-                let mut nodes = self.running_targets(at, target)?;
-                nodes.retain(|n| self.lose_disk(*n, *restart));
-                (!nodes.is_empty()).then_some(nodes)
-            }
-            FaultAction::DiskError(target, _) | FaultAction::DiskFull(target) => {
-                let nodes = self.running_targets(at, target)?;
-                // A node cannot restart on a full disk until the fault ends.
-                let lasts = Some(self.plan.faults[at].lasts);
-                let restart =
-                    if let FaultAction::DiskError(_, after) = action { *after } else { lasts };
-                for node in &nodes {
-                    self.nodes[*node].disk.fails = true;
-                    self.faults.disk_restart.insert(*node, restart);
-                }
-                Some(nodes)
-            }
-            FaultAction::Pause(target)
-            | FaultAction::DiskSlow(target, _)
-            | FaultAction::ClockDrift(target, _) => {
-                let nodes = self.running_targets(at, target)?;
-                self.start_lasting_fault(at, action, &nodes);
-                Some(nodes)
-            }
-            FaultAction::ClockStep(target, by) => {
-                let nodes = self.running_targets(at, target)?;
-                nodes.iter().for_each(|n| self.nodes[*n].offset += by);
-                Some(nodes)
-            }
             FaultAction::ActorKill(Target::Actor(pattern), share)
             | FaultAction::ActorHang(Target::Actor(pattern), share) => {
                 let hang = matches!(action, FaultAction::ActorHang(..));
@@ -142,28 +124,41 @@ impl VirtualWorld<'_> {
                 self.faults.burst = *factor;
                 Some(Vec::new())
             }
-            FaultAction::Drain(target) => {
-                let Target::Region(_) = target else { return None };
+            FaultAction::Drain(target @ Target::Region(_)) => {
                 self.set_drain(at, true);
                 Some(self.targets(at, target, None))
             }
-            // This world models no listeners, bytes or CPUs.
-            _ => None,
+            _ => {
+                let mut nodes = self.running_targets(at, action.target()?)?;
+                nodes.retain(|node| self.start_node_fault(at, *node));
+                (!nodes.is_empty()).then_some(nodes)
+            }
         }
     }
 
-    fn start_lasting_fault(&mut self, at: usize, action: &FaultAction, nodes: &[usize]) {
-        let lasts = self.plan.faults[at].lasts;
-        for &node in nodes {
-            match action {
-                FaultAction::Pause(_) => self.pause(node, self.now + lasts),
-                FaultAction::DiskSlow(_, slow) => self.nodes[node].disk.slow = *slow,
-                FaultAction::ClockDrift(_, ppm) => {
-                    self.nodes[node].drift(self.now, 1.0 + ppm / 1e6)
-                }
-                _ => {}
-            }
+    /// Applies a fault to one node. Returns whether that was possible.
+    fn start_node_fault(&mut self, at: usize, node: usize) -> bool {
+        let fault = &self.plan.faults[at];
+        match fault.action {
+            FaultAction::Kill(_, restart) => self.terminate(node, false, restart),
+            FaultAction::PowerCut(_, restart) => self.terminate(node, true, restart),
+            FaultAction::DiskLost(_, restart) => return self.lose_disk(node, restart),
+            FaultAction::DiskError(_, restart) => self.fail_disk(node, restart),
+            // A node cannot restart on a full disk until the fault ends.
+            FaultAction::DiskFull(_) => self.fail_disk(node, Some(fault.lasts)),
+            FaultAction::DiskSlow(_, slow) => self.nodes[node].disk.slow = slow,
+            FaultAction::Pause(_) => self.pause(node, self.now + fault.lasts),
+            FaultAction::ClockDrift(_, ppm) => self.nodes[node].drift(self.now, 1.0 + ppm / 1e6),
+            FaultAction::ClockStep(_, by) => self.nodes[node].offset += by,
+            // This world models no listeners, bytes or CPUs.
+            _ => return false,
         }
+        true
+    }
+
+    fn fail_disk(&mut self, node: usize, restart: Option<Micros>) {
+        self.nodes[node].disk.fails = true;
+        self.faults.disk_restart.insert(node, restart);
     }
 
     fn start_actor_fault(
@@ -202,10 +197,9 @@ impl VirtualWorld<'_> {
             let (stopped, now) = (self.nodes[node].paused_at, self.now);
             self.nodes[node].paused = None;
             self.record(node, JournalEvent::Resumed);
-            self.nodes[node]
-                .heartbeats
-                .iter_mut()
-                .for_each(|history| history.record_pause(stopped, now));
+            for history in &mut self.nodes[node].heartbeats {
+                history.record_pause(stopped, now);
+            }
             // Deliver held events now, even if the pause was cut short. The node sends no
             // heartbeats until its timers run.
             for event in std::mem::take(&mut self.nodes[node].held) {
@@ -217,7 +211,7 @@ impl VirtualWorld<'_> {
     /// Replaces a node's disk and identity. Returns `false` if too few voters would keep their
     /// disks for a quorum.
     fn lose_disk(&mut self, node: usize, restart: Option<Micros>) -> bool {
-        if !self.can_spare_disk(node, &self.shape.lost) {
+        if !self.can_spare_disk(node, &self.raft_config.lost) {
             return false;
         }
         self.terminate(node, false, restart);
@@ -225,7 +219,7 @@ impl VirtualWorld<'_> {
         let seed = self.plan.draw(20, node as u64, self.ids);
         let mut disk = super::disk::VirtualDisk::new(self.plan.tuning.sync, seed);
         disk.lost = true;
-        self.shape.lost.insert(node);
+        self.raft_config.lost.insert(node);
         self.nodes[node].disk = disk;
         self.nodes[node].id = self.ids;
         self.record(node, JournalEvent::DiskReplaced);
@@ -234,7 +228,7 @@ impl VirtualWorld<'_> {
 
     /// Starts the liveness phase: restores all links and heals the core nodes.
     pub(super) fn heal(&mut self) {
-        let core = self.core();
+        let core = healthy_core(self.plan, |n| self.nodes[n].disk.lost);
         let Ok(()) = self.end_faults(&core);
         for &node in &core {
             let incarnation = self.nodes[node].incarnation;
@@ -251,15 +245,5 @@ impl VirtualWorld<'_> {
             self.record(None, JournalEvent::HeartbeatsOwed(owed));
         }
         self.record(None, JournalEvent::Heals { core });
-    }
-
-    /// Returns the nodes to heal for the liveness phase.
-    fn core(&self) -> Vec<usize> {
-        match self.plan.core {
-            HealthyCore::All => (0..self.nodes.len()).collect(),
-            HealthyCore::RandomMajority => {
-                crate::targeting::healthy_core(self.plan, |n| self.nodes[n].disk.lost)
-            }
-        }
     }
 }

@@ -1,17 +1,20 @@
 //! Records the final state of every node in the journal.
 
+use super::detection::AdmissionCounts;
 use super::{RunOutcome, VirtualWorld};
 use crate::journal::JournalEvent;
 use coordination::findings::TriageState;
+use domain::Host;
+use domain::entity::Entity;
+use std::net::IpAddr;
 
 impl VirtualWorld<'_> {
     /// Records a node's admission counts and queue peak, which a restart resets.
     pub(super) fn record_queues(&mut self, node: usize, run: &super::RunningNode) {
         let detection = &run.detection;
-        let (offered, accepted, shed) =
-            (detection.tally.offered, detection.tally.accepted, detection.tally.shed);
+        let AdmissionCounts { offered, accepted, shed } = detection.tally;
         let counted = detection.counted();
-        let (peak, limit) = (detection.peak as u64, detection.capacity() as u64);
+        let (peak, limit) = (detection.peak as u64, self.plan.tuning.room as u64);
         if offered > 0 {
             let rooms = detection.capacity_usage();
             self.record(node, JournalEvent::Admitted { offered, accepted, shed, counted, rooms });
@@ -19,21 +22,16 @@ impl VirtualWorld<'_> {
         }
     }
 
-    /// Records the final state of every node and returns the outcome.
     pub(super) fn finish(mut self) -> RunOutcome {
         for node in 0..self.nodes.len() {
             let Some(run) = self.nodes[node].run.take() else { continue };
             self.record_queues(node, &run);
             match run.log.digest() {
                 Ok(digest) => {
-                    let mut first = [0; 8];
-                    first.copy_from_slice(&digest[..8]);
-                    let digest = u64::from_le_bytes(first);
+                    let digest = u64::from_le_bytes(std::array::from_fn(|at| digest[at]));
                     self.record(node, JournalEvent::State { index: run.applied, digest });
                 }
-                Err(error) => {
-                    self.record_violation("X3", Some(node), format!("no digest: {error}"))
-                }
+                Err(error) => self.record_violation("X3", node, format!("no digest: {error}")),
             }
             self.record_findings(node, &run);
         }
@@ -48,14 +46,14 @@ impl VirtualWorld<'_> {
     }
 
     fn record_findings(&mut self, node: usize, run: &super::RunningNode) {
-        self.record_digest(node, run);
+        let floor = run.findings.floor().map(domain::Timestamp::micros);
+        let (digest, findings) = (run.findings.digests().root(), run.findings.len() as u64);
+        self.record(node, JournalEvent::FindingsDigest { digest, floor, findings });
         for record in run.findings.iter() {
             if let Some(stamp) = record.triage().and_then(TriageState::last_stamp) {
                 self.record(node, JournalEvent::LatestTriage { finding: record.id, stamp });
             }
-            let domain::entity::Entity::Host(domain::Host::Ip(std::net::IpAddr::V4(address))) =
-                record.entity
-            else {
+            let Entity::Host(Host::Ip(IpAddr::V4(address))) = record.entity else {
                 continue;
             };
             let host = Some(address.to_bits() - 0x0a00_0000);
@@ -65,13 +63,6 @@ impl VirtualWorld<'_> {
                 self.record(node, JournalEvent::Counted { host, known_bad, source, verdicts });
             }
         }
-    }
-
-    /// Records the digest of a node's findings.
-    pub(super) fn record_digest(&mut self, node: usize, run: &super::RunningNode) {
-        let floor = run.findings.floor().map(domain::Timestamp::micros);
-        let (digest, findings) = (run.findings.digests().root(), run.findings.len() as u64);
-        self.record(node, JournalEvent::FindingsDigest { digest, floor, findings });
     }
 }
 
@@ -84,16 +75,13 @@ pub struct NodeState {
     pub term: u64,
     /// Whether the node believes that it is the leader.
     pub leads: bool,
-    /// The last applied log index.
     pub applied: u64,
     /// Number of workloads with a valid lease.
     pub acting: u32,
-    /// Number of findings.
     pub findings: usize,
 }
 
 impl VirtualWorld<'_> {
-    /// Returns the current state of every node.
     pub fn states(&self) -> Vec<NodeState> {
         let state = |(node, planned): (&super::Node, &crate::plan::PlannedNode)| {
             let run = node.run.as_ref();

@@ -39,12 +39,10 @@ pub struct HeartbeatHistory {
 }
 
 impl HeartbeatHistory {
-    /// Creates an empty history for a listener that starts at `now`.
     pub const fn new(now: Micros) -> Self {
         Self { last: now, suspicions: 0, died: false, since: now, paused: 0, suspected: false }
     }
 
-    /// Records a heartbeat.
     pub fn record_heartbeat(&mut self, now: Micros) {
         self.record_silence(now);
         if std::mem::take(&mut self.suspected) {
@@ -90,19 +88,14 @@ impl HeartbeatHistory {
     /// from now on.
     pub fn heartbeats_owed(mut self, now: Micros) -> u32 {
         self.record_heartbeat(now);
-        self.remaining(now)
+        let received = now.saturating_sub(self.since + self.paused) / BEAT;
+        self.penalty(DEAD_RECOVERY_BEATS).saturating_sub(received as u32)
     }
 
     /// Returns the heartbeat penalty of the latest suspicion, given the penalty of the first.
     fn penalty(&self, first: u32) -> u32 {
         let doublings = self.suspicions.saturating_sub(1).min(MAX_DOUBLINGS);
         if self.suspicions == 0 { 0 } else { first << doublings }
-    }
-
-    /// Returns the part of the penalty that may still be outstanding.
-    fn remaining(&self, now: Micros) -> u32 {
-        let received = now.saturating_sub(self.since + self.paused) / BEAT;
-        self.penalty(DEAD_RECOVERY_BEATS).saturating_sub(received as u32)
     }
 }
 
@@ -115,17 +108,16 @@ impl VirtualWorld<'_> {
             let node = &self.nodes[at];
             !node.disk.lost && (core.contains(&at) || (!node.down && node.paused.is_none()))
         };
-        let running: Vec<usize> = self.shape.voters.iter().copied().filter(|v| runs(*v)).collect();
+        let running: Vec<usize> =
+            self.raft_config.voters.iter().copied().filter(|v| runs(*v)).collect();
         let owes = |observer: usize, peer: usize| {
             // A node that starts now suspects no other node.
-            let has_history = observer != peer && !self.nodes[observer].down;
-            if has_history {
-                self.nodes[observer].heartbeats[peer].heartbeats_owed(self.now)
-            } else {
-                0
+            if observer == peer || self.nodes[observer].down {
+                return 0;
             }
+            self.nodes[observer].heartbeats[peer].heartbeats_owed(self.now)
         };
-        let majority = self.shape.majority();
+        let majority = self.raft_config.majority();
         let has_quorum = |max: u32| {
             let trusted = |observer: usize| {
                 running.iter().filter(|peer| owes(observer, **peer) <= max).count()

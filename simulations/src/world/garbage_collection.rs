@@ -11,7 +11,7 @@ use coordination::clock::Stamp;
 use coordination::findings::gc::GcFloor;
 use coordination::findings::{ReplicatedFinding, TriageState, TriageStatus};
 use domain::FindingId;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 /// The collected findings as they were at collection. A finding can be collected several times, in
 /// different versions.
@@ -58,7 +58,12 @@ impl VirtualWorld<'_> {
             self.check_collected(run, removed);
         }
         for (id, is_resurrected) in reappeared {
-            self.check_reappeared(run, id, is_resurrected);
+            if is_resurrected {
+                let message = format!("threat {id} came back, which was removed for good");
+                self.record_violation("C6", run.index, message);
+            } else {
+                self.record(run.index, JournalEvent::Sometimes("removed-threat-closed-again"));
+            }
         }
         self.nodes[run.index].disk.next_sync(self.now)
     }
@@ -69,8 +74,7 @@ impl VirtualWorld<'_> {
         if run.findings.floor() >= Some(floor.at) {
             return;
         }
-        let members = run.log.nodes().members().keys().copied().filter(|id| *id != run.id);
-        let members: BTreeSet<u64> = members.collect();
+        let members = run.other_members();
         let before = run.findings.gc_stats();
         if run.findings.advance_floor(&floor, run.id, &members) {
             run.stamps.advance_past(floor.at);
@@ -98,25 +102,15 @@ impl VirtualWorld<'_> {
             };
             if record.status() != TriageStatus::Closed {
                 let message = format!("threat {} was removed, and is open", record.id);
-                self.record_violation("C6", Some(run.index), message);
+                self.record_violation("C6", run.index, message);
             } else if let Some(node) = peers.iter().find(|node| !has(node)) {
                 let message = format!("threat {} was removed, and node {node} lacks it", record.id);
-                self.record_violation("C6", Some(run.index), message);
+                self.record_violation("C6", run.index, message);
             }
             if let Some(last) = record.triage().and_then(TriageState::last_stamp) {
                 self.record(run.index, JournalEvent::Collected(record.id, last));
             }
             self.collected.entry(record.id).or_default().push(record);
-        }
-    }
-
-    /// Checks a record that has reappeared on a node that had collected it.
-    fn check_reappeared(&mut self, run: &RunningNode, id: FindingId, is_resurrected: bool) {
-        if is_resurrected {
-            let message = format!("threat {id} came back, which was removed for good");
-            self.record_violation("C6", Some(run.index), message);
-        } else {
-            self.record(run.index, JournalEvent::Sometimes("removed-threat-closed-again"));
         }
     }
 }

@@ -4,7 +4,7 @@
 
 use super::consensus::Requester;
 use super::node::RunningNode;
-use super::{Lane, NodeMessage, NodeResponse, VirtualWorld};
+use super::{NodeMessage, NodeResponse, VirtualWorld};
 use crate::journal::JournalEvent;
 use crate::plan::{Micros, SECOND, unit};
 use cluster::replication::limits::{MAX_PUSH_BYTES, MAX_PUSHES_PER_TICK, RPC_TIMEOUT};
@@ -24,7 +24,6 @@ const GC_INTERVAL: Micros = 2 * SECOND;
 /// The floor is not raised this close to the end of a run.
 const QUIET_PERIOD: Micros = 10 * SECOND;
 
-/// Random stream ID for dropped gossip.
 const DROP_STREAM: u64 = 30;
 
 /// An anti-entropy session that is waiting for a reply.
@@ -97,14 +96,13 @@ impl VirtualWorld<'_> {
             return None;
         }
         // As in production, a floor outlasts many anti-entropy rounds.
-        let local = self.nodes[run.index].local(self.now);
+        let local = self.local(run);
         if local < run.gossip.raised + GC_INTERVAL {
             return None;
         }
         // Use the log's membership, in which the old identity of a node that lost its disk is still
         // present.
-        let members = run.log.nodes().members().keys().copied().filter(|id| *id != run.id);
-        let members: BTreeSet<u64> = members.collect();
+        let members = run.other_members();
         let answering = run.gossip.links.reachable();
         let now = self.wall(run);
         let floor = run.findings.next_floor(now, retention, &members, &answering)?;
@@ -167,7 +165,7 @@ impl VirtualWorld<'_> {
     /// Sends a message to a member ID. It is dropped if that member has lost its disk.
     fn send_to(&mut self, run: &RunningNode, id: u64, at: Micros, body: NodeMessage) {
         if let Some(to) = self.index_of(id) {
-            self.send((run.index, to), Lane::Gossip, at, body);
+            self.send_at(run.index, to, at, body);
         }
     }
 
@@ -199,7 +197,7 @@ impl VirtualWorld<'_> {
             }
         }
         let at = self.commit(run);
-        self.send((run.index, from), Lane::Gossip, at, NodeMessage::Stored { batch, accepted });
+        self.send_at(run.index, from, at, NodeMessage::Stored { batch, accepted });
     }
 
     fn record_goal_once(&mut self, goal: &'static str) {
@@ -215,7 +213,6 @@ impl VirtualWorld<'_> {
         if accepted { own.links.on_delivered(to) } else { own.links.on_lost(to, String::new()) }
     }
 
-    /// Starts an anti-entropy round.
     fn start_comparison(&mut self, run: &mut RunningNode, mut comparison: SyncSession) {
         comparison.start_round(&run.findings, self.wall(run));
         let floor = run.findings.floor();
@@ -248,7 +245,7 @@ impl VirtualWorld<'_> {
         &mut self,
         run: &mut RunningNode,
         from: usize,
-        (floor, request_ticket): (Option<Timestamp>, u64),
+        (floor, ticket): (Option<Timestamp>, u64),
         message: Rc<SyncMessage>,
     ) {
         let now = self.clock(run);
@@ -256,21 +253,14 @@ impl VirtualWorld<'_> {
         let reply =
             self.is_acceptable(run, from, floor).then(|| self.apply_comparison_step(run, message));
         let at = self.commit(run);
-        self.send(
-            (run.index, from),
-            Lane::Gossip,
-            at,
-            NodeMessage::Compared(request_ticket, reply.map(Rc::new)),
-        );
+        self.send_at(run.index, from, at, NodeMessage::Compared(ticket, reply.map(Rc::new)));
     }
 
     fn apply_comparison_step(&self, run: &mut RunningNode, message: Rc<SyncMessage>) -> SyncReply {
         let (now, wall) = (self.wall(run), self.nodes[run.index].wall(self.now));
         let message = Rc::unwrap_or_clone(message);
-        SyncReply::new(
-            anti_entropy::respond(&mut run.findings, &mut run.stamps, now, message),
-            wall,
-        )
+        let response = anti_entropy::respond(&mut run.findings, &mut run.stamps, now, message);
+        SyncReply::new(response, wall)
     }
 
     /// Handles the reply to an anti-entropy step. `None` means that the peer rejected the step.
@@ -278,11 +268,11 @@ impl VirtualWorld<'_> {
         &mut self,
         run: &mut RunningNode,
         from: usize,
-        (request_ticket, reply): (u64, Option<Rc<SyncReply>>),
+        (ticket, reply): (u64, Option<Rc<SyncReply>>),
     ) {
         let (id, now) = (self.nodes[from].id, self.clock(run));
         let Some(waiting) = run.gossip.comparing.remove(&id) else { return };
-        if waiting.ticket != request_ticket {
+        if waiting.ticket != ticket {
             run.gossip.comparing.insert(id, waiting);
             return;
         }
@@ -331,7 +321,7 @@ impl VirtualWorld<'_> {
         };
         let at = self.commit(run);
         if let Requester::Client(client, ticket) = requester {
-            self.reply_to_client_at(run.index, client, ticket, at, response);
+            self.reply_to_client_at(run.index, (client, ticket), at, response);
         }
     }
 }

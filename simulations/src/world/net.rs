@@ -1,22 +1,28 @@
 //! The virtual network: message latency, loss and ordering.
 
-use super::{Event, VirtualWorld};
+use super::{Event, NodeMessage, VirtualWorld};
 use crate::plan::{MILLI, Micros, unit};
 use crate::schedule::LinkFaults;
 use std::collections::BTreeMap;
 
-/// An ordered channel on a link. Messages in one lane arrive in order, as on one connection.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Lane {
-    Raft,
-    Control,
-    Gossip,
-    Data,
-}
-
 const LANES: usize = 4;
 
-/// Random stream IDs.
+/// Returns the lane of a message. Messages in one lane arrive in order, as on one connection.
+const fn lane(message: &NodeMessage) -> usize {
+    match message {
+        NodeMessage::Raft(_) => 0,
+        NodeMessage::Records { .. }
+        | NodeMessage::Stored { .. }
+        | NodeMessage::Compare { .. }
+        | NodeMessage::Compared(..) => 1,
+        NodeMessage::Part(_)
+        | NodeMessage::PartResponse(..)
+        | NodeMessage::Replicate(..)
+        | NodeMessage::Replicated(_) => 2,
+        _control => 3,
+    }
+}
+
 const JITTER_STREAM: u64 = 1;
 const LOSS_STREAM: u64 = 2;
 const DUPLICATE_STREAM: u64 = 3;
@@ -30,7 +36,6 @@ pub struct VirtualNetwork {
     sent: Vec<u64>,
     /// Arrival time of the last message, by link and lane.
     last: Vec<[Micros; LANES]>,
-    /// Messages held by clogged links.
     pub held: Vec<(usize, usize, Event)>,
 }
 
@@ -59,14 +64,12 @@ impl VirtualNetwork {
 }
 
 impl VirtualWorld<'_> {
+    pub(super) fn send(&mut self, from: usize, to: usize, body: NodeMessage) {
+        self.send_at(from, to, self.now, body);
+    }
+
     /// Sends a message at `at`, provided that the sender is still alive then.
-    pub(super) fn send(
-        &mut self,
-        (from, to): (usize, usize),
-        lane: Lane,
-        at: Micros,
-        body: super::NodeMessage,
-    ) {
+    pub(super) fn send_at(&mut self, from: usize, to: usize, at: Micros, body: NodeMessage) {
         let link = from * self.net.nodes + to;
         let plan = self.plan;
         let base = &plan.links[plan.nodes[from].region][plan.nodes[to].region];
@@ -82,7 +85,7 @@ impl VirtualWorld<'_> {
         }
         let drawn = plan.draw(JITTER_STREAM, link as u64, number);
         let delay = base.delay + drawn % (base.jitter + 1) + fault.extra_delay;
-        let slot = &mut self.net.last[link][lane as usize];
+        let slot = &mut self.net.last[link][lane(&body)];
         let arrives = (at + delay).max(*slot + 1);
         *slot = arrives;
         let incarnation = self.nodes[from].incarnation;

@@ -9,13 +9,15 @@ use super::gossip::Gossip;
 use super::raft::Raft;
 use super::{Event, START_TIME, Timer, VirtualWorld};
 use crate::journal::JournalEvent;
+use crate::operations::prepare_bundles;
 use crate::plan::{MILLI, Micros, Plan};
 use cluster::coordinator::{Clock, Coordinator, Ownership};
 use coordination::clock::{HybridClock, Replica, Stamp};
 use coordination::control_log::{Client, Command, CommandRequest, ControlLog};
 use coordination::digest;
-use coordination::findings::{FindingReplica, ReplicaLimits};
+use coordination::findings::{FindingReplica, ReplicaLimits, TriageState};
 use domain::Timestamp;
+use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
@@ -39,7 +41,6 @@ impl Clock for LocalClock {
 /// The in-memory state of a running node.
 pub struct RunningNode {
     pub index: usize,
-    /// The node ID in the cluster.
     pub id: u64,
     pub clocks: Arc<LocalClock>,
     pub raft: Raft,
@@ -62,6 +63,12 @@ pub struct RunningNode {
     pub acted: (u64, u64),
 }
 
+impl RunningNode {
+    pub fn other_members(&self) -> BTreeSet<u64> {
+        self.log.nodes().members().keys().copied().filter(|id| *id != self.id).collect()
+    }
+}
+
 /// The state of a node that survives restarts.
 pub struct Node {
     pub id: u64,
@@ -73,7 +80,6 @@ pub struct Node {
     pub ended: Micros,
     /// End time of the current pause. Healing may resume the node earlier.
     pub paused: Option<Micros>,
-    /// Start time of the latest pause.
     pub paused_at: Micros,
     /// Events that arrived during the pause, in order.
     pub held: Vec<Event>,
@@ -107,7 +113,6 @@ impl Node {
         }
     }
 
-    /// Returns the node's monotonic time.
     pub fn local(&self, now: Micros) -> Micros {
         (self.anchor.1 + (now - self.anchor.0) as f64 * self.rate) as Micros
     }
@@ -118,7 +123,6 @@ impl Node {
         self.rate = rate;
     }
 
-    /// Returns the node's wall time.
     pub fn wall(&self, now: Micros) -> Timestamp {
         Timestamp::from_micros(START_TIME + now as i64 + self.offset)
     }
@@ -154,15 +158,8 @@ pub fn initial_log(plan: &Plan) -> ControlLog {
         let owner = Some(candidates[workload as usize / plan.regions.len() % candidates.len()]);
         run(&mut log, Command::AssignWorkload { workload, owner, expected_epoch });
     }
-    for bundle in 1..=3u8 {
-        let evidence = || domain::Text::from("a trial");
-        run(&mut log, Command::RegisterBundle { hash: [bundle; 32], evidence: evidence() });
-        let version = u64::from(bundle);
-        run(&mut log, Command::ShadowBundle { version, evidence: evidence() });
-        for node in 1..=plan.nodes.len() as u64 {
-            run(&mut log, Command::ReadyBundle { version, node, evidence: evidence() });
-        }
-    }
+    let ids: Vec<u64> = (1..=plan.nodes.len() as u64).collect();
+    prepare_bundles(&ids).into_iter().for_each(|command| run(&mut log, command));
     log
 }
 
@@ -181,7 +178,6 @@ pub fn join_command(plan: &Plan, at: usize, id: u64, incarnation: u64) -> Comman
 }
 
 impl VirtualWorld<'_> {
-    /// Starts a node from its disk.
     pub(super) fn boot(&mut self, at: usize) {
         let (now, plan) = (self.now, self.plan);
         let node = &mut self.nodes[at];
@@ -192,15 +188,13 @@ impl VirtualWorld<'_> {
         let clocks = Arc::new(LocalClock::default());
         clocks.set(local);
         let seed = plan.draw(21, at as u64, u64::from(node.incarnation));
-        let raft = Raft::start(at, &node.disk, local, seed, &self.shape);
+        let raft = Raft::start(at, &node.disk, local, seed, &self.raft_config);
         let log = match &node.disk.snapshot {
-            Some(snapshot) => ControlLog::decode(&snapshot.state).ok(),
-            None => Some((*self.initial_log).clone()),
+            Some(snapshot) => ControlLog::decode(&snapshot.state).unwrap_or_default(),
+            None => (*self.initial_log).clone(),
         };
-        let log = log.unwrap_or_default();
         let applied = raft.base();
         let chain = self.committed.chain_at(applied);
-        let node = &mut self.nodes[at];
         let (mut findings, last) = load_findings(&node.disk);
         findings.take_dirty(|_, _| ());
         let incarnation = node.disk.opened as u32;
@@ -233,8 +227,7 @@ impl VirtualWorld<'_> {
         self.record(at, JournalEvent::Up);
         let jitter = |n: u64, within: Micros| plan.draw(22, seed, n) % within;
         self.with_node(at, |world, run| {
-            let local = world.nodes[at].local(world.now);
-            let wait = run.raft.deadline.saturating_sub(local);
+            let wait = run.raft.deadline.saturating_sub(world.local(run));
             world.set_timer(run, wait, Timer::Raft(0));
             world.set_timer(run, jitter(1, 100 * MILLI), Timer::Tick);
             world.set_timer(run, jitter(2, 500 * MILLI), Timer::Heartbeat);
@@ -293,9 +286,7 @@ fn load_findings(disk: &VirtualDisk) -> (FindingReplica, Stamp) {
     state.resume(disk.marks.clone(), disk.tombstones.clone());
     let mut last = Stamp::default();
     for (record, sequence) in disk.findings.values() {
-        if let Some(stamp) =
-            record.triage().and_then(coordination::findings::TriageState::last_stamp)
-        {
+        if let Some(stamp) = record.triage().and_then(TriageState::last_stamp) {
             last = last.max(stamp);
         }
         // Stored records have already been validated.

@@ -9,7 +9,7 @@
 mod leader;
 mod messages;
 
-pub use messages::{Append, Entry, Message, RaftConfig, Snapshot, StepOutput};
+pub use messages::{Append, Entry, Message, RaftConfig, Snapshot, Step, StepOutput};
 
 use super::disk::{HardState, VirtualDisk};
 use crate::plan::Micros;
@@ -44,7 +44,6 @@ pub struct Raft {
 }
 
 impl Raft {
-    /// Restores a node from its disk.
     pub fn start(
         me: usize,
         disk: &VirtualDisk,
@@ -52,16 +51,13 @@ impl Raft {
         seed: u64,
         config: &RaftConfig,
     ) -> Self {
-        let (base, snapshot) = match &disk.snapshot {
-            Some(snapshot) => (snapshot.last, Some(snapshot.clone())),
-            None => ((0, 0), None),
-        };
+        let base = disk.snapshot.as_ref().map_or((0, 0), |snapshot| snapshot.last);
         let mut raft = Self {
             me,
             hard: disk.hard,
             base,
             log: disk.log.clone(),
-            snapshot,
+            snapshot: disk.snapshot.clone(),
             commit: base.0,
             role: Role::Follower,
             leader: None,
@@ -114,92 +110,66 @@ impl Raft {
         if index == self.base.0 { Some(self.base.1) } else { self.entry(index).map(|e| e.term) }
     }
 
-    /// Appends an entry and returns its index and term, or `None` if this node is not the leader.
-    pub fn propose(
-        &mut self,
-        (now, requests): (Micros, Vec<Rc<CommandRequest>>),
-        disk: &mut VirtualDisk,
-        config: &RaftConfig,
-        out: &mut StepOutput,
-    ) -> Option<(u64, u64)> {
-        self.leader_term()?;
-        let term = self.hard.term;
+    /// Appends an entry if this node is the leader.
+    pub fn propose(&mut self, requests: Vec<Rc<CommandRequest>>, step: &mut Step<'_>) {
+        let Some(term) = self.leader_term() else { return };
         let fingerprint = domain::entropy::mix64(term << 20 ^ self.last().0 << 8 ^ self.me as u64);
         self.log.push_back(Rc::new(Entry { term, requests, fingerprint }));
-        out.synced = Some(self.sync(now, disk));
-        self.replicate(now, config, out);
-        Some((self.last().0, term))
+        step.out.synced = Some(self.sync(step));
+        self.replicate(step);
     }
 
     /// Syncs the hard state and the log. Returns the completion time.
-    fn sync(&self, now: Micros, disk: &mut VirtualDisk) -> Micros {
-        disk.sync(now, self.hard, self.last().0)
+    fn sync(&self, step: &mut Step<'_>) -> Micros {
+        step.disk.sync(step.now, self.hard, self.last().0)
     }
 
     /// Starts an election if the deadline has passed.
-    pub fn start_election(
-        &mut self,
-        (now, local): (Micros, Micros),
-        disk: &mut VirtualDisk,
-        config: &RaftConfig,
-        out: &mut StepOutput,
-    ) {
-        if local < self.deadline || self.leader_term().is_some() {
+    pub fn start_election(&mut self, step: &mut Step<'_>) {
+        if step.local < self.deadline || self.leader_term().is_some() {
             return;
         }
-        self.reset_deadline(local, config);
-        if !config.voters.contains(&self.me) || disk.lost {
+        self.reset_deadline(step.local, step.config);
+        if !step.config.voters.contains(&self.me) || step.disk.lost {
             return;
         }
         self.hard = HardState { term: self.hard.term + 1, voted: Some(self.me) };
         self.leader = None;
         self.role = Role::Candidate([self.me].into());
-        let at = self.sync(now, disk);
+        let at = self.sync(step);
         let (term, last) = (self.hard.term, self.last());
-        let others = config.voters.iter().filter(|v| **v != self.me);
-        out.sends.extend(others.map(|v| (*v, Message::Vote { term, last }, at)));
-        out.synced = Some(at);
-        self.try_become_leader(now, disk, config, out);
+        let others = step.config.voters.iter().filter(|v| **v != self.me);
+        step.out.sends.extend(others.map(|v| (*v, Message::Vote { term, last }, at)));
+        step.out.synced = Some(at);
+        self.try_become_leader(step);
     }
 
-    fn try_become_leader(
-        &mut self,
-        now: Micros,
-        disk: &mut VirtualDisk,
-        config: &RaftConfig,
-        out: &mut StepOutput,
-    ) {
+    fn try_become_leader(&mut self, step: &mut Step<'_>) {
         let Role::Candidate(votes) = &self.role else { return };
         // The node's own vote may be a majority. It must be durable first, or a power cut could let
         // the node lead the same term twice.
-        if votes.len() < config.majority() || disk.durable(now).0 != self.hard {
+        if votes.len() < step.config.majority() || step.disk.durable(step.now).0 != self.hard {
             return;
         }
         let first = self.last().0 + 1;
         self.role = Role::Leader(Box::new(LeaderState {
-            next: vec![first; config.nodes],
-            matched: vec![0; config.nodes],
-            acked: vec![0; config.nodes],
-            in_flight: vec![None; config.nodes],
+            next: vec![first; step.config.nodes],
+            matched: vec![0; step.config.nodes],
+            acked: vec![0; step.config.nodes],
+            in_flight: vec![None; step.config.nodes],
             last_request: 0,
             first,
             round: 0,
         }));
         self.leader = Some(self.me);
-        out.leads = true;
-        self.propose((now, Vec::new()), disk, config, out);
+        step.out.leads = true;
+        self.propose(Vec::new(), step);
     }
 
     /// Handles a completed fsync of this node's vote or entries.
-    pub fn on_synced(
-        &mut self,
-        now: Micros,
-        disk: &mut VirtualDisk,
-        config: &RaftConfig,
-        out: &mut StepOutput,
-    ) {
-        self.try_become_leader(now, disk, config, out);
-        self.advance_commit(now, disk, config);
+    pub fn on_synced(&mut self, step: &mut Step<'_>) {
+        self.try_become_leader(step);
+        self.advance_commit(step);
     }
 
     fn follow(&mut self, term: u64) {
@@ -210,46 +180,37 @@ impl Raft {
         self.role = Role::Follower;
     }
 
-    /// Handles a message. `local` is the time on the node's clock.
-    pub fn handle(
-        &mut self,
-        (now, local): (Micros, Micros),
-        (from, message): (usize, Message),
-        disk: &mut VirtualDisk,
-        config: &RaftConfig,
-        out: &mut StepOutput,
-    ) {
+    pub fn handle(&mut self, from: usize, message: Message, step: &mut Step<'_>) {
         match message {
-            Message::Vote { term, last } => {
-                self.handle_vote((now, local), (from, term, last), disk, config, out);
+            Message::Vote { term, last } => self.handle_vote(from, term, last, step),
+            Message::Voted { term, .. } | Message::Appended { term, .. }
+                if term > self.hard.term =>
+            {
+                self.follow(term);
+                self.sync(step);
             }
-            Message::Voted { term, granted } => {
-                if term > self.hard.term {
-                    self.follow(term);
-                    self.sync(now, disk);
-                } else if term == self.hard.term && granted {
-                    if let Role::Candidate(votes) = &mut self.role {
-                        votes.insert(from);
-                    }
-                    self.try_become_leader(now, disk, config, out);
+            Message::Voted { term, granted: true } if term == self.hard.term => {
+                if let Role::Candidate(votes) = &mut self.role {
+                    votes.insert(from);
                 }
+                self.try_become_leader(step);
             }
             Message::Append(append) => {
-                if !self.accept_leader((now, local), (from, append.term), disk, config, out) {
+                if !self.accept_leader(from, append.term, step) {
                     return;
                 }
                 let matched = self.append(&append);
                 let changed = matched.is_some() && !append.entries.is_empty();
-                let at = if changed { self.sync(now, disk) } else { disk.durable_at(now) };
+                let at = if changed { self.sync(step) } else { step.disk.durable_at(step.now) };
                 if let Some(end) = matched {
                     self.commit = self.commit.max(append.commit.min(end));
                 }
                 let (term, end) = (self.hard.term, self.last().0);
                 let reply = Message::Appended { term, matched, end, round: append.round };
-                out.sends.push((from, reply, at));
+                step.out.sends.push((from, reply, at));
             }
             Message::Install { term, snapshot, round } => {
-                if !self.accept_leader((now, local), (from, term), disk, config, out) {
+                if !self.accept_leader(from, term, step) {
                     return;
                 }
                 let (end, term) = (snapshot.last.0, self.hard.term);
@@ -257,36 +218,26 @@ impl Raft {
                     self.log.clear();
                     (self.base, self.commit) = (snapshot.last, end);
                     self.snapshot = Some(snapshot.clone());
-                    disk.install(&snapshot);
-                    out.installed = Some(snapshot);
+                    step.disk.install(&snapshot);
+                    step.out.installed = Some(snapshot);
                 }
-                let (at, matched) = (self.sync(now, disk), Some(end));
+                let (at, matched) = (self.sync(step), Some(end));
                 let reply = Message::Appended { term, matched, end, round };
-                out.sends.push((from, reply, at));
+                step.out.sends.push((from, reply, at));
             }
-            Message::Appended { term, matched, end, round } => {
-                if term > self.hard.term {
-                    self.follow(term);
-                    self.sync(now, disk);
-                } else if term == self.hard.term {
-                    self.on_appended(now, (from, matched, end, round), config, out);
-                    self.advance_commit(now, disk, config);
-                }
+            Message::Appended { term, matched, end, round } if term == self.hard.term => {
+                self.on_appended(from, (matched, end), round, step);
+                self.advance_commit(step);
             }
+            Message::Voted { .. } | Message::Appended { .. } => {}
         }
     }
 
-    fn handle_vote(
-        &mut self,
-        (now, local): (Micros, Micros),
-        (from, term, last): (usize, u64, (u64, u64)),
-        disk: &mut VirtualDisk,
-        config: &RaftConfig,
-        out: &mut StepOutput,
-    ) {
+    fn handle_vote(&mut self, from: usize, term: u64, last: (u64, u64), step: &mut Step<'_>) {
         // Leader stickiness: ignore vote requests while the current leader is alive.
-        let steady = self.leader.is_some() && local < self.leader_seen + config.tuning.consensus.1;
-        if disk.lost || (steady && self.leader_term().is_none()) {
+        let steady =
+            self.leader.is_some() && step.local < self.leader_seen + step.config.tuning.consensus.1;
+        if step.disk.lost || (steady && self.leader_term().is_none()) {
             return;
         }
         if term > self.hard.term {
@@ -297,37 +248,30 @@ impl Raft {
         let granted = term == self.hard.term && newer && free && self.leader_term().is_none();
         if granted {
             self.hard.voted = Some(from);
-            self.reset_deadline(local, config);
-            out.voted = true;
+            self.reset_deadline(step.local, step.config);
+            step.out.voted = true;
         }
-        let (at, term) = (self.sync(now, disk), self.hard.term);
-        out.sends.push((from, Message::Voted { term, granted }, at));
+        let (at, term) = (self.sync(step), self.hard.term);
+        step.out.sends.push((from, Message::Voted { term, granted }, at));
     }
 
     /// Accepts the sender as leader, or rejects it and returns `false` if its term is stale.
-    fn accept_leader(
-        &mut self,
-        (now, local): (Micros, Micros),
-        (from, term): (usize, u64),
-        disk: &mut VirtualDisk,
-        config: &RaftConfig,
-        out: &mut StepOutput,
-    ) -> bool {
+    fn accept_leader(&mut self, from: usize, term: u64, step: &mut Step<'_>) -> bool {
         if term < self.hard.term {
             let (term, end) = (self.hard.term, self.last().0);
             // The reply carries this node's term, which the sender may lead by the time it arrives.
             // Round 0 keeps it from confirming leadership in that term.
             let reply = Message::Appended { term, matched: None, end, round: (0, 0) };
-            out.sends.push((from, reply, disk.durable_at(now)));
+            step.out.sends.push((from, reply, step.disk.durable_at(step.now)));
             return false;
         }
         let is_new_term = term > self.hard.term;
         self.follow(term);
         if is_new_term {
-            self.sync(now, disk);
+            self.sync(step);
         }
-        (self.leader, self.leader_seen) = (Some(from), local);
-        self.reset_deadline(local, config);
+        (self.leader, self.leader_seen) = (Some(from), step.local);
+        self.reset_deadline(step.local, step.config);
         true
     }
 
@@ -352,7 +296,6 @@ impl Raft {
         Some(at)
     }
 
-    /// Returns whether enough entries have been applied to take a snapshot.
     pub fn wants_snapshot(&self, applied: u64, config: &RaftConfig) -> bool {
         applied.saturating_sub(self.base.0) >= config.tuning.snapshot_entries
     }
@@ -364,7 +307,7 @@ impl Raft {
         self.log.drain(..(applied - self.base.0) as usize);
         self.base = snapshot.last;
         disk.snapshot = Some(snapshot.clone());
-        disk.set_log(&self.log);
+        disk.log.clone_from(&self.log);
         self.snapshot = Some(snapshot);
     }
 }

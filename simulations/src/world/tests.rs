@@ -1,4 +1,4 @@
-use crate::experiment::{Experiment, WorldKind as Place};
+use crate::experiment::{Experiment, WorldKind};
 use crate::journal::JournalEvent;
 use crate::library;
 use crate::mutants::hunt;
@@ -56,7 +56,7 @@ fn library_experiments_pass_first_seed() {
     let some = || {
         while let Some((name, text)) = next() {
             let experiment = Experiment::parse(text).unwrap();
-            if experiment.world == Place::Processes {
+            if experiment.world == WorldKind::Processes {
                 // These need the binary and a capable host. See `tests/process/real_nodes.rs`.
                 continue;
             }

@@ -35,10 +35,11 @@ impl SimNetwork {
         all.sort_unstable_by_key(|flight| flight.order);
         let mut last: BTreeMap<u64, Micros> = BTreeMap::new();
         for flight in &mut all {
-            let Some(pipe) = self.pipes.get(&flight.pipe).map(|p| (p.from, p.to)) else { continue };
-            if free[self.link(pipe.0, pipe.1)] {
+            let Some(pipe) = self.pipes.get(&flight.pipe) else { continue };
+            if free[self.link(pipe.from, pipe.to)] {
+                let delay = self.plan.link(pipe.from, pipe.to).map_or(TICK, |link| link.delay);
                 let before = last.entry(flight.pipe).or_default();
-                flight.at = flight.at.min(now + self.delay(pipe).max(TICK)).max(*before);
+                flight.at = flight.at.min(now + delay.max(TICK)).max(*before);
                 *before = flight.at;
             }
         }
@@ -50,15 +51,6 @@ impl SimNetwork {
         self.queue = all.into_iter().map(Reverse).collect();
         for (taken, _) in self.busy_until.iter_mut().zip(free).filter(|(_, free)| *free) {
             *taken = now;
-        }
-    }
-
-    /// Returns the base latency of a link, without jitter or faults.
-    fn delay(&self, (from, to): (usize, usize)) -> Micros {
-        let region = |host: usize| self.plan.nodes.get(host).map(|node| node.region);
-        match (region(from), region(to)) {
-            (Some(from), Some(to)) => self.plan.links[from][to].delay,
-            _ => TICK,
         }
     }
 }

@@ -6,7 +6,6 @@ use std::task::Waker;
 use tokio::io::ReadBuf;
 
 impl SimNetwork {
-    /// Starts listening on `host`.
     pub fn listen(&mut self, host: usize) {
         let listener = &mut self.listeners[host];
         (listener.listening, listener.powered) = (true, true);
@@ -120,7 +119,6 @@ impl SimNetwork {
         Some(Ok(()))
     }
 
-    /// Shuts down the writing side.
     pub fn shutdown(&mut self, id: u64) {
         self.send(id, Segment::End);
     }

@@ -4,7 +4,7 @@
 use crate::invariants::CheckResult;
 use crate::journal::JournalEvent;
 use crate::plan::{Micros, SECOND};
-use crate::report::timeline::{self, NodeLifecycle, SecondStats};
+use crate::report::timeline::{self, SecondStats};
 use crate::run::Run;
 use maud::{Markup, html};
 use std::collections::BTreeMap;
@@ -48,7 +48,6 @@ fn lanes(run: &Run) -> (Vec<f64>, f64) {
     (lanes, y)
 }
 
-/// Renders the timeline of a run.
 pub fn timeline(run: &Run) -> Markup {
     let scale = Scale { end: run.plan.end().max(1) as f64 };
     let (lanes, bottom) = lanes(run);
@@ -62,12 +61,12 @@ pub fn timeline(run: &Run) -> Markup {
             (nodes(run, &scale, &lanes))
             (bands(run, &scale, bottom))
             (strip(&scale, strips, "operations", "a second, red: failed or unknown", &seconds,
-                |s| vec![("ok", s.done as f64), ("lost", s.failed as f64)]))
+                |s| [("ok", s.done as f64), ("lost", s.failed as f64)]))
             (curve(&scale, strips + STRIP + 18.0, "slowest", "ms, of those that ended",
                 &seconds, |s| s.max_latency as f64 / 1e3))
             (strip(&scale, strips + 2.0 * (STRIP + 18.0), "verdicts",
                 "a second, purple: by rules alone", &seconds,
-                |s| vec![("ok", s.by_voters as f64), ("rules", s.by_rules as f64)]))
+                |s| [("ok", s.by_voters as f64), ("rules", s.by_rules as f64)]))
             (curve(&scale, strips + 3.0 * (STRIP + 18.0), "under way", "operations", &seconds,
                 |s| s.open as f64))
             (axis(&scale, height - 8.0))
@@ -77,18 +76,10 @@ pub fn timeline(run: &Run) -> Markup {
 }
 
 fn nodes(run: &Run, scale: &Scale, lanes: &[f64]) -> Markup {
-    let statuses = timeline::statuses(run);
-    let owners = timeline::owners(run);
+    let statuses = timeline::by_node(run, timeline::lifecycle);
+    let owners = timeline::by_node(run, timeline::active_workloads);
     let end = run.plan.end();
-    let spans = |changes: &[(Micros, NodeLifecycle)]| -> Vec<(Micros, Micros, NodeLifecycle)> {
-        let next = |at: usize| changes.get(at + 1).map_or(end, |(next, _)| *next);
-        changes.iter().enumerate().map(|(at, (from, status))| (*from, next(at), *status)).collect()
-    };
     let all = f64::from(coordination::spread::WORKLOADS);
-    let shares = |changes: &[(Micros, u32)]| -> Vec<(Micros, Micros, u32)> {
-        let next = |at: usize| changes.get(at + 1).map_or(end, |(next, _)| *next);
-        changes.iter().enumerate().map(|(at, (from, n))| (*from, next(at), *n)).collect()
-    };
     html! {
         @for (node, y) in run.plan.nodes.iter().zip(lanes) {
             rect.lane x=(LEFT) y=(y) width=(WIDTH) height=(LANE - 2.0) {}
@@ -97,12 +88,7 @@ fn nodes(run: &Run, scale: &Scale, lanes: &[f64]) -> Markup {
             }
         }
         @for (changes, y) in statuses.iter().zip(lanes) {
-            @for (from, to, status) in spans(changes) {
-                @let class = match status {
-                    NodeLifecycle::Up => "up",
-                    NodeLifecycle::Paused => "paused",
-                    NodeLifecycle::Down => "down",
-                };
+            @for (from, to, class) in spans(changes, end) {
                 rect class=(class) x=(scale.x(from)) y=(y) width=(scale.width(from, to))
                     height=(LANE - 2.0) {
                     title { (class) " from " (from as f64 / 1e6) " to " (to as f64 / 1e6) " s" }
@@ -110,7 +96,7 @@ fn nodes(run: &Run, scale: &Scale, lanes: &[f64]) -> Markup {
             }
         }
         @for (changes, y) in owners.iter().zip(lanes) {
-            @for (from, to, acts) in shares(changes).into_iter().filter(|(.., acts)| *acts > 0) {
+            @for (from, to, acts) in spans(changes, end).filter(|(.., acts)| *acts > 0) {
                 @let tall = (f64::from(acts) / all * 16.0).clamp(1.5, 8.0);
                 rect.acts x=(scale.x(from)) y=(y + LANE - 2.0 - tall)
                     width=(scale.width(from, to)) height=(tall) {
@@ -126,6 +112,15 @@ fn nodes(run: &Run, scale: &Scale, lanes: &[f64]) -> Markup {
             }
         }
     }
+}
+
+/// Turns a series of changes into `(from, to, value)` periods, the last of which ends at `end`.
+fn spans<T: Copy>(
+    changes: &[(Micros, T)],
+    end: Micros,
+) -> impl Iterator<Item = (Micros, Micros, T)> {
+    let ends = changes.iter().skip(1).map(|(at, _)| *at).chain([end]);
+    changes.iter().zip(ends).map(|((from, value), to)| (*from, to, *value))
 }
 
 /// Places each fault's label in the first row that has space. A label that does not fit is omitted,
@@ -183,8 +178,6 @@ fn bands(run: &Run, scale: &Scale, bottom: f64) -> Markup {
     }
 }
 
-type Bars = Vec<(&'static str, f64)>;
-
 fn titles(y: f64, name: &str, unit: &str, max: f64) -> Markup {
     html! {
         text x=(LEFT - 8.0) y=(y + 12.0) text-anchor="end" { (name) }
@@ -200,7 +193,7 @@ fn strip(
     name: &str,
     unit: &str,
     seconds: &[SecondStats],
-    bars: impl Fn(&SecondStats) -> Bars,
+    bars: impl Fn(&SecondStats) -> [(&'static str, f64); 2],
 ) -> Markup {
     let total = |second: &SecondStats| bars(second).iter().map(|(_, n)| n).sum::<f64>();
     let max = seconds.iter().map(total).fold(1.0, f64::max);
@@ -209,7 +202,8 @@ fn strip(
         @for (at, second) in seconds.iter().enumerate() {
             @let from = at as Micros * SECOND;
             @let wide = scale.width(from, from + SECOND) - 0.6;
-            @for (low, (class, count)) in stacked(bars(second)) {
+            @let [lower, upper] = bars(second);
+            @for (low, (class, count)) in [(0.0, lower), (lower.1, upper)] {
                 @if count > 0.0 {
                     rect class=(class) x=(scale.x(from)) width=(wide)
                         y=(y + STRIP - (low + count) / max * STRIP) height=(count / max * STRIP) {
@@ -219,16 +213,6 @@ fn strip(
             }
         }
     }
-}
-
-fn stacked(bars: Bars) -> Vec<(f64, (&'static str, f64))> {
-    let mut low = 0.0;
-    let lift = |bar: (&'static str, f64)| {
-        let from = low;
-        low += bar.1;
-        (from, bar)
-    };
-    bars.into_iter().map(lift).collect()
 }
 
 fn curve(

@@ -9,13 +9,12 @@ use coordination::control_log::{Command, CommandRequest};
 use coordination::directives::{self, RegionDirective};
 use std::rc::Rc;
 
-/// Delay before the operator retries ending a drain.
 const UNDRAIN_RETRY_DELAY: Micros = SECOND;
 
 impl VirtualWorld<'_> {
     /// Starts a round of leader duties if one is due.
     pub(in crate::world) fn poll_duties(&mut self, run: &mut RunningNode) {
-        let local = self.nodes[run.index].local(self.now);
+        let local = self.local(run);
         if run.raft.leader_term().is_none() {
             return;
         }
@@ -29,7 +28,7 @@ impl VirtualWorld<'_> {
             return;
         }
         (run.requests.duties_checked, run.requests.urgent) = (local, false);
-        let now = std::time::Duration::from_micros(local);
+        let now = self.clock(run);
         let has_duties = !run.coordinator.next_commands(now, &run.log, false).is_empty();
         if has_duties || self.next_floor(run).is_some() {
             run.requests.duties = Some((0, local));
@@ -38,8 +37,8 @@ impl VirtualWorld<'_> {
     }
 
     pub(super) fn propose_duties(&mut self, run: &mut RunningNode) {
-        let local = self.nodes[run.index].local(self.now);
-        let now = std::time::Duration::from_micros(local);
+        let local = self.local(run);
+        let now = self.clock(run);
         let mut commands = run.coordinator.next_commands(now, &run.log, true);
         if let Some(command) = self.next_floor(run) {
             run.gossip.raised = local;
@@ -66,7 +65,7 @@ impl VirtualWorld<'_> {
             Some(node) if node.incarnation == incarnation => Command::AdmitNode { node: run.id },
             _ => join_command(self.plan, run.index, run.id, incarnation),
         };
-        let local = self.nodes[run.index].local(self.now);
+        let local = self.local(run);
         let waits = run.requests.joining.is_some_and(|at| local < at + 500_000);
         if waits || (run.raft.leader.is_none() && run.raft.leader_term().is_none()) {
             return;
@@ -83,7 +82,7 @@ impl VirtualWorld<'_> {
         };
         let command = directives::command(name, drain.then_some(RegionDirective::Drain));
         if !drain {
-            self.push(self.now + UNDRAIN_RETRY_DELAY, Event::Undrain(fault));
+            self.push(self.now + UNDRAIN_RETRY_DELAY, Event::Undrain { fault });
         }
         let Some(node) = self.first_running_node() else { return };
         self.with_node(node, |world, run| {
@@ -104,8 +103,7 @@ impl VirtualWorld<'_> {
         let follows =
             runs.is_some_and(|r| r.raft.leader.is_some() || r.raft.leader_term().is_some());
         let ended = active_orders.is_some_and(|all| all.keys().all(|region| **region != **name));
-        let still_drained = !(follows && ended);
-        if still_drained {
+        if !(follows && ended) {
             self.set_drain(fault, false);
         }
     }
@@ -115,7 +113,6 @@ impl VirtualWorld<'_> {
     }
 }
 
-/// Wraps `command` in this node's next request.
 fn own_request(run: &mut RunningNode, command: Command) -> CommandRequest {
     run.requests.sequence += 1;
     CommandRequest { client: run.requests.client, sequence: run.requests.sequence, command }

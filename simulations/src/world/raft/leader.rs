@@ -1,8 +1,6 @@
 //! The Raft leader: replication, commitment and leadership confirmation.
 
-use super::super::disk::VirtualDisk;
-use super::{Append, Message, Raft, RaftConfig, Role, StepOutput};
-use crate::plan::Micros;
+use super::{Append, Message, Raft, RaftConfig, Role, Step};
 use std::rc::Rc;
 
 /// The leader's view of its followers.
@@ -21,17 +19,12 @@ pub struct LeaderState {
 
 impl Raft {
     /// Starts a leadership confirmation round and returns its number.
-    pub fn confirm(
-        &mut self,
-        now: Micros,
-        config: &RaftConfig,
-        out: &mut StepOutput,
-    ) -> Option<u64> {
+    pub fn confirm(&mut self, step: &mut Step<'_>) -> Option<u64> {
         let Role::Leader(leader) = &mut self.role else { return None };
         leader.round += 1;
         let (me, round) = (self.me, leader.round);
-        for &voter in config.voters.iter().filter(|v| **v != me) {
-            self.send_append(now, voter, config, out);
+        for &voter in step.config.voters.iter().filter(|v| **v != me) {
+            self.send_append(voter, step);
         }
         Some(round)
     }
@@ -47,24 +40,24 @@ impl Raft {
     }
 
     /// Sends a heartbeat, with any missing entries, to every other node.
-    pub fn heartbeat(&mut self, now: Micros, config: &RaftConfig, out: &mut StepOutput) {
+    pub fn heartbeat(&mut self, step: &mut Step<'_>) {
         let me = self.me;
-        for to in (0..config.nodes).filter(|n| *n != me) {
-            self.send_append(now, to, config, out);
+        for to in (0..step.config.nodes).filter(|n| *n != me) {
+            self.send_append(to, step);
         }
     }
 
-    pub(super) fn replicate(&mut self, now: Micros, config: &RaftConfig, out: &mut StepOutput) {
+    pub(super) fn replicate(&mut self, step: &mut Step<'_>) {
         let (me, last) = (self.me, self.last().0);
-        for to in (0..config.nodes).filter(|n| *n != me) {
+        for to in (0..step.config.nodes).filter(|n| *n != me) {
             let Role::Leader(leader) = &self.role else { return };
             if leader.in_flight[to].is_none() && leader.next[to] <= last {
-                self.send_append(now, to, config, out);
+                self.send_append(to, step);
             }
         }
     }
 
-    fn send_append(&mut self, now: Micros, to: usize, config: &RaftConfig, out: &mut StepOutput) {
+    fn send_append(&mut self, to: usize, step: &mut Step<'_>) {
         let (term, commit) = (self.hard.term, self.commit);
         let Role::Leader(leader) = &self.role else { return };
         let request_id = leader.last_request + 1;
@@ -72,7 +65,7 @@ impl Raft {
         let message = match (self.term_of(next - 1), &self.snapshot) {
             (Some(before), _) => {
                 let from = (next - 1 - self.base.0) as usize;
-                let some = self.log.iter().skip(from).take(config.tuning.append_entries);
+                let some = self.log.iter().skip(from).take(step.config.tuning.append_entries);
                 let entries = some.cloned().collect();
                 let before = (next - 1, before);
                 Message::Append(Rc::new(Append { term, before, entries, commit, round }))
@@ -83,15 +76,15 @@ impl Raft {
         if let Role::Leader(leader) = &mut self.role {
             (leader.in_flight[to], leader.last_request) = (Some(request_id), request_id);
         }
-        out.sends.push((to, message, now));
+        step.out.sends.push((to, message, step.now));
     }
 
     pub(super) fn on_appended(
         &mut self,
-        now: Micros,
-        (from, matched, end, (round, request_id)): (usize, Option<u64>, u64, (u64, u64)),
-        config: &RaftConfig,
-        out: &mut StepOutput,
+        from: usize,
+        (matched, end): (Option<u64>, u64),
+        (round, request_id): (u64, u64),
+        step: &mut Step<'_>,
     ) {
         let last = self.last().0;
         let Role::Leader(leader) = &mut self.role else { return };
@@ -110,16 +103,16 @@ impl Raft {
             }
         }
         if waited && leader.next[from] <= last {
-            self.send_append(now, from, config, out);
+            self.send_append(from, step);
         }
     }
 
     /// Commits the highest entry of the current term that is durable on a quorum.
-    pub fn advance_commit(&mut self, now: Micros, disk: &mut VirtualDisk, config: &RaftConfig) {
+    pub fn advance_commit(&mut self, step: &mut Step<'_>) {
         let Role::Leader(leader) = &self.role else { return };
-        let own = disk.durable(now).1;
+        let own = step.disk.durable(step.now).1;
         let quorum_index =
-            config.quorum_value(|v| if v == self.me { own } else { leader.matched[v] });
+            step.config.quorum_value(|v| if v == self.me { own } else { leader.matched[v] });
         if quorum_index > self.commit && self.term_of(quorum_index) == Some(self.hard.term) {
             self.commit = quorum_index;
         }

@@ -1,6 +1,7 @@
 //! The messages and cluster configuration of the Raft model.
 
 use crate::plan::{Micros, Tuning};
+use crate::world::disk::VirtualDisk;
 use coordination::control_log::CommandRequest;
 use std::collections::BTreeSet;
 use std::rc::Rc;
@@ -31,7 +32,6 @@ pub struct Append {
 pub struct Snapshot {
     /// Index and term of the last included entry.
     pub last: (u64, u64),
-    /// The encoded state.
     pub state: Rc<Vec<u8>>,
 }
 
@@ -45,6 +45,16 @@ pub enum Message {
     Appended { term: u64, matched: Option<u64>, end: u64, round: (u64, u64) },
 }
 
+/// The inputs and the output of one Raft step.
+pub struct Step<'a> {
+    pub now: Micros,
+    /// The time on the node's own clock.
+    pub local: Micros,
+    pub disk: &'a mut VirtualDisk,
+    pub config: &'a RaftConfig,
+    pub out: StepOutput,
+}
+
 /// The output of one Raft step.
 #[derive(Debug, Default)]
 pub struct StepOutput {
@@ -54,7 +64,6 @@ pub struct StepOutput {
     pub voted: bool,
     /// Whether the node became the leader.
     pub leads: bool,
-    /// A snapshot to install.
     pub installed: Option<Snapshot>,
     /// The time at which this step's writes are durable and the node must be stepped again.
     pub synced: Option<Micros>,
