@@ -19,7 +19,7 @@ use learning::{CLASS_MIN_ROWS, TrainingConfig, TrainingSample};
 use parsers::{Decoder, DecoderOptions};
 use report::model::Latency;
 use std::collections::BTreeMap;
-use std::fmt::{self, Write as _};
+use std::fmt;
 use std::io::Read;
 use std::sync::mpsc::{SyncSender, sync_channel};
 use std::sync::{Arc, Mutex};
@@ -35,13 +35,10 @@ const TRAINING_ROWS: usize = 20_000;
 /// An error that prevents a benchmark from completing.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
-    /// Training failed.
     #[error(transparent)]
     Training(#[from] learning::Error),
-    /// The detection run failed.
     #[error(transparent)]
     Run(#[from] crate::Error),
-    /// The connection log could not be written to memory.
     #[error(transparent)]
     Io(#[from] std::io::Error),
 }
@@ -68,7 +65,7 @@ pub struct BenchConfig {
 pub struct BenchReport {
     pub events: usize,
     /// Single-threaded cost of each stage, in nanoseconds per event.
-    pub stages: Vec<(String, f64)>,
+    pub stages: Vec<(&'static str, f64)>,
     /// Events per wall-clock second and per CPU second with the engine called directly, one thread
     /// per shard.
     pub direct: (f64, f64),
@@ -83,11 +80,9 @@ pub struct BenchReport {
 impl fmt::Display for BenchReport {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         writeln!(f, "{} connections", self.events)?;
-        let mut lines = String::new();
         for (stage, nanos) in &self.stages {
-            writeln!(lines, "  {stage:28} {nanos:8.0} ns an event on one thread")?;
+            writeln!(f, "  {stage:28} {nanos:8.0} ns an event on one thread")?;
         }
-        f.write_str(&lines)?;
         let (wall, cpu) = self.direct;
         writeln!(
             f,
@@ -110,10 +105,7 @@ impl fmt::Display for BenchReport {
     }
 }
 
-/// Runs the benchmark.
-///
-/// # Errors
-/// Fails if training or the detection run fails.
+/// Runs the benchmark. Fails if training or the detection run fails.
 pub async fn run(config: &BenchConfig) -> Result<BenchReport, Error> {
     let mut log = Vec::new();
     let mut writer = ZeekTsv::new(ZeekLog::Conn, false);
@@ -173,20 +165,19 @@ fn train_bundle(log: &[u8], seed: u64) -> Result<Bundle, Error> {
 
 /// Accumulates the time spent in one stage.
 struct StageTimer {
-    name: String,
-    started: Duration,
+    name: &'static str,
     total: Duration,
 }
 
 impl StageTimer {
-    fn new(name: &str) -> Self {
-        Self { name: name.to_owned(), started: Duration::ZERO, total: Duration::ZERO }
+    fn new(name: &'static str) -> Self {
+        Self { name, total: Duration::ZERO }
     }
 
     fn time<T>(&mut self, clock: &SystemClock, work: impl FnOnce() -> T) -> T {
-        self.started = clock.now();
+        let started = clock.now();
         let result = work();
-        self.total += clock.now().saturating_sub(self.started);
+        self.total += clock.now().saturating_sub(started);
         result
     }
 }
@@ -197,10 +188,8 @@ fn time_stages(log: &[u8], rules: &RuleSet, bundle: &Arc<Bundle>, report: &mut B
     let mut around = StageTimer::new("surroundings");
     let mut features = StageTimer::new("features and encoding");
     let mut rule = StageTimer::new("rules");
-    let mut voters: Vec<(Scorers, StageTimer)> = DetectorKind::ALL
-        .into_iter()
-        .map(|kind| (Scorers::new(kind), StageTimer::new(kind.name())))
-        .collect();
+    let mut voters =
+        DetectorKind::ALL.map(|kind| (Scorers::new(kind), StageTimer::new(kind.name())));
     let mut vote = StageTimer::new("ensemble");
     let mut ensemble = Ensemble::new(Budget::PerMillion(10.0));
     let mut surroundings = CrossShardState::default();
@@ -311,13 +300,8 @@ async fn run_with_actors(
     rate: Option<f64>,
 ) -> Result<(f64, f64, Latency), Error> {
     let mut request = RunRequest::new(Vec::new(), Arc::clone(rules), Budget::PerMillion(10.0));
-    let reader = PacedReader {
-        log: Arc::clone(log),
-        offset: 0,
-        lines: 0,
-        rate,
-        clock: SystemClock::start(),
-    };
+    let (log, clock) = (Arc::clone(log), SystemClock::start());
+    let reader = PacedReader { log, offset: 0, lines: 0, rate, clock };
     request.readers.push(("bench".into(), Box::new(reader)));
     request.bundle = Some(Arc::clone(bundle));
     request.shards = shards;

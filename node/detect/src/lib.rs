@@ -50,16 +50,13 @@ pub const FILE_STALL_TIMEOUT: Duration = Duration::from_secs(2);
 pub enum Error {
     #[error(transparent)]
     Store(#[from] store::Error),
-    /// Training on the baseline failed.
     #[error("cannot learn from the baseline: {0}")]
     Baseline(#[from] training::Error),
     /// The output cannot be written.
     #[error("{path}: {source}")]
     Output { path: PathBuf, source: std::io::Error },
-    /// An input's position is invalid.
     #[error(transparent)]
     Input(#[from] pipeline::inputs::Error),
-    /// An actor failed to start.
     #[error("the node did not start: {0}")]
     Start(String),
     /// A failure escalated to the root of the supervision tree.
@@ -81,11 +78,9 @@ pub struct RunRequest {
     pub problems: Vec<(String, String)>,
     /// Whether to follow the inputs as they grow.
     pub follow: bool,
-    /// The parser options.
     pub options: parsers::DecoderOptions,
     /// Known-good logs to train on first.
     pub baseline: Vec<InputLocation>,
-    /// A trained bundle to use.
     pub bundle: Option<Arc<Bundle>>,
     pub rules: Arc<RuleSet>,
     pub budget: Budget,
@@ -155,7 +150,6 @@ impl RunRequest {
 pub struct RunHandles {
     /// The reader's progress.
     pub reading: Observed<reader::ReadProgress>,
-    /// The node's actor directory.
     pub directory: actors::observe::Directory,
     pub models: ModelHost,
 }
@@ -168,10 +162,7 @@ impl RunHandles {
 }
 
 /// Runs detection until the inputs end or `stop` is set. `watcher` is called once with the progress
-/// handles.
-///
-/// # Errors
-/// Fails if the run cannot complete. Everything committed until then is kept.
+/// handles. If the run fails, everything committed until then is retained.
 pub async fn run(
     mut request: RunRequest,
     stop: watch::Receiver<bool>,
@@ -188,15 +179,9 @@ pub async fn run(
     let (models, labels) = init_models(&mut request, &bundle_store).await?;
     let restored = resumed_findings(&request, store.as_deref())?;
     recorder.0.resume(&restored);
-    let node = supervision_tree::start(pipeline_deps(
-        &request,
-        &recorder,
-        (&models, bundle_store, labels),
-        restored,
-        &clock,
-    ))
-    .await
-    .map_err(|e| Error::Start(e.to_string()))?;
+    let models_and_labels = (&models, bundle_store, labels);
+    let deps = pipeline_deps(&request, &recorder, models_and_labels, restored, &clock);
+    let node = supervision_tree::start(deps).await.map_err(|e| Error::Start(e.to_string()))?;
     let reading = Observed::new(Arc::clone(&clock), reader::ReadProgress::default());
     watcher(RunHandles {
         reading: reading.clone(),
@@ -206,27 +191,15 @@ pub async fn run(
     let (shards, findings) = (node.shards.clone(), node.findings.clone());
     let is_finite = !request.follow;
     let rules = Arc::new(FixedValue(Arc::clone(&request.rules)));
-    let dispatcher = ShardDispatcher::new(
-        shards,
-        findings,
-        models.clone(),
-        rules,
-        is_finite,
-        Arc::clone(&clock),
-    );
+    let dispatcher =
+        ShardDispatcher::new(shards, findings, models.clone(), rules, is_finite, clock.clone());
     let inputs = openers(&mut request, store.as_deref())?;
     let mut inputs = InputReader::new(inputs, dispatcher, Arc::clone(&clock), reading.clone());
     let (totals, node) = dispatch_all(&mut inputs, node, stop).await?;
     node.stop().await;
-    let mut sources: Vec<InputSummary> = request
-        .problems
-        .iter()
-        .map(|(name, reason)| InputSummary {
-            name: name.clone(),
-            problems: vec![reason.clone()],
-            ..InputSummary::default()
-        })
-        .collect();
+    let rejected =
+        |(name, reason)| InputSummary { name, problems: vec![reason], ..Default::default() };
+    let mut sources: Vec<_> = request.problems.iter().cloned().map(rejected).collect();
     sources.extend(inputs.into_summaries());
     if let Some(store) = store {
         request.losses.raise_to(Loss::FindingEvidenceEvicted, store.evicted());
@@ -404,9 +377,8 @@ fn open_order(request: &RunRequest) -> Vec<usize> {
 fn openers(request: &mut RunRequest, store: Option<&Store>) -> Result<Vec<InputOpener>, Error> {
     let mut openers: Vec<InputOpener> = Vec::new();
     for number in open_order(request) {
-        let location = &request.inputs[number].0;
+        let location = request.inputs[number].0.clone();
         let (id, options) = (SourceId(number as u32), request.options.clone());
-        let location = location.clone();
         let stored = match (store, &location) {
             (Some(store), InputLocation::File(path)) if request.follow => {
                 follow_position(store, path)?
@@ -425,17 +397,14 @@ fn openers(request: &mut RunRequest, store: Option<&Store>) -> Result<Vec<InputO
             opened.map_err(|e| (name, e))
         }));
     }
-    for (number, (name, reader)) in std::mem::take(&mut request.readers).into_iter().enumerate() {
-        let id = SourceId((request.inputs.len() + number) as u32);
-        let options = request.options.clone();
+    for (name, reader) in std::mem::take(&mut request.readers) {
+        let (id, options) = (SourceId(openers.len() as u32), request.options.clone());
         openers.push(Box::new(move || {
             Input::from_reader(id, name.clone(), reader, &options).map_err(|e| (name, e))
         }));
     }
-    let before = openers.len();
-    for (number, datagrams) in std::mem::take(&mut request.listeners).into_iter().enumerate() {
-        let id = SourceId((before + number) as u32);
-        let options = request.options.clone();
+    for datagrams in std::mem::take(&mut request.listeners) {
+        let (id, options) = (SourceId(openers.len() as u32), request.options.clone());
         openers.push(Box::new(move || Ok(Input::datagrams(id, datagrams, &options))));
     }
     Ok(openers)

@@ -9,7 +9,7 @@ use detection::exceptions::Exceptions;
 use detection::incidents;
 use detection::tally::{BIN_WIDTH, Tally};
 use domain::{CounterKind, Example, Finding, FindingId, HourCounts, Incident, Timestamp};
-use forecast::forecasters::ForecastersSnapshot as Earlier;
+use forecast::forecasters::ForecastersSnapshot;
 use forecast::{ForecastConfig, Forecasters, History, Outlook};
 use learning::sample::FIRST_BUNDLE_ROWS;
 use pipeline::reader::InputSummary;
@@ -24,10 +24,8 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
-/// Maximum number of entities in a report.
 const MAX_ENTITIES: usize = 20;
 
-/// Maximum number of at-risk accounts in a report.
 const MAX_ACCOUNTS: usize = 50;
 
 /// The inputs from which a run report is built.
@@ -38,11 +36,8 @@ pub struct ReportInputs<'a> {
     /// Wall-clock end time.
     pub finished: Timestamp,
     pub elapsed: Duration,
-    /// The outcome of reading each source.
     pub sources: Vec<InputSummary>,
-    /// The final verdict counts.
     pub totals: RunOutcome,
-    /// The recorded findings and examples.
     pub recorded: ReportData,
     /// The bundle in use at the end of the run.
     pub bundle: Option<Arc<Bundle>>,
@@ -50,23 +45,12 @@ pub struct ReportInputs<'a> {
     pub backpressure_stalls: u64,
 }
 
-/// Builds the report of a run.
 pub fn build_report(inputs: ReportInputs<'_>) -> RunReport {
-    let ReportInputs {
-        request,
-        started,
-        finished,
-        elapsed,
-        sources,
-        totals,
-        recorded,
-        bundle,
-        backpressure_stalls,
-    } = inputs;
+    let ReportInputs { request, sources, totals, recorded, bundle, .. } = inputs;
     let mut tally = totals.tally;
     let findings: Vec<Finding> = recorded.findings.into_values().collect();
     let incidents = group_incidents(&findings, &tally, &recorded.examples);
-    let seconds = elapsed.as_secs_f64();
+    let seconds = inputs.elapsed.as_secs_f64();
     let mut shed = BTreeMap::new();
     for (reason, datagrams) in sources.iter().flat_map(|d| d.received.lost()) {
         *shed.entry(reason.to_owned()).or_default() += datagrams;
@@ -74,8 +58,8 @@ pub fn build_report(inputs: ReportInputs<'_>) -> RunReport {
     let needed = FIRST_BUNDLE_ROWS as u64;
     RunReport {
         version: host::VERSION.to_owned(),
-        started,
-        finished,
+        started: inputs.started,
+        finished: inputs.finished,
         elapsed_secs: seconds,
         command: request.command.clone(),
         sources: sources.into_iter().map(|sources| source_report(sources, request)).collect(),
@@ -100,7 +84,7 @@ pub fn build_report(inputs: ReportInputs<'_>) -> RunReport {
         drift: tally.drift.drifts(),
         overload: OverloadReport {
             shed,
-            backpressure_stalls,
+            backpressure_stalls: inputs.backpressure_stalls,
             findings_dropped: totals.rejected,
             ..OverloadReport::default()
         },
@@ -141,7 +125,7 @@ fn forecast_totals(counts: &BTreeMap<(i64, CounterKind), u64>) -> Vec<Outlook> {
         history.add(&counts);
     }
     let Some(last) = history.last() else { return Vec::new() };
-    let mut forecasters = Forecasters::new(ForecastConfig::default(), Earlier::new());
+    let mut forecasters = Forecasters::new(ForecastConfig::default(), ForecastersSnapshot::new());
     // Exclude the last hour, because a capture can end at any point within it.
     forecasters.step(&history, last, &mut Vec::new());
     let mut outlooks =
@@ -168,21 +152,19 @@ fn source_report(outcome: InputSummary, request: &RunRequest) -> SourceReport {
 }
 
 fn verdicts(tally: &Tally) -> VerdictCounts {
+    let missing = tally.missing.iter();
+    let missing = missing.map(|(&(detector, _), &(reason, verdicts))| MissingVoter {
+        detector,
+        reason,
+        verdicts,
+    });
     VerdictCounts {
         total: tally.total,
         by_voters: tally.by_voters,
         by_rules: tally.total - tally.by_voters,
         flagged: tally.flagged.values().sum(),
         by_severity: tally.flagged.clone(),
-        missing: tally
-            .missing
-            .iter()
-            .map(|(&(detector, _), &(reason, verdicts))| MissingVoter {
-                detector,
-                reason,
-                verdicts,
-            })
-            .collect(),
+        missing: missing.collect(),
     }
 }
 
@@ -204,46 +186,35 @@ fn suppression_report(tally: &Tally, exceptions: &Exceptions) -> SuppressionRepo
 
 fn timeline(tally: &Tally) -> Vec<TimelineBucket> {
     let seconds = tally.timeline.seconds.max(1);
-    tally
-        .timeline
-        .stretches
-        .iter()
-        .map(|(&number, bucket)| TimelineBucket {
-            start: Timestamp::from_micros(number.saturating_mul(seconds * 1_000_000)),
-            seconds: seconds as f64,
-            events: bucket.events,
-            flagged: bucket.flagged.clone(),
-        })
-        .collect()
+    let buckets = tally.timeline.stretches.iter().map(|(&number, bucket)| TimelineBucket {
+        start: Timestamp::from_micros(number.saturating_mul(seconds * 1_000_000)),
+        seconds: seconds as f64,
+        events: bucket.events,
+        flagged: bucket.flagged.clone(),
+    });
+    buckets.collect()
 }
 
 fn histograms(tally: &Tally, bundle: Option<&Bundle>, budget: &Budget) -> Vec<Histogram> {
-    tally
-        .scores
-        .iter()
-        .map(|(&(class, detector), bins)| {
-            let limits = bundle.and_then(|b| b.classes.get(&class)).map(|m| thresholds(m, budget));
-            let (raw, calibrated) = limits.unwrap_or((0.0, 0.0));
-            Histogram {
-                class,
-                scorer: detector.map_or(Scorer::Ensemble, Scorer::Detector),
-                threshold: if detector.is_some() { raw } else { calibrated },
-                width: BIN_WIDTH,
-                benign: bins.benign.clone(),
-                flagged: bins.flagged.clone(),
-            }
-        })
-        .collect()
+    let histograms = tally.scores.iter().map(|(&(class, detector), bins)| {
+        let limits = bundle.and_then(|b| b.classes.get(&class)).map(|m| thresholds(m, budget));
+        let (raw, calibrated) = limits.unwrap_or((0.0, 0.0));
+        Histogram {
+            class,
+            scorer: detector.map_or(Scorer::Ensemble, Scorer::Detector),
+            threshold: if detector.is_some() { raw } else { calibrated },
+            width: BIN_WIDTH,
+            benign: bins.benign.clone(),
+            flagged: bins.flagged.clone(),
+        }
+    });
+    histograms.collect()
 }
 
 fn bundle_report(bundle: &Bundle, budget: &Budget) -> BundleReport {
     let classes = bundle.classes.iter().map(|(&class, models)| {
-        let report = ClassReport {
-            voters: voters(class).to_vec(),
-            rows: models.rows,
-            threshold: thresholds(models, budget).0,
-        };
-        (class, report)
+        let (rows, threshold) = (models.rows, thresholds(models, budget).0);
+        (class, ClassReport { voters: voters(class).to_vec(), rows, threshold })
     });
     BundleReport {
         version: bundle.version.to_string(),
@@ -261,18 +232,15 @@ fn labelled(tally: &Tally) -> Option<BTreeMap<domain::Text, LabelReport>> {
 }
 
 fn top_entities(tally: &mut Tally) -> Vec<EntityReport> {
-    tally
-        .top_entities(MAX_ENTITIES)
-        .into_iter()
-        .filter_map(|count| {
-            let entity = count.entity?;
-            Some(EntityReport {
-                kind: entity.kind().into(),
-                entity: entity.to_string().into(),
-                events: count.events,
-                flagged: count.flagged,
-                max_score: count.max_score,
-            })
+    let entities = tally.top_entities(MAX_ENTITIES).into_iter().filter_map(|count| {
+        let entity = count.entity?;
+        Some(EntityReport {
+            kind: entity.kind().into(),
+            entity: entity.to_string().into(),
+            events: count.events,
+            flagged: count.flagged,
+            max_score: count.max_score,
         })
-        .collect()
+    });
+    entities.collect()
 }

@@ -30,9 +30,7 @@ const MAX_LABELS: usize = 60;
 /// The names of the evaluated datasets.
 #[derive(Clone, Debug)]
 pub struct EvaluationInputs {
-    /// The training table.
     pub train: String,
-    /// The test table.
     pub test: String,
 }
 

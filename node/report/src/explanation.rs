@@ -15,13 +15,9 @@ use text::{number, time, value, visible};
 /// Line width in characters, excluding the indent.
 const WIDTH: usize = 94;
 
-/// Maximum number of steps shown from a detector's decision path.
 const MAX_STEPS: usize = 12;
 
 /// Renders a finding's heading, followed by each of its example verdicts.
-///
-/// # Errors
-/// Never fails in practice, because writing to a `String` cannot fail.
 pub fn text(finding: &Finding, explained: &[ExplainedVerdict]) -> Result<String, fmt::Error> {
     let mut out = String::new();
     write_heading(&mut out, finding, explained)?;
@@ -55,14 +51,9 @@ fn write_heading(
     let technique = finding.technique.as_deref().unwrap_or("no technique");
     let (class, entity) = (finding.class.title(), visible(&finding.entity.to_string()));
     writeln!(out, "{class} by {entity} ({technique})")?;
-    writeln!(
-        out,
-        "  {} severity, {} verdicts, {} to {}",
-        finding.severity.name(),
-        number(finding.count),
-        time(finding.first_seen),
-        time(finding.last_seen)
-    )?;
+    let (severity, count) = (finding.severity.name(), number(finding.count));
+    let (first, last) = (time(finding.first_seen), time(finding.last_seen));
+    writeln!(out, "  {severity} severity, {count} verdicts, {first} to {last}")?;
     let matched = matched_rules(explained.iter().map(|item| &item.example));
     let named = matched.iter().map(|rule| (&rule.hit.title, rule_name(rule)));
     // Findings stored by older releases lack examples for some rules.
@@ -116,12 +107,8 @@ fn write_contribution(out: &mut String, c: &Contribution) -> fmt::Result {
         }
         None => visible(&c.describe_frequency().unwrap_or_default()),
     };
-    writeln!(
-        out,
-        "    {:>4.0}% {} = {observed}: {usual}",
-        c.share * 100.0,
-        feature_label(&c.feature)
-    )
+    let (share, feature) = (c.share * 100.0, feature_label(&c.feature));
+    writeln!(out, "    {share:>4.0}% {feature} = {observed}: {usual}")
 }
 
 /// Returns the description of a feature, or the bare name of a column from a user-supplied table.

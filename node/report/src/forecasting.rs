@@ -26,13 +26,11 @@ const PAST_ORIGINS: usize = 3;
 /// Parameters for forecasting a table.
 #[derive(Clone, Debug)]
 pub struct ForecastRequest {
-    /// The time grid of the series.
     pub grid: Grid,
     /// The treatment of irregular rows.
     pub treatment: RowPolicy,
     /// The horizon and the prediction interval levels.
     pub settings: ForecastConfig,
-    /// The rule that defines critical windows.
     pub rule: WindowRule,
     /// Whether to also forecast from earlier origins, for the HTML page.
     pub past: bool,
@@ -41,10 +39,8 @@ pub struct ForecastRequest {
 /// An error that prevents a forecast.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
-    /// The table's rows are invalid.
     #[error(transparent)]
     Table(#[from] table::Error),
-    /// The model could not be fitted to a series.
     #[error("series {name}: {error}")]
     Model {
         /// The series name, including its origin.
@@ -74,10 +70,7 @@ pub struct SeriesForecast {
 }
 
 impl SeriesForecast {
-    /// Builds the forecast for the first `hours` of a subject's outlook.
-    ///
-    /// # Errors
-    /// Returns the outlook's reason if it has no forecast.
+    /// Builds the forecast for an outlook's first `hours`, or returns the reason that it has none.
     pub fn from_outlook(outlook: Outlook, hours: usize, rule: &WindowRule) -> Result<Self, String> {
         let Outlook { subject, series, forecast, issued: past, accuracy, strength, shifts } =
             outlook;
@@ -87,12 +80,16 @@ impl SeriesForecast {
         let treated = RowStats::default();
         Ok(Self { window, series, treated, forecast, critical, past, strength, shifts, accuracy })
     }
+
+    /// Describes the methods of the forecast, with their weights.
+    pub fn methods(&self) -> String {
+        let methods = self.forecast.methods.iter();
+        let methods = methods.map(|m| format!("{} {:.0}%", m.kind.name(), m.weight * 100.0));
+        methods.collect::<Vec<_>>().join(", ")
+    }
 }
 
-/// Forecasts one window.
-///
-/// # Errors
-/// Returns an [`Error`] if the rows do not form a series or the model cannot be fitted.
+/// Forecasts one window. Fails if its rows do not form a series or the model cannot be fitted.
 pub fn forecast_window(
     window: SeriesWindow,
     request: &ForecastRequest,
@@ -133,7 +130,6 @@ pub fn header(levels: &[f64]) -> String {
     let mut header = String::from("series,origin,t,mean");
     for level in levels {
         let percent = percent(*level);
-        // Writing to a `String` cannot fail.
         let _ = write!(header, ",lo{percent},hi{percent}");
     }
     header + "\n"
@@ -174,7 +170,6 @@ pub fn rows(result: &SeriesForecast, grid: Grid) -> String {
     text
 }
 
-/// Quotes a CSV field if necessary.
 fn quote_field(field: &str) -> String {
     if field.contains(['"', ',', '\n', '\r']) {
         format!("\"{}\"", field.replace('"', "\"\""))
@@ -196,10 +191,7 @@ pub struct BacktestSummary {
 }
 
 impl BacktestSummary {
-    /// Backtests `window` and adds the result.
-    ///
-    /// # Errors
-    /// Returns any [`Error`], except that a series that is too short is only recorded in `short`.
+    /// Backtests `window` and adds the result. A series that is too short is only noted in `short`.
     pub fn add(
         &mut self,
         window: &SeriesWindow,
@@ -214,14 +206,11 @@ impl BacktestSummary {
                 self.series += 1;
                 self.windows += report.windows;
                 self.reports.push(report);
-                Ok(())
             }
-            Err(forecast::model::Error::Short { .. }) => {
-                self.short.push(window.name());
-                Ok(())
-            }
-            Err(error) => Err(Error::Model { name: window.name(), error }),
+            Err(forecast::model::Error::Short { .. }) => self.short.push(window.name()),
+            Err(error) => return Err(Error::Model { name: window.name(), error }),
         }
+        Ok(())
     }
 
     /// Returns the accuracy of the critical windows, next to a baseline that repeats the previous
@@ -257,10 +246,7 @@ impl BacktestSummary {
 }
 
 fn mean(values: impl Iterator<Item = f64>) -> Option<f64> {
-    let (mut sum, mut count) = (0.0, 0u32);
-    for value in values {
-        (sum, count) = (sum + value, count + 1);
-    }
+    let (sum, count) = values.fold((0.0, 0u32), |(sum, count), value| (sum + value, count + 1));
     (count > 0).then(|| sum / f64::from(count))
 }
 

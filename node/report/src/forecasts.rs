@@ -107,11 +107,8 @@ fn first_day_summary(result: &SeriesForecast) -> String {
     let level = result.forecast.bands.first().map_or(0.8, |band| band.level);
     let sum = result.forecast.sum(0..day, level);
     let name = visible(&result.window.name());
-    format!(
-        "{} {name} in the first day (up to {})",
-        format_compact(sum.expected),
-        format_compact(sum.high)
-    )
+    let [expected, high] = [sum.expected, sum.high].map(format_compact);
+    format!("{expected} {name} in the first day (up to {high})")
 }
 
 fn capacity_table(days: &[DailyCapacity]) -> Markup {
@@ -133,16 +130,11 @@ fn capacity_table(days: &[DailyCapacity]) -> Markup {
 fn series(result: &SeriesForecast) -> Markup {
     let forecast = &result.forecast;
     let total = forecast.sum(0..forecast.mean.len(), 0.0).expected;
-    let methods: Vec<String> = forecast
-        .methods
-        .iter()
-        .map(|m| format!("{} {:.0}%", m.kind.name(), m.weight * 100.0))
-        .collect();
     html! {
         section.series {
             h2 { (visible(&result.window.name())) }
             p { "Next " (forecast.mean.len()) " steps: " (format_compact(total)) " in all. Made of "
-                (methods.join(", ")) "." }
+                (result.methods()) "." }
             @for note in notes(result) { p.note { (note) } }
             (plot(result))
             @if !result.critical.is_empty() {
@@ -204,7 +196,6 @@ impl Frame {
         let mut text = String::new();
         for (at, value) in (from..).zip(values) {
             if at >= self.first {
-                // Writing to a `String` cannot fail.
                 let _ = write!(text, "{:.1},{:.1} ", self.x(at), self.y(value));
             }
         }

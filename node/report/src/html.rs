@@ -81,6 +81,21 @@ fn t(text: &str) -> String {
     visible(text)
 }
 
+/// The title of a table column, by alignment.
+enum Column {
+    Left(&'static str),
+    Right(&'static str),
+}
+
+fn table_head(columns: &[Column]) -> Markup {
+    html! {
+        thead { tr { @for column in columns { @match column {
+            Column::Left(title) => th scope="col" { (title) },
+            Column::Right(title) => th.r scope="col" { (title) },
+        } } } }
+    }
+}
+
 /// SVG path of the logo's flame, in a 24 x 24 box.
 const FLAME: &str = "M12 2c1 4 6 6.5 6 12a6 6 0 0 1-12 0c0-2.5 1.2-4.2 2.5-5.5.2 2 .9 3 2 3.5\
                      C10 8.5 10.5 5 12 2z";

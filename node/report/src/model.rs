@@ -20,7 +20,6 @@ use std::collections::BTreeMap;
 pub struct SourceReport {
     /// The path, or `-` for standard input.
     pub name: String,
-    /// The detected log format.
     pub format: String,
     /// Record counts by parsing outcome.
     pub counts: IntakeCounts,
@@ -102,7 +101,6 @@ pub struct BundleReport {
     pub id: String,
     /// Number of benign training rows.
     pub rows: u64,
-    /// Model details by event class.
     pub classes: BTreeMap<EventClass, ClassReport>,
 }
 
@@ -155,7 +153,6 @@ pub struct SuppressionReport {
 /// The verdicts that one exception suppressed in a run.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct ExceptionHits {
-    /// The exception's ID.
     pub exception: String,
     /// A description of the exception's scope.
     pub scope: String,
@@ -185,9 +182,7 @@ pub struct TimelineBucket {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Scorer {
-    /// A single detector.
     Detector(DetectorKind),
-    /// The combined score.
     Ensemble,
 }
 
@@ -215,7 +210,6 @@ pub struct EntityReport {
     /// `host`, `user` or `source`.
     pub kind: Text,
     pub events: u64,
-    /// Number of flagged events.
     #[serde(rename = "threats")]
     pub flagged: u64,
     pub max_score: f32,
@@ -224,7 +218,6 @@ pub struct EntityReport {
 /// Detection counts for one ground-truth label.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct LabelReport {
-    /// Number of rows with the label.
     pub rows: u64,
     /// Number of those rows that were flagged.
     pub found: u64,
@@ -257,7 +250,6 @@ pub struct OutputPaths {
 /// The complete results of one run. `verdicts.total` equals the number of events in all sources.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct RunReport {
-    /// The Watchfire version.
     pub version: String,
     /// Wall-clock start time.
     pub started: Timestamp,
@@ -265,7 +257,6 @@ pub struct RunReport {
     pub finished: Timestamp,
     /// Duration of the run, measured with a monotonic clock.
     pub elapsed_secs: f64,
-    /// The command-line arguments.
     pub command: Vec<String>,
     pub sources: Vec<SourceReport>,
     pub state: RunState,
@@ -294,10 +285,8 @@ pub struct RunReport {
     /// Total and flagged events over event time.
     pub timeline: Vec<TimelineBucket>,
     /// Forecasts for the days after the last event. Requires at least two days of input.
-    #[serde(default)]
-    #[serde(rename = "next")]
+    #[serde(default, rename = "next")]
     pub forecasts: Vec<Outlook>,
-    /// Score distributions.
     pub histograms: Vec<Histogram>,
     /// The entities with the most flagged events, in descending order.
     pub top_entities: Vec<EntityReport>,
@@ -317,6 +306,14 @@ pub struct RunReport {
     pub outputs: OutputPaths,
 }
 
+/// Sorts findings by descending severity, score and count, with ties broken by ID.
+pub(crate) fn rank(findings: &mut [&Finding]) {
+    findings.sort_by(|a, b| {
+        let by = b.severity.cmp(&a.severity).then(b.score.total_cmp(&a.score));
+        by.then(b.count.cmp(&a.count)).then(a.id.cmp(&b.id))
+    });
+}
+
 impl RunReport {
     /// Returns the record counts summed over all sources.
     pub fn total_counts(&self) -> IntakeCounts {
@@ -330,15 +327,10 @@ impl RunReport {
         Loss::ALL.iter().filter_map(|kind| Some((*kind, *self.losses.get(kind.name())?)))
     }
 
-    /// Returns the findings by descending severity, score and count, with ties broken by ID.
+    /// Returns the findings in the order of [`rank`].
     pub fn ranked(&self) -> Vec<&Finding> {
         let mut all: Vec<&Finding> = self.findings.iter().collect();
-        all.sort_by(|a, b| {
-            (b.severity.cmp(&a.severity))
-                .then(b.score.total_cmp(&a.score))
-                .then(b.count.cmp(&a.count))
-                .then(a.id.cmp(&b.id))
-        });
+        rank(&mut all);
         all
     }
 

@@ -10,15 +10,16 @@ pub(crate) mod lines;
 
 use crate::accounts::{advice, factors};
 use crate::model::{MissingVoter, RunState, SourceReport};
+use crate::timeline::examples;
 use crate::words::{self, absence};
 use crate::{RunReport, digest};
 use detection::tally::{NewDevice, RiskLevel};
 use domain::verdict::Absence;
 use domain::{EventClass, Timestamp};
+use incidents::show_run;
 pub use incidents::{
     MAX_DETAILED_INCIDENTS, incident_json, incidents, with_timeline, with_timeline_json,
 };
-use incidents::{run_incident_json, show_run};
 use lines::TextPage;
 use serde_json::{Value, json};
 use std::cmp::Reverse;
@@ -83,27 +84,21 @@ fn overview(r: &RunReport) -> String {
 
 fn state(page: &mut TextPage, r: &RunReport) {
     match r.state {
-        RunState::Learning { rows, needed } => page.note(
-            "State",
-            &format!(
-                "learning: {} of {} rows seen; until then the rules decide alone",
-                number(rows),
-                number(needed)
-            ),
-        ),
+        RunState::Learning { rows, needed } => {
+            let (rows, needed) = (number(rows), number(needed));
+            let text = format!(
+                "learning: {rows} of {needed} rows seen; until then the rules decide alone"
+            );
+            page.note("State", &text);
+        }
         RunState::Ready => {
-            if let Some(b) = &r.bundle {
-                let id: String = b.id.chars().take(12).collect();
-                let rows = plural(b.rows, "benign row", "benign rows");
-                page.note(
-                    "State",
-                    &format!(
-                        "ready: bundle {} ({id}), {rows}, budget {}",
-                        visible(&b.version),
-                        visible(&r.budget)
-                    ),
-                );
-            }
+            let Some(b) = &r.bundle else { return };
+            let (version, id, budget) = (visible(&b.version), &b.id, visible(&r.budget));
+            let rows = plural(b.rows, "benign row", "benign rows");
+            page.note(
+                "State",
+                &format!("ready: bundle {version} ({id:.12}), {rows}, budget {budget}"),
+            );
         }
     }
 }
@@ -141,13 +136,10 @@ fn sources(page: &mut TextPage, r: &RunReport) {
             let first = s.quarantined.first().map_or(String::new(), |q| {
                 format!("; first on line {}: {}", number(q.line), visible(&q.reason))
             });
-            let total = plural(c.read, "record", "records");
+            let (count, total) = (number(c.quarantined), plural(c.read, "record", "records"));
             page.note(
                 "Source",
-                &format!(
-                    "{name}: {} of {total} set aside as malformed{first}",
-                    number(c.quarantined)
-                ),
+                &format!("{name}: {count} of {total} set aside as malformed{first}"),
             );
         }
         if !c.is_balanced() {
@@ -207,10 +199,8 @@ fn suppressed(page: &mut TextPage, r: &RunReport) {
     let more = r.hidden.by.len().saturating_sub(MAX_EXCEPTIONS) as u64;
     if more > 0 {
         let more = plural(more, "further exception", "further exceptions");
-        page.note(
-            "Hidden",
-            &format!("{} in all, also by {more}", plural(r.hidden.verdicts, "verdict", "verdicts")),
-        );
+        let all = plural(r.hidden.verdicts, "verdict", "verdicts");
+        page.note("Hidden", &format!("{all} in all, also by {more}"));
     }
 }
 
@@ -218,27 +208,16 @@ fn suppressed(page: &mut TextPage, r: &RunReport) {
 fn accounts(page: &mut TextPage, r: &RunReport) {
     let high: Vec<_> = r.accounts.iter().filter(|a| a.level >= RiskLevel::High).collect();
     for a in high.iter().take(MAX_ACCOUNTS) {
+        let (name, level, risk, at) = (visible(&a.account), a.level.name(), a.risk, time(a.at));
         page.note(
             "Account",
-            &format!(
-                "{} at {} risk ({:.1}) at {}: {}",
-                visible(&a.account),
-                a.level.name(),
-                a.risk,
-                time(a.at),
-                factors(a)
-            ),
+            &format!("{name} at {level} risk ({risk:.1}) at {at}: {}", factors(a)),
         );
     }
     let more = high.len().saturating_sub(MAX_ACCOUNTS) as u64;
     if more > 0 {
-        page.note(
-            "Account",
-            &format!(
-                "{} at high risk (--report lists them)",
-                plural(more, "further account", "further accounts")
-            ),
-        );
+        let more = plural(more, "further account", "further accounts");
+        page.note("Account", &format!("{more} at high risk (--report lists them)"));
     }
 }
 
@@ -290,10 +269,8 @@ fn overload(page: &mut TextPage, r: &RunReport) {
         page.note("Shed", &format!("{}: {}", plural(n, "event", "events"), visible(reason)));
     }
     for (kind, count) in r.lost() {
-        page.note(
-            "Limit",
-            &format!("{}: {}; {}", kind.description(), number(count), kind.advice()),
-        );
+        let (description, count) = (kind.description(), number(count));
+        page.note("Limit", &format!("{description}: {count}; {}", kind.advice()));
     }
 }
 
@@ -332,24 +309,20 @@ fn time_json(t: Timestamp) -> Value {
 
 /// Returns the summary as JSON with stable keys. Times are given both in RFC 3339 and in
 /// microseconds.
-pub fn json(report: &RunReport) -> Value {
-    let r = report;
-    let incidents: Vec<Value> = r.incidents.iter().map(|i| run_incident_json(r, i)).collect();
-    let accounts: Vec<Value> = r
-        .accounts
-        .iter()
-        .map(|a| {
-            json!({
-                "account": a.account, "risk": f64::from(a.risk), "level": a.level,
-                "first": time_json(a.first), "at": time_json(a.at), "logons": a.logons,
-                "factors": {
-                    "new_hosts": a.new_hosts, "new_sources": a.new_sources,
-                    "odd_hours": a.odd_hours, "impossible_travel": a.journeys,
-                },
-                "why": factors(a), "advice": advice(a),
-            })
+pub fn json(r: &RunReport) -> Value {
+    let incidents: Value =
+        r.incidents.iter().map(|i| with_timeline_json(i, examples(r, i))).collect();
+    let accounts = r.accounts.iter().map(|a| {
+        json!({
+            "account": a.account, "risk": f64::from(a.risk), "level": a.level,
+            "first": time_json(a.first), "at": time_json(a.at), "logons": a.logons,
+            "factors": {
+                "new_hosts": a.new_hosts, "new_sources": a.new_sources,
+                "odd_hours": a.odd_hours, "impossible_travel": a.journeys,
+            },
+            "why": factors(a), "advice": advice(a),
         })
-        .collect();
+    });
     json!({
         "version": r.version, "sentence": r.headline(), "state": r.state,
         "elapsed_seconds": r.elapsed_secs, "events_per_second": r.events_per_second,
@@ -357,7 +330,7 @@ pub fn json(report: &RunReport) -> Value {
         "intake": r.total_counts(), "verdicts": r.verdicts, "hidden": r.hidden,
         "bundle": r.bundle, "budget": r.budget,
         "incidents": incidents, "findings": r.findings.len(), "labelled": r.labelled,
-        "drift": r.drift, "accounts": accounts,
+        "drift": r.drift, "accounts": accounts.collect::<Value>(),
         "new_devices": r.new_devices.iter().map(new_device_json).collect::<Value>(),
         "sources": r.sources, "overload": r.overload, "losses": r.losses, "outputs": r.outputs,
     })

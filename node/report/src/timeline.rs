@@ -18,11 +18,6 @@ pub struct TimelineStep<'r> {
     pub rule: Option<&'r str>,
 }
 
-/// Returns the timeline of an incident in a run report.
-pub fn incident_timeline<'r>(report: &'r RunReport, incident: &Incident) -> Vec<TimelineStep<'r>> {
-    steps(examples(report, incident))
-}
-
 /// Returns the examples of all findings in an incident.
 pub fn examples<'r>(
     report: &'r RunReport,

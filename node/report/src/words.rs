@@ -7,7 +7,6 @@ use detection::drift::{DriftKind, DriftStatus};
 use domain::verdict::{Absence, Abstention};
 use text::{list, number, plural, time, visible};
 
-/// Describes the reason for a missing vote.
 pub const fn absence(a: Absence) -> &'static str {
     match a {
         Absence::Learning => "still learning",
@@ -43,7 +42,6 @@ pub fn drift(d: &DriftStatus) -> String {
     )
 }
 
-/// Describes the reason for an abstention.
 pub const fn abstention(a: Abstention) -> &'static str {
     match a {
         Abstention::NotApplicable => "no score for this event",

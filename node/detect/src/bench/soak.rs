@@ -27,7 +27,6 @@ const MALFORMED_EVERY: u64 = 1_000;
 /// Lines generated per refill. Small enough that the soak ends promptly.
 const LINES_PER_REFILL: u64 = 2_000;
 
-/// Interval between memory samples.
 const SAMPLE_INTERVAL: Duration = Duration::from_secs(2);
 
 /// Relative memory growth that is not considered a leak: allocators round up, and table sizes vary
@@ -51,7 +50,6 @@ pub struct SoakConfig {
 pub struct SoakSample {
     /// Time since the start.
     pub at: Duration,
-    /// Events scored so far.
     pub events: u64,
     /// Number of times that backpressure has paused reading so far.
     pub backpressure_stalls: u64,
@@ -64,7 +62,6 @@ pub struct SoakSample {
 pub struct SoakReport {
     /// Lines written, including malformed lines and the header.
     pub lines: u64,
-    /// Malformed lines written.
     pub malformed: u64,
     /// Line counts reported by the parsers.
     pub counts: IntakeCounts,
@@ -143,18 +140,13 @@ impl fmt::Display for SoakReport {
 }
 
 /// Runs the soak test with its state in `dir`, calling `on_sample` for every sample.
-///
-/// # Errors
-/// Fails if the run ends early.
 pub async fn run(
     soak: &SoakConfig,
     dir: &Path,
     mut on_sample: impl FnMut(SoakSample),
 ) -> Result<SoakReport, Error> {
-    let (finished, lines, malformed) =
-        <(Arc<AtomicBool>, Arc<AtomicU64>, Arc<AtomicU64>)>::default();
-    let source =
-        LineGenerator::new(soak, [&lines, &malformed].map(Arc::clone), Arc::clone(&finished))?;
+    let shared = Arc::new(GeneratorState::default());
+    let source = LineGenerator::new(soak, Arc::clone(&shared))?;
     let mut request =
         RunRequest::new(Vec::new(), Arc::new(RuleSet::load(true, &[]).0), Budget::PerMillion(10.0));
     request.readers.push(("soak".into(), Box::new(source)));
@@ -163,26 +155,20 @@ pub async fn run(
     request.follow = true;
     request.state = Some(dir.join("soak.redb"));
     let (_stop, stopped) = watch::channel(false);
-    let (progress_tx, progress_rx) = oneshot::channel();
+    let (progress_tx, mut progress_rx) = oneshot::channel();
     let clock = SystemClock::start();
     let mut running = Box::pin(detect(request, stopped, move |p| drop(progress_tx.send(p))));
     let mut samples = Vec::new();
     let mut progress: Option<RunHandles> = None;
-    let mut progress_rx = Some(progress_rx);
     let report = loop {
         tokio::select! {
             report = &mut running => break report?,
             () = tokio::time::sleep(SAMPLE_INTERVAL) => {}
         }
-        if progress.is_none() {
-            progress = progress_rx.as_mut().and_then(|w| w.try_recv().ok());
-            if progress.is_some() {
-                progress_rx = None;
-            }
-        }
+        progress = progress.or_else(|| progress_rx.try_recv().ok());
         let at = clock.now();
         if at >= soak.duration {
-            finished.store(true, SeqCst);
+            shared.finished.store(true, SeqCst);
         }
         let Some(progress) = &progress else { continue };
         let sample = SoakSample {
@@ -194,13 +180,17 @@ pub async fn run(
         samples.push(sample);
         on_sample(sample);
     };
-    let mut counts = IntakeCounts::default();
-    for source in &report.sources {
-        counts.add(&source.counts);
-    }
-    let verdicts = report.verdicts.total;
-    let (lines, malformed) = (lines.load(SeqCst), malformed.load(SeqCst));
+    let (counts, verdicts) = (report.total_counts(), report.verdicts.total);
+    let (lines, malformed) = (shared.lines.load(SeqCst), shared.malformed.load(SeqCst));
     Ok(SoakReport { lines, malformed, counts, verdicts, samples })
+}
+
+/// The counts that a [`LineGenerator`] reports, and the flag that stops it.
+#[derive(Default)]
+struct GeneratorState {
+    lines: AtomicU64,
+    malformed: AtomicU64,
+    finished: AtomicBool,
 }
 
 /// A reader that generates lines as fast as they are consumed.
@@ -210,41 +200,35 @@ struct LineGenerator {
     ready: Vec<u8>,
     offset: usize,
     generated: u64,
-    lines: Arc<AtomicU64>,
-    malformed: Arc<AtomicU64>,
-    finished: Arc<AtomicBool>,
+    shared: Arc<GeneratorState>,
 }
 
 impl LineGenerator {
-    fn new(
-        soak: &SoakConfig,
-        [lines, malformed]: [Arc<AtomicU64>; 2],
-        finished: Arc<AtomicBool>,
-    ) -> Result<Self, Error> {
+    fn new(soak: &SoakConfig, shared: Arc<GeneratorState>) -> Result<Self, Error> {
         let mut writer = ZeekTsv::new(ZeekLog::Conn, false);
         let mut ready = Vec::new();
         writer.begin(&mut ready, domain::Timestamp::default())?;
-        lines.store(ready.iter().filter(|&&b| b == b'\n').count() as u64, SeqCst);
+        shared.lines.store(ready.iter().filter(|&&b| b == b'\n').count() as u64, SeqCst);
         let records = throughput(soak.seed, u64::MAX, soak.entities, soak.hot);
-        Ok(Self { records, writer, ready, offset: 0, generated: 0, lines, malformed, finished })
+        Ok(Self { records, writer, ready, offset: 0, generated: 0, shared })
     }
 
     fn refill(&mut self) -> std::io::Result<()> {
         self.ready.clear();
         self.offset = 0;
-        if self.finished.load(SeqCst) {
+        if self.shared.finished.load(SeqCst) {
             return Ok(());
         }
         for _ in 0..LINES_PER_REFILL {
             self.generated += 1;
             if self.generated.is_multiple_of(MALFORMED_EVERY) {
                 self.ready.extend_from_slice(b"not\xff a\trecord\n");
-                self.malformed.fetch_add(1, SeqCst);
+                self.shared.malformed.fetch_add(1, SeqCst);
             } else if let Some(record) = self.records.next() {
                 self.writer.write(&mut self.ready, &record, &[])?;
             }
         }
-        self.lines.fetch_add(LINES_PER_REFILL, SeqCst);
+        self.shared.lines.fetch_add(LINES_PER_REFILL, SeqCst);
         Ok(())
     }
 }
@@ -254,9 +238,7 @@ impl Read for LineGenerator {
         if self.offset == self.ready.len() {
             self.refill()?;
         }
-        let rest = &self.ready[self.offset..];
-        let n = rest.len().min(buffer.len());
-        buffer[..n].copy_from_slice(&rest[..n]);
+        let n = (&self.ready[self.offset..]).read(buffer)?;
         self.offset += n;
         Ok(n)
     }

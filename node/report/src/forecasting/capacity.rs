@@ -58,10 +58,7 @@ pub struct DailyCapacity {
 /// Level of the prediction interval whose upper bound is reported.
 const LEVEL: f64 = 0.8;
 
-/// Returns the capacity needed on each day, given forecasts of events and of new findings.
-///
-/// # Errors
-/// Returns [`Error::Cost`] if a cost is invalid.
+/// Returns each day's capacity from forecasts of events and new findings. Fails on an invalid cost.
 pub fn daily_capacity(
     events: &SeriesForecast,
     findings: &SeriesForecast,

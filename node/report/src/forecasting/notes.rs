@@ -52,12 +52,8 @@ pub fn notes(result: &SeriesForecast) -> Vec<String> {
 }
 
 fn describe_shift(shift: &Shift) -> String {
-    format!(
-        "went from {} to {} at {}",
-        format_compact(shift.before),
-        format_compact(shift.after),
-        time(shift.at)
-    )
+    let [before, after] = [shift.before, shift.after].map(format_compact);
+    format!("went from {before} to {after} at {}", time(shift.at))
 }
 
 fn describe_strength(strength: Strength, day: usize) -> String {

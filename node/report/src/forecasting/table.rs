@@ -28,10 +28,8 @@ const MIN_NUMERIC_DATE: f64 = 10_000_000.0;
 pub enum Error {
     #[error(transparent)]
     Io(#[from] std::io::Error),
-    /// No header with the required columns was found.
     #[error("{0}; the header has to name series, t and value")]
     Header(parsers::Error),
-    /// A line is invalid.
     #[error("line {line}: {reason}")]
     Line {
         /// Line number, starting at 1.
@@ -47,7 +45,6 @@ pub enum Error {
         line: Option<u64>,
         reason: String,
     },
-    /// The table has no data rows.
     #[error("there is no row below the header")]
     Empty,
 }
@@ -55,16 +52,13 @@ pub enum Error {
 /// The time format of a table. Output uses the same format.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum TimeFormat {
-    /// Step numbers.
     Steps,
-    /// UTC timestamps.
     Utc,
 }
 
 /// The history of one series as of one forecast origin.
 #[derive(Clone, Debug)]
 pub struct SeriesWindow {
-    /// The series name.
     pub series: String,
     /// The origin as written in the table, or empty if there is no origin column.
     pub origin: String,
@@ -88,10 +82,7 @@ impl SeriesWindow {
         }
     }
 
-    /// Builds a series from the window's rows.
-    ///
-    /// # Errors
-    /// Returns [`Error::Series`], with the line at fault if there is one.
+    /// Builds a series from the window's rows. An error names the line at fault, if there is one.
     pub fn series(
         &self,
         grid: Grid,
@@ -139,9 +130,6 @@ impl Columns {
 }
 
 /// Reads a table, periodically calling `on_progress` with the number of rows read.
-///
-/// # Errors
-/// Returns any [`Error`] except [`Error::Series`].
 pub fn read(
     mut input: impl BufRead,
     grid: Grid,
@@ -191,14 +179,8 @@ pub fn read(
         if !same {
             // Most tables are grouped by series, so this lookup is rare.
             last = *indices.entry((name.to_owned(), origin.to_owned())).or_insert_with(|| {
-                let (series, origin) = (name.to_owned(), origin.to_owned());
-                windows.push(SeriesWindow {
-                    series,
-                    origin,
-                    time_format,
-                    rows: Vec::new(),
-                    lines: Vec::new(),
-                });
+                let (origin, window) = (origin.to_owned(), SeriesWindow::new(name.to_owned()));
+                windows.push(SeriesWindow { origin, time_format, ..window });
                 windows.len() - 1
             });
         }

@@ -14,7 +14,6 @@ const MAX_BARS: usize = 160;
 const W: f64 = 1_080.0;
 const H: f64 = 190.0;
 
-/// Size of one histogram.
 const HW: f64 = 330.0;
 const HH: f64 = 120.0;
 

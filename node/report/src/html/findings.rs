@@ -1,8 +1,9 @@
 //! The findings section, with the evidence for each finding: detector votes, feature contributions,
 //! the raw record and model versions.
 
+use super::Column::{Left, Right};
 use super::incidents::{anchor, badge, technique};
-use super::{COMPACT_FINDINGS, FULL_FINDINGS, plots, t};
+use super::{COMPACT_FINDINGS, FULL_FINDINGS, plots, t, table_head};
 use crate::model::RunReport;
 use crate::words::{absence, abstention};
 use domain::findings::Indicators;
@@ -206,11 +207,8 @@ fn votes(r: &RunReport, e: &Example) -> Markup {
     html! {
         table.votes {
             caption { "Votes" }
-            thead { tr {
-                th scope="col" { "Voter" } th.r scope="col" { "Score" } th.r scope="col" { "Tail" }
-                th.r scope="col" { "Threshold" } th scope="col" { "Tail against threshold" }
-                th scope="col" { "Answer" }
-            } }
+            (table_head(&[Left("Voter"), Right("Score"), Right("Tail"), Right("Threshold"),
+                Left("Tail against threshold"), Left("Answer")]))
             tbody {
                 @for v in &e.verdict.votes {
                     tr {
@@ -244,10 +242,7 @@ fn rules(hits: &[RuleHit]) -> Markup {
         @if !hits.is_empty() {
             table.rules {
                 caption { "Rules that matched" }
-                thead { tr {
-                    th scope="col" { "Rule" } th scope="col" { "Level" } th scope="col" { "Because"
-                        }
-                } }
+                (table_head(&[Left("Rule"), Left("Level"), Left("Because")]))
                 tbody {
                     @for h in hits {
                         tr {
@@ -273,11 +268,8 @@ fn contributions(all: &[Contribution]) -> Markup {
         @if !all.is_empty() {
             table.reasons {
                 caption { "What set it apart" }
-                thead { tr {
-                    th scope="col" { "Feature" } th.r scope="col" { "Share" } th scope="col" {}
-                    th.r scope="col" { "Observed" } th scope="col" { "Against what is usual" }
-                    th scope="col" { "Usual" }
-                } }
+                (table_head(&[Left("Feature"), Right("Share"), Left(""), Right("Observed"),
+                    Left("Against what is usual"), Left("Usual")]))
                 tbody {
                     @for c in all.iter().take(MAX_CONTRIBUTIONS) {
                         tr {

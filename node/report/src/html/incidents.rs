@@ -1,8 +1,8 @@
 //! Incident cards: attackers, targets, time range, volume and the recommended action.
 
 use super::t;
-use crate::model::{RunReport, RunState};
-use crate::timeline::{TimelineStep, incident_timeline};
+use crate::model::{RunReport, RunState, rank};
+use crate::timeline::{self, TimelineStep};
 use domain::{Finding, FindingId, Incident, Severity, Text};
 use maud::{Markup, html};
 use std::collections::BTreeMap;
@@ -131,11 +131,9 @@ fn steps(timeline: &[TimelineStep<'_>]) -> Markup {
 fn card(r: &RunReport, i: &Incident, findings: &BTreeMap<FindingId, &Finding>) -> Markup {
     let (targets, omitted) = targets(i, findings);
     let length = i.last_seen.since(i.first_seen);
-    let mut ranked: Vec<&&Finding> = i.findings.iter().filter_map(|id| findings.get(id)).collect();
-    ranked.sort_by(|a, b| {
-        let by = b.severity.cmp(&a.severity).then(b.score.total_cmp(&a.score));
-        by.then(b.count.cmp(&a.count)).then(a.id.cmp(&b.id))
-    });
+    let mut ranked: Vec<&Finding> =
+        i.findings.iter().filter_map(|id| findings.get(id).copied()).collect();
+    rank(&mut ranked);
     html! {
         article class=(format!("incident {}", severity_key(i.severity))) id=(t(&i.id)) {
             div.head {
@@ -167,7 +165,7 @@ fn card(r: &RunReport, i: &Incident, findings: &BTreeMap<FindingId, &Finding>) -
                     @else { p.soft { "decided by rules" } }
                 }
             }
-            (steps(&incident_timeline(r, i)))
+            (steps(&timeline::steps(timeline::examples(r, i))))
             p.foot {
                 @for id in &i.techniques { (technique(id)) " " }
                 @for f in ranked.iter().take(MAX_LINKS) {

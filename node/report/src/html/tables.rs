@@ -1,6 +1,7 @@
 //! The report's tables: top entities, ground truth, sources and run details.
 
-use super::{plots, t};
+use super::Column::{Left, Right};
+use super::{plots, t, table_head};
 use crate::accounts::{advice, factors};
 use crate::digest;
 use crate::model::{RunReport, SourceReport};
@@ -27,13 +28,8 @@ pub(super) fn entities(r: &RunReport) -> Markup {
                 p.empty { "None." }
             } @else {
                 div.scroll { table.entities {
-                    thead { tr {
-                        th scope="col" { "Entity" } th scope="col" { "Kind" } th.r scope="col" {
-                            "Events" }
-                        th.r scope="col" { "Flagged" } th scope="col" {} th.r scope="col" { "Share"
-                            }
-                        th.r scope="col" { "Greatest score" }
-                    } }
+                    (table_head(&[Left("Entity"), Left("Kind"), Right("Events"), Right("Flagged"),
+                        Left(""), Right("Share"), Right("Greatest score")]))
                     tbody { @for e in shown { tr {
                         th scope="row" { code { (t(&e.entity)) } }
                         td { (t(&e.kind)) }
@@ -65,11 +61,8 @@ pub(super) fn accounts(r: &RunReport) -> Markup {
                 "in nats; the risk halves every day. From 3 it is medium, from 6 high, from 12 "
                 "critical." }
             div.scroll { table {
-                thead { tr {
-                    th scope="col" { "Account" } th scope="col" { "Level" }
-                    th.r scope="col" { "Risk" } th scope="col" { "When" }
-                    th scope="col" { "Why" } th scope="col" { "Next" }
-                } }
+                (table_head(&[Left("Account"), Left("Level"), Right("Risk"), Left("When"),
+                    Left("Why"), Left("Next")]))
                 tbody { @for a in shown { tr {
                     th.n scope="row" { code { (t(&a.account)) } }
                     td { span class=(format!("badge {}", a.level.name())) { (a.level.name()) } }
@@ -96,10 +89,7 @@ pub(super) fn new_devices(r: &RunReport) -> Markup {
             @for new in r.new_devices.iter().take(MAX_ENTITIES) {
                 p { (digest::sentence(new)) }
                 @if !new.unusual.is_empty() { div.scroll { table {
-                    thead { tr {
-                        th scope="col" { "When" } th.r scope="col" { "Score" }
-                        th scope="col" { "Event" }
-                    } }
+                    (table_head(&[Left("When"), Right("Score"), Left("Event")]))
                     tbody { @for event in &new.unusual { tr {
                         td.n { (time(event.time)) }
                         td.r { (format!("{:.2}", event.score)) }
@@ -125,12 +115,8 @@ pub(super) fn suppressed(r: &RunReport) -> Markup {
             p.sub { (plural(r.hidden.verdicts, "verdict", "verdicts")) " would have been reported. "
                 "Partly: reported for other reasons." }
             div.scroll { table {
-                thead { tr {
-                    th scope="col" { "Exception" } th scope="col" { "For" }
-                    th scope="col" { "Reason" } th scope="col" { "Added by" }
-                    th scope="col" { "Until" }
-                    th.r scope="col" { "Verdicts" } th.r scope="col" { "Partly" }
-                } }
+                (table_head(&[Left("Exception"), Left("For"), Left("Reason"), Left("Added by"),
+                    Left("Until"), Right("Verdicts"), Right("Partly")]))
                 tbody { @for entry in &r.hidden.by { tr {
                     th.n scope="row" { code { (t(&entry.exception)) } }
                     td { (t(&entry.scope)) }
@@ -153,11 +139,8 @@ pub(super) fn labelled(r: &RunReport) -> Markup {
             p.sub { "The records carry ground-truth labels, which the voters do not see. The table "
                 "shows how many rows of each label were flagged." }
             div.scroll { table {
-                thead { tr {
-                    th scope="col" { "Label" } th.r scope="col" { "Rows" } th.r scope="col" {
-                        "Flagged" }
-                    th scope="col" {} th.r scope="col" { "Share" }
-                } }
+                (table_head(&[Left("Label"), Right("Rows"), Right("Flagged"), Left(""),
+                    Right("Share")]))
                 tbody { @for (label, l) in labels { tr {
                     th scope="row" { (t(label)) }
                     td.r { (number(l.rows)) }
@@ -176,12 +159,8 @@ pub(super) fn sources(r: &RunReport) -> Markup {
             h2 #sources-h { "Sources" }
             p.sub { "Every record is accounted for: read = events + set aside + comments." }
             div.scroll { table {
-                thead { tr {
-                    th scope="col" { "Source" } th scope="col" { "Format" } th.r scope="col" {
-                        "Size" }
-                    th.r scope="col" { "Read" } th.r scope="col" { "Events" }
-                    th.r scope="col" { "Set aside" } th.r scope="col" { "Comments" }
-                } }
+                (table_head(&[Left("Source"), Left("Format"), Right("Size"), Right("Read"),
+                    Right("Events"), Right("Set aside"), Right("Comments")]))
                 tbody { @for s in &r.sources { tr {
                     th scope="row" { code { (t(&s.name)) } }
                     td { (t(&s.format)) }
@@ -294,11 +273,7 @@ fn bundle(r: &RunReport) -> Markup {
     html! {
         div.scroll { table {
             caption { "Voters by class of events" }
-            thead { tr {
-                th scope="col" { "Class" } th scope="col" { "Voters" } th.r scope="col" {
-                    "Benign rows" }
-                th.r scope="col" { "Threshold" }
-            } }
+            (table_head(&[Left("Class"), Left("Voters"), Right("Benign rows"), Right("Threshold")]))
             tbody { @for (class, c) in &b.classes { tr {
                 th scope="row" { (class.name()) }
                 td { (c.voters.iter().map(|v| v.name()).collect::<Vec<_>>().join(", ")) }

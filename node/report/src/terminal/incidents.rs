@@ -17,7 +17,6 @@ const MAX_FINDING_IDS: usize = 5;
 /// Maximum timeline steps shown. The HTML report has all of them.
 const MAX_STEPS: usize = 8;
 
-/// Maximum characters of a step's summary.
 const MAX_STEP_CHARS: usize = 160;
 
 /// Maximum number of incidents shown in full.
@@ -125,11 +124,6 @@ pub fn with_timeline(incident: &Incident, examples: &[Example], style: &Terminal
     page.finish()
 }
 
-/// Returns an incident of a run as JSON, with its timeline.
-pub(super) fn run_incident_json(report: &RunReport, incident: &Incident) -> Value {
-    with_timeline_json(incident, examples(report, incident))
-}
-
 /// Returns an incident as JSON, with its timeline and every rule that matched.
 pub fn with_timeline_json<'a>(
     incident: &Incident,
@@ -146,7 +140,6 @@ pub fn with_timeline_json<'a>(
     value
 }
 
-/// Returns an incident as JSON.
 pub fn incident_json(i: &Incident) -> Value {
     let actors = i.actors.iter().map(|(a, n)| json!({ "name": a, "count": n }));
     json!({
