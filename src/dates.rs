@@ -22,7 +22,6 @@ pub struct DateArgs {
 }
 
 impl DateArgs {
-    /// Returns the parser options for these date settings.
     pub fn options(&self) -> parsers::DecoderOptions {
         let mut options = parsers::DecoderOptions {
             utc_offset_seconds: self.timezone,

@@ -88,7 +88,6 @@ impl Checkout {
     }
 }
 
-/// Reads all documents under `prefix` in `dir`.
 fn read_documents(dir: &Path, prefix: &str) -> Result<BTreeMap<String, Vec<u8>>> {
     let mut all = BTreeMap::new();
     let mut pending = vec![dir.to_owned()];

@@ -12,7 +12,6 @@ pub enum LogFormat {
     Json,
 }
 
-/// Initializes logging with `filter`, unless `RUST_LOG` overrides it.
 pub fn init(filter: &str, format: LogFormat) {
     let filter = EnvFilter::try_from_default_env().unwrap_or_else(|_| EnvFilter::new(filter));
     let subscriber = tracing_subscriber::fmt().with_env_filter(filter).with_writer(std::io::stderr);

@@ -3,6 +3,7 @@
 //! Each subcommand has its own module, which parses arguments, calls into the libraries and prints
 //! the result. Detection and cluster logic live in those libraries.
 
+use anyhow::Result;
 use clap::{CommandFactory, Parser, Subcommand};
 #[cfg(feature = "simulate")]
 use commands::simulate;
@@ -11,6 +12,7 @@ use commands::{
     exceptions, explain, forecast, generate, indicators, join, label, learning, models, node,
     notify, playbook, region, respond, rules, send, threats, train, up, workload,
 };
+use std::io::stdout;
 use std::process::ExitCode;
 
 #[macro_use]
@@ -26,17 +28,27 @@ mod tui;
 
 /// Nonzero exit codes. A run that completes exits with 0, even if it has findings.
 mod exit {
+    use std::process::ExitCode;
+
     /// The command failed, or there was no input.
     pub const FAILED: u8 = 1;
     /// `--fail-on` was given, and a finding has at least that severity.
     pub const SEVERITY_REACHED: u8 = 3;
-    /// Usage error in `simulate`, which reserves 2 for inconclusive results.
+    /// The result of `simulate` is inconclusive.
+    #[cfg(feature = "simulate")]
+    pub const INCONCLUSIVE: u8 = 2;
+    /// Usage error in `simulate`.
     pub const SIMULATE_USAGE: u8 = 3;
     /// Verification failed: `explain --verify` could not reproduce the stored scores, or `audit
     /// verify` found a broken hash chain.
     pub const NOT_VERIFIED: u8 = 4;
     /// Interrupted before the end of the input.
     pub const INTERRUPTED: u8 = 130;
+
+    /// Returns success if `succeeded` is set, and [`FAILED`] otherwise.
+    pub fn success_if(succeeded: bool) -> ExitCode {
+        if succeeded { ExitCode::SUCCESS } else { FAILED.into() }
+    }
 }
 
 /// Detects attacks in security logs and explains which hosts and accounts are involved.
@@ -67,7 +79,6 @@ Examples:
 Exit codes: 0 completed, 1 failed, 2 wrong usage, 3 --fail-on met, 4 not verified,
   130 interrupted.";
 
-/// Trailing help text of `completions`.
 const COMPLETIONS_HELP: &str = "\
 Examples:
   watchfire completions bash > ~/.local/share/bash-completion/completions/watchfire
@@ -174,60 +185,13 @@ enum Command {
 fn main() -> ExitCode {
     let cli = Cli::try_parse().unwrap_or_else(|error| {
         let is_simulate = std::env::args_os().nth(1).is_some_and(|first| first == "simulate");
-        let is_simulate_usage_error = is_simulate && error.use_stderr();
-        let code =
-            if is_simulate_usage_error { exit::SIMULATE_USAGE } else { error.exit_code() as u8 };
+        let is_misuse = is_simulate && error.use_stderr();
+        let code = if is_misuse { exit::SIMULATE_USAGE } else { error.exit_code() as u8 };
         let _ = error.print();
         std::process::exit(code.into())
     });
     log::init(default_log_filter(&cli), cli.log_format);
-    let result = match cli.command {
-        Command::Detect(arguments) => detect::run(*arguments),
-        Command::Explain(arguments) => explain::run(&arguments),
-        Command::Label(arguments) => label::run(&arguments),
-        Command::Rules(command) => rules::run(&command),
-        Command::Exceptions(command) => exceptions::run(&command),
-        Command::Notify(command) => notify::run(&command),
-        Command::Indicators(command) => indicators::run(&command),
-        Command::Train(arguments) => train::run(arguments),
-        Command::Models(arguments) => models::run(arguments),
-        Command::Evaluate(command) => evaluate::run(&command),
-        Command::Forecast(arguments) => forecast::run(&arguments),
-        Command::Generate(arguments) => generate::run(&arguments),
-        Command::Up(arguments) => up::run(&arguments),
-        Command::Node(arguments) => node::run(&arguments),
-        Command::Join(arguments) => join::run(&arguments),
-        Command::Send(arguments) => send::run(&arguments),
-        Command::Cluster(command) => cluster::run(&command),
-        Command::Threats(command) => threats::run(&command),
-        Command::Bundle(command) => bundle::run(&command),
-        Command::Playbook(command) => playbook::run(&command),
-        Command::Learning(command) => learning::run(&command),
-        Command::Respond(command) => respond::run(&command),
-        Command::Region(command) => region::run(&command),
-        Command::Workload(command) => workload::run(&command),
-        Command::Console(arguments) => tui::run(&arguments),
-        Command::Actors(arguments) => actors::run(&arguments),
-        Command::Access(command) => access::run(&command),
-        Command::Audit(arguments) => audit::run(&arguments),
-        Command::Ca(command) => ca::run(&command),
-        Command::Config(command) => config::run(&command),
-        Command::Backup(command) => backup::run(&command),
-        Command::Bench(arguments) => bench::run(&arguments),
-        #[cfg(feature = "simulate")]
-        Command::Simulate(command) => Ok(simulate::run(&command)),
-        Command::Completions { shell } => {
-            clap_complete::generate(
-                shell,
-                &mut Cli::command(),
-                "watchfire",
-                &mut std::io::stdout(),
-            );
-            Ok(ExitCode::SUCCESS)
-        }
-        Command::Man => print_man_page(),
-    };
-    result.unwrap_or_else(|error| {
+    run(cli.command).unwrap_or_else(|error| {
         // A closed pipe (`watchfire … | head`) is not an error.
         let pipe = error.downcast_ref::<std::io::Error>();
         if pipe.is_some_and(|e| e.kind() == std::io::ErrorKind::BrokenPipe) {
@@ -236,6 +200,51 @@ fn main() -> ExitCode {
         eprintln!("watchfire: {}", format_error(&error));
         ExitCode::from(exit::FAILED)
     })
+}
+
+/// Runs a command. Those that choose their own exit code return early.
+fn run(command: Command) -> Result<ExitCode> {
+    match command {
+        Command::Detect(arguments) => return detect::run(*arguments),
+        Command::Explain(arguments) => return block_on(explain::run(&arguments)),
+        Command::Rules(command) => return rules::run(&command),
+        Command::Node(arguments) => return block_on(node::run(&arguments)),
+        Command::Join(arguments) => return join::run(&arguments),
+        Command::Send(arguments) => return send::run(&arguments),
+        Command::Cluster(command) => return block_on(cluster::run(&command)),
+        Command::Bundle(command) => return block_on(bundle::run(&command)),
+        Command::Playbook(command) => return block_on(playbook::run(&command)),
+        Command::Region(command) => return block_on(region::run(&command)),
+        Command::Workload(command) => return block_on(workload::run(&command)),
+        Command::Actors(arguments) => return block_on(actors::run(&arguments)),
+        Command::Audit(arguments) => return block_on(audit::run(&arguments)),
+        Command::Config(command) => return config::run(&command),
+        Command::Bench(arguments) => return bench::run(&arguments),
+        #[cfg(feature = "simulate")]
+        Command::Simulate(command) => return Ok(simulate::run(&command)),
+        Command::Label(arguments) => block_on(label::run(&arguments))?,
+        Command::Exceptions(command) => block_on(exceptions::run(&command))?,
+        Command::Notify(command) => block_on(notify::run(&command))?,
+        Command::Indicators(command) => indicators::run(&command)?,
+        Command::Train(arguments) => block_on(train::run(arguments))?,
+        Command::Models(arguments) => models::run(arguments)?,
+        Command::Evaluate(command) => evaluate::run(&command)?,
+        Command::Forecast(arguments) => forecast::run(&arguments)?,
+        Command::Generate(arguments) => generate::run(&arguments)?,
+        Command::Up(arguments) => up::run(&arguments)?,
+        Command::Threats(command) => block_on(threats::run(&command))?,
+        Command::Learning(command) => block_on(learning::run(&command))?,
+        Command::Respond(command) => block_on(respond::run(&command))?,
+        Command::Console(arguments) => tui::run(&arguments)?,
+        Command::Access(command) => block_on(access::run(&command))?,
+        Command::Ca(command) => ca::run(&command)?,
+        Command::Backup(command) => backup::run(&command)?,
+        Command::Completions { shell } => {
+            clap_complete::generate(shell, &mut Cli::command(), "watchfire", &mut stdout());
+        }
+        Command::Man => print_man_page()?,
+    }
+    Ok(ExitCode::SUCCESS)
 }
 
 /// Returns the default log filter. openraft is silenced because it logs an error for every attempt
@@ -268,19 +277,24 @@ fn format_error(error: &anyhow::Error) -> String {
 }
 
 /// Prints a single manual page for the command and all its subcommands.
-fn print_man_page() -> anyhow::Result<ExitCode> {
+fn print_man_page() -> Result<()> {
     let command = Cli::command();
-    let mut out = std::io::stdout().lock();
+    let mut out = stdout().lock();
     clap_mangen::Man::new(command.clone()).render(&mut out)?;
     for sub in command.get_subcommands() {
         let name = format!("watchfire-{}", sub.get_name());
         clap_mangen::Man::new(sub.clone().name(name)).render(&mut out)?;
     }
-    Ok(ExitCode::SUCCESS)
+    Ok(())
 }
 
 /// Builds a Tokio runtime with one worker thread per CPU.
 fn runtime() -> std::io::Result<tokio::runtime::Runtime> {
     host::usage::raise_file_limit();
     tokio::runtime::Builder::new_multi_thread().enable_all().build()
+}
+
+/// Runs `future` on a new runtime.
+fn block_on<T>(future: impl Future<Output = Result<T>>) -> Result<T> {
+    runtime()?.block_on(future)
 }

@@ -7,10 +7,12 @@ use host::{InputLocation, WalkResult, walk};
 use std::path::{Path, PathBuf};
 use unpacking::{Source, Unpacked};
 
-/// The readable inputs with their sizes, and the unreadable ones with the reason.
-pub type ExpandedInputs = (Vec<(InputLocation, Option<u64>)>, Vec<(String, String)>);
+/// Readable inputs, each with its size if known.
+pub type Inputs = Vec<(InputLocation, Option<u64>)>;
 
-/// Name of the state file within the state directory.
+/// The readable inputs, and the unreadable ones with the reason.
+pub type ExpandedInputs = (Inputs, Vec<(String, String)>);
+
 const STATE_FILE: &str = "state.redb";
 
 /// Expands paths into inputs. Unreadable paths are returned as problems rather than failing the
@@ -19,8 +21,26 @@ pub fn logs(paths: &[PathBuf]) -> ExpandedInputs {
     expand(walk(paths))
 }
 
+/// Expands paths into logs and prints each problem. Fails if there is none, unless `may_be_empty`.
+/// `verb` names the purpose in that error.
+pub fn require_logs(
+    paths: &[PathBuf],
+    follow: bool,
+    may_be_empty: bool,
+    verb: &str,
+) -> Result<ExpandedInputs> {
+    let (inputs, problems) = if follow { followed(paths)? } else { logs(paths) };
+    for (name, reason) in &problems {
+        eprintln!("watchfire: {name}: {reason}");
+    }
+    if inputs.is_empty() && !may_be_empty {
+        bail!("nothing to {verb}: {}", explain_no_input(paths));
+    }
+    Ok((inputs, problems))
+}
+
 /// Expands paths into logs to follow, skipping rotated files.
-pub fn followed(paths: &[PathBuf]) -> Result<ExpandedInputs> {
+fn followed(paths: &[PathBuf]) -> Result<ExpandedInputs> {
     if paths.iter().any(|path| path.as_os_str() == "-") {
         bail!("--follow reads files; omit it to read standard input to its end");
     }
@@ -45,7 +65,7 @@ fn expand(walked: WalkResult) -> ExpandedInputs {
 }
 
 /// Explains why none of `paths` yields a readable log.
-pub fn explain_no_input(paths: &[PathBuf]) -> String {
+fn explain_no_input(paths: &[PathBuf]) -> String {
     let walked = walk(paths);
     let mut reasons = Vec::new();
     if !walked.empty.is_empty() {
@@ -64,7 +84,6 @@ pub fn explain_no_input(paths: &[PathBuf]) -> String {
     }
 }
 
-/// Prints rule loading problems to standard error.
 pub fn report_problems(problems: &[LoadProblem]) {
     for problem in problems.iter().take(10) {
         let outcome = if problem.loaded { "rule loaded partially" } else { "rule not loaded" };

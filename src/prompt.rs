@@ -4,6 +4,7 @@ use admin::ClusterClient;
 use anyhow::Result;
 use clap::{Args, ValueEnum};
 use domain::Severity;
+use indicatif::{ProgressBar, ProgressStyle};
 use report::terminal::TerminalStyle;
 use serde_json::{Value, json};
 use std::io::{IsTerminal as _, Write as _};
@@ -21,7 +22,6 @@ pub struct ClusterArgs {
 }
 
 impl ClusterArgs {
-    /// Creates a client for the configured cluster.
     pub fn open(&self) -> Result<ClusterClient> {
         Ok(ClusterClient::open(&self.cluster)?)
     }
@@ -79,6 +79,20 @@ pub fn style(to_stdout: bool) -> TerminalStyle {
     TerminalStyle { colour, width }
 }
 
+/// Returns a progress bar, which is hidden unless standard error is a terminal.
+pub fn progress_bar(length: Option<u64>, template: &str) -> ProgressBar {
+    if !std::io::stderr().is_terminal() {
+        return ProgressBar::hidden();
+    }
+    let style = ProgressStyle::with_template(template).unwrap_or(ProgressStyle::default_bar());
+    length.map_or_else(ProgressBar::no_length, ProgressBar::new).with_style(style)
+}
+
+/// Formats a health indicator so that failures stand out.
+pub const fn yes_no(healthy: bool) -> &'static str {
+    if healthy { "yes" } else { "NO" }
+}
+
 /// Writes `text` to standard output in one call. `main` treats the resulting broken pipe error as
 /// success.
 pub fn print(text: &str) -> Result<()> {
@@ -98,12 +112,10 @@ pub fn emit_field(output: Output, name: &str, text: &str) -> Result<()> {
     emit(output, &json!({ name: text }), || format!("{name}: {text}"))
 }
 
-/// Pretty-prints `value` as JSON.
 pub fn print_json(value: &Value) -> Result<()> {
     print(&(serde_json::to_string_pretty(value)? + "\n"))
 }
 
-/// Parses the value of a severity option.
 pub fn parse_severity(text: &str) -> Result<Severity, String> {
     let levels = Severity::ALL.map(text::severity_key).join(", ");
     Severity::parse(text).ok_or_else(|| format!("one of {levels}"))

@@ -16,10 +16,8 @@ use ratatui::{DefaultTerminal, restore, try_init};
 use recording::{Recorder, Recording};
 use std::io::IsTerminal as _;
 use std::path::PathBuf;
-use std::process::ExitCode;
 use std::time::{Duration, Instant};
 
-/// Interval at which the UI polls for key presses and updates.
 const POLL_INTERVAL: Duration = Duration::from_millis(50);
 
 const AFTER_HELP: &str = "\
@@ -61,7 +59,7 @@ enum SnapshotSource {
     Replay(Recording),
 }
 
-pub fn run(args: &Arguments) -> Result<ExitCode> {
+pub fn run(args: &Arguments) -> Result<()> {
     if !std::io::stdout().is_terminal() {
         bail!(
             "this needs a terminal; `watchfire cluster status` and `watchfire threats incidents` \
@@ -79,8 +77,7 @@ pub fn run(args: &Arguments) -> Result<ExitCode> {
     let mut terminal = try_init()?;
     let result = event_loop(&mut terminal, &mut source);
     restore();
-    result?;
-    Ok(ExitCode::SUCCESS)
+    result
 }
 
 fn event_loop(terminal: &mut DefaultTerminal, source: &mut SnapshotSource) -> Result<()> {
@@ -90,12 +87,12 @@ fn event_loop(terminal: &mut DefaultTerminal, source: &mut SnapshotSource) -> Re
         let updated = match source {
             SnapshotSource::Live(live, recorder) => {
                 let mut updated = false;
-                while let Some(snapshot) = live.try_snapshot() {
+                for snapshot in live.snapshots.try_iter() {
                     recorder.as_mut().map_or(Ok(()), |recorder| recorder.append(&snapshot))?;
                     app.update(snapshot);
                     updated = true;
                 }
-                while let Some(response) = live.try_response() {
+                for response in live.responses.try_iter() {
                     app.handle_response(response);
                     updated = true;
                 }

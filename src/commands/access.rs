@@ -11,7 +11,6 @@ use node::bootstrap::Role;
 use serde_json::json;
 use std::collections::BTreeSet;
 use std::fmt::Write as _;
-use std::process::ExitCode;
 use text::{time, visible};
 
 const AFTER_HELP: &str = "\
@@ -96,23 +95,20 @@ pub struct UserArgs {
     common: ClusterArgs,
 }
 
-pub fn run(command: &AccessCommand) -> Result<ExitCode> {
-    crate::runtime()?.block_on(async {
-        match command {
-            AccessCommand::Invite(args) => invite(args).await?,
-            AccessCommand::Key(args) => create_key(args).await?,
-            AccessCommand::List(common) => list(common).await?,
-            AccessCommand::Revoke(args) => {
-                let (id, token) = args.common.open()?.revoke(&args.id).await?;
-                let (id, name) = (id.to_string(), visible(&token.name));
-                let text = || format!("{id} ({name}) counts no more");
-                emit(args.common.output, &json!({ "revoked": id, "name": &*token.name }), text)?;
-            }
-            AccessCommand::Lock(args) => lock(args, true).await?,
-            AccessCommand::Unlock(args) => lock(args, false).await?,
+pub async fn run(command: &AccessCommand) -> Result<()> {
+    match command {
+        AccessCommand::Invite(args) => invite(args).await,
+        AccessCommand::Key(args) => create_key(args).await,
+        AccessCommand::List(common) => list(common).await,
+        AccessCommand::Revoke(args) => {
+            let (id, token) = args.common.open()?.revoke(&args.id).await?;
+            let (id, name) = (id.to_string(), visible(&token.name));
+            let text = || format!("{id} ({name}) counts no more");
+            emit(args.common.output, &json!({ "revoked": id, "name": &*token.name }), text)
         }
-        Ok(ExitCode::SUCCESS)
-    })
+        AccessCommand::Lock(args) => lock(args, true).await,
+        AccessCommand::Unlock(args) => lock(args, false).await,
+    }
 }
 
 async fn invite(args: &InviteArgs) -> Result<()> {
@@ -184,23 +180,14 @@ async fn list(common: &ClusterArgs) -> Result<()> {
         let mut text = String::new();
         for (name, user) in access.users() {
             let locked = if user.locked { ", locked" } else { "" };
-            _ = writeln!(
-                text,
-                "person  {:24} {}{}{locked}",
-                visible(name),
-                user.role,
-                region_suffix(&scopes.for_user(name))
-            );
+            let regions = region_suffix(&scopes.for_user(name));
+            _ = writeln!(text, "person  {:24} {}{regions}{locked}", visible(name), user.role);
         }
         for (id, token) in tokens() {
             let kind = if token.kind == TokenKind::Key { "key" } else { "link" };
             let (name, until) = (visible(&token.name), time(token.until));
-            _ = writeln!(
-                text,
-                "{kind:7} {name:24} {}{}, id {id}, until {until}",
-                token.role,
-                region_suffix(&scopes.for_token(id))
-            );
+            let (role, regions) = (token.role, region_suffix(&scopes.for_token(id)));
+            _ = writeln!(text, "{kind:7} {name:24} {role}{regions}, id {id}, until {until}");
         }
         if text.is_empty() {
             text = "nobody may sign in yet: `watchfire access invite NAME --role admin`".into();

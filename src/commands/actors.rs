@@ -10,7 +10,6 @@ use std::fmt::Write as _;
 use std::path::PathBuf;
 use std::process::ExitCode;
 
-/// Number of actors that `--top` lists.
 const TOP_COUNT: usize = 20;
 
 const AFTER_HELP: &str = "\
@@ -65,11 +64,10 @@ enum TopMetric {
     Restarts,
 }
 
-pub fn run(arguments: &Arguments) -> Result<ExitCode> {
-    let nodes = crate::runtime()?.block_on(async {
-        let cluster = ClusterClient::open(&arguments.cluster)?;
-        cluster.actors(arguments.node.as_deref(), arguments.output == OutputFormat::Json).await
-    })?;
+pub async fn run(arguments: &Arguments) -> Result<ExitCode> {
+    let cluster = ClusterClient::open(&arguments.cluster)?;
+    let with_state = arguments.output == OutputFormat::Json;
+    let nodes = cluster.actors(arguments.node.as_deref(), with_state).await?;
     match (arguments.top, arguments.output) {
         (Some(metric), _) => print(&top(&nodes, metric))?,
         (None, OutputFormat::Text) => print(&nodes.iter().map(tree).collect::<String>())?,
@@ -79,7 +77,7 @@ pub fn run(arguments: &Arguments) -> Result<ExitCode> {
     let up = |node: &NodeActors| {
         node.actors.as_ref().is_ok_and(|all| all.iter().all(|actor| actor.status.name() == "up"))
     };
-    Ok(if nodes.iter().all(up) { ExitCode::SUCCESS } else { crate::exit::FAILED.into() })
+    Ok(crate::exit::success_if(nodes.iter().all(up)))
 }
 
 /// Formats the columns that follow an actor's name.
@@ -98,13 +96,17 @@ pub fn columns(actor: &ActorView) -> String {
 /// The header line for [`columns`].
 pub const HEADER: &str = "status     restarts  waiting  a second   ms each  last failure";
 
+/// Returns the last segment of an actor's path, indented by its depth in the tree.
+pub fn indented_name(actor: &ActorView) -> String {
+    let (depth, name) = (actor.path.matches('/').count(), actor.path.rsplit('/').next());
+    "  ".repeat(depth + 1) + name.unwrap_or_default()
+}
+
 fn tree(node: &NodeActors) -> String {
     let mut text = format!("{:36} {HEADER}\n", format!("{} ({})", node.node, node.region));
     match &node.actors {
         Ok(actors) => actors.iter().for_each(|actor| {
-            let (depth, name) = (actor.path.matches('/').count(), actor.path.rsplit('/').next());
-            let name = format!("{:1$}{2}", "", 2 * (depth + 1), name.unwrap_or_default());
-            let _ = writeln!(text, "{name:36} {}", columns(actor));
+            let _ = writeln!(text, "{:36} {}", indented_name(actor), columns(actor));
         }),
         Err(reason) => _ = writeln!(text, "  does not tell: {reason}"),
     }
@@ -119,17 +121,14 @@ fn top(nodes: &[NodeActors], metric: TopMetric) -> String {
         TopMetric::Time => mailbox(actor).handling_ms,
         TopMetric::Restarts => actor.restarts as f64,
     };
-    let node_rows = |node: &'_ NodeActors| {
-        let name = node.node.clone();
-        let all = node.actors.as_deref().unwrap_or_default().iter();
-        all.map(move |actor| (measure(actor), format!("{name} {}", actor.path), actor.clone()))
-            .collect::<Vec<_>>()
-    };
-    let mut all: Vec<_> = nodes.iter().flat_map(node_rows).collect();
-    all.sort_by(|a, b| b.0.total_cmp(&a.0));
+    let mut all = Vec::new();
+    for node in nodes {
+        all.extend(node.actors.iter().flatten().map(|actor| (&node.node, actor)));
+    }
+    all.sort_by(|a, b| measure(b.1).total_cmp(&measure(a.1)));
     let mut text = format!("{:56} {HEADER}\n", "actor");
-    for (_, name, actor) in all.iter().take(TOP_COUNT) {
-        let _ = writeln!(text, "{name:56} {}", columns(actor));
+    for (node, actor) in all.iter().take(TOP_COUNT) {
+        let _ = writeln!(text, "{:56} {}", format!("{node} {}", actor.path), columns(actor));
     }
     for node in nodes.iter() {
         if let Err(reason) = &node.actors {

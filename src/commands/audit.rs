@@ -52,22 +52,19 @@ struct VerifyArgs {
     common: ClusterArgs,
 }
 
-pub fn run(arguments: &Arguments) -> Result<ExitCode> {
-    crate::runtime()?.block_on(async {
-        match &arguments.what {
-            None => list(arguments).await,
-            Some(AuditCommand::Verify(args)) => verify(args).await,
-        }
-    })
+pub async fn run(arguments: &Arguments) -> Result<ExitCode> {
+    match &arguments.what {
+        None => list(arguments).await.map(|()| ExitCode::SUCCESS),
+        Some(AuditCommand::Verify(args)) => verify(args).await,
+    }
 }
 
-async fn list(args: &Arguments) -> Result<ExitCode> {
+async fn list(args: &Arguments) -> Result<()> {
     let (_, entries) = args.common.open()?.audit(args.after).await?;
     let lines: Vec<AuditLine> =
         entries.iter().map(|(n, entry, link)| AuditLine::new(*n, entry, link)).collect();
     if args.common.output == crate::prompt::Output::Json {
-        print_json(&json!(lines))?;
-        return Ok(ExitCode::SUCCESS);
+        return print_json(&json!(lines));
     }
     let line = |line: &AuditLine| {
         let (principal, action, detail) =
@@ -75,8 +72,7 @@ async fn list(args: &Arguments) -> Result<ExitCode> {
         format!("{:>6}  {}  {principal}  {action}  {detail}\n", line.number, line.time)
     };
     let text: String = lines.iter().map(line).collect();
-    crate::prompt::print(if text.is_empty() { "nothing was changed\n" } else { &text })?;
-    Ok(ExitCode::SUCCESS)
+    crate::prompt::print(if text.is_empty() { "nothing was changed\n" } else { &text })
 }
 
 async fn verify(args: &VerifyArgs) -> Result<ExitCode> {
@@ -84,20 +80,15 @@ async fn verify(args: &VerifyArgs) -> Result<ExitCode> {
     let lines: Vec<AuditLine> =
         entries.iter().map(|(n, entry, link)| AuditLine::new(*n, entry, link)).collect();
     let first = lines.first().map_or(0, |line| line.number - 1);
-    let mut problems: Vec<String> = verify_chain(&lines, (first, before))
-        .iter()
-        .map(|problem| format!("cluster: {problem}"))
-        .collect();
+    let broken = verify_chain(&lines, (first, before));
+    let mut problems: Vec<String> = broken.iter().map(|it| format!("cluster: {it}")).collect();
     let mut checked = lines.len();
     if let Some(path) = &args.file {
         let file_lines = read(path).with_context(|| path.display().to_string())?;
         checked += file_lines.len();
         let name = path.display();
-        problems.extend(
-            verify_chain(&file_lines, (0, [0; 32]))
-                .iter()
-                .map(|problem| format!("{name}: {problem}")),
-        );
+        let broken = verify_chain(&file_lines, (0, [0; 32]));
+        problems.extend(broken.iter().map(|problem| format!("{name}: {problem}")));
         let committed: BTreeMap<u64, &AuditLine> =
             lines.iter().map(|line| (line.number, line)).collect();
         let differs = |line: &&AuditLine| {

@@ -6,7 +6,6 @@ use anyhow::Result;
 use clap::{Args, Subcommand};
 use serde_json::json;
 use std::path::PathBuf;
-use std::process::ExitCode;
 
 const AFTER_HELP: &str = "\
 A cluster keeps what it knows on several nodes, and a node that lost its disk joins anew. A backup
@@ -49,7 +48,7 @@ pub struct NodeArgs {
     printed: OutputArgs,
 }
 
-pub fn run(command: &BackupCommand) -> Result<ExitCode> {
+pub fn run(command: &BackupCommand) -> Result<()> {
     let (printed, manifest, path, verb) = match command {
         BackupCommand::Create { node, to } => {
             (&node.printed, backup::create(&node.config, to)?, to, "saved to")
@@ -63,6 +62,5 @@ pub fn run(command: &BackupCommand) -> Result<ExitCode> {
     let value = json!({ "node": node, "cluster": cluster, "files": files.len(), "backup": path });
     emit(printed.output, &value, || {
         format!("{node} of cluster {cluster}: {} files {verb} {path}", files.len())
-    })?;
-    Ok(ExitCode::SUCCESS)
+    })
 }

@@ -6,7 +6,7 @@ mod jobs;
 use crate::{exit, runtime};
 use anyhow::Result;
 use clap::Args;
-use detect::bench::soak::{self, SoakConfig};
+use detect::bench::soak::{self, SoakConfig, SoakSample};
 use detect::bench::{self, BenchConfig};
 use std::num::NonZeroU16;
 use std::path::PathBuf;
@@ -68,24 +68,15 @@ pub fn run(arguments: &Arguments) -> Result<ExitCode> {
         return run_soak(arguments, duration);
     }
     if arguments.jobs {
-        let Arguments { rounds, hours, instructions, seed, .. } = *arguments;
-        let (beside, rounds) = (arguments.beside.as_deref(), rounds.get());
-        jobs::JobBenchmark { beside, rounds, hours, instructions, seed }.run()?;
+        jobs::run(arguments)?;
         return Ok(ExitCode::SUCCESS);
     }
-    let config = BenchConfig {
-        events: arguments.events,
-        entities: arguments.entities,
-        hot: arguments.hot,
-        seed: arguments.seed,
-        shards: arguments.shards,
-        rate: arguments.rate,
-    };
+    let Arguments { events, entities, hot, seed, shards, rate, .. } = *arguments;
+    let config = BenchConfig { events, entities, hot, seed, shards, rate };
     println!("{}", runtime()?.block_on(bench::run(&config))?);
     Ok(ExitCode::SUCCESS)
 }
 
-/// Interval between progress lines.
 const PROGRESS_INTERVAL: Duration = Duration::from_secs(30);
 
 fn run_soak(arguments: &Arguments, duration: Duration) -> Result<ExitCode> {
@@ -100,12 +91,10 @@ fn run_soak(arguments: &Arguments, duration: Duration) -> Result<ExitCode> {
     let report = runtime()?.block_on(soak::run(&config, dir.path(), |sample| {
         if sample.at >= next_progress {
             next_progress = sample.at + PROGRESS_INTERVAL;
+            let SoakSample { events, backpressure_stalls: stalls, memory, .. } = sample;
+            let at = sample.at.as_secs_f64();
             eprintln!(
-                "{:5.0} s  {:12} events  held back {:9} times  {:6.0} MiB",
-                sample.at.as_secs_f64(),
-                sample.events,
-                sample.backpressure_stalls,
-                sample.memory
+                "{at:5.0} s  {events:12} events  held back {stalls:9} times  {memory:6.0} MiB"
             );
         }
     }))?;
@@ -114,5 +103,5 @@ fn run_soak(arguments: &Arguments, duration: Duration) -> Result<ExitCode> {
     for problem in &problems {
         println!("failed: {problem}");
     }
-    Ok(if problems.is_empty() { ExitCode::SUCCESS } else { ExitCode::from(exit::FAILED) })
+    Ok(exit::success_if(problems.is_empty()))
 }

@@ -9,7 +9,7 @@ use anyhow::{Context, Result, bail};
 use clap::{Args, Subcommand};
 use models::rollout::limits::MAX_BUNDLE_BYTES;
 use models::rollout::message::RolloutStatus;
-use serde_json::{Value, json};
+use serde_json::json;
 use std::collections::BTreeMap;
 use std::path::PathBuf;
 use std::process::ExitCode;
@@ -100,24 +100,23 @@ pub struct CanaryArgs {
     step: StepArgs,
 }
 
-pub fn run(command: &BundleCommand) -> Result<ExitCode> {
-    crate::runtime()?.block_on(async {
-        match command {
-            BundleCommand::Register(args) => register(args).await,
-            BundleCommand::List(common) => list(common).await,
-            BundleCommand::Compare(args) => compare::run(args).await,
-            BundleCommand::Retire(args) => retire(args).await,
-            BundleCommand::Canary(args) => {
-                step(&args.step, BundleStep::Canary(args.region.clone())).await
-            }
-            BundleCommand::Shadow(args) => step(args, BundleStep::Shadow).await,
-            BundleCommand::Activate(args) => step(args, BundleStep::Activate).await,
-            BundleCommand::Rollback(args) => step(args, BundleStep::Rollback).await,
+pub async fn run(command: &BundleCommand) -> Result<ExitCode> {
+    match command {
+        BundleCommand::List(common) => return list(common).await,
+        BundleCommand::Register(args) => register(args).await?,
+        BundleCommand::Compare(args) => compare::run(args).await?,
+        BundleCommand::Retire(args) => retire(args).await?,
+        BundleCommand::Canary(args) => {
+            step(&args.step, BundleStep::Canary(args.region.clone())).await?
         }
-    })
+        BundleCommand::Shadow(args) => step(args, BundleStep::Shadow).await?,
+        BundleCommand::Activate(args) => step(args, BundleStep::Activate).await?,
+        BundleCommand::Rollback(args) => step(args, BundleStep::Rollback).await?,
+    }
+    Ok(ExitCode::SUCCESS)
 }
 
-async fn register(args: &RegisterArgs) -> Result<ExitCode> {
+async fn register(args: &RegisterArgs) -> Result<()> {
     let file = || args.file.display().to_string();
     let bytes = std::fs::read(&args.file).with_context(file)?;
     if bytes.len() > MAX_BUNDLE_BYTES {
@@ -126,8 +125,7 @@ async fn register(args: &RegisterArgs) -> Result<ExitCode> {
     let (cluster, output) = (args.common.open()?, args.common.output);
     if args.plan {
         let plan = cluster.plan_bundle(&bytes, args.auto).await.with_context(file)?;
-        emit_field(output, "plan", &plan)?;
-        return Ok(ExitCode::SUCCESS);
+        return emit_field(output, "plan", &plan);
     }
     let version = cluster.register_bundle(&bytes, args.auto).await.with_context(file)?;
     let next = match args.auto {
@@ -136,11 +134,10 @@ async fn register(args: &RegisterArgs) -> Result<ExitCode> {
     };
     emit(output, &json!({ "version": version, "next": next }), || {
         format!("bundle {version} is registered\nnext: {next}")
-    })?;
-    Ok(ExitCode::SUCCESS)
+    })
 }
 
-async fn retire(args: &RetireArgs) -> Result<ExitCode> {
+async fn retire(args: &RetireArgs) -> Result<()> {
     let version = args.version;
     match args.common.open()?.retire_bundle(version).await {
         Err(Error::Refused(refusal)) => {
@@ -148,35 +145,28 @@ async fn retire(args: &RetireArgs) -> Result<ExitCode> {
         }
         result => drop(result?),
     }
-    emit(args.common.output, &json!({ "retired": version }), || {
-        format!("bundle {version} is retired")
-    })?;
-    Ok(ExitCode::SUCCESS)
+    let text = || format!("bundle {version} is retired");
+    emit(args.common.output, &json!({ "retired": version }), text)
 }
 
-async fn step(args: &StepArgs, step: BundleStep) -> Result<ExitCode> {
+async fn step(args: &StepArgs, step: BundleStep) -> Result<()> {
     let (cluster, output, version) = (args.common.open()?, args.common.output, args.version);
     let rollouts = cluster.rollouts().await?;
     let plan = rollouts.plan(version, &step)?;
     if args.plan {
-        emit_field(output, "plan", &plan)?;
-        return Ok(ExitCode::SUCCESS);
+        return emit_field(output, "plan", &plan);
     }
     let stage = rollouts.latest.bundles.get(&version).map_or("", |bundle| &bundle.stage);
     match cluster.step_bundle(version, step, &args.why, &rollouts.latest).await {
         Err(Error::Refused(refusal)) => bail!("refused: {refusal}{}", hint(stage)),
         Ok(CommitOutcome::Unchanged) => emit(output, &json!({ "unchanged": plan }), || {
             format!("unchanged: bundle {version} is {stage} already")
-        })?,
-        result => {
-            result?;
-            emit_field(output, "done", &plan)?;
-        }
+        }),
+        Ok(CommitOutcome::Applied) => emit_field(output, "done", &plan),
+        Err(error) => Err(error.into()),
     }
-    Ok(ExitCode::SUCCESS)
 }
 
-/// Suggests the next step for a bundle in the given stage.
 fn hint(stage: &str) -> &'static str {
     match stage {
         "registered" => "\nnext: `watchfire bundle shadow`",
@@ -211,20 +201,16 @@ fn is_lagging(status: &RolloutStatus) -> bool {
 async fn list(common: &ClusterArgs) -> Result<ExitCode> {
     let rollouts = common.open()?.rollouts().await?;
     if common.output == Output::Json {
-        let nodes: BTreeMap<&String, Value> = rollouts
-            .nodes
-            .iter()
-            .map(|(name, status)| match status {
-                Ok(s) => (
-                    name,
-                    json!({ "node": s.node, "region": s.region, "applied": s.applied,
-                            "uses": s.uses, "meant": s.assigned, "bundle": s.bundle,
-                            "lagging": is_lagging(s), "held": s.local_state,
-                            "reports": s.reports }),
-                ),
-                Err(error) => (name, json!({ "unreachable": error.to_string() })),
-            })
-            .collect();
+        let node = |status: &Result<RolloutStatus, Error>| match status {
+            Ok(s) => json!({
+                "node": s.node, "region": s.region, "applied": s.applied, "uses": s.uses,
+                "meant": s.assigned, "bundle": s.bundle, "lagging": is_lagging(s),
+                "held": s.local_state, "reports": s.reports,
+            }),
+            Err(error) => json!({ "unreachable": error.to_string() }),
+        };
+        let nodes: BTreeMap<_, _> =
+            rollouts.nodes.iter().map(|(name, s)| (name, node(s))).collect();
         let RolloutStatus { active, epoch, bundles, .. } = &rollouts.latest;
         print_json(
             &json!({ "active": active, "epoch": epoch, "bundles": bundles, "nodes": nodes }),
@@ -232,9 +218,8 @@ async fn list(common: &ClusterArgs) -> Result<ExitCode> {
     } else {
         print(&rollouts);
     }
-    let any_lagging =
-        rollouts.nodes.values().any(|status| status.as_ref().map_or(true, is_lagging));
-    Ok(if any_lagging { ExitCode::from(exit::FAILED) } else { ExitCode::SUCCESS })
+    let is_current = |status: &Result<_, _>| status.as_ref().is_ok_and(|s| !is_lagging(s));
+    Ok(exit::success_if(rollouts.nodes.values().all(is_current)))
 }
 
 fn print(rollouts: &Rollouts) {
@@ -244,12 +229,8 @@ fn print(rollouts: &Rollouts) {
     for (version, bundle) in &rollouts.latest.bundles {
         let region = bundle.region.as_ref().map(|r| format!(" in {r}")).unwrap_or_default();
         let auto = if bundle.auto { ", automatic" } else { "" };
-        println!(
-            "bundle {version}  {}{region}{auto}  {} of {} nodes ready",
-            bundle.stage,
-            bundle.ready.len(),
-            rollouts.nodes.len()
-        );
+        let (stage, ready, all) = (&bundle.stage, bundle.ready.len(), rollouts.nodes.len());
+        println!("bundle {version}  {stage}{region}{auto}  {ready} of {all} nodes ready");
         for (stage, evidence) in &bundle.steps {
             println!("  {stage:12} {evidence}");
         }

@@ -10,7 +10,6 @@ use host::files::{read, write};
 use node::bootstrap::{Identity, Role, authority};
 use serde_json::json;
 use std::path::{Path, PathBuf};
-use std::process::ExitCode;
 use std::time::Duration;
 
 mod invite;
@@ -65,7 +64,6 @@ const ROTATE_HELP: &str = "\
 2. Issue a new certificate for each node, copy it there and send SIGHUP.
 3. `watchfire ca rotate --finish` leaves only the new authority in ca.pem. Copy it, send SIGHUP.";
 
-/// Hint for errors about missing CA files.
 const NO_AUTHORITY: &str =
     "not the folder of a certificate authority? `watchfire ca init` creates one";
 
@@ -100,15 +98,14 @@ pub struct IssueArgs {
     local: LocalChangeArgs,
 }
 
-pub fn run(command: &CaCommand) -> Result<ExitCode> {
+pub fn run(command: &CaCommand) -> Result<()> {
     match command {
-        CaCommand::Init { cluster, folder, local } => run_init(&folder.path, cluster, local)?,
-        CaCommand::Issue(args) => run_issue(args)?,
-        CaCommand::Invite(arguments) => return invite::run(arguments),
-        CaCommand::Serve(arguments) => return serve::run(arguments),
-        CaCommand::Rotate { finish, folder, local } => rotate(&folder.path, *finish, local)?,
+        CaCommand::Init { cluster, folder, local } => run_init(&folder.path, cluster, local),
+        CaCommand::Issue(args) => run_issue(args),
+        CaCommand::Invite(arguments) => crate::block_on(invite::run(arguments)),
+        CaCommand::Serve(arguments) => crate::block_on(serve::run(arguments)),
+        CaCommand::Rotate { finish, folder, local } => rotate(&folder.path, *finish, local),
     }
-    Ok(ExitCode::SUCCESS)
 }
 
 fn display_path(dir: &Path, file: &str) -> String {
@@ -146,7 +143,6 @@ fn run_issue(args: &IssueArgs) -> Result<()> {
     args.local.report(&plan, value, || text)
 }
 
-/// Fails if `dir` already contains a CA.
 fn ensure_no_authority(dir: &Path) -> Result<()> {
     if dir.join("ca.key").exists() || dir.join("ca.pem").exists() {
         bail!("{} already has a certificate authority", dir.display());
@@ -165,10 +161,9 @@ pub fn init(dir: &Path, cluster: &str) -> Result<()> {
 
 /// Issues a certificate from the CA in `dir`: for a node if `region` is given, otherwise for an
 /// operator.
-pub fn issue(dir: &Path, name: &str, region: Option<&str>, validity: Duration) -> Result<Identity> {
+pub fn issue(dir: &Path, name: &str, region: Option<&str>, validity: Duration) -> Result<()> {
     let (identity, key) = identity(dir, name, region, Role::Admin)?;
-    sign(dir, name, &identity, &key, validity)?;
-    Ok(identity)
+    sign(dir, name, &identity, &key, validity)
 }
 
 /// Returns the identity to certify for `name`, and the CA's private key.
@@ -196,7 +191,6 @@ fn sign(dir: &Path, name: &str, subject: &Identity, key: &str, validity: Duratio
     Ok(write_key_pair(&path("pem"), &path("key"), &issued)?)
 }
 
-/// The end marker of a PEM certificate.
 const PEM_END: &str = "-----END CERTIFICATE-----";
 
 fn rotate(dir: &Path, finish: bool, local: &LocalChangeArgs) -> Result<()> {

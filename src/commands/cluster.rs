@@ -1,6 +1,7 @@
 //! `watchfire cluster`: shows a cluster's health and manages its members and flags.
 
-use crate::prompt::{ClusterArgs, Output, emit, emit_field, print_json};
+use crate::exit;
+use crate::prompt::{ClusterArgs, Output, emit, emit_field, print_json, yes_no};
 use admin::actor_admin::message::HealthView;
 use admin::{CommitOutcome, MemberStatus, MembershipChange, NodeResults};
 use anyhow::Result;
@@ -94,22 +95,21 @@ pub struct MemberArgs {
     common: ClusterArgs,
 }
 
-pub fn run(command: &ClusterCommand) -> Result<ExitCode> {
-    crate::runtime()?.block_on(async {
-        match command {
-            ClusterCommand::Status(common) => status(common).await,
-            ClusterCommand::Members(common) => members(common).await,
-            ClusterCommand::Promote(args) => change(args, MembershipChange::Promote).await,
-            ClusterCommand::Demote(args) => change(args, MembershipChange::Demote).await,
-            ClusterCommand::Remove(RemoveArgs { change: args, bar }) => {
-                change(args, MembershipChange::Remove { bar: *bar }).await
-            }
-            ClusterCommand::Bar(args) => bar::bar(args).await,
-            ClusterCommand::Unbar(args) => bar::unbar(args).await,
-            ClusterCommand::Flag(args) => flag(args).await,
-            ClusterCommand::Snapshot(args) => snapshot(args).await,
+pub async fn run(command: &ClusterCommand) -> Result<ExitCode> {
+    match command {
+        ClusterCommand::Status(common) => return status(common).await,
+        ClusterCommand::Flag(args) => return flag(args).await,
+        ClusterCommand::Members(common) => members(common).await?,
+        ClusterCommand::Promote(args) => change(args, MembershipChange::Promote).await?,
+        ClusterCommand::Demote(args) => change(args, MembershipChange::Demote).await?,
+        ClusterCommand::Remove(RemoveArgs { change: args, bar }) => {
+            change(args, MembershipChange::Remove { bar: *bar }).await?;
         }
-    })
+        ClusterCommand::Bar(args) => bar::bar(args).await?,
+        ClusterCommand::Unbar(args) => bar::unbar(args).await?,
+        ClusterCommand::Snapshot(args) => snapshot(args).await?,
+    }
+    Ok(ExitCode::SUCCESS)
 }
 
 async fn status(common: &ClusterArgs) -> Result<ExitCode> {
@@ -142,39 +142,31 @@ async fn status(common: &ClusterArgs) -> Result<ExitCode> {
         println!("\n{releases}");
         print_health(statuses.keys(), &health);
     }
-    Ok(if all_healthy { ExitCode::SUCCESS } else { ExitCode::from(crate::exit::FAILED) })
+    Ok(exit::success_if(all_healthy))
 }
 
-/// Prints one line per member.
 pub fn print(statuses: &NodeResults<NodeStatus>) {
-    let yes_no = |on: bool| if on { "yes" } else { "NO" };
     println!(
-        "{:12} {:8} {:>4} {:9} {:6} {:8} {:8} {:>8} {:>6}  address",
-        "node", "region", "id", "role", "votes", "serving", "durable", "applied", "term"
+        "node         region     id role      votes  serving  durable   applied   term  address"
     );
     for (name, result) in statuses {
-        match result {
-            Ok(s) => println!(
-                "{:12} {:8} {:>4} {:9} {:6} {:8} {:8} {:>8} {:>6}  {}",
-                name,
-                s.region,
-                s.id,
-                s.role,
-                if s.voters.contains(&s.id) { "yes" } else { "no" },
-                yes_no(s.serving),
-                yes_no(s.durable),
-                s.applied,
-                s.term,
-                s.address
-            ),
-            Err(reason) => println!("{name:12} unreachable: {reason}"),
-        }
+        let s = match result {
+            Ok(status) => status,
+            Err(reason) => {
+                println!("{name:12} unreachable: {reason}");
+                continue;
+            }
+        };
+        let NodeStatus { region, id, role, applied, term, address, .. } = s;
+        let votes = if s.voters.contains(id) { "yes" } else { "no" };
+        let (serving, durable) = (yes_no(s.serving), yes_no(s.durable));
+        println!(
+            "{name:12} {region:8} {id:>4} {role:9} {votes:6} {serving:8} {durable:8} {applied:>8} \
+             {term:>6}  {address}"
+        );
     }
-    let digests: BTreeSet<(u64, &str)> = statuses
-        .values()
-        .flatten()
-        .filter_map(|s| Some((s.applied, s.digest.as_deref()?)))
-        .collect();
+    let digests = statuses.values().flatten().filter_map(|s| Some((s.applied, s.digest.as_ref()?)));
+    let digests: BTreeSet<_> = digests.collect();
     let applied: BTreeSet<u64> = digests.iter().map(|d| d.0).collect();
     if digests.len() > applied.len() {
         println!("THE CONTROL LOG DIFFERS between nodes at the same index: please report this");
@@ -204,7 +196,6 @@ const fn days(seconds: u64) -> u64 {
     seconds / (24 * 3_600)
 }
 
-/// Prints each member's remaining certificate validity and its warnings.
 fn print_health<'a>(
     names: impl Iterator<Item = &'a String>,
     health: &BTreeMap<String, HealthView>,
@@ -223,11 +214,10 @@ fn print_health<'a>(
     }
 }
 
-async fn members(common: &ClusterArgs) -> Result<ExitCode> {
+async fn members(common: &ClusterArgs) -> Result<()> {
     let (_, s) = common.open()?.first_reachable().await?;
     if common.output == Output::Json {
-        print_json(&json!(s.members))?;
-        return Ok(ExitCode::SUCCESS);
+        return print_json(&json!(s.members));
     }
     for (id, m) in &s.members {
         let votes = if s.voters.contains(id) { "votes" } else { "learns" };
@@ -235,48 +225,43 @@ async fn members(common: &ClusterArgs) -> Result<ExitCode> {
         println!("{:12} {:8} {id:>4} {votes:7} {}{admitted}", m.name, m.region, m.address);
     }
     println!("as seen by {}, applied up to index {}", s.name, s.applied);
-    Ok(ExitCode::SUCCESS)
+    Ok(())
 }
 
-async fn change(args: &MemberArgs, change: MembershipChange) -> Result<ExitCode> {
+async fn change(args: &MemberArgs, change: MembershipChange) -> Result<()> {
     let cluster = args.common.open()?;
     if args.plan {
         let plan = cluster.plan_membership(&args.name, change).await?;
-        emit_field(args.common.output, "plan", &plan.to_string())?;
-    } else {
-        let outcome = cluster.change_membership(&args.name, change).await?;
-        emit_field(args.common.output, "done", &outcome.to_string())?;
+        return emit_field(args.common.output, "plan", &plan.to_string());
     }
-    Ok(ExitCode::SUCCESS)
+    let outcome = cluster.change_membership(&args.name, change).await?;
+    emit_field(args.common.output, "done", &outcome.to_string())
 }
 
-async fn snapshot(args: &MemberArgs) -> Result<ExitCode> {
+async fn snapshot(args: &MemberArgs) -> Result<()> {
     let cluster = args.common.open()?;
     let plan = format!("{} takes a snapshot and compacts its log", args.name);
     if args.plan {
         cluster.require_member(&args.name).await?;
-        emit_field(args.common.output, "plan", &plan)?;
-    } else {
-        cluster.snapshot(&args.name).await?;
-        emit_field(args.common.output, "done", &plan)?;
+        return emit_field(args.common.output, "plan", &plan);
     }
-    Ok(ExitCode::SUCCESS)
+    cluster.snapshot(&args.name).await?;
+    emit_field(args.common.output, "done", &plan)
 }
 
-/// Prints the outcome of a change.
-fn show_outcome(common: &ClusterArgs, outcome: CommitOutcome) -> Result<ExitCode> {
+fn show_outcome(common: &ClusterArgs, outcome: CommitOutcome) -> Result<()> {
     let text = match outcome {
         CommitOutcome::Applied => "done",
         CommitOutcome::Unchanged => "unchanged",
     };
-    emit(common.output, &json!({ "done": text }), || text.to_owned())?;
-    Ok(ExitCode::SUCCESS)
+    emit(common.output, &json!({ "done": text }), || text.to_owned())
 }
 
 async fn flag(args: &FlagArgs) -> Result<ExitCode> {
     let cluster = args.common.open()?;
     if let Some(name) = args.name.as_ref().filter(|_| args.unset || args.value.is_some()) {
-        return show_outcome(&args.common, cluster.set_flag(name, args.value.as_deref()).await?);
+        show_outcome(&args.common, cluster.set_flag(name, args.value.as_deref()).await?)?;
+        return Ok(ExitCode::SUCCESS);
     }
     let (applied, mut flags) = cluster.flags(args.local).await?;
     if let Some(name) = &args.name {
@@ -288,6 +273,5 @@ async fn flag(args: &FlagArgs) -> Result<ExitCode> {
         flags.iter().for_each(|(name, value)| println!("{name} = {value}"));
     }
     // An unset flag gives a failure exit code, as is usual in shells.
-    let missing = args.name.is_some() && flags.is_empty();
-    Ok(if missing { ExitCode::from(crate::exit::FAILED) } else { ExitCode::SUCCESS })
+    Ok(exit::success_if(args.name.is_none() || !flags.is_empty()))
 }

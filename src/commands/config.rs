@@ -154,7 +154,6 @@ fn template(args: &TemplateArgs) -> Result<()> {
     args.local.report(&plan, json!({ "files": files }), || files.join("\n") + &next_steps(args))
 }
 
-/// Returns the instructions for setting up the new cluster.
 fn next_steps(args: &TemplateArgs) -> String {
     let (cluster, dir, nodes) = (&args.cluster, args.out.display(), args.regions.nodes());
     let mut text = format!(

@@ -2,7 +2,7 @@
 
 use crate::commands::rules::RuleStore;
 use crate::dates::DateArgs;
-use crate::prompt::{parse_severity, style};
+use crate::prompt::{parse_severity, progress_bar, style};
 use crate::{exit, paths, runtime};
 use admin::FindingSource;
 use anyhow::{Context, Result, bail};
@@ -14,10 +14,10 @@ use detection::calibration::Budget;
 use domain::Severity;
 use host::UdpReceiver;
 use host::paths::state_dir;
-use indicatif::{ProgressBar, ProgressStyle};
+use indicatif::ProgressBar;
 use report::model::SourceReport;
 use report::{RunReport, page, terminal, words};
-use std::io::{IsTerminal, Write};
+use std::io::Write;
 use std::net::{SocketAddr, TcpListener};
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
@@ -25,7 +25,6 @@ use std::sync::Arc;
 use std::time::Duration;
 use tokio::sync::watch;
 
-/// Refresh interval of the progress bar.
 const PROGRESS_INTERVAL: Duration = Duration::from_millis(100);
 
 const AFTER_HELP: &str = "\
@@ -121,17 +120,9 @@ fn parse_loopback_address(text: &str) -> Result<SocketAddr, String> {
 }
 
 pub fn run(arguments: Arguments) -> Result<ExitCode> {
-    let follow = arguments.follow || !arguments.listen.is_empty();
-    let (inputs, problems) = match follow {
-        true => paths::followed(&arguments.paths)?,
-        false => paths::logs(&arguments.paths),
-    };
-    for (name, reason) in &problems {
-        eprintln!("watchfire: {name}: {reason}");
-    }
-    if inputs.is_empty() && arguments.listen.is_empty() {
-        bail!("nothing to read: {}", paths::explain_no_input(&arguments.paths));
-    }
+    let listens = !arguments.listen.is_empty();
+    let follow = arguments.follow || listens;
+    let (inputs, problems) = paths::require_logs(&arguments.paths, follow, listens, "read")?;
     if let Some(path) = &arguments.report {
         // Fail before doing the work if the report cannot be written.
         let opened = std::fs::OpenOptions::new().create(true).append(true).open(path);
@@ -148,13 +139,12 @@ pub fn run(arguments: Arguments) -> Result<ExitCode> {
     let local_rules = RuleStore::open(arguments.state.clone())?;
     let rules = super::rules::load_rules(&arguments.rules, shipped, local_rules, indicators)?;
     let total: Option<u64> = inputs.iter().map(|(_, size)| *size).sum();
-    let options = arguments.dates.options();
     let state = (!arguments.no_state).then(|| paths::state_file(arguments.state.clone()));
     let request = RunRequest {
         problems,
         follow,
         listeners: listeners(&arguments.listen)?,
-        options,
+        options: arguments.dates.options(),
         baseline: baseline.into_iter().map(|(input, _)| input).collect(),
         bundle: arguments.model.as_deref().map(paths::read_bundle).transpose()?.map(Arc::new),
         output: arguments.output.clone(),
@@ -164,8 +154,11 @@ pub fn run(arguments: Arguments) -> Result<ExitCode> {
         command: std::env::args().collect(),
         ..RunRequest::new(inputs, rules, arguments.budget)
     };
-    let show_progress = !arguments.quiet && std::io::stderr().is_terminal();
-    let bar = show_progress.then(|| progress_bar(total.filter(|_| !follow)));
+    let bar = match total.filter(|_| !follow) {
+        _ if arguments.quiet => ProgressBar::hidden(),
+        None => progress_bar(None, "{spinner} {msg}"),
+        total => progress_bar(total, "{bar:30} {percent:>3}% {msg} {bytes_per_sec} left {eta}"),
+    };
     let runtime = runtime()?;
     let result = runtime.block_on(run_with_progress(request, bar));
     // A blocking read on an idle pipe cannot be cancelled, so do not wait for its thread.
@@ -187,11 +180,11 @@ fn serve(state: &Path, address: SocketAddr) -> Result<()> {
     );
     runtime()?.block_on(async {
         let print_link = async {
-            let (Some(url), Some(link)) = (api.address().await, api.create_bootstrap_link().await)
-            else {
-                return std::future::pending().await;
-            };
-            println!("\nConsole, signed in once: {url}{link}\nCtrl-C ends it.");
+            if let (Some(url), Some(link)) =
+                (api.address().await, api.create_bootstrap_link().await)
+            {
+                println!("\nConsole, signed in once: {url}{link}\nCtrl-C ends it.");
+            }
             std::future::pending::<()>().await;
         };
         tokio::select! {
@@ -213,36 +206,17 @@ fn listeners(addresses: &[SocketAddr]) -> Result<Vec<UdpReceiver>> {
     addresses.iter().map(bind).collect()
 }
 
-fn progress_bar(total: Option<u64>) -> ProgressBar {
-    let (bar, template) = match total {
-        Some(bytes) => {
-            (ProgressBar::new(bytes), "{bar:30} {percent:>3}% {msg} {bytes_per_sec} left {eta}")
-        }
-        None => (ProgressBar::new_spinner(), "{spinner} {msg}"),
-    };
-    if let Ok(style) = ProgressStyle::with_template(template) {
-        bar.set_style(style);
-    }
-    bar
-}
-
 /// Runs detection with a progress bar until the inputs end or a stop signal arrives. Also returns
 /// whether the run was interrupted.
-async fn run_with_progress(
-    request: RunRequest,
-    bar: Option<ProgressBar>,
-) -> Result<(RunReport, bool)> {
+async fn run_with_progress(request: RunRequest, bar: ProgressBar) -> Result<(RunReport, bool)> {
     let stopped = shutdown_channel();
-    let progress_bar_handle = bar.clone();
-    let report = detect::run(request, stopped.clone(), move |progress| {
-        if let Some(bar) = progress_bar_handle {
-            tokio::spawn(update_progress(progress, bar));
+    let show_progress = |progress| {
+        if !bar.is_hidden() {
+            tokio::spawn(update_progress(progress, bar.clone()));
         }
-    })
-    .await;
-    if let Some(bar) = bar {
-        bar.finish_and_clear();
-    }
+    };
+    let report = detect::run(request, stopped.clone(), show_progress).await;
+    bar.finish_and_clear();
     let interrupted = *stopped.borrow();
     Ok((report?, interrupted))
 }

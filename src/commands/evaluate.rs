@@ -2,7 +2,6 @@
 
 use anyhow::Result;
 use clap::Subcommand;
-use std::process::ExitCode;
 
 mod outcome;
 mod sequences;
@@ -19,7 +18,7 @@ pub enum EvaluateCommand {
     Users(users::Args),
 }
 
-pub fn run(command: &EvaluateCommand) -> Result<ExitCode> {
+pub fn run(command: &EvaluateCommand) -> Result<()> {
     match command {
         EvaluateCommand::Tabular(arguments) => tabular::run(arguments),
         EvaluateCommand::Sequences(arguments) => sequences::run(arguments),

@@ -12,7 +12,6 @@ use domain::{Text, Timestamp};
 use pipeline::findings::parse_finding_id;
 use serde_json::json;
 use std::path::PathBuf;
-use std::process::ExitCode;
 use text::{number, plural, time, visible};
 
 const AFTER_HELP: &str = "\
@@ -113,7 +112,6 @@ pub struct RemoveArgs {
     place: ExceptionStoreArgs,
 }
 
-/// Parses a duration such as `12h`, `30d` or `8w` into seconds.
 fn parse_lifetime(text: &str) -> Result<f64, String> {
     let invalid = || "a number of hours, days or weeks such as 12h, 30d or 8w".to_owned();
     let (count, unit) = text.split_at_checked(text.len().saturating_sub(1)).ok_or_else(invalid)?;
@@ -135,20 +133,17 @@ fn parse_expiry(text: &str) -> Result<Timestamp, String> {
     Ok(if day { time.plus_secs(24.0 * 3_600.0) } else { time })
 }
 
-pub fn run(command: &ExceptionsCommand) -> Result<ExitCode> {
-    crate::runtime()?.block_on(async {
-        match command {
-            ExceptionsCommand::Add(args) => add(args).await?,
-            ExceptionsCommand::List(place) => list(place).await?,
-            ExceptionsCommand::Remove(args) => {
-                let removed = args.place.open().await?.remove_exception(&args.id).await?;
-                let (id, scope) = (removed.id().to_string(), removed.scope());
-                let text = || format!("exception {id} ({}) is removed", visible(&scope));
-                emit(args.place.printed.output, &json!({ "removed": id, "scope": scope }), text)?;
-            }
+pub async fn run(command: &ExceptionsCommand) -> Result<()> {
+    match command {
+        ExceptionsCommand::Add(args) => add(args).await,
+        ExceptionsCommand::List(place) => list(place).await,
+        ExceptionsCommand::Remove(args) => {
+            let removed = args.place.open().await?.remove_exception(&args.id).await?;
+            let (id, scope) = (removed.id().to_string(), removed.scope());
+            let text = || format!("exception {id} ({}) is removed", visible(&scope));
+            emit(args.place.printed.output, &json!({ "removed": id, "scope": scope }), text)
         }
-        Ok(ExitCode::SUCCESS)
-    })
+    }
 }
 
 /// Adds the narrowest exception for a finding that is correct but benign.
@@ -217,7 +212,6 @@ async fn add(args: &AddArgs) -> Result<()> {
     })
 }
 
-/// Describes the findings that an exception would have suppressed.
 fn describe_effect(effect: &ExceptionPreview) -> String {
     let (hidden, total) = (effect.hidden.len(), plural(effect.scanned, "finding", "findings"));
     let mut text = format!("  would have hidden {} of the last {total}\n", number(hidden as u64));
@@ -284,14 +278,11 @@ fn format_exception(one: &ExceptionStatus) -> String {
     let ExceptionStatus { id, scope, exception, is_over, hidden } = one;
     let SuppressionCounts { verdicts, partly, last } = *hidden;
     let ends = if *is_over { "ended" } else { "until" };
+    let all = plural(verdicts, "verdict", "verdicts");
     let summary = match (verdicts, partly) {
         (0, 0) => "has hidden nothing yet".to_owned(),
-        (all, 0) => format!("has hidden {}", plural(all, "verdict", "verdicts")),
-        (all, partly) => format!(
-            "has hidden {} and part of {}",
-            plural(all, "verdict", "verdicts"),
-            number(partly)
-        ),
+        (_, 0) => format!("has hidden {all}"),
+        _ => format!("has hidden {all} and part of {}", number(partly)),
     };
     let last =
         if verdicts + partly > 0 { format!(", last at {}", time(last)) } else { String::new() };

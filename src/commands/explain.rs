@@ -45,11 +45,7 @@ pub struct Arguments {
     output: Output,
 }
 
-pub fn run(arguments: &Arguments) -> Result<ExitCode> {
-    crate::runtime()?.block_on(explain(arguments))
-}
-
-async fn explain(args: &Arguments) -> Result<ExitCode> {
+pub async fn run(args: &Arguments) -> Result<ExitCode> {
     let reference = parse_finding_id(&args.finding)?;
     let findings = open_findings(args.cluster.as_deref(), args.state.clone()).await?;
     let (_, record) = findings.get(&reference).await?;
@@ -72,10 +68,8 @@ async fn explain(args: &Arguments) -> Result<ExitCode> {
             incident.map(|(incident, examples)| with_timeline_json(&incident, &examples));
         let view = FindingView::from(&record);
         let example = |e: &ExplainedVerdict| {
-            json!({
-                "verdict": StoredVerdict::from(&e.example),
-                "models": e.models,
-            })
+            let verdict = StoredVerdict::from(&e.example);
+            json!({ "verdict": verdict, "models": e.models })
         };
         let examples: Vec<_> = explained.iter().map(example).collect();
         print_json(&json!({

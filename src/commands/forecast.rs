@@ -4,6 +4,7 @@
 mod findings;
 mod output;
 
+use crate::prompt::progress_bar;
 use ::forecast::backtest::{MethodMetrics, Origins};
 use ::forecast::series::{DuplicatePolicy, GapPolicy, NanPolicy, NegativePolicy};
 use ::forecast::windows::score::WindowScores;
@@ -12,16 +13,15 @@ use ::forecast::{ForecastConfig, Grid, RowPolicy};
 use anyhow::{Context, Result, bail};
 use clap::ValueEnum;
 use host::{ByteSource, InputLocation};
-use indicatif::{ProgressBar, ProgressStyle};
+use indicatif::ProgressBar;
 use report::forecasting::table::{self, SeriesWindow};
 use report::forecasting::{
     BacktestSummary, ForecastRequest, forecast_window, format_compact, header, percent, rows,
 };
 use report::forecasts::{MAX_SERIES, page};
 use std::fs::File;
-use std::io::{BufReader, BufWriter, IsTerminal as _, Write};
+use std::io::{BufReader, BufWriter, Write};
 use std::path::{Path, PathBuf};
-use std::process::ExitCode;
 use text::visible;
 
 const AFTER_HELP: &str = "\
@@ -176,12 +176,12 @@ impl Arguments {
     }
 }
 
-pub fn run(arguments: &Arguments) -> Result<ExitCode> {
+pub fn run(arguments: &Arguments) -> Result<()> {
     let request = arguments.request()?;
     if arguments.seen.threats {
         return findings::run(arguments, &request.rule);
     }
-    let bar = progress();
+    let bar = progress_bar(None, "{spinner} {msg} {pos}/{len} {elapsed}");
     if let Some(path) = &arguments.backtest {
         let windows = read(path, request.grid, &bar)?;
         return run_backtest(arguments, &request, &windows, &bar);
@@ -220,14 +220,12 @@ pub fn run(arguments: &Arguments) -> Result<ExitCode> {
         std::fs::write(path, text).with_context(|| path.display().to_string())?;
     }
     if to_terminal {
-        output::print_forecasts(&results, all)?;
-    } else {
-        eprintln!("{all} series forecast, {critical} critical windows, {weak} weak");
+        return output::print_forecasts(&results, all);
     }
-    Ok(ExitCode::SUCCESS)
+    eprintln!("{all} series forecast, {critical} critical windows, {weak} weak");
+    Ok(())
 }
 
-/// Parses a duration such as `15m` into seconds.
 fn parse_step(text: &str) -> Result<u32> {
     let invalid = || format!("--step {text}: a number and s, m, h or d, such as 15m");
     let (number, unit) = text.split_at(text.len() - text.chars().last().map_or(0, char::len_utf8));
@@ -242,22 +240,11 @@ fn parse_step(text: &str) -> Result<u32> {
     number.checked_mul(unit).with_context(invalid)
 }
 
-fn progress() -> ProgressBar {
-    if !std::io::stderr().is_terminal() {
-        return ProgressBar::hidden();
-    }
-    let style = ProgressStyle::with_template("{spinner} {msg} {pos}/{len} {elapsed}");
-    ProgressBar::no_length().with_style(style.unwrap_or_else(|_| ProgressStyle::default_bar()))
-}
-
 fn read(path: &Path, grid: Grid, bar: &ProgressBar) -> Result<Vec<SeriesWindow>> {
     bar.set_message("rows read");
     let on_progress = |rows: usize| bar.set_position(rows as u64);
-    let input = if path == Path::new("-") {
-        InputLocation::Stdin
-    } else {
-        InputLocation::File(path.to_owned())
-    };
+    let is_stdin = path == Path::new("-");
+    let input = if is_stdin { InputLocation::Stdin } else { InputLocation::File(path.to_owned()) };
     // `ByteSource` handles compression, UTF-16 and foreign line endings.
     let mut text = ByteSource::open(&input)?;
     let read = table::read(BufReader::new(&mut text), grid, on_progress);
@@ -276,13 +263,12 @@ fn create(path: &Path) -> Result<Box<dyn Write>> {
     Ok(Box::new(BufWriter::new(file)))
 }
 
-/// Runs the backtest and prints the forecast errors.
 fn run_backtest(
     arguments: &Arguments,
     request: &ForecastRequest,
     windows: &[SeriesWindow],
     bar: &ProgressBar,
-) -> Result<ExitCode> {
+) -> Result<()> {
     bar.set_length(windows.len() as u64);
     bar.set_message("backtesting");
     let day = request.grid.seasons().short;
@@ -317,17 +303,11 @@ fn run_backtest(
             print_measures(&mut out, line, index)?;
         }
     }
-    print_critical(&mut out, &all.critical(), request.grid)?;
-    Ok(ExitCode::SUCCESS)
+    print_critical(&mut out, &all.critical(), request.grid)
 }
 
-/// Prints the accuracy of the critical windows.
 fn print_critical(out: &mut impl Write, scores: &WindowScores, grid: Grid) -> Result<()> {
-    writeln!(
-        out,
-        "\n{:<12} {:>11} {:>11} {:>6} {:>8} {:>16}",
-        "critical", "right/said", "found/all", "F1", "lead", "steps P / R / F1"
-    )?;
+    writeln!(out, "\ncritical      right/said   found/all     F1     lead steps P / R / F1")?;
     let share = |value: Option<f64>| value.map_or("-".into(), |v| format!("{v:.2}"));
     for (name, tally) in [("forecast", &scores.forecast), ("last season", &scores.last_season)] {
         let hours = f64::from(grid.step_secs()) / 3_600.0;
@@ -349,15 +329,9 @@ fn print_critical(out: &mut impl Write, scores: &WindowScores, grid: Grid) -> Re
 fn print_measures(out: &mut impl Write, line: &MethodMetrics, index: usize) -> Result<()> {
     let Some(measures) = line.measures.get(index) else { return Ok(()) };
     let or_none = |value: Option<f64>| value.map_or("-".into(), |v| format!("{v:.3}"));
-    write!(
-        out,
-        "{:>8} {:<16} {:>10} {:>7} {:>6.2}%",
-        measures.horizon,
-        line.name,
-        format_compact(measures.mae),
-        or_none(measures.mase),
-        measures.smape
-    )?;
+    let (steps, name, smape) = (measures.horizon, &line.name, measures.smape);
+    let (mae, mase) = (format_compact(measures.mae), or_none(measures.mase));
+    write!(out, "{steps:>8} {name:<16} {mae:>10} {mase:>7} {smape:>6.2}%")?;
     for interval in &measures.intervals {
         write!(out, " {:>6.1}% {:>7}", interval.coverage * 100.0, or_none(interval.msis))?;
     }

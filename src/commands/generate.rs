@@ -6,7 +6,6 @@ use domain::Timestamp;
 use std::fs::File;
 use std::io::{BufWriter, Write};
 use std::path::{Path, PathBuf};
-use std::process::ExitCode;
 use traffic::writers::{Format, Writer, labels};
 use traffic::{Campaign, Label, Scenario, Traffic};
 
@@ -80,14 +79,14 @@ impl Arguments {
     }
 }
 
-pub fn run(arguments: &Arguments) -> Result<ExitCode> {
+pub fn run(arguments: &Arguments) -> Result<()> {
     let dir = &arguments.out;
     let (lines, campaigns) = write(arguments)?;
     let labels_path = labels_path(dir);
     println!("{lines} records in {}, campaigns in {}", dir.display(), labels_path.display());
     campaigns.iter().for_each(|campaign| println!("  {campaign}"));
     println!("next: watchfire detect {}", dir.display());
-    Ok(ExitCode::SUCCESS)
+    Ok(())
 }
 
 /// Writes the logs. Returns the number of records and a description of each attack campaign.

@@ -9,7 +9,6 @@ use pipeline::adapters::documents::LISTS;
 use pipeline::adapters::indicators::{IndicatorListInfo, IndicatorLists, read};
 use serde_json::json;
 use std::path::PathBuf;
-use std::process::ExitCode;
 use text::{list, number, time, visible};
 
 const AFTER_HELP: &str = "\
@@ -64,7 +63,7 @@ pub enum IndicatorsCommand {
 #[derive(Args)]
 pub struct ListStoreArgs {
     #[command(flatten)]
-    whose: DocumentStoreArgs,
+    store: DocumentStoreArgs,
     #[command(flatten)]
     printed: OutputArgs,
 }
@@ -72,7 +71,7 @@ pub struct ListStoreArgs {
 impl ListStoreArgs {
     /// Calls `edit` with the selected indicator lists.
     fn edit<T>(&self, edit: impl FnOnce(&IndicatorLists) -> Result<T>) -> Result<T> {
-        self.whose.edit(LISTS, |state| edit(&IndicatorLists::new(&host::paths::state_dir(state))))
+        self.store.edit(LISTS, |state| edit(&IndicatorLists::new(&host::paths::state_dir(state))))
     }
 
     fn print_list(&self, list: &IndicatorListInfo) -> Result<()> {
@@ -80,32 +79,29 @@ impl ListStoreArgs {
     }
 }
 
-pub fn run(command: &IndicatorsCommand) -> Result<ExitCode> {
+pub fn run(command: &IndicatorsCommand) -> Result<()> {
     match command {
         IndicatorsCommand::Add { name, path, place } => {
-            place.print_list(&place.edit(|lists| Ok(lists.add(name, path)?))?)?;
+            place.print_list(&place.edit(|lists| Ok(lists.add(name, path)?))?)
         }
         IndicatorsCommand::Update { name, path, place } => {
-            place.print_list(&place.edit(|lists| Ok(lists.update(name, path.as_deref())?))?)?;
+            place.print_list(&place.edit(|lists| Ok(lists.update(name, path.as_deref())?))?)
         }
         IndicatorsCommand::Remove { name, place } => {
             place.edit(|lists| Ok(lists.remove(name)?))?;
-            emit(place.printed.output, &json!({ "removed": name }), || {
-                format!("{name} is removed")
-            })?;
+            emit(place.printed.output, &json!({ "removed": name }), || format!("{name} is removed"))
         }
         IndicatorsCommand::List(place) => {
             let all = place.edit(|lists| Ok(lists.all()?))?;
             if place.printed.output == Output::Json {
-                print_json(&json!(all))?;
+                print_json(&json!(all))
             } else if all.is_empty() {
-                print("no lists; `watchfire indicators add NAME PATH` adds one\n")?;
+                print("no lists; `watchfire indicators add NAME PATH` adds one\n")
             } else {
-                print(&all.iter().map(format_list).collect::<String>())?;
+                print(&all.iter().map(format_list).collect::<String>())
             }
         }
     }
-    Ok(ExitCode::SUCCESS)
 }
 
 fn format_list(list: &IndicatorListInfo) -> String {
@@ -114,7 +110,6 @@ fn format_list(list: &IndicatorListInfo) -> String {
     format!("{head}  from {source} at {}\n{}", time(list.updated), describe_skipped(&list.account))
 }
 
-/// Describes the number of indicators of each kind.
 fn describe_counts(stats: &ImportReport) -> String {
     let kinds: Vec<String> =
         stats.accepted.iter().map(|(kind, n)| format!("{} {}", number(*n), kind.name())).collect();

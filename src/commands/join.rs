@@ -73,5 +73,7 @@ pub fn run(args: &Arguments) -> Result<ExitCode> {
     if args.prepare {
         return Ok(ExitCode::SUCCESS);
     }
-    super::node::run(&super::node::Arguments::new(config, args.while_stdin))
+    let node =
+        super::node::Arguments { config, while_stdin: args.while_stdin, ..Default::default() };
+    crate::block_on(super::node::run(&node))
 }

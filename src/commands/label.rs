@@ -12,7 +12,6 @@ use pipeline::findings::parse_finding_id;
 use pipeline::findings::view::classification_name;
 use pipeline::labels::LabelEffect;
 use std::path::PathBuf;
-use std::process::ExitCode;
 use text::{number, time, visible};
 
 const AFTER_HELP: &str = "\
@@ -66,17 +65,12 @@ pub struct Arguments {
     cluster: Option<PathBuf>,
 }
 
-pub fn run(arguments: &Arguments) -> Result<ExitCode> {
-    crate::runtime()?.block_on(async {
-        let findings = open_findings(arguments.cluster.as_deref(), arguments.state.clone()).await?;
-        match (&arguments.finding, arguments.label) {
-            (Some(finding), Some(label)) => {
-                apply_label(findings, finding, label, arguments).await?
-            }
-            _ => list(&findings).await?,
-        }
-        Ok(ExitCode::SUCCESS)
-    })
+pub async fn run(arguments: &Arguments) -> Result<()> {
+    let findings = open_findings(arguments.cluster.as_deref(), arguments.state.clone()).await?;
+    match (&arguments.finding, arguments.label) {
+        (Some(finding), Some(label)) => apply_label(findings, finding, label, arguments).await,
+        _ => list(&findings).await,
+    }
 }
 
 async fn list(findings: &FindingSource) -> Result<()> {
@@ -109,12 +103,8 @@ async fn apply_label(
         LabelArg::Expected => {
             // The state file can be opened only once at a time.
             drop(findings);
-            return crate::commands::exceptions::add_for_finding(
-                finding,
-                args.state.clone(),
-                args.cluster.clone(),
-            )
-            .await;
+            let (state, cluster) = (args.state.clone(), args.cluster.clone());
+            return super::exceptions::add_for_finding(finding, state, cluster).await;
         }
         LabelArg::None if before.is_none() => bail!("finding {id} has no label"),
         LabelArg::None => None,
@@ -124,13 +114,8 @@ async fn apply_label(
     if new.is_none() {
         return print(&format!("the label of {id} is removed; models no longer use it\n"));
     }
-    println!(
-        "{:.8}: {} by {} is a {}",
-        id.to_string(),
-        record.class.title(),
-        visible(&record.entity.to_string()),
-        classification_name(new)
-    );
+    let (class, entity) = (record.class.title(), visible(&record.entity.to_string()));
+    println!("{:.8}: {class} by {entity} is a {}", id.to_string(), classification_name(new));
     if let FindingSource::Local(_) = findings {
         let changes = findings.label_effects(id, &args.budget)?;
         changes.iter().for_each(print_change);

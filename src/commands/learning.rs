@@ -10,7 +10,6 @@ use models::retraining::cluster_state::LearningMode;
 use models::retraining::display;
 use models::retraining::message::LearningStatus;
 use serde_json::json;
-use std::process::ExitCode;
 use std::time::Duration;
 
 const AFTER_HELP: &str = "\
@@ -68,26 +67,20 @@ pub struct SetArgs {
     common: ClusterArgs,
 }
 
-pub fn run(command: &LearningCommand) -> Result<ExitCode> {
+pub async fn run(command: &LearningCommand) -> Result<()> {
     let mode = |mode| RetrainingUpdate { mode: Some(mode), ..RetrainingUpdate::default() };
-    crate::runtime()?.block_on(async {
-        match command {
-            LearningCommand::Status(common) => {
-                show(common, &common.open()?.retraining_status().await?)
-            }
-            LearningCommand::Inspect(common) => inspect(common).await,
-            LearningCommand::Run(common) => cycle(common).await,
-            LearningCommand::Pause(common) => configure(common, mode(LearningMode::Paused)).await,
-            LearningCommand::Pin(common) => configure(common, mode(LearningMode::Pinned)).await,
-            LearningCommand::Resume(common) => configure(common, mode(LearningMode::On)).await,
-            &LearningCommand::Set(SetArgs { hours, labels, trials, percent, ref common }) => {
-                configure(common, RetrainingUpdate { mode: None, hours, labels, trials, percent })
-                    .await
-            }
-            LearningCommand::Month(args) => month::run(args),
+    match command {
+        LearningCommand::Status(common) => show(common, &common.open()?.retraining_status().await?),
+        LearningCommand::Inspect(common) => inspect(common).await,
+        LearningCommand::Run(common) => cycle(common).await,
+        LearningCommand::Pause(common) => configure(common, mode(LearningMode::Paused)).await,
+        LearningCommand::Pin(common) => configure(common, mode(LearningMode::Pinned)).await,
+        LearningCommand::Resume(common) => configure(common, mode(LearningMode::On)).await,
+        &LearningCommand::Set(SetArgs { hours, labels, trials, percent, ref common }) => {
+            configure(common, RetrainingUpdate { mode: None, hours, labels, trials, percent }).await
         }
-    })?;
-    Ok(ExitCode::SUCCESS)
+        LearningCommand::Month(args) => month::run(args),
+    }
 }
 
 fn indented((line, more): (String, Vec<String>)) -> String {
@@ -112,11 +105,8 @@ async fn inspect(common: &ClusterArgs) -> Result<()> {
     value["newDevices"] = json!(new);
     emit(common.output, &value, || {
         let all = insights.classes.iter().map(display::drift).chain(display::new_devices(&new));
-        [display::quality(&insights)]
-            .into_iter()
-            .chain(all.map(indented))
-            .collect::<Vec<_>>()
-            .join("\n")
+        let lines = [display::quality(&insights)].into_iter().chain(all.map(indented));
+        lines.collect::<Vec<_>>().join("\n")
     })
 }
 
@@ -145,10 +135,8 @@ async fn cycle(common: &ClusterArgs) -> Result<()> {
         }
         let waiting =
             status.state.rolling_out.map(|it| format!("waiting for the rollout of bundle {it}"));
-        if let Some(activity) = status
-            .current_step
-            .or(waiting)
-            .filter(|activity| last_activity.as_ref() != Some(activity))
+        if let Some(activity) = status.current_step.or(waiting)
+            && last_activity.as_ref() != Some(&activity)
         {
             eprintln!("cycle {number}: {activity}");
             last_activity = Some(activity);

@@ -5,7 +5,6 @@ use anyhow::Result;
 use clap::Args;
 use serde_json::Value;
 use std::path::PathBuf;
-use std::process::ExitCode;
 use store::Store;
 
 #[derive(Args)]
@@ -21,7 +20,7 @@ pub struct Arguments {
     json: bool,
 }
 
-pub fn run(arguments: Arguments) -> Result<ExitCode> {
+pub fn run(arguments: Arguments) -> Result<()> {
     let mut all: Vec<Value> = Vec::new();
     for file in &arguments.files {
         all.push(pipeline::recorder::describe(&paths::read_bundle(file)?));
@@ -42,7 +41,7 @@ pub fn run(arguments: Arguments) -> Result<ExitCode> {
     } else {
         all.iter().for_each(show);
     }
-    Ok(ExitCode::SUCCESS)
+    Ok(())
 }
 
 /// Prints the metadata of a bundle.

@@ -37,122 +37,104 @@ Examples:
 const INVITE_HINT: &str = "nobody may sign in yet: `watchfire access invite NAME --role admin` \
                       makes a link for the first administrator";
 
-#[derive(Args)]
+#[derive(Args, Default)]
 #[command(after_help = AFTER_HELP)]
 pub struct Arguments {
     /// Node configuration (`watchfire config template` writes one)
     #[arg(long, value_name = "FILE")]
-    config: PathBuf,
+    pub config: PathBuf,
     /// Bootstrap a new cluster; use only on the first start of the first node
     #[arg(long)]
-    found: bool,
+    pub found: bool,
     /// Exit once the cluster is created, so that a service manager can run the first node
     #[arg(long, requires = "found")]
-    end_when_ready: bool,
+    pub end_when_ready: bool,
     /// Force a node restored from a backup to take part although other voters are permanently lost.
     /// Any data that only they had is lost
     #[arg(long, conflicts_with = "found")]
-    restored: bool,
+    pub restored: bool,
     /// Address for the HTTP API, overriding `listen` under [api]; `off` disables it
     #[arg(long, value_name = "ADDRESS:PORT|off")]
-    api: Option<String>,
+    pub api: Option<String>,
     /// Exit when standard input closes, so that the node ends with its parent process
     #[arg(long, hide = true)]
-    while_stdin: bool,
+    pub while_stdin: bool,
 }
 
-impl Arguments {
-    /// Returns the arguments for a node that joins through its seeds, or rejoins if it is already a
-    /// member.
-    pub fn new(config: PathBuf, while_stdin: bool) -> Self {
-        Self {
-            config,
-            found: false,
-            end_when_ready: false,
-            restored: false,
-            api: None,
-            while_stdin,
-        }
-    }
-}
-
-pub fn run(arguments: &Arguments) -> Result<ExitCode> {
+pub async fn run(arguments: &Arguments) -> Result<ExitCode> {
     let mut config = node_config(&arguments.config)?;
     if let Some(listen) = &arguments.api {
         config.api.listen = Some(listen.clone());
         config.api.address(&config.listen).map_err(|reason| anyhow!("--api: {reason}"))?;
     }
-    crate::runtime()?.block_on(async {
-        // Install the handler before reading the certificates, because SIGHUP may arrive at any
-        // time.
-        let sighup = signal(SignalKind::hangup())?;
-        let fatal = FatalHandler::new(|error| {
-            eprintln!("watchfire: the disk failed, this node ends: {error}");
-            std::process::exit(i32::from(crate::exit::FAILED));
-        });
-        let rules = Arc::new(reloadable_rules(&config)?);
-        let mode = match (arguments.found, arguments.restored) {
-            (true, _) => StartMode::Bootstrap,
-            (_, true) => StartMode::Restore,
-            _ => StartMode::Join,
-        };
-        let running = start(&config, mode, fatal).await?;
-        #[cfg(feature = "simulate")]
-        running.api.enable_experiments(ExperimentRunner::open(
-            &config.data,
-            crate::commands::simulate::simulated_experiments(),
-        ));
-        let detecting = prepare_pipeline(&config, &running, rules).await?;
-        let status = running.member.status();
-        println!("{} ({}) is node {} at {}", status.name, status.region, status.id, status.address);
-        let was_ready = Cell::new(false);
-        let ready = async {
-            running.wait_admitted(&config).await?;
-            println!("ready: {} is a member", status.name);
-            was_ready.set(true);
-            if !arguments.end_when_ready {
-                if let Some(address) = running.api.address().await {
-                    println!("API: {address}");
-                    // With `--while-stdin`, the parent process issues the first invitation. An
-                    // existing cluster gets none either, since its nodes may run an older release
-                    // that cannot read invitations.
-                    let link = match arguments.found && !arguments.while_stdin {
-                        true => running.api.create_bootstrap_link().await,
-                        false => None,
-                    };
-                    match link {
-                        Some(link) => println!("sign in once, as administrator: {address}{link}"),
-                        None if running.api.has_no_users() => println!("{INVITE_HINT}"),
-                        None => {}
-                    }
+    // Install the handler before reading the certificates, because SIGHUP may arrive at any time.
+    let sighup = signal(SignalKind::hangup())?;
+    let fatal = FatalHandler::new(|error| {
+        eprintln!("watchfire: the disk failed, this node ends: {error}");
+        std::process::exit(i32::from(crate::exit::FAILED));
+    });
+    let rules = Arc::new(reloadable_rules(&config)?);
+    let mode = match (arguments.found, arguments.restored) {
+        (true, _) => StartMode::Bootstrap,
+        (_, true) => StartMode::Restore,
+        _ => StartMode::Join,
+    };
+    let running = start(&config, mode, fatal).await?;
+    #[cfg(feature = "simulate")]
+    running.api.enable_experiments(ExperimentRunner::open(
+        &config.data,
+        crate::commands::simulate::simulated_experiments(),
+    ));
+    let detecting = prepare_pipeline(&config, &running, rules).await?;
+    let status = running.member.status();
+    println!("{} ({}) is node {} at {}", status.name, status.region, status.id, status.address);
+    let was_ready = Cell::new(false);
+    let ready = async {
+        running.wait_admitted(&config).await?;
+        println!("ready: {} is a member", status.name);
+        was_ready.set(true);
+        if !arguments.end_when_ready {
+            if let Some(address) = running.api.address().await {
+                println!("API: {address}");
+                // With `--while-stdin`, the parent process issues the first invitation. An
+                // existing cluster gets none either, since its nodes may run an older release
+                // that cannot read invitations.
+                let link = match arguments.found && !arguments.while_stdin {
+                    true => running.api.create_bootstrap_link().await,
+                    false => None,
+                };
+                match link {
+                    Some(link) => println!("sign in once, as administrator: {address}{link}"),
+                    None if running.api.has_no_users() => println!("{INVITE_HINT}"),
+                    None => {}
                 }
-                std::future::pending::<()>().await;
             }
-            anyhow::Ok(())
-        };
-        let ended = tokio::select! {
-            ready = ready => ready,
-            ended = async {
-                let member = &running.member;
-                let ended = until_stopped(&config, member, sighup, arguments.while_stdin).await;
-                running.api.shutdown().await;
-                ended
-            } => ended,
-            ended = detecting => {
-                Err(ended.map_or_else(Into::into, |()| anyhow!("detection has ended")))
-            }
-        };
-        let RunningNode { member, data, rollout, .. } = running;
-        // A disk failure has already ended the process. Any other error only slows the next start.
-        if let Err(error) = member.shutdown().await {
-            eprintln!("warning: {error}");
+            std::future::pending::<()>().await;
         }
-        drop((data, rollout));
-        ended?;
-        println!("{} has ended", status.name);
-        let interrupted = ExitCode::from(crate::exit::INTERRUPTED);
-        Ok(if was_ready.get() { ExitCode::SUCCESS } else { interrupted })
-    })
+        anyhow::Ok(())
+    };
+    let ended = tokio::select! {
+        ready = ready => ready,
+        ended = async {
+            let member = &running.member;
+            let ended = until_stopped(&config, member, sighup, arguments.while_stdin).await;
+            running.api.shutdown().await;
+            ended
+        } => ended,
+        ended = detecting => {
+            Err(ended.map_or_else(Into::into, |()| anyhow!("detection has ended")))
+        }
+    };
+    let RunningNode { member, data, rollout, .. } = running;
+    // A disk failure has already ended the process. Any other error only slows the next start.
+    if let Err(error) = member.shutdown().await {
+        eprintln!("warning: {error}");
+    }
+    drop((data, rollout));
+    ended?;
+    println!("{} has ended", status.name);
+    let interrupted = ExitCode::from(crate::exit::INTERRUPTED);
+    Ok(if was_ready.get() { ExitCode::SUCCESS } else { interrupted })
 }
 
 /// Returns the node's rules, which are reloaded when the cluster's rules change.

@@ -24,7 +24,6 @@ use notify::secret::Secret;
 use pipeline::findings::view::severity_name;
 use serde_json::json;
 use std::fmt::Write as _;
-use std::process::ExitCode;
 use text::visible;
 
 const AFTER_HELP: &str = "\
@@ -252,25 +251,22 @@ fn read_secret(text: &str) -> Result<Secret> {
     Ok(Secret::new(text.trim().to_owned()))
 }
 
-pub fn run(command: &NotifyCommand) -> Result<ExitCode> {
-    crate::runtime()?.block_on(async {
-        match command {
-            NotifyCommand::Add(args) => add(args).await?,
-            NotifyCommand::List(common) => list(common).await?,
-            NotifyCommand::Log(args) => log(args).await?,
-            NotifyCommand::Test(args) => {
-                args.common.open()?.test_channel(&args.name).await?;
-                let text = || format!("{} took a test message", args.name);
-                emit(args.common.output, &json!({ "tested": args.name }), text)?;
-            }
-            NotifyCommand::Remove(args) => {
-                args.common.open()?.remove_channel(&args.name).await?;
-                let text = || format!("{} is told of nothing any more", args.name);
-                emit(args.common.output, &json!({ "removed": args.name }), text)?;
-            }
+pub async fn run(command: &NotifyCommand) -> Result<()> {
+    match command {
+        NotifyCommand::Add(args) => add(args).await,
+        NotifyCommand::List(common) => list(common).await,
+        NotifyCommand::Log(args) => log(args).await,
+        NotifyCommand::Test(args) => {
+            args.common.open()?.test_channel(&args.name).await?;
+            let text = || format!("{} took a test message", args.name);
+            emit(args.common.output, &json!({ "tested": args.name }), text)
         }
-        Ok(ExitCode::SUCCESS)
-    })
+        NotifyCommand::Remove(args) => {
+            args.common.open()?.remove_channel(&args.name).await?;
+            let text = || format!("{} is told of nothing any more", args.name);
+            emit(args.common.output, &json!({ "removed": args.name }), text)
+        }
+    }
 }
 
 /// Builds the channel configuration. Also returns the signing secret if one was generated.
@@ -357,9 +353,8 @@ fn warn_unreachable(missing: &std::collections::BTreeMap<String, String>) {
 /// Describes a channel in two or three lines.
 fn format_channel(view: &ChannelView) -> String {
     let (name, kind, destination) = (&view.name, &view.kind, visible(&view.destination));
-    let mut text = format!("{name:16} {kind} at {destination}, from {} on", {
-        view.filter.severity.map_or_else(|| "any severity".into(), severity_name)
-    });
+    let severity = view.filter.severity.map_or_else(|| "any severity".into(), severity_name);
+    let mut text = format!("{name:16} {kind} at {destination}, from {severity} on");
     if let Some(hours) = view.filter.hours {
         _ = write!(text, ", {hours}");
     }
@@ -391,11 +386,8 @@ async fn log(args: &LogArgs) -> Result<()> {
             };
             let reason = entry.reason.as_ref().map(|reason| format!(" ({})", visible(reason)));
             let (channel, subject) = (&entry.channel, visible(&entry.summary));
-            format!(
-                "{}  {channel:12} {outcome:7} {subject}{}\n",
-                entry.at,
-                reason.unwrap_or_default()
-            )
+            let reason = reason.unwrap_or_default();
+            format!("{}  {channel:12} {outcome:7} {subject}{reason}\n", entry.at)
         };
         match all.is_empty() {
             true => "nothing was sent yet".into(),

@@ -134,21 +134,17 @@ pub struct ActivateArgs {
     common: ClusterArgs,
 }
 
-pub fn run(command: &PlaybookCommand) -> Result<ExitCode> {
-    crate::runtime()?.block_on(async {
-        match command {
-            PlaybookCommand::Check(args) => check(args),
-            PlaybookCommand::Sample { name } => {
-                print!("{}", name.text());
-                Ok(ExitCode::SUCCESS)
-            }
-            PlaybookCommand::Replay(args) => replay(args).await,
-            PlaybookCommand::Compare { a, b, common } => compare([a, b], common).await,
-            PlaybookCommand::Publish(args) => publish(args).await,
-            PlaybookCommand::Activate(args) => activate(args).await,
-            PlaybookCommand::List(common) => list(common).await,
-        }
-    })
+pub async fn run(command: &PlaybookCommand) -> Result<ExitCode> {
+    match command {
+        PlaybookCommand::Check(args) => return check(args),
+        PlaybookCommand::Sample { name } => print!("{}", name.text()),
+        PlaybookCommand::Replay(args) => replay(args).await?,
+        PlaybookCommand::Compare { a, b, common } => compare([a, b], common).await?,
+        PlaybookCommand::Publish(args) => publish(args).await?,
+        PlaybookCommand::Activate(args) => activate(args).await?,
+        PlaybookCommand::List(common) => list(common).await?,
+    }
+    Ok(ExitCode::SUCCESS)
 }
 
 fn check(args: &CheckArgs) -> Result<ExitCode> {
@@ -171,7 +167,7 @@ fn check(args: &CheckArgs) -> Result<ExitCode> {
         let end = if can_run { "it can be run" } else { "it cannot be run" };
         lines.collect::<String>() + end
     })?;
-    Ok(if can_run { ExitCode::SUCCESS } else { ExitCode::from(crate::exit::FAILED) })
+    Ok(crate::exit::success_if(can_run))
 }
 
 const fn grade_name(grade: ProblemLevel) -> &'static str {
@@ -182,7 +178,7 @@ const fn grade_name(grade: ProblemLevel) -> &'static str {
     }
 }
 
-async fn replay(args: &ReplayArgs) -> Result<ExitCode> {
+async fn replay(args: &ReplayArgs) -> Result<()> {
     let (playbook, days) = (args.playbook.clone(), args.days);
     let is_file = Path::new(&playbook).is_file() || playbook.ends_with(".json");
     let document = is_file.then(|| paths::read_text(Path::new(&playbook))).transpose()?;
@@ -194,7 +190,7 @@ async fn replay(args: &ReplayArgs) -> Result<ExitCode> {
             let ReplayMatch { time, finding, class, .. } = matched;
             let trigger = if matched.automatic { ", by itself" } else { "" };
             let label = if matched.false_positive { ", a FALSE POSITIVE" } else { "" };
-            let (entity, plan) = (visible(&matched.entity), format_plan(&matched.plan));
+            let (entity, plan) = (visible(&matched.entity), format_plan(&matched.plan, "  "));
             format!("{time}  {finding}  {class} of {entity}{trigger}{label}\n{plan}")
         };
         let mut text: String = all.latest.iter().map(describe).collect();
@@ -206,11 +202,10 @@ async fn replay(args: &ReplayArgs) -> Result<ExitCode> {
              false. Nothing was done",
             all.matched, all.findings, all.false_positives
         )
-    })?;
-    Ok(ExitCode::SUCCESS)
+    })
 }
 
-async fn compare(names: [&String; 2], common: &ClusterArgs) -> Result<ExitCode> {
+async fn compare(names: [&String; 2], common: &ClusterArgs) -> Result<()> {
     let arms = common.open()?.compare_playbooks(names.map(String::clone)).await?;
     emit(common.output, &json!({ "a": arms[0], "b": arms[1] }), || {
         let all = || names.iter().zip(arms);
@@ -218,21 +213,16 @@ async fn compare(names: [&String; 2], common: &ClusterArgs) -> Result<ExitCode> 
             .map(|(name, it)| format!("{name}: {} of {} runs succeeded\n", it.succeeded, it.runs));
         let better = all().find(|(_, arm)| arm.better).map_or("neither", |(name, _)| name);
         format!("{}{better} is proven better", lines.collect::<String>())
-    })?;
-    Ok(ExitCode::SUCCESS)
+    })
 }
 
-async fn publish(args: &PublishArgs) -> Result<ExitCode> {
+async fn publish(args: &PublishArgs) -> Result<()> {
     let file = || args.file.display().to_string();
     let text = paths::read_text(&args.file)?;
     let (cluster, output) = (args.common.open()?, args.common.output);
     if args.plan {
-        emit_field(
-            output,
-            "plan",
-            &cluster.plan_playbook(text.as_bytes()).await.with_context(file)?,
-        )?;
-        return Ok(ExitCode::SUCCESS);
+        let plan = cluster.plan_playbook(text.as_bytes()).await.with_context(file)?;
+        return emit_field(output, "plan", &plan);
     }
     let result = cluster.publish_playbook(text.as_bytes()).await.with_context(file)?;
     let (name, version) = (&result.name, result.version);
@@ -244,37 +234,31 @@ async fn publish(args: &PublishArgs) -> Result<ExitCode> {
             false => format!("next: watchfire playbook activate {name:?} {version}"),
         };
         format!("{}, version {version}, is published\n{next}", visible(name))
-    })?;
-    Ok(ExitCode::SUCCESS)
+    })
 }
 
-async fn activate(args: &ActivateArgs) -> Result<ExitCode> {
+async fn activate(args: &ActivateArgs) -> Result<()> {
     let (cluster, output) = (args.common.open()?, args.common.output);
     let plan = cluster.plan_activation(&args.name, args.version).await?;
     if args.plan {
-        emit_field(output, "plan", &plan)?;
-        return Ok(ExitCode::SUCCESS);
+        return emit_field(output, "plan", &plan);
     }
     match cluster.activate_playbook(&args.name, args.version).await {
         Err(Error::Refused(refusal)) => {
             bail!("refused: {refusal}; `watchfire playbook list` lists the versions")
         }
         Ok(CommitOutcome::Unchanged) => {
-            emit(output, &json!({ "unchanged": plan }), || "unchanged".to_owned())?;
+            emit(output, &json!({ "unchanged": plan }), || "unchanged".into())
         }
-        result => {
-            result?;
-            emit_field(output, "done", &plan)?;
-        }
+        Ok(CommitOutcome::Applied) => emit_field(output, "done", &plan),
+        Err(error) => Err(error.into()),
     }
-    Ok(ExitCode::SUCCESS)
 }
 
-async fn list(common: &ClusterArgs) -> Result<ExitCode> {
+async fn list(common: &ClusterArgs) -> Result<()> {
     let all = common.open()?.playbooks().await?;
     if common.output == Output::Json {
-        print_json(&json!(all))?;
-        return Ok(ExitCode::SUCCESS);
+        return print_json(&json!(all));
     }
     if all.is_empty() {
         println!("no playbooks; `watchfire playbook publish FILE` publishes one");
@@ -286,5 +270,5 @@ async fn list(common: &ClusterArgs) -> Result<ExitCode> {
             println!("  version {version:4} {hash}{marker}");
         }
     }
-    Ok(ExitCode::SUCCESS)
+    Ok(())
 }

@@ -1,6 +1,6 @@
 //! `watchfire region`: shows region health, and drains, isolates or fails over regions.
 
-use crate::prompt::{ClusterArgs, Output, print, print_json};
+use crate::prompt::{ClusterArgs, Output, print, print_json, yes_no};
 use admin::{MoveOutcome, MovePlan, RegionStatus, RegionsStatus};
 use anyhow::Result;
 use clap::{Args, Subcommand};
@@ -54,22 +54,17 @@ pub struct RegionArgs {
     common: ClusterArgs,
 }
 
-pub fn run(command: &RegionCommand) -> Result<ExitCode> {
-    crate::runtime()?.block_on(async {
-        match command {
-            RegionCommand::Status(common) => status(common).await,
-            RegionCommand::Drain(args) => apply_order(args, Some(RegionDirective::Drain)).await,
-            RegionCommand::Failover(args) => {
-                apply_order(args, Some(RegionDirective::Failover)).await
-            }
-            RegionCommand::Isolate(args) => apply_order(args, Some(RegionDirective::Isolate)).await,
-            RegionCommand::Failback(args) => apply_order(args, None).await,
-        }
-    })
+pub async fn run(command: &RegionCommand) -> Result<ExitCode> {
+    match command {
+        RegionCommand::Status(common) => status(common).await,
+        RegionCommand::Drain(args) => apply_order(args, Some(RegionDirective::Drain)).await,
+        RegionCommand::Failover(args) => apply_order(args, Some(RegionDirective::Failover)).await,
+        RegionCommand::Isolate(args) => apply_order(args, Some(RegionDirective::Isolate)).await,
+        RegionCommand::Failback(args) => apply_order(args, None).await,
+    }
 }
 
 fn format_region(region: &str, status: &RegionStatus) -> String {
-    let yes_no = |on: bool| if on { "yes" } else { "NO" };
     let last_contact = match status.heard_ms {
         Some(ms) => format!("{:.1} s", ms as f64 / 1_000.0),
         None => "never".into(),
@@ -93,14 +88,12 @@ async fn status(common: &ClusterArgs) -> Result<ExitCode> {
         print(&text(&status))?;
     }
     let all_healthy = status.regions.values().all(|region| region.serving && region.durable);
-    Ok(if all_healthy { ExitCode::SUCCESS } else { ExitCode::from(crate::exit::FAILED) })
+    Ok(crate::exit::success_if(all_healthy))
 }
 
 fn text(status: &RegionsStatus) -> String {
-    let mut text = format!(
-        "{:10} {:8} {:8} {:>5} {:>5} {:>9} {:>9}  order\n",
-        "region", "serving", "durable", "home", "owns", "unserved", "heard"
-    );
+    let mut text =
+        "region     serving  durable   home  owns  unserved     heard  order\n".to_owned();
     text.extend(status.regions.iter().map(|(name, region)| format_region(name, region)));
     let leads = if status.leads { "the leader" } else { "which is not the leader" };
     text += &format!("balance {}; as seen by {}, {leads}\n", status.balance, status.seen_by);
@@ -135,7 +128,6 @@ async fn apply_order(args: &RegionArgs, order: Option<RegionDirective>) -> Resul
     Ok(code)
 }
 
-/// Prints the steps of a plan.
 pub fn show_plan(output: Output, plan: &MovePlan) -> Result<ExitCode> {
     if output == Output::Json {
         print_json(&json!(plan))?;
@@ -159,5 +151,5 @@ pub fn show_moved(output: Output, moved: &MoveOutcome) -> Result<ExitCode> {
         }
         print(&(text + &unreachable(&moved.unreachable)))?;
     }
-    Ok(if moved.is_complete() { ExitCode::SUCCESS } else { ExitCode::from(crate::exit::FAILED) })
+    Ok(crate::exit::success_if(moved.is_complete()))
 }

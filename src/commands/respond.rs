@@ -11,7 +11,6 @@ use respond::message::{
 use serde_json::json;
 use std::fmt::Write as _;
 use std::path::PathBuf;
-use std::process::ExitCode;
 use text::visible;
 
 const AFTER_HELP: &str = "\
@@ -30,7 +29,6 @@ Examples:
   watchfire respond undo RUN             stop it and take back what it did
   watchfire respond stop-all             nothing more is done, anywhere; resume lets it go on";
 
-/// A sample response configuration.
 const EXAMPLE: &str = include_str!("../../deploy/playbooks/response.toml");
 
 #[derive(Subcommand)]
@@ -127,41 +125,33 @@ pub struct ReplyArgs {
 /// Parses `address=192.0.2.7` or `__address__=192.0.2.7` into a CACAO variable name and a value.
 pub fn parse_variable(text: &str) -> Result<(String, String), String> {
     let (name, value) = text.split_once('=').ok_or("NAME=VALUE")?;
-    let name = match name.starts_with("__") {
-        true => name.to_owned(),
-        false => format!("__{name}__"),
-    };
+    let name = if name.starts_with("__") { name.to_owned() } else { format!("__{name}__") };
     Ok((name, value.to_owned()))
 }
 
-pub fn run(command: &RespondCommand) -> Result<ExitCode> {
-    crate::runtime()?.block_on(async {
-        match command {
-            RespondCommand::Setup(args) => setup(args).await?,
-            RespondCommand::Propose { finding, common } => propose(finding, common).await?,
-            RespondCommand::Plan(args) => plan(args).await?,
-            RespondCommand::Run(args) => start(args).await?,
-            RespondCommand::List(common) => list(common).await?,
-            RespondCommand::Show(args) => {
-                let run = args.common.open()?.get_run(&args.run).await?;
-                emit(args.common.output, &json!(run), || format_run_details(&run))?;
-            }
-            RespondCommand::Approve(args) => send_reply(args, AnswerKind::Approve).await?,
-            RespondCommand::Reject(args) => send_reply(args, AnswerKind::Reject).await?,
-            RespondCommand::Done(args) => send_reply(args, AnswerKind::Done).await?,
-            RespondCommand::Again(args) => send_reply(args, AnswerKind::Again).await?,
-            RespondCommand::Undo(args) => {
-                args.common.open()?.stop_run(&args.run, "").await?;
-                let run = &args.run;
-                let text =
-                    || format!("what it did is being undone; see: watchfire respond show {run}");
-                emit(args.common.output, &json!({ "stopped": run }), text)?;
-            }
-            RespondCommand::StopAll(common) => set_stopped(common, true).await?,
-            RespondCommand::Resume(common) => set_stopped(common, false).await?,
+pub async fn run(command: &RespondCommand) -> Result<()> {
+    match command {
+        RespondCommand::Setup(args) => setup(args).await,
+        RespondCommand::Propose { finding, common } => propose(finding, common).await,
+        RespondCommand::Plan(args) => plan(args).await,
+        RespondCommand::Run(args) => start(args).await,
+        RespondCommand::List(common) => list(common).await,
+        RespondCommand::Show(args) => {
+            let run = args.common.open()?.get_run(&args.run).await?;
+            emit(args.common.output, &json!(run), || format_run_details(&run))
         }
-        Ok(ExitCode::SUCCESS)
-    })
+        RespondCommand::Approve(args) => send_reply(args, AnswerKind::Approve).await,
+        RespondCommand::Reject(args) => send_reply(args, AnswerKind::Reject).await,
+        RespondCommand::Done(args) => send_reply(args, AnswerKind::Done).await,
+        RespondCommand::Again(args) => send_reply(args, AnswerKind::Again).await,
+        RespondCommand::Undo(RunIdArgs { run, common }) => {
+            common.open()?.stop_run(run, "").await?;
+            let text = || format!("what it did is being undone; see: watchfire respond show {run}");
+            emit(common.output, &json!({ "stopped": run }), text)
+        }
+        RespondCommand::StopAll(common) => set_stopped(common, true).await,
+        RespondCommand::Resume(common) => set_stopped(common, false).await,
+    }
 }
 
 async fn setup(args: &SetupArgs) -> Result<()> {
@@ -169,12 +159,9 @@ async fn setup(args: &SetupArgs) -> Result<()> {
         print!("{EXAMPLE}");
         return Ok(());
     };
-    let text = std::fs::read(file).with_context(|| file.display().to_string())?;
-    args.common
-        .open()?
-        .configure_responses(&text)
-        .await
-        .with_context(|| file.display().to_string())?;
+    let name = || file.display().to_string();
+    let text = std::fs::read(file).with_context(name)?;
+    args.common.open()?.configure_responses(&text).await.with_context(name)?;
     emit(args.common.output, &json!({ "set": file }), || "all nodes know it".to_owned())
 }
 
@@ -195,7 +182,7 @@ async fn propose(finding: &str, common: &ClusterArgs) -> Result<()> {
             let duration = proposal.minutes.map_or_else(String::new, |m| format!(", {m} minutes"));
             let mark = if proposal.is_eligible { "" } else { "not for this: " };
             let (name, reason) = (visible(&proposal.playbook), visible(&proposal.rationale));
-            format!("{name}: {mark}{reason}{duration}\n{}", format_plan(&proposal.plan))
+            format!("{name}: {mark}{reason}{duration}\n{}", format_plan(&proposal.plan, "  "))
         };
         let best = all.first().filter(|one| one.is_eligible);
         let next = best.map(|proposal| {
@@ -211,10 +198,7 @@ async fn propose(finding: &str, common: &ClusterArgs) -> Result<()> {
 async fn plan(args: &RunArgs) -> Result<()> {
     let plan = args.common.open()?.plan_run(start_request(args)).await?;
     emit(args.common.output, &json!(plan), || {
-        let steps = plan.steps.iter().map(|step| format!("{}\n", visible(step)));
-        let problems =
-            plan.problems.iter().map(|reason| format!("not possible: {}\n", visible(reason)));
-        let text: String = steps.chain(problems).collect();
+        let text = format_plan(&plan, "");
         if text.is_empty() { "it does nothing".into() } else { text.trim_end().to_owned() }
     })
 }
@@ -244,14 +228,9 @@ async fn list(common: &ClusterArgs) -> Result<()> {
 
 fn format_run(run: &RunSummary) -> String {
     let about = if run.entity.is_empty() { "" } else { " for " };
-    let mut text = format!(
-        "{}  {}  {:9} {}{about}{}",
-        run.id,
-        run.started,
-        run.status,
-        visible(&run.playbook),
-        visible(&run.entity)
-    );
+    let RunSummary { id, started, status, .. } = run;
+    let (playbook, entity) = (visible(&run.playbook), visible(&run.entity));
+    let mut text = format!("{id}  {started}  {status:9} {playbook}{about}{entity}");
     if !run.detail.is_empty() {
         _ = write!(text, ": {}", visible(&run.detail));
     }
@@ -281,13 +260,9 @@ fn format_run_details(run: &RunDetail) -> String {
             1 => String::new(),
             _ => format!(" --question {}", question.key),
         };
-        for answer_kind in &question.answers {
-            _ = write!(
-                text,
-                "\n    watchfire respond {} {}{question_flag}",
-                answer_kind.name(),
-                run.summary.id
-            );
+        for answer in &question.answers {
+            let (answer, id) = (answer.name(), &run.summary.id);
+            _ = write!(text, "\n    watchfire respond {answer} {id}{question_flag}");
         }
     }
     if let Some(link) = &run.link {
@@ -296,11 +271,11 @@ fn format_run_details(run: &RunDetail) -> String {
     text
 }
 
-/// Formats a playbook's planned steps as indented lines.
-pub fn format_plan(plan: &PlaybookPlan) -> String {
-    let steps = plan.steps.iter().map(|step| format!("  {}\n", visible(step)));
+/// Formats a playbook's planned steps, one per line.
+pub fn format_plan(plan: &PlaybookPlan, indent: &str) -> String {
+    let steps = plan.steps.iter().map(|step| format!("{indent}{}\n", visible(step)));
     let problems =
-        plan.problems.iter().map(|reason| format!("  not possible: {}\n", visible(reason)));
+        plan.problems.iter().map(|reason| format!("{indent}not possible: {}\n", visible(reason)));
     steps.chain(problems).collect()
 }
 

@@ -15,6 +15,7 @@ use anyhow::Result;
 use cases::is_case_file;
 use clap::Subcommand;
 pub use library::load_rules;
+use pipeline::adapters::documents::RULES;
 pub use rule_store::RuleStore;
 use std::process::ExitCode;
 
@@ -49,13 +50,16 @@ pub enum RulesCommand {
 
 pub fn run(command: &RulesCommand) -> Result<ExitCode> {
     match command {
-        RulesCommand::Test(arguments) => test::run(arguments),
-        RulesCommand::Explain(arguments) => explain::run(arguments),
-        RulesCommand::List(arguments) => list::run(arguments),
-        RulesCommand::Off(rule) => manage::switch(rule, false),
-        RulesCommand::On(rule) => manage::switch(rule, true),
-        RulesCommand::Add(source) => manage::add(source),
-        RulesCommand::Update(sources) => manage::update(sources),
-        RulesCommand::Remove(source) => manage::remove(source),
+        RulesCommand::Test(arguments) => return test::run(arguments),
+        RulesCommand::Explain(arguments) => explain::run(arguments)?,
+        RulesCommand::List(arguments) => list::run(arguments)?,
+        RulesCommand::Off(args) => {
+            args.store.edit(RULES, |dir| manage::switch(args, false, dir))?
+        }
+        RulesCommand::On(args) => args.store.edit(RULES, |dir| manage::switch(args, true, dir))?,
+        RulesCommand::Add(args) => args.store.edit(RULES, |dir| manage::add(args, dir))?,
+        RulesCommand::Update(args) => args.store.edit(RULES, |dir| manage::update(args, dir))?,
+        RulesCommand::Remove(args) => args.store.edit(RULES, |dir| manage::remove(args, dir))?,
     }
+    Ok(ExitCode::SUCCESS)
 }

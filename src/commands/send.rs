@@ -1,21 +1,20 @@
 //! `watchfire send`: ships logs to a cluster, which acknowledges them at the requested durability.
 
 use crate::dates::DateArgs;
-use crate::prompt::Output;
-use crate::{exit, paths};
+use crate::exit;
+use crate::paths::{self, Inputs};
+use crate::prompt::{self, Output};
 use admin::ClusterClient;
 use anyhow::{Result, bail};
 use clap::Args;
 use datapath::message::Durability;
 use detection::rules::RuleSet;
-use host::InputLocation;
-use indicatif::{ProgressBar, ProgressStyle};
+use indicatif::ProgressBar;
 use report::words;
 use serde_json::{Value, json};
 use shipper::adapters::positions::PositionStore;
 use shipper::{LogShipper, ShipOutcome, ShipperConfig};
 use std::collections::BTreeMap;
-use std::io::IsTerminal as _;
 use std::path::PathBuf;
 use std::process::ExitCode;
 use std::time::Duration;
@@ -115,7 +114,7 @@ impl Arguments {
 
 /// Sends the logs to their end, and reports any that could not be sent.
 pub async fn feed(arguments: &Arguments) -> Result<()> {
-    let (inputs, _) = resolve_inputs(arguments)?;
+    let (inputs, _) = paths::require_logs(&arguments.paths, arguments.follow, false, "send")?;
     // Never signalled: only the end of the process stops this.
     let (_stop, stopped) = watch::channel(false);
     send_all(arguments, inputs, stopped).await?;
@@ -123,7 +122,8 @@ pub async fn feed(arguments: &Arguments) -> Result<()> {
 }
 
 pub fn run(arguments: &Arguments) -> Result<ExitCode> {
-    let (inputs, problems) = resolve_inputs(arguments)?;
+    let (inputs, problems) =
+        paths::require_logs(&arguments.paths, arguments.follow, false, "send")?;
     if arguments.source.is_some() && inputs.len() > 1 {
         bail!("--source names one log, and there are {}", inputs.len());
     }
@@ -141,27 +141,12 @@ pub fn run(arguments: &Arguments) -> Result<ExitCode> {
     runtime.shutdown_background();
     let code = result?;
     // With `--follow`, a missing file may appear later.
-    Ok(if problems && !arguments.follow { ExitCode::from(exit::FAILED) } else { code })
-}
-
-/// Returns the inputs to send, and whether any path was unreadable. Prints each problem.
-fn resolve_inputs(arguments: &Arguments) -> Result<(Vec<(InputLocation, Option<u64>)>, bool)> {
-    let (inputs, problems) = match arguments.follow {
-        true => paths::followed(&arguments.paths)?,
-        false => paths::logs(&arguments.paths),
-    };
-    for (name, reason) in &problems {
-        eprintln!("watchfire: {name}: {reason}");
-    }
-    if inputs.is_empty() {
-        bail!("nothing to send: {}", paths::explain_no_input(&arguments.paths));
-    }
-    Ok((inputs, !problems.is_empty()))
+    Ok(if problems.is_empty() || arguments.follow { code } else { exit::FAILED.into() })
 }
 
 async fn send_all(
     arguments: &Arguments,
-    inputs: Vec<(InputLocation, Option<u64>)>,
+    inputs: Inputs,
     stopped: watch::Receiver<bool>,
 ) -> Result<ExitCode> {
     let state = host::paths::state_dir(arguments.state.clone());
@@ -205,7 +190,7 @@ async fn send_all(
     if arguments.output == Output::Json {
         println!("{}", serde_json::to_string_pretty(&output)?);
     }
-    Ok(if failed { ExitCode::from(exit::FAILED) } else { ExitCode::SUCCESS })
+    Ok(exit::success_if(!failed))
 }
 
 /// The result of sending one log.
@@ -262,23 +247,19 @@ impl LogReport {
     }
 }
 
-fn progress_bar(arguments: &Arguments, inputs: &[(InputLocation, Option<u64>)]) -> ProgressBar {
+fn progress_bar(arguments: &Arguments, inputs: &Inputs) -> ProgressBar {
     let size: Option<u64> = inputs.iter().map(|(_, size)| *size).sum();
-    if arguments.quiet || !std::io::stderr().is_terminal() {
+    if arguments.quiet {
         return ProgressBar::hidden();
     }
-    let name = match inputs {
+    let name = match &inputs[..] {
         [(input, _)] => input.to_string(),
         _ => format!("{} logs", inputs.len()),
     };
-    let (bar, template) = match size.filter(|_| !arguments.follow) {
-        Some(size) => {
-            (ProgressBar::new(size), "{prefix} {bar:30} {percent:>3}% {bytes_per_sec} {wide_msg}")
-        }
-        None => (ProgressBar::new_spinner(), "{prefix} {bytes} acknowledged {wide_msg}"),
+    let size = size.filter(|_| !arguments.follow);
+    let template = match size {
+        Some(_) => "{prefix} {bar:30} {percent:>3}% {bytes_per_sec} {wide_msg}",
+        None => "{prefix} {bytes} acknowledged {wide_msg}",
     };
-    if let Ok(style) = ProgressStyle::with_template(template) {
-        bar.set_style(style);
-    }
-    bar.with_prefix(name)
+    prompt::progress_bar(size, template).with_prefix(name)
 }

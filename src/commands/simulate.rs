@@ -9,6 +9,7 @@ mod real;
 mod real;
 mod single_run;
 
+use crate::exit;
 use anyhow::{Context, Result};
 use api::chaos::{ExperimentInfo, World as Simulated};
 use clap::{Args, Subcommand};
@@ -17,11 +18,6 @@ use simulations::library;
 use simulations::run::RunVerdict;
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
-
-/// Exit code of `simulate` when an invariant was violated.
-const FAIL: u8 = 1;
-/// Exit code of `simulate` when the result is inconclusive.
-const INCONCLUSIVE: u8 = 2;
 
 const AFTER_HELP: &str = "\
 Examples:
@@ -183,11 +179,11 @@ pub fn run(command: &SimulateCommand) -> ExitCode {
     };
     match result {
         Ok(RunVerdict::Pass) => ExitCode::SUCCESS,
-        Ok(RunVerdict::Fail) => ExitCode::from(FAIL),
-        Ok(RunVerdict::Inconclusive) => ExitCode::from(INCONCLUSIVE),
+        Ok(RunVerdict::Fail) => ExitCode::from(exit::FAILED),
+        Ok(RunVerdict::Inconclusive) => ExitCode::from(exit::INCONCLUSIVE),
         Err(error) => {
             eprintln!("watchfire: {}", crate::format_error(&error));
-            ExitCode::from(crate::exit::SIMULATE_USAGE)
+            ExitCode::from(exit::SIMULATE_USAGE)
         }
     }
 }

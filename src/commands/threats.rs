@@ -3,7 +3,7 @@
 mod output;
 
 use crate::paths;
-use crate::prompt::{Output, emit_field, print, print_json, style};
+use crate::prompt::{Output, emit, print, print_json, style};
 use admin::FindingSource;
 use anyhow::{Context, Result, bail};
 use clap::{ArgGroup, Args, Subcommand, ValueEnum};
@@ -15,7 +15,6 @@ use report::evidence::rules_json;
 use report::terminal::{incident_json, incidents};
 use serde_json::json;
 use std::path::{Path, PathBuf};
-use std::process::ExitCode;
 use text::number;
 
 const AFTER_HELP: &str = "\
@@ -216,11 +215,7 @@ fn parse_severity(text: &str) -> Result<Severity, String> {
 }
 
 fn parse_severity_override(text: &str) -> Result<SeverityArg, String> {
-    if text == "none" {
-        Ok(SeverityArg(None))
-    } else {
-        parse_severity(text).map(|s| SeverityArg(Some(s)))
-    }
+    Ok(SeverityArg((text != "none").then(|| parse_severity(text)).transpose()?))
 }
 
 impl SetArgs {
@@ -237,27 +232,21 @@ impl SetArgs {
         });
         let given = self.assignee.as_deref().map(|name| Some(name.into()));
         let assignee = given.or(self.unassign.then_some(None));
-        TriageUpdate {
-            status,
-            assignee,
-            classification,
-            severity: self.severity.map(|level| level.0),
-        }
+        let severity = self.severity.map(|level| level.0);
+        TriageUpdate { status, assignee, classification, severity }
     }
 }
 
-pub fn run(command: &FindingsCommand) -> Result<ExitCode> {
-    crate::runtime()?.block_on(async {
-        match command {
-            FindingsCommand::List(args) => list(args).await,
-            FindingsCommand::Show(args) => show(args).await,
-            FindingsCommand::Incidents(args) => show_incidents(args).await,
-            FindingsCommand::Set(args) => set(args).await,
-        }
-    })
+pub async fn run(command: &FindingsCommand) -> Result<()> {
+    match command {
+        FindingsCommand::List(args) => list(args).await,
+        FindingsCommand::Show(args) => show(args).await,
+        FindingsCommand::Incidents(args) => show_incidents(args).await,
+        FindingsCommand::Set(args) => set(args).await,
+    }
 }
 
-async fn list(args: &ListArgs) -> Result<ExitCode> {
+async fn list(args: &ListArgs) -> Result<()> {
     let query = FindingQuery {
         severity: args.severity,
         open: args.open,
@@ -268,11 +257,10 @@ async fn list(args: &ListArgs) -> Result<ExitCode> {
     let listing = args.common.place.open().await?.list(query).await?;
     if args.common.output == Output::Json {
         let all: Vec<FindingView> = listing.records.iter().map(FindingView::from).collect();
-        print_json(&json!({
+        return print_json(&json!({
             "node": listing.node, "known": listing.total, "matching": listing.matching,
             "threats": all,
-        }))?;
-        return Ok(ExitCode::SUCCESS);
+        }));
     }
     let mut text = String::new();
     if !listing.records.is_empty() {
@@ -281,11 +269,10 @@ async fn list(args: &ListArgs) -> Result<ExitCode> {
     text.extend(listing.records.iter().map(|record| output::line(record) + "\n"));
     let (shown, all) = (number(listing.records.len() as u64), number(listing.matching));
     let known = number(listing.total);
-    print(&format!("{text}{shown} of {all}; {} knows {known} threats\n", listing.node))?;
-    Ok(ExitCode::SUCCESS)
+    print(&format!("{text}{shown} of {all}; {} knows {known} threats\n", listing.node))
 }
 
-async fn show(args: &ShowArgs) -> Result<ExitCode> {
+async fn show(args: &ShowArgs) -> Result<()> {
     let findings = args.common.place.open().await?;
     let (node, record) = findings.get(&parse_finding_id(&args.id)?).await?;
     let (examples, missing) = findings.examples(record.id).await?;
@@ -295,14 +282,12 @@ async fn show(args: &ShowArgs) -> Result<ExitCode> {
     if args.common.output == Output::Json {
         let mut view = json!(FindingView::from(&record));
         view["matched_rules"] = rules_json(&examples);
-        print_json(&view)?;
-    } else {
-        print(&format!("{}as seen by {node}\n", output::details(&record, &examples)))?;
+        return print_json(&view);
     }
-    Ok(ExitCode::SUCCESS)
+    print(&format!("{}as seen by {node}\n", output::details(&record, &examples)))
 }
 
-async fn show_incidents(args: &IncidentsArgs) -> Result<ExitCode> {
+async fn show_incidents(args: &IncidentsArgs) -> Result<()> {
     let (all, omitted) = args.common.place.open().await?.incidents().await?;
     if omitted > 0 {
         eprintln!("watchfire: {} threats of the least severity are left out", number(omitted));
@@ -312,40 +297,35 @@ async fn show_incidents(args: &IncidentsArgs) -> Result<ExitCode> {
     let from = args.offset.min(all.len());
     let to = from.saturating_add(limit).min(all.len());
     if is_json {
-        print_json(&all[from..to].iter().map(incident_json).collect())?;
-    } else if all.is_empty() {
-        print("no open threats\n")?;
-    } else {
-        let mut text = incidents(&all[from..to], &style(true));
-        if to - from < all.len() {
-            text += &format!("\n{} of {} incidents", to - from, number(all.len() as u64));
-            text +=
-                &if to < all.len() { format!("; next page: --offset {to}\n") } else { "\n".into() };
-        }
-        print(&text)?;
+        return print_json(&all[from..to].iter().map(incident_json).collect());
     }
-    Ok(ExitCode::SUCCESS)
+    if all.is_empty() {
+        return print("no open threats\n");
+    }
+    let mut text = incidents(&all[from..to], &style(true));
+    if to - from < all.len() {
+        let next =
+            if to < all.len() { format!("; next page: --offset {to}") } else { String::new() };
+        text += &format!("\n{} of {} incidents{next}\n", to - from, number(all.len() as u64));
+    }
+    print(&text)
 }
 
-async fn set(args: &SetArgs) -> Result<ExitCode> {
+async fn set(args: &SetArgs) -> Result<()> {
     let findings = args.common.place.open().await?;
     let (node, record) = findings.get(&parse_finding_id(&args.id)?).await?;
     let update = args.triage_update();
     let changes = admin::describe_changes(&record, &update);
     if args.plan || changes.is_empty() {
         let summary = if changes.is_empty() { "no change".into() } else { changes.join("; ") };
-        print_result(args, "plan", &summary, &record)?;
-        return Ok(ExitCode::SUCCESS);
+        return print_result(args, "plan", &summary, &record);
     }
     let changed = findings.triage(record, &update).await?;
     let text = format!("{} ({node} has it on disk)", changed.descriptions.join("; "));
-    print_result(args, "done", &text, &changed.record)?;
-    Ok(ExitCode::SUCCESS)
+    print_result(args, "done", &text, &changed.record)
 }
 
 fn print_result(args: &SetArgs, key: &str, text: &str, record: &ReplicatedFinding) -> Result<()> {
-    match args.common.output {
-        Output::Json => print_json(&json!({ key: text, "threat": FindingView::from(record) })),
-        Output::Text => emit_field(Output::Text, key, text),
-    }
+    let value = json!({ key: text, "threat": FindingView::from(record) });
+    emit(args.common.output, &value, || format!("{key}: {text}"))
 }

@@ -1,12 +1,11 @@
 //! `watchfire train`: trains a model bundle on known-good logs.
 
 use crate::dates::DateArgs;
-use crate::{paths, runtime};
+use crate::paths;
 use anyhow::{Context, Result, bail};
 use clap::Args;
 use learning::{CLASS_MIN_ROWS, TrainingConfig};
 use std::path::PathBuf;
-use std::process::ExitCode;
 
 const AFTER_HELP: &str = "\
 Training needs at least 2,000 benign rows. The same logs and seed give the same file.
@@ -34,7 +33,7 @@ pub struct Arguments {
     dates: DateArgs,
 }
 
-pub fn run(arguments: Arguments) -> Result<ExitCode> {
+pub async fn run(arguments: Arguments) -> Result<()> {
     let (inputs, problems) = paths::logs(&arguments.paths);
     if let Some((name, reason)) = problems.first() {
         bail!("{name}: {reason}");
@@ -48,14 +47,12 @@ pub fn run(arguments: Arguments) -> Result<ExitCode> {
         origin: origin.join(", "),
         class_rows: CLASS_MIN_ROWS,
     };
-    let trained =
-        runtime()?.block_on(pipeline::training::train_bundle(&inputs, &options, settings));
-    let (bundle, events) = trained?;
+    let (bundle, events) = pipeline::training::train_bundle(&inputs, &options, settings).await?;
     let bytes = bundle.encode()?;
     std::fs::write(&arguments.output, &bytes)
         .with_context(|| arguments.output.display().to_string())?;
     println!("trained on {events} events: {} ({} bytes)", arguments.output.display(), bytes.len());
     crate::commands::models::show(&pipeline::recorder::describe(&bundle));
     println!("next: watchfire detect --model {} PATH", arguments.output.display());
-    Ok(ExitCode::SUCCESS)
+    Ok(())
 }

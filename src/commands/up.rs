@@ -17,7 +17,7 @@ use settings::ConfigFiles;
 use std::convert::Infallible;
 use std::fs::File;
 use std::path::{Path, PathBuf};
-use std::process::{ExitCode, Stdio};
+use std::process::Stdio;
 use std::time::Duration;
 use store::FileLock;
 use tokio::process::{Child, Command};
@@ -27,10 +27,8 @@ const CLUSTER_NAME: &str = "dev";
 /// Time that a node may take to shut down before it is killed.
 const SHUTDOWN_TIMEOUT: Duration = Duration::from_secs(5);
 
-/// Maximum number of nodes. Each is a separate process.
 const MAX_NODES: usize = 64;
 
-/// Validity of the test cluster's certificates.
 const CERTIFICATE_VALIDITY: Duration = Duration::from_secs(365 * 24 * 3600);
 
 const AFTER_HELP: &str = "\
@@ -95,11 +93,11 @@ struct PlannedNode {
     is_running: bool,
 }
 
-pub fn run(arguments: &Arguments) -> Result<ExitCode> {
+pub fn run(arguments: &Arguments) -> Result<()> {
     let mut nodes = plan_nodes(arguments)?;
     let _lock = lock_dir(&arguments.folder)?;
     let fresh = prepare(arguments, &mut nodes)?;
-    crate::runtime()?.block_on(async {
+    crate::block_on(async {
         let mut children = Vec::new();
         for (index, node) in nodes.iter().enumerate() {
             children.push(start(arguments, node, fresh && index == 0)?);
@@ -118,10 +116,8 @@ pub fn run(arguments: &Arguments) -> Result<ExitCode> {
                 if !arguments.no_api
                     && let Err(error) = print_sign_in(arguments, &nodes).await
                 {
-                    eprintln!(
-                        "watchfire: nobody is invited to the API: {}",
-                        crate::format_error(&error)
-                    );
+                    let error = crate::format_error(&error);
+                    eprintln!("watchfire: nobody is invited to the API: {error}");
                 }
                 tokio::select! {
                     stopped = watch(dir, &nodes, &mut children, stop) => stopped,
@@ -132,7 +128,7 @@ pub fn run(arguments: &Arguments) -> Result<ExitCode> {
             Err(error) => Err(error),
         };
         stop_all(children).await;
-        stopped.map(|()| ExitCode::SUCCESS)
+        stopped
     })
 }
 
@@ -226,7 +222,6 @@ fn log_path(dir: &Path, node: &PlannedNode) -> PathBuf {
     dir.join(format!("{}.log", node.name))
 }
 
-/// Returns the last line of a log file.
 fn last_line(log: &Path) -> String {
     let text = std::fs::read_to_string(log).unwrap_or_default();
     text.lines().next_back().unwrap_or("its log is empty").to_owned()
@@ -264,10 +259,8 @@ async fn feed(arguments: &Arguments) -> Infallible {
     if !arguments.feed.is_empty()
         && let Err(error) = send_feed(arguments).await
     {
-        eprintln!(
-            "watchfire: the feed failed, the cluster keeps running: {}",
-            crate::format_error(&error)
-        );
+        let error = crate::format_error(&error);
+        eprintln!("watchfire: the feed failed, the cluster keeps running: {error}");
     }
     std::future::pending().await
 }
@@ -322,13 +315,8 @@ fn print_next_steps(arguments: &Arguments) {
 /// yet.
 async fn print_sign_in(arguments: &Arguments, nodes: &[PlannedNode]) -> Result<()> {
     let cluster = ClusterClient::open(&arguments.folder.join("operator.toml"))?;
-    let Some(url) = nodes
-        .iter()
-        .find(|node| node.is_running)
-        .map(|node| crate::commands::access::local_api_url(&node.address))
-    else {
-        return Ok(());
-    };
+    let Some(node) = nodes.iter().find(|node| node.is_running) else { return Ok(()) };
+    let url = crate::commands::access::local_api_url(&node.address);
     if cluster.access().await?.users().is_empty() {
         let (name, secs) = (api::FIRST_ADMIN, api::limits::LINK_TTL_SECS);
         let issued = cluster.create_token(TokenKind::Link, name, Role::Admin, secs, &[]).await?;

@@ -1,7 +1,7 @@
 //! `watchfire workload`: lists workloads and their owners, and moves workloads between nodes.
 
 use crate::commands::region::{show_moved, show_plan, unreachable};
-use crate::prompt::{ClusterArgs, Output, print, print_json};
+use crate::prompt::{ClusterArgs, Output, print, print_json, yes_no};
 use anyhow::Result;
 use clap::{Args, Subcommand};
 use serde_json::json;
@@ -42,13 +42,11 @@ pub struct MoveArgs {
     common: ClusterArgs,
 }
 
-pub fn run(command: &WorkloadCommand) -> Result<ExitCode> {
-    crate::runtime()?.block_on(async {
-        match command {
-            WorkloadCommand::List(common) => list(common).await,
-            WorkloadCommand::Move(args) => move_workload(args).await,
-        }
-    })
+pub async fn run(command: &WorkloadCommand) -> Result<ExitCode> {
+    match command {
+        WorkloadCommand::List(common) => list(common).await,
+        WorkloadCommand::Move(args) => move_workload(args).await,
+    }
 }
 
 async fn list(common: &ClusterArgs) -> Result<ExitCode> {
@@ -57,25 +55,18 @@ async fn list(common: &ClusterArgs) -> Result<ExitCode> {
     if common.output == Output::Json {
         print_json(&json!({ "workloads": all, "unreachable": status.unreachable }))?;
     } else {
-        let mut text = format!(
-            "{:>8} {:>6} {:8} {:8} {:12} {:>8} acts\n",
-            "workload", "shards", "home", "failover", "owner", "epoch"
-        );
+        let mut text = "workload shards home     failover owner           epoch acts\n".to_owned();
         for (number, w) in all {
-            let owner = w.owner.as_deref().unwrap_or("nobody");
+            let (owner, acts) = (w.owner.as_deref().unwrap_or("nobody"), yes_no(w.served));
             text += &format!(
-                "{number:>8} {:>6} {:8} {:8} {owner:12} {:>8} {}\n",
-                w.shards,
-                w.home,
-                w.failover,
-                w.epoch,
-                if w.served { "yes" } else { "NO" }
+                "{number:>8} {:>6} {:8} {:8} {owner:12} {:>8} {acts}\n",
+                w.shards, w.home, w.failover, w.epoch
             );
         }
         print(&(text + &unreachable(&status.unreachable)))?;
     }
     let served = all.values().all(|workload| workload.served);
-    Ok(if served { ExitCode::SUCCESS } else { ExitCode::from(crate::exit::FAILED) })
+    Ok(crate::exit::success_if(served))
 }
 
 async fn move_workload(args: &MoveArgs) -> Result<ExitCode> {

@@ -9,15 +9,12 @@ use node::bootstrap::{TriageStatus, TriageUpdate};
 use ratatui::crossterm::event::{KeyCode, KeyEvent, KeyModifiers};
 use std::time::Instant;
 
-/// Lines scrolled by PageUp and PageDown.
 const PAGE_LINES: isize = 10;
 
 /// An effect of a key press that the event loop carries out.
 pub enum UiCommand {
     Quit,
-    /// Send a request to the cluster.
     Request(ConsoleRequest),
-    /// Navigate the recording.
     Seek(PlaybackCommand),
 }
 
@@ -30,6 +27,7 @@ pub struct IncidentDetail {
 }
 
 /// The console's UI state.
+#[derive(Default)]
 pub struct App {
     pub page: usize,
     /// The snapshot on display. `updated_at` is the time at which it arrived.
@@ -56,24 +54,8 @@ pub struct App {
 
 impl App {
     pub fn new(is_replay: bool) -> Self {
-        Self {
-            page: 0,
-            snapshot: Snapshot::default(),
-            updated_at: None,
-            headline: (Urgency::Normal, "Looking at the cluster…".into()),
-            header: String::new(),
-            rows: Vec::new(),
-            selection: [0; PAGES.len()],
-            filter: String::new(),
-            editing_filter: false,
-            open: None,
-            help: false,
-            paused: false,
-            message: String::new(),
-            is_replay,
-            last_changed: Vec::new(),
-            added_exceptions: false,
-        }
+        let headline = (Urgency::Normal, "Looking at the cluster…".into());
+        Self { headline, is_replay, ..Self::default() }
     }
 
     /// Displays a new snapshot, unless the display is paused.
@@ -86,7 +68,6 @@ impl App {
         self.refresh_rows();
     }
 
-    /// Applies a response from the cluster.
     pub fn handle_response(&mut self, response: ConsoleResponse) {
         match response {
             ConsoleResponse::Outcome(description) => self.message = description,
@@ -103,7 +84,6 @@ impl App {
         }
     }
 
-    /// Returns the index of the selected row.
     pub fn selected(&self) -> usize {
         self.selection[self.page].min(self.rows.len().saturating_sub(1))
     }
@@ -164,11 +144,8 @@ impl App {
         }
         (self.last_changed, self.added_exceptions) = (self.incident()?.findings.clone(), false);
         self.message = format!("{description}…");
-        Some(UiCommand::Request(ConsoleRequest::Triage(
-            self.last_changed.clone(),
-            update,
-            description,
-        )))
+        let ids = self.last_changed.clone();
+        Some(UiCommand::Request(ConsoleRequest::Triage(ids, update, description)))
     }
 
     fn undo(&mut self) -> Option<UiCommand> {
@@ -191,14 +168,10 @@ impl App {
             return None;
         };
         self.added_exceptions = true;
-        Some(UiCommand::Request(ConsoleRequest::SetExceptions(
-            self.last_changed.clone(),
-            true,
-            then.into(),
-        )))
+        let ids = self.last_changed.clone();
+        Some(UiCommand::Request(ConsoleRequest::SetExceptions(ids, true, then.into())))
     }
 
-    /// Handles a key press.
     pub fn handle_key(&mut self, key: KeyEvent) -> Option<UiCommand> {
         if key.modifiers.contains(KeyModifiers::CONTROL) {
             return (key.code == KeyCode::Char('c')).then_some(UiCommand::Quit);
@@ -215,6 +188,7 @@ impl App {
             classification: Some(Some(label)),
             ..status(TriageStatus::Closed)
         };
+        let seek = |step| Some(UiCommand::Seek(step));
         match key.code {
             KeyCode::Char('q') => return Some(UiCommand::Quit),
             KeyCode::Char('?') => self.help = true,
@@ -235,15 +209,9 @@ impl App {
                 self.filter.clear();
                 self.refresh_rows();
             }
-            KeyCode::Right if self.is_replay => {
-                return Some(UiCommand::Seek(PlaybackCommand::By(1)));
-            }
-            KeyCode::Left if self.is_replay => {
-                return Some(UiCommand::Seek(PlaybackCommand::By(-1)));
-            }
-            KeyCode::Char(' ') if self.is_replay => {
-                return Some(UiCommand::Seek(PlaybackCommand::TogglePlay));
-            }
+            KeyCode::Right if self.is_replay => return seek(PlaybackCommand::By(1)),
+            KeyCode::Left if self.is_replay => return seek(PlaybackCommand::By(-1)),
+            KeyCode::Char(' ') if self.is_replay => return seek(PlaybackCommand::TogglePlay),
             KeyCode::Char('a') => {
                 return self.triage(status(TriageStatus::InProgress), "in progress");
             }
@@ -262,7 +230,6 @@ impl App {
         None
     }
 
-    /// Handles a key press while the filter is being edited.
     fn edit_filter(&mut self, code: KeyCode) {
         match code {
             KeyCode::Char(letter) => self.filter.push(letter),

@@ -11,7 +11,6 @@ use ratatui::widgets::{Paragraph, Wrap};
 /// Age in seconds from which a snapshot is marked as stale.
 const STALE_AFTER_SECS: u64 = 3;
 
-/// The key reference.
 const KEY_HELP: &str = "\
 1 to 6, Tab     overview, threats, actors, cluster, models, audit log
 j k, arrows     one line; PageUp and PageDown ten; g and G to the ends
@@ -38,13 +37,8 @@ const fn colour(level: Urgency) -> Color {
 }
 
 pub fn draw(frame: &mut Frame<'_>, app: &mut App) {
-    let areas = Layout::vertical([
-        Constraint::Length(1),
-        Constraint::Length(1),
-        Constraint::Length(1),
-        Constraint::Min(1),
-        Constraint::Length(1),
-    ]);
+    let line = Constraint::Length(1);
+    let areas = Layout::vertical([line, line, line, Constraint::Min(1), line]);
     let [pages, headline, header, body, footer] = areas.areas(frame.area());
     frame.render_widget(tabs(app), pages);
     let (level, text) = &app.headline;
@@ -66,24 +60,14 @@ pub fn draw(frame: &mut Frame<'_>, app: &mut App) {
 fn tabs(app: &App) -> Line<'_> {
     let mut spans = Vec::new();
     for (number, name) in PAGES.iter().enumerate() {
-        let style = match number == app.page {
-            true => Style::new().add_modifier(Modifier::REVERSED),
-            false => Style::new(),
-        };
-        spans.push(Span::styled(format!(" {} {name} ", number + 1), style));
+        let tab = Span::raw(format!(" {} {name} ", number + 1));
+        spans.push(if number == app.page { tab.add_modifier(Modifier::REVERSED) } else { tab });
     }
-    let any_node = |predicate: fn(&super::snapshot::NodeSummary) -> bool| {
-        !app.snapshot.nodes.is_empty() && app.snapshot.nodes.iter().any(predicate)
-    };
-    for (name, on) in
-        [("serving", any_node(|node| node.serving)), ("durable", any_node(|node| node.durable))]
-    {
-        let (word, level) = if on {
-            (name.to_owned(), Urgency::Normal)
-        } else {
-            (format!("NOT {name}"), Urgency::Critical)
-        };
-        spans.push(Span::styled(format!(" {word}"), Style::new().fg(colour(level))));
+    let serving = app.snapshot.nodes.iter().any(|node| node.serving);
+    let durable = app.snapshot.nodes.iter().any(|node| node.durable);
+    for (name, on) in [("serving", serving), ("durable", durable)] {
+        let (not, level) = if on { ("", Urgency::Normal) } else { ("NOT ", Urgency::Critical) };
+        spans.push(Span::styled(format!(" {not}{name}"), Style::new().fg(colour(level))));
     }
     Line::from(spans)
 }

@@ -10,7 +10,7 @@ use node::bootstrap::TriageUpdate;
 use pipeline::explanation::ExplainOptions;
 use pipeline::findings::FindingRef;
 use report::explanation;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::sync::mpsc::{self, Receiver, Sender};
 use std::time::Duration;
 use tokio::runtime::Runtime;
@@ -19,7 +19,6 @@ use tokio::time::sleep;
 
 /// A request from the UI to the cluster.
 pub enum ConsoleRequest {
-    /// Explain a finding.
     Explain(FindingId),
     /// Apply a triage update to findings. The string describes the update for the status line.
     Triage(Vec<FindingId>, TriageUpdate, &'static str),
@@ -37,8 +36,8 @@ pub enum ConsoleResponse {
 
 /// A handle to the background task that polls the cluster.
 pub struct LiveClient {
-    snapshots: Receiver<Snapshot>,
-    responses: Receiver<ConsoleResponse>,
+    pub snapshots: Receiver<Snapshot>,
+    pub responses: Receiver<ConsoleResponse>,
     requests: UnboundedSender<ConsoleRequest>,
     // Dropping the runtime stops the task.
     _runtime: Runtime,
@@ -54,19 +53,16 @@ impl LiveClient {
         let (snapshot_tx, snapshots) = mpsc::channel();
         let (response_tx, responses) = mpsc::channel();
         let (requests, request_rx) = unbounded_channel();
-        let channels = TaskChannels { snapshot_tx, response_tx, request_rx };
-        runtime.spawn(poll_cluster(cluster, config.to_owned(), interval, channels));
+        let config = config.to_owned();
+        runtime.spawn(poll_cluster(
+            cluster,
+            config,
+            interval,
+            snapshot_tx,
+            response_tx,
+            request_rx,
+        ));
         Ok(Self { snapshots, responses, requests, _runtime: runtime })
-    }
-
-    /// Returns the next snapshot, if one has arrived.
-    pub fn try_snapshot(&self) -> Option<Snapshot> {
-        self.snapshots.try_recv().ok()
-    }
-
-    /// Returns the next response, if one has arrived.
-    pub fn try_response(&self) -> Option<ConsoleResponse> {
-        self.responses.try_recv().ok()
     }
 
     /// Queues a request. The response arrives asynchronously.
@@ -76,17 +72,13 @@ impl LiveClient {
     }
 }
 
-struct TaskChannels {
-    snapshot_tx: Sender<Snapshot>,
-    response_tx: Sender<ConsoleResponse>,
-    request_rx: UnboundedReceiver<ConsoleRequest>,
-}
-
 async fn poll_cluster(
     cluster: ClusterClient,
-    config: std::path::PathBuf,
+    config: PathBuf,
     interval: Duration,
-    TaskChannels { snapshot_tx, response_tx, mut request_rx }: TaskChannels,
+    snapshot_tx: Sender<Snapshot>,
+    response_tx: Sender<ConsoleResponse>,
+    mut request_rx: UnboundedReceiver<ConsoleRequest>,
 ) {
     let clock = SystemClock::start();
     loop {

@@ -17,8 +17,7 @@ pub struct Recorder {
 }
 
 impl Recorder {
-    /// Creates the recording. Fails if the file exists, so that an earlier recording is never
-    /// overwritten.
+    /// Fails if the file exists, so that an earlier recording is never overwritten.
     pub fn create(path: &Path) -> Result<Self> {
         let file = File::create_new(path).with_context(|| path.display().to_string())?;
         Ok(Self { path: path.to_owned(), file })
@@ -36,7 +35,6 @@ impl Recorder {
 pub enum PlaybackCommand {
     /// Move forward or back by this many snapshots.
     By(isize),
-    /// Start or stop playback.
     TogglePlay,
 }
 
@@ -49,8 +47,7 @@ pub struct Recording {
 }
 
 impl Recording {
-    /// Reads a recording. An incomplete last line is ignored, because the writer may have been
-    /// killed.
+    /// Ignores an incomplete last line, because the writer may have been killed.
     pub fn read(path: &Path) -> Result<Self> {
         let name = || path.display().to_string();
         let mut snapshots = Vec::new();
@@ -85,7 +82,6 @@ impl Recording {
         Some(&self.snapshots[self.position])
     }
 
-    /// Applies a navigation command.
     pub fn seek(&mut self, step: PlaybackCommand) {
         match step {
             PlaybackCommand::By(offset) => {

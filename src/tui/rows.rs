@@ -1,7 +1,8 @@
 //! Builds the rows of each console page.
 
 use super::snapshot::Snapshot;
-use crate::commands::actors::{HEADER, columns};
+use crate::commands::actors::{HEADER, columns, indented_name};
+use crate::prompt::yes_no;
 use domain::{Incident, Severity, Timestamp};
 use text::{plural, time, visible};
 
@@ -9,8 +10,9 @@ use text::{plural, time, visible};
 pub const PAGES: [&str; 6] = ["Overview", "Threats", "Actors", "Cluster", "Models", "Audit"];
 
 /// The urgency of a row. It sets the color, but the row's text conveys it too.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Urgency {
+    #[default]
     Normal,
     /// Needs attention eventually.
     Warning,
@@ -43,16 +45,10 @@ pub fn rows(snapshot: &Snapshot, page: usize) -> (String, Vec<Row>) {
         }
         2 => (format!("{:36} {HEADER}", "actor"), actors(snapshot)),
         3 => {
-            let header = format!(
-                "{:14} {:8} {:10} {:9} {:8}",
-                "node", "region", "role", "serving", "durable"
-            );
-            (header, cluster(snapshot))
+            let header = "node           region   role       serving   durable ";
+            (header.into(), cluster(snapshot))
         }
-        4 => (
-            format!("{:>7} {:12} {:>8}  last step", "bundle", "stage", "used by"),
-            bundles(snapshot),
-        ),
+        4 => (" bundle stage         used by  last step".into(), bundles(snapshot)),
         _ => (format!("{:>6}  {:20}  who, what", "entry", "time"), audit(snapshot)),
     }
 }
@@ -139,8 +135,7 @@ fn actors(snapshot: &Snapshot) -> Vec<Row> {
         };
         all.push(Row::new(Urgency::Normal, format!("{} ({})", node.node, node.region)));
         for actor in actors {
-            let (depth, name) = (actor.path.matches('/').count(), actor.path.rsplit('/').next());
-            let name = format!("{:1$}{2}", "", 2 * (depth + 1), name.unwrap_or_default());
+            let name = indented_name(actor);
             all.push(Row::new(Urgency::Normal, format!("{name:36} {}", columns(actor))));
             if actor.status.name() != "up" {
                 let name = format!("{} {}", node.node, actor.path);
@@ -153,7 +148,6 @@ fn actors(snapshot: &Snapshot) -> Vec<Row> {
 }
 
 fn cluster(snapshot: &Snapshot) -> Vec<Row> {
-    let yes_no = |is: bool| if is { "yes" } else { "NO" };
     let mut all = Vec::new();
     for it in &snapshot.nodes {
         let role = match (&*it.role, it.votes) {
@@ -196,10 +190,8 @@ fn audit(snapshot: &Snapshot) -> Vec<Row> {
     let line = |it: &api::adapters::audit::AuditLine| {
         let (principal, action, detail) =
             (visible(&it.actor), visible(&it.action), visible(&it.detail));
-        Row::new(
-            Urgency::Normal,
-            format!("{:>6}  {:20}  {principal}  {action}  {detail}", it.number, it.time),
-        )
+        let text = format!("{:>6}  {:20}  {principal}  {action}  {detail}", it.number, it.time);
+        Row::new(Urgency::Normal, text)
     };
     snapshot.audit.iter().map(line).collect()
 }

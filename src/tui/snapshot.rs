@@ -16,7 +16,6 @@ const MAX_AUDIT_ENTRIES: usize = 200;
 /// All data on the console's pages at one point in time.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub struct Snapshot {
-    /// The formatted time of the snapshot.
     pub at: String,
     pub nodes: Vec<NodeSummary>,
     pub regions: Vec<RegionSummary>,
@@ -24,7 +23,6 @@ pub struct Snapshot {
     pub incidents: Vec<Incident>,
     /// The status of each finding that has been triaged.
     pub handled: BTreeMap<FindingId, String>,
-    /// The actors of each node.
     pub actors: Vec<NodeActors>,
     pub bundles: Vec<BundleSummary>,
     /// The latest audit entries, newest first.
@@ -102,6 +100,7 @@ impl Snapshot {
             let latest = entries.iter().rev().take(MAX_AUDIT_ENTRIES);
             latest.map(|(number, entry, link)| AuditLine::new(*number, entry, link)).collect()
         });
+        let bundles = bundles.map(|all| bundle_summaries(&all));
         Self {
             at: time(now),
             nodes: unwrap_or_record("nodes", nodes, &mut missing),
@@ -109,11 +108,7 @@ impl Snapshot {
             incidents: unwrap_or_record("incidents", incidents, &mut missing).0,
             handled: unwrap_or_record("threats", handled, &mut missing),
             actors: unwrap_or_record("actors", actors, &mut missing),
-            bundles: unwrap_or_record(
-                "bundles",
-                bundles.map(|all| bundle_summaries(&all)),
-                &mut missing,
-            ),
+            bundles: unwrap_or_record("bundles", bundles, &mut missing),
             audit: unwrap_or_record("audit log", audit, &mut missing),
             missing,
         }

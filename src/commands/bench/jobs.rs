@@ -2,6 +2,7 @@
 //! with another binary. Machine speed varies from minute to minute, so only figures from the same
 //! rounds are comparable.
 
+use super::Arguments;
 use anyhow::{Context, Result, bail, ensure};
 use host::usage;
 use std::io::{BufRead, BufReader};
@@ -25,19 +26,6 @@ const JOBS: [(&str, &str); 4] = [
     ),
 ];
 
-/// Settings for the job benchmark.
-pub struct JobBenchmark<'a> {
-    /// A binary to compare with, such as the last release.
-    pub beside: Option<&'a Path>,
-    /// Runs per binary and job.
-    pub rounds: u16,
-    /// Hours of logs to generate. Ten hours match the README's sample.
-    pub hours: f64,
-    /// Whether to count the instructions of `detect`.
-    pub instructions: bool,
-    pub seed: u64,
-}
-
 /// A `watchfire` binary and its working directory.
 struct Program<'a> {
     path: PathBuf,
@@ -48,74 +36,69 @@ struct Program<'a> {
 /// Wall-clock seconds and CPU seconds.
 type Timing = [f64; 2];
 
-impl JobBenchmark<'_> {
-    /// Runs all jobs, printing each result as soon as it is available.
-    pub fn run(&self) -> Result<()> {
-        let dir = tempfile::tempdir()?;
-        let dir = dir.path();
-        let mut programs = vec![Program { path: std::env::current_exe()?, name: "this", dir }];
-        if let Some(path) = self.beside {
-            let path = path.canonicalize().with_context(|| path.display().to_string())?;
-            programs.push(Program { path, name: "beside", dir });
-        }
-        eprintln!("generating logs and training bundles");
-        let [mixed, busy] = self.generate(&programs[0])?;
-        for program in &programs {
-            program.run(dir, "train good --output MODEL")?;
-        }
-        for ((title, line), events) in JOBS.into_iter().zip([mixed, mixed, mixed, busy]) {
-            println!("{title}; {} events, medians of {}", number(events), self.rounds);
-            let mut all = vec![Vec::new(); programs.len()];
-            for _ in 0..self.rounds {
-                for (program, all) in programs.iter().zip(&mut all) {
-                    all.push(program.timed(line)?);
-                }
-            }
-            for (program, timing) in programs.iter().zip(&all) {
-                let [wall, cpu] = medians(timing);
-                let (rate, micros) = (events as f64 / wall, cpu * 1e6 / events as f64);
-                print!(
-                    "  {:6} {wall:6.2} s {:>8} events/s {cpu:6.2} CPU s {micros:6.1} µs an event",
-                    program.name,
-                    number(rate as u64)
-                );
-                if self.instructions && line.starts_with("detect") {
-                    print!(" {:>8} instructions", number(program.instructions(line)? / events));
-                }
-                println!();
-            }
-            if let [this, beside] = &all[..] {
-                let ratio = |(a, b): (&Timing, &Timing)| [a[0] / b[0], a[1] / b[1]];
-                let [wall, cpu] = medians(&this.iter().zip(beside).map(ratio).collect::<Vec<_>>());
-                println!("  this takes {wall:.2} of the time, and {cpu:.2} of the CPU time");
-            }
-        }
-        Ok(())
+/// Runs all jobs, printing each result as soon as it is available.
+pub fn run(args: &Arguments) -> Result<()> {
+    let dir = tempfile::tempdir()?;
+    let dir = dir.path();
+    let mut programs = vec![Program { path: std::env::current_exe()?, name: "this", dir }];
+    if let Some(path) = &args.beside {
+        let path = path.canonicalize().with_context(|| path.display().to_string())?;
+        programs.push(Program { path, name: "beside", dir });
     }
+    eprintln!("generating logs and training bundles");
+    let [mixed, busy] = generate(&programs[0], args.hours, args.seed)?;
+    for program in &programs {
+        program.run(dir, "train good --output MODEL")?;
+    }
+    for ((title, line), events) in JOBS.into_iter().zip([mixed, mixed, mixed, busy]) {
+        println!("{title}; {} events, medians of {}", number(events), args.rounds);
+        let mut all = vec![Vec::new(); programs.len()];
+        for _ in 0..args.rounds.get() {
+            for (program, all) in programs.iter().zip(&mut all) {
+                all.push(program.timed(line)?);
+            }
+        }
+        for (program, timing) in programs.iter().zip(&all) {
+            let [wall, cpu] = medians(timing);
+            let (rate, micros) = (events as f64 / wall, cpu * 1e6 / events as f64);
+            print!(
+                "  {:6} {wall:6.2} s {:>8} events/s {cpu:6.2} CPU s {micros:6.1} µs an event",
+                program.name,
+                number(rate as u64)
+            );
+            if args.instructions && line.starts_with("detect") {
+                print!(" {:>8} instructions", number(program.instructions(line)? / events));
+            }
+            println!();
+        }
+        if let [this, beside] = &all[..] {
+            let ratio = |(a, b): (&Timing, &Timing)| [a[0] / b[0], a[1] / b[1]];
+            let [wall, cpu] = medians(&this.iter().zip(beside).map(ratio).collect::<Vec<_>>());
+            println!("  this takes {wall:.2} of the time, and {cpu:.2} of the CPU time");
+        }
+    }
+    Ok(())
+}
 
-    /// Generates the logs. Returns the event counts of the mixed logs and of the busy connection
-    /// log.
-    fn generate(&self, program: &Program<'_>) -> Result<[u64; 2]> {
-        let (hours, seed) = (self.hours, self.seed);
-        for logs in [
-            format!("mixed --seed {seed} --hours {hours} --campaign scan --campaign beacon"),
-            format!("first --seed {} --hours 0.05", seed.wrapping_add(2)),
-            format!("good --hours {hours} --seed {}", seed.wrapping_add(1)),
-            format!("busy --seed {seed} --hours {} --rate 60 --hosts 600", hours / 5.0),
-        ] {
-            program.run(program.dir, &format!("generate --out {logs}"))?;
-        }
-        let records = |log: &PathBuf| -> Result<u64> {
-            let mut lines = BufReader::new(std::fs::File::open(log)?).lines();
-            Ok(lines
-                .try_fold(0, |sum, line| line.map(|it| sum + u64::from(!it.starts_with('#'))))?)
-        };
-        let mixed = crate::paths::entries(&program.dir.join("mixed"))?;
-        Ok([
-            mixed.iter().map(records).sum::<Result<_>>()?,
-            records(&program.dir.join("busy/conn.log"))?,
-        ])
+/// Generates the logs. Returns the event counts of the mixed logs and of the busy connection log.
+fn generate(program: &Program<'_>, hours: f64, seed: u64) -> Result<[u64; 2]> {
+    for logs in [
+        format!("mixed --seed {seed} --hours {hours} --campaign scan --campaign beacon"),
+        format!("first --seed {} --hours 0.05", seed.wrapping_add(2)),
+        format!("good --hours {hours} --seed {}", seed.wrapping_add(1)),
+        format!("busy --seed {seed} --hours {} --rate 60 --hosts 600", hours / 5.0),
+    ] {
+        program.run(program.dir, &format!("generate --out {logs}"))?;
     }
+    let records = |log: &PathBuf| -> Result<u64> {
+        let mut lines = BufReader::new(std::fs::File::open(log)?).lines();
+        Ok(lines.try_fold(0, |sum, line| line.map(|it| sum + u64::from(!it.starts_with('#'))))?)
+    };
+    let mixed = crate::paths::entries(&program.dir.join("mixed"))?;
+    Ok([
+        mixed.iter().map(records).sum::<Result<_>>()?,
+        records(&program.dir.join("busy/conn.log"))?,
+    ])
 }
 
 fn medians(all: &[Timing]) -> Timing {
@@ -138,21 +121,15 @@ impl Program<'_> {
         let output = self.prepare(Command::new(&self.path), cwd, line).output();
         let output = output.with_context(|| self.path.display().to_string())?;
         let stderr = String::from_utf8_lossy(&output.stderr);
-        ensure!(
-            output.status.success(),
-            "`{} {line}` failed: {}",
-            self.path.display(),
-            stderr.trim()
-        );
+        let path = self.path.display();
+        ensure!(output.status.success(), "`{path} {line}` failed: {}", stderr.trim());
         Ok(())
     }
 
     fn timed(&self, line: &str) -> Result<Timing> {
         let scratch = tempfile::tempdir_in(self.dir)?;
-        let cluster = line
-            .starts_with("send")
-            .then(|| LocalCluster::start(self, scratch.path()))
-            .transpose()?;
+        let cluster = line.starts_with("send").then(|| LocalCluster::start(self, scratch.path()));
+        let cluster = cluster.transpose()?;
         let cwd = if cluster.is_some() { scratch.path() } else { self.dir };
         let used = || {
             let nodes = cluster.iter().flat_map(|up| &up.nodes);

@@ -15,7 +15,6 @@ use domain::{Finding, FindingId, Incident};
 use serde_json::json;
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
-use std::process::ExitCode;
 use std::sync::Arc;
 use text::{number, visible};
 
@@ -40,7 +39,7 @@ pub struct CompareArgs {
     common: ClusterArgs,
 }
 
-pub async fn run(it: &CompareArgs) -> Result<ExitCode> {
+pub async fn run(it: &CompareArgs) -> Result<()> {
     let (a, b) = (it.load_bundle(&it.a).await?, it.load_bundle(&it.b).await?);
     let (events, a) = it.analyze(a, it.budget).await?;
     let (events_b, b) = it.analyze(b, it.budget_b.unwrap_or(it.budget)).await?;
@@ -67,28 +66,21 @@ pub async fn run(it: &CompareArgs) -> Result<ExitCode> {
         group_unsorted(&all, &HostNames::default()).into_iter().map(sides).collect();
     all.sort_by_key(|(found_by, _, incident)| (*found_by, std::cmp::Reverse(incident.severity)));
     let incidents = all.iter().map(|(_, [a, b], it)| json!({ "a": a, "b": b, "incident": it }));
-    emit(
-        it.common.output,
-        &json!({ "events": events, "incidents": incidents.collect::<Vec<_>>() }),
-        || {
-            let mut text = "found by  verdicts A       B  incident\n".to_owned();
-            for (found_by, [a, b], it) in &all {
-                text += &format!(
-                    "{found_by:8} {a:11} {b:7}  {}: {}\n",
-                    it.severity.name(),
-                    visible(&it.title)
-                );
-            }
-            let [both, gone, new] = ["both", "A alone", "B alone"]
-                .map(|found_by| all.iter().filter(|it| it.0 == found_by).count());
-            format!(
-                "{text}{} events; from A to B, {both} incidents stay, {gone} go away and \
-                 {new} come",
-                number(events)
-            )
-        },
-    )?;
-    Ok(ExitCode::SUCCESS)
+    let value = json!({ "events": events, "incidents": incidents.collect::<Vec<_>>() });
+    emit(it.common.output, &value, || {
+        let mut text = "found by  verdicts A       B  incident\n".to_owned();
+        for (found_by, [a, b], it) in &all {
+            let (severity, title) = (it.severity.name(), visible(&it.title));
+            text += &format!("{found_by:8} {a:11} {b:7}  {severity}: {title}\n");
+        }
+        let [both, gone, new] = ["both", "A alone", "B alone"]
+            .map(|found_by| all.iter().filter(|it| it.0 == found_by).count());
+        let events = number(events);
+        format!(
+            "{text}{events} events; from A to B, {both} incidents stay, {gone} go away and \
+             {new} come"
+        )
+    })
 }
 
 impl CompareArgs {
@@ -117,12 +109,10 @@ impl CompareArgs {
                 bail!("{}: {problem}", source.name);
             }
         }
+        let events = report.verdicts.total;
         if report.verdicts.by_voters == 0 {
-            bail!(
-                "a bundle has models for none of the {} events in these logs",
-                report.verdicts.total
-            );
+            bail!("a bundle has models for none of the {events} events in these logs");
         }
-        Ok((report.verdicts.total, report.findings.into_iter().map(|it| (it.id, it)).collect()))
+        Ok((events, report.findings.into_iter().map(|it| (it.id, it)).collect()))
     }
 }

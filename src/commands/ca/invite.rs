@@ -10,7 +10,6 @@ use clap::Args;
 use host::files::read;
 use node::bootstrap::Identity;
 use serde_json::json;
-use std::process::ExitCode;
 use std::time::Duration;
 use tokio::time::timeout;
 
@@ -82,7 +81,7 @@ fn parse_duration(text: &str) -> Result<Duration, String> {
     time.ok_or_else(|| "it must be more than 0 and at most a day".to_owned())
 }
 
-pub fn run(args: &Arguments) -> Result<ExitCode> {
+pub async fn run(args: &Arguments) -> Result<()> {
     let dir = &args.folder.path;
     let cluster = read(&dir.join("cluster")).context(NO_AUTHORITY)?;
     if args.name == "ca" {
@@ -106,32 +105,28 @@ pub fn run(args: &Arguments) -> Result<ExitCode> {
         advertise: args.advertise.clone(),
         token_lifetime: args.within,
     };
-    crate::runtime()?.block_on(async {
-        let open = invite.open().await?;
-        let (seconds, address) = (args.within.as_secs(), open.token.address.to_string());
-        let token = open.token.to_string();
-        let value = json!({ "token": token, "address": address, "seconds": seconds });
-        emit(args.printed.output, &value, || {
-            format!(
-                "Run this once on the new machine, within {seconds} seconds:\n\n  \
+    let open = invite.open().await?;
+    let (seconds, address) = (args.within.as_secs(), open.token.address.to_string());
+    let token = open.token.to_string();
+    let value = json!({ "token": token, "address": address, "seconds": seconds });
+    emit(args.printed.output, &value, || {
+        format!(
+            "Run this once on the new machine, within {seconds} seconds:\n\n  \
                  watchfire join {token}\n\nIt has to reach {address}. Waiting for {}; Ctrl-C \
                  cancels the invitation.",
-                args.name
-            )
-        })?;
-        let used = tokio::select! {
-            used = timeout(args.within, open.serve()) => used,
-            stopped = crate::commands::detect::stop_signal() => {
-                stopped?;
-                bail!("interrupted; the token is no longer valid");
-            }
-        };
-        used.with_context(|| format!("the token expired: {} did not come in time", args.name))??;
-        emit(
-            args.printed.output,
-            &json!({ "done": format!("{} has its certificate", args.name) }),
-            || format!("{} has its certificate. It joins when it starts.", args.name),
-        )?;
-        Ok(ExitCode::SUCCESS)
+            args.name
+        )
+    })?;
+    let used = tokio::select! {
+        used = timeout(args.within, open.serve()) => used,
+        stopped = crate::commands::detect::stop_signal() => {
+            stopped?;
+            bail!("interrupted; the token is no longer valid");
+        }
+    };
+    used.with_context(|| format!("the token expired: {} did not come in time", args.name))??;
+    let done = format!("{} has its certificate", args.name);
+    emit(args.printed.output, &json!({ "done": done }), || {
+        format!("{done}. It joins when it starts.")
     })
 }

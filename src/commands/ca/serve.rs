@@ -10,7 +10,6 @@ use cluster::tcp::PeerListener;
 use host::files::read;
 use serde_json::json;
 use std::path::PathBuf;
-use std::process::ExitCode;
 use std::time::Duration;
 
 pub const AFTER_HELP: &str = "\
@@ -41,7 +40,7 @@ pub struct Arguments {
     printed: OutputArgs,
 }
 
-pub fn run(args: &Arguments) -> Result<ExitCode> {
+pub async fn run(args: &Arguments) -> Result<()> {
     let dir = &args.folder.path;
     let cluster = read(&dir.join("cluster")).context(NO_AUTHORITY)?;
     let config = args.cluster.clone().unwrap_or_else(|| dir.join("operator.toml"));
@@ -51,19 +50,14 @@ pub fn run(args: &Arguments) -> Result<ExitCode> {
         nodes: operator_config(&config).context("name a file with --cluster")?.nodes,
         lifetime: Duration::from_secs(args.days * 24 * 3_600),
     };
-    crate::runtime()?.block_on(async {
-        let listener =
-            PeerListener::bind(&args.listen).await.with_context(|| args.listen.clone())?;
-        let address = listener.address()?.to_string();
-        let serving = authority.open(listener).with_context(|| dir.display().to_string())?;
-        emit(args.printed.output, &json!({ "address": address }), || {
-            format!("{address}: renews the certificates of nodes until Ctrl-C")
-        })?;
-        tokio::select! {
-            never = serving => match never {},
-            stopped = crate::commands::detect::stop_signal() => {
-                Ok(stopped.map(|()| ExitCode::SUCCESS)?)
-            }
-        }
-    })
+    let listener = PeerListener::bind(&args.listen).await.with_context(|| args.listen.clone())?;
+    let address = listener.address()?.to_string();
+    let serving = authority.open(listener).with_context(|| dir.display().to_string())?;
+    emit(args.printed.output, &json!({ "address": address }), || {
+        format!("{address}: renews the certificates of nodes until Ctrl-C")
+    })?;
+    tokio::select! {
+        never = serving => match never {},
+        stopped = crate::commands::detect::stop_signal() => Ok(stopped?),
+    }
 }

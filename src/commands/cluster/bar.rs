@@ -6,7 +6,6 @@ use crate::prompt::{ClusterArgs, Output, print_json};
 use anyhow::Result;
 use clap::Args;
 use serde_json::json;
-use std::process::ExitCode;
 
 pub const AFTER_HELP: &str = "\
 A certificate is valid until it expires. Bar its name to revoke access earlier: every node that has
@@ -43,22 +42,21 @@ pub struct UnbarArgs {
     common: ClusterArgs,
 }
 
-pub async fn bar(args: &BarArgs) -> Result<ExitCode> {
+pub async fn bar(args: &BarArgs) -> Result<()> {
     let cluster = args.common.open()?;
     if let Some(name) = &args.name {
         return show_outcome(&args.common, cluster.set_denied(name, args.operator, true).await?);
     }
     let barred = cluster.deny_list().await?;
     if args.common.output == Output::Json {
-        print_json(&json!(barred))?;
-    } else {
-        barred.nodes.iter().for_each(|name| println!("{name}"));
-        barred.operators.iter().for_each(|name| println!("{name} (operator)"));
+        return print_json(&json!(barred));
     }
-    Ok(ExitCode::SUCCESS)
+    barred.nodes.iter().for_each(|name| println!("{name}"));
+    barred.operators.iter().for_each(|name| println!("{name} (operator)"));
+    Ok(())
 }
 
-pub async fn unbar(args: &UnbarArgs) -> Result<ExitCode> {
+pub async fn unbar(args: &UnbarArgs) -> Result<()> {
     let outcome = args.common.open()?.set_denied(&args.name, args.operator, false).await?;
     show_outcome(&args.common, outcome)
 }

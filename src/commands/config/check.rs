@@ -31,7 +31,7 @@ pub fn run(ConfigFileArgs { file, printed }: &ConfigFileArgs) -> Result<ExitCode
         }
         format!("{file}: the settings are valid, {node}, but\n  {}", problems.join("\n  "))
     })?;
-    Ok(if problems.is_empty() { ExitCode::SUCCESS } else { ExitCode::from(crate::exit::FAILED) })
+    Ok(crate::exit::success_if(problems.is_empty()))
 }
 
 /// Checks that the node has its own certificate and that its peers will accept it.

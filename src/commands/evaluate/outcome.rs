@@ -8,15 +8,12 @@ use std::path::Path;
 
 /// Scored rows with their names and labels.
 pub struct EvaluationOutcome<'a> {
-    /// The name of each row.
     pub rows: Vec<String>,
     /// Whether each row belongs to the positive (attack) class.
     pub positive: Vec<bool>,
     /// The label of the positive class.
     pub label: &'a str,
-    /// The name of the detector.
     pub detector: &'a str,
-    /// The detector's scores and verdicts.
     pub scored: ScoredUnits,
 }
 
@@ -28,7 +25,6 @@ impl EvaluationOutcome<'_> {
             let label = if self.positive[i] { self.label } else { "benign" };
             let verdict = u8::from(self.scored.verdicts[i]);
             let (score, tail) = (self.scored.scores[i], self.scored.tails[i]);
-            // Writing to a `String` cannot fail.
             let _ = writeln!(text, "{row},{label},{score},{verdict},{tail}");
         }
         if let Some(dir) = path.parent() {
@@ -38,10 +34,7 @@ impl EvaluationOutcome<'_> {
     }
 
     /// Prints ranking metrics and the rates at the detector's own threshold, with 95% confidence
-    /// intervals.
-    ///
-    /// # Errors
-    /// Fails if all rows belong to one class.
+    /// intervals. Fails if all rows belong to one class.
     pub fn print(&self, seed: u64) -> Result<()> {
         let (scores, positive) = (self.scored.scores.as_slice(), self.positive.as_slice());
         let positives = positive.iter().filter(|p| **p).count();
@@ -49,31 +42,20 @@ impl EvaluationOutcome<'_> {
         let estimate = RankingMetrics::from_scores(scores, positive)?;
         let (low, high) = bootstrap_interval(scores, positive, seed)?;
         let measure = |name: &str, selected: fn(&RankingMetrics) -> f64| {
-            println!(
-                "{name:<22} {:.4}  [{:.4}, {:.4}]",
-                selected(&estimate),
-                selected(&low),
-                selected(&high)
-            );
+            let [estimate, low, high] = [&estimate, &low, &high].map(selected);
+            println!("{name:<22} {estimate:.4}  [{low:.4}, {high:.4}]");
         };
         measure("ROC-AUC", |s| s.auc);
         measure("average precision", |s| s.precision);
         measure("TPR at FPR <= 1%", |s| s.hits_at_one_percent);
         println!("own threshold, from {} held-out units of training:", self.scored.held_out);
         for (name, class) in [("FPR", false), ("TPR", true)] {
-            let selected: Vec<bool> = positive
-                .iter()
-                .zip(&self.scored.verdicts)
-                .filter(|(p, _)| **p == class)
-                .map(|(_, v)| *v)
-                .collect();
-            let hits = selected.iter().filter(|v| **v).count();
-            let (low, high) = Confusion::wilson(hits, selected.len());
-            let share = hits as f64 / selected.len().max(1) as f64;
-            println!(
-                "  {name:<20} {share:.4}  [{low:.4}, {high:.4}]  {hits} of {}",
-                selected.len()
-            );
+            let of_class =
+                || positive.iter().zip(&self.scored.verdicts).filter(|(p, _)| **p == class);
+            let (hits, rows) = (of_class().filter(|(_, v)| **v).count(), of_class().count());
+            let (low, high) = Confusion::wilson(hits, rows);
+            let share = hits as f64 / rows.max(1) as f64;
+            println!("  {name:<20} {share:.4}  [{low:.4}, {high:.4}]  {hits} of {rows}");
         }
         Ok(())
     }

@@ -7,7 +7,6 @@ use detection::calibration::Budget;
 use domain::DetectorKind;
 use learning::evaluation::sequences::{Session, evaluate};
 use std::path::{Path, PathBuf};
-use std::process::ExitCode;
 use std::time::Instant;
 
 const AFTER_HELP: &str = "\
@@ -48,7 +47,7 @@ fn read(path: &Path) -> Result<Vec<Session>> {
     Ok(sessions)
 }
 
-pub fn run(arguments: &Args) -> Result<ExitCode> {
+pub fn run(arguments: &Args) -> Result<()> {
     let training = read(&arguments.train)?;
     let mut sessions = read(&arguments.normal)?;
     let normal = sessions.len();
@@ -65,6 +64,5 @@ pub fn run(arguments: &Args) -> Result<ExitCode> {
     };
     outcome.write(&arguments.scores)?;
     println!("trained on {} sessions, judged {} in {elapsed:.2?}", training.len(), sessions.len());
-    outcome.print(arguments.seed)?;
-    Ok(ExitCode::SUCCESS)
+    outcome.print(arguments.seed)
 }

@@ -4,14 +4,15 @@
 mod files;
 mod output;
 
+use crate::prompt::progress_bar;
 use anyhow::{Context, Result, bail};
 use detection::block::Block;
 use detection::bundle::Bundle;
 use detection::calibration::Budget;
 use detection::detectors::bayes::posterior::ClassProbability;
-use domain::{DetectorKind, EventClass};
-use files::{FlowEvents, TableFile};
-use indicatif::{ProgressBar, ProgressStyle};
+use domain::{DetectorKind, EventBatch, EventClass};
+use files::TableFile;
+use indicatif::ProgressBar;
 use learning::evaluation::{
     AttackClassifier, ColumnOverrides, Evaluation, Evaluator, ScoredRow, Sheet, TableLayout, flows,
     measure_faithfulness, table,
@@ -19,9 +20,8 @@ use learning::evaluation::{
 use learning::{CLASS_MIN_ROWS, LabelledRows, TrainingConfig};
 use report::evaluation::{EvaluationInputs, evaluation};
 use std::collections::BTreeMap;
-use std::io::{IsTerminal as _, Write as _};
+use std::io::Write as _;
 use std::path::{Path, PathBuf};
-use std::process::ExitCode;
 use std::sync::Arc;
 
 const AFTER_HELP: &str = "\
@@ -84,8 +84,9 @@ pub struct Args {
     ignore: Vec<String>,
 }
 
-pub fn run(arguments: &Args) -> Result<ExitCode> {
-    let bar = progress();
+pub fn run(arguments: &Args) -> Result<()> {
+    let bar = progress_bar(None, "{spinner} {msg} {elapsed}");
+    bar.enable_steady_tick(std::time::Duration::from_millis(120));
     bar.set_message(format!("reading {}", arguments.train.display()));
     let chosen = [arguments.ignore.as_slice(), &arguments.feature].concat();
     let train = files::read(&arguments.train, &arguments.label, &chosen)?;
@@ -115,8 +116,12 @@ pub fn run(arguments: &Args) -> Result<ExitCode> {
         std::fs::write(path, evaluation(&measured, &subject))
             .with_context(|| path.display().to_string())?;
     }
-    if arguments.reasons {
-        print_reasons(arguments, &trained, &rows)?;
+    if arguments.reasons
+        && let Some(block) = rows.block()
+    {
+        let Args { budget, seed, .. } = *arguments;
+        let checked = measure_faithfulness(&trained.bundle, trained.class, &block, budget, seed)?;
+        eprint!("{}", output::reasons(&checked)?);
     }
     bar.finish_and_clear();
     let mut text = output::summary(&measured)?;
@@ -128,7 +133,7 @@ pub fn run(arguments: &Args) -> Result<ExitCode> {
     } else {
         print!("{text}");
     }
-    Ok(ExitCode::SUCCESS)
+    Ok(())
 }
 
 /// The trained models and the mapping from table columns to features.
@@ -139,18 +144,6 @@ struct TrainedModels {
     class: EventClass,
     /// The attack classifier, if the training table has labelled attacks.
     classifier: Option<AttackClassifier>,
-}
-
-fn progress() -> ProgressBar {
-    if !std::io::stderr().is_terminal() {
-        return ProgressBar::hidden();
-    }
-    let bar = ProgressBar::new_spinner();
-    if let Ok(style) = ProgressStyle::with_template("{spinner} {msg} {elapsed}") {
-        bar.set_style(style);
-    }
-    bar.enable_steady_tick(std::time::Duration::from_millis(120));
-    bar
 }
 
 fn train_models(arguments: &Args, train: &TableFile, bar: &ProgressBar) -> Result<TrainedModels> {
@@ -173,8 +166,8 @@ fn train_models(arguments: &Args, train: &TableFile, bar: &ProgressBar) -> Resul
         }
         None => {
             let batches = files::events(train, &arguments.train)?;
-            let block = flows::block(&batches.batches)
-                .with_context(|| format!("{}: no flow", train_path()))?;
+            let block =
+                flows::block(&batches).with_context(|| format!("{}: no flow", train_path()))?;
             (EventClass::Flow, block)
         }
     };
@@ -286,7 +279,7 @@ fn warn_non_numeric(path: &Path, lines: &[u64]) {
 /// The rows to score, as a feature block or as flow events.
 enum TestRows {
     Table(Box<Block>),
-    Flows(FlowEvents),
+    Flows(Vec<Arc<EventBatch>>),
 }
 
 impl TestRows {
@@ -294,7 +287,7 @@ impl TestRows {
     fn block(&self) -> Option<Block> {
         match self {
             Self::Table(block) => Some(block.as_ref().clone()),
-            Self::Flows(events) => flows::block(&events.batches),
+            Self::Flows(batches) => flows::block(batches),
         }
     }
 }
@@ -319,21 +312,8 @@ fn score_rows(
     let on_progress = |n: usize| bar.set_message(format!("judged {n} rows"));
     match rows {
         TestRows::Table(block) => scorer.score_block(trained.class, block, on_progress),
-        TestRows::Flows(events) => flows::score(&mut scorer, &events.batches, on_progress),
+        TestRows::Flows(batches) => flows::score(&mut scorer, batches, on_progress),
     }
-}
-
-fn print_reasons(arguments: &Args, trained: &TrainedModels, rows: &TestRows) -> Result<()> {
-    let Some(block) = rows.block() else { return Ok(()) };
-    let r = measure_faithfulness(
-        &trained.bundle,
-        trained.class,
-        &block,
-        arguments.budget,
-        arguments.seed,
-    )?;
-    eprint!("{}", output::reasons(&r)?);
-    Ok(())
 }
 
 fn write_scores(

@@ -8,10 +8,8 @@ use domain::DetectorKind;
 use learning::evaluation::users::{AccountCommands, evaluate};
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
-use std::process::ExitCode;
 use std::time::Instant;
 
-/// Number of commands per block.
 const BLOCK_SIZE: usize = 100;
 
 const AFTER_HELP: &str = "\
@@ -89,7 +87,7 @@ fn read_accounts(dir: &Path, labels: &Labels, clean: usize) -> Result<Vec<Accoun
     Ok(all)
 }
 
-pub fn run(arguments: &Args) -> Result<ExitCode> {
+pub fn run(arguments: &Args) -> Result<()> {
     let labels = read_labels(&arguments.labels, arguments.clean)?;
     let accounts = read_accounts(&arguments.commands, &labels, arguments.clean)?;
     let start = Instant::now();
@@ -108,11 +106,7 @@ pub fn run(arguments: &Args) -> Result<ExitCode> {
         scored,
     };
     outcome.write(&arguments.scores)?;
-    println!(
-        "trained on {} accounts, judged {} blocks in {elapsed:.2?}",
-        accounts.len(),
-        keys.len()
-    );
-    outcome.print(arguments.seed)?;
-    Ok(ExitCode::SUCCESS)
+    let (accounts, blocks) = (accounts.len(), keys.len());
+    println!("trained on {accounts} accounts, judged {blocks} blocks in {elapsed:.2?}");
+    outcome.print(arguments.seed)
 }

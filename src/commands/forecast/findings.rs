@@ -11,7 +11,6 @@ use report::forecasting::capacity::{UnitCosts, daily_capacity};
 use report::forecasting::{OutlookQuery, SeriesForecast, format_compact, header, rows, table};
 use report::forecasts::{MAX_SERIES, page};
 use std::path::PathBuf;
-use std::process::ExitCode;
 use text::{number, time, visible};
 
 /// Assumed CPU time per event in microseconds, if none was measured. It is several times the 6 to
@@ -41,12 +40,8 @@ pub struct FindingForecastArgs {
         value_parser = clap::value_parser!(u8).range(1..=72))]
     hours: u8,
     /// Operator configuration with node addresses and a certificate
-    #[arg(
-        long,
-        value_name = "FILE",
-        requires = "threats",
-        default_value = "watchfire-cluster/operator.toml"
-    )]
+    #[arg(long, value_name = "FILE", requires = "threats")]
+    #[arg(default_value = "watchfire-cluster/operator.toml")]
     cluster: PathBuf,
     /// Query this node [default: the first that responds]
     #[arg(long, value_name = "NAME", requires = "threats", conflicts_with = "state")]
@@ -92,7 +87,7 @@ impl FindingForecastArgs {
                 from_state_file(&path, query).with_context(|| path.display().to_string())?;
             return Ok((response, path.display().to_string()));
         }
-        crate::runtime()?.block_on(async {
+        crate::block_on(async {
             let node = ClusterClient::open(&self.cluster)?.node(self.node.as_deref()).await?;
             let response = node.forecasts(query).await?;
             Ok((response, self.node.clone().unwrap_or(node.address)))
@@ -100,11 +95,9 @@ impl FindingForecastArgs {
     }
 
     fn costs(&self, measured: (Option<f64>, Option<f64>)) -> UnitCosts {
+        let minutes = self.minutes_per_threat.or(measured.0);
         UnitCosts {
-            minutes_per_finding: self
-                .minutes_per_threat
-                .or(measured.0)
-                .unwrap_or(DEFAULT_MINUTES_PER_FINDING),
+            minutes_per_finding: minutes.unwrap_or(DEFAULT_MINUTES_PER_FINDING),
             core_micros: self.core_micros.or(measured.1).unwrap_or(DEFAULT_CORE_MICROS),
             utilisation: self.busy / 100.0,
             peak_to_mean: self.peak,
@@ -112,7 +105,7 @@ impl FindingForecastArgs {
     }
 }
 
-pub fn run(arguments: &Arguments, rule: &WindowRule) -> Result<ExitCode> {
+pub fn run(arguments: &Arguments, rule: &WindowRule) -> Result<()> {
     let args = &arguments.seen;
     let query = args.query()?;
     let (ForecastResponse { outlooks, core_micros, minutes_per_finding }, origin) =
@@ -121,16 +114,11 @@ pub fn run(arguments: &Arguments, rule: &WindowRule) -> Result<ExitCode> {
     let outlooks = remove_duplicates(outlooks);
     let Some(first) = outlooks.first() else { bail!("{}", no_data_message(&query, &origin)) };
     let end = first.series.end();
-    let subjects: Vec<Measure> = outlooks.iter().map(|o| o.subject.measure).collect();
-    let (mut results, mut skipped) = (Vec::new(), Vec::new());
-    let mut measures = Vec::new();
-    for (outlook, measure) in outlooks.into_iter().zip(subjects) {
-        let name = visible(&outlook.subject.to_string());
-        match SeriesForecast::from_outlook(
-            with_levels(outlook, arguments)?,
-            args.hours.into(),
-            rule,
-        ) {
+    let (mut results, mut measures, mut skipped) = (Vec::new(), Vec::new(), Vec::new());
+    for outlook in outlooks {
+        let (name, measure) = (visible(&outlook.subject.to_string()), outlook.subject.measure);
+        let outlook = with_levels(outlook, arguments)?;
+        match SeriesForecast::from_outlook(outlook, args.hours.into(), rule) {
             Ok(result) => {
                 measures.push(measure);
                 results.push(result);
@@ -172,7 +160,7 @@ pub fn run(arguments: &Arguments, rule: &WindowRule) -> Result<ExitCode> {
             println!("{}", describe_costs(args, &costs, measured));
         }
     }
-    Ok(ExitCode::SUCCESS)
+    Ok(())
 }
 
 /// Removes each class whose series equals the total, since its forecast would be a duplicate.
@@ -210,11 +198,8 @@ fn with_levels(mut outlook: Outlook, arguments: &Arguments) -> Result<Outlook> {
 fn no_data_message(query: &OutlookQuery, origin: &str) -> String {
     let OutlookQuery { region, source, class, .. } = query;
     let named = |kind, name: &Option<String>| name.as_ref().map(|name| format!("{kind} {name}"));
-    let named: Vec<String> =
-        [named("region", region), named("source", source), named("class", class)]
-            .into_iter()
-            .flatten()
-            .collect();
+    let named = [named("region", region), named("source", source), named("class", class)];
+    let named: Vec<String> = named.into_iter().flatten().collect();
     let filter = if named.is_empty() { String::new() } else { format!(" of {}", named.join(", ")) };
     format!(
         "{origin} has counted nothing{filter} in the last thirteen weeks. An hour is available a \

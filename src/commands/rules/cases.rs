@@ -58,7 +58,6 @@ pub fn is_case_file((name, text): &(String, String)) -> bool {
     name.ends_with(CASES_SUFFIX) || (info() && text.contains("regression_tests_info:"))
 }
 
-/// Parses the cases in a file.
 pub fn read(file: &str, text: &str) -> Result<Vec<TestCase>> {
     let read = if file.ends_with(CASES_SUFFIX) {
         parse_cases(file, text)
@@ -101,7 +100,6 @@ fn parse_cases(file: &str, text: &str) -> Result<Vec<TestCase>> {
     Ok(cases)
 }
 
-/// Expands a case item into log text.
 fn expand_item(item: &Value) -> Result<String> {
     let single = std::slice::from_ref(item);
     let (mut text, mut count) = (String::new(), 0);

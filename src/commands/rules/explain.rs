@@ -7,7 +7,7 @@ use crate::dates::DateArgs;
 use crate::documents::DocumentStoreArgs;
 use crate::paths;
 use crate::prompt::print_json;
-use anyhow::{Result, bail};
+use anyhow::Result;
 use clap::Args;
 use detection::rules::{
     Diagnosis, EventView, ItemResult, RuleDiagnoser, WindowValues, field_names,
@@ -19,7 +19,6 @@ use serde::Serialize;
 use serde_json::json;
 use std::collections::BTreeMap;
 use std::path::PathBuf;
-use std::process::ExitCode;
 use text::time;
 
 const AFTER_HELP: &str = "\
@@ -33,7 +32,6 @@ Examples:
 /// Maximum matching records shown. The rest are counted.
 const MAX_MATCHES_SHOWN: usize = 10;
 
-/// Maximum characters shown of a record.
 const MAX_EXCERPT_CHARS: usize = 400;
 
 /// Jaro-Winkler similarity from which a field name counts as a likely misspelling of one in the
@@ -53,7 +51,7 @@ pub struct Arguments {
     #[arg(long, value_name = "PATH")]
     rules: Vec<PathBuf>,
     #[command(flatten)]
-    whose: DocumentStoreArgs,
+    store: DocumentStoreArgs,
     #[command(flatten)]
     dates: DateArgs,
     /// Print as JSON
@@ -92,24 +90,15 @@ struct MatchSummary {
     counted: BTreeMap<String, u64>,
 }
 
-pub fn run(arguments: &Arguments) -> Result<ExitCode> {
+pub fn run(arguments: &Arguments) -> Result<()> {
     let load = |state| RuleLibrary::load(&arguments.rules, true, state);
-    let library = arguments.whose.edit(RULES, load)?.report_all_hits();
+    let library = arguments.store.edit(RULES, load)?.report_all_hits();
     let rule = library.find(&arguments.rule)?;
     let (id, title) = (rule.id.to_owned(), rule.title.to_owned());
-    let counted: Vec<(String, String)> = library
-        .rules
-        .correlated_rules(&id)
-        .map(|rule| (rule.id.to_owned(), rule.title.to_owned()))
-        .collect();
+    let counted = library.rules.correlated_rules(&id);
+    let counted: Vec<_> = counted.map(|rule| (rule.id.to_owned(), rule.title.to_owned())).collect();
     let diagnosis = RuleDiagnoser::from_yaml(library.text(rule.file), &id);
-    let (logs, problems) = paths::logs(&arguments.logs);
-    for (name, reason) in &problems {
-        eprintln!("watchfire: {name}: {reason}");
-    }
-    if logs.is_empty() {
-        bail!("nothing to read: {}", paths::explain_no_input(&arguments.logs));
-    }
+    let (logs, _) = paths::require_logs(&arguments.logs, false, false, "read")?;
     let mut summary = MatchSummary::default();
     for (input, _) in &logs {
         let mut replay = RuleReplay::new(&library.rules, arguments.dates.options());
@@ -137,19 +126,18 @@ pub fn run(arguments: &Arguments) -> Result<ExitCode> {
         let closest = explanation
             .as_ref()
             .map(|(record, explanation, _)| json!({ "record": record, "told": explanation }));
-        print_json(&json!({
+        return print_json(&json!({
             "id": id, "title": title, "records": summary.records, "of_source": summary.of_source,
             "matches": summary.matches, "first": summary.first,
             "counts": counted.iter().map(counts).collect::<Vec<_>>(), "closest": closest,
-        }))?;
-        return Ok(ExitCode::SUCCESS);
+        }));
     }
     println!("{title}{}", if library.disabled.contains(&id) { " (off)" } else { "" });
     print_matches(&summary, &counted);
     if let Some((record, explanation, fields)) = &explanation {
         print_mismatch(&summary, record, explanation, fields);
     }
-    Ok(ExitCode::SUCCESS)
+    Ok(())
 }
 
 /// Prints the matching records and, for a correlation, the match counts of its rules.
@@ -237,7 +225,6 @@ fn print_record(record: &RecordExcerpt) {
     }
 }
 
-/// Prints the reasons that the closest record does not match.
 fn print_mismatch(
     summary: &MatchSummary,
     record: &RecordExcerpt,
@@ -253,11 +240,8 @@ fn print_mismatch(
         println!("      the record is of {}", explanation.record_source);
     }
     for selection in &explanation.selections {
-        println!(
-            "    {}: {}",
-            selection.name,
-            if selection.holds { "holds" } else { "does not hold" }
-        );
+        let result = if selection.holds { "holds" } else { "does not hold" };
+        println!("    {}: {result}", selection.name);
         for item in &selection.items {
             println!("{}    {}", mark(item.holds), item.expected);
             if let Some(actual) = describe_actual(item, fields) {

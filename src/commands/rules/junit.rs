@@ -8,7 +8,6 @@ fn sanitize(text: &str) -> String {
     text.replace(|c: char| c.is_control() && !matches!(c, '\n' | '\t'), "\u{fffd}")
 }
 
-/// Renders the XML document.
 pub fn render(outcomes: &[CaseOutcome]) -> String {
     let failures = outcomes.iter().filter(|o| o.failure.is_some()).count();
     let skipped = outcomes.iter().filter(|o| o.rule.is_none() && o.failure.is_none()).count();

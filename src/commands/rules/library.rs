@@ -14,7 +14,6 @@ use std::sync::Arc;
 /// Maximum titles listed when a name is ambiguous.
 const MAX_TITLES: usize = 5;
 
-/// The source name of the built-in rules.
 const SHIPPED: &str = "shipped";
 
 /// Prefix of the file names of added rules.
@@ -64,7 +63,6 @@ impl RuleLibrary {
         Self { rules: self.rules.with_all_hits(), ..self }
     }
 
-    /// Returns whether any rules come from an added source.
     pub fn has_added(&self) -> bool {
         self.files.iter().any(|(name, _)| name.starts_with(ADDED_PREFIX))
     }

@@ -10,7 +10,7 @@ use domain::Severity;
 use pipeline::adapters::documents::RULES;
 use serde_json::{Value, json};
 use std::path::PathBuf;
-use std::process::ExitCode;
+use text::severity_key;
 
 const AFTER_HELP: &str = "\
 Examples:
@@ -41,14 +41,14 @@ pub struct Arguments {
     #[arg(long, value_name = "PATH")]
     rules: Vec<PathBuf>,
     #[command(flatten)]
-    whose: DocumentStoreArgs,
+    store: DocumentStoreArgs,
     /// Print as JSON
     #[arg(long)]
     json: bool,
 }
 
-pub fn run(args: &Arguments) -> Result<ExitCode> {
-    let library = args.whose.edit(RULES, |state| RuleLibrary::load(&args.rules, true, state))?;
+pub fn run(args: &Arguments) -> Result<()> {
+    let library = args.store.edit(RULES, |state| RuleLibrary::load(&args.rules, true, state))?;
     let text = args.text.as_ref().map(|text| text.to_lowercase());
     let is_selected = |rule: &RuleInfo<'_>| {
         text.as_ref().is_none_or(|text| rule.title.to_lowercase().contains(text))
@@ -65,31 +65,22 @@ pub fn run(args: &Arguments) -> Result<ExitCode> {
     let version = library.rules.version_without(&library.disabled);
     if args.json {
         let rules: Vec<Value> = selected.iter().map(|rule| rule_json(&library, rule)).collect();
-        print_json(&json!({ "version": version.as_str(), "rules": rules }))?;
-        return Ok(ExitCode::SUCCESS);
+        return print_json(&json!({ "version": version.as_str(), "rules": rules }));
     }
     for rule in &selected {
         let state = if library.disabled.contains(rule.id) { "off" } else { "on" };
-        println!(
-            "{state:3} {:13} {:9} {}  ({}, {})",
-            rule.severity.name().to_lowercase(),
-            rule.technique.unwrap_or("-"),
-            rule.title,
-            library.source(rule),
-            rule.id
-        );
+        let (level, technique) = (severity_key(rule.severity), rule.technique.unwrap_or("-"));
+        let (title, source, id) = (rule.title, library.source(rule), rule.id);
+        println!("{state:3} {level:13} {technique:9} {title}  ({source}, {id})");
     }
     let all = library.rules.rules().count();
     println!("{} of {all} rules; version {version}", selected.len());
-    Ok(ExitCode::SUCCESS)
+    Ok(())
 }
 
 fn rule_json(library: &RuleLibrary, rule: &RuleInfo<'_>) -> Value {
-    let credits: serde_json::Map<String, Value> = rule
-        .credits
-        .iter()
-        .map(|(name, credit)| (name.to_string(), json!(credit.as_str())))
-        .collect();
+    let credits = rule.credits.iter().map(|(name, text)| (name.to_string(), json!(text.as_str())));
+    let credits: serde_json::Map<String, Value> = credits.collect();
     json!({
         "id": rule.id, "title": rule.title, "level": rule.severity.name().to_lowercase(),
         "technique": rule.technique, "source": library.source(rule), "file": rule.file,

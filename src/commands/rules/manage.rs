@@ -7,10 +7,8 @@ use crate::documents::DocumentStoreArgs;
 use anyhow::{Context, Result, bail};
 use clap::Args;
 use detection::rules::RuleSet;
-use pipeline::adapters::documents::RULES;
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
-use std::process::ExitCode;
 
 /// Maximum rule titles listed per kind of change in an update.
 const MAX_TITLES: usize = 20;
@@ -27,7 +25,7 @@ pub struct AddArgs {
     #[arg(long, value_name = "TEXT")]
     license: Option<String>,
     #[command(flatten)]
-    whose: DocumentStoreArgs,
+    pub store: DocumentStoreArgs,
 }
 
 #[derive(Args)]
@@ -36,7 +34,7 @@ pub struct UpdateArgs {
     #[arg(value_name = "NAME")]
     names: Vec<String>,
     #[command(flatten)]
-    whose: DocumentStoreArgs,
+    pub store: DocumentStoreArgs,
 }
 
 #[derive(Args)]
@@ -45,7 +43,7 @@ pub struct RemoveArgs {
     #[arg(value_name = "NAME")]
     name: String,
     #[command(flatten)]
-    whose: DocumentStoreArgs,
+    pub store: DocumentStoreArgs,
 }
 
 #[derive(Args)]
@@ -54,14 +52,10 @@ pub struct SwitchArgs {
     #[arg(value_name = "RULE")]
     rule: String,
     #[command(flatten)]
-    whose: DocumentStoreArgs,
+    pub store: DocumentStoreArgs,
 }
 
-pub fn add(args: &AddArgs) -> Result<ExitCode> {
-    args.whose.edit(RULES, |state| add_to(args, state))
-}
-
-fn add_to(args: &AddArgs, state: Option<PathBuf>) -> Result<ExitCode> {
+pub fn add(args: &AddArgs, state: Option<PathBuf>) -> Result<()> {
     let mut store = RuleStore::open(state)?;
     let name = match &args.name {
         Some(name) => name.clone(),
@@ -82,8 +76,7 @@ fn add_to(args: &AddArgs, state: Option<PathBuf>) -> Result<ExitCode> {
     let source = RuleSource::read(&from, &args.license.clone().unwrap_or_else(stated))?;
     check_source(&name, &source)?;
     store.sources.insert(name, source);
-    store.save()?;
-    Ok(ExitCode::SUCCESS)
+    store.save()
 }
 
 /// Returns the last segment of a path or URL, without its extension.
@@ -127,11 +120,7 @@ fn rule_texts(source: &RuleSource) -> RuleTexts<'_> {
         .collect()
 }
 
-pub fn update(args: &UpdateArgs) -> Result<ExitCode> {
-    args.whose.edit(RULES, |state| update_in(args, state))
-}
-
-fn update_in(args: &UpdateArgs, state: Option<PathBuf>) -> Result<ExitCode> {
+pub fn update(args: &UpdateArgs, state: Option<PathBuf>) -> Result<()> {
     let mut store = RuleStore::open(state)?;
     if let Some(unknown) = args.names.iter().find(|name| !store.sources.contains_key(*name)) {
         bail!("{unknown} was not added; `watchfire rules add` adds a source");
@@ -150,10 +139,9 @@ fn update_in(args: &UpdateArgs, state: Option<PathBuf>) -> Result<ExitCode> {
         // Save after each source, because the next one may fail.
         store.save()?;
     }
-    Ok(ExitCode::SUCCESS)
+    Ok(())
 }
 
-/// Prints the new, changed and removed rules.
 fn print_changes(before: &RuleTexts<'_>, after: &RuleTexts<'_>) {
     let titles = |texts: &RuleTexts<'_>, predicate: &dyn Fn(&str, &str) -> bool| {
         let chosen = texts.iter().filter(|(id, (_, text))| predicate(id, text));
@@ -171,11 +159,7 @@ fn print_changes(before: &RuleTexts<'_>, after: &RuleTexts<'_>) {
     }
 }
 
-pub fn remove(args: &RemoveArgs) -> Result<ExitCode> {
-    args.whose.edit(RULES, |state| remove_from(args, state))
-}
-
-fn remove_from(args: &RemoveArgs, state: Option<PathBuf>) -> Result<ExitCode> {
+pub fn remove(args: &RemoveArgs, state: Option<PathBuf>) -> Result<()> {
     let mut store = RuleStore::open(state)?;
     if store.sources.remove(&args.name).is_none() {
         let known: Vec<&str> = store.sources.keys().map(String::as_str).collect();
@@ -186,14 +170,10 @@ fn remove_from(args: &RemoveArgs, state: Option<PathBuf>) -> Result<ExitCode> {
     }
     store.save()?;
     println!("{} is removed", args.name);
-    Ok(ExitCode::SUCCESS)
+    Ok(())
 }
 
-pub fn switch(args: &SwitchArgs, on: bool) -> Result<ExitCode> {
-    args.whose.edit(RULES, |state| switch_in(args, on, state))
-}
-
-fn switch_in(args: &SwitchArgs, on: bool, state: Option<PathBuf>) -> Result<ExitCode> {
+pub fn switch(args: &SwitchArgs, on: bool, state: Option<PathBuf>) -> Result<()> {
     let library = RuleLibrary::load(&[], true, state.clone())?;
     let rule = library.find(&args.rule)?;
     let mut store = RuleStore::open(state)?;
@@ -204,5 +184,5 @@ fn switch_in(args: &SwitchArgs, on: bool, state: Option<PathBuf>) -> Result<Exit
     if !on && library.is_counted(rule.id) {
         println!("Correlations that count it go on; each can be turned off by itself.");
     }
-    Ok(ExitCode::SUCCESS)
+    Ok(())
 }

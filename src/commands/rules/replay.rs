@@ -35,7 +35,6 @@ impl<'r> RuleReplay<'r> {
         }
     }
 
-    /// Processes the next bytes of the log.
     pub fn push(&mut self, bytes: &[u8], on_event: EventCallback<'_>) {
         self.decoder.push(bytes);
         self.evaluate(false, on_event);

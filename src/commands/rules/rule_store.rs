@@ -35,7 +35,6 @@ pub struct RuleSource {
 }
 
 impl RuleSource {
-    /// Reads a directory, an archive or a URL.
     pub fn read(from: &str, license: &str) -> Result<Self> {
         let files = source::read(from)?;
         Ok(Self { from: from.to_owned(), license: license.to_owned(), files })
@@ -67,12 +66,11 @@ impl RuleStore {
     /// store.
     pub fn open(dir: Option<PathBuf>) -> Result<Self> {
         let path = host::paths::state_dir(dir).join(FILE_NAME);
-        let read = match std::fs::read(&path) {
-            Err(error) if error.kind() == std::io::ErrorKind::NotFound => None,
-            read => Some(read.with_context(|| path.display().to_string())?),
-        };
-        let Some(bytes) = read else {
-            return Ok(Self { format: FORMAT_VERSION, path, ..Self::default() });
+        let bytes = match std::fs::read(&path) {
+            Err(error) if error.kind() == std::io::ErrorKind::NotFound => {
+                return Ok(Self { format: FORMAT_VERSION, path, ..Self::default() });
+            }
+            read => read.with_context(|| path.display().to_string())?,
         };
         let stored: Self = serde_json::from_slice(&bytes).with_context(|| {
             format!("{} is damaged: remove it, and add rules anew", path.display())

@@ -59,7 +59,6 @@ pub struct CaseOutcome {
     pub case: TestCase,
     /// The rule's title, or `None` if the rule was not found.
     pub rule: Option<String>,
-    /// The failure message, if the case failed.
     pub failure: Option<String>,
 }
 
@@ -89,8 +88,7 @@ pub fn run(arguments: &Arguments) -> Result<ExitCode> {
     } else {
         print_results(&outcomes, &untested);
     }
-    let failed = outcomes.iter().any(|o| o.failure.is_some());
-    Ok(if failed { ExitCode::from(exit::FAILED) } else { ExitCode::SUCCESS })
+    Ok(exit::success_if(outcomes.iter().all(|o| o.failure.is_none())))
 }
 
 impl Suite {
@@ -126,7 +124,6 @@ impl Suite {
     }
 }
 
-/// Returns whether two paths are equal, ignoring a leading `./`.
 fn is_same_path(a: &str, b: &str) -> bool {
     a.trim_start_matches("./") == b.trim_start_matches("./")
 }
@@ -186,8 +183,7 @@ fn check_expectation(
             format!("fired {} times instead of {count}", own.len())
         }
         Expectation::Quiet if !own.is_empty() => {
-            let fields =
-                own[0].fields.iter().map(|(name, results_json)| format!("{name}={results_json}"));
+            let fields = own[0].fields.iter().map(|(name, value)| format!("{name}={value}"));
             return Some(format!("fired: {}", fields.collect::<Vec<_>>().join(", ")));
         }
         _ => return None,
@@ -203,17 +199,14 @@ fn check_expectation(
 /// Returns the rules that have a case file but lack a positive or a negative case.
 fn untested<'r>(rules: &'r RuleSet, outcomes: &[CaseOutcome]) -> Vec<(&'r str, &'static str)> {
     let mut tested: BTreeMap<&str, [bool; 2]> = BTreeMap::new();
-    for outcome in outcomes.iter().filter(|o| !o.case.is_external) {
-        if let Some(rule) = &outcome.rule {
-            tested.entry(rule).or_default()
-                [usize::from(outcome.case.expected == Expectation::Quiet)] = true;
+    let mut adjacent = BTreeSet::new();
+    for CaseOutcome { case, rule, .. } in outcomes.iter().filter(|o| !o.case.is_external) {
+        adjacent.insert(case.file.replace(CASES_SUFFIX, ".yml"));
+        if let Some(rule) = rule {
+            tested.entry(rule).or_default()[usize::from(case.expected == Expectation::Quiet)] =
+                true;
         }
     }
-    let adjacent: BTreeSet<String> = outcomes
-        .iter()
-        .filter(|o| !o.case.is_external)
-        .map(|o| o.case.file.replace(CASES_SUFFIX, ".yml"))
-        .collect();
     let of_files = rules.rules().filter(|r| adjacent.iter().any(|file| is_same_path(file, r.file)));
     of_files
         .filter_map(|rule| match tested.get(rule.title).copied().unwrap_or_default() {

@@ -1,10 +1,10 @@
 //! Commands that run many seeds: `run`, `explore` and `mutants`.
 
 use super::{ExploreArgs, MutantsArgs, Output, Run, background, load_experiment, real, single_run};
+use crate::prompt::progress_bar;
 use anyhow::{Context, Result, bail};
 use domain::lock;
 use domain::mutants::Mutant;
-use indicatif::{ProgressBar, ProgressStyle};
 use serde_json::json;
 use simulations::campaign::{self, Campaign};
 use simulations::experiment::{Experiment, OnFail, SeedRange, WorldKind};
@@ -19,7 +19,6 @@ use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
-/// Maximum number of failed runs that get a report.
 const MAX_FAILURE_REPORTS: usize = 10;
 
 /// Interval between checks of an experiment's stop conditions.
@@ -48,7 +47,6 @@ pub fn run(arguments: &Run) -> Result<RunVerdict> {
     Ok(worst)
 }
 
-/// Runs an experiment in its configured world.
 fn run_in_world(
     experiment: &Experiment,
     seeds: SeedRange,
@@ -99,7 +97,12 @@ fn run_campaign(
 ) -> Result<RunVerdict> {
     std::fs::create_dir_all(&output.out)
         .with_context(|| format!("{} cannot be created", output.out.display()))?;
-    let bar = progress(seeds.count);
+    let bar = match seeds.count {
+        count if count > u64::MAX / 2 => progress_bar(None, "{pos} seeds, {per_sec}  {msg}"),
+        count => {
+            progress_bar(Some(count), "{bar:30} {pos}/{len} seeds, {per_sec}, {eta} left  {msg}")
+        }
+    };
     let (failed, traces) = (AtomicU64::new(0), Mutex::new(BTreeMap::new()));
     let tally = background::VerdictTally::default();
     let on_run = |run: &One| {
@@ -107,8 +110,7 @@ fn run_campaign(
             tally.record(run.verdict());
         }
         if output.traces.is_some() {
-            let mut traces = lock(&traces);
-            traces.insert(run.plan.seed, run.trace);
+            lock(&traces).insert(run.plan.seed, run.trace);
         }
         if run.verdict() == RunVerdict::Fail {
             let count = failed.fetch_add(1, Ordering::Relaxed) + 1;
@@ -151,16 +153,6 @@ fn run_campaign(
     Ok(verdict)
 }
 
-fn progress(count: u64) -> ProgressBar {
-    let (bar, template) = if count > u64::MAX / 2 {
-        (ProgressBar::new_spinner(), "{pos} seeds, {per_sec}  {msg}")
-    } else {
-        (ProgressBar::new(count), "{bar:30} {pos}/{len} seeds, {per_sec}, {eta} left  {msg}")
-    };
-    // The template is valid; a test of this command exercises it.
-    bar.with_style(ProgressStyle::with_template(template).unwrap_or(ProgressStyle::default_bar()))
-}
-
 /// Returns the runs that get a report: the failures, and the first passing and inconclusive runs.
 fn runs_to_report(campaign: &Campaign) -> impl Iterator<Item = &One> {
     let failures =
@@ -168,7 +160,6 @@ fn runs_to_report(campaign: &Campaign) -> impl Iterator<Item = &One> {
     failures.chain(campaign.examples.values()).map(|run| &**run)
 }
 
-/// Writes the reports of a campaign.
 fn write(experiment: &Experiment, campaign: &Campaign, output: &Output) -> Result<Vec<PathBuf>> {
     let mut written = Vec::new();
     for run in runs_to_report(campaign) {
@@ -178,42 +169,38 @@ fn write(experiment: &Experiment, campaign: &Campaign, output: &Output) -> Resul
     Ok(written)
 }
 
-/// Writes the reports of a run.
 pub fn write_one(
     experiment: &Experiment,
     run: &One,
     control: Option<&One>,
     output: &Output,
 ) -> Result<Vec<PathBuf>> {
-    let name = format!("{}-{}", experiment.name, run.plan.seed);
     let file = report::build(run, experiment, control);
     let mut written = Vec::new();
+    let mut write = |suffix: &str, text: String| {
+        let path = output.out.join(format!("{}-{}{suffix}", experiment.name, run.plan.seed));
+        write_file(&path, &text).map(|()| written.push(path))
+    };
     if experiment.report.json {
-        let path = output.out.join(format!("{name}.json"));
-        write_file(&path, &serde_json::to_string(&file)?)?;
-        written.push(path);
+        write(".json", serde_json::to_string(&file)?)?;
     }
     if experiment.report.html {
-        let path = output.out.join(format!("{name}.html"));
-        write_file(&path, &report::html::page(run, &file))?;
-        written.push(path);
+        write(".html", report::html::page(run, &file))?;
     }
     if run.verdict() == RunVerdict::Fail {
         let on_fail = &experiment.report.on_fail;
         if on_fail.contains(&OnFail::Trace) {
-            let path = output.out.join(format!("{name}.trace"));
-            let lines =
-                run.journal.entries.iter().map(|e| single_run::format_entry(&run.plan, e) + "\n");
-            write_file(&path, &lines.collect::<String>())?;
-            written.push(path);
+            let entries = run.journal.entries.iter();
+            write(
+                ".trace",
+                entries.map(|e| single_run::format_entry(&run.plan, e) + "\n").collect(),
+            )?;
         }
         if on_fail.contains(&OnFail::Shrink)
             && run.plan.world != WorldKind::Processes
             && let Some(small) = shrink::shrink(&run.plan, experiment, MAX_SHRINK_RUNS)
         {
-            let path = output.out.join(format!("{name}-small.toml"));
-            write_file(&path, &small.regression(experiment).map_err(anyhow::Error::msg)?)?;
-            written.push(path);
+            write("-small.toml", small.regression(experiment).map_err(anyhow::Error::msg)?)?;
         }
     }
     Ok(written)
@@ -248,11 +235,7 @@ pub fn as_json(
         "broken": campaign.broken,
         "sometimes": campaign.sometimes,
         "missed": campaign.missed_goals(experiment),
-        "not_judged": CATALOGUE
-            .iter()
-            .filter(|i| !is_checked(i.id, experiment.world))
-            .map(|i| i.id)
-            .collect::<Vec<_>>(),
+        "not_judged": unchecked(experiment.world),
         "doubts": campaign.inconclusive_reasons,
         "given_up": campaign.aborted_by,
         "operations": campaign.tally,
@@ -261,7 +244,11 @@ pub fn as_json(
     })
 }
 
-/// Summarizes a run as JSON.
+/// Returns the invariants that cannot be checked in `world`.
+fn unchecked(world: WorldKind) -> Vec<&'static str> {
+    CATALOGUE.iter().map(|i| i.id).filter(|id| !is_checked(id, world)).collect()
+}
+
 fn run_summary(run: &One) -> serde_json::Value {
     let broken = run.first_violation().map(|(id, finding)| {
         let description = CATALOGUE.iter().find(|i| i.id == id).map_or("", |i| i.description);
@@ -320,10 +307,8 @@ pub fn print_summary(
     if let Some(limit) = &campaign.aborted_by {
         println!("  stopped early: {limit}");
     }
-    let not_judged = CATALOGUE.iter().filter(|i| !is_checked(i.id, experiment.world));
-    let not_judged: Vec<&str> = not_judged.map(|i| i.id).collect();
     if experiment.world != WorldKind::Virtual {
-        println!("  not judged in this world: {}", not_judged.join(", "));
+        println!("  not judged in this world: {}", unchecked(experiment.world).join(", "));
     }
     let goals: Vec<_> =
         SOMETIMES.iter().filter(|(id, _)| is_observable(id, experiment.world)).collect();
@@ -343,7 +328,6 @@ pub fn print_summary(
     }
 }
 
-/// Maximum number of runs that shrinking may use.
 const MAX_SHRINK_RUNS: u64 = 300;
 
 pub fn mutants(arguments: &MutantsArgs) -> Result<RunVerdict> {
@@ -355,10 +339,7 @@ pub fn mutants(arguments: &MutantsArgs) -> Result<RunVerdict> {
     let fits = |m: &&Mutant| m.name().to_lowercase().contains(&arguments.name.to_lowercase());
     let threads = std::thread::available_parallelism().map_or(1, usize::from);
     let (mut caught, mut all) = (0, 0);
-    println!(
-        "{:24} {:7} {:>6} of {:>5}  {:5} what is wrong",
-        "planted bug", "class", "seed", "most", "by"
-    );
+    println!("planted bug              class     seed of  most  by    what is wrong");
     for mutant in Mutant::ALL.iter().filter(fits) {
         let max_seeds = arguments.seeds.unwrap_or_else(|| mutant.seeds());
         let experiment = match mutant.world() {
@@ -375,11 +356,8 @@ pub fn mutants(arguments: &MutantsArgs) -> Result<RunVerdict> {
             }
             None => ("-".into(), "-"),
         };
-        println!(
-            "{:24} {class:7} {seed:>6} of {max_seeds:>5}  {by:5} {}",
-            mutant.name(),
-            mutant.description()
-        );
+        let (name, description) = (mutant.name(), mutant.description());
+        println!("{name:24} {class:7} {seed:>6} of {max_seeds:>5}  {by:5} {description}");
         if let Some((_, run)) = found.caught_by.as_ref().filter(|_| arguments.shrink) {
             let started = Instant::now();
             if let Some(small) = shrink::shrink(&run.plan, experiment, MAX_SHRINK_RUNS) {

@@ -4,7 +4,6 @@
 use super::{Output, Run, multi_seed};
 use anyhow::{Context, Result, bail};
 use domain::lock;
-use indicatif::{ProgressBar, ProgressStyle};
 use serde_json::json;
 use simulations::campaign::Campaign;
 use simulations::experiment::{Experiment, Limit, SeedRange, StopConditions};
@@ -38,7 +37,6 @@ impl StopLimits<'_> {
     /// Returns whether a limit has been exceeded, and records it if so.
     fn is_reached(&self, memory: u64) -> bool {
         let Some(limit) = self.stop.reached(self.started, Some(memory)) else { return false };
-        // Poisoning can be ignored: no holder of the lock can leave the value half-updated.
         *lock(&self.reached) = Some(*limit);
         true
     }
@@ -158,10 +156,7 @@ fn run_plan(
     stop: &AtomicBool,
     limits: &StopLimits<'_>,
 ) -> Result<ProcessRun, Error> {
-    let bar = ProgressBar::new_spinner();
-    if let Ok(style) = ProgressStyle::with_template("{spinner} {wide_msg}") {
-        bar.set_style(style);
-    }
+    let bar = crate::prompt::progress_bar(None, "{spinner} {wide_msg}");
     let on_progress = |progress: &Progress<'_>| {
         let Progress { seed, phase, now, end, faults, memory } = progress;
         if limits.is_reached(*memory) {
@@ -173,10 +168,8 @@ fn run_plan(
         bar.tick();
     };
     let executable = std::env::current_exe().unwrap_or_else(|_| "watchfire".into());
-    let result = processes::run(
-        plan,
-        &ProcessOptions { executable, older, keep, stop, on_progress: &on_progress },
-    );
+    let options = ProcessOptions { executable, older, keep, stop, on_progress: &on_progress };
+    let result = processes::run(plan, &options);
     bar.finish_and_clear();
     result
 }
@@ -242,7 +235,7 @@ pub fn probe(json: bool) -> Result<RunVerdict> {
     }
     println!("{:28} {:4} {:44} serves", "ability", "can", "seen");
     for ability in &all {
-        let can = if ability.can { "yes" } else { "NO" };
+        let can = crate::prompt::yes_no(ability.can);
         println!("{:28} {can:4} {:44} {}", ability.ability, ability.seen, ability.serves);
         if !ability.can {
             println!("{:33} to have it: {}", "", ability.help);
@@ -251,7 +244,6 @@ pub fn probe(json: bool) -> Result<RunVerdict> {
     Ok(RunVerdict::Pass)
 }
 
-/// Always fails, because runs with real nodes cannot be shrunk.
 pub fn no_shrinking() -> Result<RunVerdict> {
     bail!(
         "runs of real nodes are not shrunk, because they cannot be replayed exactly. Run the \

@@ -2,7 +2,7 @@
 
 use super::{ReplayArgs, ShrinkArgs, background, multi_seed, real};
 use anyhow::{Context, Result, bail};
-use simulations::experiment::WorldKind as Place;
+use simulations::experiment::WorldKind;
 use simulations::in_process;
 use simulations::invariants::CheckResult;
 use simulations::journal::JournalEntry;
@@ -31,7 +31,7 @@ pub fn replay(arguments: &ReplayArgs) -> Result<RunVerdict> {
         background::enter_and_exit_on_stop();
     }
     let file = read(&arguments.report)?;
-    if file.plan.world == Place::Processes {
+    if file.plan.world == WorldKind::Processes {
         return replay_real(&file, arguments);
     }
     let run = Run::execute(&file.plan, &file.experiment);
@@ -39,7 +39,7 @@ pub fn replay(arguments: &ReplayArgs) -> Result<RunVerdict> {
     if trace == file.trace_hash {
         println!("seed {}: the same {} events again, trace {trace}", file.seed, run.steps);
     } else {
-        if file.plan.world == Place::InProcess && !in_process::IS_DETERMINISTIC {
+        if file.plan.world == WorldKind::InProcess && !in_process::IS_DETERMINISTIC {
             println!("this build cannot repeat runs of nodes in one process exactly");
         }
         println!(
@@ -56,7 +56,9 @@ pub fn replay(arguments: &ReplayArgs) -> Result<RunVerdict> {
     });
     let until = until.unwrap_or(file.plan.end()).min(file.plan.end());
     let states = match file.plan.world {
-        Place::InProcess => in_process::states(&file.plan, until).map_err(anyhow::Error::msg)?,
+        WorldKind::InProcess => {
+            in_process::states(&file.plan, until).map_err(anyhow::Error::msg)?
+        }
         _ => {
             let mut world = VirtualWorld::new(&file.plan);
             world.run_until(until);
@@ -92,11 +94,8 @@ fn replay_real(file: &RunReport, arguments: &ReplayArgs) -> Result<RunVerdict> {
         println!("{}", format_entry(&file.plan, entry));
     }
     let verdict = run.verdict();
-    println!(
-        "\nbefore: {}, now: {}",
-        multi_seed::verdict_name(file.verdict),
-        multi_seed::verdict_name(verdict)
-    );
+    let [before, now] = [file.verdict, verdict].map(multi_seed::verdict_name);
+    println!("\nbefore: {before}, now: {now}");
     if let Some((id, CheckResult::Broken { at, message: detail, .. })) = broken {
         println!("{id} is broken at {:.6} s: {detail}", *at as f64 / 1e6);
     }
@@ -115,12 +114,8 @@ fn print_first_difference(file: &RunReport, run: &Run) {
                 && serde_json::to_value(&entry.event).is_ok_and(|detail| detail == line.event)
         });
         if !same {
-            println!(
-                "  first difference, event {}: {:.6} s {}",
-                line.index,
-                line.at as f64 / 1e6,
-                line.event
-            );
+            let at = line.at as f64 / 1e6;
+            println!("  first difference, event {}: {at:.6} s {}", line.index, line.event);
             if let Some(entry) = now {
                 println!("  is now:         {}", format_entry(&file.plan, entry));
             }
@@ -152,27 +147,18 @@ fn show(plan: &Plan, entries: &[JournalEntry], until: u64, arguments: &ReplayArg
 }
 
 fn show_states(states: &[NodeState]) {
-    println!(
-        "\n{:12} {:7} {:>6} {:>8} {:>7} {:>8}",
-        "node", "is", "term", "applied", "acts", "threats"
-    );
-    for state in states {
+    println!("\nnode         is        term  applied    acts  threats");
+    for NodeState { name, lifecycle, term, applied, acting, findings, leads, .. } in states {
+        let leader = if *leads { "  leads" } else { "" };
         println!(
-            "{:12} {:7} {:>6} {:>8} {:>7} {:>8}{}",
-            state.name,
-            state.lifecycle,
-            state.term,
-            state.applied,
-            state.acting,
-            state.findings,
-            if state.leads { "  leads" } else { "" }
+            "{name:12} {lifecycle:7} {term:>6} {applied:>8} {acting:>7} {findings:>8}{leader}"
         );
     }
 }
 
 pub fn shrink(arguments: &ShrinkArgs) -> Result<RunVerdict> {
     let file = read(&arguments.report)?;
-    if file.plan.world == Place::Processes {
+    if file.plan.world == WorldKind::Processes {
         return real::no_shrinking();
     }
     let started = Instant::now();
@@ -191,13 +177,8 @@ pub fn shrink(arguments: &ShrinkArgs) -> Result<RunVerdict> {
         started.elapsed().as_secs_f64()
     );
     for fault in &shrunk.plan.faults {
-        println!(
-            "  {} {:?} for {} ms: {:?}",
-            fault.id,
-            fault.when,
-            fault.lasts / 1_000,
-            fault.action
-        );
+        let millis = fault.lasts / 1_000;
+        println!("  {} {:?} for {millis} ms: {:?}", fault.id, fault.when, fault.action);
     }
     let out = arguments.out.clone().unwrap_or_else(|| {
         let stem = arguments.report.file_stem().unwrap_or_default().to_string_lossy();
@@ -207,14 +188,9 @@ pub fn shrink(arguments: &ShrinkArgs) -> Result<RunVerdict> {
     let out = out.with_extension("json");
     multi_seed::write_file(&out, &serde_json::to_string(&small)?)?;
     println!("  {}: the report, for `replay`", out.display());
-    let experiment_path = out.with_extension("toml");
-    multi_seed::write_file(
-        &experiment_path,
-        &shrunk.regression(&file.experiment).map_err(anyhow::Error::msg)?,
-    )?;
-    println!(
-        "  {}: the experiment, for `run`, also with other versions",
-        experiment_path.display()
-    );
+    let out = out.with_extension("toml");
+    let regression = shrunk.regression(&file.experiment).map_err(anyhow::Error::msg)?;
+    multi_seed::write_file(&out, &regression)?;
+    println!("  {}: the experiment, for `run`, also with other versions", out.display());
     Ok(RunVerdict::Fail)
 }

@@ -9,17 +9,13 @@ use std::collections::BTreeSet;
 use std::fmt::Write as _;
 use text::{number, span, time, truncate, value, visible};
 
-/// Maximum characters of an example's summary.
 const MAX_EXAMPLE_CHARS: usize = 200;
 
-/// Maximum characters of an entity in a list.
 const MAX_ENTITY_CHARS: usize = 28;
 
-/// The header line of a list.
 pub const HEADING: &str = "id            severity       status       verdicts  last seen  \
      \x20          entity                        class";
 
-/// Formats a finding as one line of a list.
 pub fn line(r: &ReplicatedFinding) -> String {
     let label = r.triage().and_then(|h| h.classification.get()).copied().flatten();
     let label = label.map_or_else(String::new, |l| format!(" ({})", classification_name(Some(l))));
@@ -35,7 +31,6 @@ pub fn line(r: &ReplicatedFinding) -> String {
     )
 }
 
-/// Formats all details of a finding.
 pub fn details(r: &ReplicatedFinding, examples: &[Example]) -> String {
     let mut out = String::new();
     let mut row = |key: &str, text: String| _ = writeln!(out, "{key:15} {text}");
@@ -44,13 +39,9 @@ pub fn details(r: &ReplicatedFinding, examples: &[Example]) -> String {
     row(r.entity.kind(), visible(&r.entity.to_string()));
     let technique = r.technique.as_ref().map(|t| format!(" ({})", visible(t)));
     row("class", format!("{}{}", r.class.name(), technique.unwrap_or_default()));
-    let is_overridden = r.effective_severity() != r.severity;
-    let verdicts = format!(
-        "{}, set by an analyst; verdicts: {}",
-        severity_name(r.effective_severity()),
-        severity_name(r.severity)
-    );
-    row("severity", if is_overridden { verdicts } else { severity_name(r.severity) });
+    let (effective, detected) = (severity_name(r.effective_severity()), severity_name(r.severity));
+    let overridden = format!("{effective}, set by an analyst; verdicts: {detected}");
+    row("severity", if effective == detected { detected } else { overridden });
     row("score", value(r.score));
     row("seen", span(r.first_seen, r.last_seen));
     let logs = r.counts().len();

@@ -18,13 +18,7 @@ const FLOW_COLUMNS: [&str; 4] = ["ts", "id.orig_h", "id.resp_h", "proto"];
 pub struct TableFile {
     bytes: Vec<u8>,
     pub sheet: Sheet,
-    /// Whether the table is a flow log.
     pub is_flow_log: bool,
-}
-
-/// The events of a flow log, one per row.
-pub struct FlowEvents {
-    pub batches: Vec<Arc<EventBatch>>,
 }
 
 /// Reads a table that has the column `label`. Columns that match a name in `known` take that
@@ -125,7 +119,7 @@ fn column_uses(names: &[String]) -> Vec<ColumnHint> {
 }
 
 /// Decodes a flow log as `detect` does. Fails unless every row yields a flow.
-pub fn events(table: &TableFile, path: &Path) -> Result<FlowEvents> {
+pub fn events(table: &TableFile, path: &Path) -> Result<Vec<Arc<EventBatch>>> {
     let mut decoder = Decoder::new(SourceId(0), DecoderOptions::default());
     decoder.push(&table.bytes);
     decoder.finish();
@@ -145,10 +139,9 @@ pub fn events(table: &TableFile, path: &Path) -> Result<FlowEvents> {
     if lines.count() != table.sheet.len() {
         bail!("{}: some rows are no flows", path.display());
     }
-    Ok(FlowEvents { batches })
+    Ok(batches)
 }
 
-/// Quotes a CSV cell if necessary.
 pub fn quote_cell(cell: &str) -> Cow<'_, str> {
     if cell.contains([',', '"', '\n']) {
         Cow::Owned(format!("\"{}\"", cell.replace('"', "\"\"")))

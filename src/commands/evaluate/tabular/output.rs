@@ -63,11 +63,9 @@ pub fn summary(e: &Evaluation) -> Result<String, std::fmt::Error> {
         )?;
     }
     if e.detections.len() > 1 {
-        let entries = e
-            .detections
-            .iter()
-            .take(MAX_LABELS)
-            .map(|(label, hits, rows)| format!("{} {hits}/{rows}", visible(label)));
+        let entry =
+            |(label, hits, rows): &(String, _, _)| format!("{} {hits}/{rows}", visible(label));
+        let entries = e.detections.iter().take(MAX_LABELS).map(entry);
         let more = e.detections.len().saturating_sub(MAX_LABELS);
         let more = if more > 0 { format!(", and {more} more labels") } else { String::new() };
         writeln!(out, "found: {}{more}", entries.collect::<Vec<_>>().join(", "))?;
