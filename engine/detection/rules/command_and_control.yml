@@ -1,12 +1,11 @@
-# Contact with a controller: regular, or stubborn. Devices also poll their makers' servers on the hour
-# and resolve, synchronise clocks and announce themselves all day, so that long intervals and those
-# protocols are left out.
-title: Regular contact with an outside host
+# Command and control: beaconing and persistent retries. Devices also poll their vendors hourly and
+# use DNS, NTP and discovery protocols all day, so long intervals and those protocols are excluded.
+title: C2 beaconing at a fixed interval
 id: adce8068-da8f-57df-8dce-fe095d84a035
 status: test
 description: >
-  The same outside service was contacted at least twenty times at nearly equal intervals
-  with nearly equal amounts: the heartbeat of a program, not of a person.
+  A host contacted the same external service at least 20 times with nearly constant intervals and
+  sizes. Malware checks in with its C2 server in this pattern.
 references:
   - T1071
 author: Watchfire
@@ -42,23 +41,23 @@ detection:
       - 5355
   filter_icmp:
     proto: icmp
-  filter_kept_open: # without its beginning: one that a sensor tells of again and again
+  filter_kept_open: # no handshake: the sensor repeatedly reports one open connection
     conn_state: OTH
-  filter_popular: # software that many have calls its maker
+  filter_popular: # widely installed software that contacts its vendor
     window.dst.followers|gte: 0.1
-  filter_watcher: # a monitoring system asks services outside, too
+  filter_watcher: # monitoring systems also poll external services
     window.src.role: 6
   condition: selection and selection_interval and not 1 of filter_*
 falsepositives:
-  - Monitoring agents and polling clients with a fixed timer
+  - Monitoring agents and clients that poll on a fixed timer
 level: medium
 ---
-title: Regular contact with jitter
+title: C2 beaconing with jitter
 id: 4f0e5a52-7d0b-5f6e-9a0e-2c9b1d3b6a17
 status: test
 description: >
-  For over half an hour most contacts with the same outside service came at about the same
-  interval, with some jitter and now and then a burst: a program that reports and waits.
+  A host contacted the same external service for over 30 minutes at a similar interval, with jitter
+  and occasional bursts. C2 frameworks add jitter to hide their check-ins.
 references:
   - T1071
 author: Watchfire
@@ -94,23 +93,23 @@ detection:
       - 5355
   filter_icmp:
     proto: icmp
-  filter_kept_open: # without its beginning: one that a sensor tells of again and again
+  filter_kept_open: # no handshake: the sensor repeatedly reports one open connection
     conn_state: OTH
-  filter_popular: # software that many have calls its maker
+  filter_popular: # widely installed software that contacts its vendor
     window.dst.followers|gte: 0.1
-  filter_watcher: # a monitoring system asks services outside, too
+  filter_watcher: # monitoring systems also poll external services
     window.src.role: 6
   condition: selection and selection_interval and not 1 of filter_*
 falsepositives:
-  - Monitoring agents and polling clients with a fixed timer
+  - Monitoring agents and clients that poll on a fixed timer
 level: medium
 ---
-title: Stubborn attempts at one outside service
+title: Persistent retries to an unresponsive external service
 id: 1ca4f894-0586-513b-a6cb-76b11cbfff97
 status: test
 description: >
-  A host inside keeps trying the same outside service, which does not answer: software whose
-  controller is gone retries for hours.
+  An internal host keeps connecting to the same external service without a response. Malware retries
+  for hours after its C2 server goes offline.
 references:
   - T1071
 author: Watchfire
@@ -132,7 +131,7 @@ detection:
     window.pair.count|gte: 40
     window.pair.age|gte: 1800
     window.pair.interval|lte: 300
-    window.pair.bytes_cv|lte: 0.1 # nothing was ever answered
+    window.pair.bytes_cv|lte: 0.1 # no attempt got a response
   inside_address:
     src_internal: true
   inside_sensor:
@@ -153,21 +152,21 @@ detection:
       - 5355
   filter_icmp:
     proto: icmp
-  filter_popular: # software that many have calls its maker
+  filter_popular: # widely installed software that contacts its vendor
     window.dst.followers|gte: 0.1
-  filter_watcher: # a monitoring system asks services outside, too
+  filter_watcher: # monitoring systems also poll external services
     window.src.role: 6
   condition: selection and 1 of inside_* and not 1 of filter_*
 falsepositives:
-  - Software whose server was switched off
+  - Software whose server has been decommissioned
 level: medium
 ---
-title: Sustained contact on an uncommon port
+title: Sustained external traffic on an uncommon port
 id: 6b8a9443-650f-506c-950d-17192233bbe1
 status: test
 description: >
-  A host inside contacted the same outside host many times in quick succession on a port
-  that common applications do not use, answered or not.
+  An internal host contacted the same external host many times in quick succession on a port that
+  common applications do not use. C2 channels often use non-standard ports.
 references:
   - T1571
 author: Watchfire
@@ -238,22 +237,22 @@ detection:
       - 5355
   filter_icmp:
     proto: icmp
-  filter_popular: # software that many have calls its maker
+  filter_popular: # widely installed software that contacts its vendor
     window.dst.followers|gte: 0.1
-  filter_watcher: # a monitoring system asks services outside, too
+  filter_watcher: # monitoring systems also poll external services
     window.src.role: 6
   condition: selection and selection_pace and 1 of inside_* and not 1 of filter_*
 falsepositives:
-  - Games, calls and peer-to-peer software
-  - Applications of your own on private ports
+  - Games, voice calls and peer-to-peer software
+  - In-house applications on custom ports
 level: medium
 ---
-title: Connection held open for hours
+title: Long-lived outbound connection
 id: 0b0a6c1e-52b5-5d3a-8f0b-6f5f5a3a9d21
 status: test
 description: >
-  A connection to an outside host stayed open for over six hours: a channel that waits for
-  orders, or a tunnel.
+  A connection to an external host stayed open for over six hours. C2 sessions and tunnels keep
+  their connection open.
 references:
   - T1071
 author: Watchfire
@@ -279,9 +278,9 @@ detection:
       - 5222
       - 5223
       - 5228
-  filter_popular: # software that many have
+  filter_popular: # widely installed software
     window.dst.followers|gte: 0.1
   condition: selection and 1 of inside_* and not 1 of filter_*
 falsepositives:
-  - Virtual private networks and message brokers
+  - VPNs and message brokers
 level: medium

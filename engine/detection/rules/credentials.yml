@@ -1,11 +1,11 @@
-# Guessing of credentials, told by failures where the log tells them, and by the number of sessions
-# where the sensor sees encrypted connections alone.
-title: Repeated failed logons from one source
+# Brute force and password spraying. The rules count failures where the log records them, and
+# sessions where the sensor sees only encrypted connections.
+title: 'Brute force: repeated failed logons from one source'
 id: 4c7a04a7-76d5-52f1-9277-2c00637ec611
 status: test
 description: >
-  One source failed to authenticate many times within ten minutes. People mistype a password
-  a few times, not ten; behind a machine inside there may be several people.
+  One source failed to authenticate at least 10 times in ten minutes (20 for an internal source).
+  That is more than mistyping explains and suggests password guessing.
 references:
   - T1110.001
 author: Watchfire
@@ -24,9 +24,9 @@ detection:
   selection_inside:
     status: failure
     window.auth.failures_src_10m|gte: 20
-  filter_people: # several people behind one machine, who mistype
+  filter_people: # several users behind one host who mistype passwords
     window.auth.success_ratio_src_10m|gte: 0.4
-  filter_scanner: # told by its own rule
+  filter_scanner: # reported by its own rule
     window.src.role: 10
   condition: 1 of selection_* and not 1 of filter_*
 falsepositives:
@@ -34,12 +34,12 @@ falsepositives:
   - A misconfigured client that retries
 level: medium
 ---
-title: Sustained password guessing from one source
+title: 'Brute force: sustained password guessing from one source'
 id: 75fe1800-30d2-59b5-9a9e-69517b92e479
 status: test
 description: >
-  One source failed to authenticate so often within ten minutes that a program must be
-  guessing.
+  One source failed to authenticate at least 60 times in ten minutes. This rate indicates an
+  automated brute force attack.
 references:
   - T1110.001
 author: Watchfire
@@ -54,21 +54,21 @@ detection:
   selection:
     status: failure
     window.auth.failures_src_10m|gte: 60
-  filter_people: # several people behind one machine, who mistype
+  filter_people: # several users behind one host who mistype passwords
     window.auth.success_ratio_src_10m|gte: 0.4
-  filter_scanner: # told by its own rule
+  filter_scanner: # reported by its own rule
     window.src.role: 10
   condition: selection and not 1 of filter_*
 falsepositives:
-  - A service with an expired password that retries without pause
+  - A service that retries an expired password without a delay
 level: high
 ---
-title: Slow guessing from one source
+title: Slow brute force from one external source
 id: 7a1d3f0e-52b6-5c0e-8d8b-0f6b1f5c9a44
 status: test
 description: >
-  One source outside failed to authenticate again and again for an hour, slowly enough to stay
-  under the limits of ten minutes. A person gives up or asks.
+  An external source failed to authenticate at least 20 times in an hour. Attackers guess slowly to
+  stay below short-term thresholds.
 references:
   - T1110.001
 author: Watchfire
@@ -86,14 +86,15 @@ detection:
     window.auth.failures_src_1h|gte: 20
   condition: selection
 falsepositives:
-  - A device outside with an expired password
+  - An external device with an expired password
 level: medium
 ---
-title: Repeated failed logons to one account
+title: Brute force against one account
 id: c76933ca-1a36-5962-828e-610993653f73
 status: test
 description: >
-  One account saw many failures within ten minutes, from whatever sources.
+  One account had at least 15 failed logons in ten minutes, from any source. An attacker may be
+  guessing its password.
 references:
   - T1110.001
 author: Watchfire
@@ -108,19 +109,19 @@ detection:
   selection:
     status: failure
     window.auth.failures_user_10m|gte: 15
-  filter_scanner: # told by its own rule
+  filter_scanner: # reported by its own rule
     window.src.role: 10
   condition: selection and not filter_scanner
 falsepositives:
-  - A changed password that several devices still use
+  - Devices that still use the account's previous password
 level: medium
 ---
-title: Distributed guessing against one host
+title: Distributed brute force against one host
 id: d0b2a2bf-a069-5908-8e08-8fce4549aaa1
 status: test
 description: >
-  Many different sources failed to authenticate at one host within ten minutes. Each stays
-  under a limit per source; together they guess.
+  At least eight sources failed to authenticate to one host in ten minutes. Botnets spread their
+  guesses to stay below per-source limits.
 references:
   - T1110.001
 author: Watchfire
@@ -137,15 +138,15 @@ detection:
     window.auth.failed_sources_dst_10m|gte: 8
   condition: selection
 falsepositives:
-  - An outage of the directory behind a busy service
+  - A directory outage behind a busy service
 level: medium
 ---
-title: One source tried many accounts
+title: Password spraying from one source
 id: dd798ba7-e533-5143-afef-e34177a706e3
 status: test
 description: >
-  One source tried many different accounts within ten minutes and failed: a few common
-  passwords against a list of names.
+  One source failed to log on to at least eight accounts in ten minutes. Password spraying tries a
+  few common passwords against many accounts to avoid lockouts.
 references:
   - T1110.003
 author: Watchfire
@@ -161,21 +162,21 @@ detection:
     status: failure
     window.auth.users_src_10m|gte: 8
     window.auth.failures_src_10m|gte: 8
-  filter_people: # several people behind one machine, who mistype
+  filter_people: # several users behind one host who mistype passwords
     window.auth.success_ratio_src_10m|gte: 0.4
-  filter_scanner: # told by its own rule
+  filter_scanner: # reported by its own rule
     window.src.role: 10
   condition: selection and not 1 of filter_*
 falsepositives:
-  - A shared gateway or terminal server with many users during an outage
+  - A shared gateway or terminal server during an authentication outage
 level: high
 ---
-title: Logon succeeded after many failures
+title: Successful logon after brute force
 id: 790ddac1-4004-51d8-8385-0f7106b1405f
 status: test
 description: >
-  A logon succeeded from a source that had just failed several times: the guess may have
-  been right. Behind a machine inside there may be several people who mistype.
+  A logon succeeded from a source that had just failed at least 10 times (20 for an internal
+  source). The password may have been guessed.
 references:
   - T1110.001
   - T1078
@@ -197,19 +198,19 @@ detection:
   selection_inside:
     status: success
     window.auth.successes_after_failures|gte: 20
-  filter_people: # several people behind one machine, who mistype
+  filter_people: # several users behind one host who mistype passwords
     window.auth.success_ratio_src_10m|gte: 0.4
   condition: 1 of selection_* and not filter_people
 falsepositives:
-  - A person who remembered the password late
+  - A user who eventually remembered the password
 level: high
 ---
-title: Rapid ssh sessions between two hosts
+title: 'Possible SSH brute force: rapid sessions between two hosts'
 id: 22bc9d11-1d79-5a63-b974-8748e1be246f
 status: test
 description: >
-  One source opened ssh sessions to the same host one after another. The sensor cannot see
-  whether they failed; people open a session and stay.
+  One source opened at least 20 SSH sessions to the same host in quick succession. The sensor cannot
+  see the outcome, but password guessing produces this pattern.
 references:
   - T1110.001
 author: Watchfire
@@ -227,20 +228,20 @@ detection:
     window.pair.interval|lte: 60
   filter_success:
     status: success
-  filter_scanner: # told by its own rule
+  filter_scanner: # reported by its own rule
     window.src.role: 10
   condition: selection and not 1 of filter_*
 falsepositives:
-  - Configuration management and backup over ssh
+  - Configuration management and backups over SSH
 level: medium
 ---
-title: ssh session of unknown outcome
+title: SSH session with an unknown outcome
 id: c8f4372d-d6cd-529a-9593-ae872b056667
 name: ssh_session
 status: test
 description: >
-  One ssh session of which the sensor cannot tell whether the logon worked: nothing by
-  itself, counted per source.
+  The sensor could not determine whether an SSH logon succeeded. This is a building block for the
+  SSH session flood correlation and harmless by itself.
 references:
   - T1110
 author: Watchfire
@@ -256,19 +257,19 @@ detection:
     dst_port: 22
   filter_success:
     status: success
-  filter_scanner: # told by its own rule
+  filter_scanner: # reported by its own rule
     window.src.role: 10
   condition: selection and not 1 of filter_*
 falsepositives:
-  - Every ordinary ssh session
+  - Ordinary SSH sessions
 level: informational
 ---
-title: Flood of ssh sessions from one source
+title: 'Possible SSH brute force: session flood from one source'
 id: 1c7b6e1f-79ba-51e7-84c3-5b157dbd90d1
 status: test
 description: >
-  One source opened twenty or more ssh sessions within ten minutes, none of them known to
-  have worked.
+  One source opened at least 20 SSH sessions in ten minutes, none of them known to have succeeded.
+  Password guessing tools reconnect after a few attempts.
 references:
   - T1110.001
 author: Watchfire
@@ -288,5 +289,5 @@ correlation:
 custom_attributes:
   rsigma.action: reset
 falsepositives:
-  - Configuration management and backup over ssh
+  - Configuration management and backups over SSH
 level: medium

@@ -1,14 +1,13 @@
-# Names that are generated, and data that travels in names, on networks of any size. What many hosts
-# inside ask for is a content network, an antivirus look-up or an update; a tunnel has one or few
-# hosts. A resolver that hands on what it was asked is not the one that asks. Domains that do not
-# exist are a small share of what people ask for, however many they are; mail servers look up
-# senders that were made up.
-title: Many domains that do not exist
+# Domain generation algorithms and DNS tunnels, on networks of any size. A domain that many internal
+# hosts query is a CDN, an antivirus lookup or an update service, whereas a tunnel has few clients.
+# A resolver that relays a query is not its origin. NXDOMAIN responses are a small share of users'
+# queries at any volume, but mail servers look up forged senders.
+title: 'DGA activity: many NXDOMAIN responses'
 id: 595b3721-5203-5388-80ab-25c400bd824a
 status: test
 description: >
-  One host asked for many different domains within ten minutes that do not exist: malware
-  walks through a list of generated names until one answers.
+  One host queried at least 20 nonexistent domains in ten minutes. Malware with a domain generation
+  algorithm tries names until one resolves to its C2 server.
 references:
   - T1568.002
 author: Watchfire
@@ -30,16 +29,16 @@ detection:
     window.src.role: 4
   condition: selection and not 1 of filter_*
 falsepositives:
-  - A broken search suffix
-  - Mail servers that check sender domains
+  - A misconfigured DNS search suffix
+  - Mail servers that verify sender domains
 level: high
 ---
-title: Several domains that do not exist
+title: 'Possible DGA activity: high NXDOMAIN ratio'
 id: 46fdf675-227b-5b32-a972-ee26fc229f4d
 status: test
 description: >
-  One host asked for more domains that do not exist than people mistype in ten minutes, and
-  a good part of its queries fails.
+  One host queried at least 10 nonexistent domains in ten minutes, and at least a quarter of its
+  queries failed. This can indicate a domain generation algorithm.
 references:
   - T1568.002
 author: Watchfire
@@ -61,16 +60,16 @@ detection:
     window.src.role: 4
   condition: selection and not 1 of filter_*
 falsepositives:
-  - A broken search suffix
-  - Browser probes for intercepting resolvers
+  - A misconfigured DNS search suffix
+  - Browser probes for DNS interception
 level: medium
 ---
-title: Data in DNS names
+title: 'DNS tunneling: data encoded in subdomains'
 id: c758bc8f-8129-53e0-b79d-6dddda7c286d
 status: test
 description: >
-  Many different long, random names under one domain were asked for by one host within ten
-  minutes: data leaves in the names.
+  One host queried many long, high-entropy names under one domain in ten minutes. DNS tunnels encode
+  exfiltrated data in such names.
 references:
   - T1071.004
 author: Watchfire
@@ -102,15 +101,15 @@ detection:
   condition: selection and 1 of much_* and not 1 of filter_*
 falsepositives:
   - Reputation lookups that encode hashes in names
-  - Content networks with generated names
+  - CDNs with generated names
 level: high
 ---
-title: Bulk of text records under one domain
+title: 'DNS tunneling: many TXT or similar queries under one domain'
 id: 759a14b5-c9b8-53c7-960c-4650012f7c4d
 status: test
 description: >
-  Many different names under one domain were asked for with record types that carry free
-  text: the way back of a DNS tunnel.
+  One host queried many names under one domain for record types that can carry arbitrary data. DNS
+  tunnels receive their commands in these records.
 references:
   - T1071.004
   - T1572
@@ -143,6 +142,6 @@ detection:
     window.dns.followers|gte: 0.02
   condition: selection and 1 of much_* and not 1 of filter_*
 falsepositives:
-  - Mail authentication checks at a busy mail server
-  - Reputation services over TXT
+  - SPF and DKIM checks on a busy mail server
+  - Reputation services that use TXT records
 level: high

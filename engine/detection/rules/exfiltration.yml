@@ -1,11 +1,11 @@
-# Unusual amounts going out. A rule cannot divide one field by another, so that "far above what is
-# usual" is told in steps: an amount with a baseline of at most a tenth of it.
-title: Upload far above the usual, 200 MB
+# Unusually large uploads. Sigma cannot divide one field by another, so "far above baseline" is
+# expressed in steps: a volume, and a baseline of at most a tenth of it.
+title: 'Possible exfiltration: over 200 MB uploaded, far above baseline'
 id: 9f910822-96ba-5b94-aeba-6056d70d93f2
 status: test
 description: >
-  A host sent over 200 MB within an hour that usually sends under 20 MB, most of it one way,
-  to the outside.
+  A host that usually sends under 20 MB an hour uploaded over 200 MB to external hosts. A sudden
+  one-way transfer can indicate data theft.
 references:
   - T1048
 author: Watchfire
@@ -29,16 +29,16 @@ detection:
     window.src.role: 7
   condition: selection and usual and not filter_backup
 falsepositives:
-  - First backup to a cloud store
-  - A video call or a large upload by its user
+  - An initial cloud backup
+  - A video call or a large upload by the user
 level: medium
 ---
-title: Upload far above the usual, 1 GB
+title: 'Possible exfiltration: over 1 GB uploaded, far above baseline'
 id: 774de4ea-511d-578a-885e-7fd982bb3782
 status: test
 description: >
-  A host sent over 1 GB within an hour that usually sends under 100 MB, most of it one way,
-  to the outside.
+  A host that usually sends under 100 MB an hour uploaded over 1 GB to external hosts. A sudden
+  one-way transfer can indicate data theft.
 references:
   - T1048
 author: Watchfire
@@ -62,14 +62,15 @@ detection:
     window.src.role: 7
   condition: selection and usual and not filter_backup
 falsepositives:
-  - First backup to a cloud store
+  - An initial cloud backup
 level: high
 ---
-title: Very large one-way upload
+title: 'Possible exfiltration: very large one-way upload'
 id: effb0188-f589-585f-9ed4-147b9394bf17
 status: test
 description: >
-  A single connection carried over 500 MB to the outside and next to nothing back.
+  A single connection sent over 500 MB to an external host and received almost nothing. Bulk data
+  theft looks like this.
 references:
   - T1048
 author: Watchfire
@@ -92,12 +93,12 @@ falsepositives:
   - Backups and media uploads
 level: medium
 ---
-title: Much data to a host outside that few use
+title: 'Possible exfiltration: large upload to a rare destination'
 id: 5f6ad0f3-0a3c-5c58-9d0b-6a2f7b6a1c52
 status: test
 description: >
-  Within hours a host sent over 200 MB to an outside host that hardly any other host inside uses,
-  and got little back.
+  Within hours, a host sent over 200 MB to an external host that few other internal hosts use.
+  Attackers upload stolen data to their own servers.
 references:
   - T1048
 author: Watchfire
@@ -122,6 +123,6 @@ detection:
     window.src.role: 7
   condition: selection and selection_new and not 1 of filter_*
 falsepositives:
-  - First backup to a cloud store
-  - A large upload by its user
+  - An initial cloud backup
+  - A large upload by the user
 level: medium

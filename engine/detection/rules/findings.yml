@@ -1,10 +1,10 @@
-# Alerts of other products, taken over with their severity. The plain ones name no technique: it is the
-# signature that knows, and a wrong one would be shown as the threat's class.
-title: Suricata alert of the highest severity
+# Alerts from other products, with their original severity. The generic rules have no technique: it
+# depends on the signature, and a wrong one would determine the finding's class.
+title: 'Suricata alert: high severity'
 id: dd7d14a5-c61e-516b-85e1-7660d26d1568
 status: test
 description: >
-  Suricata raised an alert of severity 1.
+  Suricata raised an alert of severity 1, its highest. The signature identifies the activity.
 author: Watchfire
 date: 2026-11-22
 tags:
@@ -20,14 +20,14 @@ detection:
       - 5
   condition: selection
 falsepositives:
-  - As many as the signature has
+  - Depends on the signature
 level: high
 ---
-title: Suricata alert of middle severity
+title: 'Suricata alert: medium severity'
 id: a123c9c2-d784-5ee8-94cf-b20dd8a09ea5
 status: test
 description: >
-  Suricata raised an alert of severity 2.
+  Suricata raised an alert of severity 2. The signature identifies the activity.
 author: Watchfire
 date: 2026-11-22
 tags:
@@ -42,14 +42,14 @@ detection:
       - 3
   condition: selection
 falsepositives:
-  - As many as the signature has
+  - Depends on the signature
 level: medium
 ---
-title: Suricata alert of low severity
+title: 'Suricata alert: low severity'
 id: 5692c71e-2ee5-5015-a8e3-215d58113416
 status: test
 description: >
-  Suricata raised an alert of severity 3.
+  Suricata raised an alert of severity 3. Such alerts mainly add context to other findings.
 author: Watchfire
 date: 2026-11-22
 tags:
@@ -64,14 +64,14 @@ detection:
       - 2
   condition: selection
 falsepositives:
-  - As many as the signature has
+  - Depends on the signature
 level: low
 ---
 title: Suricata scan signature
 id: 09aaf845-ebd6-5c29-b783-e469d8a49c57
 status: test
 description: >
-  Suricata recognised a scan by its signature.
+  A Suricata signature identified a network scan. Scans often precede exploitation.
 references:
   - T1046
 author: Watchfire
@@ -90,14 +90,15 @@ detection:
       - Portscan
   condition: selection
 falsepositives:
-  - Scanners of your own
+  - Authorized scanners
 level: medium
 ---
-title: Suricata malware or controller signature
+title: Suricata malware or C2 signature
 id: 5d006c49-b9d0-56d6-85fe-deb0c095d72e
 status: test
 description: >
-  Suricata recognised malware, or traffic to a controller, by its signature.
+  A Suricata signature identified malware or command and control traffic. The internal host may be
+  compromised.
 references:
   - T1071
 author: Watchfire
@@ -123,14 +124,14 @@ detection:
       - Trojan was detected
   condition: 1 of them
 falsepositives:
-  - As many as the signature has
+  - Depends on the signature
 level: high
 ---
-title: Zeek notice of ssh password guessing
+title: 'Zeek notice: SSH brute force'
 id: 59f940a4-c009-54ce-b886-d30701026e52
 status: test
 description: >
-  Zeek counted failed ssh logons of one source.
+  Zeek counted many failed SSH logons from one source, which indicates password guessing.
 references:
   - T1110.001
 author: Watchfire
@@ -150,11 +151,12 @@ falsepositives:
   - A misconfigured client that retries
 level: high
 ---
-title: Zeek notice of an ssh logon after guessing
+title: 'Zeek notice: SSH logon after brute force'
 id: 585c64af-67b0-5738-be04-748bd598af80
 status: test
 description: >
-  A source that Zeek saw guessing ssh passwords logged on.
+  A source that Zeek saw guessing SSH passwords logged on successfully. The account may be
+  compromised.
 references:
   - T1078
 author: Watchfire
@@ -171,14 +173,15 @@ detection:
       - 'SSH::Login_By_Password_Guesser'
   condition: selection
 falsepositives:
-  - A person who remembered the password late
+  - A user who eventually remembered the password
 level: critical
 ---
-title: Zeek notice of a scan
+title: 'Zeek notice: network scan'
 id: c7dce3a1-81df-5cb8-8a8e-9e1d67a78a83
 status: test
 description: >
-  Zeek counted failed attempts of one source at many ports or hosts.
+  Zeek counted failed connections from one source to many ports or hosts. Scans often precede
+  exploitation.
 references:
   - T1046
 author: Watchfire
@@ -195,14 +198,14 @@ detection:
       - 'Scan::'
   condition: selection
 falsepositives:
-  - Scanners of your own
+  - Authorized scanners
 level: medium
 ---
-title: Zeek notice of SQL injection
+title: 'Zeek notice: SQL injection'
 id: b656ee70-105b-51ed-9f0b-2acb18472975
 status: test
 description: >
-  Zeek saw requests that look like SQL injection.
+  Zeek saw HTTP requests that resemble SQL injection, which can expose or modify a database.
 references:
   - T1190
 author: Watchfire
@@ -219,14 +222,14 @@ detection:
       - 'HTTP::SQL_Injection'
   condition: selection
 falsepositives:
-  - Applications that pass SQL in addresses
+  - Applications that pass SQL in URLs
 level: high
 ---
-title: Zeek notice of a known malicious file
+title: 'Zeek notice: known malicious file'
 id: cdd4be87-0a27-5c90-96c7-b03d7d54f66a
 status: test
 description: >
-  Zeek saw a file whose hash is in a malware registry.
+  Zeek saw a file whose hash is in a malware registry. The receiving host may be infected.
 references:
   - T1204.002
 author: Watchfire
@@ -243,14 +246,15 @@ detection:
       - 'TeamCymruMalwareHashRegistry::'
   condition: selection
 falsepositives:
-  - Files wrongly registered
+  - Files that are listed in error
 level: high
 ---
-title: Zeek notice of an indicator
+title: 'Zeek notice: threat intelligence match'
 id: 0421fcc1-1c09-590e-b04b-db0cac696219
 status: test
 description: >
-  Zeek saw an indicator of an intelligence feed.
+  Zeek saw an indicator from a threat intelligence feed. The host may have contacted attacker
+  infrastructure.
 references:
   - T1071
 author: Watchfire
@@ -270,11 +274,11 @@ falsepositives:
   - Stale indicators
 level: high
 ---
-title: Zeek notice of traceroute
+title: 'Zeek notice: traceroute'
 id: 2d0ad0da-6a56-5563-b7a2-b48d20b38aef
 status: test
 description: >
-  Zeek saw a host trace the route to another.
+  Zeek saw a host trace the route to another host. Attackers use traceroute to map a network.
 references:
   - T1016
 author: Watchfire
@@ -291,14 +295,15 @@ detection:
       - 'Traceroute::'
   condition: selection
 falsepositives:
-  - Network diagnosis
+  - Network troubleshooting
 level: low
 ---
-title: Zeek notice of an ssh logon from an odd host name
+title: 'Zeek notice: SSH logon from an unusual host name'
 id: ca085f39-25b6-5b66-9a7c-5a2412d9e4ef
 status: test
 description: >
-  A remote ssh client has the name of a server, such as a mail or name server.
+  A remote SSH client has the name of an infrastructure server, such as a mail or DNS server. That
+  server may be compromised.
 references:
   - T1078
 author: Watchfire
@@ -315,14 +320,15 @@ detection:
       - 'SSH::Interesting_Hostname_Login'
   condition: selection
 falsepositives:
-  - Hosting providers that name machines so
+  - Hosting providers that use such names
 level: low
 ---
-title: Zeek notice of an invalid certificate
+title: 'Zeek notice: invalid TLS certificate'
 id: af9657c3-cfcb-54f8-b545-92df8107f82f
 status: test
 description: >
-  A server showed a certificate that does not validate.
+  A server presented a certificate that does not validate. C2 servers often use self-signed
+  certificates.
 references:
   - T1573.002
 author: Watchfire
@@ -339,5 +345,5 @@ detection:
       - 'SSL::Invalid_Server_Cert'
   condition: selection
 falsepositives:
-  - Appliances with certificates of their own
+  - Appliances with self-signed certificates
 level: informational

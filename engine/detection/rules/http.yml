@@ -1,9 +1,10 @@
-# Tools that name themselves or pretend badly in their user agent, and programs that call on many hosts.
-title: User agent of a scanning tool
+# User agents of attack tools, forged user agents, and clients that contact many hosts.
+title: Web scanner user agent
 id: 99a9b581-4a54-5491-83d6-af6b4e627d6e
 status: test
 description: >
-  The request names a scanning or attack tool as its user agent.
+  An HTTP request has the user agent of a vulnerability or content scanner, such as sqlmap or Nikto.
+  Scans often precede exploitation.
 references:
   - T1595.002
 author: Watchfire
@@ -27,19 +28,20 @@ detection:
       - wpscan
       - nuclei
       - friendly-scanner
-  filter_scanner: # told by its own rule
+  filter_scanner: # reported by its own rule
     window.src.role: 10
   condition: selection and not filter_scanner
 falsepositives:
-  - Penetration tests and scanners of your own
-  - Research scanners that introduce themselves
+  - Authorized penetration tests and scanners
+  - Internet research scanners
 level: medium
 ---
-title: User agent of an attack tool
+title: Web attack tool user agent
 id: e0b1e451-5114-5284-8822-49755aea8483
 status: test
 description: >
-  The request names a brute-force or exploitation tool as its user agent.
+  An HTTP request has the user agent of a brute force or exploitation tool, such as Hydra. The web
+  server is under active attack.
 references:
   - T1190
 author: Watchfire
@@ -63,15 +65,15 @@ detection:
       - feroxbuster
   condition: selection
 falsepositives:
-  - Penetration tests of your own
+  - Authorized penetration tests
 level: high
 ---
-title: User agent of a browser that never was
+title: Forged Internet Explorer user agent
 id: 6f3ea58c-2a39-5507-893a-9d2bdf56433c
 status: test
 description: >
-  The user agent claims an Internet Explorer of the nineties beside a modern Windows or
-  engine: malware with a made-up header.
+  The user agent combines an Internet Explorer version from the 1990s with a modern Windows or
+  engine. Malware often sends such invented headers.
 references:
   - T1071.001
 author: Watchfire
@@ -98,11 +100,12 @@ falsepositives:
   - Very old embedded devices
 level: high
 ---
-title: SIP scanning tool
+title: SIP scanner user agent
 id: 7fc58695-e8ff-5a56-9e6b-311ebf88dc99
 status: test
 description: >
-  A telephony scanner names itself.
+  A SIP request has the user agent of a VoIP scanner, such as SIPVicious. These scans precede toll
+  fraud.
 references:
   - T1595
 author: Watchfire
@@ -121,15 +124,15 @@ detection:
       - pplsip
   condition: selection
 falsepositives:
-  - Tests of your own telephony
+  - Authorized tests of the telephone system
 level: medium
 ---
-title: Program that calls on many hosts
+title: Non-browser client contacting many web hosts
 id: cba5541b-a373-5dd6-9a9f-ca21757b068e
 status: test
 description: >
-  Within ten minutes one source asked many different hosts with the same user agent, which
-  is none of a browser or of a system's own updates: a program works through a list.
+  One source contacted at least 20 hosts in ten minutes with a user agent that belongs to no browser
+  or system updater. Bots and malware work through host lists in this way.
 references:
   - T1071.001
 author: Watchfire
@@ -157,7 +160,7 @@ detection:
       - libdnf
       - EES Update
       - okhttp
-  filter_scanner: # told by its own rule
+  filter_scanner: # reported by its own rule
     window.src.role: 10
   condition: selection and not 1 of filter_*
 falsepositives:

@@ -1,11 +1,11 @@
-# An account that acts unlike itself: at an hour at which it hardly ever acts, where it never was.
-# A rarity of 5 is an hour that holds a thirty-second of the account's history.
-title: Logon at a rare hour to a new host
+# Accounts that deviate from their own baseline, by hour or by host. A rarity of 5 is an hour that
+# accounts for 1/32 of the account's history.
+title: Logon to a new host at an unusual hour
 id: fa03f200-7aa0-516d-a3e7-ae4d0ce3ca54
 status: test
 description: >
-  An account logged on at an hour at which it hardly ever does, to a host that it never
-  used.
+  An account logged on to a host that it has never used, at an hour when it is rarely active. This
+  can indicate stolen credentials or insider misuse.
 references:
   - T1078
 author: Watchfire
@@ -23,15 +23,15 @@ detection:
     window.auth.new_host_for_user|gte: 1
   condition: selection
 falsepositives:
-  - On-call duty and travel
+  - On-call work and travel
 level: medium
 ---
-title: Logon at a rare hour to a new host with much data moving
+title: Logon to a new host at an unusual hour with a large data transfer
 id: 9e646faa-b513-5a1b-94f5-62f017eaea38
 status: test
 description: >
-  An account logged on at a rare hour to a host that it never used, from a machine that is
-  sending unusually much.
+  An account logged on to a new host at an unusual hour, from a machine that sent over 100 MB in the
+  last hour. This can indicate data theft.
 references:
   - T1078
   - T1030
@@ -52,17 +52,17 @@ detection:
     window.src.bytes_out_1h|gte: 100000000
   condition: selection
 falsepositives:
-  - On-call duty with a data transfer
+  - On-call work that involves a data transfer
 level: high
 ---
-# What the latest logons of an account told against it adds up to e^-6, one in four hundred: hosts,
-# sources and hours that are new to an account, where it and others hardly ever have new ones.
-title: Several logons unlike the account's own past
+# An account risk of 6 means that the recent logons have a probability of e^-6, or 1 in 400: they
+# use hosts, sources and hours that are new to an account for which, as for its peers, that is rare.
+title: Repeated logons that deviate from the account's baseline
 id: 3d49cb50-fec8-5723-8158-fce06136f6f7
 status: test
 description: >
-  Within about a day, an account logged on to hosts, from sources or at hours that it never
-  used, more often than its own past lets expect.
+  Within about a day, an account used new hosts, sources or hours more often than its history
+  predicts. This can indicate account takeover or insider misuse.
 references:
   - T1078
 author: Watchfire
@@ -77,22 +77,22 @@ detection:
   selection:
     status: success
     window.auth.account_risk|gte: 6
-  filter_role: # monitoring, backup, and where all administrators come from
+  filter_role: # monitoring, backup and jump hosts
     window.src.role:
       - 6
       - 7
       - 9
   condition: selection and not filter_role
 falsepositives:
-  - A new task or a move to another desk
+  - A change of role or workplace
 level: medium
 ---
-title: Logon from a place that cannot be reached in time
+title: Impossible travel
 id: 2c4495bf-5172-5cdb-8273-fc17f3980914
 status: test
 description: >
-  An account logged on from two places so far apart that no airliner makes the way between
-  them in the time between. Needs a sensor that writes places into its records.
+  An account logged on from two places that are too far apart for the time between the logons, so a
+  second person may have its credentials. The rule needs logs with coordinates.
 references:
   - T1078
 author: Watchfire
@@ -109,5 +109,5 @@ detection:
     window.auth.travel_speed|gte: 1000
   condition: selection
 falsepositives:
-  - Private networks that leave in another country
+  - VPNs with an exit in another country
 level: high

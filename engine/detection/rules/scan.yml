@@ -1,15 +1,14 @@
-# Probing of ports and hosts: fast ones by the window fields of the source, slow ones by correlation.
-# Thresholds stand above what ordinary hosts were seen to do: at most 4 ports on one host and 27 hosts
-# in ten minutes with failures, 76 hosts a minute while browsing with one attempt in eight failing.
-# Left out: groups and broadcast, where nobody answers; and datagrams from the port of a discovery or
-# name service, which are answers to a client that asked from many ports.
-title: Many ports of one host tried
+# Port scans and host sweeps. Window fields of the source detect fast scans, and correlations detect
+# slow ones. The thresholds exceed the maxima observed on benign hosts: 4 ports on one host and 27
+# hosts in ten minutes with failures, and 76 hosts a minute while browsing, with one attempt in
+# eight failing. Multicast and broadcast are excluded because they get no response. So are datagrams
+# from discovery and name service ports, which are replies to a client that used many ports.
+title: Port scan of one host
 id: 56af5ab8-7cc6-5c46-9c7a-980d1bc05c19
 status: test
 description: >
-  One source tried many different ports of the same host within ten minutes, and many of its
-  attempts failed. Services use a handful of ports; trying a range of them looks for open
-  ones.
+  One source tried at least 15 ports of the same host in ten minutes, and many attempts failed.
+  Attackers scan ports to find exposed services.
 references:
   - T1046
 author: Watchfire
@@ -41,22 +40,22 @@ detection:
       - 3702
       - 5353
       - 5355
-  filter_usual: # in so much traffic so many fail
+  filter_usual: # a normal number of failures for this volume of traffic
     window.src.usual_failures: 1
-  filter_scanner: # told by its own rule
+  filter_scanner: # reported by its own rule
     window.src.role: 10
   condition: selection and not 1 of filter_*
 falsepositives:
-  - Vulnerability scanners and inventory of your own
+  - Authorized vulnerability and inventory scanners
   - Passive FTP or RPC with failing data connections
 level: medium
 ---
-title: Port range of one host swept
+title: Large port scan of one host
 id: 3e574ed1-1950-5235-bc41-bec469cf7a3d
 status: test
 description: >
-  One source tried so many ports of the same host within ten minutes that nothing but a
-  scanner does it.
+  One source tried at least 60 ports of the same host in ten minutes. Only port scanners do this,
+  usually to find a service to exploit.
 references:
   - T1046
 author: Watchfire
@@ -88,21 +87,21 @@ detection:
       - 3702
       - 5353
       - 5355
-  filter_usual: # in so much traffic so many fail
+  filter_usual: # a normal number of failures for this volume of traffic
     window.src.usual_failures: 1
-  filter_scanner: # told by its own rule
+  filter_scanner: # reported by its own rule
     window.src.role: 10
   condition: selection and not 1 of filter_*
 falsepositives:
-  - Vulnerability scanners of your own
+  - Authorized vulnerability scanners
 level: high
 ---
-title: Many hosts tried in a minute
+title: Fast host sweep
 id: 41f7d2c1-d75f-5463-8884-3f5c2f008b00
 status: test
 description: >
-  One source reached for many hosts within a minute and most attempts failed. Busy clients
-  reach many hosts too, but theirs answer.
+  One source tried at least 25 hosts in a minute, and most attempts failed. Attackers and worms
+  sweep networks to find targets.
 references:
   - T1046
 author: Watchfire
@@ -140,20 +139,20 @@ detection:
       - 3702
       - 5353
       - 5355
-  filter_scanner: # told by its own rule
+  filter_scanner: # reported by its own rule
     window.src.role: 10
   condition: selection and not 1 of filter_*
 falsepositives:
-  - A client whose network just went away
+  - A client that lost its network connection
   - Monitoring of many hosts that are down
 level: medium
 ---
-title: Many hosts tried in ten minutes
+title: Host sweep over ten minutes
 id: 56b05506-a2fe-5a6a-85ce-3ab515e4323f
 status: test
 description: >
-  One source reached for many hosts within ten minutes, below the pace of a fast scan, and
-  most of its attempts fail.
+  One source tried at least 60 hosts in ten minutes, and most attempts failed. Scanners slow down to
+  avoid detection.
 references:
   - T1046
 author: Watchfire
@@ -191,22 +190,22 @@ detection:
       - 3702
       - 5353
       - 5355
-  filter_usual: # in so much traffic so many fail
+  filter_usual: # a normal number of failures for this volume of traffic
     window.src.usual_failures: 1
-  filter_scanner: # told by its own rule
+  filter_scanner: # reported by its own rule
     window.src.role: 10
   condition: selection and not 1 of filter_*
 falsepositives:
-  - A client whose network just went away
+  - A client that lost its network connection
   - Peer-to-peer software with stale peers
 level: medium
 ---
-title: Hundreds of services tried in a minute
+title: Fast service scan
 id: 0edb08b4-e354-5d9e-a770-0616f903d692
 status: test
 description: >
-  One source tried a hundred different services (host and port) within a minute, most in
-  vain.
+  One source tried at least 100 host and port combinations in a minute, and most attempts failed.
+  This maps the services of a network.
 references:
   - T1046
 author: Watchfire
@@ -238,19 +237,19 @@ detection:
       - 3702
       - 5353
       - 5355
-  filter_scanner: # told by its own rule
+  filter_scanner: # reported by its own rule
     window.src.role: 10
   condition: selection and not 1 of filter_*
 falsepositives:
-  - Vulnerability scanners of your own
+  - Authorized vulnerability scanners
 level: high
 ---
-title: Round of a vulnerability scanner
+title: Recurring vulnerability scan by a known scanner
 id: 3b7e8d54-0c1f-5a0e-9f52-6f0f4f7f8a10
 status: test
 description: >
-  A host inside tries the others for weaknesses, as it did on its first day here and on others:
-  it seems to be a scanner of the house.
+  An internal host that has scanned since its first day is scanning again. It is probably an
+  authorized scanner, but its owner should confirm that.
 references:
   - T1595.002
 author: Watchfire
@@ -271,15 +270,15 @@ detection:
       - RSTOS0
   condition: selection
 falsepositives:
-  - Vulnerability scanners of your own
+  - Authorized vulnerability scanners
 level: low
 ---
-title: One host probed by many sources
+title: Distributed scan of one host
 id: 9dbba0eb-9dde-53a7-87d7-9e4a9b1015c0
 status: test
 description: >
-  Attempts of many different sources at one host failed within ten minutes: the host is
-  exposed and being probed from all sides, or attacked from many addresses at once.
+  Connections from at least 20 external sources to one host failed in ten minutes. The host is
+  exposed to the internet or under a distributed attack.
 references:
   - T1595.001
 author: Watchfire
@@ -308,16 +307,16 @@ detection:
   condition: selection and not filter_group
 falsepositives:
   - A popular service that is down
-  - Background noise on an address without a firewall
+  - Internet background noise on an unfiltered address
 level: medium
 ---
-title: Connection attempt without an answer
+title: Failed connection attempt
 id: 305e4bc6-a3ff-511f-927b-7c7088f30bbc
 name: attempt_failed
 status: test
 description: >
-  One attempt that was not answered, rejected or broken off: nothing by itself, counted over
-  a day by the rules for slow scans.
+  A connection attempt was unanswered, rejected or aborted. This is a building block for the slow
+  scan correlations and harmless by itself.
 references:
   - T1046
 author: Watchfire
@@ -360,21 +359,21 @@ detection:
       - 3702
       - 5353
       - 5355
-  filter_usual: # in so much traffic so many fail
+  filter_usual: # a normal number of failures for this volume of traffic
     window.src.usual_failures: 1
-  filter_scanner: # told by its own rule
+  filter_scanner: # reported by its own rule
     window.src.role: 10
   condition: selection and not 1 of filter_*
 falsepositives:
   - Any host that is down
 level: informational
 ---
-title: Ports of one host tried over a day
+title: Slow port scan of one host
 id: a0f952a8-c3e8-5e94-9564-23c88292b6ba
 status: test
 description: >
-  One source tried many ports of the same host within a day, in vain, slowly enough to stay
-  under the limits of a fast scan.
+  One source failed to connect to at least 25 ports of the same host in a day. Attackers scan slowly
+  to stay below short-term thresholds.
 references:
   - T1046
 author: Watchfire
@@ -396,15 +395,15 @@ correlation:
 custom_attributes:
   rsigma.action: reset
 falsepositives:
-  - Vulnerability scanners of your own
+  - Authorized vulnerability scanners
 level: medium
 ---
-title: One port tried on many hosts over a day
+title: Slow host sweep on one port
 id: d8b44699-4d45-5388-a1c7-0039ebac6304
 status: test
 description: >
-  One source tried the same port of many hosts within a day, in vain, slowly enough to stay
-  under the limits of a fast scan.
+  One source failed to connect to the same port on at least 50 hosts in a day. Attackers scan slowly
+  to stay below short-term thresholds.
 references:
   - T1046
 author: Watchfire
@@ -427,5 +426,5 @@ custom_attributes:
   rsigma.action: reset
 falsepositives:
   - Monitoring of many hosts that are down
-  - Software with a list of stale servers
+  - Software with a stale server list
 level: medium

@@ -1,5 +1,5 @@
-# What the rules of accounts.yml have to match, and what they must leave alone.
-- rule: Second account with the rights of root
+# Events that the rules in accounts.yml must match, and events that they must not match.
+- rule: Additional account with UID 0
   fires:
   - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /usr/sbin/useradd, CommandLine: useradd
       -o -u 0 -g 0 -M toor, User: root}
@@ -13,7 +13,7 @@
   - 'Dec 22 09:00:00 web1 useradd[88]: new user: name=bob, UID=1002, GID=0, home=/home/bob, shell=/bin/bash,
     from=none'
 
-- rule: Account for a person created
+- rule: Linux user account created
   fires:
   - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /usr/sbin/useradd, CommandLine: useradd
       -m -s /bin/bash bob, User: root}
@@ -27,7 +27,7 @@
   - 'Dec 22 09:00:00 web1 useradd[88]: new user: name=redis, UID=110, GID=118, home=/var/lib/redis,
     shell=/usr/sbin/nologin, from=none'
 
-- rule: Account got the rights of administrators
+- rule: Account added to a privileged Linux group
   fires:
   - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /usr/sbin/usermod, CommandLine: usermod
       -aG sudo bob, User: root}
@@ -43,7 +43,7 @@
       -aG dockerhub bob, User: root}
   - 'Dec 22 09:00:00 web1 usermod[9]: add ''bob'' to group ''video'''
 
-- rule: Password given to an account of a service
+- rule: Password set for a Linux service account
   fires:
   - 'Dec 22 09:00:00 web1 passwd[12]: pam_unix(passwd:chauthtok): password changed for www-data'
   - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /usr/bin/passwd, CommandLine: passwd
@@ -55,7 +55,7 @@
   - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /usr/bin/passwd, CommandLine: passwd
       alice, User: root}
 
-- rule: Account of a service may log on now
+- rule: Login shell assigned to a Linux service account
   fires:
   - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /usr/bin/chsh, CommandLine: chsh
       -s /bin/bash www-data, User: root}
@@ -65,7 +65,7 @@
   - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /usr/sbin/usermod, CommandLine: usermod
       -s /usr/sbin/nologin www-data, User: root}
 
-- rule: Password of an account taken away
+- rule: Linux account password removed
   fires:
   - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /usr/bin/passwd, CommandLine: passwd
       -d bob, User: root}
@@ -73,7 +73,7 @@
   - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /usr/bin/passwd, CommandLine: passwd
       -S bob, User: root}
 
-- rule: List of accounts written by hand
+- rule: Direct modification of /etc/passwd, shadow or group
   fires:
   - {Channel: Linux-Sysmon/Operational, EventID: 11, Computer: web1, Image: /usr/bin/vim.basic, TargetFilename: /etc/passwd,
     User: root}
@@ -93,7 +93,7 @@
     node=web1 type=PATH msg=audit(1767600000.100:102): item=0 name="/etc/shadow" nametype=NORMAL
     node=web1 type=PROCTITLE msg=audit(1767600000.100:102): proctitle="/usr/bin/python3.11"
 
-- rule: Key for logging on over SSH added
+- rule: SSH authorized_keys modified
   fires:
   - {Channel: Linux-Sysmon/Operational, EventID: 11, Computer: web1, Image: /usr/bin/python3.11, TargetFilename: /home/bob/.ssh/authorized_keys,
     User: root}
@@ -105,7 +105,7 @@
   - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /usr/bin/cat, CommandLine: cat
       /root/.ssh/authorized_keys, User: root}
 
-- rule: Key for logging on added by or for a service
+- rule: SSH authorized_keys written by or for a service
   fires:
   - {Channel: Linux-Sysmon/Operational, EventID: 11, Computer: web1, Image: /usr/bin/redis-server,
     TargetFilename: /root/.ssh/authorized_keys, User: redis}
@@ -115,7 +115,7 @@
   - {Channel: Linux-Sysmon/Operational, EventID: 11, Computer: web1, Image: /usr/bin/vim.basic, TargetFilename: /home/bob/.ssh/authorized_keys,
     User: root}
 
-- rule: Rules of sudo changed
+- rule: Sudoers configuration modified
   fires:
   - {Channel: Linux-Sysmon/Operational, EventID: 11, Computer: web1, Image: /usr/bin/python3.11, TargetFilename: /etc/sudoers.d/bob,
     User: root}
@@ -127,7 +127,7 @@
   - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /usr/bin/cat, CommandLine: cat
       /etc/sudoers, User: root}
 
-- rule: All commands allowed as root without a password
+- rule: Passwordless sudo granted from the command line
   fires:
   - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /usr/bin/bash, CommandLine: 'bash
       -c echo "www-data ALL=(ALL) NOPASSWD: ALL" >> /etc/sudoers', User: root}
@@ -135,7 +135,7 @@
   - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /usr/bin/bash, CommandLine: 'bash
       -c grep -r NOPASSWD: ALL /etc/sudoers', User: root}
 
-- rule: Attempt to use sudo without being allowed to
+- rule: Unauthorized sudo attempt
   fires:
   - 'Dec 22 09:00:00 web1 sudo: bob : user NOT in sudoers ; TTY=pts/0 ; PWD=/home/bob ; USER=root
     ; COMMAND=/usr/bin/id'

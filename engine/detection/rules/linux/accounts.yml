@@ -1,11 +1,11 @@
-# Accounts, their rights and their keys: how an intruder on Linux can come back. Most of it is also
-# an administrator's work; what is not is medium or high.
-title: Second account with the rights of root
+# Persistence through accounts, groups and SSH keys. Most of this is also routine administration;
+# the rules for the rest are medium or high.
+title: Additional account with UID 0
 id: 0b91bd60-b76b-492f-add3-e861df5d4b1b
 status: test
 description: >
-  An account got the number 0, which is root's. The kernel knows accounts by their number, so this
-  one may do everything under a name that nobody watches.
+  An account was given UID 0, which grants it root privileges. Attackers create such accounts as
+  backdoors.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -27,15 +27,14 @@ detection:
     CommandLine|re: '(echo|printf).*:0:0:.*>\s*/etc/passwd'
   condition: 1 of selection_*
 falsepositives:
-  - None that is good practice
+  - Unlikely
 level: high
 ---
-title: Account for a person created
+title: Linux user account created
 id: 5c1b8206-20d1-4ea7-83ba-c4e58c9212c2
 status: test
 description: >
-  Somebody created an account with which one can log on. New colleagues get one, and so do
-  intruders who want to stay.
+  An interactive user account was created. Attackers create accounts to keep their access.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -64,15 +63,15 @@ detection:
         - /bin/false
   condition: 1 of selection_* and not 1 of filter_*
 falsepositives:
-  - New colleagues, and the first set-up of a machine
+  - New employees and initial host setup
 level: low
 ---
-title: Account got the rights of administrators
+title: Account added to a privileged Linux group
 id: e417e6e3-e18c-4bc4-ada1-d8e8b871ce29
 status: test
 description: >
-  An account became a member of a group that may act as root: that of sudo, or one whose members
-  control containers or disks.
+  An account joined a group with root-equivalent access, such as sudo, wheel, docker or disk. This
+  can be privilege escalation or persistence.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -96,12 +95,12 @@ falsepositives:
   - A new administrator
 level: low
 ---
-title: Password given to an account of a service
+title: Password set for a Linux service account
 id: affbad3b-a433-4863-adce-049d689844ee
 status: test
 description: >
-  Accounts under which services run have no password, so that nobody can log on with them. This
-  one got one.
+  A service account, which normally has no password, was given one. This turns it into an
+  inconspicuous backdoor.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -137,14 +136,14 @@ detection:
     CommandLine|re: '\s(-[lSeu]|--lock|--status|--expire|--unlock)\s'
   condition: changed and of_service and not filter_lock
 falsepositives:
-  - Old software whose service logs on with a password
+  - Legacy software whose service logs on with a password
 level: medium
 ---
-title: Account of a service may log on now
+title: Login shell assigned to a Linux service account
 id: 19c6606f-8fe2-46e5-9ee1-1b0594b38956
 status: test
 description: >
-  An account under which a service runs got a shell, so that somebody can log on with it.
+  A service account was given an interactive shell. This turns it into an inconspicuous backdoor.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -175,14 +174,14 @@ detection:
       - ' ftp'
   condition: selection
 falsepositives:
-  - Looking for the cause of a fault as the service
+  - Troubleshooting as the service account
 level: medium
 ---
-title: Password of an account taken away
+title: Linux account password removed
 id: 94a57827-3c69-4ba0-a78e-c8f340bde42e
 status: test
 description: >
-  An account can be used without a password from now on.
+  The password of an account was deleted, so the account can be used without authentication.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -197,15 +196,15 @@ detection:
     CommandLine|re: '\s(-d|--delete)(\s|$)'
   condition: selection
 falsepositives:
-  - Machines for demonstrations, and images that are only used at a console
+  - Demonstration machines and console-only images
 level: medium
 ---
-title: List of accounts written by hand
+title: Direct modification of /etc/passwd, shadow or group
 id: 5ee917f6-0ab2-4c29-b056-3283c52f3736
 status: test
 description: >
-  The files that hold accounts and their passwords were written by a program that is not made for
-  it. What stands in them decides who may log on.
+  An account database was written by a program other than the account management tools. Attackers
+  edit these files to add backdoor accounts.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -262,16 +261,16 @@ detection:
     CommandLine|re: '(>\s*|tee\s+(-a\s+)?|sed\s+-i[^;&|]*\s)/etc/(passwd|shadow|group|gshadow)(\s|;|"|$)'
   condition: selection_command or (selection_written and not filter_tools)
 falsepositives:
-  - An administrator who edits them without vipw
-  - Containers whose entrypoint adds the account that it runs as
+  - An administrator who edits the files without vipw
+  - Container entrypoints that add their own account
 level: medium
 ---
-title: Key for logging on over SSH added
+title: SSH authorized_keys modified
 id: 8921af1f-44df-4b32-9c1a-4d25d61bd88c
 status: test
 description: >
-  A file of keys that may log on was written. Whoever has the key needs no password from then on,
-  and a changed password does not keep him out.
+  An authorized_keys file was written. An added key gives lasting access that survives a password
+  change.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -288,15 +287,15 @@ detection:
     CommandLine|re: '(>>?\s*|tee\s+(-a\s+)?|cp\s[^;&|]*\s)\S*\.ssh/authorized_keys'
   condition: 1 of selection_*
 falsepositives:
-  - New keys of colleagues and of deployments
+  - New keys for employees and deployments
 level: low
 ---
-title: Key for logging on added by or for a service
+title: SSH authorized_keys written by or for a service
 id: 8185f701-d597-489a-a1a7-8149e9c5bb75
 status: test
 description: >
-  An account under which a service runs got a key for logging on, or a web server or database
-  wrote one. Flaws of Redis, web applications and databases are used so.
+  A web server or database wrote an authorized_keys file, or a service account received one.
+  Exploits of Redis and web applications gain SSH access in this way.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -335,14 +334,15 @@ detection:
       - /memcached
   condition: selection and 1 of service_*
 falsepositives:
-  - Servers for git that are written in Java and keep keys of their users
+  - Java-based Git servers that manage their users' keys
 level: high
 ---
-title: Rules of sudo changed
+title: Sudoers configuration modified
 id: 24bf13a4-fe8c-4ad4-b0bd-b1cf2cc8b176
 status: test
 description: >
-  What decides who may act as root was written, by another program than the package manager.
+  A sudoers file was written by a program other than the package manager. Attackers add rules to
+  gain or keep root access.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -366,15 +366,15 @@ detection:
       - .swp
   condition: selection and not 1 of filter_*
 falsepositives:
-  - A new administrator, and roles of configuration management
+  - A new administrator
+  - Configuration management
 level: low
 ---
-title: All commands allowed as root without a password
+title: Passwordless sudo granted from the command line
 id: 313144dc-bd54-4b59-bbaf-13ce577a43de
 status: test
 description: >
-  A line that lets an account do everything as root without its password was written from a
-  command line. Administrators write such lines in files.
+  A command added a NOPASSWD: ALL rule to sudoers, which gives an account unrestricted root access.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -388,15 +388,15 @@ detection:
     CommandLine|re: 'NOPASSWD:\s*ALL.*(>>?|tee).*/etc/sudoers'
   condition: selection
 falsepositives:
-  - Scripts that set up machines for tests
+  - Setup scripts for test machines
 level: medium
 ---
-title: Attempt to use sudo without being allowed to
+title: Unauthorized sudo attempt
 id: a4f00506-233a-49ad-897d-b7209406e6fc
 status: test
 description: >
-  An account that may not use sudo tried to. The first thing that an intruder does with a stolen
-  account is to ask what it may do.
+  An account without sudo rights tried to use sudo. Attackers test the privileges of a stolen
+  account early.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -412,5 +412,5 @@ detection:
       - user NOT authorized on host
   condition: selection
 falsepositives:
-  - People who try it on the wrong machine
+  - Users who try sudo on the wrong host
 level: low

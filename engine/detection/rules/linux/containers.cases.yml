@@ -1,5 +1,5 @@
-# What the rules of containers.yml have to match, and what they must leave alone.
-- rule: Setting of the kernel used to leave a container
+# Events that the rules in containers.yml must match, and events that they must not match.
+- rule: Container escape through release_agent or core_pattern
   fires:
   - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /usr/bin/bash, CommandLine: bash
       -c echo "$host_path/cmd" > /tmp/cgrp/release_agent, User: root}
@@ -11,7 +11,7 @@
   - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /usr/sbin/sysctl, CommandLine: sysctl
       -w kernel.core_pattern=core, User: root}
 
-- rule: Shell in the world of the host
+- rule: Container escape with nsenter or chroot
   fires:
   - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /usr/bin/nsenter, CommandLine: nsenter
       -t 1 -m -u -i -n -p -- bash, User: root}
@@ -23,7 +23,7 @@
   - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /usr/sbin/chroot, CommandLine: chroot
       /srv/debian /bin/bash, User: root}
 
-- rule: Container started that owns its host
+- rule: Container started with the host's root file system mounted
   fires:
   - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /usr/bin/docker, CommandLine: 'docker
       run -v /:/mnt --rm -it alpine chroot /mnt sh', User: root}
@@ -33,7 +33,7 @@
   - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /usr/bin/docker, CommandLine: 'docker
       run -it -v /srv:/srv alpine sh', User: root}
 
-- rule: Container started with all rights
+- rule: Privileged container started
   fires:
   - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /usr/bin/docker, CommandLine: docker
       run --privileged -it alpine, User: root}
@@ -41,7 +41,7 @@
   - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /usr/bin/docker, CommandLine: docker
       run -d nginx, User: root}
 
-- rule: Docker asked through its socket by hand
+- rule: Direct access to the Docker socket
   fires:
   - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /usr/bin/curl, CommandLine: 'curl
       --unix-socket /var/run/docker.sock http://x/containers/json', User: root}
@@ -49,7 +49,7 @@
   - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /usr/bin/docker, CommandLine: 'docker
       -H unix:///var/run/docker.sock ps', User: root}
 
-- rule: Program that starts containers replaced
+- rule: Container runtime binary overwritten (CVE-2019-5736)
   fires:
   - {Channel: Linux-Sysmon/Operational, EventID: 11, Computer: web1, Image: /proc/self/exe, TargetFilename: /usr/bin/runc,
     User: root}
@@ -57,7 +57,7 @@
   - {Channel: Linux-Sysmon/Operational, EventID: 11, Computer: web1, Image: /usr/bin/dpkg, TargetFilename: /usr/bin/runc,
     User: root}
 
-- rule: Token of a container read by hand
+- rule: Kubernetes service account token read by a shell command
   fires:
   - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /usr/bin/cat, CommandLine: cat
       /var/run/secrets/kubernetes.io/serviceaccount/token, User: root}
@@ -65,7 +65,7 @@
   - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /usr/bin/ls, CommandLine: ls
       /var/run/secrets/kubernetes.io/serviceaccount, User: root}
 
-- rule: All secrets of a cluster listed
+- rule: Kubernetes secrets dumped with kubectl
   fires:
   - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /usr/bin/kubectl, CommandLine: kubectl
       get secrets -A -o yaml, User: root}

@@ -1,10 +1,10 @@
-# Ways out of a container, and what lies in a cluster of containers for whoever got into one.
-title: Setting of the kernel used to leave a container
+# Container escapes and theft of Kubernetes credentials.
+title: Container escape through release_agent or core_pattern
 id: 32b71214-7db6-49d4-86da-690cf47d4c4a
 status: test
 description: >
-  A file was written in which the kernel keeps the path of a program that it starts as root,
-  outside of all containers.
+  A kernel setting that names a program to run as root on the host was written. Privileged
+  containers can escape in this way.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -30,15 +30,15 @@ detection:
       - /update-binfmts
   condition: 1 of selection_* and not filter_system
 falsepositives:
-  - Containers that add emulators for other processors
+  - Containers that register emulators for other CPU architectures
 level: high
 ---
-title: Shell in the world of the host
+title: Container escape with nsenter or chroot
 id: 8cdfd986-da54-4510-a8e5-128d9db6a8bc
 status: test
 description: >
-  A command stepped into the file system and processes of the host itself, with a shell. From
-  within a container that is the way out; an administrator of the host has no need to.
+  A command opened a shell in the host's namespaces or root file system. From inside a container,
+  this gives control of the host.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -54,15 +54,15 @@ detection:
     CommandLine|re: '(^|[\s;&|/])chroot\s+/?(host|hostfs|rootfs|mnt/host|hostroot|host-root|proc/1/root)/?(\s+(\S*/)?(ba|da|z|a)?sh\b|\s*$)'
   condition: 1 of selection_*
 falsepositives:
-  - Administrators of clusters who look at a node through a container
+  - Cluster administrators who debug a node through a container
 level: medium
 ---
-title: Container started that owns its host
+title: Container started with the host's root file system mounted
 id: 88f6b9d0-7260-4e83-bc57-555d4a76f012
 status: test
 description: >
-  A container was started with the whole disk of the host in it, and a shell or a change of root
-  in that disk.
+  A container was started with the host's root file system mounted, and ran a shell or chroot. This
+  gives root access to the host.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -76,14 +76,15 @@ detection:
     CommandLine|re: '(docker|podman|nerdctl|ctr)\s.*(-v|--volume|--mount)[ =]["'']?/:/\S+.*\s(chroot|(ba|da|a)?sh|cat /\S*/etc/shadow)\b'
   condition: selection
 falsepositives:
-  - Repair of a host through a container
+  - Host repair through a container
 level: high
 ---
-title: Container started with all rights
+title: Privileged container started
 id: 73e0a6ff-989c-4862-bcdb-1f8e2e2e1170
 status: test
 description: >
-  A container was started that may do what root of the host may.
+  A container was started with --privileged or equivalent capabilities. Such a container can take
+  over its host.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -97,15 +98,15 @@ detection:
     CommandLine|re: '(docker|podman|nerdctl)\s+(container\s+)?(run|create)\s.*(--privileged|--cap-add[ =](ALL|SYS_ADMIN|SYS_MODULE|SYS_PTRACE)|--security-opt[ =]apparmor[=:]unconfined)'
   condition: selection
 falsepositives:
-  - Containers for monitoring, storage and building
+  - Monitoring, storage and build containers
 level: low
 ---
-title: Docker asked through its socket by hand
+title: Direct access to the Docker socket
 id: ce881fa7-616a-4c87-a36b-420b856b86a8
 status: test
 description: >
-  A general tool talked to the socket through which Docker takes orders. Whoever reaches it from
-  within a container can start another one that owns the host.
+  A generic tool such as curl accessed a container runtime's socket. A container with access to the
+  socket can start a privileged container and escape.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -119,16 +120,15 @@ detection:
     CommandLine|re: '(curl|wget|nc|socat)\s.*(docker|containerd|podman|crio)\.sock'
   condition: selection
 falsepositives:
-  - Scripts that watch containers without the proper tool
+  - Monitoring scripts that do not use the Docker client
 level: low
 ---
-title: Program that starts containers replaced
+title: Container runtime binary overwritten (CVE-2019-5736)
 id: 06701108-dc6e-402e-8409-52d4ec960ac7
 status: test
 description: >
-  The program that starts containers was written by another one than a package manager. A
-  container can do that through a flaw, and gets root on the host with the next one that starts
-  (CVE-2019-5736).
+  The runc binary or a similar runtime was written by a program other than a package manager. This
+  exploit gives root on the host when the next container starts.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -157,14 +157,15 @@ detection:
       - /cp
   condition: selection and not filter_packages
 falsepositives:
-  - Installers with a name of their own
+  - Installers that do not use a package manager
 level: high
 ---
-title: Token of a container read by hand
+title: Kubernetes service account token read by a shell command
 id: fd0dfdc7-c668-4d22-806c-e46016584305
 status: test
 description: >
-  A command read the token with which a container talks to its cluster, or sent it there itself.
+  A command read or sent a pod's service account token. Attackers use the token to access the
+  Kubernetes API.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -189,14 +190,15 @@ detection:
     CommandLine|contains: secrets/kubernetes.io/serviceaccount
   condition: selection
 falsepositives:
-  - Start scripts of containers that ask their cluster
+  - Container startup scripts that query the cluster
 level: low
 ---
-title: All secrets of a cluster listed
+title: Kubernetes secrets dumped with kubectl
 id: 5b5bf3a0-31e1-41c9-80ec-ea14151aba93
 status: test
 description: >
-  Somebody had the cluster print its secrets with their content, or those of all its parts.
+  A command printed the contents of Kubernetes secrets or listed them in all namespaces. Secrets
+  hold credentials for other systems.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -210,5 +212,5 @@ detection:
     CommandLine|re: '(kubectl|oc)\s.*get\s+secrets?\b.*(-A\b|--all-namespaces|-o[ =]?(yaml|json))'
   condition: selection
 falsepositives:
-  - Administrators of the cluster, and their backups
+  - Cluster administrators and backups
 level: low

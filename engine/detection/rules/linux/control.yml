@@ -1,10 +1,10 @@
-# Ways in and out that an intruder opens for himself: tunnels, scanners, and tools that carry data away.
-title: Tunnel to a host outside
+# Tunnels, scanners and exfiltration tools.
+title: Tunneling tool executed on Linux
 id: 5d3a6848-e565-459c-9a8b-982a7ed029e5
 status: test
 description: >
-  A program was started that lets somebody outside reach this host or its network, through a
-  connection from inside.
+  A tool such as ngrok, chisel or frp was started. It exposes the host or its network through an
+  outbound connection.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -35,14 +35,14 @@ detection:
     CommandLine|re: '(\sclient\s.*\sR:(\S+:)?\d+|-connect\s+\S+:\d+\s.*-ignore-cert|gs-netcat|tcp\s+\d+\s+--authtoken)'
   condition: 1 of selection_*
 falsepositives:
-  - Developers who show their work to others
+  - Developers who share a local service
 level: medium
 ---
-title: Port of this network opened to a host over SSH
+title: SSH reverse tunnel
 id: baafe997-9bc0-4892-9d7f-a944d5faad64
 status: test
 description: >
-  SSH was told to let the other side reach back through the connection.
+  SSH was started with remote port forwarding, which lets the remote host reach into this network.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -59,15 +59,14 @@ detection:
     CommandLine|re: '\s-(\w*R|o\s*RemoteForward[ =])\s*(\S+:)?\d+(:\S+:\d+)?\s'
   condition: selection
 falsepositives:
-  - Access to machines behind a router
+  - Access to hosts behind NAT
 level: low
 ---
-title: Netcat waits for a connection
+title: Netcat listener started
 id: 975434dd-3599-47c7-9141-4c8b9374b7f1
 status: test
 description: >
-  A tool that ties connections to files and programs waits for somebody to connect. It is the
-  other end of many attacks, and of a quick copy between two machines.
+  Netcat is listening for connections. Attackers use listeners for bind shells and file transfers.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -87,14 +86,15 @@ detection:
     CommandLine|re: '\s(-\w*l\w*|--listen)(\s|$)'
   condition: selection
 falsepositives:
-  - Tests of a connection, and copies between machines
+  - Connectivity tests and ad hoc file copies
 level: low
 ---
-title: Programs led through proxies
+title: Proxychains or Tor executed
 id: c6c644a5-c0fd-4346-b65e-bcf8efeb9cd5
 status: test
 description: >
-  A tool was started that sends another program's connections through proxies or through Tor.
+  A tool that routes connections through proxies or Tor was started. Attackers use it to pivot or to
+  hide their traffic.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -118,14 +118,14 @@ detection:
       - toranon
   condition: selection and not filter_user
 falsepositives:
-  - People who protect their own privacy
+  - Users who protect their privacy
 level: medium
 ---
-title: Scanner of networks run
+title: Network scanner executed on Linux
 id: 9c71b9be-71e0-4550-988d-b15fe4c87cd9
 status: test
 description: >
-  A program that looks for hosts and open ports was run.
+  A scanner such as nmap was run. Attackers scan from a compromised host to find further targets.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -148,12 +148,12 @@ falsepositives:
   - Administrators and monitoring
 level: low
 ---
-title: Tool for attacks over the network run
+title: Network attack tool executed on Linux
 id: 6101ad0e-ee5f-4604-88ab-3823353880c6
 status: test
 description: >
-  A program was run that is made for attacking: for scanning the internet, taking over hosts, or
-  trying flaws of websites.
+  An offensive tool such as masscan, sqlmap or Impacket was run. The host is being used to attack
+  other systems.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -194,14 +194,14 @@ detection:
       - python
   condition: selection_program or (selection_script and selection_script_run)
 falsepositives:
-  - Tests of your own defence
+  - Authorized penetration tests
 level: high
 ---
-title: Traffic recorded on a Linux host
+title: Packet capture on Linux
 id: 03b1fd53-3e9a-4b51-821f-6d5ab0be1e8b
 status: test
 description: >
-  A program records what passes on the network.
+  A packet sniffer such as tcpdump was started. Captured traffic can contain credentials.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -220,15 +220,15 @@ detection:
       - /dsniff
   condition: selection
 falsepositives:
-  - Looking for the cause of a fault
+  - Network troubleshooting
 level: low
 ---
-title: File sent to a service for anybody
+title: File uploaded to a public sharing service
 id: a83de044-60fb-4a7f-9995-3013c50f70af
 status: test
 description: >
-  A file was sent to a service on the internet that takes files from anybody, to a chat or to a
-  collector of requests.
+  A command sent data to an anonymous file sharing site, paste site, chat webhook or request
+  collector. Attackers use these services for exfiltration.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -271,14 +271,15 @@ detection:
     CommandLine|re: '^[^@]*$'
   condition: selection and not filter_notice
 falsepositives:
-  - Scripts that post a notice to a chat
+  - Scripts that post notifications to a chat
 level: high
 ---
-title: File of the system sent away
+title: Exfiltration of Linux credential or system files
 id: 91b4bdaf-79b7-47ac-a36c-ca5b3c5db015
 status: test
 description: >
-  A command sent a file with accounts, keys or settings to another host.
+  A command sent account files, keys or configuration to another host. The credentials in them
+  should be considered stolen.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -294,15 +295,15 @@ detection:
     CommandLine|re: '(/etc/(passwd|shadow)|/\.ssh/|/\.aws/).*(\||<)\s*\S*.*(\b(nc|ncat|netcat)\s|/dev/tcp/)'
   condition: 1 of selection*
 falsepositives:
-  - None that is good practice
+  - Unlikely
 level: high
 ---
-title: Tool for copying to clouds used
+title: Cloud transfer with rclone or MEGA tools on Linux
 id: 8bff2ba0-8e50-4cd9-9267-4f0fab644dea
 status: test
 description: >
-  A tool copied files between this host and storage in a cloud. It is the one that thieves of data
-  use most, and a good one for backups.
+  A tool copied files to or from cloud storage. Ransomware groups commonly exfiltrate data with
+  rclone.
 author: Watchfire
 date: 2026-12-22
 tags:

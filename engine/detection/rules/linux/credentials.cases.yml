@@ -1,5 +1,5 @@
-# What the rules of credentials.yml have to match, and what they must leave alone.
-- rule: Hashes of passwords read
+# Events that the rules in credentials.yml must match, and events that they must not match.
+- rule: Password hashes read from /etc/shadow
   fires:
   - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /usr/bin/cat, CommandLine: cat
       /etc/shadow, User: root}
@@ -19,7 +19,7 @@
   - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /usr/bin/stat, CommandLine: stat
       -L -c %a /etc/shadow, User: root}
 
-- rule: Private key for SSH read
+- rule: SSH private key accessed
   fires:
   - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /usr/bin/cat, CommandLine: cat
       /home/bob/.ssh/id_rsa, User: bob}
@@ -31,7 +31,7 @@
   - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /usr/bin/scp, CommandLine: 'scp
       -i /home/bob/.ssh/id_rsa a web2:', User: bob}
 
-- rule: Search for keys and passwords in files
+- rule: File search for keys and passwords on Linux
   fires:
   - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /usr/bin/find, CommandLine: find
       / -name id_rsa*, User: root}
@@ -43,7 +43,7 @@
   - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /usr/bin/grep, CommandLine: grep
       -r listen /etc/nginx, User: root}
 
-- rule: Credentials of cloud and tools read
+- rule: Cloud or developer credentials file accessed
   fires:
   - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /usr/bin/cat, CommandLine: cat
       /root/.aws/credentials, User: root}
@@ -51,7 +51,7 @@
   - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /usr/bin/cat, CommandLine: cat
       /root/.aws/config, User: root}
 
-- rule: Credentials of a cloud machine asked for
+- rule: Cloud instance credentials requested from the metadata service
   fires:
   - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /usr/bin/curl, CommandLine: 'curl
       http://169.254.169.254/latest/meta-data/iam/security-credentials/web', User: root}
@@ -59,7 +59,7 @@
   - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /usr/bin/curl, CommandLine: 'curl
       http://169.254.169.254/latest/meta-data/instance-id', User: root}
 
-- rule: Agent for SSH keys of somebody else used
+- rule: SSH agent hijacking
   fires:
   - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /usr/bin/bash, CommandLine: bash
       -c SSH_AUTH_SOCK=/tmp/ssh-XXabc/agent.99 ssh-add -l, User: root}
@@ -67,7 +67,7 @@
   - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /usr/bin/bash, CommandLine: bash
       -c SSH_AUTH_SOCK= ssh web2, User: root}
 
-- rule: Memory read for passwords
+- rule: Credential dumping from Linux process memory
   fires:
   - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /usr/bin/python3.11, CommandLine: python3
       /tmp/mimipenguin.py, User: root}
@@ -81,7 +81,7 @@
   - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /usr/bin/cat, CommandLine: cat
       /proc/meminfo, User: root}
 
-- rule: Keys of the keyboard noted
+- rule: Keylogging on Linux
   fires:
   - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /usr/bin/cat, CommandLine: cat
       /dev/input/event0, User: root}
@@ -89,14 +89,14 @@
   - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /usr/bin/ls, CommandLine: ls
       /dev/input/event0, User: root}
 
-- rule: Passwords guessed by a program
+- rule: Password cracking or brute force tool executed on Linux
   fires:
   - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /usr/bin/hydra, CommandLine: 'hydra
       -l root -P p.txt ssh://10.0.0.5', User: root}
   quiet:
   - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /opt/john.sh, CommandLine: /opt/john.sh,
     User: root}
-- rule: Hashes of passwords copied aside
+- rule: Backup copy of /etc/shadow created
   fires:
   - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /usr/bin/cp,
      CommandLine: cp -p /etc/shadow /root/shadow.before, User: root}

@@ -1,10 +1,9 @@
-# Passwords, keys and tokens that lie on a Linux host, and programs that take them.
-title: Hashes of passwords read
+# Theft of passwords, keys and tokens from a Linux host.
+title: Password hashes read from /etc/shadow
 id: 3d8acc64-a7dc-4bc7-8424-0c53949de216
 status: test
 description: >
-  The file with the hashes of all passwords was read or copied by hand. Weak passwords are found
-  from it elsewhere, without a trace.
+  A command read or copied the shadow file. Attackers crack its password hashes offline.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -49,18 +48,18 @@ detection:
     CommandLine|re: '(^|[\s;&|/])unshadow\s'
   filter_backup:
     CommandLine|contains: shadow.bak
-  filter_aside: # before a change, to where nobody else can read it
+  filter_aside: # a backup to a protected directory
     CommandLine|re: '(^|[\s/])cp\s+(-\S+\s+)*/etc/g?shadow-?\s+/(root|var/backups)/\S*$'
   condition: 1 of selection_* and not 1 of filter_*
 falsepositives:
-  - Moving accounts to another machine
+  - Migration of accounts to another host
 level: medium
 ---
-title: Hashes of passwords copied aside
+title: Backup copy of /etc/shadow created
 id: 94b1d596-12ed-5b39-b67d-547910f43102
 status: test
 description: >
-  The file with the hashes of all passwords was copied to where administrators keep things.
+  The shadow file was copied to /root or /var/backups. The copy contains all password hashes.
 references:
   - T1003.008
 author: Watchfire
@@ -76,14 +75,14 @@ detection:
     CommandLine|re: '(^|[\s/])cp\s+(-\S+\s+)*/etc/g?shadow-?\s+/(root|var/backups)/\S*$'
   condition: selection
 falsepositives:
-  - Administrators before a change
+  - Administrators preparing a change
 level: low
 ---
-title: Private key for SSH read
+title: SSH private key accessed
 id: 21d4dde8-2aa0-4d7e-846a-12e26e8cec95
 status: test
 description: >
-  A private key was read or copied by hand. With it one logs on wherever its owner may.
+  A command read or copied an SSH private key. The key gives access to every host that trusts it.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -132,14 +131,15 @@ detection:
     CommandLine|re: '(-i|--key|IdentityFile=)\s*\S*(id_\w+|_key)'
   condition: 1 of selection* and not filter_used
 falsepositives:
-  - People who move to another computer
+  - Users who move to a new computer
 level: medium
 ---
-title: Search for keys and passwords in files
+title: File search for keys and passwords on Linux
 id: 2505c633-6ff9-4f64-967d-6090162125eb
 status: test
 description: >
-  Somebody looked through a host for files with keys or passwords.
+  A command searched the file system for private keys or passwords. Attackers collect credentials to
+  reach other systems.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -155,14 +155,16 @@ detection:
     CommandLine|re: 'grep\s+(-\S+\s+)*-?-\w*[rR]\w*\s+(.*\s)?["'']?(passw(or)?d|BEGIN \S* ?PRIVATE KEY|AKIA|api_?key|secret)\S*["'']?\s+(-\S+\s+)*(/|/home|/root|/var/www|/opt|/etc|/var)/?(\s|$)'
   condition: 1 of selection_*
 falsepositives:
-  - Administrators who look for the place of a setting, and tools that look for secrets
+  - Administrators looking for a setting
+  - Secret scanners
 level: medium
 ---
-title: Credentials of cloud and tools read
+title: Cloud or developer credentials file accessed
 id: dcea5845-0bdd-4198-a22b-8e1dbd075fba
 status: test
 description: >
-  A file with tokens for a cloud, a registry or a database was read by hand.
+  A command read a file with credentials for a cloud, registry or database. Stolen tokens give
+  access beyond this host.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -215,15 +217,15 @@ detection:
       - /.vault-token
   condition: selection
 falsepositives:
-  - People who look at their own settings
+  - Users who inspect their own configuration
 level: low
 ---
-title: Credentials of a cloud machine asked for
+title: Cloud instance credentials requested from the metadata service
 id: c2556e5c-fe3e-4f9c-ab3a-d4d38d5c5674
 status: test
 description: >
-  A command asked the service that tells a cloud machine about itself for the tokens of its role.
-  Programs do that through libraries; by hand it is for taking them elsewhere.
+  A command requested role credentials from the instance metadata service. Applications normally use
+  an SDK, so a manual request suggests theft.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -244,15 +246,15 @@ detection:
       - 100.100.100.200/latest/meta-data/ram
   condition: selection
 falsepositives:
-  - Scripts without a library for their cloud
+  - Scripts that do not use a cloud SDK
 level: medium
 ---
-title: Agent for SSH keys of somebody else used
+title: SSH agent hijacking
 id: b0974a6f-d685-42ce-9fac-ed4dc67d3abc
 status: test
 description: >
-  A command used the socket of an agent that keeps unlocked keys, by its path. Root can so log on
-  with the keys of anybody who is here.
+  A command used an SSH agent socket by its explicit path. Root can use another user's unlocked keys
+  in this way.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -266,15 +268,15 @@ detection:
     CommandLine|re: 'SSH_AUTH_SOCK=["'']?(/tmp/ssh-|/run/user/|/var/run/)\S+\s+(\S*/)?(ssh|scp|ssh-add|sftp|rsync)\b'
   condition: selection
 falsepositives:
-  - Scripts that use the agent of their own user
+  - Scripts that use their own user's agent
 level: medium
 ---
-title: Memory read for passwords
+title: Credential dumping from Linux process memory
 id: d7bfb448-a372-461b-9f1f-0b9db7969fbd
 status: test
 description: >
-  A program that takes passwords out of memory ran, or the memory of a service was read that knows
-  them.
+  A credential dumper such as MimiPenguin ran, or the memory of a process that handles passwords was
+  read.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -294,14 +296,14 @@ detection:
     CommandLine|re: 'strace\s.*-p\s*.*(sshd|pgrep\s+\S*ssh|pidof\s+\S*ssh)'
   condition: 1 of selection_*
 falsepositives:
-  - Developers of these services
+  - Developers debugging these services
 level: high
 ---
-title: Keys of the keyboard noted
+title: Keylogging on Linux
 id: e11a0c09-5b34-4994-89fb-9fa5bb6e184e
 status: test
 description: >
-  A program read what is typed from the device of the keyboard.
+  A program read keystrokes from an input device, which exposes typed passwords.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -315,14 +317,14 @@ detection:
     CommandLine|re: '((cat|dd|xxd|hexdump|tee)\s.*/dev/input/event\d|\blogkeys\b|xinput\s+(--)?test(-xi2)?\s)'
   condition: selection
 falsepositives:
-  - Tests of a keyboard
+  - Keyboard tests
 level: high
 ---
-title: Passwords guessed by a program
+title: Password cracking or brute force tool executed on Linux
 id: 1bc06737-d3c5-4668-8b29-e4d6a0ab7cd8
 status: test
 description: >
-  A program that guesses passwords, on this host or over the network, was run.
+  A tool such as John the Ripper, hashcat or Hydra was run to recover or guess passwords.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -345,5 +347,5 @@ detection:
       - /kerbrute
   condition: selection
 falsepositives:
-  - Tests of your own passwords
+  - Authorized password audits
 level: high

@@ -1,5 +1,5 @@
-# What the rules of discovery.yml have to match, and what they must leave alone.
-- rule: Question about the host
+# Events that the rules in discovery.yml must match, and events that they must not match.
+- rule: Linux discovery command
   fires:
   - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /usr/bin/whoami, CommandLine: whoami,
     User: root}
@@ -11,7 +11,7 @@
   - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /usr/bin/ls, CommandLine: ls,
     User: root}
 
-- rule: Many questions about a host within a minute
+- rule: Burst of Linux discovery commands
   fires:
   - - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /usr/bin/whoami, CommandLine: whoami,
       User: root}
@@ -53,7 +53,7 @@
     - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /usr/bin/ss, CommandLine: ss
         -tlnp, User: root}
 
-- rule: Search for programs that run as root
+- rule: Search for SUID binaries or capabilities
   fires:
   - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /usr/bin/find, CommandLine: find
       / -perm -4000 -type f, User: root}

@@ -1,12 +1,11 @@
-# What somebody asks who does not know the host he is on. One question says nothing; many different
-# ones within a minute do.
-title: Question about the host
+# Host discovery. One command is harmless, but many different ones within a minute are suspicious.
+title: Linux discovery command
 id: d308427b-ee4f-4432-abf0-9158f61a67de
 name: question_about_host
 status: test
 description: >
-  A command that tells who one is, what the system is, who else is there or where it is connected.
-  Nothing by itself: counted by the rule for many of them.
+  A command queried the current user, system, sessions or network. This is a building block for the
+  discovery burst correlation and harmless by itself.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -58,15 +57,15 @@ detection:
     CommandLine|re: '^\S*(id -\w+|ps -?\w*o|uname -[srmpn]+|ip (-\w+ )*(link|route|addr|-j|netns|rule))\b'
   condition: 1 of selection* and not filter_scripts
 falsepositives:
-  - Everybody
+  - Ordinary use
 level: informational
 ---
-title: Many questions about a host within a minute
+title: Burst of Linux discovery commands
 id: 37d3f92b-9cd6-4aaf-9c44-d3fdfa6fed0b
 status: test
 description: >
-  Within a minute somebody asked a host who he is, what it runs, who else is there, where it is
-  connected and more. People who work there know; who just came in asks all of it.
+  One user ran at least nine different discovery commands within a minute. Attackers survey a host
+  right after gaining access.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -86,15 +85,15 @@ correlation:
 custom_attributes:
   rsigma.action: reset
 falsepositives:
-  - Inventories, and scripts that collect data for support
+  - Inventory tools and support scripts
 level: medium
 ---
-title: Search for programs that run as root
+title: Search for SUID binaries or capabilities
 id: 3c89bc98-f8cd-44d3-a9d2-d6c1a8de59de
 status: test
 description: >
-  Somebody looked through the whole host for programs that run with the rights of another, or have
-  rights of their own.
+  A command searched the whole file system for SUID programs or file capabilities. Attackers look
+  for them to escalate privileges.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -114,5 +113,5 @@ detection:
       - -fstype
   condition: 1 of selection_* and not filter_check
 falsepositives:
-  - Checks of compliance
+  - Compliance checks
 level: medium

@@ -1,5 +1,5 @@
-# What the rules of escalation.yml have to match, and what they must leave alone.
-- rule: Shell or tool made to run as its owner
+# Events that the rules in escalation.yml must match, and events that they must not match.
+- rule: SUID bit set on a shell or suspicious file
   fires:
   - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /usr/bin/chmod, CommandLine: chmod
       u+s /bin/bash, User: root}
@@ -15,7 +15,7 @@
   - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /usr/bin/chmod, CommandLine: chmod
       2775 /home/team, User: root}
 
-- rule: Rights of root given to a program
+- rule: Dangerous Linux capability granted with setcap
   fires:
   - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /usr/sbin/setcap, CommandLine: setcap
       cap_setuid+ep /usr/bin/python3.11, User: root}
@@ -23,7 +23,7 @@
   - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /usr/sbin/setcap, CommandLine: setcap
       cap_net_bind_service=+ep /usr/bin/node, User: root}
 
-- rule: Shell that keeps the rights of another
+- rule: Shell started in privileged mode (-p)
   fires:
   - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /tmp/rootbash, CommandLine: ./rootbash
       -p, User: root}
@@ -35,7 +35,7 @@
   - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /usr/bin/mkdir, CommandLine: mkdir
       -p, User: root}
 
-- rule: Flaw of pkexec used
+- rule: PwnKit exploitation (CVE-2021-4034)
   fires:
   - 'Dec 22 09:00:00 web1 pkexec[77]: bob: The value for the SHELL variable was not found the /etc/shells
     file [USER=root] [TTY=/dev/pts/1] [CWD=/tmp/x] [COMMAND=GCONV_PATH=./pwnkit.so:. PATH=GCONV_PATH=.]'
@@ -43,7 +43,7 @@
   - 'Dec 22 09:00:00 web1 pkexec[77]: alice: Executing command [USER=root] [TTY=unknown] [CWD=/home/alice]
     [COMMAND=/usr/lib/update-notifier/package-system-locked]'
 
-- rule: Flaw of sudo used
+- rule: Sudo vulnerability exploitation
   fires:
   - 'Dec 22 09:00:00 web1 sudo: bob : TTY=pts/0 ; PWD=/home/bob ; USER=#-1 ; COMMAND=/usr/bin/id'
   - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /usr/bin/sudoedit, CommandLine: sudoedit
@@ -57,7 +57,7 @@
   - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /usr/bin/sudo, CommandLine: sudo
       -u postgres psql, User: root}
 
-- rule: Flaw of overlay file systems used
+- rule: OverlayFS privilege escalation exploit
   fires:
   - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /usr/bin/bash, CommandLine: 'bash
       -c unshare -rm sh -c ''mkdir l u w m && cp /u*/b*/p*3 l/; setcap cap_setuid+eip l/python3; mount
@@ -66,7 +66,7 @@
   - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /usr/bin/bash, CommandLine: bash
       -c unshare -rm mount -t overlay overlay -o lowerdir=a m, User: root}
 
-- rule: Tool that looks for ways to become root
+- rule: Linux privilege escalation tool executed
   fires:
   - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /usr/bin/bash, CommandLine: bash
       -c /tmp/linpeas.sh -a, User: root}
@@ -78,7 +78,7 @@
   - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /usr/bin/grep, CommandLine: grep
       -r linpeas /var/log, User: root}
 
-- rule: Shell out of a program that may run as root
+- rule: Shell escape from a privileged program (GTFOBins)
   fires:
   - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /usr/bin/find, CommandLine: find
       . -exec /bin/sh ; -quit, User: root}
@@ -92,7 +92,7 @@
   - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /usr/bin/find, CommandLine: 'find
       . -exec chmod 644 {} +', User: root}
 
-- rule: Memory of a process changed from outside
+- rule: Process injection with ptrace
   fires:
   - |-
     node=web1 type=SYSCALL msg=audit(1767600000.1:9): arch=c000003e syscall=101 success=yes exit=0 a0=4 a1=5 a2=0 a3=3 items=0 ppid=1 pid=2 auid=0 uid=0 comm="inj" exe="/tmp/inj" key="tracing"

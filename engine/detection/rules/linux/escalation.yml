@@ -1,11 +1,10 @@
-# How somebody becomes root: programs that run as their owner, rights of a file, tricks with sudo, and
-# flaws that are known.
-title: Shell or tool made to run as its owner
+# Privilege escalation: SUID programs, capabilities, sudo abuse and known exploits.
+title: SUID bit set on a shell or suspicious file
 id: 4a9206d2-166e-41b3-ab5d-20a46942272d
 status: test
 description: >
-  A shell, or a program that can start one, or a file in a temporary folder was told to run with
-  the rights of its owner. It is a way to become root that stays.
+  The SUID or SGID bit was set on a shell, an interpreter or a file in a temporary directory. This
+  creates a lasting route to root.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -21,15 +20,15 @@ detection:
     CommandLine|re: 'chmod\s+(-\S+\s+)*(g\+s|2[0-7]{3})\s'
   condition: selection and not filter_folder
 falsepositives:
-  - None that is good practice
+  - Unlikely
 level: high
 ---
-title: Rights of root given to a program
+title: Dangerous Linux capability granted with setcap
 id: e89b77f1-ffae-429c-b026-048eba4a44cf
 status: test
 description: >
-  A program got a right with which it can do what root can: read any file, become anybody, load
-  modules.
+  A program was given a root-equivalent capability, such as cap_setuid or cap_sys_admin. This can
+  serve as a backdoor.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -54,15 +53,15 @@ detection:
       - ' =ep '
   condition: selection
 falsepositives:
-  - Programs for backups that run without being root
+  - Backup programs that run without root
 level: medium
 ---
-title: Shell that keeps the rights of another
+title: Shell started in privileged mode (-p)
 id: a114d659-42d7-408e-8fc4-e3a8aaf3b3fe
 status: test
 description: >
-  A shell was started so that it keeps rights that it has through the mark on its file. That is
-  how such a shell is used.
+  A shell was started with -p, which retains the effective user ID. This is how a SUID backdoor
+  shell is used.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -76,15 +75,15 @@ detection:
     CommandLine|re: '^(\S*/)?(\.?\w*sh|rootbash|suid\w*) -p$'
   condition: selection
 falsepositives:
-  - People who know that option and want it
+  - Deliberate use of the option
 level: medium
 ---
-title: Flaw of pkexec used
+title: PwnKit exploitation (CVE-2021-4034)
 id: 39690fa0-f394-49dd-a562-9209713061b4
 status: test
 description: >
-  Pkexec complained of an environment that only the attack on its flaw of 2021 makes
-  (CVE-2021-4034), or was started without any argument.
+  Pkexec ran without arguments or logged an environment error that is typical of the PwnKit exploit,
+  which gives root.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -105,16 +104,15 @@ detection:
     argc: 0
   condition: 1 of selection_*
 falsepositives:
-  - None that is good practice
+  - Unlikely
 level: high
 ---
-title: Flaw of sudo used
+title: Sudo vulnerability exploitation
 id: 9d8e3cec-bea5-44b3-9312-dab61b7c5083
 status: test
 description: >
-  Sudo was called in a way that makes sense only with one of its flaws: an account number that
-  wraps to root's (CVE-2019-14287), a lone backslash (CVE-2021-3156), a second file for an editor
-  (CVE-2023-22809), or a folder that is taken for the system's (CVE-2025-32463).
+  Sudo was invoked in a way that matches an exploit for root access: CVE-2019-14287, CVE-2021-3156,
+  CVE-2023-22809 or CVE-2025-32463.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -136,15 +134,15 @@ detection:
     CommandLine|re: 'sudo\s+(-\w+\s+)*(-R|--chroot)[ =]\S+\s+\S+'
   condition: 1 of selection_*
 falsepositives:
-  - Sudo with a root folder of its own, where that is allowed
+  - Permitted use of sudo's chroot option
 level: high
 ---
-title: Flaw of overlay file systems used
+title: OverlayFS privilege escalation exploit
 id: dcf47509-e5d0-4705-9e9b-a7860e3ccb6c
 status: test
 description: >
-  One command line made a world of its own, laid a file system over another and gave a program
-  rights in it. On some kernels these rights hold outside, too (CVE-2021-3493, CVE-2023-2640).
+  One command line combined unshare, an overlay mount and setcap. On vulnerable kernels this gives
+  root (CVE-2021-3493, CVE-2023-2640).
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -161,14 +159,15 @@ detection:
       - setcap
   condition: selection
 falsepositives:
-  - None that is good practice
+  - Unlikely
 level: high
 ---
-title: Tool that looks for ways to become root
+title: Linux privilege escalation tool executed
 id: d703bc1d-916e-4050-a4d8-14f3fc50f22b
 status: test
 description: >
-  A script or program with the name of a known tool for finding or using flaws of a host was run.
+  A known enumeration tool or exploit, such as LinPEAS or Dirty Pipe, was run. An attacker with a
+  shell is looking for root access.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -187,15 +186,15 @@ detection:
       - /grep
   condition: selection and not filter_packages
 falsepositives:
-  - Tests of your own defence
+  - Authorized penetration tests
 level: high
 ---
-title: Shell out of a program that may run as root
+title: Shell escape from a privileged program (GTFOBins)
 id: f49e3f7b-9d13-46be-92a3-1fbed3fe28b7
 status: test
 description: >
-  A program that only should show, pack or look for something was made to start a shell. With
-  sudo, or with the mark of its owner, that shell is root's.
+  A utility such as find, tar or awk was made to start a shell. Under sudo or SUID, that shell runs
+  as root.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -209,15 +208,15 @@ detection:
     CommandLine|re: '(--checkpoint-action=exec|:\s*!\s*/?(bin/)?(ba)?sh|system\(["'']+/?(bin/)?(ba)?sh|-exec\s+/?(bin/)?(ba|da)?sh(\s+-p)?\s*(\\?;|\+)|os\.(setuid|execl)\(.*(/sh|/bash)|--eval=.*exec.*/sh|GTFO|apt(-get)?\s.*Pre-Invoke::?=)'
   condition: selection
 falsepositives:
-  - Exercises
+  - Security training
 level: medium
 ---
-title: Memory of a process changed from outside
+title: Process injection with ptrace
 id: 3f2e7596-3680-40cf-a16d-4811be3d9cd4
 status: test
 description: >
-  A program wrote into the memory of another one. Debuggers do; an intruder puts his code into a
-  service so.
+  A program wrote to the memory or registers of another process. Attackers inject code into services
+  in this way.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -248,5 +247,5 @@ detection:
       - /perf
   condition: selection and not filter_debuggers
 falsepositives:
-  - Debuggers with another name, and tools that show a crash
+  - Renamed debuggers and crash reporters
 level: medium

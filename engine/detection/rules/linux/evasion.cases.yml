@@ -1,5 +1,5 @@
-# What the rules of evasion.yml have to match, and what they must leave alone.
-- rule: Log that tells of logons or commands wiped
+# Events that the rules in evasion.yml must match, and events that they must not match.
+- rule: Linux authentication or system log wiped
   fires:
   - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /usr/bin/rm, CommandLine: rm
       -f /var/log/auth.log, User: root}
@@ -15,7 +15,7 @@
   - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /usr/bin/rm, CommandLine: rm
       /var/log/syslog.7.gz, User: root}
 
-- rule: Journal cut down to the last moments
+- rule: Systemd journal purged
   fires:
   - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /usr/bin/journalctl, CommandLine: journalctl
       --rotate --vacuum-time=1s, User: root}
@@ -25,7 +25,7 @@
   - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /usr/bin/journalctl, CommandLine: journalctl
       --vacuum-size=500M, User: root}
 
-- rule: History of commands switched off or deleted
+- rule: Shell history cleared or disabled
   fires:
   - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /usr/bin/ln, CommandLine: ln
       -sf /dev/null /root/.bash_history, User: root}
@@ -39,7 +39,7 @@
   - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /usr/bin/bash, CommandLine: bash
       -c export HISTSIZE=100000, User: root}
 
-- rule: Audit daemon told to stop or to forget its rules
+- rule: Auditd stopped or its rules deleted
   fires:
   - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /usr/sbin/auditctl, CommandLine: auditctl
       -e 0, User: root}
@@ -55,7 +55,7 @@
   - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /usr/bin/systemctl, CommandLine: systemctl
       status auditd, User: root}
 
-- rule: Rules of logging changed
+- rule: Linux logging configuration modified
   fires:
   - {Channel: Linux-Sysmon/Operational, EventID: 11, Computer: web1, Image: /usr/bin/vim.basic, TargetFilename: /etc/rsyslog.conf,
     User: root}
@@ -63,7 +63,7 @@
   - {Channel: Linux-Sysmon/Operational, EventID: 11, Computer: web1, Image: /usr/sbin/augenrules,
     TargetFilename: /etc/audit/audit.rules, User: root}
 
-- rule: Mandatory access control switched off
+- rule: SELinux or AppArmor disabled
   fires:
   - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /usr/sbin/setenforce, CommandLine: setenforce
       0, User: root}
@@ -75,7 +75,7 @@
   - 'node=web1 type=MAC_STATUS msg=audit(1767600000.1:9): enforcing=1 old_enforcing=0 auid=1000 ses=3
     enabled=1 old-enabled=1 lsm=selinux res=1'
 
-- rule: Firewall of the host switched off
+- rule: Linux firewall disabled or flushed
   fires:
   - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /usr/sbin/iptables, CommandLine: iptables
       -F, User: root}
@@ -91,7 +91,7 @@
   - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /usr/sbin/service, CommandLine: service
       ufw, User: root}
 
-- rule: Protection of the host stopped
+- rule: Linux security agent disabled
   fires:
   - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /usr/bin/systemctl, CommandLine: systemctl
       disable --now wazuh-agent, User: root}
@@ -105,7 +105,7 @@
   - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /usr/bin/apt-get, CommandLine: apt-get
       install clamav, User: root}
 
-- rule: Time of a system file forged
+- rule: Timestomping of a Linux system file
   fires:
   - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /usr/bin/touch, CommandLine: touch
       -r /bin/ls /usr/bin/.sshd, User: root}
@@ -117,7 +117,7 @@
   - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /usr/bin/touch, CommandLine: touch
       -d yesterday /srv/marker, User: root}
 
-- rule: File made unchangeable
+- rule: Immutable attribute set on a sensitive file
   fires:
   - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /usr/bin/chattr, CommandLine: chattr
       +ia /root/.ssh/authorized_keys, User: root}
@@ -129,7 +129,7 @@
   - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /usr/bin/chattr, CommandLine: chattr
       -i /etc/cron.d/x, User: root}
 
-- rule: Program named like a part of the kernel
+- rule: Process masquerading as a kernel thread
   fires:
   - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /usr/local/bin/a, CommandLine: '[kworker/0:2]',
     User: root}
@@ -141,7 +141,7 @@
   - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: '/usr/bin/[', CommandLine: '[
       -f /etc/default/x ]', User: root}
 
-- rule: Program in a folder with a name that hides it
+- rule: Execution from a disguised directory
   fires:
   - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /var/tmp/.../a, CommandLine: ./a,
     User: root}

@@ -1,10 +1,11 @@
-# What hides an intruder: logs, history and rules of the audit daemon taken away, protection switched
-# off, times and names forged.
-title: Log that tells of logons or commands wiped
+# Defense evasion: deleted logs, history and audit rules, disabled protections, and forged
+# timestamps and names.
+title: Linux authentication or system log wiped
 id: fd274b5e-571a-490e-8669-84e944ec8552
 status: test
 description: >
-  A log that tells who logged on, or what was done, was deleted, emptied or overwritten.
+  A log of logons or system activity was deleted, truncated or overwritten. Attackers do this to
+  remove evidence.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -24,14 +25,15 @@ detection:
     CommandLine|re: '>>\s*/var/log'
   condition: 1 of selection_* and not filter_append
 falsepositives:
-  - Images of machines that are cleaned before they are copied
+  - Cleanup of machine images
 level: medium
 ---
-title: Journal cut down to the last moments
+title: Systemd journal purged
 id: 8417861a-36ea-4993-8df3-f991ad23bc7c
 status: test
 description: >
-  Almost everything that the system had written down was thrown away. To save room one keeps days.
+  Journalctl deleted all but the most recent entries, which destroys evidence. Routine cleanup
+  retains days of logs.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -45,14 +47,14 @@ detection:
     CommandLine|re: 'journalctl\s.*--vacuum-(time=\d{1,2}(s|sec|m|min)|size=\d{1,3}K?|files=[01])(\s|$)'
   condition: selection
 falsepositives:
-  - Images of machines that are cleaned before they are copied
+  - Cleanup of machine images
 level: medium
 ---
-title: History of commands switched off or deleted
+title: Shell history cleared or disabled
 id: 53919e8a-96a0-4d0d-9830-161af3c939f0
 status: test
 description: >
-  What a shell would have remembered of typed commands was thrown away, or sent to nowhere.
+  The shell history was deleted or turned off. Attackers do this to hide their commands.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -70,14 +72,15 @@ detection:
     CommandLine|re: '(unset\s+HISTFILE|HISTFILE=(/dev/null|[\s;"'']|$)|HIST(FILE)?SIZE=0|history\s+-c|set\s+\+o\s+history)'
   condition: 1 of selection_*
 falsepositives:
-  - Images of machines that are cleaned before they are copied
+  - Cleanup of machine images
 level: medium
 ---
-title: Audit daemon told to stop or to forget its rules
+title: Auditd stopped or its rules deleted
 id: 2daeb26e-bd40-405d-bdf9-7e4283deb536
 status: test
 description: >
-  What writes down commands and changes of files was switched off, or lost its rules.
+  The audit daemon was disabled or lost its rules, so later commands and file changes are not
+  logged.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -93,14 +96,15 @@ detection:
     CommandLine|re: '((systemctl\s+(--\S+\s+)*(stop|disable|mask|kill)\s+(--now\s+)?(--\S+\s+)*auditd)|service\s+auditd\s+stop|(pkill|killall)\s+(-\w+\s+)*auditd)'
   condition: 1 of selection_*
 falsepositives:
-  - Changing the rules by hand
+  - Manual changes to audit rules
 level: high
 ---
-title: Rules of logging changed
+title: Linux logging configuration modified
 id: 168b2e20-24bd-41fd-ac5d-9866b83a8d57
 status: test
 description: >
-  What says which records are written, or where they are sent, was changed.
+  The configuration of auditd, syslog or journald was changed. Attackers change it to suppress or
+  redirect logs.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -130,11 +134,11 @@ falsepositives:
   - Configuration management
 level: low
 ---
-title: Mandatory access control switched off
+title: SELinux or AppArmor disabled
 id: 13e1ce82-1d41-46d9-aac3-e3bf9c79ec2e
 status: test
 description: >
-  SELinux or AppArmor, which keep services from what is not theirs, were switched off.
+  Mandatory access control was turned off, which removes the confinement of services.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -151,14 +155,15 @@ detection:
     old_enforcing: 1
   condition: 1 of selection_*
 falsepositives:
-  - Looking for the cause of a fault
+  - Troubleshooting
 level: low
 ---
-title: Firewall of the host switched off
+title: Linux firewall disabled or flushed
 id: 96e4465b-6dda-4463-b932-e79fafad50e5
 status: test
 description: >
-  All rules of the firewall went away, or it was stopped.
+  The host firewall was stopped or all its rules were removed, which exposes every listening
+  service.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -176,14 +181,16 @@ detection:
     CommandLine|re: 'service\s+\S+$'
   condition: 1 of selection_* and not filter_service
 falsepositives:
-  - Looking for the cause of a fault, and another firewall in its place
+  - Troubleshooting
+  - Migration to another firewall
 level: low
 ---
-title: Protection of the host stopped
+title: Linux security agent disabled
 id: bbbf79bd-ec1c-4dd0-b2a9-e9938d693acf
 status: test
 description: >
-  A program that watches this host was switched off, so that it does not come back, or was killed.
+  An EDR or monitoring agent was killed, disabled or removed. Attackers do this before noisy
+  activity.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -215,15 +222,15 @@ detection:
       - rkhunter
   condition: selection_command
 falsepositives:
-  - Changing from one product to another
+  - Migration to another product
 level: medium
 ---
-title: Time of a system file forged
+title: Timestomping of a Linux system file
 id: dd53c884-9735-4043-986a-e49bd6e6f756
 status: test
 description: >
-  The time of a file of the system was set by hand, or copied from another file, so that it looks
-  as old as its neighbours.
+  The timestamp of a system file was set manually or copied from another file. This hides a planted
+  or modified file.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -238,15 +245,15 @@ detection:
     CommandLine|re: '\s(-\w*[rdt]|--reference|--date)[ =].*\s(/bin/|/sbin/|/usr/s?bin/|/lib|/usr/lib|/etc/(cron|ssh|pam\.d|systemd|init)|/var/www/)'
   condition: selection
 falsepositives:
-  - Packaging of software
+  - Software packaging
 level: medium
 ---
-title: File made unchangeable
+title: Immutable attribute set on a sensitive file
 id: 4340aff4-7e9e-4dbf-b337-bd14c815b52c
 status: test
 description: >
-  A file got the mark that keeps even root from changing it, where an intruder leaves things and
-  an administrator hardly does. Miners guard their jobs and keys so.
+  Chattr made a cron job, SSH key, temporary file or system binary immutable. Cryptominers protect
+  their persistence in this way.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -260,15 +267,15 @@ detection:
     CommandLine|re: 'chattr\s+(-\w+\s+)*\+\w*[ia]\w*\s[^;&|]*(/cron|\.ssh|ld\.so\.preload|/tmp/|/dev/shm/|/var/spool/|/etc/(passwd|shadow|rc\.local|hosts)|/usr/s?bin/)'
   condition: selection
 falsepositives:
-  - Hardening
+  - System hardening
 level: medium
 ---
-title: Program named like a part of the kernel
+title: Process masquerading as a kernel thread
 id: 52b40ba1-88af-4eff-a58c-ba679c33c49f
 status: test
 description: >
-  A process calls itself what threads of the kernel are called. Those have no file and are never
-  started.
+  A process was started with the name of a kernel thread. Real kernel threads are never executed
+  from a file.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -282,14 +289,15 @@ detection:
     CommandLine|re: '^\[(kworker|kthread|ksoftirqd|migration|rcu|watchdog|kswapd|khugepaged|scsi|kdevtmpfs|jbd2|md|cpuhp|bioset|netns|kcompactd|card|irq)[^ ]*\]?'
   condition: selection
 falsepositives:
-  - None that is good practice
+  - Unlikely
 level: high
 ---
-title: Program in a folder with a name that hides it
+title: Execution from a disguised directory
 id: 0b0996a5-0221-49f2-b130-dfc71df34595
 status: test
 description: >
-  The folder of this program is called like a part of a path, or consists of blanks.
+  A program ran from a directory whose name consists of dots or spaces. Such names hide files from
+  casual inspection.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -308,5 +316,5 @@ detection:
       - '/..../'
   condition: selection
 falsepositives:
-  - None that is good practice
+  - Unlikely
 level: high

@@ -1,11 +1,11 @@
-# Code that an intruder runs: shells that a service starts or that reach outside, interpreters with
-# code on their command line, programs from folders that anybody can write to, and miners.
-title: Service looked around on its host
+# Execution: web shells, reverse shells, interpreter one-liners, programs in world-writable
+# directories, and miners.
+title: 'Possible web shell: discovery command run by a Linux service'
 id: 121cc308-04f5-42d0-b6a5-aa4bbdf93b57
 status: test
 description: >
-  A web server, database or the like asked who it is and where. Services know; who came in through
-  them asks first.
+  A web server or database ran a command such as whoami or id. This is typically the first step
+  after remote code execution.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -87,15 +87,15 @@ detection:
       - /runuser
   condition: (asked or asked_by_shell) and (by_service or by_php or as_service or as_web_server) and not 1 of filter_*
 falsepositives:
-  - Start scripts of services that ask for their account
+  - Service startup scripts that check their account
 level: medium
 ---
-title: Service started a shell that downloads or reaches outside
+title: Linux service spawned a download or network command
 id: a191f3e8-26b3-4f39-b2ab-a863f5af36c4
 status: test
 description: >
-  A web server, database or the like ran a command that fetches a program, decodes one or opens a
-  connection. So begins most of what comes through a flaw of a service.
+  A web server or database ran a command that downloads, decodes or connects out. Exploits fetch
+  their payload in this way.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -152,14 +152,15 @@ detection:
       - 48
   condition: what and (by_service or by_php or as_service or as_web_server)
 falsepositives:
-  - Jobs of build servers
+  - Build server jobs
 level: high
 ---
-title: Shell handed to another machine
+title: Linux reverse shell
 id: c2e101b0-92b6-4437-b658-fe34610cbaf1
 status: test
 description: >
-  A command connects a shell with a network connection, so that somebody elsewhere types into it.
+  A command attached a shell to a network connection, which gives a remote attacker interactive
+  control.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -189,14 +190,15 @@ detection:
     CommandLine|re: 'telnet\s+\S+\s+\d+\s*\|\s*(/bin/)?(ba)?sh'
   condition: 1 of selection_*
 falsepositives:
-  - Exercises and tests of your own defence
+  - Security training and authorized penetration tests
 level: high
 ---
-title: Interpreter with network code on its command line
+title: Reverse shell through a script interpreter
 id: 2f8b0792-a0e5-48ca-9b69-a5e0ea492099
 status: test
 description: >
-  An interpreter got a program on its command line that opens a connection and starts a shell.
+  Python, Perl, Ruby, PHP or a similar interpreter ran a one-liner that opens a socket and starts a
+  shell.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -226,15 +228,15 @@ detection:
     CommandLine|re: '(awk\b.*/inet/(tcp|udp)/|lua\b.*socket.*(execute|popen)|node\b.*-e.*(net\.|require\(.net).*(spawn|exec))'
   condition: 1 of selection_*
 falsepositives:
-  - Exercises and tests of your own defence
+  - Security training and authorized penetration tests
 level: high
 ---
-title: Shell connected to a host outside
+title: 'Possible reverse shell: shell connected to a public address'
 id: a49bd940-d6d2-4e36-abb4-b0fc4fb1ce4a
 status: test
 description: >
-  A shell has a connection of its own to a public address. Shells start programs that connect;
-  they hardly do it themselves.
+  A shell process itself opened a connection to a public address. Shells rarely do this except as a
+  reverse shell.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -265,14 +267,15 @@ detection:
       - fe80::/10
   condition: selection and not filter_inside
 falsepositives:
-  - Checks of outside services by scripts
+  - Scripts that check external services
 level: medium
 ---
-title: Terminal made for a shell without one
+title: Shell upgraded to an interactive TTY
 id: 875ad24f-7e6b-4c59-becd-8879f639dde4
 status: test
 description: >
-  A shell that came over a connection has no terminal, so its user makes one with a known line.
+  A command used pty.spawn or script to obtain a terminal. Attackers do this to make a reverse shell
+  usable.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -287,14 +290,14 @@ detection:
     - CommandLine|re: '\bscript\s.*(-qc\s+\S*sh|\S*sh\s.*)\s/dev/null$'
   condition: selection
 falsepositives:
-  - Scripts that work around a program which asks for a terminal
+  - Scripts that wrap programs which require a terminal
 level: medium
 ---
-title: Decoded text run as commands
+title: Encoded command decoded and executed on Linux
 id: cf5590de-c18d-4d04-8e11-8f3e58179ddd
 status: test
 description: >
-  A command line decodes a text and runs it at once. That hides commands from readers and from
+  A command line decoded Base64 or hex data and ran it. Encoding hides commands from reviewers and
   simple searches.
 author: Watchfire
 date: 2026-12-22
@@ -315,15 +318,15 @@ detection:
     CommandLine|re: 'python\S*\s+-c\s.*exec\(.*(b64decode|fromhex|zlib\.decompress)'
   condition: 1 of selection_*
 falsepositives:
-  - Tools for deployment that pack scripts so
+  - Deployment tools that encode scripts
 level: medium
 ---
-title: Download from a bare address run as commands
+title: Script from an IP address piped to a shell
 id: ba9aaed8-121d-487d-a146-5f181be8bcaa
 status: test
 description: >
-  A script was fetched from an address without a name, or over a connection that is not encrypted,
-  and run without being looked at.
+  Curl or wget fetched a script from a bare IP address and piped it to an interpreter. Botnets and
+  miners install themselves in this way.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -339,15 +342,15 @@ detection:
     CommandLine|re: '(https?://|\s)(10\.|127\.|192\.168\.|172\.(1[6-9]|2\d|3[01])\.)'
   condition: selection and not filter_inside
 falsepositives:
-  - Installation of machines from a server of your own with a public address
+  - Provisioning from an in-house server with a public address
 level: medium
 ---
-title: Downloaded into a hidden or volatile folder
+title: Download to a hidden directory or shared memory
 id: bb3788f7-a305-4079-88b1-7f25ae875af9
 status: test
 description: >
-  A program for downloads put a file where few look: into memory, or into a hidden folder among
-  temporary files.
+  A download tool wrote a file to /dev/shm or a hidden temporary directory. Attackers stage their
+  tools there.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -369,14 +372,15 @@ detection:
     CommandLine|re: '(\s|=)(/dev/shm/|/run/shm/|/tmp/\.|/var/tmp/\.|/var/run/\.)'
   condition: selection
 falsepositives:
-  - Scripts that use memory for temporary files
+  - Scripts that keep temporary files in memory
 level: medium
 ---
-title: Download made executable and started
+title: File downloaded, made executable and run
 id: fe9917a3-8add-400f-82f8-169c79229fb6
 status: test
 description: >
-  One command line fetches a file, makes it executable and starts it.
+  One command line downloaded a file, made it executable and started it. This is a common dropper
+  pattern.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -393,12 +397,11 @@ falsepositives:
   - Installers of developer tools
 level: medium
 ---
-title: Program run from memory or a hidden temporary folder
+title: Execution from shared memory or a hidden temporary directory
 id: fd005cb8-95a1-41f0-a479-08cf882051c7
 status: test
 description: >
-  The file of this program, or its script, lies in shared memory, or in a hidden folder among
-  temporary files.
+  A program or script ran from /dev/shm or a hidden temporary directory. Malware hides there.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -422,11 +425,11 @@ falsepositives:
   - Browsers and databases that unpack themselves there
 level: high
 ---
-title: Program run from a temporary folder
+title: Execution from /tmp or /var/tmp
 id: 8c07aa25-97a5-411c-aa58-f3006dddb05f
 status: test
 description: >
-  The file of this program lies where anybody can write to and where it is gone after a start.
+  A program ran from a world-writable temporary directory, where attackers often drop their tools.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -448,15 +451,15 @@ detection:
         - /preinst
   condition: selection and not filter_own
 falsepositives:
-  - Installers, and people who build software
+  - Installers and software builds
 level: low
 ---
-title: Program without a file
+title: Fileless execution on Linux
 id: 1e04e166-26c9-4456-88c0-b20448a9a113
 status: test
 description: >
-  This program was started from memory, or its file was deleted before. Nothing of it is on the
-  disk.
+  A program ran from a memory file descriptor or a deleted file. This leaves nothing on disk to
+  scan.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -486,14 +489,15 @@ detection:
     Image|re: '^/(usr/|opt/|snap/).* \(deleted\)$'
   condition: selection and not 1 of filter_*
 falsepositives:
-  - Tools for containers that copy themselves
+  - Container runtimes that copy themselves into memory
 level: high
 ---
-title: Mining of cryptocurrency
+title: Cryptominer executed on Linux
 id: 85bf6bb3-8e41-4349-a288-2a60e45d8c23
 status: test
 description: >
-  A command line names a pool or an option that programs for mining have.
+  A known miner ran, or a command line names a mining pool or option. Mining usually means that the
+  host is compromised.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -529,5 +533,5 @@ detection:
       - /ethminer
   condition: 1 of selection_*
 falsepositives:
-  - People who mine on purpose
+  - Authorized mining
 level: high

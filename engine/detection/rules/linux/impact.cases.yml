@@ -1,5 +1,5 @@
-# What the rules of impact.yml have to match, and what they must leave alone.
-- rule: Whole system deleted
+# Events that the rules in impact.yml must match, and events that they must not match.
+- rule: Recursive deletion of the root or a system directory
   fires:
   - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /usr/bin/rm, CommandLine: rm
       -rf --no-preserve-root /, User: root}
@@ -15,7 +15,7 @@
   - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /usr/bin/rm, CommandLine: rm
       -f /tmp/a, User: root}
 
-- rule: Disk overwritten
+- rule: Linux disk wiped
   fires:
   - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /usr/bin/dd, CommandLine: dd
       if=/dev/urandom of=/dev/sda bs=1M, User: root}
@@ -25,7 +25,7 @@
   - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /usr/bin/dd, CommandLine: dd
       if=/dev/zero of=/srv/swapfile bs=1M count=1024, User: root}
 
-- rule: Many files encrypted by a command
+- rule: 'Possible ransomware: bulk file encryption on Linux'
   fires:
   - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /usr/bin/bash, CommandLine: 'bash
       -c find /srv -type f -exec openssl enc -aes-256-cbc -k x -in {} -out {}.enc ; -delete', User: root}
@@ -33,7 +33,7 @@
   - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /usr/bin/bash, CommandLine: bash
       -c openssl enc -aes-256-cbc -in a -out a.enc, User: root}
 
-- rule: Letter of blackmailers written
+- rule: Ransom note created on Linux
   fires:
   - {Channel: Linux-Sysmon/Operational, EventID: 11, Computer: web1, Image: /tmp/e, TargetFilename: /srv/files/HOW_TO_RESTORE_FILES.txt,
     User: root}

@@ -1,9 +1,10 @@
-# Destruction: data deleted, overwritten or encrypted.
-title: Whole system deleted
+# Impact: deleted, overwritten or encrypted data.
+title: Recursive deletion of the root or a system directory
 id: 901cc4d0-a0eb-4ca1-8273-c7cd8505d251
 status: test
 description: >
-  A command deletes everything on this host, or all that people keep on it.
+  A command deleted the root file system or a top-level directory such as /home or /etc. Wipers
+  destroy hosts in this way.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -21,14 +22,14 @@ detection:
     CommandLine|re: '^(\S*/)?rm(\s+-[^rR\s]+)*\s+[^-]'
   condition: 1 of selection_* and not filter_not_all
 falsepositives:
-  - Taking a machine out of use
+  - Decommissioning of a host
 level: high
 ---
-title: Disk overwritten
+title: Linux disk wiped
 id: 3e467056-cc6d-461f-87ca-23ac3a4f431c
 status: test
 description: >
-  A command writes over a whole disk or partition.
+  A command overwrote a whole disk or partition, which destroys its data.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -42,14 +43,14 @@ detection:
     CommandLine|re: '(dd\s.*if=/dev/(zero|u?random).*of=/dev/(sd|nvme|vd|xvd|hd|mapper|dm-)|(shred|wipefs\s+(-\S+\s+)*(-a|--all)|blkdiscard)\s.*/dev/(sd|nvme|vd|xvd|hd|mapper|dm-))'
   condition: selection
 falsepositives:
-  - Disks that are given away
+  - Disk disposal
 level: medium
 ---
-title: Many files encrypted by a command
+title: 'Possible ransomware: bulk file encryption on Linux'
 id: 3f2f4cad-c892-4629-ae48-a0623cca9e02
 status: test
 description: >
-  A command looks for files and encrypts each, often deleting the original.
+  A command looped over files and encrypted each one. Script-based ransomware works in this way.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -65,15 +66,15 @@ detection:
     CommandLine|re: 'openssl\s+enc\s.*-d\b'
   condition: selection and not filter_decrypt
 falsepositives:
-  - Backups that are encrypted file by file
+  - Backups that encrypt file by file
 level: high
 ---
-title: Letter of blackmailers written
+title: Ransom note created on Linux
 id: b22ef3b4-eabd-437f-99d4-253db8fc4a17
 status: test
 description: >
-  A file appeared that is called like the letters which programs for blackmail leave beside
-  encrypted files.
+  A file was created with a name that is typical of ransom notes. Ransomware may have encrypted the
+  host.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -87,5 +88,5 @@ detection:
     TargetFilename|re: '(?i)/[^/]*((how[_ -]*to[_ -]*(decrypt|restore|recover|back)|decrypt[_ -]*(instructions?|my[_ -]*files|files)|restore[_ -]*(my[_ -]*)?files|recover[_ -]*(my|your)[_ -]*files|read[_ -]*me[_ -]*(to[_ -]*)?(restore|decrypt|recover|unlock))[^/]*|ransom[_ -]?note[^/]*)\.(txt|html?|hta|md)$'
   condition: selection
 falsepositives:
-  - Notes of people who write about it
+  - Documents about ransomware
 level: high

@@ -1,5 +1,5 @@
-# What the rules of kernel.yml have to match, and what they must leave alone.
-- rule: Kernel module loaded from an odd place
+# Events that the rules in kernel.yml must match, and events that they must not match.
+- rule: Kernel module loaded from a suspicious directory
   fires:
   - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /usr/bin/kmod, CommandLine: insmod
       /tmp/.x/r.ko, User: root}
@@ -11,7 +11,7 @@
   - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /usr/bin/kmod, CommandLine: insmod
       /lib/modules/6.1.0/extra/a.ko, User: root}
 
-- rule: Kernel module loaded by hand
+- rule: Kernel module loaded with insmod
   fires:
   - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /usr/bin/kmod, CommandLine: insmod
       ./a.ko, User: root}
@@ -19,7 +19,7 @@
   - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /usr/bin/kmod, CommandLine: modprobe
       overlay, User: root}
 
-- rule: Kernel module loaded by another program than the tools for it
+- rule: Kernel module loaded by an unusual program
   fires:
   - |-
     node=web1 type=SYSCALL msg=audit(1767600000.1:9): arch=c000003e syscall=313 success=yes exit=0 a0=3 a1=5 a2=0 a3=3 items=0 ppid=1 pid=2 auid=0 uid=0 comm="ld" exe="/usr/local/bin/ld2" key="modules"
@@ -31,7 +31,7 @@
     node=web1 type=KERN_MODULE msg=audit(1767600000.1:9): name="dummy"
     node=web1 type=PROCTITLE msg=audit(1767600000.1:9): proctitle="modprobe"
 
-- rule: Program in the kernel that changes memory of others
+- rule: Possible eBPF rootkit loaded
   fires:
   - 'Dec 22 09:00:00 web1 kernel: a[77] is installing a program with bpf_probe_write_user helper that
     may corrupt user memory!'
@@ -41,7 +41,7 @@
   - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /usr/sbin/bpftool, CommandLine: bpftool
       prog show, User: root}
 
-- rule: Protection of the kernel taken down
+- rule: Linux kernel hardening disabled
   fires:
   - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /usr/sbin/sysctl, CommandLine: sysctl
       -w kernel.randomize_va_space=0, User: root}

@@ -1,10 +1,10 @@
-# What changes the kernel: modules, programs in it (eBPF) and settings that protect it.
-title: Kernel module loaded from an odd place
+# Kernel modules, eBPF programs and kernel hardening settings.
+title: Kernel module loaded from a suspicious directory
 id: 02cc39b5-d6a6-4b01-99f7-ad25cef03664
 status: test
 description: >
-  A module for the kernel was loaded from a folder of a person or of temporary files. Modules of
-  the system lie under /lib/modules.
+  A kernel module was loaded from a home, web or temporary directory instead of /lib/modules. It may
+  be a rootkit.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -18,14 +18,15 @@ detection:
     CommandLine|re: '(insmod|modprobe|kmod)\s([^;&|]*[\s=])?(/tmp/|/var/tmp/|/dev/shm/|/home/|/root/|/var/www/)\S*'
   condition: selection
 falsepositives:
-  - Developers of drivers
+  - Driver development
 level: high
 ---
-title: Kernel module loaded by hand
+title: Kernel module loaded with insmod
 id: 1194dc88-e0d0-4e48-a09d-242d6dc4a88f
 status: test
 description: >
-  A module was loaded by its file. The system itself loads modules by name, with what they need.
+  A kernel module was loaded by file path instead of by name. Rootkits are usually installed in this
+  way.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -40,14 +41,15 @@ detection:
     - CommandLine|re: '^(\S*/)?insmod\s'
   condition: selection
 falsepositives:
-  - Drivers that are built on the machine
+  - Drivers that are built on the host
 level: low
 ---
-title: Kernel module loaded by another program than the tools for it
+title: Kernel module loaded by an unusual program
 id: 1cefda3f-05dd-420a-9fbd-a5568f1b8afe
 status: test
 description: >
-  A program asked the kernel itself to load a module. Rootkits bring loaders of their own.
+  A program other than the module tools asked the kernel to load a module. Rootkits bring their own
+  loaders.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -74,15 +76,15 @@ detection:
       - /udevadm
   condition: selection and not filter_tools
 falsepositives:
-  - Security agents with modules of their own
+  - Security agents with their own modules
 level: high
 ---
-title: Program in the kernel that changes memory of others
+title: Possible eBPF rootkit loaded
 id: 157657a6-1fc2-469f-965a-b56ec4a93035
 status: test
 description: >
-  A program was loaded into the kernel that can write into the memory of processes. Rootkits of
-  the kind of eBPF use that to lie to the tools of administrators.
+  An eBPF program that can write to process memory was loaded, or one was loaded from a
+  user-writable directory. Rootkits use eBPF to falsify the output of system tools.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -96,14 +98,15 @@ detection:
     - CommandLine|re: 'bpftool\s+prog\s+load(all)?\s+(/tmp/|/var/tmp/|/dev/shm/|/home/|/root/)'
   condition: selection
 falsepositives:
-  - Tools that trace programs for developers
+  - Tracing tools
 level: high
 ---
-title: Protection of the kernel taken down
+title: Linux kernel hardening disabled
 id: 64d45df8-d726-40e2-9adf-32800c99a0c0
 status: test
 description: >
-  A setting that makes attacks on memory harder was switched off.
+  A protection such as ASLR or the ptrace restriction was turned off, which makes exploitation
+  easier.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -119,5 +122,5 @@ detection:
     CommandLine|re: 'echo\s+["'']?0["'']?\s*(>|\|\s*(sudo\s+)?tee)\s*/proc/sys/(kernel|vm|fs)/(randomize_va_space|yama/ptrace_scope|kptr_restrict|mmap_min_addr|protected_\w+links)'
   condition: 1 of selection_*
 falsepositives:
-  - Developers who debug
+  - Debugging
 level: medium

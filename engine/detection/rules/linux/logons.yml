@@ -1,10 +1,10 @@
-# What logs of login services and of the kernel tell, which is not about passwords.
-title: Root logged on with a password from outside
+# Logon service and kernel messages, other than password guessing.
+title: Root password logon from the internet
 id: 2baafc73-f892-4ec0-a4b7-ebf299d5cca3
 status: test
 description: >
-  Root logged on over the network with a password, from a public address. Guessing never ends
-  there.
+  Root logged on with a password from a public address. Exposed root passwords are under constant
+  brute force attack.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -23,16 +23,16 @@ detection:
     src_internal: false
   condition: selection
 falsepositives:
-  - Rented machines whose owner has not set up keys yet
+  - Hosted servers that do not use SSH keys yet
 level: medium
 ---
-title: Logon to SSH that ran out of time
+title: SSH authentication timeout
 id: 6cd378af-d632-4262-9320-e329b7e78cf1
 name: ssh_timeout
 status: test
 description: >
-  A connection to SSH was given up because nobody logged on. Nothing by itself: counted by the
-  rule for many of them.
+  An SSH connection timed out before authentication. This is a building block for the regreSSHion
+  correlation and harmless by itself.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -46,15 +46,15 @@ detection:
     message|contains: Timeout before authentication
   condition: selection
 falsepositives:
-  - Scanners of the internet
+  - Internet scanners
 level: informational
 ---
-title: SSH held open until it ran out of time, again and again
+title: Possible regreSSHion exploitation (CVE-2024-6387)
 id: 2f13f403-a015-449a-8f85-513dfd00d18e
 status: test
 description: >
-  Hundreds of connections to SSH were left until they ran out of time. A flaw of OpenSSH needs
-  thousands of them to give root (CVE-2024-6387).
+  At least 150 SSH connections to one host timed out before authentication within an hour. This
+  OpenSSH exploit needs thousands of timeouts to gain root.
 author: Watchfire
 date: 2026-12-22
 tags:

@@ -1,11 +1,11 @@
-# What starts an intruder's program again: jobs, units, start scripts, profiles, libraries. Package
-# managers write the same files all day and are left out.
-title: Job for cron written
+# Persistence: cron jobs, systemd units, init scripts, profiles and libraries. Package managers
+# routinely write the same files and are excluded.
+title: Cron job created or modified
 id: fafbb7cb-aa39-4c2b-8d6b-af10c4021f15
 status: test
 description: >
-  A file from which cron runs commands was written, by another program than a package manager or
-  crontab.
+  A cron file was written by a program other than the package manager, or a crontab was replaced.
+  Cron is a common persistence mechanism.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -45,12 +45,12 @@ falsepositives:
   - Administrators and configuration management
 level: low
 ---
-title: Job that downloads code, or hides it
+title: Cron job that downloads or hides code
 id: a3fd6644-7948-40ef-a630-5fb7616e273d
 status: test
 description: >
-  A job for cron, or a line on its way into a crontab, runs what it downloads, decodes or keeps in
-  a hidden or volatile folder. Miners and botnets come back so.
+  A cron job runs downloaded, decoded or hidden code. Miners and botnets reinstall themselves in
+  this way.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -76,14 +76,15 @@ detection:
     CommandLine|re: '(/dev/tcp/|/dev/shm/|/tmp/\.|/var/tmp/\.|base64\s+(-d|--decode)|(curl|wget)\s.*\|\s*(ba|da|z)?sh\b)'
   condition: (into_crontab or by_cron or of_cron) and content
 falsepositives:
-  - None that is good practice
+  - Unlikely
 level: high
 ---
-title: Command put off with at
+title: Job scheduled with at
 id: c68027d2-90fd-4911-b92e-42e3f9a01259
 status: test
 description: >
-  Somebody had a command run later by the service at.
+  A command was scheduled with at or batch. Attackers use delayed jobs to run code after they
+  disconnect.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -101,14 +102,15 @@ detection:
     CommandLine|re: '\s-[lrdcVq]'
   condition: selection and not filter_asking
 falsepositives:
-  - People who use it for what it is for
+  - Ordinary use of at
 level: low
 ---
-title: Unit for systemd written
+title: Systemd unit created or modified
 id: be003c95-2f61-4ae3-9081-5077650b4551
 status: test
 description: >
-  A service, timer or the like of systemd was written, by another program than a package manager.
+  A systemd service, timer, socket or path unit was written by a program other than the package
+  manager. Units are a common persistence mechanism.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -154,14 +156,16 @@ detection:
       - /perl
   condition: selection and not 1 of filter_*
 falsepositives:
-  - New services of your own, and configuration management
+  - New in-house services
+  - Configuration management
 level: low
 ---
-title: Unit for systemd from a temporary folder
+title: Systemd unit started from a temporary directory
 id: cac69a5c-5c32-4c0c-8b8b-fca86885be82
 status: test
 description: >
-  A service was installed, or started, from a folder that anybody can write to.
+  A systemd unit was installed or started from a world-writable directory, which suggests malware
+  persistence.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -178,14 +182,15 @@ detection:
     CommandLine|re: '\s(/tmp/|/var/tmp/|/dev/shm/)'
   condition: selection
 falsepositives:
-  - Developers who try a unit
+  - Developers testing a unit
 level: high
 ---
-title: Generator for units of systemd written
+title: Systemd generator created
 id: 32531d1e-c773-4e85-94f6-092986f03943
 status: test
 description: >
-  Systemd runs the programs of this folder as root at every start, before anything logs.
+  A file was written to a systemd generator directory. Generators run as root at boot, before
+  logging starts.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -219,11 +224,12 @@ falsepositives:
   - Software that is installed without a package manager
 level: high
 ---
-title: Old start script written
+title: Init script or rc.local modified
 id: cd7d718f-56c4-4c49-b35a-15b7beaedf3e
 status: test
 description: >
-  A script that runs as root at every start was written: rc.local, or one of init.
+  A legacy startup script was written. It runs as root at every boot, which makes it useful for
+  persistence.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -261,14 +267,15 @@ detection:
       - /chkconfig
   condition: 1 of selection_* and not 1 of filter_*
 falsepositives:
-  - Old software with an installer of its own
+  - Legacy software with its own installer
 level: medium
 ---
-title: Profile of all shells changed
+title: System-wide shell profile modified
 id: 2daa526a-b13d-44c8-afa1-30865ca05aa0
 status: test
 description: >
-  What every shell runs at its start was written, for all accounts.
+  A profile that every user's shell runs at startup was written. Attackers add commands there for
+  persistence.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -305,12 +312,12 @@ falsepositives:
   - Configuration management
 level: low
 ---
-title: Trap put into the profile of a shell
+title: Backdoor added to a shell profile
 id: f36fb710-61ef-4e55-8a41-c304ab04b7e6
 status: test
 description: >
-  A command line wrote something into a profile that an ordinary profile does not have: a
-  connection, a download, a false sudo or a preloaded library.
+  A command appended a network connection, download, sudo alias or LD_PRELOAD to a shell profile. It
+  will run at each logon.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -334,15 +341,15 @@ detection:
       - 'nohup '
   condition: selection
 falsepositives:
-  - Installers that add a line with curl to a profile
+  - Installers that add a curl command to a profile
 level: high
 ---
-title: Library loaded into every program
+title: Modification of /etc/ld.so.preload
 id: b5136258-3d1a-40ba-a8dd-ea9ebedff1c1
 status: test
 description: >
-  The list of libraries that the loader puts into each program was written. Rootkits hide files
-  and processes so; hardly anything else uses it.
+  The list of libraries that are loaded into every program was written. Userland rootkits use it to
+  hide files and processes.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -371,14 +378,16 @@ detection:
       - /tar
   condition: 1 of selection_* and not filter_packages
 falsepositives:
-  - Agents that log commands, and libraries of a few computers such as the Raspberry Pi
+  - Command logging agents
+  - Raspberry Pi system libraries
 level: high
 ---
-title: Program started with a library from a temporary folder
+title: LD_PRELOAD from a temporary directory
 id: a10e1ec8-6ccf-41ac-b763-0efd5a6d238e
 status: test
 description: >
-  The loader was told to put a library from a folder that anybody can write to into a program.
+  A program was started with a library from a world-writable directory. This injects code into the
+  program.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -392,15 +401,15 @@ detection:
     CommandLine|re: 'LD_(PRELOAD|AUDIT|LIBRARY_PATH)=["'']?(/tmp/|/var/tmp/|/dev/shm/|\./)'
   condition: selection
 falsepositives:
-  - Developers who test a library
+  - Developers testing a library
 level: high
 ---
-title: Module for logons replaced
+title: PAM module replaced
 id: 30ec99f2-d6c5-47d2-a44f-cb52d7c0ee25
 status: test
 description: >
-  A module of PAM, which checks passwords, was written by another program than a package manager.
-  A changed one lets anybody in with a word of its author, or notes all passwords.
+  A PAM module was written by a program other than the package manager. A backdoored module can
+  accept a master password or record credentials.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -429,14 +438,14 @@ detection:
       - /tar
   condition: 1 of selection_* and not filter_packages
 falsepositives:
-  - Modules that are built on the machine
+  - Modules that are built on the host
 level: high
 ---
-title: Rules for logons changed
+title: PAM configuration modified
 id: 34fcd49b-840d-4fd1-9f27-b3bb83ac1168
 status: test
 description: >
-  The rules by which PAM decides about logons were written.
+  A file in /etc/pam.d was written. Changes there can weaken or bypass authentication.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -470,15 +479,15 @@ detection:
       - /perl
   condition: selection and not 1 of filter_*
 falsepositives:
-  - Hardening, and joining a directory
+  - System hardening
+  - Joining a directory service
 level: low
 ---
-title: Password not asked for any more
+title: PAM authentication backdoor
 id: 5c3f0d3e-0b65-49f5-b7e8-74e37cb6d4ca
 status: test
 description: >
-  A command line put a module in front of the rules for logons that lets everybody in, or that
-  runs a program with each password.
+  A command added a PAM rule that accepts every logon or passes each password to a program.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -493,15 +502,15 @@ detection:
     CommandLine|re: '(pam_permit\.so|pam_exec\.so|sufficient\s+pam_).*(>>?|sed\s+-i|tee)|(sed\s+-i|tee).*(pam_permit\.so|pam_exec\.so|sufficient\s+pam_)'
   condition: selection
 falsepositives:
-  - None that is good practice
+  - Unlikely
 level: high
 ---
-title: Hook of the system written
+title: Linux event hook created
 id: 76823108-42db-4074-99e0-cdabc5db6ca6
 status: test
 description: >
-  A file was written whose commands root runs when something ordinary happens: a device appears, a
-  network comes up, somebody logs on, packages are updated.
+  A udev rule, MOTD script, network dispatcher script or package manager hook was written. These
+  hooks run as root and can provide persistence.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -541,12 +550,12 @@ falsepositives:
   - Configuration management
 level: low
 ---
-title: Hook of the system that runs a shell
+title: Command added to a udev rule or APT hook
 id: a2cf799c-dc76-4c64-9ecc-5ba063127838
 status: test
 description: >
-  A command line wrote a hook with a command in it: a rule for devices, or for the package
-  manager.
+  A command line wrote a udev rule or APT hook that runs a program as root. This is a persistence
+  technique.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -562,15 +571,15 @@ detection:
     CommandLine|re: 'APT::Update::(Pre|Post)-Invoke.*(>|tee).*/etc/apt/'
   condition: 1 of selection_*
 falsepositives:
-  - None that is good practice
+  - Unlikely
 level: high
 ---
-title: Script for a web server put among uploads
+title: Possible web shell in an upload directory
 id: c45954ec-d825-429c-9cbe-2a150ff588ce
 status: test
 description: >
-  A script that a web server runs appeared in a folder for files of visitors. Whoever uploaded it
-  can run commands through the website.
+  A server-side script appeared in a directory for user uploads. A web shell lets its uploader run
+  commands through the website.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -594,5 +603,5 @@ detection:
       - /dpkg
   condition: selection and not 1 of filter_*
 falsepositives:
-  - Extensions of content management systems that keep code there
+  - CMS extensions that store code there
 level: high

@@ -1,9 +1,9 @@
-# Accounts made, hidden, opened or given more rights from a command line or in the registry.
-title: Account made by a command
+# Accounts that are created, hidden, enabled or promoted from the command line or in the registry.
+title: Windows account created from the command line
 id: baa407e1-f4bf-4c13-84ea-943d2e33e398
 status: test
 description: >
-  A command made an account. Administrators do it too, with other tools as a rule.
+  A command created a local or domain account. Attackers create accounts to keep their access.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -31,14 +31,15 @@ detection:
       - CreateHidden
   condition: 1 of option_*
 falsepositives:
-  - Administrators who script their work
+  - Administration scripts
 level: medium
 ---
-title: Account that ends in a dollar sign or is hidden at logon
+title: Hidden Windows account created from the command line
 id: 7f7baae7-2af2-451d-9977-fc012a526ea2
 status: test
 description: >
-  An account was made with a name that lists leave out, or taken off the screen at logon.
+  A command created an account whose name ends in $, or hid an account from the logon screen. This
+  conceals a backdoor account.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -56,15 +57,15 @@ detection:
     CommandLine|re|i: '\b(add|set-itemproperty|new-itemproperty|sp)\b.*winlogon\\specialaccounts'
   condition: 1 of option_*
 falsepositives:
-  - Accounts of services that nobody logs on with
+  - Non-interactive service accounts
 level: high
 ---
-title: Hidden account entered in the registry
+title: Hidden Windows account added to the registry
 id: a5364eb3-a225-46f2-bf43-fb8c24ea90a2
 status: test
 description: >
-  An account with a name that lists leave out was entered, or one was taken off the screen at
-  logon.
+  An account whose name ends in $ was added to the SAM, or an account was hidden from the logon
+  screen. This conceals a backdoor account.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -88,15 +89,15 @@ detection:
     Image|startswith: 'C:\Program Files'
   condition: 1 of option_* and not 1 of filter_*
 falsepositives:
-  - Backup and virtual machine software that makes accounts of its own
+  - Backup and virtualization software that creates its own accounts
 level: high
 ---
-title: Account put among the administrators by a command
+title: Account added to a privileged group from the command line
 id: 9e799fec-fe46-4d93-98fb-2ac2167b11a6
 status: test
 description: >
-  A command gave an account the rights of administrators, or of those who may come in by remote
-  desktop.
+  A command added an account to an administrators or Remote Desktop group. This can be privilege
+  escalation or persistence.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -124,15 +125,15 @@ detection:
       schema|dns)|dsmod\s+group.*-addmbr
   condition: 1 of option_*
 falsepositives:
-  - Administrators who script their work
+  - Administration scripts
 level: low
 ---
-title: Built-in account opened or its password set by a command
+title: Built-in account enabled or modified from the command line
 id: f2aeb90f-6c85-4632-8452-bed5b021fbac
 status: test
 description: >
-  A command switched on, or set the password of, an account that Windows brings along, or made a
-  password that never ends.
+  A command enabled a built-in account, set its password or made a password permanent. Attackers
+  reuse these accounts as backdoors.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -166,15 +167,15 @@ detection:
     CommandLine|re|i: 'ntdsutil.*set\s+dsrm|dsrmadminlogonbehavior'
   condition: 1 of option_*
 falsepositives:
-  - Preparation of computers
+  - Computer provisioning
 level: medium
 ---
-title: Access of an account taken away by a command
+title: Account deleted, disabled or reset from the command line
 id: 70ada0f9-b551-4676-94f3-20414143106f
 status: test
 description: >
-  A command deleted an account, switched it off or set another password, which keeps its owner
-  out.
+  A command deleted or disabled an account or changed its password. Attackers do this to lock out
+  users and responders.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -202,14 +203,15 @@ detection:
       - 'ksetup /changepassword'
   condition: 1 of option_*
 falsepositives:
-  - Administrators who script their work
+  - Administration scripts
 level: low
 ---
-title: Directory changed for an attack by a tool
+title: Active Directory manipulation from the command line
 id: cc96d3d2-6743-4e0d-8d49-02256915fd84
 status: test
 description: >
-  A command changed trust, delegation, names of services or the rights to copy a directory.
+  A command changed trusts, delegation, SPNs, Group Policy or replication rights. These changes can
+  lead to domain compromise.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -258,15 +260,15 @@ detection:
       netdom\s+trust.*(/add|sidhistory)
   condition: 1 of option_*
 falsepositives:
-  - Administrators of a domain
+  - Domain administrators
 level: medium
 ---
-title: Name service of a domain controller loads a library
+title: DNS ServerLevelPluginDll configured with dnscmd
 id: ffe86cbd-2f4d-426f-a600-10f19d0b3dd2
 status: test
 description: >
-  The service for names on a domain controller was told to load a library, which then runs with
-  the rights of the domain.
+  The DNS server was configured to load a plugin DLL. The DLL runs as SYSTEM, usually on a domain
+  controller.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -282,5 +284,5 @@ detection:
       - serverlevelplugindll
   condition: selection
 falsepositives:
-  - None is known
+  - Unlikely
 level: high

@@ -1,4 +1,4 @@
-- rule: Files packed with a password or for taking away
+- rule: Password-protected or split archive created
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\a\rar.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -10,7 +10,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Program Files\7-Zip\7z.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: '7z a logs.zip logs'}
-- rule: Archive made or opened by a command
+- rule: Archive created or extracted from the command line
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\tar.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -19,7 +19,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\tar.exe', ParentImage: 'C:\Program Files\nodejs\node.exe',
        CommandLine: tar -xf a.tgz}
-- rule: Files sent out with a tool for copying or storage
+- rule: Cloud transfer with rclone or a similar tool
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\a\rclone.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -28,7 +28,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Program Files\FileZilla\filezilla.exe', ParentImage: 'C:\Windows\explorer.exe',
        CommandLine: '"C:\Program Files\FileZilla\filezilla.exe"'}
-- rule: File sent out from a command line
+- rule: File upload from the command line
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\curl.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -41,7 +41,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\curl.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: 'curl https://a.example'}
-- rule: Files or mail gathered by a command
+- rule: Bulk collection of documents or mail
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\cmd.exe', ParentImage: 'C:\Windows\explorer.exe',
@@ -50,7 +50,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\cmd.exe', ParentImage: 'C:\Windows\explorer.exe',
        CommandLine: 'cmd /c robocopy C:\Data D:\Backup /mir'}
-- rule: Clipboard read or written by a command
+- rule: Clipboard access from the command line
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\clip.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -59,7 +59,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\more.com', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: more}
-- rule: 'Screen, sound or keys recorded by a command'
+- rule: Screen, audio or keystroke capture from the command line
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\psr.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -68,7 +68,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\psr.exe', ParentImage: 'C:\Windows\explorer.exe',
        CommandLine: psr.exe}
-- rule: Text carried in the names of services
+- rule: Payload reassembled from service names
   fires:
     - {Channel: Security, EventID: 4688, Computer: ws1.example,
        NewProcessName: 'C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe',
@@ -80,7 +80,7 @@
        Image: 'C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe',
        ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: 'powershell "Get-Service | select DisplayName"'}
-- rule: Data put where only a tool finds it
+- rule: Fileless payload stored in the registry
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
        Image: 'C:\Windows\system32\wbem\wmiprvse.exe',
@@ -91,7 +91,7 @@
        Image: 'C:\Windows\system32\svchost.exe',
        TargetObject: 'HKLM\System\CurrentControlSet\Control\CrashControl\DumpFile',
        Details: '%SystemRoot%\MEMORY.DMP'}
-- rule: Hashes or memory packed
+- rule: Memory dump or credential database archived
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Program Files\7-Zip\7z.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -100,7 +100,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Program Files\7-Zip\7z.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: '7z a logs.zip logs'}
-- rule: Files sent out with a tool that hides
+- rule: Renamed or concealed cloud transfer tool
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\a\svchost.exe', OriginalFileName: rclone.exe,

@@ -1,9 +1,10 @@
-# Data gathered, packed and carried out.
-title: Files packed with a password or for taking away
+# Collection, staging and exfiltration of data.
+title: Password-protected or split archive created
 id: 67e2008b-ae81-4af1-bd4c-1bcbb7507463
 status: test
 description: >
-  An archive was made with a password, in parts, or of much at once, from a command line.
+  A command created an encrypted, multi-part or bulk archive. Attackers stage data in this way
+  before exfiltration.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -33,14 +34,15 @@ detection:
       \\\\[a-z0-9_.-]+\\[a-z0-9_]+\$?)
   condition: 1 of option_*
 falsepositives:
-  - Backups by script
+  - Backup scripts
 level: low
 ---
-title: Hashes or memory packed
+title: Memory dump or credential database archived
 id: 05cc288e-ec55-5b27-924b-f808356f2557
 status: test
 description: >
-  An archive of a memory dump, a part of the registry or a directory's database was made.
+  A command archived a memory dump, registry hive, Kerberos ticket or ntds.dit. This prepares
+  credentials for exfiltration.
 references:
   - T1560.001
 author: Watchfire
@@ -65,14 +67,15 @@ detection:
       dump|hdmp|dit|hiv|kirbi)\b
   condition: selection
 falsepositives:
-  - Sending a dump to the maker of a program
+  - Sending a crash dump to a vendor
 level: medium
 ---
-title: Archive made or opened by a command
+title: Archive created or extracted from the command line
 id: a69ad615-6549-490f-ae39-b21fae3e02fb
 status: test
 description: >
-  A command packed or unpacked files. Builds and backups do it all day.
+  A shell or script packed or unpacked files. This is common, but can be part of staging data or
+  tools.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -108,11 +111,12 @@ falsepositives:
   - Builds and backups
 level: low
 ---
-title: Files sent out with a tool for copying or storage
+title: Cloud transfer with rclone or a similar tool
 id: 19bca9c1-9003-479b-a401-e43e0e218369
 status: test
 description: >
-  A tool copies files to storage in the internet. Backups do so, and most thieves of data.
+  A tool copied files to cloud or remote storage. Ransomware groups commonly exfiltrate data with
+  rclone.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -159,15 +163,15 @@ detection:
       max-age)\b
   condition: 1 of option_*
 falsepositives:
-  - Backups to storage in the internet
+  - Cloud backups
 level: low
 ---
-title: Files sent out with a tool that hides
+title: Renamed or concealed cloud transfer tool
 id: b32e6711-f74d-51e8-bba0-c888f0a480eb
 status: test
 description: >
-  A tool that copies files to storage in the internet has another name, lies where anyone may
-  write, or trusts every server.
+  A cloud transfer tool such as rclone was renamed, ran from a user-writable directory or skipped
+  certificate checks. This suggests exfiltration.
 references:
   - T1567.002
 author: Watchfire
@@ -202,14 +206,15 @@ detection:
     CommandLine|re|i: '\b(copy|sync|move)\b'
   condition: option_place or option_careless or option_renamed and not filter_name
 falsepositives:
-  - Backups that a person set up for themselves
+  - Backups that a user set up
 level: medium
 ---
-title: File sent out from a command line
+title: File upload from the command line
 id: 8bd2eabb-c6d7-45a1-8767-2d27a9bcd1d7
 status: test
 description: >
-  A command sends a file or what a program said to a server.
+  A command sent a file or command output to a server. Attackers exfiltrate data with built-in
+  tools.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -276,11 +281,12 @@ falsepositives:
   - Developers and monitoring
 level: medium
 ---
-title: Files or mail gathered by a command
+title: Bulk collection of documents or mail
 id: cf1e482c-3176-48a8-944d-0ebaf0fee260
 status: test
 description: >
-  A command copies all documents of some kinds, or a mailbox, to one place.
+  A command gathered all documents of certain types or exported a mailbox. Collection usually
+  precedes exfiltration.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -314,14 +320,14 @@ detection:
     ParentImage|contains: '\Program Files'
   condition: 1 of option_* and not filter_backup
 falsepositives:
-  - Backups by script
+  - Backup scripts
 level: medium
 ---
-title: Clipboard read or written by a command
+title: Clipboard access from the command line
 id: 7f9a3288-d3bf-4a41-a3b1-b30ee128f0e4
 status: test
 description: >
-  What people copy was read, or a command's words put there.
+  A command read or wrote the clipboard, which can contain passwords.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -341,14 +347,15 @@ detection:
       - 'clipboard]::GetText'
   condition: 1 of option_*
 falsepositives:
-  - People who like the command line
+  - Command-line users
 level: low
 ---
-title: 'Screen, sound or keys recorded by a command'
+title: Screen, audio or keystroke capture from the command line
 id: 4ec6690b-2357-41cb-a8e0-59871565b40d
 status: test
 description: >
-  A command records the screen, the microphone or what is typed.
+  A command recorded the screen, microphone or keyboard. Attackers do this to spy on users and
+  capture credentials.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -393,15 +400,15 @@ detection:
       - FeatureName Recall
   condition: 1 of option_*
 falsepositives:
-  - Support that asks people to record their steps
+  - Support staff who ask users to record their steps
 level: medium
 ---
-title: Text carried in the names of services
+title: Payload reassembled from service names
 id: 21030fb1-9836-44bd-9065-9551d8136787
 status: test
 description: >
-  Pieces of a file were read out of the names of services and put together, a way to bring files
-  without a copy.
+  A command read data out of service display names and wrote or decoded it. This transfers a file
+  without copying it.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -419,15 +426,15 @@ detection:
       get-service.*frombase64string
   condition: selection
 falsepositives:
-  - None is known
+  - Unlikely
 level: high
 ---
-title: Data put where only a tool finds it
+title: Fileless payload stored in the registry
 id: dcef97a9-20fa-448e-8308-9b8765ce5a2b
 status: test
 description: >
-  The place for memory dumps was used to hold a text, or a text of thousands of numbers was
-  written to a setting, as a tool for WMI does that leaves no file.
+  WMI wrote data to the crash dump setting, or a long list of byte values was written to the
+  registry. Fileless WMI tools pass data in this way.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -444,5 +451,5 @@ detection:
     Details|re|i: '^([0-9]{1,3},){12}'
   condition: 1 of option_*
 falsepositives:
-  - Management software that sets up memory dumps
+  - Management software that configures crash dumps
 level: high

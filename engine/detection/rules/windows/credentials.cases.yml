@@ -1,4 +1,4 @@
-- rule: Memory of the logon process dumped by a command
+- rule: LSASS memory dump from the command line
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Tools\procdump.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -13,7 +13,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Tools\procdump.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: procdump -ma w3wp.exe w3wp.dmp}
-- rule: Memory of a process dumped by a tool
+- rule: Process memory dump tool executed
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Tools\procdump64.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -26,7 +26,7 @@
        Image: 'C:\Program Files\Microsoft SQL Server\150\Shared\SqlDumper.exe',
        ParentImage: 'C:\Program Files\Microsoft SQL Server\MSSQL15.A\MSSQL\Binn\sqlservr.exe',
        CommandLine: SqlDumper.exe 1 0}
-- rule: Memory of the logon process written to a file
+- rule: LSASS dump file created
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
        Image: 'C:\Windows\System32\Taskmgr.exe',
@@ -37,7 +37,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
        Image: 'C:\Windows\System32\WerFault.exe',
        TargetFilename: 'C:\ProgramData\Microsoft\Windows\WER\a.dmp'}
-- rule: Logon process opened by a program that has no need to
+- rule: LSASS memory access by an unusual process
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 10, Computer: ws1.example,
        SourceImage: 'C:\Users\ann\a.exe', TargetImage: 'C:\Windows\system32\lsass.exe',
@@ -53,7 +53,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 10, Computer: ws1.example,
        SourceImage: 'C:\Windows\System32\svchost.exe',
        TargetImage: 'C:\Windows\system32\lsass.exe', GrantedAccess: '0x1fffff'}
-- rule: Logon process read by way of a dump or hidden code
+- rule: LSASS memory access with a suspicious call trace
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 10, Computer: ws1.example,
        SourceImage: 'C:\Windows\System32\Taskmgr.exe',
@@ -64,7 +64,7 @@
        SourceImage: 'C:\Windows\System32\Taskmgr.exe',
        TargetImage: 'C:\Windows\system32\lsass.exe', GrantedAccess: '0x1400',
        CallTrace: 'C:\Windows\SYSTEM32\ntdll.dll+9d4c4'}
-- rule: Error reporter for protected processes misused
+- rule: WerFaultSecure abuse
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\WerFaultSecure.exe', ParentImage: 'C:\Users\ann\a.exe',
@@ -75,7 +75,7 @@
        Image: 'C:\Windows\System32\WerFaultSecure.exe',
        ParentImage: 'C:\Windows\System32\svchost.exe',
        CommandLine: WerFaultSecure.exe -u -p 1 -s 2}
-- rule: Guard opened by a program that dumps or stops it
+- rule: Security product process opened for dumping or termination
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 10, Computer: ws1.example,
        SourceImage: 'C:\Windows\System32\WerFaultSecure.exe',
@@ -86,7 +86,7 @@
        SourceImage: 'C:\Windows\System32\csrss.exe',
        TargetImage: 'C:\ProgramData\Microsoft\Windows Defender\Platform\4.18.1-0\MsMpEng.exe',
        GrantedAccess: '0x1fffff'}
-- rule: Hives with password hashes saved
+- rule: SAM, SECURITY or SYSTEM hive dumped
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\reg.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -98,7 +98,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\reg.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: 'reg export HKLM\Software\App a.reg'}
-- rule: File with password hashes written
+- rule: Credential hive or ntds.dit copy created
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
        Image: 'C:\Windows\System32\reg.exe', TargetFilename: 'C:\Temp\sam.hiv'}
@@ -111,7 +111,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
        Image: 'C:\Windows\System32\svchost.exe',
        TargetFilename: 'C:\Windows\System32\config\SAM'}
-- rule: 'Copy of the directory''s database made'
+- rule: Active Directory database (ntds.dit) extraction
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\ntdsutil.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -120,7 +120,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\ntdsutil.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: ntdsutil}
-- rule: Tool for the upkeep of the directory started
+- rule: Ntdsutil executed
   fires:
     - {Channel: Security, EventID: 4688, Computer: ws1.example,
        NewProcessName: 'C:\Windows\System32\ntdsutil.exe',
@@ -129,7 +129,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\repadmin.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: repadmin /showrepl}
-- rule: Shadow copy of a disk made by a command
+- rule: Volume shadow copy created from the command line
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\vssadmin.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -138,7 +138,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\vssadmin.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: vssadmin list shadows}
-- rule: Shadow copy opened by a command
+- rule: Volume shadow copy accessed from the command line
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\cmd.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -147,7 +147,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\vssadmin.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: vssadmin list shadows}
-- rule: Command of a tool for stealing credentials
+- rule: Mimikatz or Rubeus command line
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\a.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -159,7 +159,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\klist.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: klist purge}
-- rule: Service accounts of the domain listed to guess their passwords
+- rule: 'Kerberoasting: SPN enumeration from the command line'
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\setspn.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -168,7 +168,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\setspn.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: setspn -L srv1}
-- rule: Saved logons listed or added by a command
+- rule: Stored credentials listed or added with cmdkey
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\cmdkey.exe',
@@ -182,7 +182,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\cmdkey.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: 'cmdkey /delete:srv1'}
-- rule: Vault of saved passwords read or exported
+- rule: Windows Credential Manager or Vault accessed
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\vaultcmd.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -194,7 +194,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\rundll32.exe', ParentImage: 'C:\Windows\explorer.exe',
        CommandLine: 'rundll32.exe shell32.dll,Control_RunDLL'}
-- rule: 'Files with a browser''s passwords or cookies handled by a command'
+- rule: Browser credential store accessed from the command line
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\cmd.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -210,7 +210,7 @@
        ParentImage: 'C:\Windows\explorer.exe',
        CommandLine: 'chrome.exe --user-data-dir="C:\Users\ann\AppData\Local\Google\Chrome\User
          Data"'}
-- rule: 'Files with a browser''s passwords copied'
+- rule: Browser credential store copied
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
        Image: 'C:\Windows\system32\cmd.exe', TargetFilename: 'C:\Temp\Login Data'}
@@ -218,7 +218,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
        Image: 'C:\Program Files\Google\Chrome\Application\chrome.exe',
        TargetFilename: 'C:\Users\ann\AppData\Local\Google\Chrome\User Data\Default\Login Data'}
-- rule: Browser started so that others can steer it
+- rule: Browser started with remote debugging
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Program Files\Google\Chrome\Application\chrome.exe',
@@ -229,7 +229,7 @@
        Image: 'C:\Program Files\Google\Chrome\Application\chrome.exe',
        ParentImage: 'C:\Program Files\nodejs\node.exe',
        CommandLine: 'chrome.exe --headless --remote-debugging-port=0'}
-- rule: Files searched for passwords
+- rule: File search for passwords on Windows
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\findstr.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -241,7 +241,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\findstr.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: findstr /i error app.log}
-- rule: Passwords looked for in the group policies
+- rule: Group Policy Preferences password search
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\findstr.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -250,7 +250,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\findstr.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: 'findstr /S version \\dc1.example\sysvol\*.ini'}
-- rule: Registry searched for passwords
+- rule: Registry search for passwords
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\reg.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -262,7 +262,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\reg.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: 'reg query HKLM\Software\App'}
-- rule: Private keys or certificates searched for or exported
+- rule: Private key or certificate search or export
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\certutil.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -274,7 +274,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\certutil.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: certutil -f -importpfx a.pfx}
-- rule: Passwords of wireless networks shown
+- rule: Wi-Fi password disclosure with netsh
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\netsh.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -283,7 +283,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\netsh.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: netsh wlan show interfaces}
-- rule: Traffic of the network recorded
+- rule: Packet capture on Windows
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\netsh.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -295,7 +295,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\netsh.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: netsh interface ip show config}
-- rule: Passwords of services or applications read from their settings
+- rule: Application or service passwords extracted
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\inetsrv\appcmd.exe',
@@ -308,7 +308,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\inetsrv\appcmd.exe',
        ParentImage: 'C:\Windows\System32\cmd.exe', CommandLine: appcmd.exe list site}
-- rule: Computer made to log on to a foreign server
+- rule: Forced NTLM authentication or relay tool
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\rpcping.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -318,7 +318,7 @@
        Image: 'C:\Windows\System32\rundll32.exe', ParentImage: 'C:\Windows\System32\svchost.exe',
        CommandLine: 'rundll32.exe C:\Windows\system32\davclnt.dll,DavSetCookie files.example
          http://files.example/a'}
-- rule: WebDAV share of a foreign server opened
+- rule: WebDAV connection to a suspicious external server
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\rundll32.exe', ParentImage: 'C:\Windows\System32\svchost.exe',
@@ -329,7 +329,7 @@
        Image: 'C:\Windows\System32\rundll32.exe', ParentImage: 'C:\Windows\System32\svchost.exe',
        CommandLine: 'rundll32.exe C:\windows\system32\davclnt.dll,DavSetCookie
          example.sharepoint.com@SSL https://10.1.1.1/a'}
-- rule: Disk read below the file system
+- rule: Raw disk access by a suspicious process
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 9, Computer: ws1.example,
        Image: 'C:\Users\ann\a.exe', Device: '\Device\HarddiskVolume2'}

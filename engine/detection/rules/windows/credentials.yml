@@ -1,10 +1,10 @@
-# Passwords, hashes, tickets and keys taken from memory, the registry, files and browsers.
-title: Memory of the logon process dumped by a command
+# Theft of passwords, hashes, tickets and keys from memory, the registry, files and browsers.
+title: LSASS memory dump from the command line
 id: 98c9bfca-9bca-43a5-bd58-1d88153cf043
 status: test
 description: >
-  A command names the process that keeps the secrets of logged-on users, and a tool or library
-  that writes the memory of processes to a file.
+  A command line combines LSASS with a dump tool or technique, such as ProcDump or comsvcs.dll. The
+  dump contains the credentials of logged-on users.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -45,14 +45,15 @@ detection:
     CommandLine|re|i: '(tasklist|find(str)?)\b.*lsass|\s-m[ap]?\s+ls[a-z0-9_]*|copy\b.*\\\\\S+\.dmp'
   condition: 1 of option_*
 falsepositives:
-  - Support staff who look at a logon process that hangs
+  - Support staff debugging an LSASS hang
 level: high
 ---
-title: Memory of a process dumped by a tool
+title: Process memory dump tool executed
 id: 45b14a87-dc2e-4e8e-b5eb-5fd4f4b29fef
 status: test
 description: >
-  A tool wrote the memory of a process to a file. Developers do so with their own programs.
+  A tool such as ProcDump dumped a process's memory. Attackers use the same tools to extract
+  credentials from LSASS.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -99,15 +100,15 @@ detection:
       - '\vstest.console.exe'
   condition: selection and not filter_crash
 falsepositives:
-  - Developers and support
+  - Developers and support staff
 level: low
 ---
-title: Memory of the logon process written to a file
+title: LSASS dump file created
 id: b18bfe5f-ddf8-4ce0-a537-d02e76adeaf0
 status: test
 description: >
-  A file was written whose name says that it holds the memory of the process that keeps the
-  secrets of logged-on users.
+  A file was created with a name that is typical of LSASS dumps or dump tools. The dump contains the
+  credentials of logged-on users.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -137,15 +138,15 @@ detection:
       - '\debuglsass.log'
   condition: 1 of option_*
 falsepositives:
-  - Support staff who look at a logon process that hangs
+  - Support staff debugging an LSASS hang
 level: high
 ---
-title: Logon process opened by a program that has no need to
+title: LSASS memory access by an unusual process
 id: db294254-4750-4a95-86ce-24042bef0ff9
 status: test
 description: >
-  A program opened the process that keeps the secrets of logged-on users so that it can read its
-  memory. Security software and parts of Windows do so all the time and are left out.
+  A process opened LSASS with rights to read its memory, as Mimikatz does. Windows components and
+  known security products are excluded.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -205,15 +206,15 @@ detection:
       - '\Procmon'
   condition: selection and not 1 of filter_*
 falsepositives:
-  - Security software that is not in the folder of programs
+  - Security software that is installed outside Program Files
 level: high
 ---
-title: Logon process read by way of a dump or hidden code
+title: LSASS memory access with a suspicious call trace
 id: e2138c15-ea26-471e-987f-ffab5b6eacc4
 status: test
 description: >
-  The process that keeps the secrets of logged-on users was opened by code that writes dumps, or
-  by code that belongs to no file.
+  LSASS was opened through a memory dump library or from code without a backing file. This indicates
+  credential dumping.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -251,12 +252,12 @@ falsepositives:
   - Security software
 level: high
 ---
-title: Error reporter for protected processes misused
+title: WerFaultSecure abuse
 id: f39d5b0e-fada-4cf9-9bc3-5ded8ea22c37
 status: test
 description: >
-  The part of Windows that reports errors of protected processes was started by another program,
-  or opened a guard. It can stop guards and write the memory of protected processes.
+  WerFaultSecure was started by an unexpected parent or opened a security product. It can suspend or
+  dump protected processes.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -280,14 +281,15 @@ detection:
     ParentImage: '-'
   condition: selection and not 1 of filter_*
 falsepositives:
-  - None is known
+  - Unlikely
 level: high
 ---
-title: Guard opened by a program that dumps or stops it
+title: Security product process opened for dumping or termination
 id: 9bebe42f-878d-480c-8bba-1970d2121757
 status: test
 description: >
-  A program opened the process of a security product so that it can read, stop or end it.
+  A process opened an antivirus or EDR process with rights to read, suspend or terminate it. This
+  can blind the product.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -341,12 +343,11 @@ falsepositives:
   - Another security product
 level: medium
 ---
-title: Hives with password hashes saved
+title: SAM, SECURITY or SYSTEM hive dumped
 id: 80cfc855-5475-4f2b-8330-eb5ee74bac70
 status: test
 description: >
-  The parts of the registry that hold the hashes of local passwords and the secrets of services
-  were written to a file.
+  A command saved or copied the registry hives that contain local password hashes and LSA secrets.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -376,15 +377,15 @@ detection:
     CommandLine|re|i: 'harddiskvolumeshadowcopy.*\\(sam|system|security|ntds\.dit|config)\b'
   condition: 1 of option_*
 falsepositives:
-  - Backups of the registry by hand
+  - Manual registry backups
 level: high
 ---
-title: File with password hashes written
+title: Credential hive or ntds.dit copy created
 id: 47bcdce2-6dff-496b-be9a-8ee432c1db8b
 status: test
 description: >
-  A file was written that is named like the hives with local hashes, or like the database of a
-  directory, outside of where Windows keeps them.
+  A file named like a SAM hive, ntds.dit or credential dumper output was created in an unusual
+  location. It contains password hashes or tickets.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -432,15 +433,15 @@ detection:
       - '\Windows\repair\'
   condition: 1 of option_* and not filter_place
 falsepositives:
-  - Backups and moves of a directory
+  - Backups and directory migrations
 level: high
 ---
-title: 'Copy of the directory''s database made'
+title: Active Directory database (ntds.dit) extraction
 id: d662fe93-0ee0-4dc8-bd46-647a6338ba38
 status: test
 description: >
-  The database of a domain, with the hashes of all accounts, was copied through the tool for its
-  upkeep, a backup or a shadow copy.
+  A command copied ntds.dit with ntdsutil, a backup or a shadow copy. The file contains the password
+  hashes of all domain accounts.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -472,15 +473,15 @@ detection:
     CommandLine|re|i: 'esentutl.*\s/(g|k|ml|mh)\s|files\s+info'
   condition: 1 of option_* and not filter_check
 falsepositives:
-  - Preparation of a further domain controller from media
+  - Preparing installation media for a domain controller
 level: high
 ---
-title: Tool for the upkeep of the directory started
+title: Ntdsutil executed
 id: ae5ce2f2-95f1-455e-a7d5-f8f1a942e6f5
 status: test
 description: >
-  The tool was started that copies the directory's database and sets the password for its
-  recovery. Few administrators use it in a year.
+  Ntdsutil was started. It is rarely needed, and can copy the Active Directory database or set the
+  DSRM password.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -495,15 +496,15 @@ detection:
     - OriginalFileName: ntdsutil.exe
   condition: program
 falsepositives:
-  - Administrators of a domain
+  - Domain administrators
 level: low
 ---
-title: Shadow copy of a disk made by a command
+title: Volume shadow copy created from the command line
 id: c3bb5895-ea8c-48c0-8430-0206db2499d3
 status: test
 description: >
-  A copy of a whole disk was made by hand, in which locked files such as those with hashes can
-  be read. Backups by script do it as well.
+  A command created a shadow copy. Attackers use shadow copies to read locked files such as ntds.dit
+  and the SAM.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -528,15 +529,15 @@ detection:
       - '\ccmexec.exe'
   condition: selection and not filter_backup
 falsepositives:
-  - Backups by script
+  - Backup scripts
 level: low
 ---
-title: Shadow copy opened by a command
+title: Volume shadow copy accessed from the command line
 id: f63f2fa7-18fe-4ca7-bea1-a44aac8a6fa0
 status: test
 description: >
-  A copy of a whole disk was linked or named by a command, in which locked files such as those
-  with hashes can be read.
+  A command linked to or referenced a shadow copy. Attackers use shadow copies to read locked files
+  such as ntds.dit and the SAM.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -560,14 +561,15 @@ detection:
       - '\ccmexec.exe'
   condition: selection and not filter_backup
 falsepositives:
-  - Backups by script
+  - Backup scripts
 level: medium
 ---
-title: Command of a tool for stealing credentials
+title: Mimikatz or Rubeus command line
 id: da52a12e-30fd-4b7a-bded-484558c0fa47
 status: test
 description: >
-  The command line holds words that only tools for stealing passwords, hashes and tickets know.
+  A command line contains keywords of credential theft tools such as Mimikatz and Rubeus, which
+  steal passwords, hashes and Kerberos tickets.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -651,14 +653,15 @@ detection:
       - '\code.exe'
   condition: 1 of option_* and not filter_reading
 falsepositives:
-  - Tests of security
+  - Authorized penetration tests
 level: critical
 ---
-title: Service accounts of the domain listed to guess their passwords
+title: 'Kerberoasting: SPN enumeration from the command line'
 id: 0bb878d2-028a-4ee4-9e8e-c6ecfb226c60
 status: test
 description: >
-  All accounts with a service name were asked for. Tickets for them can be guessed at leisure.
+  A command listed accounts with a service principal name or requested their tickets. The tickets
+  can be cracked offline to recover passwords.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -683,14 +686,15 @@ detection:
       - 'servicePrincipalName=*'
   condition: 1 of option_*
 falsepositives:
-  - Administrators who look for doubled names
+  - Administrators checking for duplicate SPNs
 level: medium
 ---
-title: Saved logons listed or added by a command
+title: Stored credentials listed or added with cmdkey
 id: 9cdd5a2d-683a-4510-8855-c906151df2b1
 status: test
 description: >
-  The store of saved logons was listed, or a password put into it in plain text.
+  Cmdkey listed stored credentials or added a plaintext password. Attackers reuse stored credentials
+  for lateral movement.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -710,14 +714,14 @@ detection:
       - generic
   condition: 1 of option_*
 falsepositives:
-  - Scripts that connect drives or sessions
+  - Scripts that map drives or open sessions
 level: low
 ---
-title: Vault of saved passwords read or exported
+title: Windows Credential Manager or Vault accessed
 id: bc192dc7-4f09-426f-ad2b-a4583f66f7d2
 status: test
 description: >
-  The store of saved passwords was listed or its dialog for export opened by a command.
+  A command listed, decrypted or exported saved credentials. They can give access to other systems.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -752,14 +756,15 @@ detection:
       - credwiz
   condition: 1 of option_*
 falsepositives:
-  - Support staff who show people their saved passwords
+  - Support staff who help users with saved passwords
 level: medium
 ---
-title: 'Files with a browser''s passwords or cookies handled by a command'
+title: Browser credential store accessed from the command line
 id: bd446c18-c3bd-44b6-8192-2fae228f0fcc
 status: test
 description: >
-  A command copies, opens or packs the files in which browsers keep passwords and sessions.
+  A command copied, opened or archived a browser's password or cookie database. Infostealers do this
+  to take over accounts.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -825,15 +830,15 @@ detection:
       - scanstate
   condition: 1 of option_* and not 1 of filter_*
 falsepositives:
-  - Moves of profiles to a new computer
+  - Profile migration to a new computer
 level: high
 ---
-title: 'Files with a browser''s passwords copied'
+title: Browser credential store copied
 id: 3ec49d49-e214-4fa9-b5ef-72d07a97c7f1
 status: test
 description: >
-  A file named like the store of a browser's passwords was written outside of the browser's
-  folders.
+  A file named like a browser's password or cookie database was created outside the browser's
+  profile. Infostealers copy these files.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -866,15 +871,16 @@ detection:
       - '\AppData\Roaming\'
   condition: selection and not filter_browser
 falsepositives:
-  - 'Moves of profiles, passwords that people export'
+  - Profile migration
+  - Password exports by users
 level: medium
 ---
-title: Browser started so that others can steer it
+title: Browser started with remote debugging
 id: 62aa6c39-3e42-4520-96f6-ef34e84464a9
 status: test
 description: >
-  A shell or script started a browser with the port by which all of its sessions and cookies can
-  be read.
+  A shell or script started a browser with remote debugging, which exposes all of its sessions and
+  cookies.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -909,15 +915,15 @@ detection:
       - '\wmiprvse.exe'
   condition: selection and selection_shell
 falsepositives:
-  - Developers of web pages
+  - Web developers
 level: medium
 ---
-title: Files searched for passwords
+title: File search for passwords on Windows
 id: c2644ca6-cab6-4d8c-bdc2-ac08f4c1481b
 status: test
 description: >
-  A search goes through files for words such as password, or for files that are known to hold
-  some.
+  A command searched for passwords in files, or for files that typically contain them. Attackers
+  collect credentials to reach other systems.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -992,15 +998,15 @@ detection:
       - gitlab-runner
   condition: 1 of option_* and not filter_servers
 falsepositives:
-  - 'Administrators who look for settings, checks of source code'
+  - Administrators looking for a setting
+  - Source code scans
 level: medium
 ---
-title: Passwords looked for in the group policies
+title: Group Policy Preferences password search
 id: ff816aee-2b86-4999-9234-23366eb33fc1
 status: test
 description: >
-  The folder of group policies was searched for the field in which old policies keep passwords
-  that anyone can read.
+  A command searched for cpassword values in Group Policy, which any domain user can decrypt.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -1020,14 +1026,15 @@ detection:
       - Get-DecryptedCpassword
   condition: selection
 falsepositives:
-  - Administrators who clean up old policies
+  - Administrators cleaning up old policies
 level: high
 ---
-title: Registry searched for passwords
+title: Registry search for passwords
 id: 873097e9-59f8-4011-8bca-4b0ee09b1a8f
 status: test
 description: >
-  The registry was asked for passwords, or for the settings of programs that keep some there.
+  A command queried the registry for passwords, or for the settings of programs that store them
+  there.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -1064,14 +1071,15 @@ detection:
       (get-childitem|get-itemproperty|gci|gp)\s.*hk(lm|cu):.*(password|simontatham|winvnc)
   condition: 1 of option_*
 falsepositives:
-  - Inventory
+  - Inventory tools
 level: medium
 ---
-title: Private keys or certificates searched for or exported
+title: Private key or certificate search or export
 id: 3b44579e-adce-4334-8733-db0a0c5348fd
 status: test
 description: >
-  Files with private keys were looked for, or a certificate written out with its key.
+  A command searched for private key files or exported a certificate with its key. Stolen keys allow
+  impersonation.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -1112,14 +1120,14 @@ detection:
       - importpfx
   condition: 1 of option_* and not filter_install
 falsepositives:
-  - Administrators who move certificates
+  - Administrators migrating certificates
 level: medium
 ---
-title: Passwords of wireless networks shown
+title: Wi-Fi password disclosure with netsh
 id: aa7b5f5e-ccfc-4c90-bd02-37345f8d9407
 status: test
 description: >
-  A command shows or exports the keys of the wireless networks that this computer knows.
+  A command displayed or exported saved Wi-Fi keys, which give access to those networks.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -1136,14 +1144,14 @@ detection:
       sh[a-z0-9_]*)\s+p[a-z0-9_]*.*k[a-z0-9_]*\s*=\s*cl
   condition: selection
 falsepositives:
-  - Support staff who look up a forgotten key
+  - Support staff looking up a forgotten key
 level: medium
 ---
-title: Traffic of the network recorded
+title: Packet capture on Windows
 id: 5d04b1e8-c881-404a-b6c5-20ef46ed9814
 status: test
 description: >
-  A tool records what passes on the network, in which passwords may be.
+  A packet capture was started. Captured traffic can contain credentials.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -1175,15 +1183,15 @@ detection:
       - Start-NetEventSession
   condition: 1 of option_*
 falsepositives:
-  - Support of networks
+  - Network troubleshooting
 level: low
 ---
-title: Passwords of services or applications read from their settings
+title: Application or service passwords extracted
 id: 5fd355cd-887d-4987-a2b6-969b09ff6b3b
 status: test
 description: >
-  The tools of web servers, databases and backup programs were asked for the passwords that they
-  keep.
+  A command retrieved stored passwords from IIS, Veeam, LAPS or managed service accounts. These
+  credentials are often highly privileged.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -1231,14 +1239,15 @@ detection:
       - '\msiexec.exe'
   condition: 1 of option_* and not filter_setup
 falsepositives:
-  - Administrators who look up a local password
+  - Administrators looking up a local password
 level: high
 ---
-title: Computer made to log on to a foreign server
+title: Forced NTLM authentication or relay tool
 id: ded5aa5b-bc7c-4e44-a9ca-617a35501055
 status: test
 description: >
-  A command makes Windows log on somewhere by itself and so gives away the hash of a password.
+  A command coerces a host to authenticate elsewhere, as PetitPotam does, or runs a relay tool. The
+  captured authentication can be cracked or relayed.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -1283,15 +1292,15 @@ detection:
     CommandLine|contains: davclnt.dll
   condition: 1 of option_* and not filter_webdav
 falsepositives:
-  - Tests of remote calls
+  - RPC connectivity tests
 level: medium
 ---
-title: WebDAV share of a foreign server opened
+title: WebDAV connection to a suspicious external server
 id: 168ed9bb-7044-45ff-8fd1-9c77de301f9b
 status: test
 description: >
-  Windows opened a folder of a web server that is named by its address or lies in the internet,
-  as links in mails make it do.
+  Windows opened a WebDAV share on an IP address or a suspicious domain. Phishing links use WebDAV
+  to leak NTLM hashes and deliver malware.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -1314,14 +1323,15 @@ detection:
     CommandLine|re|i: '//(10\.|127\.|192\.168\.|172\.(1[6-9]|2[0-9]|3[01])\.)'
   condition: selection and selection_where and not filter_inside
 falsepositives:
-  - Shares that a partner offers this way
+  - Shares that a partner offers over WebDAV
 level: medium
 ---
-title: Disk read below the file system
+title: Raw disk access by a suspicious process
 id: 274766cf-5aaa-4b64-9633-094a0adb3736
 status: test
 description: >
-  A program read a disk directly, which shows locked files such as those with hashes.
+  A script host or a program in a user-writable directory read a volume directly. This bypasses the
+  locks on files such as ntds.dit.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -1350,5 +1360,5 @@ detection:
       - '\Program Files'
   condition: selection and not filter_known
 falsepositives:
-  - 'Tools for disks and backups that run from a user''s folder'
+  - Disk and backup tools that run from a user directory
 level: medium

@@ -1,4 +1,4 @@
-- rule: Part of Defender switched off or told to look away by a command
+- rule: Defender disabled or exclusion added from the command line
   fires:
     - {Channel: Security, EventID: 4688, Computer: ws1.example,
        NewProcessName: 'C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe',
@@ -22,7 +22,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe',
        ParentImage: 'C:\Windows\System32\cmd.exe', CommandLine: powershell Get-MpPreference}
-- rule: Part of Defender switched off in the registry
+- rule: Defender feature disabled in the registry
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
        Image: 'C:\Windows\System32\reg.exe',
@@ -33,7 +33,7 @@
        Image: 'C:\Windows\System32\svchost.exe',
        TargetObject: 'HKLM\SOFTWARE\Policies\Microsoft\Windows Defender\Exclusions\Paths\D:\SQL',
        Details: '0'}
-- rule: Exception of Defender entered
+- rule: Defender exclusion added in the registry
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
        Image: 'C:\ProgramData\Microsoft\Windows Defender\Platform\4.18.1-0\MsMpEng.exe',
@@ -45,7 +45,7 @@
        TargetObject: 'HKLM\SOFTWARE\Microsoft\Windows Defender\Signature
          Updates\AVSignatureVersion',
        Details: '1.2'}
-- rule: Service or driver that guards the host set not to start
+- rule: Security service or driver disabled in the registry
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
        Image: 'C:\Windows\system32\services.exe',
@@ -60,7 +60,7 @@
        Image: 'C:\Windows\system32\services.exe',
        TargetObject: 'HKLM\System\CurrentControlSet\Services\WinDefend\Start',
        Details: 'DWORD (0x00000002)'}
-- rule: Guard stopped or removed by a command
+- rule: Security tool stopped or removed from the command line
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\sc.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -80,7 +80,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\sc.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: sc query windefend}
-- rule: Services stopped or set not to start by a command
+- rule: Service stopped or disabled from the command line
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\net.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -93,7 +93,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\net.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: net start spooler}
-- rule: Scan of scripts switched off
+- rule: AMSI tampering in the registry
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
        Image: 'C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe',
@@ -111,7 +111,7 @@
        TargetObject:
          'HKLM\SOFTWARE\Microsoft\AMSI\Providers\{2781761E-28E0-4109-99FE-B9D127C57AFE}\(Default)',
        Details: a}
-- rule: Scan of scripts or protection of the kernel switched off by a command
+- rule: AMSI, Credential Guard or code integrity disabled from the command line
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\reg.exe',
@@ -133,7 +133,7 @@
        Image: 'C:\Windows\System32\reg.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: 'reg add HKLM\SYSTEM\CurrentControlSet\Control\Lsa /v RunAsPPL /t REG_DWORD /d
          1 /f'}
-- rule: Protection of credentials or the kernel switched off in the registry
+- rule: Credential or kernel protection disabled in the registry
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
        Image: 'C:\Windows\system32\reg.exe',
@@ -150,7 +150,7 @@
        Image: 'C:\Windows\system32\reg.exe',
        TargetObject: 'HKLM\System\CurrentControlSet\Control\Lsa\RunAsPPL',
        Details: 'DWORD (0x00000001)'}
-- rule: Protection of credentials removed from the registry
+- rule: Credential protection setting deleted from the registry
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 12, Computer: ws1.example,
        EventType: DeleteValue, Image: 'C:\WINDOWS\system32\reg.exe',
@@ -161,7 +161,7 @@
        EventType: DeleteValue, Image: 'C:\WINDOWS\system32\svchost.exe',
        TargetObject:
          'HKLM\SOFTWARE\Policies\Microsoft\Windows\DeviceGuard\RequirePlatformSecurityFeatures'}
-- rule: Log of PowerShell switched off
+- rule: PowerShell logging disabled in the registry
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
        Image: 'C:\Windows\system32\reg.exe',
@@ -174,7 +174,7 @@
        TargetObject:
          'HKLM\Software\Policies\Microsoft\Windows\PowerShell\ScriptBlockLogging\EnableScriptBlockLogging',
        Details: 'DWORD (0x00000001)'}
-- rule: Event log or trace switched off in the registry
+- rule: Event log or ETW disabled in the registry
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
        Image: 'C:\Windows\system32\reg.exe',
@@ -189,7 +189,7 @@
        Image: 'C:\Windows\system32\svchost.exe',
        TargetObject: 'HKLM\SOFTWARE\Microsoft\Windows\CurrentVersion\WINEVT\Channels\a\Enabled',
        Details: 'DWORD (0x00000000)'}
-- rule: Event log cleared by a command
+- rule: Event log cleared from the command line
   fires:
     - {Channel: Security, EventID: 4688, Computer: ws1.example,
        NewProcessName: 'C:\Windows\System32\wevtutil.exe',
@@ -202,7 +202,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\wevtutil.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: wevtutil gl Security}
-- rule: Audit or logging switched off by a command
+- rule: Auditing or logging disabled from the command line
   fires:
     - {Channel: Security, EventID: 4688, Computer: ws1.example,
        NewProcessName: 'C:\Windows\System32\auditpol.exe',
@@ -219,7 +219,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\auditpol.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: 'auditpol /set /subcategory:"Logon" /success:enable'}
-- rule: Firewall of the host switched off or opened by a command
+- rule: Windows Firewall disabled from the command line
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\netsh.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -228,7 +228,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\netsh.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: netsh advfirewall show allprofiles}
-- rule: 'Rule of the host''s firewall made or removed by a command'
+- rule: Windows Firewall rule changed from the command line
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\netsh.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -238,7 +238,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\netsh.exe', ParentImage: 'C:\Windows\System32\msiexec.exe',
        CommandLine: 'netsh advfirewall firewall add rule name=App dir=in action=allow'}
-- rule: 'Firewall opened for a program of a user''s folder or for remote control'
+- rule: Windows Firewall opened for remote access or a suspicious program
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\netsh.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -248,7 +248,7 @@
        Image: 'C:\Windows\System32\netsh.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: 'netsh advfirewall firewall add rule name=a dir=in action=allow
          program="C:\Program Files\App\a.exe"'}
-- rule: Firewall of the host switched off in the registry
+- rule: Windows Firewall disabled in the registry
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
        Image: 'C:\Windows\system32\reg.exe',
@@ -261,7 +261,7 @@
        TargetObject:
          'HKLM\System\CurrentControlSet\Services\SharedAccess\Parameters\FirewallPolicy\PublicProfile\EnableFirewall',
        Details: 'DWORD (0x00000001)'}
-- rule: Service allowed in safe mode by a command
+- rule: Safe Mode configuration changed from the command line
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\reg.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -271,7 +271,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\reg.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: 'reg query HKLM\SYSTEM\CurrentControlSet\Control\SafeBoot'}
-- rule: Service allowed in safe mode
+- rule: Service registered for Safe Mode
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
        Image: 'C:\Windows\system32\reg.exe',
@@ -282,21 +282,21 @@
        Image: 'C:\Windows\system32\msiexec.exe',
        TargetObject: 'HKLM\System\CurrentControlSet\Control\SafeBoot\Minimal\a\(Default)',
        Details: Service}
-- rule: Settings of Sysmon changed
+- rule: Sysmon configuration changed
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 16, Computer: ws1.example,
        Configuration: 'C:\Users\ann\Downloads\a.xml', ConfigurationFileHash: 'SHA256=AB'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 4, Computer: ws1.example,
        State: Started, Version: '15.0'}
-- rule: Sysmon stopped or in trouble
+- rule: Sysmon service stopped
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 4, Computer: ws1.example,
        State: Stopped, Version: '15.0'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 4, Computer: ws1.example,
        State: Started, Version: '15.0'}
-- rule: Sysmon told of an error in its settings or driver
+- rule: Sysmon driver or configuration error
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 255, Computer: ws1.example,
        Description: Failed to connect to the driver to update configuration,
@@ -304,7 +304,7 @@
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 255, Computer: ws1.example,
        Description: Failed to find process image name, ID: GetImageName}
-- rule: Traces of what was typed or run removed
+- rule: Command history or execution artifacts deleted
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\reg.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -316,7 +316,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\cmd.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: 'cmd /c del C:\Temp\a.txt'}
-- rule: List of typed commands removed from the registry
+- rule: Run dialog or RDP history deleted from the registry
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 12, Computer: ws1.example,
        EventType: DeleteKey, Image: 'C:\Windows\system32\reg.exe',
@@ -327,7 +327,7 @@
        EventType: DeleteValue, Image: 'C:\Windows\explorer.exe',
        TargetObject:
          'HKU\S-1-5-21-1-2-3-500\Software\Microsoft\Windows\CurrentVersion\Explorer\RunMRU\a'}
-- rule: Log or trace file deleted
+- rule: Log or forensic artifact file deleted
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 23, Computer: ws1.example,
        Image: 'C:\Windows\System32\cmd.exe',
@@ -336,7 +336,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 23, Computer: ws1.example,
        Image: 'C:\Windows\System32\svchost.exe',
        TargetFilename: 'C:\Windows\Prefetch\A.EXE-1.pf'}
-- rule: Event log file written elsewhere
+- rule: Event log file created in an unusual location
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
        Image: 'C:\Windows\System32\svchost.exe', TargetFilename: 'C:\Users\ann\Documents\a.evtx'}
@@ -344,7 +344,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
        Image: 'C:\Windows\System32\svchost.exe',
        TargetFilename: 'C:\Windows\System32\winevt\Logs\Security.evtx'}
-- rule: Other protections of the desktop lowered by a command
+- rule: Windows security setting weakened from the command line
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\reg.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -354,7 +354,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\reg.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: 'reg add HKCU\Software\App /v Theme /d dark'}
-- rule: Registry read from or written to a file
+- rule: Registry import or export
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\regedit.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -363,7 +363,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\regedit.exe', ParentImage: 'C:\Windows\explorer.exe',
        CommandLine: regedit.exe}
-- rule: Settings of Sysmon changed by a command
+- rule: Sysmon reconfigured from the command line
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Tools\Sysmon64.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -372,7 +372,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Tools\Sysmon64.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: Sysmon64.exe -s}
-- rule: Protection or warning of the desktop lowered in the registry
+- rule: Desktop security setting weakened in the registry
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
        Image: 'C:\Windows\system32\reg.exe',
@@ -385,7 +385,7 @@
        TargetObject:
          'HKU\S-1-5-21-1-2-3-500\Software\Microsoft\Windows\CurrentVersion\Explorer\Advanced\HideFileExt',
        Details: 'DWORD (0x00000000)'}
-- rule: Policy for what may run written by a tool
+- rule: WDAC policy written by a script or shell
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
        Image: 'C:\Windows\system32\cmd.exe',
@@ -394,7 +394,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
        Image: 'C:\Windows\System32\svchost.exe',
        TargetFilename: 'C:\Windows\System32\CodeIntegrity\SiPolicy.p7b'}
-- rule: Mark of the internet removed from a file
+- rule: Mark of the Web removed
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 23, Computer: ws1.example,
        Image: 'C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe',
@@ -403,7 +403,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 23, Computer: ws1.example,
        Image: 'C:\Windows\explorer.exe',
        TargetFilename: 'C:\Users\ann\Downloads\a.exe:Zone.Identifier'}
-- rule: Many services stopped within minutes
+- rule: Mass service shutdown
   fires:
     - - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
          Image: 'C:\Windows\System32\net.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -440,7 +440,7 @@
         {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
          Image: 'C:\Windows\System32\net.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
          CommandLine: net stop spooler}}
-- rule: Many event logs cleared within minutes
+- rule: Multiple event logs cleared
   fires:
     - - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
          Image: 'C:\Windows\System32\wevtutil.exe', ParentImage: 'C:\Windows\System32\cmd.exe',

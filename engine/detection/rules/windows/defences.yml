@@ -1,9 +1,10 @@
-# What protects and watches a host switched off, blinded or removed.
-title: Part of Defender switched off or told to look away by a command
+# Tampering with security products and logging.
+title: Defender disabled or exclusion added from the command line
 id: 30364427-efa6-4e7f-bb8a-dd38acb472a3
 status: test
 description: >
-  A command switched off a part of Defender, or told it to leave out files, folders or programs.
+  A command disabled a Microsoft Defender feature or added an exclusion. Attackers do this before
+  running malware.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -66,14 +67,16 @@ detection:
     CommandLine|re|i: 'reg(\.exe)?"?\s+query|disable[a-z0-9_]+\s+(0|\$false)'
   condition: 1 of option_* and not filter_read
 falsepositives:
-  - 'Servers that get another product, exceptions for databases'
+  - Migration to another product
+  - Exclusions for databases
 level: high
 ---
-title: Part of Defender switched off in the registry
+title: Defender feature disabled in the registry
 id: 15e36e81-ca6c-4380-b175-b7f1e8d6f1d4
 status: test
 description: >
-  A setting was written that switches off a part of Defender, or leaves files out of its search.
+  A registry value was set that disables a Microsoft Defender protection. Attackers do this before
+  running malware.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -133,14 +136,15 @@ detection:
     Image|startswith: 'C:\Program Files'
   condition: 1 of option_* and not 1 of filter_*
 falsepositives:
-  - Scripts that set up servers with another product
+  - Setup scripts for servers that use another product
 level: high
 ---
-title: Exception of Defender entered
+title: Defender exclusion added in the registry
 id: 93e405e8-2dbf-4687-8c49-1930a576e0c5
 status: test
 description: >
-  Files, folders or programs were left out of Defender's search.
+  A path, process or extension was excluded from Microsoft Defender scans. Malware can run there
+  undetected.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -155,15 +159,15 @@ detection:
     TargetObject|re|i: '\\windows defender\\exclusions\\(paths|processes|extensions)\\'
   condition: selection
 falsepositives:
-  - Exceptions for databases and backups
+  - Exclusions for databases and backups
 level: low
 ---
-title: Service or driver that guards the host set not to start
+title: Security service or driver disabled in the registry
 id: 01e7d7eb-947f-49d6-93f7-682f12ca152f
 status: test
 description: >
-  The start of a part of Defender, the firewall, the event log or a guard of another maker was
-  changed so that it does not start by itself.
+  The start type of Defender, the firewall, the event log or an EDR was changed to manual or
+  disabled. It will not run after a reboot.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -199,15 +203,15 @@ detection:
     Details: 'DWORD (0x00000003)'
   condition: selection and not 1 of filter_*
 falsepositives:
-  - A product that takes the place of another
+  - Migration to another product
 level: medium
 ---
-title: Guard stopped or removed by a command
+title: Security tool stopped or removed from the command line
 id: dfcafe11-99ec-4f58-928c-d969481de22e
 status: test
 description: >
-  A command stopped, ended, unloaded or removed a service, driver or program that guards or
-  watches the host.
+  A command stopped, killed, unloaded or uninstalled a security product or logging service.
+  Attackers do this before noisy activity.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -266,16 +270,16 @@ detection:
     ParentImage|startswith: 'C:\Program Files'
   condition: selection_tool and selection_what and not 1 of filter_*
 falsepositives:
-  - Upgrades of security software by script
+  - Scripted upgrades of security software
 level: high
 ---
-title: Services stopped or set not to start by a command
+title: Service stopped or disabled from the command line
 id: d68a73cf-c6bd-4e8b-8cba-a4a58294ab7e
 name: service_stopped
 status: test
 description: >
-  A service was stopped or told not to start. Administrators do it; so does what wants files
-  free before it encrypts them.
+  A command stopped or disabled a service. Ransomware stops services to unlock their files before
+  encryption.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -321,15 +325,15 @@ detection:
     ParentImage|startswith: 'C:\Program Files'
   condition: 1 of option_* and not 1 of filter_*
 falsepositives:
-  - 'Administrators, deployments and backups'
+  - Administrators, deployments and backups
 level: low
 ---
-title: Scan of scripts switched off
+title: AMSI tampering in the registry
 id: f926bb21-a743-426c-a8a5-6383298644ae
 status: test
 description: >
-  The interface by which scripts are shown to a virus scanner was switched off, broken or given
-  another library.
+  The Antimalware Scan Interface was disabled, or its provider was removed or hijacked. Scripts then
+  run without being scanned.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -361,15 +365,15 @@ detection:
       - 'C:\ProgramData\Microsoft\Windows Defender\'
   condition: 1 of option_* and not 1 of filter_*
 falsepositives:
-  - Installers of virus scanners
+  - Antivirus installers
 level: high
 ---
-title: Scan of scripts or protection of the kernel switched off by a command
+title: AMSI, Credential Guard or code integrity disabled from the command line
 id: 3976632a-6065-414d-80f0-f351a56be27f
 status: test
 description: >
-  A command wrote a setting that switches off the scan of scripts, the guard of credentials, the
-  check of the kernel's code, or the list of bad drivers.
+  A command changed a setting that disables AMSI, Credential Guard, LSA protection, HVCI or the
+  vulnerable driver blocklist.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -418,14 +422,15 @@ detection:
       -value)\s+["']?[12]\b
   condition: selection_key and selection_write and not filter_on
 falsepositives:
-  - Tests of old drivers
+  - Tests of legacy drivers
 level: high
 ---
-title: Protection of credentials or the kernel switched off in the registry
+title: Credential or kernel protection disabled in the registry
 id: 36483f1c-f582-4492-a348-a52c3eb58776
 status: test
 description: >
-  A setting was changed that guards passwords in memory or the code of the kernel.
+  A registry value was set that disables Credential Guard, LSA protection or code integrity, or
+  enables WDigest. This prepares credential theft or a malicious driver.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -463,14 +468,15 @@ detection:
       - '\lsass.exe'
   condition: 1 of option_* and not filter_policy
 falsepositives:
-  - Tests of old drivers
+  - Tests of legacy drivers
 level: high
 ---
-title: Protection of credentials removed from the registry
+title: Credential protection setting deleted from the registry
 id: 59f000fb-90bf-43f1-a41f-a06d2002d3fb
 status: test
 description: >
-  A setting was deleted by which Windows guards passwords in memory, or a feature of its guard.
+  A registry entry for LSA protection, Credential Guard, an AMSI provider or a security service was
+  deleted, which turns that protection off.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -513,12 +519,12 @@ falsepositives:
   - Removal of security software
 level: high
 ---
-title: Log of PowerShell switched off
+title: PowerShell logging disabled in the registry
 id: 86521caa-8e37-40ff-a459-2565dddcdba3
 status: test
 description: >
-  The log of scripts, modules or sessions of PowerShell was switched off, or scripts of all
-  kinds allowed.
+  Script block logging, module logging or transcription was turned off. This hides later PowerShell
+  activity.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -537,15 +543,15 @@ detection:
     Details: 'DWORD (0x00000000)'
   condition: selection
 falsepositives:
-  - Policies that are made anew
+  - Group Policy changes
 level: medium
 ---
-title: Event log or trace switched off in the registry
+title: Event log or ETW disabled in the registry
 id: 94bbe5ce-1241-4d71-989f-f76784a016fc
 status: test
 description: >
-  A log of Windows, a trace that guards read, or the whole event log was switched off by a
-  setting.
+  A registry change disabled an event log channel, an ETW trace or the event log service. This hides
+  later activity.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -609,15 +615,15 @@ detection:
       - '\dism.exe'
   condition: 1 of option_* and not filter_system
 falsepositives:
-  - Images that are made lean
+  - Slimmed-down system images
 level: medium
 ---
-title: Event log cleared by a command
+title: Event log cleared from the command line
 id: db007f48-a842-4f1f-8549-139efd47a92e
 name: log_cleared
 status: test
 description: >
-  A command emptied a log of Windows, by which traces are lost.
+  A command cleared a Windows event log. Attackers do this to remove evidence.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -645,15 +651,15 @@ detection:
     CommandLine|re|i: 'wmic.*nteventlog.*(clear|backup|call)'
   condition: 1 of option_*
 falsepositives:
-  - Clean images made for installation
+  - Preparation of system images
 level: medium
 ---
-title: Audit or logging switched off by a command
+title: Auditing or logging disabled from the command line
 id: 0adc950d-5caa-486c-b545-91676f28ab47
 status: test
 description: >
-  A command switched off what the security log keeps, a log of Windows, a trace, or the log of
-  PowerShell.
+  A command disabled the audit policy, an event log, an ETW trace or PowerShell logging. This hides
+  later activity.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -716,14 +722,15 @@ detection:
     CommandLine|re|i: '(/d|-value)\s+["'']?1\b'
   condition: 1 of option_* and not filter_on
 falsepositives:
-  - Policies that are made anew
+  - Audit policy changes
 level: high
 ---
-title: Firewall of the host switched off or opened by a command
+title: Windows Firewall disabled from the command line
 id: 94849d98-0623-4c05-85e5-fa2c35e38fe6
 status: test
 description: >
-  A command switched off the firewall or let everyone in.
+  A command turned off the firewall or allowed all inbound traffic, which exposes every listening
+  service.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -748,14 +755,14 @@ detection:
       donotallowexceptions)
   condition: 1 of option_*
 falsepositives:
-  - Administrators who look for what blocks them
+  - Connectivity troubleshooting
 level: medium
 ---
-title: 'Rule of the host''s firewall made or removed by a command'
+title: Windows Firewall rule changed from the command line
 id: be9775aa-251f-43c0-b983-6fb2a739c937
 status: test
 description: >
-  A command changed the rules of the firewall. Installers and administrators do it too.
+  A command added, changed or deleted a firewall rule. Attackers open ports for remote access.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -786,12 +793,12 @@ falsepositives:
   - Installers and administrators
 level: low
 ---
-title: 'Firewall opened for a program of a user''s folder or for remote control'
+title: Windows Firewall opened for remote access or a suspicious program
 id: f2220346-bf11-43ca-b0f5-d755efe434e2
 status: test
 description: >
-  A command let a program from a folder where anyone may write, or a port of remote control,
-  through the firewall.
+  A command allowed a remote administration port, or a program in a user-writable directory, through
+  the firewall.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -839,14 +846,14 @@ detection:
       - '.tmp'
   condition: selection and selection_what and not 1 of filter_*
 falsepositives:
-  - Administrators who open remote control
+  - Administrators enabling remote access
 level: medium
 ---
-title: Firewall of the host switched off in the registry
+title: Windows Firewall disabled in the registry
 id: 487a2802-1fb0-4936-bf42-4d7b79f9cbd7
 status: test
 description: >
-  A setting was written that switches off the firewall for a kind of network.
+  A registry value was set that turns off a firewall profile, which exposes every listening service.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -863,15 +870,16 @@ detection:
     Image|endswith: '\omadmclient.exe'
   condition: selection and not filter_policy
 falsepositives:
-  - 'Administrators who look for what blocks them, policies'
+  - Connectivity troubleshooting
+  - Group Policy
 level: medium
 ---
-title: Service allowed in safe mode by a command
+title: Safe Mode configuration changed from the command line
 id: c14dd982-1b25-46a6-ac35-b130d3f94062
 status: test
 description: >
-  A command entered a service among those that start in safe mode, where guards do not, or
-  removed the entries that make safe mode work.
+  A command added or removed SafeBoot entries. Ransomware runs in Safe Mode, where security products
+  do not start.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -891,14 +899,15 @@ detection:
     ParentImage|endswith: '\msiexec.exe'
   condition: selection and not filter_setup
 falsepositives:
-  - Remote support that works in safe mode
+  - Remote support tools that work in Safe Mode
 level: high
 ---
-title: Service allowed in safe mode
+title: Service registered for Safe Mode
 id: 3c7eba34-5b8d-43a6-862f-109f40dd22d4
 status: test
 description: >
-  An entry was written among the services that start in safe mode, where guards do not.
+  A service was added to the SafeBoot registry keys. Ransomware runs in Safe Mode, where security
+  products do not start.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -926,14 +935,15 @@ detection:
     Image|startswith: 'C:\Program Files'
   condition: selection and not 1 of filter_*
 falsepositives:
-  - Remote support that works in safe mode
+  - Remote support tools that work in Safe Mode
 level: medium
 ---
-title: Settings of Sysmon changed
+title: Sysmon configuration changed
 id: 760a42f0-6485-4a13-b239-5c2ba4df0ae2
 status: test
 description: >
-  Sysmon got new settings. Outside of a planned change somebody may have told it to look away.
+  Sysmon loaded a new configuration. An unplanned change may exclude an attacker's activity from the
+  logs.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -951,14 +961,14 @@ detection:
       - 'C:\ProgramData\Sysmon'
   condition: selection and not filter_service
 falsepositives:
-  - Updates of the settings
+  - Configuration updates
 level: low
 ---
-title: Sysmon stopped or in trouble
+title: Sysmon service stopped
 id: ccb63a45-b23d-44a5-b89e-ae4450879b4f
 status: test
 description: >
-  The service that records what programs do was stopped, or tells that it cannot work.
+  The Sysmon service stopped, so process, network and file activity is no longer logged.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -973,15 +983,15 @@ detection:
     State: Stopped
   condition: selection
 falsepositives:
-  - Shutdowns and updates
+  - Shutdowns and upgrades
 level: low
 ---
-title: Sysmon told of an error in its settings or driver
+title: Sysmon driver or configuration error
 id: 131d9ab8-5b91-4099-a173-04a0b009bc78
 status: test
 description: >
-  Sysmon reported that it lost events or could not read its settings, as happens when somebody
-  meddles with it.
+  Sysmon reported dropped events or could not access its driver or configuration. Tampering causes
+  these errors.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -1002,12 +1012,12 @@ falsepositives:
   - Hosts under heavy load
 level: low
 ---
-title: Traces of what was typed or run removed
+title: Command history or execution artifacts deleted
 id: 315af4fb-a811-4a3f-bdf4-83cfbd4f9261
 status: test
 description: >
-  The list of commands typed into the Run dialog, the history of a shell or the record of
-  programs that ran was removed.
+  A command deleted the PowerShell history, the Run dialog history, Prefetch files or similar
+  artifacts. Attackers do this to hinder forensics.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -1055,15 +1065,15 @@ detection:
       shimflushcache
   condition: 1 of option_*
 falsepositives:
-  - Programs that clean up
+  - Cleanup utilities
 level: medium
 ---
-title: List of typed commands removed from the registry
+title: Run dialog or RDP history deleted from the registry
 id: 0b55f4e2-4c1d-4a6f-9004-163c5d5d5ccc
 status: test
 description: >
-  The list of what was typed into the Run dialog or the remote desktop's client was deleted by a
-  tool.
+  The RunMRU, TypedPaths or Remote Desktop client history was deleted. This hides which commands
+  were run and which hosts were reached.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -1089,15 +1099,15 @@ detection:
       - '\setuphost.exe'
   condition: selection and not filter_desktop
 falsepositives:
-  - Programs that clean up
+  - Cleanup utilities
 level: medium
 ---
-title: Log or trace file deleted
+title: Log or forensic artifact file deleted
 id: c843b322-5e7d-44d2-9d78-338d3261f71a
 status: test
 description: >
-  A log of Windows, of a web server, of PowerShell or of programs that ran was deleted by
-  something other than its owner.
+  An event log, web server log, PowerShell history or Prefetch file was deleted by an unexpected
+  process. This destroys evidence.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -1134,15 +1144,15 @@ detection:
       - '\teamviewer.exe'
   condition: selection and not filter_owner
 falsepositives:
-  - Jobs that delete old logs
+  - Log rotation jobs
 level: medium
 ---
-title: Event log file written elsewhere
+title: Event log file created in an unusual location
 id: 94b8b15d-6dab-49e7-bb93-2a3d7273ca49
 status: test
 description: >
-  A file of the event log was written outside of the folder of logs, as when logs are moved or
-  taken along.
+  An .evtx file was written outside the log directory. Attackers redirect logs or copy them for
+  reconnaissance.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -1166,15 +1176,15 @@ detection:
       - '\Windows\System32\LogFiles'
   condition: selection and not filter_place
 falsepositives:
-  - Administrators who save logs
+  - Administrators exporting logs
 level: low
 ---
-title: Other protections of the desktop lowered by a command
+title: Windows security setting weakened from the command line
 id: f447eeaa-636b-4238-9320-2fae179f8937
 status: test
 description: >
-  A command lowered how Windows treats scripts, files of the internet, remote desktop, updates
-  or macros.
+  A command relaxed a setting for scripts, macros, downloads, UAC or updates. This makes malicious
+  code easier to run.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -1241,14 +1251,15 @@ detection:
       - '\ccmexec.exe'
   condition: selection_write and selection_key and not filter_gpo
 falsepositives:
-  - Scripts that set up computers
+  - Computer setup scripts
 level: medium
 ---
-title: Registry read from or written to a file
+title: Registry import or export
 id: 21f5f09b-abe9-47c0-bae0-d4aa28db3a4e
 status: test
 description: >
-  Entries went between the registry and a file, which shows none of them on the command line.
+  Registry data was imported from or exported to a file. An import keeps the changed keys off the
+  command line.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -1272,14 +1283,14 @@ detection:
     CommandLine|re|i: '[-/](e|a)\s'
   condition: 1 of option_*
 falsepositives:
-  - Deployments
+  - Software deployment
 level: low
 ---
-title: Settings of Sysmon changed by a command
+title: Sysmon reconfigured from the command line
 id: 6f791548-54c7-45c9-9dff-f148fcedc444
 status: test
 description: >
-  A command gave Sysmon new settings, after which it may look away.
+  A command gave Sysmon a new configuration, which may exclude an attacker's activity from the logs.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -1297,15 +1308,15 @@ detection:
     CommandLine|re|i: '\s[-/](c|i|m)\b'
   condition: selection
 falsepositives:
-  - Updates of the settings
+  - Configuration updates
 level: low
 ---
-title: Protection or warning of the desktop lowered in the registry
+title: Desktop security setting weakened in the registry
 id: f7eb0562-d441-49ce-833e-65aadf8b823e
 status: test
 description: >
-  A tool or script wrote a setting that hides something from the user, takes tools away from him
-  or lowers how Windows treats foreign files.
+  A script or tool changed a setting that hides files, disables system tools or relaxes the handling
+  of downloads. Malware does this to avoid discovery.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -1353,15 +1364,15 @@ detection:
     TargetObject|contains: '\Themes\'
   condition: selection and selection_writer and not filter_logon
 falsepositives:
-  - Scripts that set up computers
+  - Computer setup scripts
 level: low
 ---
-title: Policy for what may run written by a tool
+title: WDAC policy written by a script or shell
 id: bc074de6-41c9-4d75-a269-33981cef3898
 status: test
 description: >
-  A file was written that tells Windows which programs may run. One made by an intruder keeps
-  guards from starting.
+  A code integrity policy was written by an unusual process. A malicious policy can block security
+  products from starting.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -1389,14 +1400,15 @@ detection:
       - '\System'
   condition: selection
 falsepositives:
-  - Administrators who set such policies
+  - Administrators deploying policies
 level: medium
 ---
-title: Mark of the internet removed from a file
+title: Mark of the Web removed
 id: b1cdf600-5e53-4762-8467-9f53d610f8f8
 status: test
 description: >
-  A shell deleted the mark that makes Windows ask before it opens a downloaded file.
+  A shell deleted the Zone.Identifier stream of a file. Windows then opens the download without
+  warnings or Protected View.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -1417,15 +1429,15 @@ detection:
       - '\rundll32.exe'
   condition: selection
 falsepositives:
-  - People who unblock files
+  - Users who unblock files
 level: low
 ---
-title: Many services stopped within minutes
+title: Mass service shutdown
 id: b376728f-49c9-49ff-a8ae-ac5239a2a2ba
 status: test
 description: >
-  Ten or more different commands stopped or switched off services of one host within ten
-  minutes. Ransomware frees files like this before it encrypts them.
+  At least ten different commands stopped or disabled services on one host in ten minutes.
+  Ransomware does this to unlock files before encryption.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -1445,14 +1457,15 @@ generate: true
 custom_attributes:
   rsigma.action: reset
 falsepositives:
-  - Shutdown of a large application by script
+  - Scripted shutdown of a large application
 level: high
 ---
-title: Many event logs cleared within minutes
+title: Multiple event logs cleared
 id: 87a63f8a-51a8-4887-8717-101eb5f119e4
 status: test
 description: >
-  Five or more different logs of one host were emptied by commands within ten minutes.
+  Commands cleared at least five event logs on one host in ten minutes. Attackers do this to remove
+  evidence.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -1472,5 +1485,5 @@ generate: true
 custom_attributes:
   rsigma.action: reset
 falsepositives:
-  - Clean images made for installation
+  - Preparation of system images
 level: high

@@ -1,4 +1,4 @@
-- rule: 'Question about the host, its user or its network'
+- rule: Windows discovery command
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\whoami.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -13,7 +13,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\net.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: net use}
-- rule: Many different questions about a host within minutes
+- rule: Burst of Windows discovery commands
   fires:
     - - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
          Image: 'C:\Windows\System32\whoami.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -44,7 +44,7 @@
         {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
          Image: 'C:\Windows\System32\ipconfig.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
          CommandLine: ipconfig}}
-- rule: 'Who am I asked by a server, a script or the system'
+- rule: Whoami run as a service account or by a suspicious parent
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\whoami.exe', ParentImage: 'C:\Windows\System32\wscript.exe',
@@ -56,7 +56,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\whoami.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: whoami}
-- rule: Question for the own account and its rights
+- rule: User discovery (whoami, quser)
   fires:
     - {Channel: Security, EventID: 4688, Computer: ws1.example,
        NewProcessName: 'C:\Windows\System32\whoami.exe',
@@ -64,7 +64,7 @@
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\whoami.exe', ParentImage: 'C:\Program Files\Agent\agent.exe'}
-- rule: Accounts and groups listed by a command
+- rule: Account discovery from the command line
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\net.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -77,7 +77,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\net.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: net user bob secret /add}
-- rule: Members of groups listed by a command
+- rule: Group discovery from the command line
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\net.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -90,7 +90,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\net.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: net localgroup administrators bob /add}
-- rule: Powerful groups of the domain listed by a command
+- rule: Privileged domain group enumeration from the command line
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\net.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -99,7 +99,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\net.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: 'net group "Sales" /domain'}
-- rule: Trusts and controllers of the domain asked for
+- rule: Domain trust or domain controller discovery
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\nltest.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -108,7 +108,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\nltest.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: 'nltest /sc_query:example'}
-- rule: Directory read out by a tool
+- rule: Active Directory enumeration tool (AdFind, BloodHound)
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\a\AdFind.exe', OriginalFileName: AdFind.exe,
@@ -120,7 +120,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\dsquery.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: dsquery computer -name srv1}
-- rule: 'Directory exported with Windows'' own tools'
+- rule: Active Directory export with built-in tools
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\csvde.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -129,7 +129,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\ldifde.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: ldifde -i -f a.ldf}
-- rule: Other hosts or shares listed by a command
+- rule: Network share or host discovery
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\net.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -141,7 +141,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\net.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: net start}
-- rule: Settings of the host and its network listed by a command
+- rule: Network configuration discovery
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\netsh.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -154,7 +154,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\netsh.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: netsh winsock reset}
-- rule: 'Version, updates or hardware listed by a command'
+- rule: System information discovery
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\wbem\WMIC.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -167,7 +167,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\systeminfo.exe',
        ParentImage: 'C:\Program Files\Agent\agent.exe', CommandLine: systeminfo}
-- rule: 'Processes, services or software listed by a command'
+- rule: Process, service or software discovery
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\wbem\WMIC.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -183,7 +183,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\tasklist.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: tasklist}
-- rule: Guards of the host looked for
+- rule: Security software discovery
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\findstr.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -195,7 +195,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\findstr.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: findstr error}
-- rule: Places with weak permissions looked for
+- rule: Search for weak permissions on Windows
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\findstr.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -207,7 +207,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\icacls.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: 'icacls D:\App'}
-- rule: Rules for passwords asked for
+- rule: Password policy discovery from the command line
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\net.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -216,7 +216,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\net.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: 'net accounts /minpwlen:12'}
-- rule: Policies that hold for a host asked for
+- rule: Group Policy discovery
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\gpresult.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -225,7 +225,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\gpupdate.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: gpupdate /force}
-- rule: Language of the host asked for
+- rule: System language discovery with chcp
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\chcp.com', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -234,7 +234,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\chcp.com', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: chcp 65001}
-- rule: Time of another host asked for
+- rule: System time discovery
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\net.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -243,7 +243,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\w32tm.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: w32tm /resync}
-- rule: 'Browser''s bookmarks, history or connected devices looked for'
+- rule: Browser data or peripheral discovery
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\where.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -252,7 +252,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\where.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: where git}
-- rule: Hosts or ports tried one after another by a loop
+- rule: Ping sweep or port scan in a shell loop
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\cmd.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -261,7 +261,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\ping.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: ping srv1}
-- rule: Scanner of hosts and ports started
+- rule: Network scanner executed on Windows
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Users\ann\AppData\Local\Temp\2\Advanced Port Scanner
@@ -272,7 +272,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\ping.exe', ParentImage: 'C:\Windows\explorer.exe',
        CommandLine: ping srv1}
-- rule: Scanner of hosts and ports unpacked
+- rule: Network scanner installed or unpacked
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
        Image: 'C:\Users\ann\AppData\Local\Temp\is-1.tmp\a.tmp',
@@ -281,7 +281,7 @@
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
        Image: 'C:\a.exe', TargetFilename: 'C:\Program Files\Scanner\a.dll'}
-- rule: Files or the output of commands searched by hand
+- rule: Findstr search of files or command output
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\cmd.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -290,7 +290,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\cmd.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: 'cmd /c dir | findstr a'}
-- rule: Registry asked by a command
+- rule: Registry query from the command line
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\reg.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -299,7 +299,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\reg.exe', ParentImage: 'C:\Program Files\App\a.exe',
        CommandLine: 'reg query HKLM\SOFTWARE\App'}
-- rule: Folders of a whole disk listed
+- rule: Recursive listing of a drive or user directories
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\tree.com', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -311,7 +311,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\cmd.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: cmd /c dir}
-- rule: Event logs searched by a command
+- rule: Event log query from the command line
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\wevtutil.exe', ParentImage: 'C:\Windows\System32\cmd.exe',

@@ -1,12 +1,12 @@
-# Looking around. One such command is ordinary, and so most of these are low; many different ones by
-# one account within minutes are not.
-title: 'Question about the host, its user or its network'
+# Discovery. A single command is ordinary, so most rules are low. Many different commands from one
+# account within minutes are suspicious.
+title: Windows discovery command
 id: 9bce1c8c-c317-4a84-b55b-b867b6d57010
 name: question_asked
 status: test
 description: >
-  One command by which somebody finds out where he is. Nothing by itself; different ones are
-  counted.
+  A command queried the host, its users or its network. This is a building block for the discovery
+  burst correlation and harmless by itself.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -93,16 +93,15 @@ detection:
         - '\SYSTEM'
   condition: 1 of option_* and not 1 of filter_*
 falsepositives:
-  - 'Every administrator''s work'
+  - Routine administration
 level: informational
 ---
-title: Many different questions about a host within minutes
+title: Burst of Windows discovery commands
 id: 577ae1b2-2e00-4dab-9ad4-b0324b255276
 status: test
 description: >
-  One account started eight or more different programs, within ten minutes and on one host, that
-  tell where one is, who is logged on and what can be reached. People ask one or two; whoever
-  just came in asks all.
+  One account ran at least eight different discovery tools on one host in ten minutes. Attackers
+  survey a host right after gaining access.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -122,15 +121,15 @@ correlation:
 custom_attributes:
   rsigma.action: reset
 falsepositives:
-  - Scripts for support that gather all at once
+  - Support scripts that collect diagnostics
 level: medium
 ---
-title: 'Who am I asked by a server, a script or the system'
+title: Whoami run as a service account or by a suspicious parent
 id: be60ad99-4cf8-4d0e-82e2-e298ed85adf9
 status: test
 description: >
-  The question for the own account and its rights was asked by the system itself, a server
-  program or a script host, or out of a strange folder.
+  Whoami ran as SYSTEM or a service account, or was started by a server, a script host or a
+  downloaded program. Attackers check their privileges after an exploit.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -183,14 +182,15 @@ detection:
       - '\ccm'
   condition: selection and 1 of option_* and not filter_agents
 falsepositives:
-  - Tests of services
+  - Service tests
 level: medium
 ---
-title: Question for the own account and its rights
+title: User discovery (whoami, quser)
 id: fc1d9fde-0e47-45ea-99d3-5d556c6ddaa1
 status: test
 description: >
-  Somebody asked under which account he works and what it may do. Administrators ask too.
+  A command queried the current user, its privileges or the logged-on sessions. This is a common
+  early step in an intrusion.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -233,11 +233,11 @@ falsepositives:
   - Administrators
 level: low
 ---
-title: Accounts and groups listed by a command
+title: Account discovery from the command line
 id: 86911fbc-7cef-4417-98a7-bfe1821e305b
 status: test
 description: >
-  A command listed accounts or the members of groups, here or in the domain.
+  A command listed local or domain accounts. Attackers use the list to choose targets.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -286,11 +286,11 @@ falsepositives:
   - Administrators
 level: low
 ---
-title: Members of groups listed by a command
+title: Group discovery from the command line
 id: ca55944d-557d-49fc-82e4-549cf5204ea2
 status: test
 description: >
-  A command listed groups or their members, here or in the domain.
+  A command listed local or domain groups or their members. Attackers look for privileged accounts.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -340,11 +340,12 @@ falsepositives:
   - Administrators
 level: low
 ---
-title: Powerful groups of the domain listed by a command
+title: Privileged domain group enumeration from the command line
 id: e90c99d4-134d-4b6e-bb1e-9e03eeedd8b7
 status: test
 description: >
-  A command asked who administers the domain or its mail.
+  A command listed the members of Domain Admins or a similar group. Attackers target these accounts
+  next.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -373,14 +374,15 @@ detection:
     CommandLine|re|i: '/(add|del|delete)\b'
   condition: selection and not filter_write
 falsepositives:
-  - Administrators of a domain
+  - Domain administrators
 level: low
 ---
-title: Trusts and controllers of the domain asked for
+title: Domain trust or domain controller discovery
 id: f73d5b6a-7f4e-4074-83a7-add2eea2c657
 status: test
 description: >
-  A command asked which domains trust each other or which hosts control them.
+  A command such as nltest listed domain trusts or controllers. Ransomware operators do this before
+  moving laterally.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -411,15 +413,15 @@ detection:
       get-netforest|dsquery.*-filter.*trust|netdom(\.exe)?"?\s+(query|trust)\s
   condition: 1 of option_*
 falsepositives:
-  - Administrators of a domain
+  - Domain administrators
 level: low
 ---
-title: Directory read out by a tool
+title: Active Directory enumeration tool (AdFind, BloodHound)
 id: 25f5bc77-c59c-4958-9c5c-057d68ffb7d8
 status: test
 description: >
-  A tool for it, or a query for whole classes of objects, read accounts, hosts or rights out of
-  the directory.
+  A tool or broad LDAP query collected accounts, computers or permissions from Active Directory. The
+  data reveals attack paths.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -476,14 +478,15 @@ detection:
       - '\mmc.exe'
   condition: 1 of option_* and not filter_windows
 falsepositives:
-  - Administrators of a domain with tools of their own
+  - Domain administrators who use these tools
 level: high
 ---
-title: 'Directory exported with Windows'' own tools'
+title: Active Directory export with built-in tools
 id: b4df3bae-8a27-4801-9407-5ec770472800
 status: test
 description: >
-  A tool of Windows wrote much of the directory to a file.
+  Csvde, ldifde, dsquery or an AD cmdlet exported a large part of the directory. The data reveals
+  attack paths.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -514,14 +517,15 @@ detection:
       - ' /i'
   condition: 1 of option_* and not filter_import
 falsepositives:
-  - Administrators of a domain
+  - Domain administrators
 level: low
 ---
-title: Other hosts or shares listed by a command
+title: Network share or host discovery
 id: 99c3e4f3-13d8-4aac-b826-cf1f0bdd2374
 status: test
 description: >
-  A command listed what other hosts there are, or what they share.
+  A command listed other hosts or their shares. Attackers look for data and for lateral movement
+  targets.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -560,11 +564,12 @@ falsepositives:
   - Administrators
 level: low
 ---
-title: Settings of the host and its network listed by a command
+title: Network configuration discovery
 id: 726e31b1-23fb-4b94-a210-4f92d31be27f
 status: test
 description: >
-  A command listed what Windows this is, how it is connected, or what the firewall lets through.
+  A command listed network, DNS, firewall or audit settings. Attackers use them to map the
+  environment.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -621,11 +626,12 @@ falsepositives:
   - Administrators
 level: low
 ---
-title: 'Version, updates or hardware listed by a command'
+title: System information discovery
 id: f8a8fdcb-347b-43f7-b463-62d6f45b282d
 status: test
 description: >
-  A command listed what Windows this is, which updates it lacks, or what it runs on.
+  A command listed the Windows version, patches or hardware. Attackers use this to choose exploits
+  and detect sandboxes.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -688,14 +694,15 @@ detection:
         - '\SYSTEM'
   condition: 1 of option_* and not 1 of filter_*
 falsepositives:
-  - Inventory and administrators
+  - Inventory tools and administrators
 level: low
 ---
-title: 'Processes, services or software listed by a command'
+title: Process, service or software discovery
 id: 58108601-629a-45e0-ac31-346a75b05b47
 status: test
 description: >
-  A command listed what runs or is installed on this host.
+  A command listed running processes, services or installed software. Attackers look for security
+  products and valuable applications.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -741,14 +748,14 @@ detection:
         - '\SYSTEM'
   condition: 1 of option_* and not 1 of filter_*
 falsepositives:
-  - Inventory and administrators
+  - Inventory tools and administrators
 level: low
 ---
-title: Guards of the host looked for
+title: Security software discovery
 id: 211d60a2-57f2-4326-8967-2e6bc6638a1f
 status: test
 description: >
-  A command looked for virus scanners or other guards by their names or where Windows lists
+  A command searched for antivirus or EDR products. Attackers do this before evading or disabling
   them.
 author: Watchfire
 date: 2026-12-22
@@ -796,14 +803,15 @@ detection:
       - '\svchost.exe'
   condition: 1 of option_* and not filter_agents
 falsepositives:
-  - Inventory of guards
+  - Security software inventory
 level: medium
 ---
-title: Places with weak permissions looked for
+title: Search for weak permissions on Windows
 id: f4fdbcd7-9fcf-4d0b-bf53-bef11cfc6e9a
 status: test
 description: >
-  A search went through permissions or paths of services for one where anyone may write.
+  A command or tool searched for writable services, paths or files. These allow privilege
+  escalation.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -850,15 +858,14 @@ detection:
       sherlock|jaws-enum|beroot|windows-exploit-suggester
   condition: 1 of option_*
 falsepositives:
-  - Checks of permissions by administrators
+  - Permission audits
 level: medium
 ---
-title: Rules for passwords asked for
+title: Password policy discovery from the command line
 id: 12840917-dab3-4964-af96-060ead627d46
 status: test
 description: >
-  A command asked how long passwords must be and after how many errors an account is closed,
-  which whoever guesses needs to know.
+  A command queried the password and lockout policy. Attackers use it to tune password spraying.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -896,11 +903,11 @@ falsepositives:
   - Administrators
 level: low
 ---
-title: Policies that hold for a host asked for
+title: Group Policy discovery
 id: 029ebc3b-6d76-4815-b18d-cfb336139847
 status: test
 description: >
-  A command listed which group policies hold here.
+  A command listed the applied Group Policy objects. They reveal security settings and attack paths.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -928,15 +935,14 @@ detection:
         - '\SYSTEM'
   condition: 1 of option_* and not filter_system
 falsepositives:
-  - Support
+  - Support staff
 level: low
 ---
-title: Language of the host asked for
+title: System language discovery with chcp
 id: 850e98be-3084-4dda-80d3-6222ce58de5c
 status: test
 description: >
-  A program other than a build asked which letters or language this computer uses. Some malware
-  spares certain countries.
+  Chcp was run outside a build. Some malware checks the code page to avoid certain countries.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -964,15 +970,15 @@ detection:
         - '\SYSTEM'
   condition: selection and not 1 of filter_*
 falsepositives:
-  - Scripts that print letters of other languages
+  - Scripts that print non-English text
 level: low
 ---
-title: Time of another host asked for
+title: System time discovery
 id: 83b2184d-ee97-4db5-ba98-d0f86b5a2daf
 status: test
 description: >
-  A command asked another host for its time, as before a task is planted there or a ticket
-  forged.
+  A command queried a host's time. Attackers do this before scheduling a remote task or forging a
+  ticket.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -1007,11 +1013,12 @@ falsepositives:
   - Administrators
 level: low
 ---
-title: 'Browser''s bookmarks, history or connected devices looked for'
+title: Browser data or peripheral discovery
 id: cc5d1989-26e4-4123-9fea-68b579cdbfd4
 status: test
 description: >
-  A command looked for what a browser keeps, or for devices that are connected.
+  A command searched for bookmarks, browser history or attached devices. They reveal internal
+  systems and removable storage.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -1045,14 +1052,15 @@ detection:
         - '\SYSTEM'
   condition: 1 of option_* and not filter_system
 falsepositives:
-  - Support
+  - Support staff
 level: low
 ---
-title: Hosts or ports tried one after another by a loop
+title: Ping sweep or port scan in a shell loop
 id: 2b93c738-ba6f-4137-bc4f-37e46b8894f8
 status: test
 description: >
-  A loop in a shell pings or connects to many addresses.
+  A shell loop pinged or connected to many addresses. Attackers map networks in this way without
+  installing a scanner.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -1082,15 +1090,15 @@ detection:
     CommandLine|re|i: '\|\s*%\s*\{.*(ping|test-connection|tcpclient)'
   condition: 1 of option_*
 falsepositives:
-  - Scripts that look for free addresses
+  - Scripts that look for unused addresses
 level: medium
 ---
-title: Scanner of hosts and ports started
+title: Network scanner executed on Windows
 id: bf043688-90e4-49e1-b009-913b15b6739f
 status: test
 description: >
-  A program was started that finds hosts and open ports. Administrators of networks use the same
-  ones.
+  A scanner such as Advanced IP Scanner or nmap was started. Ransomware operators use these tools to
+  find targets.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -1134,14 +1142,15 @@ detection:
       - Invoke-ARPScan
   condition: 1 of option_*
 falsepositives:
-  - Administrators of networks
+  - Network administrators
 level: low
 ---
-title: Scanner of hosts and ports unpacked
+title: Network scanner installed or unpacked
 id: d2050375-16cc-4d51-a3c0-1b1b5e3218a3
 status: test
 description: >
-  Files of a program were written that finds hosts and open ports.
+  The files of a network scanner were written to disk. Ransomware operators use these tools to find
+  targets.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -1169,15 +1178,15 @@ detection:
         - '\SYSTEM'
   condition: selection and not filter_system
 falsepositives:
-  - Administrators of networks
+  - Network administrators
 level: low
 ---
-title: Files or the output of commands searched by hand
+title: Findstr search of files or command output
 id: 44aa8e4a-3d83-42e2-bb44-56d4f657ce51
 status: test
 description: >
-  Files of many folders, or what a command says, were searched for something, as people do who
-  look around by hand.
+  Findstr searched a directory tree or filtered the output of a discovery command. This is typical
+  of hands-on-keyboard reconnaissance.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -1207,15 +1216,14 @@ detection:
         - '\SYSTEM'
   condition: selection and not 1 of filter_*
 falsepositives:
-  - Scripts of administrators
+  - Administration scripts
 level: low
 ---
-title: Registry asked by a command
+title: Registry query from the command line
 id: fdf165d8-d4ba-470e-a20f-654d6c454a94
 status: test
 description: >
-  Somebody asked the registry for what is set or installed here. Scripts of administrators and
-  of installers do it too.
+  Reg.exe queried the registry. Attackers read it to learn about settings and installed software.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -1251,11 +1259,12 @@ falsepositives:
   - Scripts and installers
 level: low
 ---
-title: Folders of a whole disk listed
+title: Recursive listing of a drive or user directories
 id: 8ad22da9-950c-4f56-ac17-1bbd5b3c8b7d
 status: test
 description: >
-  A command listed all files of a disk or of the users' folders.
+  A command listed all files on a drive or in the user profiles. Attackers do this to locate
+  valuable data.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -1282,14 +1291,15 @@ detection:
         - '\SYSTEM'
   condition: 1 of option_* and not filter_system
 falsepositives:
-  - People who look for a file
+  - Users searching for a file
 level: low
 ---
-title: Event logs searched by a command
+title: Event log query from the command line
 id: db7d095a-bafb-4c13-ac7a-ac9744d98fda
 status: test
 description: >
-  A command searched the logs of Windows, in which are names, addresses and sometimes passwords.
+  A command searched or exported Windows event logs. They contain account names, addresses and
+  sometimes passwords.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -1326,5 +1336,5 @@ detection:
         - '\SYSTEM'
   condition: selection and not 1 of filter_*
 falsepositives:
-  - Support
+  - Support staff
 level: low

@@ -1,4 +1,4 @@
-- rule: certutil fetches a file
+- rule: File download with certutil
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\certutil.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -7,7 +7,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\certutil.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: 'certutil -urlcache * delete'}
-- rule: File encoded or decoded by certutil
+- rule: File encoded or decoded with certutil
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\certutil.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -20,7 +20,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\certutil.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: certutil -dump a.cer}
-- rule: Program or script encoded or decoded by certutil
+- rule: Executable or script encoded or decoded with certutil
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\certutil.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -29,7 +29,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\certutil.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: certutil -encode root.cer root.pem}
-- rule: File fetched by the background transfer service from a command
+- rule: BITS download from the command line
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\bitsadmin.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -42,7 +42,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\bitsadmin.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: bitsadmin /list /allusers}
-- rule: Transfer job that runs a command when it ends
+- rule: BITS job persistence
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\bitsadmin.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -51,7 +51,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\bitsadmin.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: bitsadmin /list}
-- rule: File fetched with a command line tool
+- rule: File download from the command line
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\curl.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -60,7 +60,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\curl.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: curl --version}
-- rule: Download from a bare address
+- rule: Command-line download from an IP address
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\curl.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -72,7 +72,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\curl.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: 'curl https://a.example/a.txt'}
-- rule: Download from a place where anyone may leave files
+- rule: Command-line download from a paste or file sharing site
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\curl.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -85,7 +85,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\curl.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: 'curl -O https://a.example/a.txt'}
-- rule: Code of a public repository fetched with a system tool
+- rule: Download from a code hosting site with a built-in tool
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\curl.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -97,7 +97,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Program Files\Git\cmd\git.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: 'git clone https://github.com/a/b'}
-- rule: curl told to hide or to trust anyone
+- rule: Curl with evasive options
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\curl.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -109,7 +109,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\curl.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: 'curl http://a.example'}
-- rule: curl reads a local file or secrets of a browser
+- rule: Curl accessing local files, cookies or NTLM credentials
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\curl.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -118,7 +118,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\curl.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: 'curl -b session=1 http://a.example'}
-- rule: Tool of Windows fetches a file although it is for something else
+- rule: File download with a LOLBin
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\desktopimgdownldr.exe',
@@ -133,7 +133,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\expand.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: 'expand a.cab -F:* C:\Temp'}
-- rule: 'File copied out of the reach of its guards by esentutl, findstr or print'
+- rule: File copy with a LOLBin (esentutl, findstr, print)
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\esentutl.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -142,7 +142,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\esentutl.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: 'esentutl /d C:\Data\a.edb'}
-- rule: finger asks another machine
+- rule: Finger.exe executed
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\finger.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -151,7 +151,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\ping.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: ping a.example}
-- rule: File fetched and started in one command
+- rule: Download and execute in one command
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\cmd.exe', ParentImage: 'C:\Windows\explorer.exe',
@@ -160,7 +160,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\cmd.exe', ParentImage: 'C:\Windows\explorer.exe',
        CommandLine: 'cmd /c curl http://a.example/a.txt'}
-- rule: Browser told by a shell to fetch a program
+- rule: Browser launched by a script to download a payload
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Program Files (x86)\Microsoft\Edge\Application\msedge.exe',
@@ -170,7 +170,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Program Files (x86)\Microsoft\Edge\Application\msedge.exe',
        ParentImage: 'C:\Windows\explorer.exe', CommandLine: 'msedge.exe https://a.example/a.zip'}
-- rule: 'Package installed from a source or description of one''s own'
+- rule: Winget install from a custom source or manifest
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\a\winget.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -179,7 +179,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\a\winget.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: winget upgrade}
-- rule: Browser run without a window from a shell
+- rule: Headless browser started by a shell
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Program Files (x86)\Microsoft\Edge\Application\msedge.exe',
@@ -190,7 +190,7 @@
        Image: 'C:\Program Files\Google\Chrome\Application\chrome.exe',
        ParentImage: 'C:\Program Files\nodejs\node.exe',
        CommandLine: 'chrome.exe --headless --remote-debugging-port=0'}
-- rule: Browser without a window writes what it loads to a file
+- rule: File download with a headless browser
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Program Files (x86)\Microsoft\Edge\Application\msedge.exe',
@@ -201,7 +201,7 @@
        Image: 'C:\Program Files (x86)\Microsoft\Edge\Application\msedge.exe',
        ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: 'msedge.exe --headless --print-to-pdf=a.pdf https://a.example'}
-- rule: Extension loaded into a browser by a command
+- rule: Browser extension sideloaded from the command line
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Program Files\Google\Chrome\Application\chrome.exe',
@@ -211,7 +211,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Program Files\Google\Chrome\Application\chrome.exe',
        ParentImage: 'C:\Windows\explorer.exe', CommandLine: 'chrome.exe https://a.example'}
-- rule: Command asked for by name service
+- rule: Command retrieved from a DNS TXT record
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe',
@@ -221,21 +221,21 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\nslookup.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: nslookup a.example}
-- rule: Name of an attack service asked for
+- rule: DNS query for an attack infrastructure domain
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 22, Computer: ws1.example,
        Image: 'C:\Windows\System32\curl.exe', QueryName: abc.interact.sh, QueryStatus: '0'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 22, Computer: ws1.example,
        Image: 'C:\Windows\System32\svchost.exe', QueryName: www.example.com, QueryStatus: '0'}
-- rule: Name looked up by a system program that asks for none
+- rule: External DNS query by a LOLBin
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 22, Computer: ws1.example,
        Image: 'C:\Windows\System32\regsvr32.exe', QueryName: a.example, QueryStatus: '0'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 22, Computer: ws1.example,
        Image: 'C:\Windows\System32\mshta.exe', QueryName: app.corp, QueryStatus: '0'}
-- rule: Program fetched by the background transfer service from a command
+- rule: BITS download of an executable or from an IP address
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\bitsadmin.exe', ParentImage: 'C:\Windows\System32\cmd.exe',

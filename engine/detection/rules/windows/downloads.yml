@@ -1,9 +1,9 @@
-# Files fetched by programs that people do not use for it, and unpacked by hand.
-title: certutil fetches a file
+# Payload downloads and decoding with built-in tools.
+title: File download with certutil
 id: 749e64f4-f322-4f65-9257-d71595d6985f
 status: test
 description: >
-  The tool for certificates was told to fetch a file of the internet and keep it.
+  Certutil fetched a file from a URL or share. Attackers use this signed tool to download payloads.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -33,15 +33,14 @@ detection:
     CommandLine|contains: ' delete'
   condition: program and selection_switch and selection_address and not filter_removal
 falsepositives:
-  - Administrators who test lists of revoked certificates
+  - Administrators testing certificate revocation lists
 level: medium
 ---
-title: File encoded or decoded by certutil
+title: File encoded or decoded with certutil
 id: 7f6cb816-3410-47a5-8d2d-77198f6ae98d
 status: test
 description: >
-  The tool for certificates turned a file into text or back, by which programs are carried past
-  filters.
+  Certutil converted a file to or from Base64 or hex. Encoding lets payloads pass content filters.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -60,15 +59,15 @@ detection:
       - encode
   condition: program and selection
 falsepositives:
-  - Administrators who handle certificates
+  - Administrators handling certificates
 level: low
 ---
-title: Program or script encoded or decoded by certutil
+title: Executable or script encoded or decoded with certutil
 id: 67a01f16-0da6-4b6f-9148-55a43e41eb66
 status: test
 description: >
-  The tool for certificates turned a program, a script or a file of a user's folder into text or
-  back.
+  Certutil encoded or decoded an executable, a script or a file in a user directory. This typically
+  unpacks a payload.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -108,15 +107,15 @@ detection:
       - '.jpg'
   condition: program and selection and selection_what
 falsepositives:
-  - Deployment scripts that carry programs as text
+  - Deployment scripts that embed programs as text
 level: medium
 ---
-title: File fetched by the background transfer service from a command
+title: BITS download from the command line
 id: 336dd4a9-5003-4caf-9a6f-49fcf00a5422
 status: test
 description: >
-  bitsadmin or PowerShell gave a download to the service that fetches updates, which then does
-  it under its own name.
+  Bitsadmin or PowerShell created a BITS download. The transfer then appears to come from a Windows
+  service.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -148,12 +147,12 @@ falsepositives:
   - Deployment scripts
 level: low
 ---
-title: Program fetched by the background transfer service from a command
+title: BITS download of an executable or from an IP address
 id: 4cb9fd72-6743-5826-b452-dd8b38e7bffc
 status: test
 description: >
-  bitsadmin or PowerShell gave the download of a program or script, or one from a bare address,
-  to the service that fetches updates.
+  Bitsadmin or PowerShell used BITS to fetch an executable or script, or a file from a bare IP
+  address. This typically delivers a payload.
 references:
   - T1197
 author: Watchfire
@@ -178,12 +177,12 @@ falsepositives:
   - Deployment scripts
 level: medium
 ---
-title: Transfer job that runs a command when it ends
+title: BITS job persistence
 id: f7bfcc85-515c-45ac-b7c4-034454cefc50
 status: test
 description: >
-  A job of the background transfer service was given a program to start, which keeps it coming
-  back over restarts.
+  A BITS job was configured to run a command when it completes. The job survives reboots and can
+  restart malware.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -202,15 +201,14 @@ detection:
       - '-NotifyCmdLine'
   condition: selection
 falsepositives:
-  - None is known
+  - Unlikely
 level: high
 ---
-title: File fetched with a command line tool
+title: File download from the command line
 id: 96601a5e-3c4f-4772-9f70-dd47ef49be02
 status: test
 description: >
-  curl, wget or PowerShell wrote a file of the internet to the disk. Administrators and
-  developers do it too.
+  Curl, wget or PowerShell saved a file from the web. Attackers download their tools in this way.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -255,12 +253,12 @@ falsepositives:
   - Developers and deployment scripts
 level: low
 ---
-title: Download from a bare address
+title: Command-line download from an IP address
 id: da2ca4e4-0f1a-4f6d-a97a-cf76ac1b3098
 status: test
 description: >
-  A command line tool fetched something from a public address without a name, as from a machine
-  rented for a day.
+  A command-line tool fetched a URL with a public IP address instead of a host name. Attackers host
+  payloads on short-lived servers.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -300,15 +298,15 @@ detection:
       ://(10\.|127\.|192\.168\.|172\.(1[6-9]|2[0-9]|3[01])\.|169\.254\.|\[::1|\[f[cde])
   condition: selection and selection_tool and not filter_inside
 falsepositives:
-  - Monitoring by address
+  - Monitoring by IP address
 level: medium
 ---
-title: Download from a place where anyone may leave files
+title: Command-line download from a paste or file sharing site
 id: e4908c3e-d028-4b5a-96f5-b54963d9da03
 status: test
 description: >
-  A command line tool fetched something from a service for sharing text or files, or from a
-  tunnel.
+  A command-line tool fetched content from a paste site, file sharing service or tunnel. Attackers
+  host payloads there.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -391,15 +389,15 @@ detection:
         - 'headless=new'
   condition: selection and selection_tool
 falsepositives:
-  - Developers who share files this way
+  - Developers who share files through these services
 level: medium
 ---
-title: Code of a public repository fetched with a system tool
+title: Download from a code hosting site with a built-in tool
 id: 09d3a003-0ff3-443e-96d3-e0c3591ab79f
 status: test
 description: >
-  A file of a public repository was fetched straight with a tool of Windows, as offensive
-  scripts are.
+  A Windows tool fetched a script or executable directly from GitHub or a similar site. Offensive
+  scripts are often loaded in this way.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -454,15 +452,15 @@ detection:
       - code-insiders
   condition: selection and selection_tool and not filter_developer
 falsepositives:
-  - 'Developers'' tools that install themselves'
+  - Developer tools that install themselves
 level: medium
 ---
-title: curl told to hide or to trust anyone
+title: Curl with evasive options
 id: 49766a9e-c6c4-4dc9-8157-625f7416cbcd
 status: test
 description: >
-  curl was given the name of another program, or told not to check who answers. Both are common
-  in scripts for tests and in malware.
+  Curl ran with a custom user agent, a proxy, cookies or certificate checks disabled. Malware uses
+  these options to reach its server.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -482,15 +480,15 @@ detection:
       --proxy\s|--socks|--cookie|\s-c\s|\s-b\s)
   condition: program and selection
 falsepositives:
-  - Tests of servers without a certificate
+  - Tests of servers without a valid certificate
 level: low
 ---
-title: curl reads a local file or secrets of a browser
+title: Curl accessing local files, cookies or NTLM credentials
 id: 4fc46b8e-4812-460b-b8f2-e55107649618
 status: test
 description: >
-  curl was pointed at a file of this computer, at a browser's cookies, or told to log on as the
-  user without being asked, which gives the hash of the password away.
+  Curl read a local file or browser cookies, or authenticated as the current user. This can leak
+  data or the user's NTLM hash.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -510,15 +508,15 @@ detection:
       --cookie(-jar)?\s).*(\\appdata\\|cookies|\.sqlite)|-u\s*:\s)
   condition: program and selection
 falsepositives:
-  - Scripts that log on to intranet pages
+  - Scripts that sign in to intranet sites
 level: medium
 ---
-title: Tool of Windows fetches a file although it is for something else
+title: File download with a LOLBin
 id: 34783f5a-e177-4e95-a0e0-849549b64a50
 status: test
 description: >
-  A program for pictures, archives, printing, virus definitions or names of people was used to
-  bring a file from another machine.
+  A signed Windows program with another purpose, such as MpCmdRun or certreq, fetched a remote file.
+  This evades download monitoring.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -602,14 +600,15 @@ detection:
       - 'ofe|u|'
   condition: selection and not filter_office
 falsepositives:
-  - None is known
+  - Unlikely
 level: high
 ---
-title: 'File copied out of the reach of its guards by esentutl, findstr or print'
+title: File copy with a LOLBin (esentutl, findstr, print)
 id: 29c777bd-d585-4d4a-8609-e88b42b165c6
 status: test
 description: >
-  A tool that is no copier copied a program or a locked file.
+  A Windows tool with another purpose copied an executable or a locked file. This evades monitoring
+  of the usual copy commands.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -653,14 +652,14 @@ detection:
       CommandLine|re|i: 'findstr.*[-/]v\b.*[-/]l\b.*\\\\'
   condition: selection
 falsepositives:
-  - Repair of databases
+  - Database repair
 level: medium
 ---
-title: finger asks another machine
+title: Finger.exe executed
 id: 43e839c1-5db8-4f8f-bcb7-307b21ed432a
 status: test
 description: >
-  Nobody has used finger for long; malware reads its next command with it.
+  The obsolete finger client was run. Malware uses it to retrieve commands from a remote server.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -675,14 +674,14 @@ detection:
     - OriginalFileName: finger.exe
   condition: program
 falsepositives:
-  - None is known
+  - Unlikely
 level: high
 ---
-title: File fetched and started in one command
+title: Download and execute in one command
 id: 16f3da37-9499-43e6-b0c0-8be9737a0c28
 status: test
 description: >
-  One command line fetches a file of the internet and goes on to start something.
+  One command line downloaded a file and then started a program. This is a common dropper pattern.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -708,14 +707,15 @@ detection:
       - conda
   condition: selection and not filter_developer
 falsepositives:
-  - 'Installers of developers'' tools'
+  - Installers of developer tools
 level: medium
 ---
-title: Browser told by a shell to fetch a program
+title: Browser launched by a script to download a payload
 id: b8927054-92cb-4835-9f2a-295ee69f1722
 status: test
 description: >
-  A shell or script opened a browser at the address of a program or archive.
+  A shell or script opened a browser at the URL of an executable or archive. The download then
+  appears to be the user's.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -752,12 +752,12 @@ falsepositives:
   - Administrators
 level: low
 ---
-title: 'Package installed from a source or description of one''s own'
+title: Winget install from a custom source or manifest
 id: b9302c63-fffa-44b7-b430-46bb18f05b48
 status: test
 description: >
-  The package manager of Windows was given another source, or a description in a file, of what
-  to install.
+  Winget was given an additional source or a local manifest. This can install arbitrary software
+  through a trusted tool.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -772,15 +772,16 @@ detection:
     CommandLine|re|i: 'source\s+add|--manifest|\s-m\s|localmanifestfiles'
   condition: selection
 falsepositives:
-  - Developers and companies with a source of their own
+  - Developers
+  - Organizations with their own package source
 level: low
 ---
-title: Browser run without a window from a shell
+title: Headless browser started by a shell
 id: 798e586a-4acb-4aa3-98cc-d0d13b92848c
 status: test
 description: >
-  A shell or script started a browser that shows no window and loads a page, which is a download
-  under a trusted name. Tests of web pages do so as well.
+  A shell or script started a browser without a window. Attackers use this to download content
+  through a trusted process.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -811,15 +812,15 @@ detection:
       - '\explorer.exe'
   condition: selection
 falsepositives:
-  - 'Tests of web pages, printing of pages to files'
+  - Web tests and printing of pages to files
 level: low
 ---
-title: Browser without a window writes what it loads to a file
+title: File download with a headless browser
 id: 2ebf24be-eeae-44dc-8030-aa42c566a3e4
 status: test
 description: >
-  A browser without a window was told to give out a page as text, or to load a program, by a
-  shell.
+  A headless browser dumped the content of a URL. Attackers use this to download payloads through a
+  trusted process.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -842,15 +843,15 @@ detection:
       - http
   condition: selection
 falsepositives:
-  - Tests of web pages
+  - Web tests
 level: medium
 ---
-title: Extension loaded into a browser by a command
+title: Browser extension sideloaded from the command line
 id: 957f44f4-78ce-4969-abf4-69096855463b
 status: test
 description: >
-  A shell or a program outside of the browser started it with an extension of a folder, which
-  reads all that its user does.
+  A browser was started with an unpacked extension. A malicious extension can read everything that
+  the user does.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -877,14 +878,15 @@ detection:
       - '\java.exe'
   condition: selection and not filter_tests
 falsepositives:
-  - Developers of extensions
+  - Extension developers
 level: medium
 ---
-title: Command asked for by name service
+title: Command retrieved from a DNS TXT record
 id: 197dd18b-6bb5-4583-93f3-17cfb7777071
 status: test
 description: >
-  nslookup was told to ask a certain server for a text, which a shell then runs.
+  Nslookup queried a TXT record as part of a shell command. Malware fetches commands over DNS to
+  bypass web filters.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -909,12 +911,12 @@ falsepositives:
   - Scripts that check mail settings
 level: medium
 ---
-title: Name of an attack service asked for
+title: DNS query for an attack infrastructure domain
 id: b66c3783-0d8d-4f67-81e6-1baeb04a3d76
 status: test
 description: >
-  A program looked up a domain that serves tests of break-ins, tunnels, miners or hidden
-  services.
+  A process resolved a domain of an out-of-band testing service, tunnel, mining pool or Tor gateway.
+  This often follows exploitation.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -963,15 +965,15 @@ detection:
       - '.devtunnels.ms'
   condition: selection
 falsepositives:
-  - Developers who open tunnels to their own machine
+  - Developers who tunnel to their own machine
 level: medium
 ---
-title: Name looked up by a system program that asks for none
+title: External DNS query by a LOLBin
 id: 6d77d6c0-9661-48bb-b1d9-6f955e92e40b
 status: test
 description: >
-  A program that registers libraries, shows help or decodes files looked up a name outside of
-  the company.
+  A Windows program that normally needs no network, such as regsvr32 or mshta, resolved an external
+  name. It may be fetching a payload.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -1014,5 +1016,5 @@ detection:
       - '.windowsupdate.com'
   condition: selection and not filter_local
 falsepositives:
-  - Applications built on HTML files of an intranet
+  - Intranet HTML applications
 level: medium

@@ -1,4 +1,4 @@
-- rule: Office program started a shell or script host
+- rule: Office application spawned a shell or script host
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe',
@@ -19,7 +19,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\cmd.exe', ParentImage: 'C:\Windows\explorer.exe',
        CommandLine: cmd.exe}
-- rule: 'Office program started a program of a user''s folder'
+- rule: Office application started a program from a user-writable directory
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Users\Public\a.exe',
@@ -30,7 +30,7 @@
        Image: 'C:\Users\ann\AppData\Roaming\Zoom\bin\Zoom.exe',
        ParentImage: 'C:\Program Files\Microsoft Office\root\Office16\EXCEL.EXE',
        CommandLine: Zoom.exe}
-- rule: Browser or document reader started a shell
+- rule: Browser or document reader spawned a shell
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe',
@@ -45,7 +45,7 @@
        ParentImage: 'C:\Program Files\Google\Chrome\Application\chrome.exe',
        CommandLine: 'cmd.exe /d /c "C:\Program Files\Vault\host.bat" chrome-extension://abc/ <
          \\.\pipe\chrome.nativeMessaging.in.1'}
-- rule: Script run from a folder of downloads or an archive
+- rule: Script executed from a download directory or archive
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\wscript.exe', ParentImage: 'C:\Windows\explorer.exe',
@@ -54,7 +54,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\wscript.exe', ParentImage: 'C:\Windows\explorer.exe',
        CommandLine: 'wscript.exe \\dc1.example\netlogon\map.vbs'}
-- rule: Script engine named for a file of another kind
+- rule: Windows Script Host with an explicit script engine
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\wscript.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -66,7 +66,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\cscript.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: 'cscript //e:vbscript a.vbs'}
-- rule: Script host started a shell
+- rule: Windows Script Host spawned PowerShell or a LOLBin
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe',
@@ -75,7 +75,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\net.exe', ParentImage: 'C:\Windows\System32\wscript.exe',
        CommandLine: 'net use H: \\files.example\ann'}
-- rule: PowerShell given an encoded command
+- rule: Encoded PowerShell command
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe',
@@ -90,7 +90,7 @@
        Image: 'C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe',
        ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: 'powershell -ExecutionPolicy Bypass -File C:\Deploy\install.ps1'}
-- rule: Encoded PowerShell that downloads or hides code
+- rule: Encoded PowerShell download or code execution
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe',
@@ -102,7 +102,7 @@
        Image: 'C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe',
        ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: 'powershell -enc RwBlAHQALQBEAGEAdABlAA=='}
-- rule: PowerShell runs what it downloads
+- rule: PowerShell download cradle
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe',
@@ -117,7 +117,7 @@
        Image: 'C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe',
        ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: 'powershell -c "Invoke-WebRequest https://a.example/a.msi -OutFile a.msi"'}
-- rule: PowerShell command unpacks code
+- rule: PowerShell command line decodes or loads a payload
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe',
@@ -130,7 +130,7 @@
        Image: 'C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe',
        ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: 'powershell -c "Get-Service | ConvertTo-Json"'}
-- rule: Command line broken up to hide what it says
+- rule: Obfuscated command line
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\cmd.exe', ParentImage: 'C:\Windows\explorer.exe',
@@ -143,7 +143,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\cmd.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: 'cmd /c echo a ^& b ^& c'}
-- rule: PowerShell with a hidden window
+- rule: PowerShell started with a hidden window
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe',
@@ -157,7 +157,7 @@
        Image: 'C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe',
        ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: 'powershell.exe -WindowStyle Hidden -File "C:\Program Files\Agent\run.ps1"'}
-- rule: Script started in the background out of sight
+- rule: Script started minimized and in the background
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\cmd.exe', ParentImage: 'C:\Windows\explorer.exe',
@@ -166,7 +166,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\cmd.exe', ParentImage: 'C:\Windows\explorer.exe',
        CommandLine: cmd.exe /c start /min notepad.exe}
-- rule: Program started small or in the background by a shell
+- rule: Script started minimized or in the background
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\cmd.exe', ParentImage: 'C:\Windows\explorer.exe',
@@ -175,7 +175,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\cmd.exe', ParentImage: 'C:\Windows\explorer.exe',
        CommandLine: cmd.exe /c start notepad.exe}
-- rule: Old PowerShell asked for
+- rule: PowerShell downgrade to version 2
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe',
@@ -186,7 +186,7 @@
        Image: 'C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe',
        ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: 'powershell -version 5.1 -c "calc"'}
-- rule: Command pasted into the Run dialog
+- rule: 'ClickFix: malicious command pasted into the Run dialog'
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe',
@@ -203,7 +203,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\msiexec.exe', ParentImage: 'C:\Windows\explorer.exe',
        CommandLine: 'msiexec.exe /i C:\Users\ann\Downloads\a.msi'}
-- rule: Program written out of a command line
+- rule: Executable written from the command line
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\cmd.exe',
@@ -213,7 +213,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\cmd.exe', ParentImage: 'C:\Windows\explorer.exe',
        CommandLine: 'cmd /c echo done >> log.txt'}
-- rule: Program started through wmic
+- rule: Process created with WMIC
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\wbem\WMIC.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -222,7 +222,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\wbem\WMIC.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: wmic process get name}
-- rule: WMI started a shell
+- rule: WMI provider host spawned a shell
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe',
@@ -235,7 +235,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\WerFault.exe',
        ParentImage: 'C:\Windows\System32\wbem\WmiPrvSE.exe'}
-- rule: Output of remote commands gathered in a share
+- rule: Impacket-style remote command execution
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\cmd.exe',
@@ -248,7 +248,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\cmd.exe', ParentImage: 'C:\Windows\explorer.exe',
        CommandLine: 'cmd.exe /c dir > C:\Temp\list.txt'}
-- rule: Server program started a shell that looks around
+- rule: 'Web shell: server process ran discovery or download commands'
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\cmd.exe', ParentImage: 'C:\Windows\System32\inetsrv\w3wp.exe',
@@ -266,7 +266,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\ipconfig.exe', ParentImage: 'C:\Java\bin\java.exe',
        CommandLine: ipconfig /all}
-- rule: Web server started a shell
+- rule: 'Possible web shell: web server spawned a shell'
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\cmd.exe', ParentImage: 'C:\Windows\System32\inetsrv\w3wp.exe',
@@ -275,7 +275,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\cmd.exe', ParentImage: 'C:\Apache24\bin\httpd.exe',
        CommandLine: 'cmd.exe /C "C:\Apache24\bin\rotatelogs.exe access.log 86400"'}
-- rule: Database server started a shell
+- rule: Database server spawned a shell
   fires:
     - {Channel: Security, EventID: 4688, Computer: ws1.example,
        NewProcessName: 'C:\Windows\System32\cmd.exe',
@@ -289,7 +289,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\cmd.exe', ParentImage: 'C:\PostgreSQL\15\bin\postgres.exe',
        CommandLine: 'cmd /c copy wal\01 D:\archive\01'}
-- rule: Script interpreter given suspicious code on its command line
+- rule: Suspicious interpreter one-liner on Windows
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Python311\python.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -298,7 +298,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Python311\python.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: 'python -c "print(1)"'}
-- rule: Script interpreter given its program on the command line
+- rule: Interpreter one-liner on Windows
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Strawberry\perl\bin\perl.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -307,7 +307,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Strawberry\perl\bin\perl.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: perl build.pl}
-- rule: Linux subsystem used to start programs
+- rule: Indirect command execution through WSL
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\bash.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -319,7 +319,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\wsl.exe', ParentImage: 'C:\Windows\explorer.exe',
        CommandLine: wsl.exe --status}
-- rule: Malicious package installed or run by a package manager
+- rule: Malicious package install script
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\cmd.exe', ParentImage: 'C:\Program Files\nodejs\node.exe',
@@ -329,7 +329,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\cmd.exe', ParentImage: 'C:\Program Files\nodejs\node.exe',
        CommandLine: cmd.exe /d /s /c node-gyp rebuild}
-- rule: Office wrote a program or script
+- rule: Office application dropped an executable or script
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
        Image: 'C:\Program Files\Microsoft Office\root\Office16\WINWORD.EXE',
@@ -338,14 +338,14 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
        Image: 'C:\Program Files\Microsoft Office\root\Office16\WINWORD.EXE',
        TargetFilename: 'C:\Users\ann\AppData\Roaming\Microsoft\Office\Recent\a.lnk'}
-- rule: Script or program written by a program of Windows that has no need to
+- rule: Executable or script dropped by a LOLBin
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
        Image: 'C:\Windows\System32\certutil.exe', TargetFilename: 'C:\Users\Public\a.exe'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
        Image: 'C:\Windows\System32\certutil.exe', TargetFilename: 'C:\Temp\root.cer'}
-- rule: Remote template or settings file opened
+- rule: Risky file type saved from a download or mail
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
        Image: 'C:\Program Files\Google\Chrome\Application\chrome.exe',
@@ -354,7 +354,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
        Image: 'C:\Program Files\Google\Chrome\Application\chrome.exe',
        TargetFilename: 'C:\Users\ann\Downloads\a.pdf'}
-- rule: PowerShell told by hand to run any script
+- rule: PowerShell execution policy bypass
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe',
@@ -365,7 +365,7 @@
        Image: 'C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe',
        ParentImage: 'C:\Windows\System32\svchost.exe',
        CommandLine: 'powershell -ExecutionPolicy Bypass -File C:\Scripts\a.ps1'}
-- rule: PowerShell command with parts that people seldom type
+- rule: Unusual PowerShell command-line constructs
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe',

@@ -1,10 +1,10 @@
-# Programs and scripts that start in ways in which people and updates do not start them.
-title: Office program started a shell or script host
+# Programs and scripts that start in ways that are unusual for users and updates.
+title: Office application spawned a shell or script host
 id: ff83ee7d-f1bd-41f2-84f2-63a2bfa68e04
 status: test
 description: >
-  A document or mail made Office start a shell, a script host or a program that loads code for
-  others. Macros and exploits do so; printing, links and add-ins use other programs.
+  An Office application started a shell, script host or LOLBin. Malicious macros and document
+  exploits do this.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -63,14 +63,15 @@ detection:
     CommandLine|re|i: '/c\s+"?(copy|xcopy)\s[^&|%^]*\.(csv|txt|xlsx?|xml|pdf)"?\s[^&|%^]*(\\|\.(csv|txt|xlsx?|xml|pdf))"?$'
   condition: selection and not 1 of filter_*
 falsepositives:
-  - Add-ins of your own that call scripts
+  - In-house add-ins that call scripts
 level: high
 ---
-title: 'Office program started a program of a user''s folder'
+title: Office application started a program from a user-writable directory
 id: 34138b97-50f7-4fa9-bca0-c5a11d6dd1a2
 status: test
 description: >
-  Office started a program that lies in a folder where anyone may write, as dropped payloads do.
+  An Office application started an executable from a temporary, download or profile directory.
+  Malicious documents drop their payloads there.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -104,15 +105,15 @@ detection:
       - '\Microsoft\EdgeWebView\'
   condition: selection and not filter_known
 falsepositives:
-  - Add-ins that users install for themselves
+  - Add-ins that users install themselves
 level: medium
 ---
-title: Browser or document reader started a shell
+title: Browser or document reader spawned a shell
 id: 296e7cb2-3af7-4497-ad4d-0faa491be8ed
 status: test
 description: >
-  A browser, document reader or archive program started a shell or script host. Browsers call
-  helpers through a shell too, which are left out.
+  A browser, PDF reader or archive tool started a shell or script host. This can indicate an exploit
+  or a malicious attachment.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -159,12 +160,12 @@ falsepositives:
   - Protocol handlers of installed software
 level: medium
 ---
-title: Script run from a folder of downloads or an archive
+title: Script executed from a download directory or archive
 id: e0a4a293-bf4d-43a1-9936-93dcba2b72f5
 status: test
 description: >
-  Windows Script Host ran a script that was just downloaded or lies in an opened archive, the
-  usual first step of mailed malware.
+  Windows Script Host ran a downloaded script or one inside an archive. This is a common first stage
+  of phishing malware.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -193,15 +194,15 @@ detection:
       - '\Users\Public\'
   condition: program and selection
 falsepositives:
-  - Scripts that administrators download and run
+  - Scripts that administrators download
 level: medium
 ---
-title: Script engine named for a file of another kind
+title: Windows Script Host with an explicit script engine
 id: dc624585-17e4-4ab7-8b5d-5f18b32cf622
 status: test
 description: >
-  Windows Script Host was told which engine to use, because the file does not look like a
-  script.
+  Wscript or cscript was run with //E, which executes a file whatever its extension. This disguises
+  scripts as other file types.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -232,14 +233,15 @@ detection:
       - '.jse'
   condition: program and selection and not filter_script
 falsepositives:
-  - Old software that names its scripts otherwise
+  - Legacy software with unusual script extensions
 level: medium
 ---
-title: Script host started a shell
+title: Windows Script Host spawned PowerShell or a LOLBin
 id: b5058588-9a75-4a85-a29f-0a5422de9a42
 status: test
 description: >
-  A script of Windows Script Host started PowerShell or a program that loads code for others.
+  A script started PowerShell or a program that loads other code. Script droppers launch their next
+  stage in this way.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -270,11 +272,12 @@ falsepositives:
   - Logon scripts and installers
 level: low
 ---
-title: PowerShell given an encoded command
+title: Encoded PowerShell command
 id: a578ad7f-bfc7-4cea-b8f0-b8e7afbcdf82
 status: test
 description: >
-  PowerShell got its command as Base64. Management software does so too; people seldom do.
+  PowerShell was started with a Base64-encoded command. Encoding hides the command from simple
+  inspection.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -304,11 +307,12 @@ falsepositives:
   - Configuration management and installers
 level: low
 ---
-title: Encoded PowerShell that downloads or hides code
+title: Encoded PowerShell download or code execution
 id: c1749014-aa9a-41fe-b42f-f1fb78ecdfa4
 status: test
 description: >
-  The Base64 of a PowerShell command holds calls that download, decode or run code.
+  A Base64-encoded PowerShell command contains calls that download, decode or run code. This is
+  typical of malware stagers.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -339,14 +343,14 @@ detection:
       - amsiInitFailed
   condition: selection
 falsepositives:
-  - Deployment tools that encode all they send
+  - Deployment tools that encode all commands
 level: high
 ---
-title: PowerShell runs what it downloads
+title: PowerShell download cradle
 id: 060e8cd1-650d-437c-9f77-a48a60288738
 status: test
 description: >
-  One command downloads text and runs it, without a file on the disk.
+  A PowerShell command downloaded code and ran it in memory. This leaves no file on disk to scan.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -387,15 +391,15 @@ detection:
       - community.chocolatey.org
   condition: selection_download and selection_run and selection_shell and not filter_installers
 falsepositives:
-  - 'Installers of developers'' tools that are piped into PowerShell'
+  - Developer tool installers that are piped to PowerShell
 level: medium
 ---
-title: PowerShell command unpacks code
+title: PowerShell command line decodes or loads a payload
 id: fd16230e-6a77-450f-8a74-5ee7ee037ec8
 status: test
 description: >
-  A PowerShell command line holds code that is packed, encoded or put together from letters, and
-  unpacks it.
+  A PowerShell command decodes, decompresses or reflectively loads code. Fileless malware starts in
+  this way.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -447,15 +451,15 @@ detection:
       - '\Microsoft Monitoring Agent\'
   condition: selection_shell and selection and not filter_windows_forms
 falsepositives:
-  - Deployment scripts that carry files in their text
+  - Deployment scripts with embedded files
 level: high
 ---
-title: Command line broken up to hide what it says
+title: Obfuscated command line
 id: 57a1a18a-a0c3-4013-8e13-a8285429e5bf
 status: test
 description: >
-  Carets, backticks, quotes or variables cut the words of a command into pieces, which a shell
-  joins again and a search does not find.
+  A command is broken up with carets, backticks, quotes, variables or format strings. Obfuscation
+  defeats keyword searches.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -496,12 +500,11 @@ falsepositives:
   - Generated build scripts
 level: medium
 ---
-title: PowerShell with a hidden window
+title: PowerShell started with a hidden window
 id: 818b3b1f-b51d-4e35-95f7-aaf3334fdb89
 status: test
 description: >
-  PowerShell was started without a window. Agents and scheduled tasks do it, and so does what
-  does not want to be seen.
+  PowerShell was started without a visible window. Malware does this to stay unnoticed by the user.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -526,15 +529,15 @@ detection:
       - '\sysvol\'
   condition: selection and not filter_agents
 falsepositives:
-  - Scheduled tasks of administrators
+  - Scheduled tasks and management agents
 level: low
 ---
-title: Script started in the background out of sight
+title: Script started minimized and in the background
 id: fdf9ee6c-d4ed-499c-9267-c2513902304c
 status: test
 description: >
-  A shell started a script or a program with a small window and at once gave it to the
-  background.
+  A shell started a script or LOLBin with both /min and /b. Droppers hide their next stage in this
+  way.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -564,15 +567,15 @@ detection:
       - '\ProgramData\'
   condition: selection_start and selection_what
 falsepositives:
-  - Logon scripts that start programs quietly
+  - Logon scripts that start programs silently
 level: medium
 ---
-title: Program started small or in the background by a shell
+title: Script started minimized or in the background
 id: 2ef72528-42f7-46d9-8471-0b9844903b90
 status: test
 description: >
-  A shell started a script or a program of a user's folder with a small window, or gave it to
-  the background.
+  A shell started a script or a program in a user directory with /min or /b. This hides its window
+  from the user.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -607,12 +610,11 @@ falsepositives:
   - Logon scripts and updaters
 level: low
 ---
-title: Old PowerShell asked for
+title: PowerShell downgrade to version 2
 id: 2e03c9e9-3a6c-4c1b-a4c3-cc2160b1c57b
 status: test
 description: >
-  PowerShell was told to run as version 2, which writes no log of scripts and has them scanned
-  by nobody.
+  PowerShell was started as version 2, which has neither script block logging nor AMSI.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -629,15 +631,15 @@ detection:
     CommandLine|re|i: '(powershell|pwsh).*\s[-/]v[a-z]{0,6}\s+["'']?2(\.0)?\b'
   condition: selection
 falsepositives:
-  - Software of 2010 that was never changed
+  - Legacy software
 level: medium
 ---
-title: Command pasted into the Run dialog
+title: 'ClickFix: malicious command pasted into the Run dialog'
 id: 0f27b76d-b398-4563-9134-52b64b7aedb0
 status: test
 description: >
-  A shell that the desktop started fetches something from the internet or carries words that are
-  to calm a reader, as pages do that ask people to prove themselves by pasting a command.
+  A shell started from Explorer fetches remote content or contains fake verification text. Fake
+  CAPTCHA pages trick users into pasting such commands.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -687,12 +689,12 @@ falsepositives:
   - Administrators who paste commands into the Run dialog
 level: high
 ---
-title: Program written out of a command line
+title: Executable written from the command line
 id: aa7b77a6-8c45-460e-a9b7-0d761e13e1b7
 status: test
 description: >
-  A shell writes a long encoded text or the first bytes of a program into a file, which makes a
-  program without a download.
+  A shell wrote a long encoded string or an executable header to a file. This creates a payload
+  without a download.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -718,11 +720,11 @@ falsepositives:
   - Installers that write keys or certificates
 level: high
 ---
-title: Program started through wmic
+title: Process created with WMIC
 id: 6494dcea-1a31-4bae-be64-fc10d1509d8d
 status: test
 description: >
-  wmic was asked to start a program, which then has WMI as its parent and hides who wanted it.
+  WMIC started a process. Its parent is then the WMI service, which hides the real caller.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -742,15 +744,15 @@ detection:
       - create
   condition: program and selection
 falsepositives:
-  - Old deployment scripts
+  - Legacy deployment scripts
 level: medium
 ---
-title: WMI started a shell
+title: WMI provider host spawned a shell
 id: bdb3f0cd-9a5e-48e8-a6ef-5e184cce643c
 status: test
 description: >
-  The host of WMI providers started a shell or script host, as programs do that are started
-  through WMI, from here or from another host. Management software does so as well.
+  WmiPrvSE started a shell or script host. This indicates local or remote command execution through
+  WMI.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -785,12 +787,12 @@ falsepositives:
   - Inventory and deployment through WMI
 level: low
 ---
-title: Output of remote commands gathered in a share
+title: Impacket-style remote command execution
 id: ccf4ca4d-b0fd-4e2f-885d-8461f882db8e
 status: test
 description: >
-  A shell writes what a command says to an administrative share of the same host or a numbered
-  file of the Windows folder. Public tools that run commands on other hosts read it there.
+  A shell redirected its output to an administrative share or a temporary file, as wmiexec, smbexec
+  and atexec do. This indicates lateral movement.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -812,16 +814,15 @@ detection:
     CommandLine|re|i: 'cmd(\.exe)?"?\s+/c.*>\s*(%windir%|c:\\windows)\\temp\\[a-z]{8}\.tmp\s+2>&1'
   condition: 1 of option_*
 falsepositives:
-  - Home-made remote administration that works the same way
+  - In-house remote administration tools that work the same way
 level: high
 ---
-title: Server program started a shell that looks around
+title: 'Web shell: server process ran discovery or download commands'
 id: c76f3dcd-a66b-42a9-be89-ebfb53b91593
 status: test
 description: >
-  A web, mail or application server, or a program in Java, Node or Python, started a command
-  that tells who and where it is or fetches files. Web shells and exploits do so, and few
-  applications.
+  A web, mail or application server started a discovery or download command. This is typical of web
+  shells and remote code execution.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -929,15 +930,14 @@ detection:
       - 'irm '
   condition: 1 of option_*
 falsepositives:
-  - 'Build servers and management software that call Windows'' own tools'
+  - Build servers and management software
 level: medium
 ---
-title: Web server started a shell
+title: 'Possible web shell: web server spawned a shell'
 id: 586534fb-1e02-4a7b-a067-48f474c56b9e
 status: test
 description: >
-  The process that serves web pages started a shell. Web shells work like this; a few
-  applications do too.
+  A web server process started a shell or interpreter. Web shells run their commands in this way.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -982,14 +982,15 @@ detection:
       - appcmd
   condition: selection and not filter_rotation
 falsepositives:
-  - Applications that call scripts for their reports
+  - Web applications that call scripts
 level: medium
 ---
-title: Database server started a shell
+title: Database server spawned a shell
 id: 7e231bf1-8c99-4ed3-9386-0e3a061a5776
 status: test
 description: >
-  SQL Server started a shell, which it does for those who switched on the procedure for it.
+  A database server started a shell or system tool, for example through xp_cmdshell. This can follow
+  SQL injection or stolen credentials.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -1025,15 +1026,15 @@ detection:
       - backup
   condition: selection and not filter_jobs
 falsepositives:
-  - Jobs of database administrators
+  - Database maintenance jobs
 level: medium
 ---
-title: Script interpreter given suspicious code on its command line
+title: Suspicious interpreter one-liner on Windows
 id: a640ecb2-9c7a-4a8c-b8e4-69aa50e5e378
 status: test
 description: >
-  Python, Perl, Ruby, PHP, Node or Lua got its program in one line that opens connections,
-  decodes or starts other programs.
+  Python, Perl, Ruby, PHP, Node or Lua ran inline code that opens sockets, decodes data or starts
+  programs. Reverse shells and stagers look like this.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -1091,11 +1092,12 @@ falsepositives:
   - Build tools and editors
 level: medium
 ---
-title: Script interpreter given its program on the command line
+title: Interpreter one-liner on Windows
 id: ca319ee4-452f-4bf8-8028-f2df6714fb00
 status: test
 description: >
-  Perl, Ruby, PHP, Python or Node ran one line of code from its command line on Windows.
+  Perl, Ruby, PHP, Python or Node ran code from its command line. Inline code leaves no script file
+  to inspect.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -1138,12 +1140,12 @@ falsepositives:
   - Developers
 level: low
 ---
-title: Linux subsystem used to start programs
+title: Indirect command execution through WSL
 id: 20ae20f8-1b98-4769-9b25-3261b03b7aba
 status: test
 description: >
-  A program of Windows was started through the Linux subsystem, or a command handed to it, which
-  rules for Windows' own shells do not see.
+  A command ran through the Windows Subsystem for Linux. This bypasses monitoring that covers only
+  Windows shells.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -1191,15 +1193,15 @@ detection:
     ParentImage|contains: '\Program Files'
   condition: 1 of option_* and not filter_docker
 falsepositives:
-  - Developers who use the subsystem
+  - Developers who use WSL
 level: low
 ---
-title: Malicious package installed or run by a package manager
+title: Malicious package install script
 id: 7d541d5a-bf3f-4304-ad48-ac4886b1e731
 status: test
 description: >
-  The package manager of Node, or a script that it runs at installation, starts code that
-  fetches a runtime or looks for secrets, as worms in packages do.
+  A Node or Python process started a command that fetches a runtime, scans for secrets or posts to a
+  webhook. Supply chain worms do this during installation.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -1228,15 +1230,15 @@ detection:
       - actions-runner
   condition: selection
 falsepositives:
-  - Checks for secrets of your own
+  - In-house secret scanning
 level: medium
 ---
-title: Office wrote a program or script
+title: Office application dropped an executable or script
 id: 126c3156-43b4-4df2-9b42-225e628a87d7
 status: test
 description: >
-  An Office program or reader wrote a file that Windows runs, outside of what its own updates
-  do.
+  An Office application or PDF reader wrote an executable or script. Malicious documents drop their
+  payloads in this way.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -1286,15 +1288,15 @@ detection:
       - '\Start Menu\'
   condition: selection and not filter_recent
 falsepositives:
-  - Add-ins that unpack their parts
+  - Add-ins that unpack their components
 level: high
 ---
-title: Script or program written by a program of Windows that has no need to
+title: Executable or script dropped by a LOLBin
 id: 6f456ab9-e330-4320-8d35-6fcedcf5c237
 status: test
 description: >
-  A tool that comes with Windows and only shows, copies or decodes things wrote a file that
-  Windows runs.
+  A Windows tool such as certutil or mshta wrote an executable or script. It has probably downloaded
+  or decoded a payload.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -1352,15 +1354,15 @@ detection:
       - 'C:\Program Files'
   condition: selection and not filter_system
 falsepositives:
-  - Deployment scripts that decode or fetch files with these tools
+  - Deployment scripts that use these tools
 level: medium
 ---
-title: Remote template or settings file opened
+title: Risky file type saved from a download or mail
 id: ba1cc121-7674-49a4-8141-51be732dfcfc
 status: test
 description: >
-  A document of a kind that runs commands when it is opened was written into a folder of
-  downloads or mail.
+  A file that can run commands when opened, such as .msc, .xll or .library-ms, was saved to a
+  download or mail directory. Phishing campaigns use these types.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -1401,15 +1403,15 @@ detection:
       - '\firefox.exe'
   condition: selection and not filter_remote_desktop
 falsepositives:
-  - Consoles and disks that administrators download
+  - Consoles and disk images that administrators download
 level: medium
 ---
-title: PowerShell told by hand to run any script
+title: PowerShell execution policy bypass
 id: 1abde24f-535d-4c00-b759-001d46ca04fe
 status: test
 description: >
-  Somebody at a shell, or a program that he started, told PowerShell to run scripts from
-  anywhere. Administrators do it when they try something.
+  PowerShell was started from a shell or script host with the Bypass or Unrestricted policy. Malware
+  does this to run unsigned scripts.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -1446,12 +1448,12 @@ falsepositives:
   - Administrators
 level: low
 ---
-title: PowerShell command with parts that people seldom type
+title: Unusual PowerShell command-line constructs
 id: c8aef145-b0c1-49da-908b-b389a9370803
 status: test
 description: >
-  A PowerShell command decrypts or joins text, builds objects by their number, installs packages
-  by an object or without a signature.
+  A PowerShell command uses XOR, character codes, COM class IDs or unsigned packages. These
+  constructs are common in obfuscated malware.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -1494,5 +1496,5 @@ detection:
         - '\SYSTEM'
   condition: selection_shell and selection and not filter_system
 falsepositives:
-  - Administrators who write scripts in one line
+  - Administrators who write one-liners
 level: low

@@ -1,4 +1,4 @@
-- rule: Shadow copies or backups deleted by a command
+- rule: Shadow copies or backups deleted
   fires:
     - {Channel: Security, EventID: 4688, Computer: ws1.example,
        NewProcessName: 'C:\Windows\System32\wbem\WMIC.exe',
@@ -14,7 +14,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\vssadmin.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: vssadmin list shadows}
-- rule: Recovery at start switched off
+- rule: Windows recovery disabled from the command line
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\bcdedit.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -26,7 +26,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\bcdedit.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: bcdedit /enum}
-- rule: Start of Windows changed by a command
+- rule: Boot configuration tampering
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\bcdedit.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -35,7 +35,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\bcdedit.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: bcdedit /enum all}
-- rule: Recovery or backup switched off in the registry
+- rule: System Restore or backup disabled in the registry
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
        Image: 'C:\Windows\system32\reg.exe',
@@ -46,7 +46,7 @@
        Image: 'C:\Windows\system32\reg.exe',
        TargetObject: 'HKLM\SOFTWARE\Policies\Microsoft\Windows NT\SystemRestore\DisableSR',
        Details: 'DWORD (0x00000000)'}
-- rule: Free space or files wiped by a command
+- rule: Secure deletion or disk wipe on Windows
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\cipher.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -58,7 +58,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\cipher.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: 'cipher /e C:\Private'}
-- rule: Whole kinds of files deleted by a command
+- rule: Bulk file deletion from the command line
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\cmd.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -70,7 +70,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\cmd.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: 'cmd /c del /q C:\Temp\*.log'}
-- rule: Program that deletes itself after a wait
+- rule: Self-deletion after a delay
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\cmd.exe', ParentImage: 'C:\Users\ann\a.exe',
@@ -79,7 +79,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\cmd.exe', ParentImage: 'C:\Windows\explorer.exe',
        CommandLine: cmd.exe /c ping 127.0.0.1 -n 5}
-- rule: Note or many files of ransomware written
+- rule: Ransom note created on Windows
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
        Image: 'C:\a.exe', TargetFilename: 'C:\Users\ann\Desktop\HOW_TO_DECRYPT.txt'}
@@ -89,7 +89,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
        Image: 'C:\Windows\System32\notepad.exe',
        TargetFilename: 'C:\Users\ann\Desktop\readme.txt'}
-- rule: 'Disk encrypted by Windows'' own means from a command'
+- rule: BitLocker abuse from the command line
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\manage-bde.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -98,7 +98,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\manage-bde.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: manage-bde -status}
-- rule: Host shut down or people logged off by a command
+- rule: Shutdown, restart or logoff from the command line
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\shutdown.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -107,7 +107,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\shutdown.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: shutdown /a}
-- rule: Permissions of a whole disk or of system files taken
+- rule: Broad file ownership or permission change
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\icacls.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -119,7 +119,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\icacls.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: 'icacls D:\App'}
-- rule: File that says where names lead changed
+- rule: Hosts file modified
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
        Image: 'C:\Program Files (x86)\Notepad++\notepad++.exe',
@@ -128,7 +128,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
        Image: 'C:\Windows\System32\svchost.exe',
        TargetFilename: 'C:\Windows\System32\drivers\etc\hosts'}
-- rule: File that says where names lead changed by a command
+- rule: Hosts file modified from the command line
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\cmd.exe', ParentImage: 'C:\Windows\explorer.exe',
@@ -138,7 +138,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\cmd.exe', ParentImage: 'C:\Windows\explorer.exe',
        CommandLine: 'cmd /c type C:\Windows\System32\drivers\etc\hosts'}
-- rule: Program that mines coins
+- rule: Cryptominer executed on Windows
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\a.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -147,7 +147,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\a.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: a.exe -o out.txt}
-- rule: Picture of the desktop or text at logon changed by a command
+- rule: Wallpaper or logon message changed from the command line
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\reg.exe', ParentImage: 'C:\Windows\System32\cmd.exe',

@@ -1,10 +1,10 @@
-# What makes data or a host unusable, and what is done just before.
-title: Shadow copies or backups deleted by a command
+# Destruction of data or hosts, and the steps that precede it.
+title: Shadow copies or backups deleted
 id: d3a5bae5-7814-41d8-8585-a8c35af70678
 status: test
 description: >
-  A command deleted the copies from which files can be restored, or made no room for them.
-  Ransomware does so first.
+  A command deleted shadow copies or backups, or shrank their storage. Ransomware does this to
+  prevent recovery.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -43,15 +43,15 @@ detection:
     CommandLine|contains: '/oldest'
   condition: 1 of option_* and not filter_oldest
 falsepositives:
-  - Administrators short of space
+  - Administrators freeing disk space
 level: high
 ---
-title: Recovery at start switched off
+title: Windows recovery disabled from the command line
 id: f69f2115-da7a-42d0-99b2-e3f8e315eb72
 status: test
 description: >
-  A command told Windows not to repair itself at start, to ignore errors, or switched off its
-  recovery environment or restore points.
+  A command disabled startup repair, the recovery environment or System Restore. Ransomware does
+  this to prevent recovery.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -83,15 +83,15 @@ detection:
     CommandLine|re|i: '\b(add|sp|set-itemproperty)\b.*services\\(volsnap|vss|swprv)\b.*start'
   condition: 1 of option_*
 falsepositives:
-  - Kiosks and images that are made lean
+  - Kiosks and slimmed-down images
 level: high
 ---
-title: Start of Windows changed by a command
+title: Boot configuration tampering
 id: 6d0a9cd2-000e-49b5-b11c-61308c5fcb63
 status: test
 description: >
-  A command changed how Windows starts, so that it starts in safe mode, takes unsigned drivers
-  or is debugged.
+  A command enabled Safe Mode, test signing or kernel debugging. These settings let unsigned drivers
+  load or keep security products from starting.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -115,14 +115,15 @@ detection:
     CommandLine|re|i: 'bootcfg.*(safeboot|/debug)|msconfig.*safe'
   condition: 1 of option_*
 falsepositives:
-  - Tests of drivers
+  - Driver testing
 level: medium
 ---
-title: Recovery or backup switched off in the registry
+title: System Restore or backup disabled in the registry
 id: f455b8e4-5ca2-4e41-8df1-3f18e472d6f1
 status: test
 description: >
-  A setting was written that switches off restore points or backups.
+  A registry value was set that disables restore points or Windows Backup. Ransomware does this to
+  prevent recovery.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -148,14 +149,14 @@ detection:
       - '\setuphost.exe'
   condition: selection and not filter_policy
 falsepositives:
-  - Images that are made lean
+  - Slimmed-down system images
 level: medium
 ---
-title: Free space or files wiped by a command
+title: Secure deletion or disk wipe on Windows
 id: d4683005-8e41-4d2b-9627-8c299cbd7b00
 status: test
 description: >
-  A command overwrites deleted data or files so that nothing can be brought back.
+  A command overwrote files or free space, or formatted a disk. The data cannot be recovered.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -187,15 +188,15 @@ detection:
       format-volume|diskpart.*(/s|clean)|fsutil(\.exe)?"?\s+file\s+setzerodata
   condition: 1 of option_*
 falsepositives:
-  - Administrators who give disks away
+  - Disk disposal
 level: medium
 ---
-title: Whole kinds of files deleted by a command
+title: Bulk file deletion from the command line
 id: ae33d31b-5b17-4e1a-b0e5-16d107b169c8
 status: test
 description: >
-  A command deletes folders or all files of a kind without a question, from a user's folders,
-  backups or a whole disk.
+  A command recursively deleted backups, documents or whole directories without confirmation. Wipers
+  and ransomware do this.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -226,15 +227,15 @@ detection:
     CommandLine|re|i: '\b(del|erase)\b.*(\.exe|\.dll).*(\\users\\public|%temp%|\\appdata).*\*'
   condition: 1 of option_*
 falsepositives:
-  - Clean-up jobs
+  - Cleanup jobs
 level: medium
 ---
-title: Program that deletes itself after a wait
+title: Self-deletion after a delay
 id: fef8d5e1-9886-483f-9b70-07691b3e2dec
 status: test
 description: >
-  A shell waits by asking a host or the clock and then deletes or starts a program, as malware
-  does that covers its tracks.
+  A shell waited with ping, timeout or choice and then deleted or replaced a file. Malware removes
+  itself in this way.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -262,14 +263,15 @@ detection:
       - '~nsu'
   condition: selection and not filter_setup
 falsepositives:
-  - Removal of software
+  - Uninstallers
 level: medium
 ---
-title: Note or many files of ransomware written
+title: Ransom note created on Windows
 id: d2169147-a971-4517-832f-345e11afbeaa
 status: test
 description: >
-  A file was written whose name is that of a ransom note.
+  A file was created with a name that is typical of ransom notes. Ransomware may have encrypted the
+  host.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -303,15 +305,15 @@ detection:
       - '\.git\'
   condition: selection and not filter_code
 falsepositives:
-  - Help files of programs for backups
+  - Help files of backup software
 level: high
 ---
-title: 'Disk encrypted by Windows'' own means from a command'
+title: BitLocker abuse from the command line
 id: ce9adb09-5b57-4818-bf06-98a4ed896d2d
 status: test
 description: >
-  A command switched on the encryption of a disk with a password, or changed its rules, by which
-  people are locked out.
+  A command enabled BitLocker with a password, changed its protectors or forced recovery. Attackers
+  use BitLocker as ransomware.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -338,15 +340,15 @@ detection:
       - forcerecovery
   condition: 1 of option_*
 falsepositives:
-  - Encryption of new computers by script
+  - Scripted encryption of new computers
 level: medium
 ---
-title: Host shut down or people logged off by a command
+title: Shutdown, restart or logoff from the command line
 id: 92542065-d38c-4b28-8148-55b3b8d91e3c
 status: test
 description: >
-  A command restarts or shuts down a host, or logs people off. Administrators and updates do it
-  too.
+  A command shut down or restarted a host or logged users off. Attackers do this to disrupt service
+  or activate changes.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -377,12 +379,12 @@ falsepositives:
   - Administrators and updates
 level: low
 ---
-title: Permissions of a whole disk or of system files taken
+title: Broad file ownership or permission change
 id: b2d3861d-78c6-4688-9ab4-1cf8140602db
 status: test
 description: >
-  A command took the ownership of many files, or gave everyone all rights to them, or took them
-  from all.
+  A command took ownership of many files, granted Everyone full control or denied access. Ransomware
+  does this before encryption.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -412,14 +414,14 @@ detection:
       - '.tmp'
   condition: 1 of option_* and not filter_setup
 falsepositives:
-  - Repairs of permissions
+  - Permission repairs
 level: medium
 ---
-title: File that says where names lead changed
+title: Hosts file modified
 id: 56346287-a4e8-4735-a010-96d84577f39a
 status: test
 description: >
-  The file was changed by which this computer finds addresses before it asks anyone.
+  The hosts file was changed. Attackers use it to redirect traffic or block security updates.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -443,14 +445,15 @@ detection:
       - '\poqexec.exe'
   condition: selection and not filter_known
 falsepositives:
-  - 'Developers, VPN and container software'
+  - Developers
+  - VPN and container software
 level: low
 ---
-title: File that says where names lead changed by a command
+title: Hosts file modified from the command line
 id: 5244c087-7b11-499c-9c6a-d04f4fe79f69
 status: test
 description: >
-  A command writes to the file by which this computer finds addresses before it asks anyone.
+  A command wrote to the hosts file. Attackers use it to redirect traffic or block security updates.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -468,11 +471,12 @@ falsepositives:
   - Developers
 level: medium
 ---
-title: Program that mines coins
+title: Cryptominer executed on Windows
 id: 1430ae51-42a0-44dd-ac78-3a2a7d1a67b7
 status: test
 description: >
-  The command line names a pool, an algorithm or a wallet of a coin miner.
+  A command line names a mining pool, algorithm or miner. Mining usually means that the host is
+  compromised.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -506,15 +510,14 @@ detection:
       - lolminer
   condition: selection
 falsepositives:
-  - None is known
+  - Unlikely
 level: high
 ---
-title: Picture of the desktop or text at logon changed by a command
+title: Wallpaper or logon message changed from the command line
 id: 49e02269-ba54-4492-80ed-2fdf35348cc4
 status: test
 description: >
-  A command changed the desktop's picture or the text shown before logon, by which ransomware
-  speaks to people.
+  A command changed the wallpaper or the legal notice. Ransomware displays its demands there.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -545,5 +548,5 @@ detection:
       - '\userinit.exe'
   condition: 1 of option_* and not filter_policy
 falsepositives:
-  - 'Scripts that set a company''s picture'
+  - Scripts that set a corporate wallpaper
 level: low

@@ -1,4 +1,4 @@
-- rule: Local account created
+- rule: Local Windows account created
   fires:
     - {Channel: Security, EventID: 4720, Computer: dc1.example, SubjectUserName: kim,
        TargetUserName: scanner, HomeDirectory: '%%1793'}
@@ -14,7 +14,7 @@
   quiet:
     - {Channel: Security, EventID: 4720, Computer: dc1.example, SubjectUserName: kim,
        TargetUserName: lee, HomeDirectory: '%%1793'}
-- rule: New account has an administrator's name
+- rule: New account with an administrator-like name
   fires:
     - {Channel: Security, EventID: 4720, Computer: dc1.example, SubjectUserName: kim,
        TargetUserName: sqladmin2}
@@ -23,21 +23,21 @@
   quiet:
     - {Channel: Security, EventID: 4720, Computer: dc1.example, SubjectUserName: kim,
        TargetUserName: lee}
-- rule: User account is named like a machine
+- rule: User account disguised as a computer account
   fires:
     - {Channel: Security, EventID: 4720, Computer: dc1.example, SubjectUserName: kim,
        TargetUserName: printer$}
   quiet:
     - {Channel: Security, EventID: 4741, Computer: dc1.example, SubjectUserName: kim,
        TargetUserName: WS9$}
-- rule: Machine account created by a person
+- rule: Computer account created by a user
   fires:
     - {Channel: Security, EventID: 4741, Computer: dc1.example, SubjectUserName: kim,
        TargetUserName: WS9$}
   quiet:
     - {Channel: Security, EventID: 4741, Computer: dc1.example, SubjectUserName: DC1$,
        TargetUserName: WS9$}
-- rule: Machine account created by the right of ordinary users
+- rule: Computer account created with SeMachineAccountPrivilege
   fires:
     - {Channel: Security, EventID: 4673, Computer: dc1.example, SubjectUserName: kim,
        PrivilegeList: SeMachineAccountPrivilege}
@@ -55,26 +55,26 @@
          TargetSid: S-1-5-21-1-2-3-1190}
       - {Channel: Security, EventID: 4726, Computer: dc1.example, TargetUserName: old,
          TargetSid: S-1-5-21-1-2-3-1100}
-- rule: Account came to be
+- rule: User or computer account created
   fires:
     - {Channel: Security, EventID: 4720, Computer: dc1.example, TargetUserName: tmp1}
   quiet:
     - {Channel: Security, EventID: 4722, Computer: dc1.example, TargetUserName: tmp1}
-- rule: Account deleted
+- rule: User or computer account deleted
   fires:
     - {Channel: Security, EventID: 4726, Computer: dc1.example, SubjectUserName: kim,
        TargetUserName: lee}
   quiet:
     - {Channel: Security, EventID: 4725, Computer: dc1.example, SubjectUserName: kim,
        TargetUserName: lee}
-- rule: Account disabled, deleted or given another password
+- rule: Account disabled, deleted or reset
   fires:
     - {Channel: Security, EventID: 4725, Computer: dc1.example, SubjectUserName: kim,
        TargetUserName: lee}
   quiet:
     - {Channel: Security, EventID: 4725, Computer: dc1.example, SubjectUserName: DC1$,
        TargetUserName: lee}
-- rule: Many accounts taken from their owners
+- rule: Mass account access removal
   fires:
     - - {Channel: Security, EventID: 4725, Computer: dc1.example, SubjectUserSid: S-99,
          TargetSid: S-1}
@@ -99,28 +99,28 @@
   quiet:
     - - {times: 20, record: {Channel: Security, EventID: 4725, Computer: dc1.example,
          SubjectUserSid: S-99, TargetSid: S-1}}
-- rule: Account renamed
+- rule: User account renamed
   fires:
     - {Channel: Security, EventID: 4781, Computer: dc1.example, SubjectUserName: kim,
        OldTargetUserName: lee, NewTargetUserName: lee.park}
   quiet:
     - {Channel: Security, EventID: 4781, Computer: dc1.example, SubjectUserName: kim,
        OldTargetUserName: WS1$, NewTargetUserName: WS2$}
-- rule: Account renamed to an administrator's name
+- rule: Account renamed to an administrator-like name
   fires:
     - {Channel: Security, EventID: 4781, Computer: dc1.example, SubjectUserName: kim,
        OldTargetUserName: lee, NewTargetUserName: sysadmin}
   quiet:
     - {Channel: Security, EventID: 4781, Computer: dc1.example, SubjectUserName: kim,
        OldTargetUserName: adm-lee, NewTargetUserName: adm-park}
-- rule: Machine account lost the dollar sign of its name
+- rule: sAMAccountName spoofing (noPac, CVE-2021-42278)
   fires:
     - {Channel: Security, EventID: 4781, Computer: dc1.example, SubjectUserName: kim,
        OldTargetUserName: WS9$, NewTargetUserName: dc1}
   quiet:
     - {Channel: Security, EventID: 4781, Computer: dc1.example, SubjectUserName: kim,
        OldTargetUserName: WS9$, NewTargetUserName: WS10$}
-- rule: Password changed by somebody else
+- rule: Password changed by another account
   fires:
     - {Channel: Security, EventID: 4723, Computer: dc1.example, SubjectUserSid: S-1-5-21-1-2-3-9,
        SubjectUserName: kim, TargetUserName: lee}
@@ -129,77 +129,77 @@
        SubjectUserName: lee, TargetUserName: lee}
     - {Channel: Security, EventID: 4723, Computer: dc1.example, SubjectUserSid: S-1-5-18,
        SubjectUserName: DC1$, TargetUserName: lee}
-- rule: Password reset by somebody else
+- rule: Password reset by another account
   fires:
     - {Channel: Security, EventID: 4724, Computer: dc1.example, SubjectUserName: kim,
        TargetUserName: lee, TargetSid: S-1-5-21-1-2-3-1101}
   quiet:
     - {Channel: Security, EventID: 4724, Computer: dc1.example, SubjectUserName: WS1$,
        TargetUserName: lee, TargetSid: S-1-5-21-1-2-3-1101}
-- rule: Password of the Kerberos account reset
+- rule: Krbtgt password reset
   fires:
     - {Channel: Security, EventID: 4724, Computer: dc1.example, SubjectUserName: kim,
        TargetUserName: krbtgt, TargetSid: S-1-5-21-1-2-3-502}
   quiet:
     - {Channel: Security, EventID: 4724, Computer: dc1.example, SubjectUserName: kim,
        TargetUserName: lee, TargetSid: S-1-5-21-1-2-3-1101}
-- rule: Restore password of a domain controller set
+- rule: DSRM password set
   fires:
     - {Channel: Security, EventID: 4794, Computer: dc1.example, SubjectUserName: kim,
        Workstation: DC1, Status: '0x0'}
   quiet:
     - {Channel: Security, EventID: 4724, Computer: dc1.example, SubjectUserName: kim,
        TargetUserName: lee}
-- rule: Built-in guest or administrator enabled
+- rule: Built-in Guest or Administrator account enabled
   fires:
     - {Channel: Security, EventID: 4722, Computer: dc1.example, SubjectUserName: kim,
        TargetUserName: Guest, TargetSid: S-1-5-21-1-2-3-501}
   quiet:
     - {Channel: Security, EventID: 4722, Computer: dc1.example, SubjectUserName: kim,
        TargetUserName: lee, TargetSid: S-1-5-21-1-2-3-1501}
-- rule: Account allowed old encryption only
+- rule: Account restricted to DES encryption
   fires:
     - {Channel: Security, EventID: 4738, Computer: dc1.example, SubjectUserName: kim,
        TargetUserName: lee, UserAccountControl: "\r\n\t\t%%2095"}
   quiet:
     - {Channel: Security, EventID: 4738, Computer: dc1.example, SubjectUserName: kim,
        TargetUserName: lee, UserAccountControl: "\r\n\t\t%%2063"}
-- rule: Account needs no proof before it gets a ticket
+- rule: Kerberos pre-authentication disabled (AS-REP roasting)
   fires:
     - {Channel: Security, EventID: 4738, Computer: dc1.example, SubjectUserName: kim,
        TargetUserName: lee, UserAccountControl: '%%2096'}
   quiet:
     - {Channel: Security, EventID: 4738, Computer: dc1.example, SubjectUserName: kim,
        TargetUserName: lee, UserAccountControl: '%%2089'}
-- rule: Account may have an empty password
+- rule: Password requirement removed from an account
   fires:
     - {Channel: Security, EventID: 4738, Computer: dc1.example, SubjectUserName: kim,
        TargetUserName: lee, UserAccountControl: '%%2082'}
   quiet:
     - {Channel: Security, EventID: 4738, Computer: dc1.example, SubjectUserName: kim,
        TargetUserName: lee, UserAccountControl: '%%2050'}
-- rule: Password of an account is kept so that it can be read
+- rule: Reversible password encryption enabled
   fires:
     - {Channel: Security, EventID: 4738, Computer: dc1.example, SubjectUserName: kim,
        TargetUserName: lee, UserAccountControl: '%%2091'}
   quiet:
     - {Channel: Security, EventID: 4738, Computer: dc1.example, SubjectUserName: kim,
        TargetUserName: lee, UserAccountControl: '%%2089'}
-- rule: Password of an account never ends
+- rule: Account password set to never expire
   fires:
     - {Channel: Security, EventID: 4738, Computer: dc1.example, SubjectUserName: kim,
        TargetUserName: lee, UserAccountControl: '%%2089'}
   quiet:
     - {Channel: Security, EventID: 4738, Computer: dc1.example, SubjectUserName: kim,
        TargetUserName: lee, UserAccountControl: '%%2050'}
-- rule: Account may act for all who log on to it
+- rule: Unconstrained delegation enabled
   fires:
     - {Channel: Security, EventID: 4742, Computer: dc1.example, SubjectUserName: kim,
        TargetUserName: WEB1$, UserAccountControl: '%%2093'}
   quiet:
     - {Channel: Security, EventID: 4742, Computer: dc1.example, SubjectUserName: kim,
        TargetUserName: DC2$, UserAccountControl: '%%2088 %%2093'}
-- rule: Account may act for others towards a service
+- rule: Constrained delegation configured
   fires:
     - {Channel: Security, EventID: 4742, Computer: dc1.example, SubjectUserName: kim,
        TargetUserName: WEB1$, AllowedToDelegateTo: cifs/fs1.example}
@@ -208,42 +208,42 @@
   quiet:
     - {Channel: Security, EventID: 4742, Computer: dc1.example, SubjectUserName: kim,
        TargetUserName: WEB1$, AllowedToDelegateTo: '-', UserAccountControl: '-'}
-- rule: Service names of a machine changed by a person
+- rule: Computer account SPN changed by a user
   fires:
     - {Channel: Security, EventID: 4742, Computer: dc1.example, SubjectUserName: kim,
        TargetUserName: WEB1$, ServicePrincipalNames: HTTP/web1}
   quiet:
     - {Channel: Security, EventID: 4742, Computer: dc1.example, SubjectUserName: WEB1$,
        TargetUserName: WEB1$, ServicePrincipalNames: HTTP/web1}
-- rule: Machine got the service names of a domain controller
+- rule: 'DCShadow: domain controller SPNs added to a computer'
   fires:
     - {Channel: Security, EventID: 4742, Computer: dc1.example, SubjectUserName: kim,
        TargetUserName: WS1$, ServicePrincipalNames: "HOST/WS1\r\n\t\tGC/ws1.example/example"}
   quiet:
     - {Channel: Security, EventID: 4742, Computer: dc1.example, SubjectUserName: DC1$,
        TargetUserName: DC1$, ServicePrincipalNames: GC/dc1.example/example}
-- rule: Machine's password changed without a logon
+- rule: Zerologon exploitation (CVE-2020-1472)
   fires:
     - {Channel: Security, EventID: 4742, Computer: dc1.example, SubjectUserSid: S-1-5-7,
        TargetUserName: DC1$, PasswordLastSet: '12/22/2026 1:00:00 AM'}
   quiet:
     - {Channel: Security, EventID: 4742, Computer: dc1.example, SubjectUserSid: S-1-5-7,
        TargetUserName: DC1$, PasswordLastSet: '-'}
-- rule: Former identity added to an account
+- rule: SID history added to an account
   fires:
     - {Channel: Security, EventID: 4765, Computer: dc1.example, SubjectUserName: kim,
        TargetUserName: lee, SourceSid: S-1-5-21-1-2-3-512}
   quiet:
     - {Channel: Security, EventID: 4738, Computer: dc1.example, SubjectUserName: kim,
        TargetUserName: lee}
-- rule: Membership of an administrators' group hidden as primary group
+- rule: Privileged membership hidden in the primary group ID
   fires:
     - {Channel: Security, EventID: 4738, Computer: dc1.example, SubjectUserName: kim,
        TargetUserName: lee, PrimaryGroupId: 512}
   quiet:
     - {Channel: Security, EventID: 4738, Computer: dc1.example, SubjectUserName: kim,
        TargetUserName: lee, PrimaryGroupId: 513}
-- rule: Logon script of a person changed
+- rule: User logon script changed
   fires:
     - {Channel: Security, EventID: 4738, Computer: dc1.example, SubjectUserName: kim,
        TargetUserName: lee, ScriptPath: start.bat}

@@ -1,11 +1,9 @@
-# Accounts that are made, renamed, opened or changed so that they serve somebody else than their
-# owner.
-title: Local account created
+# Account creation and manipulation in the Security log.
+title: Local Windows account created
 id: cb62adee-da38-4f15-b0c6-1767e79c64f2
 status: test
 description: >
-  A person made an account on this machine. A machine lists all attributes of a new account of
-  its own and marks those without a value, which a domain controller does not.
+  A user created a local account. Attackers create accounts to keep their access.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -24,15 +22,15 @@ detection:
     TargetUserName|endswith: '$'
   condition: selection and not 1 of filter_*
 falsepositives:
-  - Setup of a program that runs under its own account
-  - Deployment of machines
+  - Installers that create a service account
+  - Computer provisioning
 level: low
 ---
 title: Domain account created
 id: 0d93aeee-6855-4f1b-89f2-d6ab099510f1
 status: test
 description: >
-  A person made an account of the domain.
+  A user created a domain account. Attackers create accounts to keep their access.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -52,16 +50,16 @@ detection:
     TargetUserName|endswith: '$'
   condition: selection and not 1 of filter_*
 falsepositives:
-  - People who join
-  - Accounts for new services
+  - New employees
+  - New service accounts
 level: low
 ---
-title: New account has an administrator's name
+title: New account with an administrator-like name
 id: 6042996f-3627-42d5-a9fe-ad3bb15c66d1
 status: test
 description: >
-  Somebody made an account whose name says that it administrates. Such names hide a stranger's
-  account among those of administrators.
+  An account was created with a name such as admin or krbtgt. Attackers choose such names to blend
+  in.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -87,16 +85,15 @@ detection:
     SubjectUserName|endswith: '$'
   condition: selection and not filter_machine
 falsepositives:
-  - A new administrator gets a second account
+  - A second account for a new administrator
 level: medium
 ---
-title: User account is named like a machine
+title: User account disguised as a computer account
 id: 62231da4-d759-475b-9a3f-e0113f6cd9fb
 status: test
 description: >
-  A user account whose name ends in a dollar sign. Windows leaves such names out of its lists
-  of users, and readers of logs take them for machines, whose accounts are made under another
-  event.
+  A user account was created with a name that ends in $. Such accounts are omitted from user lists
+  and mistaken for computers.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -111,16 +108,15 @@ detection:
     TargetUserName|endswith: '$'
   condition: selection
 falsepositives:
-  - A trust between domains makes such an account
+  - Domain trust accounts
 level: high
 ---
-title: Machine account created by a person
+title: Computer account created by a user
 id: a0cded68-2a9e-4893-8d78-b3836699eb6a
 status: test
 description: >
-  Any user may add ten machines to a domain unless that was taken away. An account of a
-  machine whose password one knows is the start of several attacks on delegation and
-  certificates.
+  A user created a computer account. By default any user may create ten, which enables delegation
+  and certificate attacks.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -136,15 +132,15 @@ detection:
     SubjectUserName|endswith: '$'
   condition: selection and not filter_machine
 falsepositives:
-  - Machines that join the domain
+  - Computers that join the domain
 level: low
 ---
-title: Machine account created by the right of ordinary users
+title: Computer account created with SeMachineAccountPrivilege
 id: a9b00329-7d82-46c0-8aeb-b2bbadbf7c6d
 status: test
 description: >
-  Somebody without rights over the directory used the right that lets everyone add a few
-  machines to the domain. Attacks that rename such a machine to take over the domain begin so.
+  An unprivileged user exercised the right to add computers to the domain. The noPac attack begins
+  in this way.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -159,14 +155,15 @@ detection:
     PrivilegeList|contains: SeMachineAccountPrivilege
   condition: selection
 falsepositives:
-  - Joining of machines by their users, where administrators did not end that
+  - Users who join their own computers to the domain
 level: medium
 ---
 title: Account created and deleted within an hour
 id: 91e53ffd-ee9a-47c8-813f-13d912b98215
 status: test
 description: >
-  A new account was removed soon after. Who works with an account of their own tidies up so.
+  A new account was deleted soon after its creation. Attackers remove temporary accounts to cover
+  their tracks.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -184,12 +181,13 @@ falsepositives:
   - Tests by administrators
 level: medium
 ---
-title: Account came to be
+title: User or computer account created
 id: 112ec235-e8a5-424c-8610-e1ce6b33d66f
 name: windows_account_created
 status: test
 description: >
-  A new account of a person or a machine; counted together with its end.
+  An account was created. This is a building block for the short-lived account correlation and
+  harmless by itself.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -208,12 +206,13 @@ falsepositives:
   - Every new account
 level: informational
 ---
-title: Account deleted
+title: User or computer account deleted
 id: 03f27444-d10b-4492-9da0-23c52a91b5a9
 name: windows_account_deleted
 status: test
 description: >
-  An account of a person or a machine was removed: nothing by itself.
+  An account was deleted. This is a building block for the short-lived account correlation and
+  harmless by itself.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -229,15 +228,16 @@ detection:
       - 4743
   condition: selection
 falsepositives:
-  - People who leave
+  - Employees who leave
 level: informational
 ---
-title: Account disabled, deleted or given another password
+title: Account disabled, deleted or reset
 id: a44ae1fa-f0cb-4c1d-b715-aa7921f0de9c
 name: windows_account_taken
 status: test
 description: >
-  Its owner can no longer log on with it: nothing by itself, counted for each who does it.
+  An account was disabled or deleted, or its password was reset. This is a building block for the
+  mass access removal correlation and harmless by itself.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -256,15 +256,15 @@ detection:
     SubjectUserName|endswith: '$'
   condition: selection and not filter_machine
 falsepositives:
-  - People who leave or forgot their password
+  - Employees who leave or forget their password
 level: informational
 ---
-title: Many accounts taken from their owners
+title: Mass account access removal
 id: 710bfc38-7955-4c91-b3df-87db95955f9c
 status: test
 description: >
-  One account disabled, deleted or gave new passwords to many others within minutes: people
-  are locked out of their own systems.
+  One account disabled, deleted or reset at least ten others in ten minutes. Attackers lock out
+  users and responders in this way.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -281,16 +281,15 @@ correlation:
     field: TargetSid
     gte: 10
 falsepositives:
-  - Tidying of accounts that nobody uses
-  - End of a school year
+  - Cleanup of unused accounts
+  - The end of a school year
 level: medium
 ---
-title: Account renamed
+title: User account renamed
 id: f06c478f-697e-4f96-8d43-eb3cdf0c97dd
 status: test
 description: >
-  A user account got another name. Its rights stay, and who looks for the old name finds
-  nothing.
+  A user account was renamed. It keeps its rights, but searches for the old name no longer find it.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -306,15 +305,16 @@ detection:
     OldTargetUserName|endswith: '$'
   condition: selection and not filter_machine
 falsepositives:
-  - People who marry
-  - Accounts that are named in a new way
+  - Name changes
+  - A new naming convention
 level: low
 ---
-title: Account renamed to an administrator's name
+title: Account renamed to an administrator-like name
 id: 752357a9-053e-45c5-9108-b6e5506f40e0
 status: test
 description: >
-  An account whose name told nothing is now called like one of an administrator.
+  An ordinary account was given a name such as admin or krbtgt. Attackers choose such names to blend
+  in.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -342,15 +342,15 @@ detection:
     OldTargetUserName|endswith: '$'
   condition: selection and not 1 of filter_*
 falsepositives:
-  - An account is made one for administration
+  - Conversion to an administrative account
 level: medium
 ---
-title: Machine account lost the dollar sign of its name
+title: sAMAccountName spoofing (noPac, CVE-2021-42278)
 id: 6c116002-e6f4-4960-8fb6-c13af92596ec
 status: test
 description: >
-  A machine's account was renamed to one without the sign at its end. With the name of a
-  domain controller it can then ask for tickets in that controller's place (CVE-2021-42278).
+  A computer account was renamed to a name without the trailing $. With a domain controller's name,
+  it can obtain tickets as that controller.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -370,12 +370,12 @@ falsepositives:
   - Unlikely
 level: high
 ---
-title: Password changed by somebody else
+title: Password changed by another account
 id: e20120a1-c340-4742-a4af-a2b6c42a0b48
 status: test
 description: >
-  Who changes a password, knowing the old one, is the account's owner. Here another account
-  did, as tools do that hold the old password or its hash.
+  One account changed the password of another, which requires the old password or its hash. Tools
+  such as Mimikatz do this.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -398,14 +398,14 @@ detection:
     SubjectUserName|endswith: '$'
   condition: selection and not 1 of filter_*
 falsepositives:
-  - Web pages on which people change their password
+  - Self-service password portals
 level: medium
 ---
-title: Password reset by somebody else
+title: Password reset by another account
 id: 8510d47d-af02-47ae-b1aa-50d9d65ffde2
 status: test
 description: >
-  An account got a new password from a person who need not know the old one.
+  A user reset the password of another account. Attackers with this right can take over the account.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -425,16 +425,15 @@ detection:
     TargetSid|endswith: '-502'
   condition: selection and not 1 of filter_*
 falsepositives:
-  - Helpdesk
-  - People who forgot their password
+  - Help desk resets
 level: low
 ---
-title: Password of the Kerberos account reset
+title: Krbtgt password reset
 id: bb90f046-a3de-4895-bad4-c6e810fb561f
 status: test
 description: >
-  All tickets of a domain are signed with the password of krbtgt. It is reset once or twice a
-  year, or after somebody stole it.
+  The password of krbtgt, which protects all Kerberos tickets, was reset. Outside a planned
+  rotation, this suggests a domain compromise.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -449,15 +448,15 @@ detection:
     TargetSid|endswith: '-502'
   condition: selection
 falsepositives:
-  - Rotation as recommended
+  - Scheduled rotation
 level: medium
 ---
-title: Restore password of a domain controller set
+title: DSRM password set
 id: be59312d-d865-450d-95b1-957e28e6197d
 status: test
 description: >
-  With this password one starts a controller without its directory and takes the database with
-  the hashes of all accounts; it also opens a way back in that no account of the domain shows.
+  The Directory Services Restore Mode password of a domain controller was set. It gives access to
+  ntds.dit and a backdoor outside the domain's accounts.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -471,15 +470,16 @@ detection:
     EventID: 4794
   condition: selection
 falsepositives:
-  - Setup of a domain controller
-  - Rotation of this password
+  - Domain controller setup
+  - Password rotation
 level: high
 ---
-title: Built-in guest or administrator enabled
+title: Built-in Guest or Administrator account enabled
 id: 7a1b6f1f-4dac-4669-8543-8e9c3a6a44a5
 status: test
 description: >
-  Both accounts have the same number on every machine and are disabled on most.
+  A built-in account that is usually disabled was enabled. Attackers reuse these accounts as
+  backdoors.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -498,14 +498,14 @@ detection:
     SubjectUserName|endswith: '$'
   condition: selection and not filter_machine
 falsepositives:
-  - Setup of a machine
+  - Computer provisioning
 level: medium
 ---
-title: Account allowed old encryption only
+title: Account restricted to DES encryption
 id: 2b8b9f11-b9de-4d90-9070-fd0dde4ddb23
 status: test
 description: >
-  An account may use nothing but DES for Kerberos, which is broken in hours.
+  An account was set to use only DES for Kerberos. Its tickets can then be cracked within hours.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -522,15 +522,15 @@ detection:
     UserAccountControl|contains: '%%2095'
   condition: selection
 falsepositives:
-  - Very old programs
+  - Very old applications
 level: medium
 ---
-title: Account needs no proof before it gets a ticket
+title: Kerberos pre-authentication disabled (AS-REP roasting)
 id: df2fc4f3-43e0-421a-aa86-3e50f321a3ec
 status: test
 description: >
-  Without Kerberos pre-authentication anybody may ask for a ticket of this account and guess
-  its password from the answer.
+  Pre-authentication was disabled for an account. Anyone can then request data that reveals its
+  password to offline cracking.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -545,14 +545,14 @@ detection:
     UserAccountControl|contains: '%%2096'
   condition: selection
 falsepositives:
-  - Old programs that know Kerberos in part
+  - Legacy applications with partial Kerberos support
 level: medium
 ---
-title: Account may have an empty password
+title: Password requirement removed from an account
 id: 96b2261d-ed6c-4e49-8835-347dd8b3f883
 status: test
 description: >
-  An existing account was freed of the need for a password.
+  The PASSWD_NOTREQD flag was set on an existing account, which allows an empty password.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -567,14 +567,15 @@ detection:
     UserAccountControl|contains: '%%2082'
   condition: selection
 falsepositives:
-  - Scripts that make accounts in an old way
+  - Legacy account creation scripts
 level: medium
 ---
-title: Password of an account is kept so that it can be read
+title: Reversible password encryption enabled
 id: b5630bd4-765b-4940-aa67-62e505a16ff5
 status: test
 description: >
-  The controller shall keep the password itself instead of a hash.
+  An account was set to store its password with reversible encryption. The plaintext can then be
+  recovered from a domain controller.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -589,14 +590,14 @@ detection:
     UserAccountControl|contains: '%%2091'
   condition: selection
 falsepositives:
-  - Old protocols of dial-in and web servers
+  - Legacy dial-in and web authentication protocols
 level: medium
 ---
-title: Password of an account never ends
+title: Account password set to never expire
 id: 39b7aeab-4132-4ebe-883a-b86e7edc698d
 status: test
 description: >
-  An account keeps its password for good.
+  An account's password no longer expires. Attackers set this to keep a stolen password valid.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -613,16 +614,15 @@ detection:
     SubjectUserName|endswith: '$'
   condition: selection and not filter_machine
 falsepositives:
-  - Accounts of services
+  - Service accounts
 level: low
 ---
-title: Account may act for all who log on to it
+title: Unconstrained delegation enabled
 id: 047f299c-eca8-49a1-b96d-f0f3bbfb4481
 status: test
 description: >
-  A machine or an account became trusted for delegation to any service: it keeps a ticket of
-  everybody who comes, domain administrators and controllers too. Domain controllers are so
-  from the start.
+  An account was trusted for delegation to any service. It then caches the ticket of every user who
+  connects, including domain administrators.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -641,14 +641,15 @@ detection:
     UserAccountControl|contains: '%%2088'
   condition: selection and not filter_controller
 falsepositives:
-  - Old web servers that pass people on to other servers
+  - Legacy web servers that impersonate users
 level: high
 ---
-title: Account may act for others towards a service
+title: Constrained delegation configured
 id: aa295b35-3668-4b1d-ad1c-b2b5a0fd5f15
 status: test
 description: >
-  An account may go on to the services listed in the place of who logged on to it.
+  An account was allowed to impersonate users to specific services. Attackers abuse this for
+  privilege escalation.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -670,15 +671,15 @@ detection:
     UserAccountControl|contains: '%%2098'
   condition: 1 of selection_*
 falsepositives:
-  - Setup of web servers in front of databases
+  - Web servers in front of databases
 level: medium
 ---
-title: Service names of a machine changed by a person
+title: Computer account SPN changed by a user
 id: 9519c956-3e1b-4da1-a57b-006f47512d59
 status: test
 description: >
-  A machine sets the names of its services by itself. Set by hand, they make tickets for it
-  useful to somebody, or make it look like a domain controller.
+  A user changed the service principal names of a computer, which normally manages them itself. This
+  can prepare ticket abuse or DCShadow.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -700,16 +701,15 @@ detection:
   condition: selection and not 1 of filter_*
 falsepositives:
   - Setup of databases and web servers
-  - Repair of Kerberos
+  - Kerberos troubleshooting
 level: low
 ---
-title: Machine got the service names of a domain controller
+title: 'DCShadow: domain controller SPNs added to a computer'
 id: cd5a95e8-e432-4223-9891-b31c2a82b138
 status: test
 description: >
-  A machine is given the names under which domain controllers find each other for replication.
-  Unless it is being promoted, somebody writes to the directory by the way of replication,
-  which logs little.
+  A computer received the SPNs that domain controllers use for replication. A rogue controller can
+  change the directory with little logging.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -731,12 +731,12 @@ falsepositives:
   - Promotion of a domain controller
 level: high
 ---
-title: Machine's password changed without a logon
+title: Zerologon exploitation (CVE-2020-1472)
 id: e7fc2c3b-8e5b-4d71-b2b5-a71d8d09585b
 status: test
 description: >
-  A caller without a name changed the account of a machine. The flaw that is called Zerologon
-  (CVE-2020-1472) sets the password of a domain controller so.
+  An anonymous caller changed a computer account. The Zerologon exploit resets a domain controller's
+  password in this way.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -756,11 +756,11 @@ falsepositives:
   - Unlikely
 level: high
 ---
-title: Former identity added to an account
+title: SID history added to an account
 id: 30ebf8c4-714b-4fc2-b132-a776159a4bd0
 status: test
 description: >
-  An account got a SID of another one as its history, and with it all rights of that one.
+  Another account's SID was added to an account's history, which grants all rights of that account.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -776,15 +776,14 @@ detection:
       - 4766
   condition: selection
 falsepositives:
-  - Migration between domains
+  - Domain migrations
 level: high
 ---
-title: Membership of an administrators' group hidden as primary group
+title: Privileged membership hidden in the primary group ID
 id: 058f7734-d9b4-4678-9d90-ebce5e535168
 status: test
 description: >
-  The primary group of a user is one of administrators. Lists of members leave such a user
-  out.
+  A user's primary group was set to a privileged group. Many membership listings omit such users.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -806,11 +805,11 @@ falsepositives:
   - Unlikely
 level: high
 ---
-title: Logon script of a person changed
+title: User logon script changed
 id: 93f35370-e6ae-46de-8956-a5608e7b0312
 status: test
 description: >
-  The program that runs whenever this person logs on was set.
+  The logon script of an account was set. It runs at each logon and can provide persistence.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -827,5 +826,5 @@ detection:
     SubjectUserName|endswith: '$'
   condition: selection and not filter_machine
 falsepositives:
-  - Accounts that are set up by hand
+  - Manual account setup
 level: low

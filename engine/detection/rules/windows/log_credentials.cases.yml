@@ -1,4 +1,4 @@
-- rule: Process that holds passwords opened
+- rule: LSASS handle opened with memory read access
   fires:
     - {Channel: Security, EventID: 4663, Computer: fs1.example, ObjectType: Process,
        ObjectName: \Device\HarddiskVolume2\Windows\System32\lsass.exe, AccessMask: '0x10',
@@ -7,7 +7,7 @@
     - {Channel: Security, EventID: 4663, Computer: fs1.example, ObjectType: Process,
        ObjectName: \Device\HarddiskVolume2\Windows\System32\lsass.exe, AccessMask: '0x10',
        ProcessName: 'C:\Program Files\Guard\a.exe'}
-- rule: Registry of local accounts opened
+- rule: SAM or LSA secrets registry keys accessed
   fires:
     - {Channel: Security, EventID: 4663, Computer: fs1.example, ObjectType: Key,
        ObjectName: \REGISTRY\MACHINE\SAM\SAM\Domains\Account\Users\000001F4,
@@ -16,7 +16,7 @@
     - {Channel: Security, EventID: 4663, Computer: fs1.example, ObjectType: Key,
        ObjectName: \REGISTRY\MACHINE\SAM\SAM\Domains\Account\Users\000001F4,
        ProcessName: 'C:\Windows\System32\lsass.exe'}
-- rule: File with the registry of accounts opened
+- rule: SAM or SECURITY hive file accessed
   fires:
     - {Channel: Security, EventID: 4663, Computer: fs1.example, SubjectUserName: kim,
        ObjectType: File, ObjectName: \Device\HarddiskVolumeShadowCopy1\Windows\System32\config\SAM,
@@ -25,7 +25,7 @@
     - {Channel: Security, EventID: 4663, Computer: fs1.example, SubjectUserName: kim,
        ObjectType: File, ObjectName: 'C:\Windows\System32\drivers\etc\hosts',
        ProcessName: 'C:\x\a.exe'}
-- rule: Database of the domain opened
+- rule: Active Directory database (ntds.dit) accessed
   fires:
     - {Channel: Security, EventID: 4663, Computer: fs1.example, SubjectUserName: kim,
        ObjectType: File, ObjectName: 'C:\Windows\NTDS\ntds.dit',
@@ -34,21 +34,21 @@
     - {Channel: Security, EventID: 4663, Computer: fs1.example, SubjectUserName: DC1$,
        ObjectType: File, ObjectName: 'C:\Windows\NTDS\ntds.dit',
        ProcessName: 'C:\Windows\System32\lsass.exe'}
-- rule: Copy of the domain's database made
+- rule: Copy of ntds.dit created outside its directory
   fires:
     - {Channel: Application, Provider_Name: ESENT, EventID: 325, Computer: dc1.example,
        Data: [NTDS, '7148', 'c:\x\Active Directory\ntds.dit']}
   quiet:
     - {Channel: Application, Provider_Name: ESENT, EventID: 325, Computer: dc1.example,
        Data: [lsass, '548', 'C:\Windows\NTDS\ntds.dit']}
-- rule: Domain's database opened in a snapshot
+- rule: Active Directory database (ntds.dit) mounted from a snapshot
   fires:
     - {Channel: Application, Provider_Name: ESENT, EventID: 327, Computer: dc1.example,
        Data: [NTDS, '7148', 'C:\$SNAP_202612220100_VOLUMEC$\Windows\NTDS\ntds.dit']}
   quiet:
     - {Channel: Application, Provider_Name: ESENT, EventID: 327, Computer: dc1.example,
        Data: [lsass, '548', 'C:\Windows\NTDS\ntds.dit']}
-- rule: Passwords of a browser read by another program
+- rule: Browser credential store read by another process
   fires:
     - {Channel: Security, EventID: 4663, Computer: fs1.example,
        ObjectName: 'C:\Users\lee\AppData\Local\Google\Chrome\User Data\Default\Login Data',
@@ -57,26 +57,26 @@
     - {Channel: Security, EventID: 4663, Computer: fs1.example,
        ObjectName: 'C:\Users\lee\AppData\Local\Google\Chrome\User Data\Default\Login Data',
        ProcessName: 'C:\Program Files\Google\Chrome\Application\chrome.exe'}
-- rule: Saved web passwords read from the vault
+- rule: Web passwords read from the Windows Vault
   fires:
     - {Channel: Security, EventID: 5382, Computer: fs1.example, SubjectUserName: lee,
        SchemaFriendlyName: Windows Web Password Credential}
   quiet:
     - {Channel: Security, EventID: 5382, Computer: fs1.example, SubjectUserName: lee,
        SchemaFriendlyName: Windows Domain Password}
-- rule: Foreign library handles logons
+- rule: Third-party security package loaded into LSASS
   fires:
     - {Channel: Security, EventID: 4622, Computer: fs1.example,
        SecurityPackageName: 'C:\Windows\system32\mimilib.dll : KiwiSSP'}
   quiet:
     - {Channel: Security, EventID: 4622, Computer: fs1.example,
        SecurityPackageName: 'C:\Windows\system32\kerberos.DLL : Kerberos'}
-- rule: Foreign library learns new passwords
+- rule: Third-party password filter loaded
   fires:
     - {Channel: Security, EventID: 4614, Computer: fs1.example, NotificationPackageName: mimilib}
   quiet:
     - {Channel: Security, EventID: 4614, Computer: fs1.example, NotificationPackageName: scecli}
-- rule: Key to protected data of another person restored
+- rule: DPAPI master key of another user recovered
   fires:
     - {Channel: Security, EventID: 4693, Computer: fs1.example, SubjectUserName: lee,
        MasterKeyId: x}

@@ -1,11 +1,10 @@
-# Passwords and hashes taken from where Windows keeps them, as audited objects and the databases'
-# own log tell it.
-title: Process that holds passwords opened
+# Credential theft, as recorded by object auditing and the database engine's log.
+title: LSASS handle opened with memory read access
 id: d7d59763-a5c4-4a01-81bf-380094774b64
 status: test
 description: >
-  A program opened the process that holds the passwords and hashes of who is logged on, so
-  that it may read its memory.
+  The Security log recorded a process opening LSASS with rights to read its memory, which holds the
+  credentials of logged-on users.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -48,16 +47,16 @@ detection:
       - :\Windows\System32\MRT.exe
   condition: selection and not 1 of filter_*
 falsepositives:
-  - Protection against malware
-  - Programs that watch processes
+  - Antivirus software
+  - Process monitoring tools
 level: medium
 ---
-title: Registry of local accounts opened
+title: SAM or LSA secrets registry keys accessed
 id: 802b833a-7717-4dcc-a0a4-f4a100b999ab
 status: test
 description: >
-  A program other than the one that checks passwords opened the keys with the hashes of local
-  accounts or with the secrets of services.
+  A process other than LSASS opened the registry keys that hold local password hashes or service
+  secrets. This indicates credential dumping.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -92,12 +91,12 @@ falsepositives:
   - Backups
 level: high
 ---
-title: File with the registry of accounts opened
+title: SAM or SECURITY hive file accessed
 id: b88bc026-3244-4246-bb4b-9148dea802a7
 status: test
 description: >
-  The file of the local accounts was read from a shadow copy or by a program of a person: so
-  its hashes are taken without the lock that guards it.
+  A hive file with local password hashes was read from a shadow copy or by a user process. This
+  indicates credential dumping.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -129,12 +128,12 @@ falsepositives:
   - Backups
 level: high
 ---
-title: Database of the domain opened
+title: Active Directory database (ntds.dit) accessed
 id: 22c39ac8-3be8-455c-8601-75c32d09bd6d
 status: test
 description: >
-  A program other than the directory itself opened the database with the hashes of all
-  accounts.
+  A process other than the directory service opened ntds.dit, which holds the password hashes of all
+  domain accounts.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -159,15 +158,15 @@ detection:
     ProcessName|contains: :\Program Files
   condition: selection and not 1 of filter_*
 falsepositives:
-  - Backups of domain controllers
+  - Domain controller backups
 level: high
 ---
-title: Copy of the domain's database made
+title: Copy of ntds.dit created outside its directory
 id: 87eb69ef-91c0-4fac-b584-8bc1e786391b
 status: test
 description: >
-  A new file with the directory's database was written outside its folder. It holds the hashes
-  of all accounts of the domain.
+  The database engine created a new ntds.dit in an unusual location. The copy holds the password
+  hashes of all domain accounts.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -185,15 +184,15 @@ detection:
     Data|contains: \Windows\NTDS\ntds.dit
   condition: selection and not filter_place
 falsepositives:
-  - Media for setting up another domain controller
+  - Preparing installation media for a domain controller
 level: high
 ---
-title: Domain's database opened in a snapshot
+title: Active Directory database (ntds.dit) mounted from a snapshot
 id: 707c24f6-79e1-4b12-aa26-593de7f5f6f7
 status: test
 description: >
-  The directory's database was opened or let go in a snapshot of the disk, as when a copy of
-  it is made.
+  The database engine attached or detached ntds.dit in a volume snapshot. This happens when the
+  domain's password hashes are copied.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -217,14 +216,15 @@ detection:
     Data: lsass
   condition: selection and selection_snapshot and not filter_directory
 falsepositives:
-  - Media for setting up another domain controller
+  - Preparing installation media for a domain controller
 level: medium
 ---
-title: Passwords of a browser read by another program
+title: Browser credential store read by another process
 id: 13fd04d3-7607-4b8d-9d1d-ab411deb9dd0
 status: test
 description: >
-  A program that is no browser opened the file in which one keeps passwords or cookies.
+  A process other than a browser opened a browser's password or cookie database. Infostealers do
+  this to take over accounts.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -255,14 +255,14 @@ detection:
   condition: selection and not filter_browser
 falsepositives:
   - Backups
-  - Protection against malware
+  - Antivirus software
 level: medium
 ---
-title: Saved web passwords read from the vault
+title: Web passwords read from the Windows Vault
 id: 8e359880-c24d-4959-b5f0-b666aa2c60c7
 status: test
 description: >
-  A program fetched the passwords of web pages that Windows keeps for a person.
+  A process retrieved saved website passwords from the Windows Vault. Credential stealers do this.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -277,15 +277,15 @@ detection:
     SchemaFriendlyName|contains: Web Password
   condition: selection
 falsepositives:
-  - Browsers of Microsoft
+  - Microsoft browsers
 level: low
 ---
-title: Foreign library handles logons
+title: Third-party security package loaded into LSASS
 id: 6e80b983-97ef-45a9-8048-0360fa1160f5
 status: test
 description: >
-  A library that does not come with Windows was loaded into the process that checks passwords.
-  It learns the password of everybody who logs on.
+  LSASS loaded an authentication or security package that is not part of Windows. Such a package can
+  capture every logon password.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -325,14 +325,14 @@ detection:
       - \system32\schannel.dll
   condition: selection and 1 of selection_* and not 1 of filter_*
 falsepositives:
-  - Products for logons with cards or one-time codes
+  - Smart card and one-time password products
 level: high
 ---
-title: Foreign library learns new passwords
+title: Third-party password filter loaded
 id: 5c79a0ea-116d-458c-bae8-45aefb36d6cb
 status: test
 description: >
-  This library is told each new password in clear text.
+  A notification package was loaded into LSASS. It receives every new password in plaintext.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -354,14 +354,14 @@ detection:
       - AzureADPasswordProtection
   condition: selection and not filter_known
 falsepositives:
-  - Products that check new passwords
+  - Password policy products
 level: high
 ---
-title: Key to protected data of another person restored
+title: DPAPI master key of another user recovered
 id: a77c5f7d-66ac-45e5-b9d1-5973424bd2ce
 status: test
 description: >
-  With the help of a domain controller a key was restored that opens a person's saved
+  A DPAPI master key was recovered through a domain controller. The key decrypts a user's saved
   passwords.
 author: Watchfire
 date: 2026-12-22
@@ -378,5 +378,5 @@ detection:
     SubjectUserName|endswith: '$'
   condition: selection and not filter_machine
 falsepositives:
-  - People whose password was reset
+  - Users whose password was reset
 level: low

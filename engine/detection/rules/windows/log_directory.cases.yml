@@ -1,4 +1,4 @@
-- rule: Directory replicated by an account that is no machine
+- rule: DCSync by a non-machine account
   fires:
     - {Channel: Security, EventID: 4662, Computer: dc1.example, SubjectUserName: kim,
        AccessMask: '0x100', Properties: '%%7688 {1131f6ad-9c07-11d1-f79f-00c04fc2dcd2}'}
@@ -7,14 +7,14 @@
        AccessMask: '0x100', Properties: '%%7688 {1131f6ad-9c07-11d1-f79f-00c04fc2dcd2}'}
     - {Channel: Security, EventID: 4662, Computer: dc1.example, SubjectUserName: MSOL_1a2b,
        AccessMask: '0x100', Properties: '%%7688 {1131f6ad-9c07-11d1-f79f-00c04fc2dcd2}'}
-- rule: Changes of the directory asked for by an account that is no machine
+- rule: 'Possible DCSync: replication rights used by a non-machine account'
   fires:
     - {Channel: Security, EventID: 4662, Computer: dc1.example, SubjectUserName: kim,
        Properties: '%%7688 {1131f6aa-9c07-11d1-f79f-00c04fc2dcd2}'}
   quiet:
     - {Channel: Security, EventID: 4662, Computer: dc1.example, SubjectUserName: DC2$,
        Properties: '%%7688 {1131f6aa-9c07-11d1-f79f-00c04fc2dcd2}'}
-- rule: Domain controller registered by a person
+- rule: 'DCShadow: domain controller registered by a user'
   fires:
     - {Channel: Security, EventID: 5137, Computer: dc1.example, SubjectUserName: kim,
        ObjectClass: server,
@@ -22,24 +22,24 @@
   quiet:
     - {Channel: Security, EventID: 5137, Computer: dc1.example, SubjectUserName: kim,
        ObjectClass: user, ObjectDN: 'CN=lee,OU=it,DC=example'}
-- rule: Source of replication set up
+- rule: Replication source added
   fires:
     - {Channel: Security, EventID: 4928, Computer: dc1.example, SourceDRA: dc2.example}
   quiet:
     - {Channel: Security, EventID: 4929, Computer: dc1.example, SourceDRA: dc2.example}
-- rule: Source of replication removed
+- rule: Replication source removed
   fires:
     - {Channel: Security, EventID: 4929, Computer: dc1.example, SourceDRA: dc2.example}
   quiet:
     - {Channel: Security, EventID: 4928, Computer: dc1.example, SourceDRA: dc2.example}
-- rule: Source of replication for minutes
+- rule: 'DCShadow: short-lived replication source'
   fires:
     - - {Channel: Security, EventID: 4928, Computer: dc1.example, SourceDRA: ws1.example}
       - {Channel: Security, EventID: 4929, Computer: dc1.example, SourceDRA: ws1.example}
   quiet:
     - - {Channel: Security, EventID: 4929, Computer: dc1.example, SourceDRA: dc2.example}
       - {Channel: Security, EventID: 4928, Computer: dc1.example, SourceDRA: dc3.example}
-- rule: Domain opened for replication or full control
+- rule: DCSync rights granted on the domain
   fires:
     - {Channel: Security, EventID: 5136, Computer: dc1.example, SubjectUserName: kim,
        ObjectClass: domainDNS, AttributeLDAPDisplayName: nTSecurityDescriptor,
@@ -49,7 +49,7 @@
     - {Channel: Security, EventID: 5136, Computer: dc1.example, SubjectUserName: kim,
        ObjectClass: organizationalUnit, AttributeLDAPDisplayName: nTSecurityDescriptor,
        OperationType: '%%14674', AttributeValue: (A;;CC;;;DA)}
-- rule: Permissions in the directory changed
+- rule: Active Directory object permissions changed
   fires:
     - {Channel: Security, EventID: 5136, Computer: dc1.example, SubjectUserName: kim,
        ObjectClass: organizationalUnit, AttributeLDAPDisplayName: nTSecurityDescriptor,
@@ -57,7 +57,7 @@
   quiet:
     - {Channel: Security, EventID: 5136, Computer: dc1.example, SubjectUserName: kim,
        ObjectClass: user, AttributeLDAPDisplayName: description, OperationType: '%%14674'}
-- rule: Permissions of the domain changed
+- rule: Domain root permissions changed
   fires:
     - {Channel: Security, EventID: 5136, Computer: dc1.example, SubjectUserName: kim,
        ObjectClass: domainDNS, AttributeLDAPDisplayName: nTSecurityDescriptor,
@@ -66,7 +66,7 @@
     - {Channel: Security, EventID: 5136, Computer: dc1.example, SubjectUserName: DC1$,
        ObjectClass: domainDNS, AttributeLDAPDisplayName: nTSecurityDescriptor,
        OperationType: '%%14674'}
-- rule: Permissions of a group policy changed
+- rule: Group Policy object permissions changed
   fires:
     - {Channel: Security, EventID: 5136, Computer: dc1.example, SubjectUserName: kim,
        ObjectClass: groupPolicyContainer, AttributeLDAPDisplayName: nTSecurityDescriptor,
@@ -75,7 +75,7 @@
     - {Channel: Security, EventID: 5136, Computer: dc1.example, SubjectUserName: kim,
        ObjectClass: groupPolicyContainer, AttributeLDAPDisplayName: versionNumber,
        OperationType: '%%14674'}
-- rule: Template of administrators' permissions changed
+- rule: AdminSDHolder modified
   fires:
     - {Channel: Security, EventID: 5136, Computer: dc1.example, SubjectUserName: kim,
        ObjectDN: 'CN=AdminSDHolder,CN=System,DC=example',
@@ -83,7 +83,7 @@
   quiet:
     - {Channel: Security, EventID: 5136, Computer: dc1.example, SubjectUserName: kim,
        ObjectDN: 'CN=lee,OU=it,DC=example', AttributeLDAPDisplayName: description}
-- rule: Group policy changed
+- rule: Group Policy object modified
   fires:
     - {Channel: Security, EventID: 5136, Computer: dc1.example, SubjectUserName: kim,
        ObjectClass: groupPolicyContainer, AttributeLDAPDisplayName: versionNumber,
@@ -92,7 +92,7 @@
     - {Channel: Security, EventID: 5136, Computer: dc1.example, SubjectUserName: kim,
        ObjectClass: groupPolicyContainer, AttributeLDAPDisplayName: displayName,
        OperationType: '%%14674'}
-- rule: Group policy runs tasks or scripts
+- rule: Scheduled task or script added to a Group Policy object
   fires:
     - {Channel: Security, EventID: 5136, Computer: dc1.example, SubjectUserName: kim,
        AttributeLDAPDisplayName: gPCMachineExtensionNames, OperationType: '%%14674',
@@ -101,14 +101,14 @@
     - {Channel: Security, EventID: 5136, Computer: dc1.example, SubjectUserName: kim,
        AttributeLDAPDisplayName: gPCMachineExtensionNames, OperationType: '%%14674',
        AttributeValue: '[{35378EAC-683F-11D2-A89A-00C04FBBCFA2}]'}
-- rule: Group policy made or linked
+- rule: Group Policy object created or linked
   fires:
     - {Channel: Security, EventID: 5136, Computer: dc1.example, SubjectUserName: kim,
        AttributeLDAPDisplayName: gPLink, OperationType: '%%14674'}
   quiet:
     - {Channel: Security, EventID: 5136, Computer: dc1.example, SubjectUserName: kim,
        AttributeLDAPDisplayName: description, OperationType: '%%14674'}
-- rule: Machine lets another account act for everybody
+- rule: Resource-based constrained delegation configured
   fires:
     - {Channel: Security, EventID: 5136, Computer: dc1.example, SubjectUserName: kim,
        ObjectClass: computer, AttributeLDAPDisplayName: msDS-AllowedToActOnBehalfOfOtherIdentity,
@@ -116,7 +116,7 @@
   quiet:
     - {Channel: Security, EventID: 5136, Computer: dc1.example, SubjectUserName: kim,
        ObjectClass: computer, AttributeLDAPDisplayName: description, OperationType: '%%14674'}
-- rule: Account may act for others towards a service, in the directory
+- rule: Constrained delegation attribute modified
   fires:
     - {Channel: Security, EventID: 5136, Computer: dc1.example, SubjectUserName: kim,
        ObjectClass: computer, AttributeLDAPDisplayName: msDS-AllowedToDelegateTo,
@@ -124,7 +124,7 @@
   quiet:
     - {Channel: Security, EventID: 5136, Computer: dc1.example, SubjectUserName: kim,
        ObjectClass: computer, AttributeLDAPDisplayName: description, OperationType: '%%14674'}
-- rule: Key added to an account by another one
+- rule: Shadow credentials added to an account
   fires:
     - {Channel: Security, EventID: 5136, Computer: dc1.example, SubjectUserName: kim,
        ObjectClass: computer, AttributeLDAPDisplayName: msDS-KeyCredentialLink,
@@ -133,7 +133,7 @@
     - {Channel: Security, EventID: 5136, Computer: dc1.example, SubjectUserName: WS1$,
        ObjectClass: computer, AttributeLDAPDisplayName: msDS-KeyCredentialLink,
        OperationType: '%%14674'}
-- rule: Service name given to a person's account
+- rule: 'Targeted Kerberoasting: SPN added to a user account'
   fires:
     - {Channel: Security, EventID: 5136, Computer: dc1.example, SubjectUserName: kim,
        ObjectClass: user, AttributeLDAPDisplayName: servicePrincipalName, OperationType: '%%14674',
@@ -142,21 +142,21 @@
     - {Channel: Security, EventID: 5136, Computer: dc1.example, SubjectUserName: kim,
        ObjectClass: computer, AttributeLDAPDisplayName: servicePrincipalName,
        OperationType: '%%14674', AttributeValue: HTTP/x}
-- rule: Former identity written in the directory
+- rule: SID history attribute modified
   fires:
     - {Channel: Security, EventID: 5136, Computer: dc1.example, SubjectUserName: kim,
        AttributeLDAPDisplayName: sIDHistory, OperationType: '%%14674'}
   quiet:
     - {Channel: Security, EventID: 5136, Computer: dc1.example, SubjectUserName: kim,
        AttributeLDAPDisplayName: sIDHistory, OperationType: '%%14675'}
-- rule: Trust between domains made or changed
+- rule: Domain trust created or modified
   fires:
     - {Channel: Security, EventID: 4706, Computer: dc1.example, SubjectUserName: kim,
        DomainName: other.example}
   quiet:
     - {Channel: Security, EventID: 4720, Computer: dc1.example, SubjectUserName: kim,
        TargetUserName: lee}
-- rule: Policy of the domain changed
+- rule: Domain policy changed
   fires:
     - {Channel: Security, EventID: 4739, Computer: dc1.example, SubjectUserName: kim,
        DomainName: EXAMPLE}
@@ -168,7 +168,7 @@
     - {Channel: Security, EventID: 4713, Computer: dc1.example, SubjectUserName: kim}
   quiet:
     - {Channel: Security, EventID: 4713, Computer: dc1.example, SubjectUserName: DC1$}
-- rule: Template of certificates changed
+- rule: AD CS certificate template modified
   fires:
     - {Channel: Security, EventID: 5136, Computer: dc1.example, SubjectUserName: kim,
        ObjectClass: pKICertificateTemplate, AttributeLDAPDisplayName: msPKI-Certificate-Name-Flag,
@@ -176,25 +176,25 @@
     - {Channel: Security, EventID: 4899, Computer: dc1.example, TemplateInternalName: User}
   quiet:
     - {Channel: Security, EventID: 4886, Computer: dc1.example, Requester: EXAMPLE\kim}
-- rule: Certificate asked for in the name of another
+- rule: AD CS certificate requested for another user
   fires:
     - {Channel: Security, EventID: 4887, Computer: dc1.example, Requester: EXAMPLE\kim,
        Attributes: 'SAN:upn=administrator@example'}
   quiet:
     - {Channel: Security, EventID: 4887, Computer: dc1.example, Requester: EXAMPLE\kim,
        Attributes: 'CertificateTemplate:User'}
-- rule: Settings of the certificate authority changed
+- rule: AD CS certificate authority settings changed
   fires:
     - {Channel: Security, EventID: 4882, Computer: dc1.example, SubjectUserName: kim}
   quiet:
     - {Channel: Security, EventID: 4887, Computer: dc1.example, Requester: EXAMPLE\kim}
-- rule: Key of the certificate authority saved
+- rule: AD CS certificate authority backed up
   fires:
     - {Channel: Security, EventID: 4876, Computer: dc1.example, SubjectUserName: kim,
        BackupType: '1'}
   quiet:
     - {Channel: Security, EventID: 4887, Computer: dc1.example, Requester: EXAMPLE\kim}
-- rule: Key of signed logons read from the directory
+- rule: 'Golden SAML: AD FS key material read from the directory'
   fires:
     - {Channel: Security, EventID: 4662, Computer: dc1.example, SubjectUserName: kim,
        ObjectType: '%{5cb41ed0-0e4c-11d0-a286-00aa003049e2}',
@@ -203,7 +203,7 @@
     - {Channel: Security, EventID: 4662, Computer: dc1.example, SubjectUserName: FS1$,
        ObjectType: '%{5cb41ed0-0e4c-11d0-a286-00aa003049e2}',
        Properties: '%%7684 {8d3bca50-1d7e-11d0-a081-00aa006c33ed}'}
-- rule: Stored credentials of people read from the directory
+- rule: Roaming credentials read from Active Directory
   fires:
     - {Channel: Security, EventID: 4662, Computer: dc1.example, SubjectUserName: kim,
        ObjectType: '%{bf967aba-0de6-11d0-a285-00aa003049e2}',
@@ -212,21 +212,21 @@
     - {Channel: Security, EventID: 4662, Computer: dc1.example, SubjectUserName: DC1$,
        ObjectType: '%{bf967aba-0de6-11d0-a285-00aa003049e2}',
        Properties: '{b8dfa744-31dc-4ef1-ac7c-84baf7ef9da7}'}
-- rule: Backup key of protected data read from a domain controller
+- rule: DPAPI domain backup key extraction
   fires:
     - {Channel: Security, EventID: 4662, Computer: dc1.example, SubjectUserName: kim,
        ObjectType: SecretObject, AccessMask: '0x2', ObjectName: Policy\Secrets\G$BCKUPKEY_PREFERRED}
   quiet:
     - {Channel: Security, EventID: 4662, Computer: dc1.example, SubjectUserName: DC1$,
        ObjectType: SecretObject, AccessMask: '0x2', ObjectName: Policy\Secrets\G$BCKUPKEY_PREFERRED}
-- rule: Password of a managed service account read by a person
+- rule: gMSA password read by a user
   fires:
     - {Channel: Security, EventID: 4662, Computer: dc1.example, SubjectUserName: kim,
        Properties: '{e362ed86-b728-0842-b27d-2dea7a9df218}'}
   quiet:
     - {Channel: Security, EventID: 4662, Computer: dc1.example, SubjectUserName: SQL1$,
        Properties: '{e362ed86-b728-0842-b27d-2dea7a9df218}'}
-- rule: Name made to catch a machine's ticket
+- rule: Kerberos relay through a crafted DNS record
   fires:
     - {Channel: Security, EventID: 5137, Computer: dc1.example, SubjectUserName: lee,
        ObjectClass: dnsNode,
@@ -234,7 +234,7 @@
   quiet:
     - {Channel: Security, EventID: 5137, Computer: dc1.example, SubjectUserName: lee,
        ObjectClass: dnsNode, ObjectDN: 'DC=ws1,DC=example'}
-- rule: Name added to the domain's name server by a person
+- rule: AD-integrated DNS record added by a user
   fires:
     - {Channel: Security, EventID: 5137, Computer: dc1.example, SubjectUserName: kim,
        ObjectClass: dnsNode, ObjectDN: 'DC=*,DC=example'}

@@ -1,11 +1,11 @@
-# What is done to Active Directory itself: replication by those who are no domain controllers,
-# permissions, policies, delegation and keys. A controller logs it where its directory is audited.
-title: Directory replicated by an account that is no machine
+# Attacks on Active Directory: rogue replication, permissions, policies, delegation and keys. Domain
+# controllers log these events only if directory auditing is enabled.
+title: DCSync by a non-machine account
 id: 48f0ecc8-af24-4360-a01b-8550a829b317
 status: test
 description: >
-  Somebody asked for the changes of the directory with their secrets, as domain controllers do
-  among each other. The answer has the password hashes of all accounts.
+  A user account requested directory replication with secrets, which only domain controllers need.
+  The response contains the password hashes of all accounts.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -28,15 +28,15 @@ detection:
       - AAD_
   condition: selection and not 1 of filter_*
 falsepositives:
-  - Synchronisation with a cloud directory, whose account should be excluded by name
+  - Cloud directory synchronization, whose account should be excluded by name
 level: high
 ---
-title: Changes of the directory asked for by an account that is no machine
+title: 'Possible DCSync: replication rights used by a non-machine account'
 id: 76947852-acd4-4d6e-95e5-f75c47c10349
 status: test
 description: >
-  Somebody used the right to replicate the directory. Alone it gives no secrets; tools that
-  steal them use it together with a second one.
+  A user account exercised the Replicating Directory Changes right. It reveals no secrets by itself,
+  but DCSync tools use it together with a second right.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -57,15 +57,15 @@ detection:
       - AAD_
   condition: selection and not 1 of filter_*
 falsepositives:
-  - Synchronisation with other directories
+  - Synchronization with other directories
 level: medium
 ---
-title: Domain controller registered by a person
+title: 'DCShadow: domain controller registered by a user'
 id: 534f70b0-e8b3-455a-9b0a-3b492809771b
 status: test
 description: >
-  A server appeared among the domain controllers of a site. Unless one was promoted, somebody
-  is about to write into the directory by replication, of which little is logged.
+  A user created a domain controller object in a site. A rogue controller can change the directory
+  through replication, with little logging.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -88,12 +88,13 @@ falsepositives:
   - Promotion of a domain controller
 level: high
 ---
-title: Source of replication set up
+title: Replication source added
 id: 5d7d8255-8b87-40a8-a9d7-96d291c17656
 name: windows_source_came
 status: test
 description: >
-  Nothing by itself; told where the source is gone soon after.
+  A replication source was added. This is a building block for the DCShadow correlation and harmless
+  by itself.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -110,12 +111,13 @@ falsepositives:
   - A new domain controller
 level: informational
 ---
-title: Source of replication removed
+title: Replication source removed
 id: d1264753-67b6-4025-9899-947e0f13cf34
 name: windows_source_went
 status: test
 description: >
-  Nothing by itself.
+  A replication source was removed. This is a building block for the DCShadow correlation and
+  harmless by itself.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -129,15 +131,15 @@ detection:
     EventID: 4929
   condition: selection
 falsepositives:
-  - The end of a domain controller
+  - Demotion of a domain controller
 level: informational
 ---
-title: Source of replication for minutes
+title: 'DCShadow: short-lived replication source'
 id: 575fbfe5-ab5a-43f0-bd68-91833d966477
 status: test
 description: >
-  A domain controller was told to take changes from a source that was gone soon after. So
-  somebody writes into the directory without the logs of ordinary changes.
+  A replication source was added and removed within ten minutes. DCShadow changes the directory in
+  this way without the usual audit events.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -152,15 +154,15 @@ correlation:
     - Computer
   timespan: 10m
 falsepositives:
-  - Repair of replication
+  - Replication repairs
 level: high
 ---
-title: Domain opened for replication or full control
+title: DCSync rights granted on the domain
 id: 42aa4adf-91fe-4b19-a7de-6483cb8606cf
 status: test
 description: >
-  The permissions of the domain itself were changed and now name an account for rights by
-  which all passwords can be replicated.
+  The permissions of the domain object were changed and now include replication rights. Their holder
+  can obtain all password hashes.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -182,15 +184,15 @@ detection:
     SubjectUserName|endswith: '$'
   condition: selection and not filter_machine
 falsepositives:
-  - Setup of Exchange or of synchronisation with a cloud directory
+  - Setup of Exchange or cloud directory synchronization
 level: high
 ---
-title: Permissions in the directory changed
+title: Active Directory object permissions changed
 id: 5e7bbb27-8a60-47c9-bfd0-ad1865cf1fa1
 status: test
 description: >
-  Who may do what with a unit, a user, a machine or another object of the directory was
-  changed.
+  The permissions of a directory object were changed. Attackers add entries to escalate privileges
+  or keep control.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -214,14 +216,15 @@ detection:
   condition: selection and not 1 of filter_*
 falsepositives:
   - Delegation of administration
-  - Setup of programs
+  - Software setup
 level: low
 ---
-title: Permissions of the domain changed
+title: Domain root permissions changed
 id: d79a7c5c-62b6-45c8-8583-cab65d24f348
 status: test
 description: >
-  Permissions of the domain itself pass on to all that is in it.
+  The permissions of the domain object were changed. They are inherited by all objects in the
+  domain.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -240,15 +243,16 @@ detection:
     SubjectUserName|endswith: '$'
   condition: selection and not filter_machine
 falsepositives:
-  - Setup of Exchange
+  - Exchange setup
   - Delegation of administration
 level: medium
 ---
-title: Permissions of a group policy changed
+title: Group Policy object permissions changed
 id: 9e8cef26-ba6d-42a1-8312-9eb2356e9132
 status: test
 description: >
-  Who may write a group policy runs programs on all machines that it is for.
+  The permissions of a GPO were changed. Write access to a GPO allows code execution on every
+  computer that applies it.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -268,15 +272,15 @@ detection:
   condition: selection and not filter_machine
 falsepositives:
   - Delegation of policies
-  - A policy is limited to some machines
+  - Security filtering
 level: medium
 ---
-title: Template of administrators' permissions changed
+title: AdminSDHolder modified
 id: 5deee8b9-237d-401f-a54b-752f389367d8
 status: test
 description: >
-  Each hour the permissions of this object are copied to all administrators of the domain. Who
-  is named in it stays in power over them.
+  The AdminSDHolder object was changed. Its permissions are copied to all privileged accounts every
+  hour, which makes it a lasting backdoor.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -296,11 +300,12 @@ falsepositives:
   - Unlikely
 level: high
 ---
-title: Group policy changed
+title: Group Policy object modified
 id: a85dd43b-cd28-4399-a1d6-b14577d44233
 status: test
 description: >
-  Settings that many machines take over were changed.
+  A GPO was changed. Attackers use Group Policy to weaken settings or deploy malware across a
+  domain.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -323,15 +328,15 @@ detection:
     SubjectUserName|endswith: '$'
   condition: selection and not filter_machine
 falsepositives:
-  - Work on policies
+  - Policy administration
 level: low
 ---
-title: Group policy runs tasks or scripts
+title: Scheduled task or script added to a Group Policy object
 id: 1983a8b2-3cff-4d62-bb40-32732f6e140f
 status: test
 description: >
-  A group policy got the extension by which it makes scheduled tasks or runs scripts on the
-  machines that it is for.
+  A GPO gained the extension for scheduled tasks or scripts. Ransomware is often deployed in this
+  way.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -355,14 +360,14 @@ detection:
     SubjectUserName|endswith: '$'
   condition: selection and not filter_machine
 falsepositives:
-  - Deployment of programs by policies
+  - Software deployment through Group Policy
 level: medium
 ---
-title: Group policy made or linked
+title: Group Policy object created or linked
 id: b42ab397-f11d-47a9-9dae-b91e258bb326
 status: test
 description: >
-  A new policy, or one that is now for other machines and people.
+  A GPO was created or linked. It can run code on every computer in its scope.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -383,15 +388,15 @@ detection:
     SubjectUserName|endswith: '$'
   condition: 1 of selection_* and not filter_machine
 falsepositives:
-  - Work on policies
+  - Policy administration
 level: low
 ---
-title: Machine lets another account act for everybody
+title: Resource-based constrained delegation configured
 id: 72afc109-74a1-404d-8124-3000d67512db
 status: test
 description: >
-  The machine's own list of those who may log on to it in the name of others was written. With
-  one entry somebody becomes its administrator.
+  The msDS-AllowedToActOnBehalfOfOtherIdentity attribute of a computer was written. The listed
+  account can impersonate administrators on that computer.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -407,14 +412,15 @@ detection:
     OperationType: '%%14674'
   condition: selection
 falsepositives:
-  - Setup of clusters and of some web servers
+  - Setup of clusters and some web servers
 level: high
 ---
-title: Account may act for others towards a service, in the directory
+title: Constrained delegation attribute modified
 id: 578ca47a-b568-48e1-8dc9-1aa0cf9c81dc
 status: test
 description: >
-  The list of services to which an account may go on in the place of others was written.
+  The msDS-AllowedToDelegateTo attribute was written. The account can impersonate users to the
+  listed services.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -430,15 +436,15 @@ detection:
     OperationType: '%%14674'
   condition: selection
 falsepositives:
-  - Setup of web servers in front of databases
+  - Web servers in front of databases
 level: low
 ---
-title: Key added to an account by another one
+title: Shadow credentials added to an account
 id: 8092358c-23d6-4ef7-88f7-a6fa7c271926
 status: test
 description: >
-  With a key of its own an account logs on without its password. Here another account wrote
-  the key and can now be that account.
+  Another account wrote the msDS-KeyCredentialLink attribute of an account. It can then authenticate
+  as that account without the password.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -460,15 +466,15 @@ detection:
       - AAD_
   condition: selection and not 1 of filter_*
 falsepositives:
-  - Setup of logons without passwords
+  - Passwordless sign-in enrollment
 level: high
 ---
-title: Service name given to a person's account
+title: 'Targeted Kerberoasting: SPN added to a user account'
 id: e320fd32-2139-4bd0-b59a-36e3944b2202
 status: test
 description: >
-  For an account with the name of a service anybody can ask for a ticket and guess its
-  password from it. Somebody may have given the name for that alone.
+  A service principal name was added to a user account. Anyone can then request a ticket for it and
+  crack its password offline.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -487,14 +493,14 @@ detection:
     SubjectUserName|endswith: '$'
   condition: selection and not filter_machine
 falsepositives:
-  - Setup of a service under an account of its own
+  - Setup of a service account
 level: medium
 ---
-title: Former identity written in the directory
+title: SID history attribute modified
 id: a4e0d97d-753a-4ef4-832c-a4ab8d5df3a7
 status: test
 description: >
-  An account got a SID of another one as its history, and with it all rights of that one.
+  The sIDHistory attribute of an account was written, which grants the rights of the added SID.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -510,14 +516,15 @@ detection:
     OperationType: '%%14674'
   condition: selection
 falsepositives:
-  - Migration between domains
+  - Domain migrations
 level: high
 ---
-title: Trust between domains made or changed
+title: Domain trust created or modified
 id: 05233051-5ff4-4710-881c-1b509532e116
 status: test
 description: >
-  People of another domain are let in, or let in with more rights.
+  A domain trust was created or changed. It can give the accounts of another domain access to this
+  one.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -537,16 +544,16 @@ detection:
     SubjectUserName|endswith: '$'
   condition: selection and not filter_machine
 falsepositives:
-  - Companies that join
-  - Work on trusts
+  - Mergers
+  - Trust administration
 level: medium
 ---
-title: Policy of the domain changed
+title: Domain policy changed
 id: 0a407763-3b62-49c7-9332-420ae930f70a
 status: test
 description: >
-  Rules for passwords, lockouts or the right to add machines were changed for the whole
-  domain.
+  The domain's password, lockout or machine quota policy was changed. A weaker policy makes password
+  attacks easier.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -562,14 +569,15 @@ detection:
     SubjectUserName|endswith: '$'
   condition: selection and not filter_machine
 falsepositives:
-  - Work on policies
+  - Policy administration
 level: low
 ---
 title: Kerberos policy changed
 id: e862f911-1805-4d4a-bb35-44983a48c8e3
 status: test
 description: >
-  How long tickets live and how they are checked was changed for the whole domain.
+  The domain's Kerberos policy was changed. Longer ticket lifetimes extend the use of stolen
+  tickets.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -585,15 +593,15 @@ detection:
     SubjectUserName|endswith: '$'
   condition: selection and not filter_machine
 falsepositives:
-  - Work on policies
+  - Policy administration
 level: medium
 ---
-title: Template of certificates changed
+title: AD CS certificate template modified
 id: 8b6b4030-b5a1-4f80-82ec-94c0391c4a9a
 status: test
 description: >
-  Templates say who gets which certificates. One that lets people name somebody else makes
-  everybody an administrator.
+  A certificate template was changed. A template that lets the requester choose the subject allows
+  impersonation of any account.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -615,15 +623,15 @@ detection:
     SubjectUserName|endswith: '$'
   condition: 1 of selection_* and not filter_machine
 falsepositives:
-  - Work on certificates
+  - Certificate administration
 level: medium
 ---
-title: Certificate asked for in the name of another
+title: AD CS certificate requested for another user
 id: 6b07b1b3-20e5-4235-82de-3f096b8cfdf1
 status: test
 description: >
-  The request names a person in its attributes. Where the template allows that, who asked can
-  log on as that person.
+  A certificate request names a user principal in its attributes. If the authority allows that, the
+  requester can log on as that user.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -640,14 +648,15 @@ detection:
     Attributes|contains: 'SAN:upn='
   condition: selection
 falsepositives:
-  - Certificates of web servers that are asked for by hand
+  - Manual requests for web server certificates
 level: medium
 ---
-title: Settings of the certificate authority changed
+title: AD CS certificate authority settings changed
 id: 85d2c61c-e495-4410-9145-36f26c119325
 status: test
 description: >
-  Who may ask for certificates, who may grant them, or how they are checked was changed.
+  The permissions or configuration of a certificate authority were changed. Weak settings allow
+  privilege escalation through certificates.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -665,14 +674,15 @@ detection:
       - 4892
   condition: selection
 falsepositives:
-  - Work on certificates
+  - Certificate administration
 level: medium
 ---
-title: Key of the certificate authority saved
+title: AD CS certificate authority backed up
 id: a2d58977-e57d-416c-97e9-6052266c057d
 status: test
 description: >
-  With this key one makes certificates for everybody, with which one logs on as them.
+  A backup of the certificate authority was started. Its private key can forge logon certificates
+  for any account.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -689,12 +699,12 @@ falsepositives:
   - Backups
 level: medium
 ---
-title: Key of signed logons read from the directory
+title: 'Golden SAML: AD FS key material read from the directory'
 id: 9b18809a-fca9-4a2e-a861-8b81b1a39495
 status: test
 description: >
-  The federation servers keep the key to their signing certificate in a picture of a contact.
-  Whoever reads it can sign logons of everybody.
+  The contact attribute that stores the AD FS DKM key was read. The key unlocks the token signing
+  certificate, which can forge any sign-in.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -712,16 +722,15 @@ detection:
     SubjectUserName|endswith: '$'
   condition: selection and not filter_machine
 falsepositives:
-  - Address books that show pictures of contacts
+  - Address books that display contact photos
 level: medium
 ---
-title: Stored credentials of people read from the directory
+title: Roaming credentials read from Active Directory
 id: 08281c30-c1eb-45db-8a76-86c2a96ab6dd
 status: test
 description: >
-  Somebody read the attributes in which the directory keeps people's roaming keys and
-  passwords. They are closed to all but administrators, whose tools read them along when they
-  ask for everything.
+  The attributes that store users' roaming keys and passwords were read. Only administrators have
+  access to them.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -748,12 +757,12 @@ falsepositives:
   - Tools that list all attributes
 level: low
 ---
-title: Backup key of protected data read from a domain controller
+title: DPAPI domain backup key extraction
 id: ccb01514-7688-4ad9-8306-398e6f1a4d83
 status: test
 description: >
-  With the domain's backup key one opens what Windows protects for any person: saved
-  passwords, keys, cookies.
+  The domain's DPAPI backup key was read. It decrypts the saved passwords, keys and cookies of every
+  user.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -778,12 +787,12 @@ falsepositives:
   - Unlikely
 level: high
 ---
-title: Password of a managed service account read by a person
+title: gMSA password read by a user
 id: 13976b2b-e317-47f9-b8af-86b7513ea57e
 status: test
 description: >
-  Only the machines that run a service should read the password that the directory keeps for
-  it.
+  A user read the password of a group managed service account. Only the computers that run the
+  service should do so.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -803,12 +812,12 @@ falsepositives:
   - Unlikely
 level: medium
 ---
-title: Name made to catch a machine's ticket
+title: Kerberos relay through a crafted DNS record
 id: 27e95d69-d1ce-40a9-b259-60684bad4ce6
 status: test
 description: >
-  The name carries a second one inside, so that a machine asks for a ticket to one server and
-  hands it to another.
+  A directory object has a name with embedded target information. It makes a computer request a
+  ticket for one server and send it to another.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -829,12 +838,12 @@ falsepositives:
   - Unlikely
 level: high
 ---
-title: Name added to the domain's name server by a person
+title: AD-integrated DNS record added by a user
 id: a65d2a12-c8af-42ab-82fe-cada6b5b6171
 status: test
 description: >
-  Any user may add names to the domain's zone by default. One for everything that has none
-  leads people to the machine of who made it.
+  A user added a record to the domain's DNS zone, which any user may do by default. A wildcard
+  record redirects clients to the attacker.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -851,5 +860,5 @@ detection:
     SubjectUserName|endswith: '$'
   condition: selection and not filter_machine
 falsepositives:
-  - Work on names
+  - DNS administration
 level: low

@@ -1,18 +1,18 @@
-- rule: Group of administrators looked up
+- rule: Privileged domain group queried through SAMR
   fires:
     - {Channel: Security, EventID: 4661, Computer: dc1.example, SubjectUserName: lee,
        ObjectType: SAM_GROUP, ObjectName: S-1-5-21-1-2-3-512}
   quiet:
     - {Channel: Security, EventID: 4661, Computer: dc1.example, SubjectUserName: lee,
        ObjectType: SAM_GROUP, ObjectName: S-1-5-21-1-2-3-513}
-- rule: Local group looked up
+- rule: Local group queried through SAMR
   fires:
     - {Channel: Security, EventID: 4661, Computer: dc1.example, SubjectUserName: lee,
        ObjectType: SAM_ALIAS, ObjectName: S-1-5-32-544}
   quiet:
     - {Channel: Security, EventID: 4661, Computer: dc1.example, SubjectUserName: DC1$,
        ObjectType: SAM_ALIAS, ObjectName: S-1-5-32-544}
-- rule: All local groups looked up
+- rule: Local group enumeration through SAMR
   fires:
     - - {Channel: Security, EventID: 4661, Computer: dc1.example, SubjectUserName: lee,
          ObjectType: SAM_ALIAS, ObjectName: S-1}
@@ -37,14 +37,14 @@
   quiet:
     - - {times: 20, record: {Channel: Security, EventID: 4661, Computer: dc1.example,
          SubjectUserName: lee, ObjectType: SAM_ALIAS, ObjectName: S-1-5-32-544}}
-- rule: Account looked up in the list of accounts
+- rule: User account queried through SAMR
   fires:
     - {Channel: Security, EventID: 4661, Computer: dc1.example, SubjectUserName: lee,
        ObjectType: SAM_USER, ObjectName: S-1-5-21-1-2-3-1101}
   quiet:
     - {Channel: Security, EventID: 4661, Computer: dc1.example, SubjectUserName: DC1$,
        ObjectType: SAM_USER, ObjectName: S-1-5-21-1-2-3-1101}
-- rule: Many accounts looked up in the list of accounts
+- rule: Account enumeration through SAMR
   fires:
     - - {Channel: Security, EventID: 4661, Computer: dc1.example, SubjectUserName: lee,
          ObjectType: SAM_USER, ObjectName: S-1}
@@ -69,21 +69,21 @@
   quiet:
     - - {times: 20, record: {Channel: Security, EventID: 4661, Computer: dc1.example,
          SubjectUserName: lee, ObjectType: SAM_USER, ObjectName: S-1-5-21-1-2-3-1101}}
-- rule: Rules for passwords read
+- rule: Password policy discovery through SAMR
   fires:
     - {Channel: Security, EventID: 4661, Computer: dc1.example, SubjectUserName: lee,
        ObjectType: SAM_DOMAIN, ObjectName: DC=example, AccessList: '%%1537 %%5392 %%5394'}
   quiet:
     - {Channel: Security, EventID: 4661, Computer: dc1.example, SubjectUserName: DC1$,
        ObjectType: SAM_DOMAIN, ObjectName: DC=example, AccessList: '%%1537 %%5392 %%5394'}
-- rule: Group of the directory read
+- rule: Active Directory group object read
   fires:
     - {Channel: Security, EventID: 4662, Computer: dc1.example, SubjectUserName: lee,
        ObjectType: '%{bf967a9c-0de6-11d0-a285-00aa003049e2}', ObjectName: '%{1}'}
   quiet:
     - {Channel: Security, EventID: 4662, Computer: dc1.example, SubjectUserName: DC1$,
        ObjectType: '%{bf967a9c-0de6-11d0-a285-00aa003049e2}', ObjectName: '%{1}'}
-- rule: Many groups of the directory read
+- rule: Active Directory group enumeration
   fires:
     - - {Channel: Security, EventID: 4662, Computer: dc1.example, SubjectUserSid: S-1,
          ObjectType: '%{bf967a9c-0de6-11d0-a285-00aa003049e2}', ObjectName: a}
@@ -138,14 +138,14 @@
   quiet:
     - - {times: 30, record: {Channel: Security, EventID: 4662, Computer: dc1.example,
          SubjectUserSid: S-1, ObjectType: '%{bf967a9c-0de6-11d0-a285-00aa003049e2}', ObjectName: a}}
-- rule: Account of the directory read
+- rule: Active Directory user object read
   fires:
     - {Channel: Security, EventID: 4662, Computer: dc1.example, SubjectUserName: lee,
        ObjectType: '%{bf967aba-0de6-11d0-a285-00aa003049e2}', ObjectName: '%{1}'}
   quiet:
     - {Channel: Security, EventID: 4662, Computer: dc1.example, SubjectUserName: DC1$,
        ObjectType: '%{bf967aba-0de6-11d0-a285-00aa003049e2}', ObjectName: '%{1}'}
-- rule: Many accounts of the directory read
+- rule: Active Directory user enumeration
   fires:
     - - {Channel: Security, EventID: 4662, Computer: dc1.example, SubjectUserSid: S-1,
          ObjectType: '%{bf967aba-0de6-11d0-a285-00aa003049e2}', ObjectName: a}
@@ -200,14 +200,14 @@
   quiet:
     - - {times: 30, record: {Channel: Security, EventID: 4662, Computer: dc1.example,
          SubjectUserSid: S-1, ObjectType: '%{bf967aba-0de6-11d0-a285-00aa003049e2}', ObjectName: a}}
-- rule: Administrators of a machine listed
+- rule: Local administrators enumerated by a shell or script
   fires:
     - {Channel: Security, EventID: 4799, Computer: dc1.example, SubjectUserName: lee,
        TargetSid: S-1-5-32-544, CallerProcessName: 'C:\Windows\System32\net1.exe'}
   quiet:
     - {Channel: Security, EventID: 4799, Computer: dc1.example, SubjectUserName: WS1$,
        TargetSid: S-1-5-32-544, CallerProcessName: 'C:\Windows\System32\svchost.exe'}
-- rule: Administrators of a machine listed from afar or by a foreign program
+- rule: Local administrators enumerated remotely or by a suspicious program
   fires:
     - {Channel: Security, EventID: 4799, Computer: dc1.example, SubjectUserName: lee,
        TargetSid: S-1-5-32-544, CallerProcessId: '0x0', CallerProcessName: '-'}
@@ -215,28 +215,28 @@
     - {Channel: Security, EventID: 4799, Computer: dc1.example, SubjectUserName: lee,
        TargetSid: S-1-5-32-544, CallerProcessId: '0x9c',
        CallerProcessName: 'C:\Windows\System32\mmc.exe'}
-- rule: Groups of a local account listed
+- rule: Local account group membership enumerated
   fires:
     - {Channel: Security, EventID: 4798, Computer: dc1.example, SubjectUserName: lee,
        TargetUserName: Administrator, CallerProcessName: 'C:\Windows\System32\net1.exe'}
   quiet:
     - {Channel: Security, EventID: 4798, Computer: dc1.example, SubjectUserName: lee,
        TargetUserName: lee, CallerProcessName: 'C:\Windows\explorer.exe'}
-- rule: Search of the directory for weak accounts
+- rule: LDAP search for vulnerable accounts
   fires:
     - {Channel: Microsoft-Windows-LDAP-Client/Debug, EventID: 30, Computer: fs1.example,
        SearchFilter: '(&(samAccountType=805306368)(servicePrincipalName=*))'}
   quiet:
     - {Channel: Microsoft-Windows-LDAP-Client/Debug, EventID: 30, Computer: fs1.example,
        SearchFilter: (sAMAccountName=lee)}
-- rule: Connection refused by the firewall
+- rule: Inbound connection blocked by Windows Firewall
   fires:
     - {Channel: Security, EventID: 5152, Computer: fs1.example, Direction: '%%14592',
        SourceAddress: 10.0.0.9, DestPort: '22'}
   quiet:
     - {Channel: Security, EventID: 5152, Computer: fs1.example, Direction: '%%14593',
        SourceAddress: 10.0.0.9, DestPort: '22'}
-- rule: Ports of a machine tried
+- rule: Port scan blocked by Windows Firewall
   fires:
     - - {Channel: Security, EventID: 5152, Computer: dc1.example, Direction: '%%14592',
          SourceAddress: 10.0.0.9, DestPort: '1'}

@@ -1,11 +1,10 @@
-# Questions for accounts, groups and rules that a machine or a domain controller logs when it is
-# told to.
-title: Group of administrators looked up
+# Enumeration of accounts, groups and policies. These events require the matching audit policy.
+title: Privileged domain group queried through SAMR
 id: e3284ff3-e332-4e40-a4aa-da3abff4be0c
 status: test
 description: >
-  Somebody opened a group that rules the domain in the list of accounts, as when its members
-  are listed.
+  A privileged domain group was opened in the SAM, as happens when its members are listed. Attackers
+  target these accounts next.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -31,12 +30,13 @@ falsepositives:
   - Administrators
 level: low
 ---
-title: Local group looked up
+title: Local group queried through SAMR
 id: b350bf0a-d46b-49c9-b503-858bc89534bd
 name: windows_local_group
 status: test
 description: >
-  Nothing by itself; the groups that somebody opens are counted.
+  A local group was opened in the SAM. This is a building block for the group enumeration
+  correlation and harmless by itself.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -53,14 +53,15 @@ detection:
     SubjectUserName|endswith: '$'
   condition: selection and not filter_machine
 falsepositives:
-  - Lists of permissions
+  - Permission listings
 level: informational
 ---
-title: All local groups looked up
+title: Local group enumeration through SAMR
 id: 7a3e59a3-3d0b-4c38-8a32-60897b9aa791
 status: test
 description: >
-  One person opened many groups within seconds, one number after the other.
+  One user opened at least ten local groups within a minute. Tools such as BloodHound enumerate
+  groups to find attack paths.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -78,15 +79,16 @@ correlation:
     field: ObjectName
     gte: 10
 falsepositives:
-  - Inventories
+  - Inventory tools
 level: medium
 ---
-title: Account looked up in the list of accounts
+title: User account queried through SAMR
 id: e4148226-f93a-4ad5-9ca5-ee43f0e111ae
 name: windows_account_looked_up
 status: test
 description: >
-  Nothing by itself; the accounts that somebody opens are counted.
+  A user account was opened in the SAM. This is a building block for the account enumeration
+  correlation and harmless by itself.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -106,11 +108,12 @@ falsepositives:
   - Administrators
 level: informational
 ---
-title: Many accounts looked up in the list of accounts
+title: Account enumeration through SAMR
 id: 70d03a00-3ef4-42ee-953d-dec8397e83ba
 status: test
 description: >
-  One person opened many accounts within seconds.
+  One user opened at least ten accounts within a minute. Attackers collect account names for
+  password spraying.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -128,15 +131,15 @@ correlation:
     field: ObjectName
     gte: 10
 falsepositives:
-  - Inventories
+  - Inventory tools
 level: medium
 ---
-title: Rules for passwords read
+title: Password policy discovery through SAMR
 id: e305797c-ee75-43a1-a9c6-088a415edbe4
 status: test
 description: >
-  Somebody opened the domain in the list of accounts so that its rules for passwords and
-  lockouts can be read. Who knows them guesses without locking anybody out.
+  The domain object was opened with the right to read its password and lockout policy. Attackers use
+  the policy to tune password spraying.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -155,15 +158,16 @@ detection:
   condition: selection and not filter_machine
 falsepositives:
   - Administrators
-  - Programs that list accounts
+  - Tools that list accounts
 level: low
 ---
-title: Group of the directory read
+title: Active Directory group object read
 id: c8cec4b9-dd41-4a77-8f46-93aacb602697
 name: windows_group_read
 status: test
 description: >
-  Nothing by itself; the groups that somebody reads are counted.
+  A group object was read. This is a building block for the group enumeration correlation and
+  harmless by itself.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -180,14 +184,15 @@ detection:
     SubjectUserName|endswith: '$'
   condition: selection and not filter_machine
 falsepositives:
-  - Every look at a group
+  - Any group lookup
 level: informational
 ---
-title: Many groups of the directory read
+title: Active Directory group enumeration
 id: b6ed5e50-600a-42a6-8845-7098c1e96b5f
 status: test
 description: >
-  One person read dozens of groups within a minute, with attributes that only tools ask for.
+  One user read at least 25 group objects within a minute. Tools such as BloodHound do this to find
+  attack paths.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -204,16 +209,17 @@ correlation:
     field: ObjectName
     gte: 25
 falsepositives:
-  - Inventories
-  - Synchronisation with other directories
+  - Inventory tools
+  - Directory synchronization
 level: medium
 ---
-title: Account of the directory read
+title: Active Directory user object read
 id: 6edb03c2-0ace-492e-bd9e-a87b3bc4ce93
 name: windows_user_read
 status: test
 description: >
-  Nothing by itself; the accounts that somebody reads are counted.
+  A user object was read. This is a building block for the user enumeration correlation and harmless
+  by itself.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -234,14 +240,15 @@ detection:
       - AAD_
   condition: selection and not 1 of filter_*
 falsepositives:
-  - Every look at an account
+  - Any account lookup
 level: informational
 ---
-title: Many accounts of the directory read
+title: Active Directory user enumeration
 id: 397be49a-eaea-4030-9819-be68ac62b9bd
 status: test
 description: >
-  One person read dozens of accounts within a minute, with attributes that only tools ask for.
+  One user read at least 25 user objects within a minute. Tools such as BloodHound do this to find
+  attack paths.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -258,15 +265,16 @@ correlation:
     field: ObjectName
     gte: 25
 falsepositives:
-  - Inventories
-  - Synchronisation with other directories
+  - Inventory tools
+  - Directory synchronization
 level: medium
 ---
-title: Administrators of a machine listed
+title: Local administrators enumerated by a shell or script
 id: 9b4032b1-e5aa-48cd-9897-4c13572c0264
 status: test
 description: >
-  A program of a person listed who administrates this machine or may log on to it from afar.
+  A shell or script listed the local Administrators or remote access groups. Attackers look for
+  accounts to steal.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -295,15 +303,15 @@ detection:
   condition: selection and not filter_machine
 falsepositives:
   - Administrators
-  - Inventories
+  - Inventory tools
 level: low
 ---
-title: Administrators of a machine listed from afar or by a foreign program
+title: Local administrators enumerated remotely or by a suspicious program
 id: a2b89546-93f8-4ce3-a278-b1b82da546e7
 status: test
 description: >
-  Who administrates this machine was asked over the network, or by a program that lies where
-  anybody can write.
+  The local Administrators group was listed over the network or by a program in a user-writable
+  directory. BloodHound collects this data.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -327,14 +335,15 @@ detection:
     SubjectUserName|endswith: '$'
   condition: selection and 1 of selection_* and not filter_machine
 falsepositives:
-  - Inventories
+  - Inventory tools
 level: low
 ---
-title: Groups of a local account listed
+title: Local account group membership enumerated
 id: d81ee9c4-eed4-4374-98d3-4b375b58286e
 status: test
 description: >
-  A program of a person asked for a local account and its groups.
+  A shell or script listed the groups of a local account. Attackers check which accounts are
+  privileged.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -360,12 +369,12 @@ falsepositives:
   - Administrators
 level: low
 ---
-title: Search of the directory for weak accounts
+title: LDAP search for vulnerable accounts
 id: 7ebfba6a-6c70-40b4-94d7-c0a2669b205d
 status: test
 description: >
-  A program searched for accounts that need no proof, have services, may act for others or
-  keep a password in an attribute: what tools look for that prepare an attack.
+  An LDAP query searched for accounts with SPNs, delegation, LAPS passwords or no
+  pre-authentication. This prepares Kerberoasting and similar attacks.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -394,15 +403,16 @@ detection:
     Data|contains: *weak
   condition: selection and 1 of selection_*
 falsepositives:
-  - Inventories by the own security team
+  - Audits by the security team
 level: medium
 ---
-title: Connection refused by the firewall
+title: Inbound connection blocked by Windows Firewall
 id: eb6b31e4-0f88-4461-99de-c3fcda81956f
 name: windows_blocked
 status: test
 description: >
-  Nothing by itself; the ports that one address tries are counted.
+  The firewall blocked an inbound connection. This is a building block for the port scan correlation
+  and harmless by itself.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -419,14 +429,15 @@ detection:
     Direction: '%%14592'
   condition: selection
 falsepositives:
-  - Every network
+  - Ordinary network noise
 level: informational
 ---
-title: Ports of a machine tried
+title: Port scan blocked by Windows Firewall
 id: 3484a9ec-9dfc-47d7-96ba-ebd12b6d5c0e
 status: test
 description: >
-  The firewall of this machine turned away one address at many ports within a minute.
+  The firewall blocked one address on at least 20 ports within a minute. Attackers scan ports to
+  find exposed services.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -444,5 +455,5 @@ correlation:
     field: DestPort
     gte: 20
 falsepositives:
-  - Scans for missing updates
+  - Authorized vulnerability scanners
 level: medium

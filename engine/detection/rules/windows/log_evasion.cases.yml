@@ -1,16 +1,16 @@
-- rule: Security log cleared
+- rule: Security event log cleared
   fires:
     - {Channel: Security, EventID: 1102, Computer: fs1.example, SubjectUserName: kim}
   quiet:
     - {Channel: Security, EventID: 1100, Computer: fs1.example}
-- rule: Event log cleared
+- rule: Windows event log cleared
   fires:
     - {Channel: System, EventID: 104, Computer: fs1.example,
        Provider_Name: Microsoft-Windows-Eventlog, SubjectUserName: kim, BackupPath: ''}
   quiet:
     - {Channel: System, EventID: 105, Computer: fs1.example,
        Provider_Name: Microsoft-Windows-Eventlog}
-- rule: Auditing turned off
+- rule: Audit policy disabled
   fires:
     - {Channel: Security, EventID: 4719, Computer: fs1.example, SubjectUserName: kim,
        AuditPolicyChanges: '%%8448, %%8450'}
@@ -19,40 +19,40 @@
        AuditPolicyChanges: '%%8449'}
     - {Channel: Security, EventID: 4719, Computer: fs1.example, SubjectUserName: WS1$,
        AuditPolicyChanges: '%%8448, %%8450'}
-- rule: Auditing changed by a person
+- rule: Audit policy changed by a user
   fires:
     - {Channel: Security, EventID: 4719, Computer: fs1.example, SubjectUserName: kim,
        AuditPolicyChanges: '%%8449'}
   quiet:
     - {Channel: Security, EventID: 4719, Computer: fs1.example, SubjectUserName: WS1$,
        AuditPolicyChanges: '%%8449'}
-- rule: Auditing of an object changed by a person
+- rule: Object audit settings changed by a user
   fires:
     - {Channel: Security, EventID: 4907, Computer: fs1.example, SubjectUserName: kim,
        ObjectName: 'C:\x', ProcessName: 'C:\Windows\explorer.exe'}
   quiet:
     - {Channel: Security, EventID: 4907, Computer: fs1.example, SubjectUserName: WS1$,
        ObjectName: 'C:\x', ProcessName: 'C:\Windows\servicing\TrustedInstaller.exe'}
-- rule: Groups whose logons are watched changed
+- rule: Special Groups logon auditing changed
   fires:
     - {Channel: Security, EventID: 4908, Computer: fs1.example, SidList: '%{S-1-5-21-1-2-3-1613}'}
   quiet:
     - {Channel: Security, EventID: 4964, Computer: fs1.example, TargetUserName: lee}
-- rule: Logging or protection set not to start
+- rule: Logging or security service disabled
   fires:
     - {Channel: System, EventID: 7040, Computer: fs1.example,
        Provider_Name: Service Control Manager, param1: Windows Event Log, param2: auto start, param3: disabled, param4: EventLog}
   quiet:
     - {Channel: System, EventID: 7040, Computer: fs1.example,
        Provider_Name: Service Control Manager, param1: Background Transfer, param2: auto start, param3: demand start, param4: BITS}
-- rule: Clock set by a person
+- rule: System time changed by a user
   fires:
     - {Channel: Security, EventID: 4616, Computer: fs1.example, SubjectUserSid: S-1-5-21-1-2-3-1101,
        ProcessName: 'C:\Windows\System32\dllhost.exe'}
   quiet:
     - {Channel: Security, EventID: 4616, Computer: fs1.example, SubjectUserSid: S-1-5-19,
        ProcessName: 'C:\Windows\System32\svchost.exe'}
-- rule: Firewall switched off
+- rule: Windows Firewall profile disabled
   fires:
     - {Channel: Microsoft-Windows-Windows Firewall With Advanced Security/Firewall, EventID: 2003,
        Computer: fs1.example, Profiles: 1, SettingType: 1, SettingValue: '00000000',
@@ -61,7 +61,7 @@
     - {Channel: Microsoft-Windows-Windows Firewall With Advanced Security/Firewall, EventID: 2003,
        Computer: fs1.example, Profiles: 1, SettingType: 1, SettingValue: '01000000',
        SettingValueString: 'Yes'}
-- rule: Firewall switched by a person
+- rule: Windows Firewall profile toggled by a user
   fires:
     - {Channel: Microsoft-Windows-Windows Firewall With Advanced Security/Firewall, EventID: 2003,
        Computer: fs1.example, SettingType: 1, SettingValue: '01000000',
@@ -69,7 +69,7 @@
   quiet:
     - {Channel: Microsoft-Windows-Windows Firewall With Advanced Security/Firewall, EventID: 2003,
        Computer: fs1.example, SettingType: 1, SettingValue: '01000000', ModifyingUser: S-1-5-18}
-- rule: Firewall let in everybody
+- rule: Windows Firewall rule allows all inbound traffic
   fires:
     - {Channel: Microsoft-Windows-Windows Firewall With Advanced Security/Firewall, EventID: 2004,
        Computer: fs1.example, RuleName: x, Action: 3, Direction: 1, Protocol: 256,
@@ -78,7 +78,7 @@
     - {Channel: Microsoft-Windows-Windows Firewall With Advanced Security/Firewall, EventID: 2004,
        Computer: fs1.example, RuleName: x, Action: 3, Direction: 1, Protocol: 6,
        RemoteAddresses: '*', ApplicationPath: '', LocalPorts: '443'}
-- rule: Firewall rule written by hand
+- rule: Windows Firewall rule changed manually
   fires:
     - {Channel: Microsoft-Windows-Windows Firewall With Advanced Security/Firewall, EventID: 2004,
        Computer: fs1.example, RuleName: x, Action: 2, Direction: 2,
@@ -88,34 +88,34 @@
     - {Channel: Microsoft-Windows-Windows Firewall With Advanced Security/Firewall, EventID: 2004,
        Computer: fs1.example, RuleName: x, Action: 3, Direction: 1, ModifyingUser: S-1-5-18,
        ModifyingApplication: 'C:\Windows\System32\svchost.exe'}
-- rule: Firewall rule for a program in a place for all
+- rule: Windows Firewall rule for a program in a user-writable directory
   fires:
     - {Channel: Microsoft-Windows-Windows Firewall With Advanced Security/Firewall, EventID: 2004,
        Computer: fs1.example, RuleName: x, Action: 3, ApplicationPath: 'C:\Users\Public\a.exe'}
   quiet:
     - {Channel: Microsoft-Windows-Windows Firewall With Advanced Security/Firewall, EventID: 2004,
        Computer: fs1.example, RuleName: x, Action: 3, ApplicationPath: 'C:\Program Files\a\a.exe'}
-- rule: All firewall rules removed or reset
+- rule: All Windows Firewall rules deleted or reset
   fires:
     - {Channel: Microsoft-Windows-Windows Firewall With Advanced Security/Firewall, EventID: 2033,
        Computer: fs1.example, ModifyingApplication: 'C:\Windows\System32\netsh.exe'}
   quiet:
     - {Channel: Microsoft-Windows-Windows Firewall With Advanced Security/Firewall, EventID: 2006,
        Computer: fs1.example, RuleName: x}
-- rule: Setting of the firewall changed
+- rule: Windows Firewall setting changed
   fires:
     - {Channel: Security, EventID: 4950, Computer: fs1.example, ProfileChanged: Domain,
        SettingType: Enable Windows Firewall, SettingValue: 'No'}
   quiet:
     - {Channel: Security, EventID: 4948, Computer: fs1.example, RuleName: x}
-- rule: Protection against malware switched off
+- rule: Defender real-time protection disabled
   fires:
     - {Channel: Microsoft-Windows-Windows Defender/Operational, EventID: 5001,
        Computer: fs1.example}
   quiet:
     - {Channel: Microsoft-Windows-Windows Defender/Operational, EventID: 5000,
        Computer: fs1.example}
-- rule: Protection against malware told to look away
+- rule: Broad or risky Defender exclusion added
   fires:
     - {Channel: Microsoft-Windows-Windows Defender/Operational, EventID: 5007,
        Computer: fs1.example,
@@ -127,7 +127,7 @@
     - {Channel: Microsoft-Windows-Windows Defender/Operational, EventID: 5007,
        Computer: fs1.example,
        NewValue: HKLM\SOFTWARE\Microsoft\Windows Defender\Signature Updates\x = 0x1}
-- rule: Part of the protection against malware switched off
+- rule: Defender protection setting disabled
   fires:
     - {Channel: Microsoft-Windows-Windows Defender/Operational, EventID: 5007,
        Computer: fs1.example,
@@ -136,7 +136,7 @@
     - {Channel: Microsoft-Windows-Windows Defender/Operational, EventID: 5007,
        Computer: fs1.example,
        NewValue: HKLM\SOFTWARE\Microsoft\Windows Defender\Real-Time Protection\DisableRealtimeMonitoring = 0x0}
-- rule: Change of the protection against malware refused
+- rule: Defender tamper protection blocked a change
   fires:
     - {Channel: Microsoft-Windows-Windows Defender/Operational, EventID: 5013,
        Computer: fs1.example,
@@ -144,76 +144,76 @@
   quiet:
     - {Channel: Microsoft-Windows-Windows Defender/Operational, EventID: 5007,
        Computer: fs1.example}
-- rule: Malware taken out of quarantine
+- rule: File restored from Defender quarantine
   fires:
     - {Channel: Microsoft-Windows-Windows Defender/Operational, EventID: 1009,
        Computer: fs1.example, Threat Name: 'Trojan:Win32/X'}
   quiet:
     - {Channel: Microsoft-Windows-Windows Defender/Operational, EventID: 1011,
        Computer: fs1.example}
-- rule: History of found malware deleted
+- rule: Defender detection history deleted
   fires:
     - {Channel: Microsoft-Windows-Windows Defender/Operational, EventID: 1013,
        Computer: fs1.example, User: EXAMPLE\kim}
   quiet:
     - {Channel: Microsoft-Windows-Windows Defender/Operational, EventID: 1013,
        Computer: fs1.example, User: NT AUTHORITY\SYSTEM}
-- rule: Tool for stealing passwords found
+- rule: Defender detected a credential dumper
   fires:
     - {Channel: Microsoft-Windows-Windows Defender/Operational, EventID: 1116,
        Computer: fs1.example, Threat Name: 'HackTool:Win32/Mimikatz.D'}
   quiet:
     - {Channel: Microsoft-Windows-Windows Defender/Operational, EventID: 1116,
        Computer: fs1.example, Threat Name: 'Adware:Win32/X'}
-- rule: Remote control of an attacker found
+- rule: Defender detected a C2 implant
   fires:
     - {Channel: Microsoft-Windows-Windows Defender/Operational, EventID: 1116,
        Computer: fs1.example, Threat Name: 'Trojan:Win32/Meterpreter.A'}
   quiet:
     - {Channel: Microsoft-Windows-Windows Defender/Operational, EventID: 1116,
        Computer: fs1.example, Threat Name: 'Adware:Win32/X'}
-- rule: Ransomware found
+- rule: Defender detected ransomware
   fires:
     - {Channel: Microsoft-Windows-Windows Defender/Operational, EventID: 1116,
        Computer: fs1.example, Threat Name: 'Ransom:Win32/X'}
   quiet:
     - {Channel: Microsoft-Windows-Windows Defender/Operational, EventID: 1116,
        Computer: fs1.example, Threat Name: 'Adware:Win32/X'}
-- rule: Malware found
+- rule: Defender detected malware
   fires:
     - {Channel: Microsoft-Windows-Windows Defender/Operational, EventID: 1116,
        Computer: fs1.example, Threat Name: 'Trojan:Win32/X'}
   quiet:
     - {Channel: Microsoft-Windows-Windows Defender/Operational, EventID: 1001,
        Computer: fs1.example}
-- rule: Malware could not be removed
+- rule: Defender failed to remove malware
   fires:
     - {Channel: Microsoft-Windows-Windows Defender/Operational, EventID: 1119,
        Computer: fs1.example, Threat Name: 'Trojan:Win32/X'}
   quiet:
     - {Channel: Microsoft-Windows-Windows Defender/Operational, EventID: 1116,
        Computer: fs1.example, Threat Name: 'Trojan:Win32/X'}
-- rule: Forbidden use of the password process stopped
+- rule: Defender ASR rule triggered by LSASS access
   fires:
     - {Channel: Microsoft-Windows-Windows Defender/Operational, EventID: 1121,
        Computer: fs1.example, ID: 9E6C4E1F-7D60-472F-BA1A-A39EF669E4B2, Path: 'C:\x\a.exe'}
   quiet:
     - {Channel: Microsoft-Windows-Windows Defender/Operational, EventID: 1121,
        Computer: fs1.example, ID: D4F940AB-401B-4EFC-AADC-AD5F3C50688A, Path: 'C:\x\a.exe'}
-- rule: Protection kept from speaking to its maker
+- rule: EDRSilencer network filter added
   fires:
     - {Channel: Security, EventID: 5447, Computer: fs1.example, FilterName: Custom Outbound Filter}
   quiet:
     - {Channel: Security, EventID: 5447, Computer: fs1.example,
        FilterName: Port Scanning Prevention Filter}
-- rule: Protection against malware reported as off
+- rule: Security Center reports Defender as off
   fires:
     - {Channel: Application, EventID: 15, Computer: fs1.example, Provider_Name: SecurityCenter,
        Data: [Windows Defender, SECURITY_PRODUCT_STATE_OFF]}
   quiet:
     - {Channel: Application, EventID: 15, Computer: fs1.example, Provider_Name: SecurityCenter,
        Data: [Windows Defender, SECURITY_PRODUCT_STATE_ON]}
-- rule: Folder left out by the protection against malware
+- rule: Defender path exclusion added
   fires:
     - {Channel: Microsoft-Windows-Windows Defender/Operational, EventID: 5007,
        Computer: fs1.example,

@@ -1,9 +1,10 @@
-# Logs that are cleared, auditing that is turned down, and protection that is switched off.
-title: Security log cleared
+# Cleared logs, reduced auditing and disabled protections.
+title: Security event log cleared
 id: 79959faf-5a2c-4f5c-9d9b-a20fb8d1f30f
 status: test
 description: >
-  All that the security log knew is gone. What was done before now shows elsewhere only.
+  The Security log was cleared. Attackers do this to remove evidence, so earlier activity is visible
+  only in forwarded logs.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -19,14 +20,14 @@ detection:
       - 517
   condition: selection
 falsepositives:
-  - Preparation of a machine
+  - Computer provisioning
 level: high
 ---
-title: Event log cleared
+title: Windows event log cleared
 id: 873fdc11-f3a9-48ae-9d49-99f5160da1cb
 status: test
 description: >
-  One of the logs was emptied.
+  An event log was cleared. Attackers do this to remove evidence.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -41,14 +42,14 @@ detection:
     EventID: 104
   condition: selection
 falsepositives:
-  - Administrators who look for a fault
+  - Troubleshooting
 level: medium
 ---
-title: Auditing turned off
+title: Audit policy disabled
 id: 3a357143-7b7f-411d-ac08-03559b11334d
 status: test
 description: >
-  A person made Windows keep quiet about a kind of event.
+  A user turned off auditing for a category of events. This hides later activity.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -67,14 +68,15 @@ detection:
     SubjectUserName|endswith: '$'
   condition: selection and not filter_machine
 falsepositives:
-  - Administrators who find a log too loud
+  - Administrators reducing log volume
 level: medium
 ---
-title: Auditing changed by a person
+title: Audit policy changed by a user
 id: 785454d8-7152-42eb-904f-fb7f2090cc0a
 status: test
 description: >
-  What Windows logs was changed on this machine rather than by a group policy.
+  The audit policy was changed locally instead of through Group Policy. Attackers change it to hide
+  their activity.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -94,14 +96,15 @@ detection:
     SubjectUserName|endswith: '$'
   condition: selection and not filter_machine
 falsepositives:
-  - Administrators who want to know more
+  - Administrators enabling more logging
 level: low
 ---
-title: Auditing of an object changed by a person
+title: Object audit settings changed by a user
 id: 526537eb-61df-40a1-bb22-ce11368350d9
 status: test
 description: >
-  Whether Windows logs who uses this file, key or object was changed.
+  The audit settings (SACL) of a file, key or object were changed. Removing them hides access to the
+  object.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -123,14 +126,15 @@ detection:
       - \setup.exe
   condition: selection and not 1 of filter_*
 falsepositives:
-  - Administrators who want to know more
+  - Administrators enabling more logging
 level: low
 ---
-title: Groups whose logons are watched changed
+title: Special Groups logon auditing changed
 id: f5de98c1-5a78-4f56-8b84-0264c3559f25
 status: test
 description: >
-  Windows logs each logon of members of these groups. The list was written anew.
+  The list of groups whose logons are specially audited was rewritten. Removing a group hides its
+  members' logons.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -144,16 +148,16 @@ detection:
     EventID: 4908
   condition: selection
 falsepositives:
-  - The start of a machine
-  - Work on policies
+  - System startup
+  - Policy administration
 level: low
 ---
-title: Logging or protection set not to start
+title: Logging or security service disabled
 id: 8788830c-e4c5-4c11-bc4a-418f4afab8b2
 status: test
 description: >
-  The service that writes the event logs, the firewall or a protection against malware will
-  not start any more.
+  The start type of the event log, the firewall or a security product was set to disabled. It will
+  not run after a reboot.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -190,15 +194,14 @@ detection:
       - SplunkForwarder
   condition: selection
 falsepositives:
-  - Another protection takes the place of the one of Windows
+  - Migration to another security product
 level: high
 ---
-title: Clock set by a person
+title: System time changed by a user
 id: 9277235d-fcf8-4505-bcf1-7072159ac5e0
 status: test
 description: >
-  Events get their time from this clock. Set to another day, it moves what follows out of
-  sight.
+  A user changed the system clock. This falsifies the timestamps of later events.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -222,14 +225,14 @@ detection:
       - \qemu-ga
   condition: selection and not 1 of filter_*
 falsepositives:
-  - Administrators of machines without a time server
+  - Hosts without a time server
 level: low
 ---
-title: Firewall switched off
+title: Windows Firewall profile disabled
 id: 07ffec2d-1b78-47f0-bd85-c05cbee76b13
 status: test
 description: >
-  A profile of the firewall lets everything pass.
+  A firewall profile was turned off, which exposes every listening service.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -250,15 +253,15 @@ detection:
     SettingValue: '00000000'
   condition: selection
 falsepositives:
-  - Administrators who look for a fault
+  - Troubleshooting
 level: medium
 ---
-title: Firewall switched by a person
+title: Windows Firewall profile toggled by a user
 id: 27cd0275-c417-479b-99f9-591d0ef59611
 status: test
 description: >
-  A person or a script of theirs switched a profile of the firewall on or off. Whoever
-  switches it on did so after it was off.
+  A user or script turned a firewall profile on or off. Either way, the host was unprotected for
+  some time.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -279,14 +282,15 @@ detection:
     ModifyingUser|startswith: S-1-5-21-
   condition: selection
 falsepositives:
-  - Administrators who look for a fault
+  - Troubleshooting
 level: low
 ---
-title: Firewall let in everybody
+title: Windows Firewall rule allows all inbound traffic
 id: 604d33fb-29b7-4f5c-a4aa-060af8cddce1
 status: test
 description: >
-  A new rule allows connections from anywhere to any program and port.
+  A firewall rule allows connections from any address to any program and port. This effectively
+  disables the firewall.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -324,15 +328,15 @@ detection:
     EmbeddedContext|contains: '@'
   condition: selection and not 1 of filter_*
 falsepositives:
-  - Administrators who look for a fault
+  - Troubleshooting
 level: medium
 ---
-title: Firewall rule written by hand
+title: Windows Firewall rule changed manually
 id: f57d97da-975c-4feb-8952-b85818f8138a
 status: test
 description: >
-  A rule was added, changed or removed with a tool for administrators or by a script, not by
-  the setup of a program.
+  A firewall rule was added, changed or deleted with an administration tool or script. Attackers
+  open ports for remote access.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -363,15 +367,15 @@ detection:
   condition: selection
 falsepositives:
   - Administrators
-  - Scripts that deploy programs
+  - Deployment scripts
 level: low
 ---
-title: Firewall rule for a program in a place for all
+title: Windows Firewall rule for a program in a user-writable directory
 id: 8f0b4b03-41fd-4441-b774-edfca1bdb454
 status: test
 description: >
-  The firewall lets a program pass that lies among temporary or downloaded files, or in a
-  folder for all.
+  A firewall rule allows a program in a temporary, download or public directory. Malware adds such
+  rules for itself.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -394,14 +398,15 @@ detection:
       - \Downloads\
   condition: selection
 falsepositives:
-  - Setups that run from a temporary folder
+  - Installers that run from a temporary directory
 level: medium
 ---
-title: All firewall rules removed or reset
+title: All Windows Firewall rules deleted or reset
 id: 6b36029e-f332-4850-b42e-99026c8da27e
 status: test
 description: >
-  The firewall forgot what it was told.
+  The firewall's rules were deleted or reset to their defaults, which removes any custom
+  restrictions.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -419,15 +424,15 @@ detection:
       - 2060
   condition: selection
 falsepositives:
-  - Administrators who look for a fault
+  - Troubleshooting
 level: medium
 ---
-title: Setting of the firewall changed
+title: Windows Firewall setting changed
 id: 3a4758b6-0fd2-4f51-9ef3-856d8d2a1093
 status: test
 description: >
-  The security log tells that a profile of the firewall was changed. Switched off and on
-  again, it let everything pass for a while.
+  The Security log recorded a change to a firewall profile. The firewall may have been turned off
+  temporarily.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -441,15 +446,16 @@ detection:
     EventID: 4950
   condition: selection
 falsepositives:
-  - Administrators who look for a fault
-  - Work on policies
+  - Troubleshooting
+  - Policy administration
 level: low
 ---
-title: Protection against malware switched off
+title: Defender real-time protection disabled
 id: 185613e9-66f9-4965-8b2e-f57f81d2f124
 status: test
 description: >
-  Windows Defender does not watch files and programs any more.
+  Microsoft Defender reported that real-time protection or scanning is off. Attackers disable it
+  before running malware.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -466,14 +472,15 @@ detection:
       - 5012
   condition: selection
 falsepositives:
-  - Setup of another protection
+  - Installation of another antivirus product
 level: medium
 ---
-title: Protection against malware told to look away
+title: Broad or risky Defender exclusion added
 id: 111a21c1-bad6-4e7a-a543-b769005e198f
 status: test
 description: >
-  Files, folders, programs or kinds of files are now left out by Windows Defender.
+  A drive, system or user directory, process or file type was excluded from Microsoft Defender.
+  Malware can run there undetected.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -486,18 +493,18 @@ detection:
   selection:
     EventID: 5007
     NewValue|contains: \Windows Defender\Exclusions\
-  selection_broad: # where anyone may write, whole disks, programs
+  selection_broad: # user-writable directories, whole drives and processes
     NewValue|re: '(?i)([A-Za-z]:\\?[''"\s=,)]|[A-Za-z]:\\?$|\\Users|\\ProgramData|\\Windows(\\|["'']|$| =)|\\PerfLogs|\\Temp|%|\$env|\.(exe|dll|ps1)|\\(Extensions|Processes|IpAddresses)\\|-Exclusion(Extension|Process|IpAddress))'
   condition: all of selection*
 falsepositives:
-  - Setup of databases and mail servers, whose makers ask for it
+  - Vendor-recommended exclusions for databases and mail servers
 level: medium
 ---
-title: Folder left out by the protection against malware
+title: Defender path exclusion added
 id: d6316fa0-7369-52b2-993e-4ab26a682d58
 status: test
 description: >
-  A folder is now left out by Windows Defender.
+  A directory was excluded from Microsoft Defender scans. Malware can run there undetected.
 references:
   - T1562.001
 author: Watchfire
@@ -514,15 +521,16 @@ detection:
     NewValue|contains: \Windows Defender\Exclusions\Paths\
   condition: selection
 falsepositives:
-  - Developers, and setup of databases and mail servers
+  - Developers
+  - Setup of databases and mail servers
 level: low
 ---
-title: Part of the protection against malware switched off
+title: Defender protection setting disabled
 id: 3dadb896-c8a0-4740-9500-97c06ad7920b
 status: test
 description: >
-  A setting of Windows Defender now says that it shall not watch, not report or let threats
-  be.
+  A Microsoft Defender setting was changed to stop monitoring, reporting or remediation. Attackers
+  do this before running malware.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -553,15 +561,16 @@ detection:
       - \TamperProtection = 0x4
   condition: selection
 falsepositives:
-  - Setup of another protection
-  - Machines that may not report
+  - Installation of another antivirus product
+  - Hosts that may not send telemetry
 level: medium
 ---
-title: Change of the protection against malware refused
+title: Defender tamper protection blocked a change
 id: ea11d99b-1d0e-4951-a512-08ea6f1df494
 status: test
 description: >
-  Somebody tried to switch off a part of Windows Defender that is guarded against it.
+  Tamper protection blocked an attempt to change Microsoft Defender. An attacker may be trying to
+  disable it.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -575,14 +584,14 @@ detection:
     EventID: 5013
   condition: selection
 falsepositives:
-  - Policies that still set what is guarded
+  - Policies that still set protected values
 level: medium
 ---
-title: Malware taken out of quarantine
+title: File restored from Defender quarantine
 id: 6931f919-8380-4741-862f-4737affbaff8
 status: test
 description: >
-  Somebody gave a file back that Windows Defender had locked away.
+  A quarantined file was restored. Attackers restore their tools after they are detected.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -596,14 +605,14 @@ detection:
     EventID: 1009
   condition: selection
 falsepositives:
-  - Good files that were taken for malware
+  - Legitimate files that were quarantined in error
 level: medium
 ---
-title: History of found malware deleted
+title: Defender detection history deleted
 id: 9bd801f9-97e1-49e4-a595-a21b2eb82372
 status: test
 description: >
-  What Windows Defender had found on this machine is forgotten.
+  Microsoft Defender's detection history was deleted, which removes evidence of earlier malware.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -619,14 +628,15 @@ detection:
     User|contains: SYSTEM
   condition: selection and not filter_system
 falsepositives:
-  - The history ends by itself after a while
+  - Automatic expiry of the history
 level: low
 ---
-title: Tool for stealing passwords found
+title: Defender detected a credential dumper
 id: 2293d5d8-ae0b-4638-9c47-e87fc2cfad16
 status: test
 description: >
-  Windows Defender knows what was found here as a tool that takes passwords or hashes.
+  Microsoft Defender detected a tool such as Mimikatz or LaZagne. An attacker is probably active on
+  the host.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -659,15 +669,15 @@ detection:
       - CredDump
   condition: selection
 falsepositives:
-  - Tests by the own security team
+  - Authorized penetration tests
 level: high
 ---
-title: Remote control of an attacker found
+title: Defender detected a C2 implant
 id: 5cbc67d0-ad5e-4e7b-96dc-f30a3c3117b1
 status: test
 description: >
-  Windows Defender knows what was found here as a tool with which somebody works on stolen
-  machines.
+  Microsoft Defender detected an implant such as Cobalt Strike or Meterpreter. An attacker is
+  probably active on the host.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -696,14 +706,14 @@ detection:
       - Backdoor
   condition: selection
 falsepositives:
-  - Tests by the own security team
+  - Authorized penetration tests
 level: high
 ---
-title: Ransomware found
+title: Defender detected ransomware
 id: 9f8d7d1c-d2c7-4d35-a539-966f2d2a4e7b
 status: test
 description: >
-  Windows Defender knows what was found here as a program that encrypts files for ransom.
+  Microsoft Defender detected ransomware. Other hosts may be affected as well.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -725,11 +735,11 @@ falsepositives:
   - Unlikely
 level: high
 ---
-title: Malware found
+title: Defender detected malware
 id: 2bf79bc2-2878-4644-925a-15490eb737dd
 status: test
 description: >
-  Windows Defender found a malicious file and dealt with it.
+  Microsoft Defender detected a malicious file. Its origin shows how the host was exposed.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -746,14 +756,14 @@ detection:
       - 1116
   condition: selection
 falsepositives:
-  - Good files that were taken for malware
+  - Legitimate files that were misclassified
 level: low
 ---
-title: Malware could not be removed
+title: Defender failed to remove malware
 id: b50042a0-b5f5-4c92-a4e0-3ca9178602f4
 status: test
 description: >
-  Windows Defender found a malicious file and failed to do anything about it.
+  Microsoft Defender detected malware but could not remediate it, so it may still be active.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -770,14 +780,15 @@ detection:
       - 1119
   condition: selection
 falsepositives:
-  - Files on a medium that cannot be written
+  - Files on read-only media
 level: medium
 ---
-title: Forbidden use of the password process stopped
+title: Defender ASR rule triggered by LSASS access
 id: c525274a-a548-4191-b061-098fef3780d3
 status: test
 description: >
-  A rule of Windows Defender kept a program from reading the process that holds passwords.
+  An attack surface reduction rule blocked or audited a process reading LSASS. It may have attempted
+  credential dumping.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -794,15 +805,15 @@ detection:
     ID|contains: 9e6c4e1f-7d60-472f-ba1a-a39ef669e4b2
   condition: selection
 falsepositives:
-  - Programs that read all processes
+  - Programs that inspect all processes
 level: low
 ---
-title: Protection kept from speaking to its maker
+title: EDRSilencer network filter added
 id: 653e9db5-bf21-40ed-b7c4-e3c48570437c
 status: test
 description: >
-  A filter deep in the network holds back what a protection of this machine reports. The name
-  is the one that a tool for that gives.
+  A Windows Filtering Platform filter has the name that EDRSilencer uses. It blocks the telemetry of
+  security products.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -822,11 +833,11 @@ falsepositives:
   - Unlikely
 level: high
 ---
-title: Protection against malware reported as off
+title: Security Center reports Defender as off
 id: 2a1d3542-7ea1-4071-bb84-51fd8c61564a
 status: test
 description: >
-  The security center learnt that Windows Defender is off.
+  Windows Security Center reported that Microsoft Defender is off, so the host may be unprotected.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -842,5 +853,5 @@ detection:
     Data|contains: SECURITY_PRODUCT_STATE_OFF
   condition: selection
 falsepositives:
-  - Setup of another protection
+  - Installation of another antivirus product
 level: low

@@ -1,10 +1,10 @@
-# Commands of administrators to Exchange. The first value of an event is the command, the second
-# its parameters.
-title: Agent put into the way of all mail
+# Exchange management cmdlets. An event's first value is the cmdlet, and its second the parameters.
+title: Exchange transport agent installed
 id: cc567232-566e-4cea-90c8-f948e84ca06d
 status: test
 description: >
-  The mail server passes each message to this library, which may copy, change or drop it.
+  A transport agent was installed or enabled. It can read, change or drop every message, which makes
+  it a powerful backdoor.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -20,14 +20,15 @@ detection:
       - Enable-TransportAgent
   condition: selection
 falsepositives:
-  - Products against spam and malware
+  - Anti-spam and antivirus products
 level: high
 ---
-title: Mailboxes opened to another person
+title: Exchange mailbox permission granted
 id: d5d1ddb4-3dc9-4106-a2df-82dc5401a329
 status: test
 description: >
-  Somebody may read a mailbox that is not theirs, or send under another name.
+  An account was allowed to read another mailbox or to send as another user. Attackers use this for
+  lasting access to mail.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -46,15 +47,15 @@ detection:
       - ApplicationImpersonation
   condition: selection
 falsepositives:
-  - Substitutes during holidays
+  - Holiday cover
   - Shared mailboxes
 level: medium
 ---
-title: Role of an administrator of mail given
+title: Exchange administrator role assigned
 id: 10336bb2-1035-459c-a19b-e50196534ff0
 status: test
 description: >
-  An account may now do what administrators of the mail server do.
+  An account received an Exchange management role, which can give access to all mailboxes.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -74,11 +75,12 @@ falsepositives:
   - A new administrator
 level: medium
 ---
-title: Mail passed on to somebody else
+title: Exchange mail forwarding configured
 id: d5209ffb-bd53-4d73-a1b1-63bd0744bfad
 status: test
 description: >
-  A rule or a setting sends mail on, maybe to the outside.
+  A rule or mailbox setting forwards mail to another address. This is common in business email
+  compromise.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -106,14 +108,14 @@ detection:
       - CopyTo
   condition: selection and selection_where
 falsepositives:
-  - People who left
+  - Mailboxes of former employees
 level: medium
 ---
-title: Mailbox copied to a file
+title: Exchange mailbox exported or searched
 id: ee930f4c-7d7a-4007-bbae-3f53cc0d6c9d
 status: test
 description: >
-  All mail of a person was written to a file.
+  A mailbox was exported or searched in bulk. Attackers collect mail in this way.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -131,15 +133,15 @@ detection:
       - Search-Mailbox
   condition: selection
 falsepositives:
-  - Requests by law
-  - People who left
+  - Legal requests
+  - Mailboxes of former employees
 level: medium
 ---
-title: Trace of a copied mailbox removed
+title: Exchange mailbox export request removed
 id: 88cd9751-91c2-4c7c-a0b4-8a9bad799a36
 status: test
 description: >
-  The server was made to forget that mail was copied to a file.
+  The record of a mailbox export was deleted. Attackers do this to hide mail theft.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -153,15 +155,15 @@ detection:
     Data|contains: Remove-MailboxExportRequest
   condition: selection
 falsepositives:
-  - Administrators who tidy up
+  - Administrative cleanup
 level: medium
 ---
-title: Web page written through a mail server's setting
+title: Web shell written through Exchange settings
 id: 2795af24-dcda-42ba-9fe3-2bfeca9da1d6
 status: test
 description: >
-  An address of the mail server got program code for a web page as its value, or a copy of its
-  settings was saved as a page.
+  An Exchange cmdlet received script code or an .aspx path as a value. The ProxyLogon and ProxyShell
+  exploits plant web shells in this way.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -190,11 +192,11 @@ falsepositives:
   - Unlikely
 level: high
 ---
-title: Audit of mailboxes switched off
+title: Exchange audit logging disabled
 id: 86748a0d-9a4a-4842-a300-7024b784ae94
 status: test
 description: >
-  Who reads whose mail is not written down any more.
+  Mailbox or administrator auditing was disabled or bypassed. This hides later access to mail.
 author: Watchfire
 date: 2026-12-22
 tags:

@@ -1,11 +1,11 @@
-# Members of groups that give power over a machine or a domain. Groups that Windows makes are told
-# by the end of their SID, which is the same in every language.
-title: Member added to administrators of the domain
+# Membership of privileged local and domain groups. Built-in groups are matched by the end of their
+# SID, which is the same in every language.
+title: Member added to Domain Admins or an equivalent group
 id: ca204c87-624e-4085-bb19-e307d6fa9ed5
 status: test
 description: >
-  An account joined a group that rules the domain: its administrators, those of the schema, of
-  the forest, of keys, or those who write group policies.
+  An account joined a group that controls the domain or forest, such as Domain Admins, Enterprise
+  Admins or Schema Admins.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -31,12 +31,12 @@ falsepositives:
   - A new administrator
 level: medium
 ---
-title: Member added to operators
+title: Member added to a built-in operators group
 id: fd715547-f7eb-44a7-951c-a680ae1a133f
 status: test
 description: >
-  An account joined a built-in group whose members can read all files, change accounts or
-  services, or load drivers, and so become administrators.
+  An account joined a group such as Backup Operators or Server Operators. Its members can escalate
+  to administrator.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -58,14 +58,15 @@ detection:
     SubjectUserName|endswith: '$'
   condition: selection and not filter_machine
 falsepositives:
-  - Setup of a backup
+  - Backup software setup
 level: medium
 ---
-title: Member added to administrators of a machine
+title: Member added to the local Administrators group
 id: d2a091e8-5bf8-4d07-bf80-e3c23ce9f9a4
 status: test
 description: >
-  An account joined the local administrators, or on a domain controller those of the domain.
+  An account joined the local Administrators group. On a domain controller, this gives control of
+  the domain.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -82,16 +83,16 @@ detection:
     SubjectUserName|endswith: '$'
   condition: selection and not filter_machine
 falsepositives:
-  - Setup of a machine
-  - Help for a person who needs more rights
+  - Computer provisioning
+  - Help desk granting additional rights
 level: low
 ---
-title: Member added to those who may log on from afar
+title: Member added to a remote access group
 id: d94d0e6d-8daf-4c93-8249-23fb5d40c00c
 status: test
 description: >
-  An account joined the groups that may use remote desktop, remote management or distributed
-  COM.
+  An account was allowed to use Remote Desktop, WinRM or DCOM. Attackers do this to keep remote
+  access.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -111,17 +112,16 @@ detection:
     SubjectUserName|endswith: '$'
   condition: selection and not filter_machine
 falsepositives:
-  - Setup of a server
-  - People who work from home
+  - Server setup
+  - Remote workers
 level: low
 ---
-title: Member added to a group that can load code into servers
+title: Member added to DnsAdmins or a similar group
 id: 5f0a4bf0-3885-43fd-a629-745a80e6f441
 status: test
 description: >
-  Members of DnsAdmins name a library that the name server of the domain then runs; those of
-  the other groups administrate virtual machines, certificates or deployed software, and what
-  runs there.
+  An account joined a group that can run code on DNS, virtualization, certificate or deployment
+  servers. This can lead to domain compromise.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -149,12 +149,12 @@ falsepositives:
   - A new administrator
 level: medium
 ---
-title: Member added to a group of Exchange that can open the directory
+title: Member added to a privileged Exchange group
 id: d2655924-bbbb-439b-84d0-5196b4e6bf25
 status: test
 description: >
-  Exchange gives these groups the right to change permissions of the domain. A member can
-  allow itself to replicate the passwords of all accounts.
+  An account joined an Exchange group that can change the domain's permissions. It can then grant
+  itself DCSync rights.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -177,15 +177,16 @@ detection:
     MemberName|contains: 'OU=Domain Controllers'
   condition: selection and not filter_machine
 falsepositives:
-  - Setup of an Exchange server
-  - A new administrator of Exchange
+  - Exchange server setup
+  - A new Exchange administrator
 level: medium
 ---
 title: Account added itself to a group
 id: 6c38ab76-980c-42de-ad38-da384dce11fe
 status: test
 description: >
-  Somebody gave their own account the rights of a group.
+  A user added their own account to a group. This can be privilege escalation through delegated
+  rights.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -203,15 +204,16 @@ detection:
     MemberSid|fieldref: SubjectUserSid
   condition: selection
 falsepositives:
-  - Administrators who set themselves up
+  - Administrators setting up their own access
 level: low
 ---
-title: Member added to a group
+title: Member added to a security group
 id: 93e78a40-0090-47ca-9d20-e1583866196a
 name: windows_member_added
 status: test
 description: >
-  Nothing by itself; counted together with the end of the membership.
+  An account joined a group. This is a building block for the temporary membership correlation and
+  harmless by itself.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -235,12 +237,13 @@ falsepositives:
   - Every new member
 level: informational
 ---
-title: Member removed from a group
+title: Member removed from a security group
 id: 8db7490b-8cca-460c-8f4f-d7fcbfc8381f
 name: windows_member_removed
 status: test
 description: >
-  Nothing by itself; counted together with the beginning of the membership.
+  An account left a group. This is a building block for the temporary membership correlation and
+  harmless by itself.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -257,15 +260,15 @@ detection:
       - 4757
   condition: selection
 falsepositives:
-  - Every member who leaves
+  - Every departing member
 level: informational
 ---
-title: Member of a group for minutes
+title: Temporary group membership
 id: 7b1d1331-614d-40b0-a7d0-7f1916a2c966
 status: test
 description: >
-  An account was added to a group and taken out again within half an hour: long enough to use
-  its rights, too short for a look at the list of members.
+  An account was added to a group and removed within 30 minutes. Attackers use the rights briefly to
+  avoid membership reviews.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -282,5 +285,5 @@ correlation:
   timespan: 30m
 falsepositives:
   - Corrected mistakes
-  - Rights that are given for a task
+  - Just-in-time access
 level: medium

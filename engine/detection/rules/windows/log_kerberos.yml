@@ -1,12 +1,12 @@
-# Abuse of Kerberos as domain controllers log it: tickets with weak encryption, without proof, or
-# forged.
-title: Service ticket with weak encryption
+# Kerberos abuse in domain controller logs: weak encryption, missing pre-authentication and forged
+# tickets.
+title: 'Possible Kerberoasting: service ticket with weak encryption'
 id: ad49b2c4-ffc8-474e-8169-af79b7f0f3b0
 name: windows_weak_ticket
 status: test
 description: >
-  A ticket for a service under a person's account was given out with encryption from which
-  that account's password can be guessed.
+  An RC4 or DES service ticket was issued for a user account's service. The account's password can
+  be cracked from it offline.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -32,15 +32,15 @@ detection:
     TargetUserName|contains: '$@'
   condition: selection and not 1 of filter_*
 falsepositives:
-  - Services whose accounts know old encryption only
+  - Services whose accounts support only legacy encryption
 level: low
 ---
-title: Weak tickets for many services
+title: 'Kerberoasting: weak tickets for multiple services'
 id: cf156e74-9904-4999-9406-29ab24c86875
 status: test
 description: >
-  One person got weakly encrypted tickets for several services within minutes, which tools
-  collect to guess the passwords of these services at leisure.
+  One user obtained weakly encrypted tickets for at least four services in ten minutes.
+  Kerberoasting tools collect them for offline cracking.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -61,13 +61,13 @@ falsepositives:
   - Unlikely
 level: high
 ---
-title: Ticket for a person's service
+title: Service ticket issued for a user account
 id: 22fd7bcc-3891-4a0d-a374-a5d2c624316e
 name: windows_service_ticket
 status: test
 description: >
-  A service under a person's account was asked for: nothing by itself, counted for each who
-  asks.
+  A ticket was issued for a service that runs as a user account. This is a building block for the
+  Kerberoasting correlation and harmless by itself.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -90,22 +90,21 @@ detection:
     TargetUserName|contains: '$@'
   condition: selection and not 1 of filter_*
 falsepositives:
-  - Every use of such a service
+  - Any use of such a service
 level: informational
 ---
-title: Tickets for very many services
+title: 'Kerberoasting: tickets for many services'
 id: 1189f05b-3460-47bc-a29f-4d7c3963955a
 status: test
 description: >
-  One person asked for tickets to many services under people's accounts within minutes,
-  whatever the
+  One user requested tickets for at least ten user account services in five minutes, with any
+  encryption. Kerberoasting tools collect them for offline cracking.
 author: Watchfire
 date: 2026-12-22
 tags:
   - attack.credential-access
   - attack.t1558.003
 correlation:
-  encryption: more than anybody uses.
   type: value_count
   rules:
     - windows_service_ticket
@@ -116,15 +115,15 @@ correlation:
     field: ServiceName
     gte: 10
 falsepositives:
-  - Scans of all services by administrators
+  - Administrators scanning all services
 level: medium
 ---
-title: Ticket given out without proof
+title: 'AS-REP roasting: ticket issued without pre-authentication'
 id: fdb72017-d99b-4a25-9d1c-91692340b2b0
 status: test
 description: >
-  An account that needs no pre-authentication was asked for. From the answer its password can
-  be guessed.
+  A ticket was issued for an account that does not require pre-authentication. Its password can be
+  cracked from the response offline.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -142,15 +141,15 @@ detection:
     TargetUserName|endswith: '$'
   condition: selection and not filter_machine
 falsepositives:
-  - Old programs whose accounts are set so
+  - Legacy applications whose accounts are configured this way
 level: medium
 ---
-title: First ticket of a person with weak encryption
+title: 'Possible overpass-the-hash: TGT with weak encryption'
 id: dac33422-f495-46e4-9876-cc281b3af9e5
 status: test
 description: >
-  Windows asks for first tickets with AES. Tools that know but the hash of a password use the
-  older kind.
+  A user obtained a ticket-granting ticket with RC4 or DES. Windows uses AES, whereas tools that
+  have only a password hash use RC4.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -174,16 +173,16 @@ detection:
     PreAuthType: 0
   condition: selection and not 1 of filter_*
 falsepositives:
-  - Accounts whose password is older than AES
-  - Other systems in the domain
+  - Accounts whose password predates AES support
+  - Non-Windows systems in the domain
 level: low
 ---
-title: Kerberos ticket that was not signed by this domain
+title: 'Possible golden ticket: Kerberos integrity check failed'
 id: 355b91cb-748d-4ee7-a254-b2e4736da329
 status: test
 description: >
-  A ticket came whose signature does not hold: it was forged, or krbtgt got a new password
-  since.
+  A ticket failed its integrity check. It was either forged or issued before the krbtgt password
+  changed.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -198,15 +197,15 @@ detection:
     Status: '0x1f'
   condition: selection
 falsepositives:
-  - The hours after the password of krbtgt was reset
+  - The hours after a krbtgt password reset
 level: medium
 ---
-title: Ticket for a machine with weak encryption
+title: 'Possible golden ticket: RC4 ticket for a computer'
 id: b5069027-66e6-4131-afe8-5b2d8b72145f
 status: test
 description: >
-  Machines of today know strong encryption. A weak ticket for one comes of a first ticket that
-  was forged with but a hash.
+  An RC4 service ticket was issued for a computer or krbtgt, although current systems use AES. A TGT
+  that was forged from a hash causes this.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -230,14 +229,15 @@ detection:
     TargetUserName|contains: '$@'
   condition: selection and 1 of selection_* and not filter_asked_by_machine
 falsepositives:
-  - Old machines and storage in the domain
+  - Legacy computers and storage appliances
 level: low
 ---
-title: Ticket used a second time
+title: Kerberos replay attack
 id: 61d253f6-f768-4687-b4a0-796b51095b8e
 status: test
 description: >
-  Windows saw a logon that it had seen before: somebody recorded it and sent it again.
+  Windows received an authentication request that it had already seen. An attacker may have captured
+  and replayed it.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -251,15 +251,15 @@ detection:
     EventID: 4649
   condition: selection
 falsepositives:
-  - Faults of the network that send twice
+  - Network faults that duplicate packets
 level: high
 ---
-title: Foreign program registered to check logons
+title: Rubeus logon process registered
 id: 3302d6a5-6e0a-4f79-bc23-f99c664e2083
 status: test
 description: >
-  Programs that check logons tell Windows so, each with a name of its own. This name is one
-  that a tool for tickets uses, misspelt.
+  A logon process registered under the misspelled name that Rubeus uses. Rubeus steals and forges
+  Kerberos tickets.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -277,12 +277,12 @@ falsepositives:
   - Unlikely
 level: high
 ---
-title: Machine got a ticket with a certificate
+title: Computer account authenticated with a certificate
 id: d125cfd0-0c15-4f34-8cf9-7208629630e7
 status: test
 description: >
-  Machines prove themselves with their password. One that comes with a certificate may be
-  somebody who got the certificate in its name.
+  A computer obtained a ticket with a certificate instead of its password. The certificate may have
+  been obtained through NTLM relay or AD CS abuse.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -299,15 +299,15 @@ detection:
     CertThumbprint|re: '[0-9A-Fa-f]{20}'
   condition: selection
 falsepositives:
-  - Machines that are joined to a cloud directory as well
+  - Computers that are also joined to a cloud directory
 level: medium
 ---
-title: Foreign identities taken out of a logon
+title: SIDs filtered from a cross-domain logon
 id: 049894bf-ece8-4e0c-b378-77b6341a52ea
 status: test
 description: >
-  Somebody from a trusted domain came with SIDs that this domain does not let in from there,
-  as a forged history of an account has them.
+  A logon from a trusted domain carried SIDs that the trust does not allow. Forged SID history
+  causes this.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -321,15 +321,15 @@ detection:
     EventID: 4675
   condition: selection
 falsepositives:
-  - Migration between domains
+  - Domain migrations
 level: medium
 ---
-title: Built-in administrator logged on under another name
+title: 'Possible golden ticket: RID 500 under another name'
 id: 77452e2a-f028-4a66-8653-0e3c54a01e0e
 status: test
 description: >
-  The number of the account is that of the built-in administrator, the name is not. Whoever
-  forges a ticket may write any name into it.
+  A Kerberos logon has the built-in Administrator's RID but a different name. A forged ticket can
+  contain any name.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -355,15 +355,16 @@ detection:
       - Администратор
   condition: selection and not filter_name
 falsepositives:
-  - Domains whose administrator was renamed and is used from afar
+  - Domains with a renamed Administrator account that is used remotely
 level: medium
 ---
-title: Failed proof of a password by Kerberos
+title: Kerberos pre-authentication failure
 id: 3342476b-af3f-4182-abe3-2bf69f0fa9e8
 name: windows_kerberos_failure
 status: test
 description: >
-  A wrong password, once: nothing by itself.
+  A Kerberos logon failed with a wrong password. This is a building block for the brute force
+  correlations and harmless by itself.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -380,14 +381,15 @@ detection:
     TargetUserName|endswith: '$'
   condition: selection and not filter_machine
 falsepositives:
-  - People who mistype
+  - Mistyped passwords
 level: informational
 ---
-title: Password of one account guessed by Kerberos
+title: Kerberos brute force against one account
 id: 79bd8fe8-6c15-48df-aa6b-fdbd790ec135
 status: test
 description: >
-  One address tried many wrong passwords for the same account within minutes.
+  One address failed Kerberos pre-authentication for the same account at least 20 times in five
+  minutes. An attacker may be guessing its password.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -404,14 +406,15 @@ correlation:
   condition:
     gte: 20
 falsepositives:
-  - A service or a telephone that keeps an old password
+  - A service or phone with an old password
 level: medium
 ---
-title: A few passwords tried on many accounts by Kerberos
+title: Kerberos password spraying
 id: ad4a2ace-35bc-418f-976a-cd788d88c590
 status: test
 description: >
-  One address failed to prove the passwords of many accounts within minutes.
+  One address failed Kerberos pre-authentication for at least ten accounts in ten minutes. Spraying
+  tries common passwords while avoiding lockouts.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -428,15 +431,16 @@ correlation:
     field: TargetUserName
     gte: 10
 falsepositives:
-  - A terminal server after everybody's password ended
+  - A terminal server after many passwords expired
 level: medium
 ---
-title: Kerberos asked for an account that does not exist
+title: Kerberos request for an unknown account
 id: f4b445db-b5b1-4d2d-be58-e7303b9637bb
 name: windows_kerberos_unknown
 status: test
 description: >
-  A name that the domain does not know: nothing by itself.
+  A ticket was requested for an account that does not exist. This is a building block for the user
+  enumeration correlation and harmless by itself.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -453,15 +457,15 @@ detection:
     TargetUserName|endswith: '$'
   condition: selection and not filter_machine
 falsepositives:
-  - People who mistype
+  - Mistyped user names
 level: informational
 ---
-title: Names of accounts tried by Kerberos
+title: Kerberos user enumeration
 id: 0f582fe6-f964-47b8-abee-6149403dfaf5
 status: test
 description: >
-  One address asked for many names that the domain does not know. The answers tell which names
-  it does know, without a single failed logon.
+  One address requested tickets for at least six unknown accounts in ten minutes. Tools such as
+  Kerbrute find valid names without causing failed logons.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -478,15 +482,15 @@ correlation:
     field: TargetUserName
     gte: 6
 falsepositives:
-  - A program that was set up for another domain
+  - An application that is configured for another domain
 level: medium
 ---
-title: Domain controller refused a ticket that names no account
+title: 'Possible noPac: ticket with an invalid PAC'
 id: fb8ac8e4-7d15-4ac5-b909-f94beac5da54
 status: test
 description: >
-  The controller checks who asked for a ticket since machines were renamed to take its place.
-  This one does not fit.
+  A domain controller found that a ticket's requester information is missing or does not match. The
+  noPac exploit causes this.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -507,15 +511,14 @@ detection:
       - 38
   condition: selection
 falsepositives:
-  - Controllers of which some lack updates
+  - Domains in which some controllers lack updates
 level: medium
 ---
-title: Vulnerable channel to a domain controller refused
+title: Vulnerable Netlogon connection (Zerologon)
 id: 5d0cc653-1236-4064-9d0f-4b455fd5deec
 status: test
 description: >
-  A machine tried the old, unsafe way to speak with a domain controller, which the flaw that
-  is called Zerologon (CVE-2020-1472) rests on.
+  A client tried to use the insecure Netlogon channel on which Zerologon (CVE-2020-1472) relies.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -533,15 +536,16 @@ detection:
       - 5829
   condition: selection
 falsepositives:
-  - Very old machines in the domain
+  - Very old computers in the domain
 level: medium
 ---
-title: Machine failed to prove itself to a domain controller
+title: Netlogon authentication failure
 id: 90c3da5c-e11a-4509-8713-853cdaa17aa5
 name: windows_channel_refused
 status: test
 description: >
-  Nothing by itself.
+  A computer failed to authenticate to a domain controller. This is a building block for the
+  Zerologon correlation and harmless by itself.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -558,15 +562,15 @@ detection:
       - 5805
   condition: selection
 falsepositives:
-  - Machines that lost their trust in the domain
+  - Computers that lost their domain trust
 level: informational
 ---
-title: Proofs to a domain controller tried by the dozen
+title: 'Zerologon attempt: burst of Netlogon failures'
 id: 1c6f1164-e82e-4b94-b818-c492754fa760
 status: test
 description: >
-  Somebody tries again and again to be taken for a machine of the domain, as an attack on the
-  flaw that is called Zerologon (CVE-2020-1472) does until it is lucky.
+  Netlogon authentication failed at least 20 times in a minute. The Zerologon exploit
+  (CVE-2020-1472) retries until it succeeds.
 author: Watchfire
 date: 2026-12-22
 tags:

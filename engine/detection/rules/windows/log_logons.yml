@@ -1,10 +1,10 @@
-# Logons that succeed or fail where they should not, and guessing that shows only in the sum.
-title: Logon refused by a restriction of the account
+# Suspicious logons, brute force and password spraying.
+title: Logon denied by an account restriction
 id: f3f87dba-4599-4a6e-945f-9832061ece61
 status: test
 description: >
-  The password was right, but the account may not log on here, now or at all. Its owner knows
-  that; somebody who stole it does not.
+  A logon failed because the account is disabled, expired or restricted. An attacker with stolen
+  credentials does not know these restrictions.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -36,16 +36,16 @@ detection:
       - '0xc0000413'
   condition: selection and 1 of selection_*
 falsepositives:
-  - People on a new machine
-  - Accounts that ended
+  - Users on a new computer
+  - Expired accounts
 level: low
 ---
-title: Remote desktop refused by a restriction of the account
+title: RDP logon denied by an account restriction
 id: 3dd32709-500d-4fab-9352-e5f32e2755cd
 status: test
 description: >
-  Somebody knew the password and came by remote desktop, but the account may not log on here,
-  now or at all.
+  A Remote Desktop logon failed because the account is disabled, expired or restricted. Its
+  credentials may have been stolen.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -74,15 +74,15 @@ detection:
       - '0xc0000193'
   condition: selection and 1 of selection_*
 falsepositives:
-  - People on the wrong server
+  - Users who connect to the wrong server
 level: medium
 ---
-title: Ticket refused by a restriction of the account
+title: Kerberos ticket denied by an account restriction
 id: 1bc05673-b168-41fa-acc3-bb42c883b28c
 status: test
 description: >
-  A domain controller gave no ticket: the account is disabled, ended or may not log on from
-  there.
+  A domain controller refused a ticket for a disabled, expired or restricted account. Its
+  credentials may have been stolen.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -101,16 +101,16 @@ detection:
     TargetUserName|endswith: '$'
   condition: selection and not filter_machine
 falsepositives:
-  - People who left
-  - Machines that keep an old account
+  - Former employees
+  - Devices that still use an old account
 level: low
 ---
-title: Remote desktop refused for lack of a right
+title: RDP logon denied for lack of permission
 id: b8180388-0c4a-40c2-a0fc-93feecf4df5b
 status: test
 description: >
-  Somebody with a right password tried remote desktop on a machine where they are not allowed
-  to use it.
+  A user with a valid password tried Remote Desktop on a host where that is not allowed. Attackers
+  test where stolen credentials work.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -124,14 +124,15 @@ detection:
     EventID: 4825
   condition: selection
 falsepositives:
-  - People on the wrong server
+  - Users who connect to the wrong server
 level: low
 ---
-title: Member of a watched group logged on
+title: Special Groups logon
 id: 958efb1a-0258-4803-a06a-5e027164d36c
 status: test
 description: >
-  Administrators told Windows to log whenever a member of certain groups comes.
+  A member of a group that administrators flagged for special auditing logged on. Check that the
+  host is one that the account should use.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -145,14 +146,15 @@ detection:
     EventID: 4964
   condition: selection
 falsepositives:
-  - Members at work
+  - Routine work by members of these groups
 level: low
 ---
-title: Guest logged on
+title: Guest account logon
 id: 7510f1e7-8edf-4cb0-8da0-f04b7b36c1dd
 status: test
 description: >
-  The built-in account for guests was used. It is disabled on most machines.
+  The built-in Guest account was used. It is normally disabled, so it may have been enabled as a
+  backdoor.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -170,11 +172,12 @@ falsepositives:
   - Public terminals
 level: medium
 ---
-title: Remote desktop from the internet
+title: RDP logon from the internet
 id: 8663b9e8-daed-4c7e-aa4f-7231b7449ab2
 status: test
 description: >
-  Somebody outside has a desktop on this machine.
+  A Remote Desktop logon came from a public address. Exposed RDP is a leading entry point for
+  ransomware.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -203,15 +206,16 @@ detection:
       - fe80::/10
   condition: selection and not filter_inside
 falsepositives:
-  - Servers at a provider
+  - Hosted servers
 level: medium
 ---
-title: Desktop opened on many machines at once
+title: RDP authentication succeeded
 id: 7b95ead8-caa9-4b8d-8985-6a8e4a75ccee
 name: windows_rdp_logon
 status: test
 description: >
-  A logon by remote desktop: nothing by itself, the machines of each person are counted.
+  A user authenticated to Remote Desktop. This is a building block for the RDP fan-out correlation
+  and harmless by itself.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -225,15 +229,15 @@ detection:
     EventID: 1149
   condition: selection
 falsepositives:
-  - Every use of remote desktop
+  - Any use of Remote Desktop
 level: informational
 ---
-title: Remote desktop to many machines within minutes
+title: RDP logons to many hosts
 id: 6217501b-b6d5-4d15-a386-a68fd886d78d
 status: test
 description: >
-  One person logged on to more machines by remote desktop than they can look at: a program
-  tries where the account is let in.
+  One user authenticated to Remote Desktop on at least six hosts in two minutes. A tool is probably
+  testing where the account works.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -251,15 +255,16 @@ correlation:
     field: Computer
     gte: 6
 falsepositives:
-  - Administrators whose program opens a group of desktops
+  - Administrators whose client opens a group of sessions
 level: medium
 ---
-title: Connection to remote desktop
+title: Inbound RDP connection
 id: 20a335a6-3fb7-4ae0-8728-e4be250da928
 name: windows_rdp_connection
 status: test
 description: >
-  A connection before any logon: nothing by itself.
+  A client connected to Remote Desktop before logging on. This is a building block for the RDP
+  probing correlations and harmless by itself.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -273,15 +278,15 @@ detection:
     EventID: 131
   condition: selection
 falsepositives:
-  - Every use of remote desktop
+  - Any use of Remote Desktop
 level: informational
 ---
-title: Remote desktop probed by a program
+title: RDP scan or brute force against one host
 id: 3992023b-8a15-4177-913f-25f57ba22273
 status: test
 description: >
-  Dozens of connections to remote desktop within a minute: a program tries the service, be it
-  to learn of it or to guess passwords. Windows does not tell here who logs on.
+  A host received at least 30 Remote Desktop connections in a minute. A tool is probing the service
+  or guessing passwords; the event does not name the account.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -297,15 +302,15 @@ correlation:
   condition:
     gte: 30
 falsepositives:
-  - Checks of availability that run wild
+  - Misconfigured availability checks
 level: medium
 ---
-title: Remote desktop tried again and again from one address
+title: RDP scan or brute force from one address
 id: 82b41127-2aac-428b-b744-f6aa3abf0498
 status: test
 description: >
-  One address connected to remote desktop dozens of times within a minute, on one machine or
-  many, to learn where it is or to guess passwords. Windows does not tell here who logs on.
+  One address made at least 60 Remote Desktop connections in a minute. A tool is probing hosts or
+  guessing passwords; the event does not name the account.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -321,15 +326,16 @@ correlation:
   condition:
     gte: 60
 falsepositives:
-  - Checks of availability of very many machines
+  - Availability checks of many hosts
 level: medium
 ---
-title: Failed logon by remote desktop
+title: Failed RDP logon
 id: 51183926-58cf-4fe0-bb82-83beb685f519
 name: windows_rdp_failure
 status: test
 description: >
-  A wrong name or password: nothing by itself.
+  A Remote Desktop logon failed. This is a building block for the RDP brute force correlation and
+  harmless by itself.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -343,14 +349,15 @@ detection:
     EventID: 140
   condition: selection
 falsepositives:
-  - People who mistype
+  - Mistyped passwords
 level: informational
 ---
-title: Passwords guessed by remote desktop
+title: RDP brute force
 id: 7352c7e4-da47-4706-a669-3efc7a10380c
 status: test
 description: >
-  One address failed at remote desktop again and again.
+  One address failed to log on to Remote Desktop at least 15 times in ten minutes, which indicates
+  password guessing.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -367,15 +374,16 @@ correlation:
   condition:
     gte: 15
 falsepositives:
-  - A client that keeps an old password
+  - A client with an old saved password
 level: medium
 ---
-title: Failed logon with an unknown name
+title: Failed Windows logon with an unknown user name
 id: 38bcc47c-9444-4345-bd90-a2e6700a04a1
 name: windows_unknown_logon
 status: test
 description: >
-  A name that does not exist here: nothing by itself.
+  A logon failed for an account that does not exist. This is a building block for a brute force
+  correlation and harmless by itself.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -390,15 +398,15 @@ detection:
     SubStatus: '0xc0000064'
   condition: selection
 falsepositives:
-  - People who mistype
+  - Mistyped user names
 level: informational
 ---
-title: Logons with unknown names again and again
+title: Repeated Windows logons with unknown user names
 id: 0a2ce08e-6bac-4c74-800d-e6568dc10eeb
 status: test
 description: >
-  Names that do not exist were tried several times within a minute on the same machine and by
-  the same program. People try a wrong name once or twice.
+  The same source and process tried nonexistent accounts at least five times in a minute. A tool may
+  be guessing user names.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -416,15 +424,16 @@ correlation:
   condition:
     gte: 5
 falsepositives:
-  - A program that was set up with a wrong name
+  - An application that is configured with a wrong user name
 level: medium
 ---
-title: Failed logon
+title: Failed Windows logon
 id: 7b802993-02d9-4a5c-82de-f371752c7418
 name: windows_failed_logon
 status: test
 description: >
-  A wrong password or name: nothing by itself.
+  A logon failed. This is a building block for the brute force and password spraying correlations
+  and harmless by itself.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -440,14 +449,15 @@ detection:
     TargetUserName|endswith: '$'
   condition: selection and not filter_machine
 falsepositives:
-  - People who mistype
+  - Mistyped passwords
 level: informational
 ---
-title: A few passwords tried on many accounts
+title: Windows password spraying
 id: 8eac2252-5a3d-43f0-b2a5-ea013cdbcb94
 status: test
 description: >
-  Logons from one address failed for many accounts within minutes.
+  Logons from one address failed for at least ten accounts in ten minutes. Spraying tries common
+  passwords while avoiding lockouts.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -465,14 +475,15 @@ correlation:
     field: TargetUserName
     gte: 10
 falsepositives:
-  - A terminal server after everybody's password ended
+  - A terminal server after many passwords expired
 level: medium
 ---
-title: Password of one account guessed at a machine
+title: Windows brute force against one account
 id: 13a8b33e-9174-4be3-8578-1b9b5610792f
 status: test
 description: >
-  The same account failed to log on dozens of times within minutes, from wherever.
+  One account failed to log on to a host at least 25 times in five minutes. An attacker may be
+  guessing its password.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -489,15 +500,16 @@ correlation:
   condition:
     gte: 25
 falsepositives:
-  - A service that keeps an old password
+  - A service with an old password
 level: medium
 ---
-title: Failed check of a password
+title: NTLM authentication failure
 id: 8668b63c-cdf7-453c-ba91-2469ccdc6cc0
 name: windows_ntlm_failure
 status: test
 description: >
-  A wrong password or name by the older protocol: nothing by itself.
+  NTLM credential validation failed. This is a building block for the NTLM brute force correlations
+  and harmless by itself.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -515,14 +527,15 @@ detection:
       - '0xc000006d'
   condition: selection
 falsepositives:
-  - People who mistype
+  - Mistyped passwords
 level: informational
 ---
-title: Passwords of many accounts checked from one machine
+title: NTLM password spraying
 id: 3f6ebcbd-1ab1-420e-a51d-1d97ba473cbd
 status: test
 description: >
-  A machine failed with the passwords of many accounts within minutes.
+  One workstation failed NTLM validation for at least ten accounts in ten minutes. Spraying tries
+  common passwords while avoiding lockouts.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -539,14 +552,15 @@ correlation:
     field: TargetUserName
     gte: 10
 falsepositives:
-  - A web server after everybody's password ended
+  - A web server after many passwords expired
 level: medium
 ---
-title: Password of one account checked again and again
+title: NTLM brute force against one account
 id: 435f5421-7deb-468f-a85a-a1ef258c7d72
 status: test
 description: >
-  The same machine failed dozens of times with one account's password within minutes.
+  One workstation failed NTLM validation for the same account at least 30 times in five minutes. An
+  attacker may be guessing its password.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -563,15 +577,16 @@ correlation:
   condition:
     gte: 30
 falsepositives:
-  - A service that keeps an old password
+  - A service with an old password
 level: medium
 ---
-title: Password of an unknown name checked
+title: NTLM authentication for an unknown account
 id: c69211e6-8a4b-4ecd-acf2-144b731ffb59
 name: windows_ntlm_unknown
 status: test
 description: >
-  A name that does not exist: nothing by itself.
+  NTLM validation failed for an account that does not exist. This is a building block for the user
+  enumeration correlation and harmless by itself.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -586,14 +601,15 @@ detection:
     Status: '0xc0000064'
   condition: selection
 falsepositives:
-  - People who mistype
+  - Mistyped user names
 level: informational
 ---
-title: Unknown names checked by the dozen
+title: NTLM user enumeration
 id: 56661776-19ac-4f51-a371-91feb0f932d5
 status: test
 description: >
-  A machine gave names that do not exist again and again within a minute.
+  One workstation tried nonexistent accounts at least ten times in a minute. A tool may be guessing
+  user names.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -609,7 +625,7 @@ correlation:
   condition:
     gte: 10
 falsepositives:
-  - A program that was set up with a wrong name
+  - An application that is configured with a wrong user name
 level: medium
 ---
 title: Account locked out
@@ -617,7 +633,8 @@ id: 576237b5-ef45-421a-b5ca-5a0e3e2830f7
 name: windows_locked_out
 status: test
 description: >
-  After too many wrong passwords an account was closed for a while: nothing by itself.
+  An account was locked after too many failed logons. This is a building block for the mass lockout
+  correlation and harmless by itself.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -631,15 +648,16 @@ detection:
     EventID: 4740
   condition: selection
 falsepositives:
-  - People who mistype
-  - Telephones that keep an old password
+  - Mistyped passwords
+  - Phones with an old password
 level: informational
 ---
-title: Many accounts locked out
+title: Mass account lockout
 id: 48e33d72-9a5e-469f-9ac7-15e5ed5d735b
 status: test
 description: >
-  Several people were locked out within minutes.
+  At least five accounts were locked out in ten minutes. Password spraying or a deliberate denial of
+  service causes this.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -659,11 +677,12 @@ falsepositives:
   - Unlikely
 level: medium
 ---
-title: Program started as somebody else
+title: Process started with another user's credentials (runas)
 id: 8cb36ff4-7d2d-404a-aead-c66c81b644ae
 status: test
 description: >
-  Somebody gave another person's name and password to start a program here.
+  A program was started through the Secondary Logon service. Attackers use stolen passwords in this
+  way.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -679,15 +698,15 @@ detection:
     LogonProcessName|startswith: seclogo
   condition: selection
 falsepositives:
-  - Administrators who work with a second account
+  - Administrators who use a second account
 level: low
 ---
-title: Logon that shows other credentials to the network
+title: Possible pass-the-hash (logon type 9)
 id: 5ee43b49-0393-47c6-bc40-0c1f2e676e01
 status: test
 description: >
-  A person goes on under their name here and under another one on other machines. Tools that
-  log on with a stolen hash do it so, and so do administrators.
+  A session was created with different credentials for network access. Mimikatz does this to pass a
+  stolen hash, and so does runas /netonly.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -703,15 +722,14 @@ detection:
     LogonProcessName|startswith: seclogo
   condition: selection
 falsepositives:
-  - Administrators who work with a second account
+  - Administrators who use a second account
 level: low
 ---
-title: Remote desktop without sending a password
+title: Possible pass-the-hash over RDP (Restricted Admin mode)
 id: bc502ef3-fabe-458a-ab0f-2812f5e4c0bb
 status: test
 description: >
-  In this mode the hash of a password is enough to log on. Administrators use it to leave no
-  password on a machine that may be in the wrong hands.
+  A Remote Desktop logon used Restricted Admin mode, in which a password hash is sufficient.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -727,15 +745,16 @@ detection:
     RestrictedAdminMode: '%%1842'
   condition: selection
 falsepositives:
-  - Administrators
+  - Administrators who use this mode to protect their credentials
 level: low
 ---
-title: Connection by remote desktop to another machine
+title: Outbound RDP connection
 id: de37d37f-761a-4564-8cdd-5978ac3b49ed
 name: windows_rdp_outgoing
 status: test
 description: >
-  Nothing by itself; the machines that somebody connects to are counted.
+  The Remote Desktop client connected to another host. This is a building block for the RDP fan-out
+  correlation and harmless by itself.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -749,14 +768,15 @@ detection:
     EventID: 1024
   condition: selection
 falsepositives:
-  - Every use of remote desktop
+  - Any use of Remote Desktop
 level: informational
 ---
-title: Remote desktop tried on many machines from here
+title: Outbound RDP connections to many hosts
 id: 089961bf-5c72-4a40-b502-3f9c00f9c0e5
 status: test
 description: >
-  Somebody on this machine opened remote desktop to more machines than they can look at.
+  The Remote Desktop client connected to at least six hosts in two minutes. This suggests automated
+  lateral movement.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -773,15 +793,15 @@ correlation:
     field: Value
     gte: 6
 falsepositives:
-  - Administrators whose program opens a group of desktops
+  - Administrators whose client opens a group of sessions
 level: medium
 ---
-title: Remote desktop through a tunnel
+title: RDP logon through a tunnel
 id: a05cd0f6-6a81-4652-8a15-5acdd438e0d6
 status: test
 description: >
-  The connection to remote desktop comes from this machine itself: something here passes it on
-  from elsewhere.
+  A Remote Desktop logon came from the loopback address. A tunnel on the host is forwarding the
+  connection past the firewall.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -799,15 +819,14 @@ detection:
       - ::1
   condition: selection
 falsepositives:
-  - People who test remote desktop on their own machine
+  - Local tests of Remote Desktop
 level: medium
 ---
-title: Logon by management instrumentation
+title: Logon through WMI
 id: 3a0c6753-4af3-4d9f-afad-7a7dec0381e1
 status: test
 description: >
-  Somebody reached this machine by way of Windows Management Instrumentation, which can run
-  programs.
+  The WMI provider host created a logon session. Attackers use WMI to run commands remotely.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -825,16 +844,16 @@ detection:
   condition: selection and not filter_machine
 falsepositives:
   - Administrators
-  - Software for managing machines
+  - Management software
 level: low
 ---
-title: Name and password given by a program
+title: Logon with explicit credentials
 id: f8e5e3a4-3c9f-49af-b91e-b52477c66b3f
 name: windows_explicit_logon
 status: test
 description: >
-  A program logs on with credentials that it was given: nothing by itself, the accounts are
-  counted.
+  A process logged on with supplied credentials. This is a building block for a password spraying
+  correlation and harmless by itself.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -850,14 +869,15 @@ detection:
     SubjectUserName|endswith: '$'
   condition: selection and not filter_machine
 falsepositives:
-  - Every stored password
+  - Any stored password
 level: informational
 ---
-title: Many accounts tried by one person's program
+title: Password spraying with explicit credentials
 id: 720bd513-89f1-4614-b192-ccca728e56d2
 status: test
 description: >
-  A program of one person gave the names of many accounts within minutes.
+  One user's processes tried at least eight accounts in five minutes. A spraying tool is probably
+  running on this host.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -875,15 +895,15 @@ correlation:
     field: TargetUserName
     gte: 8
 falsepositives:
-  - Tests of accounts by administrators
+  - Administrators testing accounts
 level: medium
 ---
-title: Logon without a name from the machine itself
+title: 'Potato privilege escalation: anonymous NTLM logon from loopback'
 id: 89f14ae5-b53b-4582-8099-24ea2525c312
 status: test
 description: >
-  A service was made to prove itself to a program on the same machine by the older protocol.
-  Programs that are but a service take over the system's rights so.
+  An anonymous NTLM logon came from the host itself. Potato exploits relay a service's
+  authentication locally to gain SYSTEM.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -906,11 +926,12 @@ falsepositives:
   - Unlikely
 level: medium
 ---
-title: Tool of attackers named itself in a logon
+title: Logon from an attack platform's default host name
 id: bce1b205-2543-4edf-a5bb-2ed77d3d1782
 status: test
 description: >
-  The machine that logs on gives the name that an attack tool gives by default.
+  A network logon came from a workstation named kali, parrot, nmap or metasploit. An attacker
+  probably has valid credentials.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -933,12 +954,12 @@ falsepositives:
   - Unlikely
 level: high
 ---
-title: Tool of attackers tried to log on
+title: Failed logon from an attack platform's default host name
 id: 4e32fe21-d57d-4c8a-bcfa-4e5952be3735
 status: test
 description: >
-  A logon failed, or a password was checked, for a machine that gives the name that an attack tool
-  gives by default.
+  Authentication failed for a workstation named kali, parrot, nmap or metasploit. An attacker is
+  probably testing credentials.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -969,11 +990,11 @@ falsepositives:
   - Unlikely
 level: high
 ---
-title: Session by ssh on Windows
+title: SSH logon to Windows
 id: e0371ba4-acf8-4e9b-b79b-d7cb73d0ebf3
 status: test
 description: >
-  Somebody logged on to this machine by ssh.
+  A user logged on to a Windows host over SSH. Attackers install OpenSSH for remote access.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -988,15 +1009,16 @@ detection:
   condition: selection
 falsepositives:
   - Administrators
-  - Transfers of files
+  - File transfers
 level: low
 ---
-title: Failed logon by ssh on Windows
+title: Failed SSH logon to Windows
 id: 84c2d167-e594-46f2-9d20-927fd3bc90ef
 name: windows_ssh_failure_windows
 status: test
 description: >
-  A wrong name or password: nothing by itself.
+  An SSH logon to a Windows host failed. This is a building block for a brute force correlation and
+  harmless by itself.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -1012,14 +1034,15 @@ detection:
       - 'Invalid user '
   condition: selection
 falsepositives:
-  - People who mistype
+  - Mistyped passwords
 level: informational
 ---
-title: Passwords guessed by ssh on Windows
+title: SSH brute force against Windows
 id: e4fbf396-c2d2-4dca-a7b4-c525b1b45631
 status: test
 description: >
-  Many logons by ssh failed within minutes.
+  At least ten SSH logons to a Windows host failed in five minutes, which indicates password
+  guessing.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -1035,15 +1058,16 @@ correlation:
   condition:
     gte: 10
 falsepositives:
-  - A script that keeps an old password
+  - A script with an old password
 level: medium
 ---
-title: Logon to a share refused
+title: SMB authentication failure
 id: 43975261-1e8f-4d47-8001-efc87ea7d9e5
 name: windows_share_refused
 status: test
 description: >
-  A wrong name or password: nothing by itself.
+  SMB session authentication failed. This is a building block for the SMB brute force correlation
+  and harmless by itself.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -1057,14 +1081,14 @@ detection:
     EventID: 551
   condition: selection
 falsepositives:
-  - People who mistype
+  - Mistyped passwords
 level: informational
 ---
-title: Passwords guessed at a file server
+title: SMB brute force
 id: db42f944-75cd-4910-ac99-c7dad653411a
 status: test
 description: >
-  The file server refused logons dozens of times within minutes.
+  A file server refused at least 30 logons in five minutes, which indicates password guessing.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -1080,5 +1104,5 @@ correlation:
   condition:
     gte: 30
 falsepositives:
-  - A script that keeps an old password
+  - A script with an old password
 level: medium

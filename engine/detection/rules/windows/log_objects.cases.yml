@@ -1,4 +1,4 @@
-- rule: Program of the logon screen opened for writing
+- rule: Accessibility binary opened for writing (sticky keys backdoor)
   fires:
     - {Channel: Security, EventID: 4656, Computer: fs1.example, ObjectType: File,
        ObjectName: 'C:\Windows\System32\sethc.exe', AccessList: '%%1538 %%4417 %%4418',
@@ -7,7 +7,7 @@
     - {Channel: Security, EventID: 4656, Computer: fs1.example, ObjectType: File,
        ObjectName: 'C:\Windows\System32\sethc.exe', AccessList: '%%1538 %%4416',
        ProcessName: 'C:\Windows\explorer.exe'}
-- rule: Program set to start with each logon
+- rule: Run key modified (registry auditing)
   fires:
     - {Channel: Security, EventID: 4657, Computer: fs1.example,
        ObjectName: \REGISTRY\MACHINE\SOFTWARE\Microsoft\Windows\CurrentVersion\Run,
@@ -15,7 +15,7 @@
   quiet:
     - {Channel: Security, EventID: 4657, Computer: fs1.example,
        ObjectName: \REGISTRY\MACHINE\SOFTWARE\x, ObjectValueName: x, NewValue: 'C:\x\a.exe'}
-- rule: Program starts in the place of another
+- rule: Image File Execution Options debugger set (registry auditing)
   fires:
     - {Channel: Security, EventID: 4657, Computer: fs1.example,
        ObjectName: \REGISTRY\MACHINE\SOFTWARE\Microsoft\Windows NT\CurrentVersion\Image File Execution Options\sethc.exe,
@@ -24,7 +24,7 @@
     - {Channel: Security, EventID: 4657, Computer: fs1.example,
        ObjectName: \REGISTRY\MACHINE\SOFTWARE\Microsoft\Windows NT\CurrentVersion\Image File Execution Options\a.exe,
        ObjectValueName: GlobalFlag, NewValue: '0'}
-- rule: Programs of the logon changed
+- rule: Winlogon shell or userinit changed (registry auditing)
   fires:
     - {Channel: Security, EventID: 4657, Computer: fs1.example,
        ObjectName: \REGISTRY\MACHINE\SOFTWARE\Microsoft\Windows NT\CurrentVersion\Winlogon,
@@ -33,7 +33,7 @@
     - {Channel: Security, EventID: 4657, Computer: fs1.example,
        ObjectName: \REGISTRY\MACHINE\SOFTWARE\Microsoft\Windows NT\CurrentVersion\Winlogon,
        ObjectValueName: LastUsedUsername, NewValue: lee}
-- rule: Library added to those that see passwords
+- rule: LSA package added (registry auditing)
   fires:
     - {Channel: Security, EventID: 4657, Computer: fs1.example,
        ObjectName: \REGISTRY\MACHINE\SYSTEM\ControlSet001\Control\Lsa,
@@ -42,7 +42,7 @@
     - {Channel: Security, EventID: 4657, Computer: fs1.example,
        ObjectName: \REGISTRY\MACHINE\SYSTEM\ControlSet001\Control\Lsa, ObjectValueName: LsaPid,
        NewValue: '700'}
-- rule: Protection of passwords or logons weakened in the registry
+- rule: Credential protection weakened (registry auditing)
   fires:
     - {Channel: Security, EventID: 4657, Computer: fs1.example,
        ObjectName: \REGISTRY\MACHINE\SYSTEM\ControlSet001\Control\SecurityProviders\WDigest,
@@ -50,7 +50,7 @@
   quiet:
     - {Channel: Security, EventID: 4657, Computer: fs1.example,
        ObjectName: \REGISTRY\MACHINE\SOFTWARE\x, ObjectValueName: x, NewValue: '1'}
-- rule: Account hidden from the logon screen
+- rule: Account hidden from the logon screen (registry auditing)
   fires:
     - {Channel: Security, EventID: 4657, Computer: fs1.example,
        ObjectName: \REGISTRY\MACHINE\SOFTWARE\Microsoft\Windows NT\CurrentVersion\Winlogon\SpecialAccounts\UserList,
@@ -58,7 +58,7 @@
   quiet:
     - {Channel: Security, EventID: 4657, Computer: fs1.example,
        ObjectName: \REGISTRY\MACHINE\SOFTWARE\x, ObjectValueName: lee, NewValue: '0'}
-- rule: Remote desktop opened or made watchable
+- rule: RDP or session shadowing enabled (registry auditing)
   fires:
     - {Channel: Security, EventID: 4657, Computer: fs1.example,
        ObjectName: \REGISTRY\MACHINE\SYSTEM\ControlSet001\Control\Terminal Server,
@@ -67,7 +67,7 @@
     - {Channel: Security, EventID: 4657, Computer: fs1.example,
        ObjectName: \REGISTRY\MACHINE\SYSTEM\ControlSet001\Control\Terminal Server,
        ObjectValueName: fDenyTSConnections, NewValue: '1'}
-- rule: Program of a service changed in the registry
+- rule: Service binary changed (registry auditing)
   fires:
     - {Channel: Security, EventID: 4657, Computer: fs1.example,
        ObjectName: \REGISTRY\MACHINE\SYSTEM\ControlSet001\Services\x, ObjectValueName: ImagePath,
@@ -76,14 +76,14 @@
     - {Channel: Security, EventID: 4657, Computer: fs1.example,
        ObjectName: \REGISTRY\MACHINE\SYSTEM\ControlSet001\Services\x, ObjectValueName: ImagePath,
        NewValue: a.exe, ProcessName: 'C:\Windows\System32\services.exe'}
-- rule: Library started by a part of Windows
+- rule: AppInit, AppCert or similar DLL registered (registry auditing)
   fires:
     - {Channel: Security, EventID: 4657, Computer: fs1.example,
        ObjectName: \REGISTRY\MACHINE\SOFTWARE\Microsoft\Netsh, ObjectValueName: x, NewValue: a.dll}
   quiet:
     - {Channel: Security, EventID: 4657, Computer: fs1.example,
        ObjectName: \REGISTRY\MACHINE\SOFTWARE\x, ObjectValueName: x, NewValue: a.dll}
-- rule: Connections of this machine passed on elsewhere
+- rule: Port proxy configured (registry auditing)
   fires:
     - {Channel: Security, EventID: 4657, Computer: fs1.example,
        ObjectName: \REGISTRY\MACHINE\SYSTEM\ControlSet001\Services\PortProxy\v4tov4\tcp,
@@ -92,7 +92,7 @@
     - {Channel: Security, EventID: 4657, Computer: fs1.example,
        ObjectName: \REGISTRY\MACHINE\SYSTEM\ControlSet001\Services\Tcpip, ObjectValueName: x,
        NewValue: '0'}
-- rule: File with the machine's names of others changed
+- rule: Hosts file written (file auditing)
   fires:
     - {Channel: Security, EventID: 4663, Computer: fs1.example,
        ObjectName: 'C:\Windows\System32\drivers\etc\hosts', AccessList: '%%4417',
@@ -101,35 +101,35 @@
     - {Channel: Security, EventID: 4663, Computer: fs1.example,
        ObjectName: 'C:\Windows\System32\drivers\etc\hosts', AccessList: '%%4416',
        ProcessName: 'C:\Windows\notepad.exe'}
-- rule: Permissions of a file or key changed by a person
+- rule: File or registry key permissions changed by a user
   fires:
     - {Channel: Security, EventID: 4670, Computer: fs1.example, SubjectUserName: kim,
        ObjectType: File, ObjectName: 'C:\x', ProcessName: 'C:\Windows\System32\icacls.exe'}
   quiet:
     - {Channel: Security, EventID: 4670, Computer: fs1.example, SubjectUserName: WS1$,
        ObjectType: Token, ProcessName: 'C:\Windows\System32\svchost.exe'}
-- rule: Right given to an account
+- rule: User right assigned
   fires:
     - {Channel: Security, EventID: 4704, Computer: fs1.example, SubjectUserName: kim,
        TargetSid: S-1-5-21-1-2-3-1101, PrivilegeList: SeDebugPrivilege}
   quiet:
     - {Channel: Security, EventID: 4705, Computer: fs1.example, SubjectUserName: kim,
        TargetSid: S-1-5-21-1-2-3-1101, PrivilegeList: SeDebugPrivilege}
-- rule: Right given to an account that makes it the system
+- rule: Sensitive user right assigned
   fires:
     - {Channel: Security, EventID: 4704, Computer: fs1.example, SubjectUserName: kim,
        TargetSid: S-1-5-21-1-2-3-1101, PrivilegeList: SeDebugPrivilege}
   quiet:
     - {Channel: Security, EventID: 4704, Computer: fs1.example, SubjectUserName: kim,
        TargetSid: S-1-5-21-1-2-3-1101, PrivilegeList: SeCreateSymbolicLinkPrivilege}
-- rule: Kind of logon allowed or forbidden to an account
+- rule: Logon right changed
   fires:
     - {Channel: Security, EventID: 4717, Computer: fs1.example, SubjectUserName: kim,
        TargetSid: S-1-5-21-1-2-3-1101, AccessGranted: SeServiceLogonRight}
   quiet:
     - {Channel: Security, EventID: 4717, Computer: fs1.example, SubjectUserName: WS1$,
        TargetSid: S-1-5-21-1-2-3-1101, AccessGranted: SeServiceLogonRight}
-- rule: Right to all memory used by a program in a place for all
+- rule: Sensitive privilege used by a program in a user-writable directory
   fires:
     - {Channel: Security, EventID: 4673, Computer: fs1.example, SubjectUserName: lee,
        PrivilegeList: SeDebugPrivilege, ProcessName: 'C:\Users\Public\a.exe'}

@@ -1,11 +1,10 @@
-# Files and registry keys whose use Windows was told to log: places from which programs start by
-# themselves or that open a machine.
-title: Program of the logon screen opened for writing
+# Audited files and registry keys that provide persistence or remote access.
+title: Accessibility binary opened for writing (sticky keys backdoor)
 id: 2b2c831a-a9c3-42aa-9146-02e2e7b2a172
 status: test
 description: >
-  Programs that help people with disabilities run before anybody logs on, with all rights.
-  Somebody tried to put another program in the place of one.
+  A program such as sethc.exe or utilman.exe was opened for writing or deletion. A replacement runs
+  as SYSTEM from the logon screen.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -40,11 +39,12 @@ falsepositives:
   - Unlikely
 level: high
 ---
-title: Program set to start with each logon
+title: Run key modified (registry auditing)
 id: 44a54753-d472-49d7-9923-c68923055005
 status: test
 description: >
-  A program will start whenever somebody logs on.
+  A registry value was set that starts a program at logon. This is the most common persistence
+  mechanism.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -62,14 +62,15 @@ detection:
       - \CurrentVersion\Explorer\User Shell Folders
   condition: selection
 falsepositives:
-  - Setup of programs
+  - Software installation
 level: low
 ---
-title: Program starts in the place of another
+title: Image File Execution Options debugger set (registry auditing)
 id: 781c28de-c1ab-4740-a21c-e7c39e78914a
 status: test
 description: >
-  Whenever a certain program shall start or ends, another one runs.
+  A debugger or exit monitor was registered for a program. It then runs whenever that program starts
+  or exits.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -89,14 +90,14 @@ detection:
       - MonitorProcess
   condition: selection
 falsepositives:
-  - Developers who look for a fault
+  - Developers who debug programs
 level: high
 ---
-title: Programs of the logon changed
+title: Winlogon shell or userinit changed (registry auditing)
 id: fcdb07d2-bc75-42a2-ab09-70dc24c4c4a0
 status: test
 description: >
-  What Windows itself starts when somebody logs on was changed.
+  A program that Winlogon starts at each logon was changed. Attackers use this for persistence.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -115,14 +116,15 @@ detection:
       - Taskman
   condition: selection
 falsepositives:
-  - Terminals that show a single program
+  - Kiosks
 level: high
 ---
-title: Library added to those that see passwords
+title: LSA package added (registry auditing)
 id: 7aba3d1b-804c-458f-a1ea-7cc8889629c9
 status: test
 description: >
-  The process that checks passwords will load one more library at the next start.
+  A security, authentication or notification package was registered. LSASS loads it at the next
+  boot, where it can capture passwords.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -141,15 +143,15 @@ detection:
       - Notification Packages
   condition: selection
 falsepositives:
-  - Products for logons with cards or one-time codes
+  - Smart card and one-time password products
 level: high
 ---
-title: Protection of passwords or logons weakened in the registry
+title: Credential protection weakened (registry auditing)
 id: 78d23cd4-fac2-47ec-bce7-3894655bf2cb
 status: test
 description: >
-  A setting lets Windows keep passwords in clear text in memory, hold weak hashes, or leaves
-  the process that holds them open.
+  A registry value enabled WDigest or LM hashes, or disabled LSA protection or remote UAC. This
+  prepares credential theft.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -177,14 +179,14 @@ detection:
     NewValue: '0'
   condition: selection and 1 of selection_*
 falsepositives:
-  - Very old programs
+  - Very old applications
 level: high
 ---
-title: Account hidden from the logon screen
+title: Account hidden from the logon screen (registry auditing)
 id: 4bd98ee2-41c9-44d7-907e-544dea256439
 status: test
 description: >
-  An account exists and is not shown.
+  An account was added to the SpecialAccounts user list. This conceals a backdoor account.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -199,14 +201,15 @@ detection:
     ObjectName|contains: \Winlogon\SpecialAccounts\UserList
   condition: selection
 falsepositives:
-  - Accounts of services
+  - Service accounts
 level: high
 ---
-title: Remote desktop opened or made watchable
+title: RDP or session shadowing enabled (registry auditing)
 id: aedf6ea7-4d84-45d3-af1c-25653c9096d2
 status: test
 description: >
-  Remote desktop was switched on, or people may be watched at it without being asked.
+  Remote Desktop was enabled, or session shadowing was configured. Attackers do this to gain
+  interactive access.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -229,11 +232,12 @@ falsepositives:
   - Administrators
 level: medium
 ---
-title: Program of a service changed in the registry
+title: Service binary changed (registry auditing)
 id: 27d3d7b2-f9dc-4500-a99b-9f270ee64c72
 status: test
 description: >
-  A service will start another program than before.
+  A service's executable, DLL or failure command was changed. Attackers hijack existing services for
+  persistence.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -259,15 +263,15 @@ detection:
       - \drvinst.exe
   condition: selection and not filter_system
 falsepositives:
-  - Updates of programs
+  - Software updates
 level: medium
 ---
-title: Library started by a part of Windows
+title: AppInit, AppCert or similar DLL registered (registry auditing)
 id: e0f7b92b-1d0d-4d50-91fa-839284345ab8
 status: test
 description: >
-  A value names a library that Windows loads into other programs or that a tool for the
-  network runs.
+  A registry value names code that Windows loads into other programs or runs automatically.
+  Attackers use these values for persistence.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -292,15 +296,15 @@ detection:
       - \Command Processor
   condition: selection and 1 of selection_*
 falsepositives:
-  - Old programs
-  - Tools for developers
+  - Legacy software
+  - Developer tools
 level: medium
 ---
-title: Connections of this machine passed on elsewhere
+title: Port proxy configured (registry auditing)
 id: 189ba9ca-4758-4835-a0ea-0131104d1d71
 status: test
 description: >
-  What comes to a port of this machine goes on to another machine.
+  A port forwarding rule was added to the host. Attackers use it to pivot into other networks.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -315,15 +319,14 @@ detection:
     ObjectName|contains: \Services\PortProxy\
   condition: selection
 falsepositives:
-  - Administrators of a small network
+  - Administrators of small networks
 level: high
 ---
-title: File with the machine's names of others changed
+title: Hosts file written (file auditing)
 id: 303e88ed-57c4-4e17-b784-9e43b4a3b44b
 status: test
 description: >
-  The list that comes before all name servers was written. It can lead people to another
-  machine than they asked for.
+  The hosts file was written. Attackers use it to redirect traffic or block security updates.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -343,11 +346,12 @@ falsepositives:
   - Developers
 level: medium
 ---
-title: Permissions of a file or key changed by a person
+title: File or registry key permissions changed by a user
 id: 4049cecb-d020-443c-9ec6-72a2c96cb7f6
 status: test
 description: >
-  Who may use a file, a folder or a registry key was changed.
+  A user changed the permissions of a file, directory or registry key. Attackers do this to gain
+  access or to protect their files.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -371,16 +375,15 @@ detection:
       - \TrustedInstaller.exe
   condition: selection and not 1 of filter_*
 falsepositives:
-  - Administrators of file servers
-  - Setup of programs
+  - File server administrators
+  - Software installation
 level: low
 ---
-title: Right given to an account
+title: User right assigned
 id: c070d5fe-87ae-494a-ac9d-9da1c8692107
 status: test
 description: >
-  An account may now do what ordinary ones may not: read all memory, act as the system, take
-  the place of others, read or own all files, or load drivers.
+  An account was granted a user right. Some rights allow privilege escalation.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -396,15 +399,16 @@ detection:
     SubjectUserName|endswith: '$'
   condition: selection and not filter_machine
 falsepositives:
-  - Setup of databases
+  - Database setup
   - Administrators
 level: low
 ---
-title: Right given to an account that makes it the system
+title: Sensitive user right assigned
 id: 38730dbe-2710-4332-91e1-e8d37a78e1b6
 status: test
 description: >
-  With one of these rights an account makes itself any other, up to the system.
+  An account was granted a right such as SeDebugPrivilege or SeTcbPrivilege, which allows escalation
+  to SYSTEM.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -431,12 +435,12 @@ falsepositives:
   - Setup of databases and mail servers
 level: medium
 ---
-title: Kind of logon allowed or forbidden to an account
+title: Logon right changed
 id: 287486d0-c27a-47a0-863c-381fdfc5e9ed
 status: test
 description: >
-  How an account may log on here was changed: at the machine, from afar, as a service or as a
-  task.
+  An account was granted a logon right, such as remote, service or batch logon. Attackers use this
+  to keep their access.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -452,16 +456,16 @@ detection:
     SubjectUserName|endswith: '$'
   condition: selection and not filter_machine
 falsepositives:
-  - Setup of services
+  - Service setup
   - Administrators
 level: low
 ---
-title: Right to all memory used by a program in a place for all
+title: Sensitive privilege used by a program in a user-writable directory
 id: b8758fec-f2f7-4c6f-ae50-3a8d9c9ab5c8
 status: test
 description: >
-  A program that lies where anybody can write used the right to read other processes or to act
-  as the system.
+  A program in a temporary or user directory used the debug, TCB or driver privilege. Credential
+  dumpers need these privileges.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -487,5 +491,5 @@ detection:
       - \PerfLogs\
   condition: selection
 falsepositives:
-  - Setups that run from a temporary folder
+  - Installers that run from a temporary directory
 level: medium

@@ -1,12 +1,11 @@
-# What PowerShell runs: commands that fetch, hide or load programs, and tools of attackers. The
-# three logs of PowerShell tell of a command in their own words; `ScriptBlockText` is the text of
-# any of them.
-title: Script fetched from the web and run at once
+# PowerShell downloads, obfuscation, in-memory loading and attack tools. The three PowerShell logs
+# record commands in different fields; `ScriptBlockText` matches any of them.
+title: PowerShell script downloads and executes code
 id: 12a224a2-9a44-471c-be1b-ce15933268b8
 status: test
 description: >
-  A script comes from a server and is run without a file, so that nothing stays to be looked
-  at.
+  A script block fetched code from a server and ran it in memory. This leaves no file on disk to
+  scan.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -50,15 +49,15 @@ detection:
       - 'https://get.scoop.sh'
   condition: ((selection_run and selection_fetch) or selection_command) and not filter_known
 falsepositives:
-  - Setup of package managers, which ask for it
+  - Installers of package managers
 level: high
 ---
-title: Program fetched from an unusual place
+title: PowerShell download from a suspicious source
 id: 043d9fb1-1ad3-43f5-8f93-99e1d8bb269d
 status: test
 description: >
-  A command fetched a program, a script or an archive from a bare address, without encryption,
-  or from a place where anybody may leave files.
+  A script fetched a file from an IP address, over plain HTTP or from a paste or file sharing site.
+  Attackers host payloads there.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -97,14 +96,15 @@ detection:
       - 'Script Name = C:\Windows\IMECache\'
   condition: all of selection_* and not 1 of filter_*
 falsepositives:
-  - Scripts of administrators
+  - Administration scripts
 level: low
 ---
-title: Packed program or script opened in memory
+title: PowerShell decodes a compressed or encrypted payload
 id: 7dffe308-6e62-4052-a975-0b1bde0cb38b
 status: test
 description: >
-  Text is turned back into a program or script and unpacked, without a file.
+  A script decoded Base64 data and then decompressed, decrypted or executed it. Fileless malware
+  unpacks itself in this way.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -138,14 +138,15 @@ detection:
       - 'Script Name = C:\Windows\IMECache\'
   condition: all of selection_* and not 1 of filter_*
 falsepositives:
-  - Scripts that bring small files along
+  - Scripts with embedded files
 level: medium
 ---
-title: Command written so that it cannot be read
+title: Obfuscated PowerShell script
 id: 44246fdf-c65b-4883-ae3b-f9f542ab4d99
 status: test
 description: >
-  Words are put together from numbers or pieces, so that no search finds them.
+  A script builds its commands from character codes, fragments or format strings. Obfuscation
+  defeats keyword searches.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -175,15 +176,15 @@ detection:
       - 'Script Name = C:\Windows\IMECache\'
   condition: selection and not 1 of filter_*
 falsepositives:
-  - Scripts of makers who guard their work
+  - Vendor scripts that protect their source
 level: medium
 ---
-title: Program loaded into memory by PowerShell
+title: Reflective assembly loading in PowerShell
 id: 89ab48bf-3b46-436b-a9d7-4aee76eb0b14
 status: test
 description: >
-  A program is loaded from bytes instead of a file, so that nothing on the disk can be looked
-  at.
+  A script loaded a .NET assembly from bytes instead of a file. Offensive tools run in this way
+  without touching the disk.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -208,14 +209,15 @@ detection:
       - ReadAllBytes
   condition: all of selection_*
 falsepositives:
-  - Products that load their libraries so
+  - Products that load their libraries from memory
 level: high
 ---
-title: Code put into memory by PowerShell
+title: Shellcode injection in PowerShell
 id: 3bf332e3-f225-4033-ada1-f3e6c425d901
 status: test
 description: >
-  The command asks Windows for memory, writes machine code there and runs it.
+  A script called Windows APIs that allocate memory and run code in it. This is how shellcode
+  loaders work.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -239,12 +241,12 @@ falsepositives:
   - Unlikely
 level: high
 ---
-title: Shell on this machine handed to somebody
+title: PowerShell reverse shell
 id: b3f42f24-beaa-4a9d-a495-67183dabf768
 status: test
 description: >
-  The command connects to another machine, or waits for one, and runs what comes over the
-  connection.
+  A script opened or accepted a network connection and executed what it received. This gives a
+  remote attacker interactive control.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -283,11 +285,11 @@ falsepositives:
   - Unlikely
 level: high
 ---
-title: PowerShell speaks over a named pipe
+title: Named pipe used by PowerShell
 id: 774f8c20-bb65-4c50-8023-668297a4caf8
 status: test
 description: >
-  Commands or their answers go through a pipe, as with shells that hide from the network.
+  A script opened a named pipe. Some shells and C2 implants use pipes to avoid network detection.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -314,14 +316,14 @@ detection:
       - 'Script Name = C:\Windows\IMECache\'
   condition: selection and not 1 of filter_*
 falsepositives:
-  - Scripts that steer a program
+  - Scripts that control another program
 level: medium
 ---
-title: Tool of attackers runs in PowerShell
+title: PowerShell attack framework function
 id: fedc5adb-738b-456a-825c-41451fe10cdc
 status: test
 description: >
-  The name is that of a function in a known collection for attacks.
+  A script contains a function name from an offensive toolkit such as PowerSploit or Empire.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -361,15 +363,15 @@ detection:
       - winPEAS
   condition: selection
 falsepositives:
-  - Tests by the own security team
+  - Authorized penetration tests
 level: high
 ---
-title: PowerShell started without its logs
+title: PowerShell 2.0 engine started
 id: 4ed3a643-36eb-45da-b3ee-5c0c1b50dd37
 status: test
 description: >
-  The oldest PowerShell was started. It writes no script blocks to the log and is not watched
-  for malware.
+  The PowerShell 2.0 engine started. Attackers downgrade because it has neither script block logging
+  nor AMSI.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -386,11 +388,12 @@ falsepositives:
   - Very old scripts
 level: medium
 ---
-title: PowerShell started with a hidden or coded command
+title: PowerShell engine started with an encoded or hidden command
 id: 3371c9f9-2a76-4491-9176-a6a501c90d37
 status: test
 description: >
-  The command line hides the window or has its commands as code.
+  The PowerShell log shows a host command line that is encoded, or that hides its window and
+  downloads or decodes code.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -406,14 +409,14 @@ detection:
     Data|re: '(?i)HostApplication=[^\r\n]*\s[-/]w\w*\s+(hidden|h|1)\b[^\r\n]*(http|iex|base64)'
   condition: 1 of selection_*
 falsepositives:
-  - Software for managing machines
+  - Management software
 level: medium
 ---
-title: Somebody works in PowerShell from another machine
+title: Inbound PowerShell remoting session
 id: 53032c59-4fa6-4ae9-8b3b-77294a503e2b
 status: test
 description: >
-  A session of PowerShell was opened from afar.
+  A remote PowerShell session was opened on this host. Attackers use remoting for lateral movement.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -428,5 +431,5 @@ detection:
   condition: selection
 falsepositives:
   - Administrators
-  - Software for managing machines
+  - Management software
 level: low

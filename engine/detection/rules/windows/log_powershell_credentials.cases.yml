@@ -1,4 +1,4 @@
-- rule: Tool that takes passwords from memory
+- rule: Mimikatz or LSASS dump in PowerShell
   fires:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: Invoke-Mimikatz -DumpCreds}
@@ -7,84 +7,84 @@
   quiet:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: 'Get-Process lsass | Select CPU'}
-- rule: Registry of accounts copied by PowerShell
+- rule: SAM or SECURITY hive dumped with PowerShell
   fires:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: 'reg save HKLM\SAM C:\x\sam'}
   quiet:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: reg query HKLM\SOFTWARE}
-- rule: Database of the domain copied by PowerShell
+- rule: Active Directory database (ntds.dit) copied with PowerShell
   fires:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: 'ntdsutil ''ac i ntds'' ''ifm'' ''create full c:\x'' q q'}
   quiet:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: Get-ADDomainController}
-- rule: Directory replicated by PowerShell
+- rule: DCSync with PowerShell
   fires:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: Get-ADReplAccount -All -Server dc1}
   quiet:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: Get-ADReplicationFailure -Target dc1}
-- rule: Tickets for services asked for by PowerShell
+- rule: Kerberoasting or AS-REP roasting with PowerShell
   fires:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: 'New-Object System.IdentityModel.Tokens.KerberosRequestorSecurityToken ''HTTP/x'''}
   quiet:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: klist}
-- rule: Saved passwords read by PowerShell
+- rule: Saved credentials read with PowerShell
   fires:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: netsh wlan show profile name=x key=clear}
   quiet:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: netsh wlan show interfaces}
-- rule: Passwords looked for in files
+- rule: Password search with PowerShell
   fires:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: 'findstr /si password *.txt *.xml'}
   quiet:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: 'findstr /si address *.txt'}
-- rule: Person asked for a password by a script
+- rule: Credential prompt displayed by PowerShell
   fires:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: '$host.ui.PromptForCredential(''Windows'', ''Please log on'', '''', '''')'}
   quiet:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: Get-Credential}
-- rule: Keys, screen or microphone recorded by a script
+- rule: Keylogging or audio capture in PowerShell
   fires:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: 'if ($api::GetAsyncKeyState($key) -eq -32767) { $log += $key }'}
   quiet:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: '[Console]::ReadKey()'}
-- rule: Screen copied by a script
+- rule: Screen capture in PowerShell
   fires:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: '$g.CopyFromScreen($p, $q, $size)'}
   quiet:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: Get-DisplayResolution}
-- rule: Network recorded by PowerShell
+- rule: Packet capture with PowerShell
   fires:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: netsh trace start capture=yes tracefile=a.etl}
   quiet:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: netsh interface show interface}
-- rule: Certificate exported with its key by PowerShell
+- rule: Certificate and private key exported with PowerShell
   fires:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: Export-PfxCertificate -Cert $c -FilePath a.pfx -Password $p}
   quiet:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: Export-Certificate -Cert $c -FilePath a.cer}
-- rule: Clipboard read by a script
+- rule: Clipboard read by PowerShell
   fires:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: '[Windows.Forms.Clipboard]::GetText()'}

@@ -1,10 +1,10 @@
-# Commands of PowerShell that take passwords, hashes and tickets, or watch a person.
-title: Tool that takes passwords from memory
+# Credential theft and user surveillance with PowerShell.
+title: Mimikatz or LSASS dump in PowerShell
 id: 04266d4c-3e4e-48d5-b39f-6020a5aac4e0
 status: test
 description: >
-  The command reads the process that holds passwords and hashes, or has the name of a tool
-  that does.
+  A script contains Mimikatz commands or dumps LSASS, which holds the credentials of logged-on
+  users.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -33,14 +33,14 @@ detection:
     ScriptBlockText|re: '(?i)(procdump|rdrleakdiag|createdump)[^\n]*lsass|lsass[^\n]*(dump|\.dmp)'
   condition: 1 of selection*
 falsepositives:
-  - Tests by the own security team
+  - Authorized penetration tests
 level: high
 ---
-title: Registry of accounts copied by PowerShell
+title: SAM or SECURITY hive dumped with PowerShell
 id: af10116a-e1b9-4626-bf83-86a9f0348d76
 status: test
 description: >
-  The keys with the hashes of local accounts were saved to a file, or their file copied.
+  A script saved or read the registry hives that contain local password hashes and LSA secrets.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -61,14 +61,15 @@ detection:
       - '(?i)(Get-ItemProperty|Get-ChildItem|gci|dir)[^\n]*HKLM:\\(SAM|SECURITY)\\'
   condition: selection
 falsepositives:
-  - Backups by script
+  - Backup scripts
 level: high
 ---
-title: Database of the domain copied by PowerShell
+title: Active Directory database (ntds.dit) copied with PowerShell
 id: d3b3372a-5260-4e16-aa70-7a301e807092
 status: test
 description: >
-  The file with the hashes of all accounts is copied, alone or from a shadow copy.
+  A script copied ntds.dit, directly or from a shadow copy. The file contains the password hashes of
+  all domain accounts.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -87,14 +88,14 @@ detection:
       - Copy-VSS
   condition: selection
 falsepositives:
-  - Media for setting up another domain controller
+  - Preparing installation media for a domain controller
 level: high
 ---
-title: Directory replicated by PowerShell
+title: DCSync with PowerShell
 id: 1be6c24d-0a25-4c55-a578-d5b947672510
 status: test
 description: >
-  The command asks a domain controller for the hashes of accounts as another controller would.
+  A script requested password hashes from a domain controller through replication.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -112,15 +113,15 @@ detection:
       - Add-ADReplNgcKey
   condition: selection
 falsepositives:
-  - Tests of passwords by the own security team
+  - Authorized password audits
 level: high
 ---
-title: Tickets for services asked for by PowerShell
+title: Kerberoasting or AS-REP roasting with PowerShell
 id: 51c69a85-38e5-4af5-8625-3457606b1675
 status: test
 description: >
-  A script asks for tickets by the names of services. Passwords of these services can be
-  guessed from them.
+  A script requested Kerberos tickets in a way that is typical of roasting tools. The tickets can be
+  cracked offline to recover passwords.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -141,15 +142,15 @@ detection:
       - Get-ASREPHash
   condition: selection
 falsepositives:
-  - Scripts that look for faults of Kerberos
+  - Kerberos troubleshooting scripts
 level: high
 ---
-title: Saved passwords read by PowerShell
+title: Saved credentials read with PowerShell
 id: 7c9a3e4e-f003-4510-87c7-8f10967be7bb
 status: test
 description: >
-  The command reads passwords that Windows or browsers keep for a person, those of the
-  wireless network or of local administrators.
+  A script read passwords from the Windows Vault, a browser, Wi-Fi profiles or LAPS. They can give
+  access to other systems.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -188,14 +189,15 @@ detection:
       - 'Script Name = C:\Windows\IMECache\'
   condition: selection and not 1 of filter_*
 falsepositives:
-  - Administrators who look up a password
+  - Administrators looking up a password
 level: medium
 ---
-title: Passwords looked for in files
+title: Password search with PowerShell
 id: eaa5077a-9d3d-41fa-b5fc-507f7f324932
 status: test
 description: >
-  The command searches files, group policies or the registry for the word.
+  A script searched files or Group Policy for passwords. Attackers collect credentials to reach
+  other systems.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -234,14 +236,14 @@ detection:
       - 'Script Name = C:\Windows\IMECache\'
   condition: 1 of selection* and not 1 of filter_*
 falsepositives:
-  - Administrators who tidy up
+  - Administrators cleaning up stored passwords
 level: low
 ---
-title: Person asked for a password by a script
+title: Credential prompt displayed by PowerShell
 id: 742f9c57-940a-4fa3-91b4-afeea7e2dd93
 status: test
 description: >
-  A window asks for name and password, and the script learns both.
+  A script displayed a Windows credential dialog. Attackers use fake prompts to phish passwords.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -269,14 +271,15 @@ detection:
       - 'Script Name = C:\Windows\IMECache\'
   condition: selection and not 1 of filter_*
 falsepositives:
-  - Scripts of administrators
+  - Administration scripts
 level: low
 ---
-title: Keys, screen or microphone recorded by a script
+title: Keylogging or audio capture in PowerShell
 id: 9da5eafd-414b-4efb-84c5-290fae64fe5d
 status: test
 description: >
-  What a person types, sees or says is written down.
+  A script called APIs that record keystrokes or the microphone. This exposes passwords and
+  conversations.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -298,11 +301,11 @@ falsepositives:
   - Unlikely
 level: high
 ---
-title: Screen copied by a script
+title: Screen capture in PowerShell
 id: ed438471-3e86-477e-a400-971e52110177
 status: test
 description: >
-  A picture of the screen was taken.
+  A script took a screenshot. Attackers do this to spy on users.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -329,14 +332,14 @@ detection:
       - 'Script Name = C:\Windows\IMECache\'
   condition: selection and not 1 of filter_*
 falsepositives:
-  - Scripts for the helpdesk
+  - Help desk scripts
 level: medium
 ---
-title: Network recorded by PowerShell
+title: Packet capture with PowerShell
 id: a2b35e94-4edc-430c-a81f-6569c59ac385
 status: test
 description: >
-  All that passes by on the network is written to a file.
+  A script started a packet capture. Captured traffic can contain credentials.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -365,14 +368,15 @@ detection:
       - 'Script Name = C:\Windows\IMECache\'
   condition: selection and not 1 of filter_*
 falsepositives:
-  - Administrators who look for faults in the network
+  - Network troubleshooting
 level: medium
 ---
-title: Certificate exported with its key by PowerShell
+title: Certificate and private key exported with PowerShell
 id: 7ac739cb-4d8d-4cdb-9978-c439a318db02
 status: test
 description: >
-  A certificate left this machine as a file. Whoever has it can be its owner.
+  A script exported a certificate with its private key. A stolen key allows impersonation of its
+  owner.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -400,14 +404,14 @@ detection:
       - 'Script Name = C:\Windows\IMECache\'
   condition: selection and not 1 of filter_*
 falsepositives:
-  - Administrators who move a web server
+  - Administrators migrating a web server
 level: medium
 ---
-title: Clipboard read by a script
+title: Clipboard read by PowerShell
 id: 91bcf64e-68d3-4d53-a953-8205699c873c
 status: test
 description: >
-  What a person copied last may be a password.
+  A script read the clipboard, which can contain passwords.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -434,5 +438,5 @@ detection:
       - 'Script Name = C:\Windows\IMECache\'
   condition: selection and not 1 of filter_*
 falsepositives:
-  - Scripts that people write for themselves
+  - Personal automation scripts
 level: low

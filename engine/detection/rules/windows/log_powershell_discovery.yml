@@ -1,11 +1,11 @@
-# Commands of PowerShell that map accounts, groups, trusts and machines. Administrators use most
-# of them; tools made for attacks are told louder.
-title: Domain mapped by a tool of attackers
+# Discovery of accounts, groups, trusts and hosts with PowerShell. Administrators use most of these
+# commands, so only attack tools have a high level.
+title: BloodHound or PowerView reconnaissance
 id: 51f73e7d-8a0b-430a-a993-276c4f9f0e34
 status: test
 description: >
-  The functions belong to collections that list all accounts, machines and rights of a domain
-  to find the way to its administrators.
+  A script contains functions of BloodHound or PowerView. These tools map a domain to find a path to
+  its administrators.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -45,14 +45,15 @@ detection:
       - Invoke-ADEnum
   condition: selection
 falsepositives:
-  - Tests by the own security team
+  - Authorized penetration tests
 level: high
 ---
-title: All accounts of the domain listed by PowerShell
+title: Domain account enumeration with PowerShell
 id: a5798140-9eb2-458e-88d7-8a7ea06b1487
 status: test
 description: >
-  The command lists the accounts of the domain, or those that run services.
+  A script listed all domain accounts or those with SPNs. Attackers use the list for spraying and
+  Kerberoasting.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -92,14 +93,14 @@ detection:
   condition: selection and not 1 of filter_*
 falsepositives:
   - Administrators
-  - Inventories
+  - Inventory tools
 level: low
 ---
-title: Local accounts listed by PowerShell
+title: Local account enumeration with PowerShell
 id: 4c686fa1-d7c2-47e1-bd37-9c1fa8836058
 status: test
 description: >
-  The command lists the accounts of this machine.
+  A script listed the local accounts. Attackers use the list to choose targets.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -134,14 +135,15 @@ detection:
   condition: selection and not 1 of filter_*
 falsepositives:
   - Administrators
-  - Inventories
+  - Inventory tools
 level: low
 ---
-title: Administrators of the domain listed by PowerShell
+title: Domain group enumeration with PowerShell
 id: 5107b4a6-44a0-42ad-a997-f13e0e475891
 status: test
 description: >
-  The command lists the groups of the domain or the members of those that rule it.
+  A script listed domain groups or the members of privileged groups. Attackers target these accounts
+  next.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -177,14 +179,14 @@ detection:
   condition: selection and not 1 of filter_*
 falsepositives:
   - Administrators
-  - Inventories
+  - Inventory tools
 level: low
 ---
-title: Administrators of a machine listed by PowerShell
+title: Local group enumeration with PowerShell
 id: 04b3985d-0499-48ce-abeb-8e13fa3c1ba4
 status: test
 description: >
-  The command lists the groups of this machine or the members of one.
+  A script listed local groups or their members. Attackers look for privileged accounts.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -217,15 +219,15 @@ detection:
   condition: selection and not 1 of filter_*
 falsepositives:
   - Administrators
-  - Inventories
+  - Inventory tools
 level: low
 ---
-title: Trusts and structure of the domain listed by PowerShell
+title: Domain trust discovery with PowerShell
 id: c6777d2b-4bf7-403f-9604-677faaf5ad15
 status: test
 description: >
-  The command lists domains that trust each other, the sites of a forest or its domain
-  controllers.
+  A script listed domain trusts or the forest's structure. Attackers look for routes into other
+  domains.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -260,14 +262,14 @@ detection:
   condition: selection and not 1 of filter_*
 falsepositives:
   - Administrators
-  - Inventories
+  - Inventory tools
 level: low
 ---
-title: Machines of the domain listed by PowerShell
+title: Domain computer discovery with PowerShell
 id: 478368dc-5801-480f-89fe-b1d087403a6b
 status: test
 description: >
-  The command lists machines or domain controllers.
+  A script listed computers or domain controllers. Attackers look for lateral movement targets.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -305,14 +307,14 @@ detection:
   condition: selection and not 1 of filter_*
 falsepositives:
   - Administrators
-  - Inventories
+  - Inventory tools
 level: low
 ---
-title: Ports of machines tried by a script
+title: Port scan with PowerShell
 id: 33de7e2b-65c3-4bd3-b4e6-32bb9825699a
 status: test
 description: >
-  A script connects to one port after the other.
+  A script connected to a series of ports. Attackers scan in this way without installing a tool.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -344,14 +346,14 @@ detection:
       - 'Script Name = C:\Windows\IMECache\'
   condition: selection and not 1 of filter_*
 falsepositives:
-  - Administrators who look for faults in the network
+  - Network troubleshooting
 level: medium
 ---
-title: Rules for passwords listed by PowerShell
+title: Password policy discovery with PowerShell
 id: cf77177c-3f52-4af4-bcca-4a72fbb410de
 status: test
 description: >
-  The command shows how long passwords are and when accounts are locked.
+  A script queried the password and lockout policy. Attackers use it to tune password spraying.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -386,14 +388,14 @@ detection:
   condition: selection and not 1 of filter_*
 falsepositives:
   - Administrators
-  - Inventories
+  - Inventory tools
 level: low
 ---
-title: Shares listed by PowerShell
+title: Share discovery with PowerShell
 id: 5c8bed10-f4d9-483d-8d94-1f97c4c350b7
 status: test
 description: >
-  The command lists what this machine or another one shares.
+  A script listed local or remote shares. Attackers look for data to steal or encrypt.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -429,14 +431,15 @@ detection:
   condition: selection and not 1 of filter_*
 falsepositives:
   - Administrators
-  - Inventories
+  - Inventory tools
 level: low
 ---
-title: Group policies listed by PowerShell
+title: Group Policy discovery with PowerShell
 id: 2f8e6479-447b-4f3f-9d81-841bf071c90e
 status: test
 description: >
-  The command shows the rules that machines get from their domain.
+  A script listed Group Policy objects or their settings. They reveal security settings and attack
+  paths.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -468,14 +471,15 @@ detection:
   condition: selection and not 1 of filter_*
 falsepositives:
   - Administrators
-  - Inventories
+  - Inventory tools
 level: low
 ---
-title: Protection of the machine looked up
+title: Security software discovery with PowerShell
 id: 2ba55128-3d7e-4e7c-a956-41c8d9119303
 status: test
 description: >
-  The command asks which protection against malware runs here and what it leaves out.
+  A script queried the installed antivirus product or its exclusions. Attackers do this before
+  evading it.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -505,14 +509,15 @@ detection:
   condition: selection and not 1 of filter_*
 falsepositives:
   - Administrators
-  - Inventories
+  - Inventory tools
 level: low
 ---
-title: Module for the directory started in PowerShell
+title: Active Directory PowerShell module loaded
 id: 30cab3d0-944e-4448-9c18-db457a77a001
 status: test
 description: >
-  PowerShell got the commands by which a domain is looked at and changed.
+  PowerShell loaded the Active Directory provider. On an ordinary workstation, this can indicate
+  domain reconnaissance.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -526,14 +531,15 @@ detection:
     Data|contains: 'ProviderName=ActiveDirectory'
   condition: selection
 falsepositives:
-  - Administrators of the domain
+  - Domain administrators
 level: low
 ---
-title: Network of a machine looked up by PowerShell
+title: Network configuration discovery with PowerShell
 id: 42851370-c3e7-416b-bdc3-8e27b1f02803
 status: test
 description: >
-  The command shows addresses, routes, names or neighbours of this machine.
+  A script listed addresses, routes, DNS servers or neighbors. Attackers use them to map the
+  environment.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -568,14 +574,15 @@ detection:
   condition: selection and not 1 of filter_*
 falsepositives:
   - Administrators
-  - People who look for a fault
+  - Troubleshooting
 level: low
 ---
-title: Connections and sessions of a machine looked up by PowerShell
+title: Network connection discovery with PowerShell
 id: 3f95caf8-f8cf-466f-8c93-0506345ab5df
 status: test
 description: >
-  The command shows who is connected to this machine and where it is connected to.
+  A script listed network connections or SMB sessions. They show attackers which other systems are
+  in use.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -607,14 +614,15 @@ detection:
   condition: selection and not 1 of filter_*
 falsepositives:
   - Administrators
-  - People who look for a fault
+  - Troubleshooting
 level: low
 ---
-title: Person and rights looked up by PowerShell
+title: User discovery with PowerShell
 id: e086eb66-f9af-450e-8bf1-8daeb771ba84
 status: test
 description: >
-  The command shows who is logged on here, or which rights the own account has.
+  A script queried the current user, its privileges or the logged-on sessions. This is a common
+  early step in an intrusion.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -642,11 +650,11 @@ falsepositives:
   - Administrators
 level: low
 ---
-title: Machine looked up by PowerShell
+title: System information discovery with PowerShell
 id: 52516118-2dd7-485e-8422-07144aa2ab86
 status: test
 description: >
-  The command shows version, updates and equipment of this machine.
+  A script listed the Windows version, patches and hardware. Attackers use this to choose exploits.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -672,5 +680,5 @@ detection:
   condition: selection and not 1 of filter_*
 falsepositives:
   - Administrators
-  - People who look for a fault
+  - Troubleshooting
 level: low

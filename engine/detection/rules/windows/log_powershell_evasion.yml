@@ -1,11 +1,10 @@
-# Commands of PowerShell that switch protection off, remove traces or destroy what would help
-# afterwards.
-title: Watch over scripts switched off in PowerShell
+# PowerShell commands that disable protections, remove evidence or prevent recovery.
+title: AMSI bypass in PowerShell
 id: 5156eb45-2dd8-42f6-b1ab-d5a5422e981a
 status: test
 description: >
-  PowerShell shows each script to the protection against malware first. The command breaks
-  that.
+  A script references internals of the Antimalware Scan Interface. Attackers patch them so that
+  later scripts are not scanned.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -29,11 +28,12 @@ falsepositives:
   - Unlikely
 level: high
 ---
-title: Log of scripts switched off in PowerShell
+title: PowerShell logging or ETW disabled by a script
 id: 29e6da7a-3f6a-4019-a4d8-3bf49cdf7399
 status: test
 description: >
-  What PowerShell runs is not written down any more.
+  A script disabled script block logging, transcription or PowerShell's ETW provider. This hides
+  later activity.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -61,11 +61,12 @@ falsepositives:
   - Unlikely
 level: high
 ---
-title: Protection against malware switched off by PowerShell
+title: Defender disabled with PowerShell
 id: 710c5565-0f78-4589-a9ec-1808e837ec87
 status: test
 description: >
-  Windows Defender was told not to watch, or to let threats be.
+  A script disabled a Microsoft Defender protection or set it to allow threats. Attackers do this
+  before running malware.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -92,14 +93,15 @@ detection:
       - '(?i)((Set|New)-ItemProperty|reg(\.exe)?\s+add)[^\n]*DisableAntiSpyware[^\n]*\s1\b'
   condition: selection
 falsepositives:
-  - Setup of another protection
+  - Installation of another antivirus product
 level: high
 ---
-title: Protection against malware told to look away by PowerShell
+title: Broad or risky Defender exclusion added with PowerShell
 id: 91179e98-e418-4da9-8033-0fa28c3a0c44
 status: test
 description: >
-  Programs, or folders where anyone may write, are now left out by Windows Defender.
+  A script excluded a drive, user-writable directory, process or file type from Microsoft Defender.
+  Malware can run there undetected.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -115,7 +117,7 @@ detection:
     ScriptBlockText|re:
       - '(?i)(Add|Set)-MpPreference[^\n]*-Exclusion'
       - '(?i)\((Add|Set)-MpPreference\)[\s\S]*name="Exclusion'
-  selection_broad: # where anyone may write, whole disks, programs
+  selection_broad: # user-writable directories, whole drives and processes
     ScriptBlockText|re: '(?i)([A-Za-z]:\\?[''"\s=,)]|[A-Za-z]:\\?$|\\Users|\\ProgramData|\\Windows(\\|["'']|$| =)|\\PerfLogs|\\Temp|%|\$env|\.(exe|dll|ps1)|\\(Extensions|Processes|IpAddresses)\\|-Exclusion(Extension|Process|IpAddress))'
   filter_managed:
     Path|startswith:
@@ -130,14 +132,14 @@ detection:
       - 'Script Name = C:\Windows\IMECache\'
   condition: selection and selection_broad and not 1 of filter_*
 falsepositives:
-  - Setup of databases and mail servers, whose makers ask for it
+  - Vendor-recommended exclusions for databases and mail servers
 level: medium
 ---
-title: 'Folder left out by the protection against malware, by PowerShell'
+title: Defender path exclusion added with PowerShell
 id: 46d7cd5f-cdc6-5df8-ad98-12b97e0ae1bc
 status: test
 description: >
-  A folder is now left out by Windows Defender.
+  A script excluded a directory from Microsoft Defender scans. Malware can run there undetected.
 references:
   - T1562.001
 author: Watchfire
@@ -156,15 +158,15 @@ detection:
       - '(?i)(Add|Set)-MpPreference[^\n]*-ExclusionPath'
   condition: selection
 falsepositives:
-  - Developers, and setup of databases and mail servers
+  - Developers
+  - Setup of databases and mail servers
 level: low
 ---
-title: Service for protection or logging stopped by PowerShell
+title: Security or logging service stopped with PowerShell
 id: 3d0cc31b-16ca-4c63-a8a0-def6f63d9d09
 status: test
 description: >
-  The command stops, disables or removes a service that protects the machine or writes its
-  logs.
+  A script stopped, disabled or deleted Defender, the firewall, Sysmon or the event log service.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -190,14 +192,14 @@ detection:
     ScriptBlockText|re: '(?i)(Running|Automatic|start=\s*auto)'
   condition: selection and not filter_start
 falsepositives:
-  - Administrators who look for a fault
+  - Troubleshooting
 level: high
 ---
-title: Firewall switched off by PowerShell
+title: Windows Firewall disabled with PowerShell
 id: 46a5ad07-cc4d-4678-8440-86cdcd8cfaaa
 status: test
 description: >
-  A profile of the firewall lets everything pass.
+  A script turned off a firewall profile, which exposes every listening service.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -229,14 +231,14 @@ detection:
       - 'Script Name = C:\Windows\IMECache\'
   condition: selection and not 1 of filter_*
 falsepositives:
-  - Administrators who look for a fault
+  - Troubleshooting
 level: medium
 ---
-title: Firewall rule added by PowerShell
+title: Windows Firewall rule added with PowerShell
 id: a1d434e6-4f4b-4e4a-ae4a-089417f2aa83
 status: test
 description: >
-  A command lets more through the firewall, or keeps a program from speaking.
+  A script added a firewall rule. Attackers open ports for remote access or block security products.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -266,14 +268,14 @@ detection:
       - 'Script Name = C:\Windows\IMECache\'
   condition: selection and not 1 of filter_*
 falsepositives:
-  - Scripts that deploy programs
+  - Deployment scripts
 level: low
 ---
-title: Event logs cleared by PowerShell
+title: Event log cleared with PowerShell
 id: a30a20bf-8e80-45cd-b030-b14dc731627a
 status: test
 description: >
-  The command empties or removes logs.
+  A script cleared or removed an event log. Attackers do this to remove evidence.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -296,14 +298,15 @@ detection:
       - '(?i)CommandInvocation\((Clear|Remove)-EventLog\)'
   condition: selection
 falsepositives:
-  - Preparation of a machine
+  - Computer provisioning
 level: high
 ---
-title: History of commands removed
+title: PowerShell history cleared or disabled
 id: 44eca972-fad9-404d-8c96-f579b7cf6a6d
 status: test
 description: >
-  What was typed into PowerShell is forgotten or not kept.
+  The PowerShell command history was deleted or turned off. Attackers do this to hide their
+  commands.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -333,14 +336,14 @@ detection:
       - 'Script Name = C:\Windows\IMECache\'
   condition: selection and not 1 of filter_*
 falsepositives:
-  - People who typed a password by mistake
+  - Users who typed a password by mistake
 level: medium
 ---
-title: Dates of a file changed by PowerShell
+title: Timestomping with PowerShell
 id: 6ed99031-bcf1-494f-8f5b-caa83d9130a0
 status: test
 description: >
-  A file shall look older, or newer, than it is.
+  A script changed a file's timestamps. This hides a planted or modified file.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -372,14 +375,14 @@ detection:
       - 'Script Name = C:\Windows\IMECache\'
   condition: selection and not 1 of filter_*
 falsepositives:
-  - Scripts that copy files with their dates
+  - Scripts that preserve timestamps when copying
 level: medium
 ---
-title: Clock set by PowerShell
+title: System time changed with PowerShell
 id: 0c5f062f-aee4-470c-93e8-ec025ab40efe
 status: test
 description: >
-  Events get their time from this clock.
+  A script changed the system clock. This falsifies the timestamps of later events.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -406,14 +409,14 @@ detection:
       - 'Script Name = C:\Windows\IMECache\'
   condition: selection and not 1 of filter_*
 falsepositives:
-  - Administrators of machines without a time server
+  - Hosts without a time server
 level: low
 ---
-title: Auditing turned off by PowerShell
+title: Auditing disabled with PowerShell
 id: 3262e9b6-d1e3-4894-8db2-4a6bebaf7508
 status: test
 description: >
-  Windows keeps quiet about what happens from now on.
+  A script disabled the audit policy or an event log, or shrank a log. This hides later activity.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -435,14 +438,14 @@ detection:
       - '(?i)Limit-EventLog[^\n]*MaximumSize\s+64KB'
   condition: selection
 falsepositives:
-  - Administrators who find a log too loud
+  - Administrators reducing log volume
 level: high
 ---
-title: File hidden in the stream of another
+title: Alternate data stream written with PowerShell
 id: 31894d9a-12bc-4019-ab7a-ecff7ae8238a
 status: test
 description: >
-  What is written so shows in no list of files.
+  A script wrote to an NTFS alternate data stream, which does not appear in directory listings.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -469,15 +472,15 @@ detection:
       - 'Script Name = C:\Windows\IMECache\'
   condition: selection and not 1 of filter_*
 falsepositives:
-  - Marks of where a file came from
+  - Scripts that set a file's zone identifier
 level: low
 ---
-title: Certificate trusted by PowerShell
+title: Root certificate installed with PowerShell
 id: 565ff1b1-c561-4304-a19f-5062e1f5c887
 status: test
 description: >
-  Whoever has the key of this certificate is now believed to be any server or maker of
-  programs.
+  A script added a trusted root certificate. Its owner can intercept TLS and sign code that the host
+  trusts.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -507,14 +510,15 @@ detection:
       - 'Script Name = C:\Windows\IMECache\'
   condition: selection and not 1 of filter_*
 falsepositives:
-  - Certificates of the company
+  - Corporate certificates
 level: medium
 ---
-title: Shadow copies or backups destroyed by PowerShell
+title: Shadow copies or backups deleted with PowerShell
 id: 94011663-90cd-49c4-8be1-03f565f8a45f
 status: test
 description: >
-  Earlier states of the files are gone. So begins the encryption of a machine for ransom.
+  A script deleted shadow copies or backups, or disabled recovery. Ransomware does this before
+  encryption.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -539,14 +543,14 @@ detection:
       - '(?i)Disable-ComputerRestore'
   condition: selection
 falsepositives:
-  - Administrators who need room on a disk
+  - Administrators freeing disk space
 level: high
 ---
-title: Files encrypted by a script
+title: 'Possible ransomware: recursive file encryption in PowerShell'
 id: 2c19bc83-e2d4-444b-888c-dd9f775b06f0
 status: test
 description: >
-  A script goes through folders and encrypts what it finds.
+  A script walks directories and encrypts files with AES. Script-based ransomware works in this way.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -586,14 +590,14 @@ detection:
       - 'Script Name = C:\Windows\IMECache\'
   condition: all of selection_* and not 1 of filter_*
 falsepositives:
-  - Scripts that guard copies of files
+  - Scripts that encrypt backups
 level: medium
 ---
-title: File sent away by a script
+title: File upload with PowerShell
 id: 3dfc6a08-101a-4693-b80d-e40c04581063
 status: test
 description: >
-  The command uploads a file or sends it by mail.
+  A script uploaded a file or sent it by mail. Attackers exfiltrate data with built-in cmdlets.
 author: Watchfire
 date: 2026-12-22
 tags:

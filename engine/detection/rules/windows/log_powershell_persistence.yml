@@ -1,10 +1,10 @@
-# Commands of PowerShell that change what starts by itself, who has which rights, and what runs on
-# other machines.
-title: Program of a service changed by PowerShell
+# Persistence, privilege changes and lateral movement with PowerShell.
+title: Service created or modified with PowerShell
 id: 3fd883fc-1bd5-472b-bc58-cd4c528fdb95
 status: test
 description: >
-  A service will start another program than before, or a new service was made.
+  A script created a service or changed the program that one runs. Services provide persistence with
+  SYSTEM rights.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -42,14 +42,14 @@ detection:
       - 'Script Name = C:\Windows\IMECache\'
   condition: 1 of selection_* and not 1 of filter_*
 falsepositives:
-  - Administrators who set up a program
+  - Software setup by administrators
 level: medium
 ---
-title: Scheduled task made by PowerShell
+title: Scheduled task created with PowerShell
 id: 4b2f5aaa-8931-4a97-b184-b9ddc52bebd7
 status: test
 description: >
-  A program will run at a time or an event, with no one there.
+  A script created or changed a scheduled task. Tasks are a common persistence mechanism.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -81,15 +81,15 @@ detection:
   condition: selection and not 1 of filter_*
 falsepositives:
   - Administrators
-  - Setup of programs
+  - Software installation
 level: low
 ---
-title: Program bound to an event of the system by PowerShell
+title: WMI event subscription created with PowerShell
 id: af3a083d-2cde-4694-8690-f6f26864a3db
 status: test
 description: >
-  Windows will start a program or script whenever something happens, without a file that shows
-  it.
+  A script created a WMI event consumer or binding. This provides persistence without a file or an
+  autostart entry.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -106,15 +106,14 @@ detection:
       - __FilterToConsumerBinding
   condition: selection
 falsepositives:
-  - Software for managing machines
+  - Management software
 level: high
 ---
-title: Program set to start with each logon by PowerShell
+title: Run key or Startup folder persistence with PowerShell
 id: df837fc7-6c72-4a80-b491-f768ff1aa36d
 status: test
 description: >
-  The command writes to the list of what starts when somebody logs on, or to the folder for
-  it.
+  A script wrote to a Run key or the Startup folder, so a program starts at each logon.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -145,14 +144,15 @@ detection:
       - 'Script Name = C:\Windows\IMECache\'
   condition: selection and not 1 of filter_*
 falsepositives:
-  - Setup of programs
+  - Software installation
 level: medium
 ---
-title: Profile of PowerShell changed
+title: PowerShell profile modified by a script
 id: 3f4a706f-7471-4526-86f9-03a0b4e7f5e3
 status: test
 description: >
-  What is written there runs whenever PowerShell starts.
+  A script wrote to a PowerShell profile, which runs whenever PowerShell starts. Attackers use it
+  for persistence.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -181,15 +181,15 @@ detection:
       - 'Script Name = C:\Windows\IMECache\'
   condition: selection and not 1 of filter_*
 falsepositives:
-  - People who set up their shell
+  - Users customizing their shell
 level: medium
 ---
-title: Program started in the place of another by PowerShell
+title: IFEO debugger or accessibility backdoor set with PowerShell
 id: 7de173ec-7b27-4f0a-9233-8590862f2761
 status: test
 description: >
-  The command lets Windows start another program than the one that is asked for, as with those
-  that the logon screen offers.
+  A script set an Image File Execution Options value or replaced an accessibility program. This runs
+  the attacker's program instead of the original.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -212,15 +212,15 @@ detection:
       - '(?i)(Copy-Item|Move-Item|\bcp|\bcopy)\b[^\n]*\\(sethc|utilman|osk|magnify|narrator)\.exe'
   condition: selection
 falsepositives:
-  - Developers who look for a fault
+  - Developers who debug programs
 level: high
 ---
-title: Library of Windows replaced in the registry by PowerShell
+title: COM hijack or DLL registration with PowerShell
 id: d3308d57-0e13-49da-bdfc-e2c19118e658
 status: test
 description: >
-  The command names a library that Windows will load for a class, a signature, a logon or a
-  new console.
+  A script registered a DLL as a COM server, AppInit DLL, LSA package or netsh helper. Windows then
+  loads it automatically.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -256,15 +256,15 @@ detection:
       - 'Script Name = C:\Windows\IMECache\'
   condition: selection and not 1 of filter_*
 falsepositives:
-  - Setup of programs
+  - Software installation
 level: medium
 ---
-title: Question for more rights avoided
+title: UAC bypass with PowerShell
 id: aebf5d23-9593-464d-b19d-a336d311b4c3
 status: test
 description: >
-  The command writes a value that a trusted program of Windows reads before it starts with all
-  rights.
+  A script wrote a registry handler that an auto-elevating Windows program executes. This gains
+  administrator rights without a prompt.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -286,12 +286,12 @@ falsepositives:
   - Unlikely
 level: high
 ---
-title: Logons weakened in the registry by PowerShell
+title: Credential protection weakened with PowerShell
 id: 95a930b7-7511-44cf-b26a-91a76104ff86
 status: test
 description: >
-  A setting lets Windows keep passwords in clear text in memory or lets local accounts
-  administrate from afar.
+  A script enabled WDigest or Restricted Admin mode, or disabled LSA protection or remote UAC. This
+  prepares credential theft.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -317,15 +317,14 @@ detection:
     ScriptBlockText|re: '(?i)Get-ItemProperty[^\n]*-(eq|ne)\s'
   condition: selection and selection_write and not filter_read
 falsepositives:
-  - Very old programs
+  - Very old applications
 level: high
 ---
-title: Registry of another machine used by management instrumentation
+title: Registry access through WMI in PowerShell
 id: 5faab0a5-4eab-486d-ab24-8f011f51cdf9
 status: test
 description: >
-  The command reads or writes the registry through a class of Windows Management
-  Instrumentation.
+  A script used the StdRegProv WMI class, which can read and write the registry of remote hosts.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -350,16 +349,16 @@ detection:
       - 'Script Name = C:\Windows\IMECache\'
   condition: selection and not 1 of filter_*
 falsepositives:
-  - Inventories
-  - Software for managing machines
+  - Inventory tools
+  - Management software
 level: low
 ---
-title: Permissions opened for a way back
+title: Security descriptor backdoor with PowerShell
 id: 09e74a27-456c-40e4-b5fa-470518e698d9
 status: test
 description: >
-  The command gives somebody rights to the registry, the services or the management of a
-  machine so that its secrets can be read later without an account for it.
+  A script granted remote access to the registry, WMI or PowerShell remoting. The attacker can later
+  read secrets without administrator rights.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -382,11 +381,11 @@ falsepositives:
   - Unlikely
 level: high
 ---
-title: Account made by PowerShell
+title: Account created with PowerShell
 id: c65c36c6-ccc5-487d-b298-b0ebfb54e819
 status: test
 description: >
-  The command makes an account on this machine or in the domain.
+  A script created a local or domain account. Attackers create accounts to keep their access.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -418,14 +417,14 @@ detection:
   condition: selection and not 1 of filter_*
 falsepositives:
   - Administrators
-  - Setup of programs
+  - Software installation
 level: low
 ---
-title: Member added to a group by PowerShell
+title: Group member added with PowerShell
 id: 6ada4ae0-9b6a-4179-bfbd-9e498b080dd2
 status: test
 description: >
-  The command gives an account the rights of a group.
+  A script added an account to a group. This can be privilege escalation or persistence.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -456,15 +455,15 @@ detection:
   condition: selection and not 1 of filter_*
 falsepositives:
   - Administrators
-  - Setup of programs
+  - Software installation
 level: low
 ---
-title: Account opened by PowerShell
+title: Active Directory account weakened with PowerShell
 id: a271ab0d-4b16-4a79-9a31-8d01f79e3138
 status: test
 description: >
-  The command frees an account of proofs, lets it act for others, gives it a service's name or
-  the rights to change another object.
+  A script disabled pre-authentication, enabled delegation, added an SPN or changed directory
+  permissions. These changes enable account takeover.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -502,14 +501,15 @@ detection:
       - 'Script Name = C:\Windows\IMECache\'
   condition: selection and not 1 of filter_*
 falsepositives:
-  - Administrators who set up a service
+  - Administrators setting up a service
 level: medium
 ---
-title: Command run on another machine by PowerShell
+title: Outbound PowerShell remoting
 id: 25a865e4-09a4-4889-bb5d-2736c9958b02
 status: test
 description: >
-  The command opens a session on another machine or runs something there.
+  A script opened a session or ran a command on another host. Attackers use remoting for lateral
+  movement.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -542,15 +542,15 @@ detection:
   condition: selection and not 1 of filter_*
 falsepositives:
   - Administrators
-  - Software for managing machines
+  - Management software
 level: low
 ---
-title: Object of another machine started to run commands
+title: DCOM lateral movement with PowerShell
 id: 115e2265-36fc-4908-92fb-bd3c3d401874
 status: test
 description: >
-  Programs of Windows can be steered from other machines. The command starts one that runs
-  what it is told.
+  A script instantiated a COM object such as MMC20.Application on another host. Attackers run remote
+  commands through these objects.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -584,12 +584,12 @@ falsepositives:
   - Unlikely
 level: high
 ---
-title: Process started by management instrumentation with PowerShell
+title: Process created through WMI with PowerShell
 id: f2f0ea8e-b326-49e2-aee9-7b654744822f
 status: test
 description: >
-  A program is started by way of Windows Management Instrumentation, here or on another
-  machine.
+  A script started a local or remote process through WMI. Attackers use this for lateral movement
+  and to hide the parent process.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -618,15 +618,15 @@ detection:
       - 'Script Name = C:\Windows\IMECache\'
   condition: 1 of selection* and not 1 of filter_*
 falsepositives:
-  - Software for managing machines
+  - Management software
 level: medium
 ---
-title: Port of a printer is a file
+title: 'PrintDemon: printer port that points to a file (CVE-2020-1048)'
 id: bc27e424-68a3-49cf-b225-7d421a041aed
 status: test
 description: >
-  The print spooler writes to its ports as the system. A port that is a file lets anybody
-  place a library where Windows runs it (CVE-2020-1048).
+  A script added a printer port that is a file path. The spooler writes to it as SYSTEM, which can
+  plant a DLL.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -647,11 +647,12 @@ falsepositives:
   - Printers that print to a file
 level: high
 ---
-title: Remote desktop opened by PowerShell
+title: RDP or session shadowing enabled with PowerShell
 id: 4790c945-0407-408c-bbe6-92a17f095c9c
 status: test
 description: >
-  Remote desktop is switched on, or a desktop may be watched without asking.
+  A script enabled Remote Desktop or session shadowing. Attackers do this to gain interactive
+  access.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -687,11 +688,11 @@ falsepositives:
   - Administrators
 level: medium
 ---
-title: Connections passed on to another machine by PowerShell
+title: Port forwarding set up with PowerShell
 id: e9f336d0-c670-413d-9eb0-db14866f8f76
 status: test
 description: >
-  What comes to a port of this machine goes on to another one.
+  A script created a port proxy or an SSH tunnel. Attackers use these to pivot into other networks.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -711,14 +712,14 @@ detection:
       - '(?i)(plink|ssh)(\.exe)?\s[^\n]*\s-[LRD]\s*\d'
   condition: selection
 falsepositives:
-  - Administrators of a small network
+  - Administrators of small networks
 level: high
 ---
-title: Names of other machines changed by PowerShell
+title: Hosts file modified with PowerShell
 id: 31178ec6-2c35-4221-b284-8901057ff0a3
 status: test
 description: >
-  The list that comes before all name servers was written.
+  A script wrote to the hosts file. Attackers use it to redirect traffic or block security updates.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -748,11 +749,12 @@ falsepositives:
   - Developers
 level: medium
 ---
-title: Permissions changed by PowerShell
+title: Permissions changed with PowerShell
 id: 83f5a7c9-a774-4ba6-a063-b20721a4592f
 status: test
 description: >
-  The command changes who may use a file, a registry key or a service.
+  A script changed the permissions of a file, registry key or service. Attackers do this to gain
+  access or to hide a service.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -789,14 +791,15 @@ detection:
   condition: selection and not 1 of filter_*
 falsepositives:
   - Administrators
-  - Setup of programs
+  - Software installation
 level: low
 ---
-title: Mail or database server opened by PowerShell
+title: Exchange transport agent or xp_cmdshell used from PowerShell
 id: 5cb65445-9822-49e1-a819-02fc561f3637
 status: test
 description: >
-  The command puts a library into the way of all mail, or lets a database server run programs.
+  A script installed an Exchange transport agent or used SQL Server's command execution. Both can
+  serve as server backdoors.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -813,5 +816,5 @@ detection:
       - sp_OACreate
   condition: selection
 falsepositives:
-  - Setup of programs that need it
+  - Setup of software that needs these features
 level: high

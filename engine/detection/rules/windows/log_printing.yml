@@ -1,10 +1,10 @@
-# The print spooler runs libraries as the system. Its logs tell where they come from.
-title: Spooler failed to load a library
+# The print spooler loads DLLs as SYSTEM, and its logs record their origin.
+title: 'Possible PrintNightmare: spooler failed to load a DLL'
 id: 230ec2c0-3308-41de-a3df-21a549102d5b
 status: test
 description: >
-  The print spooler was to load a library as the system and could not. Attacks on it leave
-  this when the library does its work and says no more.
+  The print spooler failed to load a DLL from its driver directory. Exploits leave this error after
+  their DLL has run as SYSTEM.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -19,14 +19,14 @@ detection:
     PluginDllName|contains: \spool\DRIVERS\
   condition: selection
 falsepositives:
-  - Broken drivers of printers
+  - Broken printer drivers
 level: medium
 ---
-title: Printer driver could not start from a share
+title: 'Possible PrintNightmare: printer driver loaded from a share'
 id: 55d2361e-5d37-4cca-bd10-6a03b02271a0
 status: test
 description: >
-  The library of a printer's driver was looked for on another machine.
+  The spooler tried to load a driver DLL from another host. Exploits use this to run code as SYSTEM.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -41,15 +41,15 @@ detection:
     Param2|startswith: \\
   condition: selection
 falsepositives:
-  - Print servers that lost a file
+  - Print servers with a missing file
 level: medium
 ---
-title: Printer driver brings a foreign library
+title: 'PrintNightmare: suspicious printer driver installed'
 id: bbf07aff-4185-4e72-b3e4-bc4eeff36746
 status: test
 description: >
-  A driver was installed whose files lie where a driver's never do, or are named like a known
-  attack.
+  A printer driver was installed with files in an unusual location or with the names that known
+  exploits use. Drivers run as SYSTEM.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -76,7 +76,8 @@ title: Printer driver installed
 id: 85617fb0-5ad9-4efb-9a43-8dd3faec7ef2
 status: test
 description: >
-  A driver, that is libraries which run as the system, was added to this machine.
+  A printer driver was added. Its DLLs run as SYSTEM, which attackers abuse for privilege
+  escalation.
 author: Watchfire
 date: 2026-12-22
 tags:

@@ -1,4 +1,4 @@
-- rule: Administrative share opened
+- rule: Administrative share accessed
   fires:
     - {Channel: Security, EventID: 5140, Computer: fs1.example, SubjectUserName: kim,
        ShareName: '\\*\ADMIN$', IpAddress: 10.0.0.9}
@@ -7,21 +7,21 @@
        ShareName: '\\*\IPC$', IpAddress: 10.0.0.9}
     - {Channel: Security, EventID: 5140, Computer: fs1.example, SubjectUserName: WS1$,
        ShareName: '\\*\ADMIN$', IpAddress: 10.0.0.9}
-- rule: Administrative share refused
+- rule: Administrative share access denied
   fires:
     - {Channel: Security, EventID: 5140, Computer: fs1.example, Keywords: '0x8010000000000000',
        SubjectUserName: lee, ShareName: '\\*\ADMIN$'}
   quiet:
     - {Channel: Security, EventID: 5140, Computer: fs1.example, Keywords: '0x8020000000000000',
        SubjectUserName: lee, ShareName: '\\*\ADMIN$'}
-- rule: Share opened
+- rule: Network share accessed
   fires:
     - {Channel: Security, EventID: 5140, Computer: fs1.example, SubjectUserName: lee,
        ShareName: '\\*\public'}
   quiet:
     - {Channel: Security, EventID: 5140, Computer: fs1.example, SubjectUserName: WS1$,
        ShareName: '\\*\SYSVOL'}
-- rule: Shares of many machines opened from one address
+- rule: Share enumeration across many hosts
   fires:
     - - {Channel: Security, EventID: 5140, Computer: a, IpAddress: 10.0.0.9, SubjectUserName: lee}
       - {Channel: Security, EventID: 5140, Computer: b, IpAddress: 10.0.0.9, SubjectUserName: lee}
@@ -38,21 +38,21 @@
   quiet:
     - - {times: 20, record: {Channel: Security, EventID: 5140, Computer: fs1.example,
          IpAddress: 10.0.0.9, SubjectUserName: lee}}
-- rule: Pipe of accounts opened from afar
+- rule: Remote access to the SAMR pipe
   fires:
     - {Channel: Security, EventID: 5145, Computer: fs1.example, SubjectUserName: lee,
        ShareName: '\\*\IPC$', RelativeTargetName: samr}
   quiet:
     - {Channel: Security, EventID: 5145, Computer: fs1.example, SubjectUserName: lee,
        ShareName: '\\*\IPC$', RelativeTargetName: wkssvc}
-- rule: Pipe of shares and sessions opened from afar
+- rule: Remote access to the SRVSVC pipe
   fires:
     - {Channel: Security, EventID: 5145, Computer: fs1.example, SubjectUserName: lee,
        ShareName: '\\*\IPC$', RelativeTargetName: srvsvc}
   quiet:
     - {Channel: Security, EventID: 5145, Computer: fs1.example, SubjectUserName: lee,
        ShareName: '\\*\IPC$', RelativeTargetName: wkssvc}
-- rule: Accounts, shares and sessions asked for at once
+- rule: BloodHound-style account and session enumeration
   fires:
     - - {Channel: Security, EventID: 5145, Computer: fs1.example, SubjectUserName: lee,
          IpAddress: 10.0.0.9, ShareName: '\\*\IPC$', RelativeTargetName: samr}
@@ -62,35 +62,35 @@
     - - {times: 5, record: {Channel: Security, EventID: 5145, Computer: fs1.example,
          SubjectUserName: lee, IpAddress: 10.0.0.9, ShareName: '\\*\IPC$',
          RelativeTargetName: srvsvc}}
-- rule: Pipe of services opened from afar
+- rule: Remote access to the Service Control Manager
   fires:
     - {Channel: Security, EventID: 5145, Computer: fs1.example, SubjectUserName: lee,
        ShareName: '\\*\IPC$', RelativeTargetName: svcctl}
   quiet:
     - {Channel: Security, EventID: 5145, Computer: fs1.example, SubjectUserName: lee,
        ShareName: '\\*\IPC$', RelativeTargetName: wkssvc}
-- rule: Services managed from afar dozens of times
+- rule: Burst of remote Service Control Manager access
   fires:
     - - {times: 40, record: {Channel: Security, EventID: 5145, Computer: fs1.example,
          SubjectUserName: lee, ShareName: '\\*\IPC$', RelativeTargetName: svcctl}}
   quiet:
     - - {times: 10, record: {Channel: Security, EventID: 5145, Computer: fs1.example,
          SubjectUserName: lee, ShareName: '\\*\IPC$', RelativeTargetName: svcctl}}
-- rule: Pipe of scheduled tasks opened from afar
+- rule: Remote access to the Task Scheduler
   fires:
     - {Channel: Security, EventID: 5145, Computer: fs1.example, SubjectUserName: lee,
        ShareName: '\\*\IPC$', RelativeTargetName: atsvc}
   quiet:
     - {Channel: Security, EventID: 5145, Computer: fs1.example, SubjectUserName: lee,
        ShareName: '\\*\IPC$', RelativeTargetName: wkssvc}
-- rule: Registry opened from afar
+- rule: Remote registry access
   fires:
     - {Channel: Security, EventID: 5145, Computer: fs1.example, SubjectUserName: lee,
        ShareName: '\\*\IPC$', RelativeTargetName: winreg}
   quiet:
     - {Channel: Security, EventID: 5145, Computer: fs1.example, SubjectUserName: lee,
        ShareName: '\\*\IPC$', RelativeTargetName: wkssvc}
-- rule: Machine told to log on elsewhere
+- rule: PetitPotam-style coerced authentication
   fires:
     - {Channel: Security, EventID: 5145, Computer: fs1.example, SubjectUserSid: S-1-5-7,
        ShareName: '\\*\IPC$', RelativeTargetName: lsarpc}
@@ -99,56 +99,56 @@
   quiet:
     - {Channel: Security, EventID: 5145, Computer: fs1.example, SubjectUserSid: S-1-5-21-1-2-3-1101,
        ShareName: '\\*\IPC$', RelativeTargetName: lsarpc}
-- rule: Pipe of a tool for remote commands opened
+- rule: PsExec-style named pipe accessed
   fires:
     - {Channel: Security, EventID: 5145, Computer: fs1.example, SubjectUserName: lee,
        ShareName: '\\*\IPC$', RelativeTargetName: PSEXESVC-WS1-4711-stdin}
   quiet:
     - {Channel: Security, EventID: 5145, Computer: fs1.example, SubjectUserName: lee,
        ShareName: '\\*\IPC$', RelativeTargetName: wkssvc}
-- rule: Pipe of an attacker's tool opened
+- rule: C2 framework named pipe accessed over SMB
   fires:
     - {Channel: Security, EventID: 5145, Computer: fs1.example, SubjectUserName: lee,
        ShareName: '\\*\IPC$', RelativeTargetName: MSSE-1234-server}
   quiet:
     - {Channel: Security, EventID: 5145, Computer: fs1.example, SubjectUserName: lee,
        ShareName: '\\*\IPC$', RelativeTargetName: svcctl}
-- rule: Output of a remote command left on a share
+- rule: Impacket command output on an administrative share
   fires:
     - {Channel: Security, EventID: 5145, Computer: fs1.example, SubjectUserName: lee,
        ShareName: '\\*\ADMIN$', RelativeTargetName: __1766361600.12}
   quiet:
     - {Channel: Security, EventID: 5145, Computer: fs1.example, SubjectUserName: lee,
        ShareName: '\\*\ADMIN$', RelativeTargetName: notes.txt}
-- rule: Copy of the accounts' registry fetched over a share
+- rule: Impacket secretsdump hive retrieval
   fires:
     - {Channel: Security, EventID: 5145, Computer: fs1.example, SubjectUserName: lee,
        ShareName: '\\*\ADMIN$', RelativeTargetName: SYSTEM32\kQzTwLpe.tmp}
   quiet:
     - {Channel: Security, EventID: 5145, Computer: fs1.example, SubjectUserName: lee,
        ShareName: '\\*\ADMIN$', RelativeTargetName: SYSTEM32\drivers\etc\hosts}
-- rule: Database or registry of accounts read over a share
+- rule: Credential database accessed over SMB
   fires:
     - {Channel: Security, EventID: 5145, Computer: fs1.example, SubjectUserName: lee,
        ShareName: '\\*\C$', RelativeTargetName: Windows\NTDS\ntds.dit}
   quiet:
     - {Channel: Security, EventID: 5145, Computer: fs1.example, SubjectUserName: lee,
        ShareName: '\\*\C$', RelativeTargetName: Windows\win.ini}
-- rule: Saved passwords of people read over a share
+- rule: Saved user credentials accessed over SMB
   fires:
     - {Channel: Security, EventID: 5145, Computer: fs1.example, SubjectUserName: kim,
        ShareName: '\\*\C$', RelativeTargetName: Users\lee\AppData\Local\Microsoft\Credentials}
   quiet:
     - {Channel: Security, EventID: 5145, Computer: fs1.example, SubjectUserName: kim,
        ShareName: '\\*\C$', RelativeTargetName: Users\lee\Desktop}
-- rule: Program written to another machine
+- rule: Executable written to an administrative share
   fires:
     - {Channel: Security, EventID: 5145, Computer: fs1.example, SubjectUserName: kim,
        ShareName: '\\*\ADMIN$', RelativeTargetName: a.exe, AccessList: '%%4417 %%4418'}
   quiet:
     - {Channel: Security, EventID: 5145, Computer: fs1.example, SubjectUserName: kim,
        ShareName: '\\*\ADMIN$', RelativeTargetName: a.exe, AccessList: '%%4416'}
-- rule: Passwords in a group policy looked for
+- rule: Group Policy Preferences file accessed on SYSVOL
   fires:
     - {Channel: Security, EventID: 5145, Computer: fs1.example, SubjectUserName: lee,
        ShareName: '\\*\SYSVOL',
@@ -157,7 +157,7 @@
     - {Channel: Security, EventID: 5145, Computer: fs1.example, SubjectUserName: WS1$,
        ShareName: '\\*\SYSVOL',
        RelativeTargetName: 'example\Policies\{1}\MACHINE\Preferences\Groups\Groups.xml'}
-- rule: Tasks or scripts of a group policy written
+- rule: Group Policy task or script written to SYSVOL
   fires:
     - {Channel: Security, EventID: 5145, Computer: fs1.example, SubjectUserName: lee,
        ShareName: '\\*\SYSVOL', AccessList: '%%4417',
@@ -166,42 +166,42 @@
     - {Channel: Security, EventID: 5145, Computer: fs1.example, SubjectUserName: lee,
        ShareName: '\\*\SYSVOL', AccessList: '%%4416',
        RelativeTargetName: 'example\Policies\{1}\MACHINE\Preferences\ScheduledTasks\ScheduledTasks.xml'}
-- rule: Share created
+- rule: Network share created
   fires:
     - {Channel: Security, EventID: 5142, Computer: fs1.example, SubjectUserName: kim,
        ShareName: '\\*\tools', ShareLocalPath: 'C:\tools'}
   quiet:
     - {Channel: Security, EventID: 5142, Computer: fs1.example, SubjectUserName: WS1$,
        ShareName: '\\*\ADMIN$', ShareLocalPath: 'C:\Windows'}
-- rule: Share removed
+- rule: Network share deleted
   fires:
     - {Channel: Security, EventID: 5144, Computer: fs1.example, SubjectUserName: kim,
        ShareName: '\\*\tools', ShareLocalPath: 'C:\tools'}
   quiet:
     - {Channel: Security, EventID: 5144, Computer: fs1.example, SubjectUserName: WS1$,
        ShareName: '\\*\tools', ShareLocalPath: 'C:\tools'}
-- rule: Permissions of a share changed
+- rule: Network share permissions changed
   fires:
     - {Channel: Security, EventID: 5143, Computer: fs1.example, SubjectUserName: kim,
        ShareName: '\\*\tools', OldSD: 'D:(A;;0x1200a9;;;WD)', NewSD: 'D:(A;;FA;;;WD)'}
   quiet:
     - {Channel: Security, EventID: 5143, Computer: fs1.example, SubjectUserName: kim,
        ShareName: '\\*\tools', OldSD: 'D:(A;;FA;;;WD)', NewSD: 'D:(A;;FA;;;WD)'}
-- rule: Logon by the system itself to a server outside
+- rule: NTLM authentication sent to an internet host
   fires:
     - {Channel: Security, EventID: 4648, Computer: fs1.example, SubjectUserName: lee,
        ProcessId: '0x4', TargetServerName: files.example.net, IpAddress: 203.0.113.7}
   quiet:
     - {Channel: Security, EventID: 4648, Computer: fs1.example, SubjectUserName: lee,
        ProcessId: '0x4', TargetServerName: fs1.example, IpAddress: 10.0.0.9}
-- rule: Printer of another machine connected
+- rule: Network printer connected
   fires:
     - {Channel: Security, EventID: 6416, Computer: fs1.example, DeviceId: 'SWD\PRINTENUM\{1}',
        DeviceDescription: \\print.example\Second floor}
   quiet:
     - {Channel: Security, EventID: 6416, Computer: fs1.example, DeviceId: 'SWD\PRINTENUM\{1}',
        DeviceDescription: Print to file}
-- rule: Printer connected from a server outside
+- rule: Printer connected from an internet host
   fires:
     - - {Channel: Security, EventID: 4648, Computer: fs1.example, SubjectUserName: lee,
          ProcessId: '0x4', TargetServerName: print.example.net, IpAddress: 203.0.113.7}
@@ -210,20 +210,20 @@
   quiet:
     - - {Channel: Security, EventID: 4648, Computer: fs1.example, SubjectUserName: lee,
          ProcessId: '0x4', TargetServerName: print.example.net, IpAddress: 203.0.113.7}
-- rule: Somebody watches or controls a desktop
+- rule: RDP session shadowing
   fires:
     - {Channel: Microsoft-Windows-TerminalServices-RemoteConnectionManager/Operational,
        EventID: 20503, Computer: fs1.example, Param1: EXAMPLE\kim, Param2: EXAMPLE\lee}
   quiet:
     - {Channel: Microsoft-Windows-TerminalServices-RemoteConnectionManager/Operational,
        EventID: 1149, Computer: fs1.example, Param1: lee}
-- rule: Remote shell opened by remote management
+- rule: Inbound WinRM shell
   fires:
     - {Channel: Microsoft-Windows-WinRM/Operational, EventID: 91, Computer: fs1.example,
        resourceUri: 'http://schemas.microsoft.com/powershell/Microsoft.PowerShell'}
   quiet:
     - {Channel: Microsoft-Windows-WinRM/Operational, EventID: 142, Computer: fs1.example}
-- rule: Remote management of another machine
+- rule: Outbound WinRM session
   fires:
     - {Channel: Microsoft-Windows-WinRM/Operational, EventID: 6, Computer: fs1.example,
        connection: 'fs2.example/wsman?PSVersion=5.1'}

@@ -1,10 +1,11 @@
-# Work on other machines over their shares, pipes and remote services. Pipes and files are logged
-# where the detailed audit of shares is on.
-title: Administrative share opened
+# Lateral movement through shares, named pipes and remote services. Pipes and files are logged only
+# if detailed file share auditing is enabled.
+title: Administrative share accessed
 id: 9c662bc5-85f3-433a-a5be-c7d8300f3b79
 status: test
 description: >
-  A person opened the share of the system's folder or of a whole drive on this machine.
+  A user opened ADMIN$ or a drive share on this host. Attackers copy their tools through these
+  shares.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -29,16 +30,16 @@ detection:
   condition: selection and not 1 of filter_*
 falsepositives:
   - Administrators
-  - Deployment of programs
+  - Software deployment
   - Backups
 level: low
 ---
-title: Administrative share refused
+title: Administrative share access denied
 id: efa6baa5-ca98-46f3-8452-3ecc45b7fe37
 status: test
 description: >
-  A person without the rights tried the share of the system's folder or of a drive, as one
-  does who looks for machines where the own account administrates.
+  A user was denied access to ADMIN$ or a drive share. Attackers test in this way where an account
+  has administrator rights.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -63,15 +64,16 @@ detection:
     SubjectUserName|endswith: '$'
   condition: selection and not filter_machine
 falsepositives:
-  - People who mistype the name of a share
+  - Mistyped share names
 level: medium
 ---
-title: Share opened
+title: Network share accessed
 id: d49925b5-30bd-454c-b65f-76622d9fc64a
 name: windows_share_opened
 status: test
 description: >
-  Nothing by itself; the machines on which one address opens shares are counted.
+  A share was opened. This is a building block for the share enumeration correlation and harmless by
+  itself.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -87,14 +89,15 @@ detection:
     SubjectUserName|endswith: '$'
   condition: selection and not filter_machine
 falsepositives:
-  - Every use of a file server
+  - Any use of a file server
 level: informational
 ---
-title: Shares of many machines opened from one address
+title: Share enumeration across many hosts
 id: 9ea8c99b-8059-4212-a9af-2c13e532a397
 status: test
 description: >
-  One address opened shares of many machines within a minute, with the same account.
+  One account and address opened shares on at least 12 hosts in a minute. Attackers search the
+  network for data and administrator access.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -112,16 +115,17 @@ correlation:
     field: Computer
     gte: 12
 falsepositives:
-  - Backups and inventories of all machines
-  - Administrators who deploy by script
+  - Backups and inventory scans
+  - Scripted deployments
 level: medium
 ---
-title: Pipe of accounts opened from afar
+title: Remote access to the SAMR pipe
 id: 62eb0a39-d535-4ba4-92d1-c9bc5f361daa
 name: windows_pipe_samr
 status: test
 description: >
-  Another machine asks for accounts and groups of this one: nothing by itself.
+  A remote host queried accounts or groups. This is a building block for the BloodHound correlation
+  and harmless by itself.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -139,16 +143,17 @@ detection:
     SubjectUserName|endswith: '$'
   condition: selection and not filter_machine
 falsepositives:
-  - Lists of permissions
-  - Changes of passwords
+  - Permission listings
+  - Password changes
 level: informational
 ---
-title: Pipe of shares and sessions opened from afar
+title: Remote access to the SRVSVC pipe
 id: d9b4e8d5-a494-46f7-aa09-3216080c0dd7
 name: windows_pipe_srvsvc
 status: test
 description: >
-  Another machine asks for shares and sessions of this one: nothing by itself.
+  A remote host queried shares or sessions. This is a building block for the BloodHound correlation
+  and harmless by itself.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -166,16 +171,15 @@ detection:
     SubjectUserName|endswith: '$'
   condition: selection and not filter_machine
 falsepositives:
-  - People who look at a server's shares
+  - Users browsing a server's shares
 level: informational
 ---
-title: Accounts, shares and sessions asked for at once
+title: BloodHound-style account and session enumeration
 id: 2ea56315-3389-4f21-9e66-117033d0d3f9
 status: test
 description: >
-  One person's machine asked this one for its accounts and for its shares and sessions within
-  seconds. Programs that map who is administrator where, and who is logged on, do that to each
-  machine.
+  One user queried a host's accounts and its shares or sessions within 30 seconds. BloodHound does
+  this on every host to find attack paths.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -194,16 +198,16 @@ correlation:
   condition:
     gte: 2
 falsepositives:
-  - Remote management of a machine with the system's own tools
+  - Remote administration with built-in tools
 level: medium
 ---
-title: Pipe of services opened from afar
+title: Remote access to the Service Control Manager
 id: 603570c6-f3e9-4384-b096-ad5628f02c23
 name: windows_pipe_svcctl
 status: test
 description: >
-  Another machine's user asks for the services of this one, to look at them or to start a new
-  one.
+  A remote user opened the SVCCTL pipe, which can query or create services. PsExec-style tools run
+  commands through it.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -222,15 +226,15 @@ detection:
   condition: selection and not filter_machine
 falsepositives:
   - Administrators
-  - Tools that watch services
+  - Service monitoring
 level: low
 ---
-title: Services managed from afar dozens of times
+title: Burst of remote Service Control Manager access
 id: a1826f6a-7208-4636-8b35-19a1f5f12158
 status: test
 description: >
-  One person opened this machine's services again and again within minutes. Programs carry
-  commands or files over in the names and paths of many short-lived services.
+  One user opened the SVCCTL pipe at least 40 times in five minutes. Some tools transfer commands or
+  files through many short-lived services.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -248,14 +252,14 @@ correlation:
     gte: 40
   generate: true
 falsepositives:
-  - Tools that watch services
+  - Service monitoring
 level: medium
 ---
-title: Pipe of scheduled tasks opened from afar
+title: Remote access to the Task Scheduler
 id: e5965a69-3377-44f7-a460-b3781c797eaa
 status: test
 description: >
-  Another machine's user works with the scheduled tasks of this one.
+  A remote user opened the ATSVC pipe. Tools such as atexec run commands through scheduled tasks.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -276,11 +280,11 @@ falsepositives:
   - Administrators
 level: low
 ---
-title: Registry opened from afar
+title: Remote registry access
 id: 7e2840dd-d078-47cc-aee7-5ae002dfb98b
 status: test
 description: >
-  Another machine's user reads or writes the registry of this one.
+  A remote user opened the WINREG pipe. Attackers use it to dump credentials or change settings.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -299,16 +303,16 @@ detection:
   condition: selection and not filter_machine
 falsepositives:
   - Administrators
-  - Inventories
-  - Scans for missing updates
+  - Inventory tools
+  - Vulnerability scanners
 level: low
 ---
-title: Machine told to log on elsewhere
+title: PetitPotam-style coerced authentication
 id: eeb401e3-be13-4433-aa4e-383fdbbe37a5
 status: test
 description: >
-  A caller opened the pipe by which this machine can be made to log on to any address: that of
-  encrypted files without a name, or that of distributed file systems.
+  A client opened the EFSRPC pipe, or anonymously opened another pipe that can force this host to
+  authenticate elsewhere. The authentication can then be relayed.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -335,14 +339,15 @@ detection:
       - netdfs
   condition: 1 of selection_*
 falsepositives:
-  - Administrators of distributed file systems
+  - DFS administrators
 level: medium
 ---
-title: Pipe of a tool for remote commands opened
+title: PsExec-style named pipe accessed
 id: 1173950b-c03e-497e-b9b1-9bdef709b1e1
 status: test
 description: >
-  The pipe belongs to a program that runs commands on other machines.
+  A remote user opened the pipe of PsExec or a similar tool. These tools run commands on other
+  hosts.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -367,11 +372,12 @@ falsepositives:
   - Administrators who use PsExec
 level: medium
 ---
-title: Pipe of an attacker's tool opened
+title: C2 framework named pipe accessed over SMB
 id: da462547-798b-46d1-bffb-aa6d8b52cf2d
 status: test
 description: >
-  The name of the pipe is one that tools for controlling stolen machines give by default.
+  A remote user opened a pipe with a default name of Cobalt Strike or Covenant. An SMB beacon is
+  probably running on this host.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -390,12 +396,12 @@ falsepositives:
   - Unlikely
 level: high
 ---
-title: Output of a remote command left on a share
+title: Impacket command output on an administrative share
 id: d2fda082-8b31-43da-b5d2-83cfdf468ace
 status: test
 description: >
-  Tools that run commands on other machines write what these say to a file of such a name and
-  fetch it over the share.
+  A file with the output name of wmiexec or smbexec was accessed over a share. An attacker is
+  running remote commands.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -416,12 +422,12 @@ falsepositives:
   - Unlikely
 level: high
 ---
-title: Copy of the accounts' registry fetched over a share
+title: Impacket secretsdump hive retrieval
 id: 910425c2-3705-4bda-a571-917ee66d6b3c
 status: test
 description: >
-  A file with eight random letters in the system's folder is fetched from afar: so tools take
-  the registry with the hashes of all local accounts.
+  A temporary file with eight random letters was fetched from the system directory. Secretsdump
+  retrieves registry hives with password hashes in this way.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -442,11 +448,12 @@ falsepositives:
   - Unlikely
 level: high
 ---
-title: Database or registry of accounts read over a share
+title: Credential database accessed over SMB
 id: 400210ea-37f6-4234-aabe-d21afc1140c2
 status: test
 description: >
-  The file with the hashes of the domain or of the machine was opened from afar.
+  Ntds.dit, a registry hive or an LSASS dump was opened over the network. These files contain
+  password hashes.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -469,12 +476,12 @@ falsepositives:
   - Backups over shares
 level: high
 ---
-title: Saved passwords of people read over a share
+title: Saved user credentials accessed over SMB
 id: a1ca2a9e-66c8-4628-be62-f02a001191f0
 status: test
 description: >
-  The folders in which Windows and browsers keep passwords, or the keys to them, were opened
-  from afar.
+  DPAPI keys, Credential Manager files or browser profiles were opened through an administrative
+  share. Tools such as DonPAPI harvest them remotely.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -503,15 +510,15 @@ detection:
   condition: selection and not filter_machine
 falsepositives:
   - Backups over shares
-  - Profiles that are moved to another machine
+  - Profile migration
 level: medium
 ---
-title: Program written to another machine
+title: Executable written to an administrative share
 id: b6237d89-5fc3-44f3-9100-c0373e6fa2a1
 status: test
 description: >
-  A program or script was written to the system's folder or a drive of this machine over the
-  network.
+  An executable or script was copied to this host through ADMIN$ or a drive share. This usually
+  precedes remote execution.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -542,15 +549,15 @@ detection:
     SubjectUserName|endswith: '$'
   condition: selection and not filter_machine
 falsepositives:
-  - Deployment of programs
+  - Software deployment
 level: low
 ---
-title: Passwords in a group policy looked for
+title: Group Policy Preferences file accessed on SYSVOL
 id: d050d425-1c7a-47ed-aba0-d00d69ceb017
 status: test
 description: >
-  A person opened the settings of a group policy in which old versions of Windows kept
-  passwords with a key that everybody knows.
+  A user opened a Group Policy Preferences file. Old versions of these files hold passwords under a
+  publicly known key.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -574,14 +581,15 @@ detection:
     SubjectUserName|endswith: '$'
   condition: selection and not filter_machine
 falsepositives:
-  - Administrators who look at a policy
+  - Administrators reviewing a policy
 level: medium
 ---
-title: Tasks or scripts of a group policy written
+title: Group Policy task or script written to SYSVOL
 id: 0e6269ba-401d-441e-aea5-b1ed304faf9c
 status: test
 description: >
-  What many machines are about to run was written into a group policy.
+  A scheduled task or script was written to a GPO. It will run on every computer in scope, which is
+  how ransomware is often deployed.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -605,14 +613,14 @@ detection:
     SubjectUserName|endswith: '$'
   condition: selection and not filter_machine
 falsepositives:
-  - Deployment of programs by policies
+  - Software deployment through Group Policy
 level: medium
 ---
-title: Share created
+title: Network share created
 id: 3dc6aec9-1955-45c3-a5de-8ca2aae9b30a
 status: test
 description: >
-  A folder of this machine is now open to others over the network.
+  A directory was shared over the network. Attackers create shares to stage tools and data.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -632,15 +640,15 @@ detection:
       - \IPC$
   condition: selection and not filter_default
 falsepositives:
-  - People and administrators who share files
-  - The first printer that is shared
+  - Users and administrators who share files
+  - The first shared printer
 level: low
 ---
-title: Share removed
+title: Network share deleted
 id: 7f1d8987-fd14-4e68-9120-eeff73956d65
 status: test
 description: >
-  A folder is not open to others any more. Who opened one for a while tidies up so.
+  A network share was removed. Attackers delete temporary shares to cover their tracks.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -656,14 +664,14 @@ detection:
     SubjectUserName|endswith: '$'
   condition: selection and not filter_machine
 falsepositives:
-  - Administrators of file servers
+  - File server administrators
 level: low
 ---
-title: Permissions of a share changed
+title: Network share permissions changed
 id: 8a72ceb7-4c21-42a6-96b4-f9a8d3313e21
 status: test
 description: >
-  Others than before may use a folder of this machine over the network.
+  The permissions of a share were changed, which can expose its data to other accounts.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -680,17 +688,16 @@ detection:
     NewSD|fieldref: OldSD
   condition: selection and not filter_same
 falsepositives:
-  - Administrators of file servers
+  - File server administrators
 level: low
 ---
-title: Logon by the system itself to a server outside
+title: NTLM authentication sent to an internet host
 id: a398a384-c401-4551-8d37-7e345ea8b38c
 name: windows_server_outside
 status: test
 description: >
-  The kernel sent a person's name and the answer to a challenge to an address on the internet,
-  as it does when a document or a printer lies there. The server can guess the password from
-  it.
+  The system authenticated to a public address, as it does when a document or printer refers to one.
+  That server can crack or relay the response.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -714,15 +721,16 @@ detection:
       - 192.168.0.0/16
   condition: selection and not filter_inside
 falsepositives:
-  - Shares at a provider
+  - Shares at a hosting provider
 level: medium
 ---
-title: Printer of another machine connected
+title: Network printer connected
 id: 2dec37ef-ec40-4221-b89f-0517a5768152
 name: windows_printer_connected
 status: test
 description: >
-  Nothing by itself; told where the printer's server is outside.
+  A remote printer was connected. This is a building block for the external print server correlation
+  and harmless by itself.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -738,15 +746,15 @@ detection:
     DeviceDescription|startswith: \\
   condition: selection
 falsepositives:
-  - People who print
+  - Ordinary printing
 level: informational
 ---
-title: Printer connected from a server outside
+title: Printer connected from an internet host
 id: 560d026b-e854-43ca-bf6c-9f80254b4f5f
 status: test
 description: >
-  A printer on the internet was connected. Its driver comes with it, and the system's own
-  account loads the libraries in it.
+  A printer was connected right after authentication to a public address. Its driver comes from that
+  server and runs as SYSTEM.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -767,11 +775,12 @@ falsepositives:
   - Unlikely
 level: high
 ---
-title: Somebody watches or controls a desktop
+title: RDP session shadowing
 id: 5e7300b6-7bb5-4df5-a6b4-2e9bb1fae5f4
 status: test
 description: >
-  A session of remote desktop was shadowed: another person sees the screen, or works in it.
+  Another user viewed or controlled a Remote Desktop session. Attackers use shadowing to spy on
+  users.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -789,14 +798,14 @@ detection:
       - 20507
   condition: selection
 falsepositives:
-  - Helpdesk
+  - Help desk sessions
 level: medium
 ---
-title: Remote shell opened by remote management
+title: Inbound WinRM shell
 id: d1bf443b-0789-4a0e-a7f7-477ee5db5b54
 status: test
 description: >
-  Somebody runs commands on this machine by Windows Remote Management.
+  A remote shell was opened on this host through WinRM. Attackers use WinRM for lateral movement.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -811,14 +820,14 @@ detection:
   condition: selection
 falsepositives:
   - Administrators
-  - Deployment of programs
+  - Software deployment
 level: low
 ---
-title: Remote management of another machine
+title: Outbound WinRM session
 id: 093a5eaa-4803-4a72-ac96-8ad0ff46926c
 status: test
 description: >
-  Somebody on this machine runs commands on another one by Windows Remote Management.
+  This host opened a WinRM session to another host. Attackers use WinRM for lateral movement.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -837,5 +846,5 @@ detection:
   condition: selection and not filter_own
 falsepositives:
   - Administrators
-  - Deployment of programs
+  - Software deployment
 level: low

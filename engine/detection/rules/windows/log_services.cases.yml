@@ -1,4 +1,4 @@
-- rule: Service installed by a person
+- rule: Service installed by a user account
   fires:
     - {Channel: System, Provider_Name: Service Control Manager, EventID: 7045,
        Computer: fs1.example, ServiceName: Agent, ImagePath: 'C:\Program Files\Agent\a.exe',
@@ -9,7 +9,7 @@
     - {Channel: System, Provider_Name: Service Control Manager, EventID: 7045,
        Computer: fs1.example, ServiceName: Agent, ImagePath: 'C:\Program Files\Agent\a.exe',
        Security_UserID: S-1-5-18}
-- rule: Service runs a command line
+- rule: Service installed that runs a shell command
   fires:
     - {Channel: System, Provider_Name: Service Control Manager, EventID: 7045,
        Computer: fs1.example, ServiceName: ab,
@@ -19,7 +19,7 @@
   quiet:
     - {Channel: System, Provider_Name: Service Control Manager, EventID: 7045,
        Computer: fs1.example, ServiceName: Agent, ImagePath: 'C:\Program Files\Agent\a.exe'}
-- rule: Service runs what was loaded from the network or handed over in code
+- rule: Service installed with an encoded or download command
   fires:
     - {Channel: System, Provider_Name: Service Control Manager, EventID: 7045,
        Computer: fs1.example, ServiceName: ab, ImagePath: powershell -enc SQBFAFgA}
@@ -27,14 +27,14 @@
     - {Channel: System, Provider_Name: Service Control Manager, EventID: 7045,
        Computer: fs1.example, ServiceName: Agent,
        ImagePath: 'C:\Program Files\Agent\a.exe --encrypt'}
-- rule: Service's program lies where anybody can write
+- rule: Service installed from a user-writable directory
   fires:
     - {Channel: System, Provider_Name: Service Control Manager, EventID: 7045,
        Computer: fs1.example, ServiceName: ab, ImagePath: 'C:\Users\Public\a.exe'}
   quiet:
     - {Channel: System, Provider_Name: Service Control Manager, EventID: 7045,
        Computer: fs1.example, ServiceName: Agent, ImagePath: 'C:\Program Files\Agent\a.exe'}
-- rule: Service's program lies in an unusual place
+- rule: Service installed from a non-standard directory
   fires:
     - {Channel: System, Provider_Name: Service Control Manager, EventID: 7045,
        Computer: fs1.example, ServiceName: ab, ImagePath: 'D:\x\a.exe',
@@ -43,28 +43,28 @@
     - {Channel: System, Provider_Name: Service Control Manager, EventID: 7045,
        Computer: fs1.example, ServiceName: Agent, ImagePath: 'C:\Program Files\Agent\a.exe',
        Security_UserID: S-1-5-21-1-2-3-1101}
-- rule: Service with a random name runs a random program
+- rule: Service installed with a random executable name
   fires:
     - {Channel: System, Provider_Name: Service Control Manager, EventID: 7045,
        Computer: fs1.example, ServiceName: Ktwz, ImagePath: '%systemroot%\qWeRtzUi.exe'}
   quiet:
     - {Channel: System, Provider_Name: Service Control Manager, EventID: 7045,
        Computer: fs1.example, ServiceName: PSEXESVC, ImagePath: '%SystemRoot%\PSEXESVC.exe'}
-- rule: Service of PsExec installed
+- rule: PsExec service installed
   fires:
     - {Channel: System, Provider_Name: Service Control Manager, EventID: 7045,
        Computer: fs1.example, ServiceName: PSEXESVC, ImagePath: '%SystemRoot%\PSEXESVC.exe'}
   quiet:
     - {Channel: System, Provider_Name: Service Control Manager, EventID: 7045,
        Computer: fs1.example, ServiceName: Agent, ImagePath: 'C:\Program Files\Agent\a.exe'}
-- rule: Service of PsExec runs
+- rule: PsExec service state changed
   fires:
     - {Channel: System, Provider_Name: Service Control Manager, EventID: 7036,
        Computer: fs1.example, param1: PSEXESVC, param2: running}
   quiet:
     - {Channel: System, Provider_Name: Service Control Manager, EventID: 7036,
        Computer: fs1.example, param1: Windows Update, param2: running}
-- rule: Service of a tool that steals credentials installed
+- rule: Credential dumper service installed
   fires:
     - {Channel: System, Provider_Name: Service Control Manager, EventID: 7045,
        Computer: fs1.example, ServiceName: mimikatz driver (mimidrv), ImagePath: 'C:\x\mimidrv.sys',
@@ -72,21 +72,21 @@
   quiet:
     - {Channel: System, Provider_Name: Service Control Manager, EventID: 7045,
        Computer: fs1.example, ServiceName: Agent, ImagePath: 'C:\Program Files\Agent\a.exe'}
-- rule: Service takes over a session
+- rule: RDP session hijacking through a service
   fires:
     - {Channel: System, Provider_Name: Service Control Manager, EventID: 7045,
        Computer: fs1.example, ServiceName: ab, ImagePath: 'cmd.exe /k tscon 2 /dest:rdp-tcp#5'}
   quiet:
     - {Channel: System, Provider_Name: Service Control Manager, EventID: 7045,
        Computer: fs1.example, ServiceName: Agent, ImagePath: 'C:\Program Files\Agent\a.exe'}
-- rule: Service sends a word into a pipe
+- rule: Named pipe impersonation service (getsystem)
   fires:
     - {Channel: System, Provider_Name: Service Control Manager, EventID: 7045,
        Computer: fs1.example, ServiceName: ab, ImagePath: 'cmd.exe /c echo ab > \\.\pipe\ab'}
   quiet:
     - {Channel: System, Provider_Name: Service Control Manager, EventID: 7045,
        Computer: fs1.example, ServiceName: Agent, ImagePath: 'C:\Program Files\Agent\a.exe'}
-- rule: Driver with known holes installed
+- rule: Known vulnerable driver installed (BYOVD)
   fires:
     - {Channel: System, Provider_Name: Service Control Manager, EventID: 7045,
        Computer: fs1.example, ServiceName: gdrv, ImagePath: 'C:\x\gdrv.sys',
@@ -95,7 +95,7 @@
     - {Channel: System, Provider_Name: Service Control Manager, EventID: 7045,
        Computer: fs1.example, ServiceName: npcap, ImagePath: \SystemRoot\system32\DRIVERS\npcap.sys,
        ServiceType: kernel mode driver}
-- rule: Driver installed from an unusual place
+- rule: Kernel driver installed from an unusual directory
   fires:
     - {Channel: System, Provider_Name: Service Control Manager, EventID: 7045,
        Computer: fs1.example, ServiceName: x, ImagePath: 'C:\x\x.sys',
@@ -104,7 +104,7 @@
     - {Channel: System, Provider_Name: Service Control Manager, EventID: 7045,
        Computer: fs1.example, ServiceName: x, ImagePath: 'C:\Windows\System32\drivers\x.sys',
        ServiceType: kernel mode driver}
-- rule: Driver that reads the network installed
+- rule: Packet capture driver installed
   fires:
     - {Channel: System, Provider_Name: Service Control Manager, EventID: 7045,
        Computer: fs1.example, ServiceName: npcap, ImagePath: \SystemRoot\system32\DRIVERS\npcap.sys,
@@ -113,7 +113,7 @@
     - {Channel: System, Provider_Name: Service Control Manager, EventID: 7045,
        Computer: fs1.example, ServiceName: x, ImagePath: 'C:\Windows\System32\drivers\x.sys',
        ServiceType: kernel mode driver}
-- rule: Program for remote access installed as a service
+- rule: Remote access software installed as a service
   fires:
     - {Channel: System, Provider_Name: Service Control Manager, EventID: 7045,
        Computer: fs1.example, ServiceName: AnyDesk Service,
@@ -121,7 +121,7 @@
   quiet:
     - {Channel: System, Provider_Name: Service Control Manager, EventID: 7045,
        Computer: fs1.example, ServiceName: Agent, ImagePath: 'C:\Program Files\Agent\a.exe'}
-- rule: Start of a service changed by a person
+- rule: Service start type changed by a user
   fires:
     - {Channel: System, Provider_Name: Service Control Manager, EventID: 7040,
        Computer: fs1.example, param1: Agent, param2: demand start, param3: auto start, param4: agent,
@@ -137,21 +137,21 @@
   quiet:
     - {Channel: System, Provider_Name: Service Control Manager, EventID: 7036,
        Computer: fs1.example, param1: Agent}
-- rule: Services installed in a row
+- rule: Burst of service installations
   fires:
     - - {times: 40, record: {Channel: System, Provider_Name: Service Control Manager, EventID: 7045,
          Computer: fs1.example, ServiceName: Agent}}
   quiet:
     - - {times: 12, record: {Channel: System, Provider_Name: Service Control Manager, EventID: 7045,
          Computer: fs1.example, ServiceName: Agent}}
-- rule: Service could not start in time
+- rule: Service failed to start
   fires:
     - {Channel: System, Provider_Name: Service Control Manager, EventID: 7009,
        Computer: fs1.example, param1: '30000', param2: Agent}
   quiet:
     - {Channel: System, Provider_Name: Service Control Manager, EventID: 7036,
        Computer: fs1.example, param1: Agent}
-- rule: New service that is no service
+- rule: New service failed to start right after installation
   fires:
     - - {Channel: System, Provider_Name: Service Control Manager, EventID: 7045,
          Computer: fs1.example, ServiceName: Agent}

@@ -1,11 +1,11 @@
-# Services that are installed, by the service manager's own log and the security log. Both tell of
-# the same, one as ImagePath, the other as ServiceFileName.
-title: Service installed by a person
+# Service installation in the System and Security logs. They record the same path, as ImagePath and
+# ServiceFileName respectively.
+title: Service installed by a user account
 id: 8150ba6f-e3fd-457f-93c8-6c9c55897215
 status: test
 description: >
-  A program will run with the rights of its service account, here or at the next start. The
-  system installs services, too; this one was installed under a person's account.
+  A user account, rather than the system, installed a service. Services provide persistence and
+  remote execution with high privileges.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -24,16 +24,16 @@ detection:
     SubjectUserSid|startswith: S-1-5-21-
   condition: 1 of selection_*
 falsepositives:
-  - Setup of programs
+  - Software installation
   - Deployment
 level: low
 ---
-title: Service runs a command line
+title: Service installed that runs a shell command
 id: af4cf767-73b4-4d2f-93d5-7ad63ef9e625
 status: test
 description: >
-  The service starts a shell or an interpreter with commands instead of a program of its own.
-  Tools that run commands on other machines do so, and the service is gone a moment later.
+  A new service runs a shell or interpreter instead of its own executable. Remote execution tools
+  create such short-lived services.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -66,15 +66,15 @@ detection:
     ServiceFileName|contains: *shells
   condition: selection and 1 of selection_*
 falsepositives:
-  - Services that somebody made of a script
+  - Services that wrap a script
 level: high
 ---
-title: Service runs what was loaded from the network or handed over in code
+title: Service installed with an encoded or download command
 id: 8b480af9-c3d0-49fe-ac51-ee71185b7a24
 status: test
 description: >
-  The service's command has a program inside it as text, fetches one, or starts a library by
-  name.
+  A new service decodes or downloads a payload, or runs one through rundll32. C2 frameworks move
+  laterally in this way.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -106,12 +106,12 @@ falsepositives:
   - Unlikely
 level: high
 ---
-title: Service's program lies where anybody can write
+title: Service installed from a user-writable directory
 id: 3c9af314-77e0-4aae-b544-047c8c1b8e50
 status: test
 description: >
-  Programs of services belong where only administrators write. This one lies among temporary
-  files, in a person's folder or another such place.
+  A new service's executable is in a temporary or user directory. Legitimate services are installed
+  in protected directories.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -140,15 +140,16 @@ detection:
     ServiceFileName|contains: *places
   condition: selection and 1 of selection_*
 falsepositives:
-  - Programs that people installed for themselves
-  - Tools that unpack themselves for a moment
+  - Software that users install themselves
+  - Self-extracting tools
 level: medium
 ---
-title: Service's program lies in an unusual place
+title: Service installed from a non-standard directory
 id: 44ef1d1d-dc75-46e8-acfe-31c5d3e1ac68
 status: test
 description: >
-  Setups put the programs of services into the folders for programs or for Windows.
+  A user installed a service whose executable is outside the Windows and Program Files directories.
+  It may be malware persistence.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -168,15 +169,15 @@ detection:
       - :\Windows\
   condition: selection and not filter_usual
 falsepositives:
-  - Programs of the company in a folder of their own
+  - In-house software with its own directory
 level: low
 ---
-title: Service with a random name runs a random program
+title: Service installed with a random executable name
 id: 837caab7-7bf3-49e5-9ec5-08e579ce5716
 status: test
 description: >
-  Eight random letters lie in the system's folder as a program: so tools that run commands on
-  other machines name what they leave for a moment.
+  A new service runs an executable with eight random letters from the Windows directory. The PsExec
+  modules of Impacket and Metasploit do this.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -204,12 +205,12 @@ falsepositives:
   - Unlikely
 level: high
 ---
-title: Service of PsExec installed
+title: PsExec service installed
 id: 3ccc2aa8-3047-436a-a783-8daed0e3ebdf
 status: test
 description: >
-  Somebody ran a command on this machine from another one with PsExec or a program of its
-  kind.
+  The service of PsExec or a similar tool was installed, so a remote user ran a command on this
+  host.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -234,11 +235,12 @@ falsepositives:
   - Administrators
 level: low
 ---
-title: Service of PsExec runs
+title: PsExec service state changed
 id: 6300c569-fc2d-455f-98f9-b15963eb2d53
 status: test
 description: >
-  A command from another machine is at work here, sent with PsExec.
+  The service of PsExec or a similar tool started or stopped, so a remote user ran a command on this
+  host.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -260,12 +262,12 @@ falsepositives:
   - Administrators
 level: low
 ---
-title: Service of a tool that steals credentials installed
+title: Credential dumper service installed
 id: 1f1ee004-0379-4f2c-a952-def16ec9f6e7
 status: test
 description: >
-  The name is that of a program or driver that takes passwords and hashes out of memory or
-  registry.
+  A service or driver of a tool such as Mimikatz or pwdump was installed. It extracts passwords and
+  hashes.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -296,14 +298,14 @@ detection:
     ServiceFileName|contains: *tools
   condition: selection and 1 of selection_*
 falsepositives:
-  - Tests by the own security team
+  - Authorized penetration tests
 level: high
 ---
-title: Service takes over a session
+title: RDP session hijacking through a service
 id: eaad1e4e-bcf0-4ab7-8137-891d6fb84c9a
 status: test
 description: >
-  The service moves somebody's session of remote desktop to another place, without their
+  A new service runs tscon, which takes over another user's Remote Desktop session without a
   password.
 author: Watchfire
 date: 2026-12-22
@@ -326,12 +328,12 @@ falsepositives:
   - Unlikely
 level: high
 ---
-title: Service sends a word into a pipe
+title: Named pipe impersonation service (getsystem)
 id: 9d881ca8-090f-4dd2-b7b2-d3f129c0cd19
 status: test
 description: >
-  The service's only job is to connect to a pipe. Who listens there takes over the system's
-  rights.
+  A new service only writes to a named pipe. Meterpreter and Cobalt Strike impersonate the service
+  to gain SYSTEM.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -355,12 +357,12 @@ falsepositives:
   - Unlikely
 level: high
 ---
-title: Driver with known holes installed
+title: Known vulnerable driver installed (BYOVD)
 id: 0bce2f25-f139-4756-813c-78b066db2a32
 status: test
 description: >
-  Attackers bring this signed driver along, since through its holes any program reaches the
-  kernel and ends the protection of the machine.
+  A signed driver with known vulnerabilities was installed. Attackers use such drivers to disable
+  security products from the kernel.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -388,14 +390,15 @@ detection:
       - \TfSysMon
   condition: selection
 falsepositives:
-  - Tools for overclocking and hardware, which bring some of these drivers
+  - Overclocking and hardware tools that include these drivers
 level: high
 ---
-title: Driver installed from an unusual place
+title: Kernel driver installed from an unusual directory
 id: 796f1807-89a6-4360-bab9-9d6cdcaec0a8
 status: test
 description: >
-  Drivers come from the system's folder for drivers. One from elsewhere was brought by hand.
+  A driver was installed from outside the system's driver directory. It may be a rootkit or a
+  vulnerable driver.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -417,14 +420,14 @@ detection:
       - :\ProgramData\Microsoft\Windows Defender\
   condition: selection and not filter_usual
 falsepositives:
-  - Tools for administrators that unpack a driver for a moment
+  - Administration tools that unpack a temporary driver
 level: medium
 ---
-title: Driver that reads the network installed
+title: Packet capture driver installed
 id: b4336940-5617-4850-81a3-2add6c49f0f0
 status: test
 description: >
-  With this driver programs read all that passes by on the network.
+  A driver such as Npcap or WinDivert was installed. Captured traffic can contain credentials.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -444,14 +447,15 @@ detection:
       - \RawCap
   condition: selection
 falsepositives:
-  - Administrators who look for faults in the network
+  - Network troubleshooting
 level: low
 ---
-title: Program for remote access installed as a service
+title: Remote access software installed as a service
 id: 69bad63e-a5f2-4ad6-bc5c-1eea7307a8c2
 status: test
 description: >
-  With it somebody outside can work on this machine past the firewall.
+  A tool such as AnyDesk or ScreenConnect was installed. Attackers use these tools for access that
+  bypasses the firewall.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -484,14 +488,15 @@ detection:
       - Tailscale
   condition: selection
 falsepositives:
-  - Helpdesk
+  - Help desk software
 level: low
 ---
-title: Start of a service changed by a person
+title: Service start type changed by a user
 id: 99e704d9-7d4d-4499-88e2-a5a1e2bc85e4
 status: test
 description: >
-  A service starts by itself now, or does not start any more.
+  A user changed the start type of a service. Attackers enable remote services or disable protective
+  ones.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -515,7 +520,8 @@ id: 36c29710-363f-43f5-9d1e-9c3016186afc
 name: windows_service_installed
 status: test
 description: >
-  Nothing by itself; counted for each machine.
+  A service was installed. This is a building block for the service correlations and harmless by
+  itself.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -533,12 +539,12 @@ falsepositives:
   - Every new service
 level: informational
 ---
-title: Services installed in a row
+title: Burst of service installations
 id: 0c5969bd-c852-4511-af7b-5f132d6869bd
 status: test
 description: >
-  Dozens of services were installed on a machine within minutes. Programs bring commands or
-  files over in the names and paths of services that live for a second.
+  At least 40 services were installed on one host in five minutes. Some tools transfer commands or
+  files through short-lived services.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -554,16 +560,17 @@ correlation:
   condition:
     gte: 40
 falsepositives:
-  - Setup of a large program
-  - Update of Windows
+  - Installation of a large application
+  - Windows updates
 level: medium
 ---
-title: Service could not start in time
+title: Service failed to start
 id: c459d9df-2aaa-4363-b0a0-8e5926c43344
 name: windows_service_late
 status: test
 description: >
-  Nothing by itself; told where it follows the installation of a service at once.
+  A service failed to start or timed out. This is a building block for the service execution
+  correlation and harmless by itself.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -580,15 +587,15 @@ detection:
       - 7009
   condition: selection
 falsepositives:
-  - Slow machines
+  - Slow hosts
 level: informational
 ---
-title: New service that is no service
+title: New service failed to start right after installation
 id: 3391f940-459e-4b30-b8ce-5e013759e9a5
 status: test
 description: >
-  A service was installed and did not answer the service manager, as happens when it is but a
-  command line.
+  A new service did not respond to the Service Control Manager. This happens when a service is only
+  a wrapper for a remote command.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -603,5 +610,5 @@ correlation:
     - Computer
   timespan: 1m
 falsepositives:
-  - Setups that fail
+  - Failed installations
 level: medium

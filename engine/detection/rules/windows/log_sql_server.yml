@@ -1,10 +1,10 @@
-# Microsoft SQL Server in the application log: its own messages, and its audit as event 33205,
-# whose text has a line for each field.
-title: Database server may run programs
+# Microsoft SQL Server in the Application log: its own messages, and audit event 33205, whose text
+# has one line per field.
+title: SQL Server command execution enabled (xp_cmdshell)
 id: d8a9e35e-13a9-413a-b418-8f2e4b2c091c
 status: test
 description: >
-  A setting was switched on by which queries start programs or run foreign code on the server.
+  An option was changed that lets queries run operating system commands or custom code.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -25,15 +25,15 @@ detection:
       - external scripts enabled
   condition: selection
 falsepositives:
-  - Setup of programs that need it
+  - Setup of software that needs these options
 level: high
 ---
-title: Query starts a program on the database server
+title: SQL Server query executed a command
 id: bb9e2b5a-a1b8-4ec5-9d81-e1157590edb2
 status: test
 description: >
-  The audit of the database server has a query that runs a program, loads foreign code or
-  writes the registry.
+  An audited query ran a program, loaded code or accessed the registry. This can follow SQL
+  injection or stolen credentials.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -58,15 +58,15 @@ detection:
       - sp_procoption
   condition: selection
 falsepositives:
-  - Jobs of administrators
+  - Administrative jobs
 level: high
 ---
-title: Database server leads people's hashes elsewhere
+title: SQL Server forced authentication (xp_dirtree)
 id: 7e1d1c58-604f-4c3b-ab88-82c79ae2946c
 status: test
 description: >
-  A query lists a folder on another machine. The server logs on there and gives away the hash
-  of its account.
+  A query accessed a UNC path, which makes the server send its service account's NTLM response to
+  that host.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -89,11 +89,12 @@ falsepositives:
   - Scripts that look for backups on a share
 level: high
 ---
-title: Database server started for a single person
+title: SQL Server started in single-user mode
 id: f27510e6-44f2-434b-a49b-ecc4731320df
 status: test
 description: >
-  Started so, the server makes any administrator of the machine its own, without a password.
+  SQL Server started in single-user mode, in which any local administrator gets sysadmin access
+  without a password.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -111,14 +112,15 @@ detection:
     Data|re: '\s-m'
   condition: selection
 falsepositives:
-  - Repair of a database
+  - Database repair
 level: high
 ---
-title: Built-in administrator of a database server enabled
+title: SQL Server sa account enabled
 id: dc02c9dd-7004-42ff-a27c-ce72ac1744c8
 status: test
 description: >
-  The account that every server has, and whose name everybody knows, may log on again.
+  The built-in sa login was enabled. Its well-known name makes it a target for brute force and a
+  convenient backdoor.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -134,14 +136,14 @@ detection:
     Data|re: '(?i)ALTER\s+LOGIN\s+\[?sa\]?\s+ENABLE'
   condition: selection
 falsepositives:
-  - Old programs that need it
+  - Legacy applications that need it
 level: high
 ---
-title: Login for a database server created
+title: SQL Server login created
 id: dec9d635-8546-43ac-a979-b907784da79f
 status: test
 description: >
-  Somebody may log on to the database server who could not before.
+  A new login was created on SQL Server. Attackers create logins to keep their access.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -158,14 +160,15 @@ detection:
   condition: selection
 falsepositives:
   - Administrators
-  - Setup of programs
+  - Software installation
 level: low
 ---
-title: Member added to a role of a database server
+title: SQL Server privileged role granted
 id: 9c03c72c-46cb-455f-8006-8eb3f35a43fd
 status: test
 description: >
-  An account got the rights of a role of the whole server or of the owners of a database.
+  A login received a server role, the db_owner role or CONTROL SERVER. This can be privilege
+  escalation.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -186,14 +189,15 @@ detection:
   condition: selection
 falsepositives:
   - Administrators
-  - Setup of programs
+  - Software installation
 level: medium
 ---
-title: Account let into a database
+title: SQL Server user or permission changed
 id: c81b792f-d298-48b8-8d77-f3d4dfcba49a
 status: test
 description: >
-  A login was given a user or a role in a database, or its password or rights were changed.
+  A database user, role, login or grant was created or changed. Attackers do this to gain access to
+  data.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -214,14 +218,14 @@ detection:
   condition: selection
 falsepositives:
   - Administrators
-  - Setup of programs
+  - Software installation
 level: low
 ---
-title: Audit of a database server switched off
+title: SQL Server audit disabled
 id: 76bad047-92f0-4874-8efa-5a99a290c3ca
 status: test
 description: >
-  What people do with the data is not written down any more.
+  An audit or trace was stopped or dropped. This hides later database activity.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -242,14 +246,14 @@ detection:
     Data|re: '(?i)sp_trace_setstatus'
   condition: selection and 1 of selection_*
 falsepositives:
-  - Work on the audit itself
+  - Audit maintenance
 level: high
 ---
-title: Logon with a disabled account of a database server
+title: SQL Server logon attempt with a disabled account
 id: 25aee52c-c303-4637-9fee-b66bd9b9f4cb
 status: test
 description: >
-  Somebody tried the built-in administrator, which is switched off, or another disabled login.
+  A logon was attempted with a disabled login, such as sa. Attackers try default accounts first.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -278,15 +282,16 @@ detection:
     EventID: 18470
   condition: 1 of selection_*
 falsepositives:
-  - Programs that keep an old account
+  - Applications that still use an old account
 level: medium
 ---
-title: Failed logon to a database server
+title: Failed SQL Server logon
 id: 439aeef5-fc3a-40e5-abc9-49d5a0ac2669
 name: windows_sql_failure
 status: test
 description: >
-  A wrong name or password: nothing by itself.
+  A SQL Server logon failed. This is a building block for the SQL Server brute force correlation and
+  harmless by itself.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -305,14 +310,14 @@ detection:
     Data|contains: 'action_id:LGIF'
   condition: 1 of selection_*
 falsepositives:
-  - People who mistype
+  - Mistyped passwords
 level: informational
 ---
-title: Passwords of a database server guessed
+title: SQL Server brute force
 id: 25ebf8d3-6a05-4ec9-a5fe-aa59ef0124e8
 status: test
 description: >
-  Many logons to the database server failed within minutes.
+  At least 20 SQL Server logons failed in five minutes, which indicates password guessing.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -328,14 +333,14 @@ correlation:
   condition:
     gte: 20
 falsepositives:
-  - A web application that keeps an old password
+  - A web application with an old password
 level: medium
 ---
-title: Database deleted or taken away
+title: SQL Server database dropped
 id: 18c9762b-f288-4d28-8a08-435fce637406
 status: test
 description: >
-  A whole database was deleted, or copied to a file outside the plan of backups.
+  A whole database was deleted. Attackers do this for extortion or sabotage.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -357,11 +362,11 @@ falsepositives:
   - Tests
 level: medium
 ---
-title: Database copied to a file by a person
+title: SQL Server database backed up to a file
 id: 7427dc40-81aa-4ef7-948d-812b4c7d551c
 status: test
 description: >
-  The audit has a backup that somebody asked for.
+  An audited statement backed up a database. An unplanned backup can be staging for data theft.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -380,11 +385,11 @@ falsepositives:
   - Backups
 level: low
 ---
-title: Built-in administrator of a database server logged on
+title: SQL Server logon as sa
 id: 25311371-d575-471d-9a90-c797b006508e
 status: test
 description: >
-  The account that every server has was used. People should have one of their own.
+  The built-in sa login was used. It has full control and cannot be attributed to a person.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -401,5 +406,5 @@ detection:
       - sa
   condition: selection
 falsepositives:
-  - Old programs that need it
+  - Legacy applications that need it
 level: low

@@ -1,16 +1,16 @@
-- rule: Name server of the domain loaded a foreign library
+- rule: DNS server loaded a plugin DLL
   fires:
     - {Channel: DNS Server, EventID: 770, Computer: dc1.example, param1: \\fs9\x\a.dll}
   quiet:
     - {Channel: DNS Server, EventID: 2, Computer: dc1.example}
-- rule: Name server of the domain told to load a library
+- rule: DNS ServerLevelPluginDll setting changed
   fires:
     - {Channel: Microsoft-Windows-DNS-Server/Audit, EventID: 541, Computer: dc1.example,
        Setting: serverlevelplugindll, NewValue: \\fs9\x\a.dll}
   quiet:
     - {Channel: Microsoft-Windows-DNS-Server/Audit, EventID: 541, Computer: dc1.example,
        Setting: EventLogLevel, NewValue: '4'}
-- rule: Program bound to an event of the system
+- rule: Permanent WMI event subscription registered
   fires:
     - {Channel: Microsoft-Windows-WMI-Activity/Operational, EventID: 5861, Computer: fs1.example,
        Namespace: //./root/subscription, ESS: Evil, CONSUMER: 'CommandLineEventConsumer="x"',
@@ -19,7 +19,7 @@
     - {Channel: Microsoft-Windows-WMI-Activity/Operational, EventID: 5861, Computer: fs1.example,
        Namespace: //./root/subscription, ESS: SCM Event Log Filter,
        CONSUMER: 'NTEventLogEventConsumer="SCM Event Log Consumer"'}
-- rule: Process started by management instrumentation failed
+- rule: Failed process creation through WMI
   fires:
     - {Channel: Microsoft-Windows-WMI-Activity/Operational, EventID: 5858, Computer: fs1.example,
        ClientMachine: WS1,
@@ -28,90 +28,90 @@
     - {Channel: Microsoft-Windows-WMI-Activity/Operational, EventID: 5858, Computer: fs1.example,
        ClientMachine: WS1,
        Operation: 'Start IWbemServices::ExecQuery - root\cimv2 : select * from Win32_Process'}
-- rule: Transfer in the background from an unusual place
+- rule: BITS transfer from a suspicious source
   fires:
     - {Channel: Microsoft-Windows-Bits-Client/Operational, EventID: 59, Computer: fs1.example,
        name: x, url: 'http://203.0.113.7/a.exe'}
   quiet:
     - {Channel: Microsoft-Windows-Bits-Client/Operational, EventID: 59, Computer: fs1.example,
        name: x, url: 'https://download.windowsupdate.com/a.cab'}
-- rule: Transfer in the background started by a script
+- rule: BITS job created by a script or bitsadmin
   fires:
     - {Channel: Microsoft-Windows-Bits-Client/Operational, EventID: 3, Computer: fs1.example,
        jobTitle: x, processPath: 'C:\Windows\System32\bitsadmin.exe'}
   quiet:
     - {Channel: Microsoft-Windows-Bits-Client/Operational, EventID: 3, Computer: fs1.example,
        jobTitle: Font Download, processPath: 'C:\Windows\System32\svchost.exe'}
-- rule: Package installed from the web
+- rule: MSI package installed from a URL
   fires:
     - {Channel: Application, Provider_Name: MsiInstaller, EventID: 1040, Computer: fs1.example,
        Data: ['http://203.0.113.7/a.msi', '4711', (NULL)]}
   quiet:
     - {Channel: Application, Provider_Name: MsiInstaller, EventID: 1040, Computer: fs1.example,
        Data: ['C:\x\a.msi', '4711', (NULL)]}
-- rule: Catalogue of backups deleted
+- rule: Backup catalog deleted
   fires:
     - {Channel: Application, Provider_Name: Microsoft-Windows-Backup, EventID: 524,
        Computer: fs1.example}
   quiet:
     - {Channel: Application, Provider_Name: Microsoft-Windows-Backup, EventID: 4,
        Computer: fs1.example}
-- rule: Shadow copy made by a command
+- rule: Shadow copy created by a command-line tool
   fires:
     - {Channel: Security, Provider_Name: VSSAudit, EventID: 8222, Computer: dc1.example,
        Data: [S-1-5-21-1-2-3-1101, EXAMPLE\kim, '0x9c', 'C:\Windows\System32\ntdsutil.exe']}
   quiet:
     - {Channel: Security, Provider_Name: VSSAudit, EventID: 8222, Computer: dc1.example,
        Data: [S-1-5-18, NT AUTHORITY\SYSTEM, '0x9c', 'C:\Program Files\Backup\agent.exe']}
-- rule: Shadow copies used by a person
+- rule: Volume Shadow Copy Service used by a user account
   fires:
     - {Channel: Security, EventID: 4904, Computer: dc1.example, SubjectUserName: kim,
        AuditSourceName: VSSAudit, ProcessName: 'C:\Windows\System32\VSSVC.exe'}
   quiet:
     - {Channel: Security, EventID: 4904, Computer: dc1.example, SubjectUserName: DC1$,
        AuditSourceName: VSSAudit, ProcessName: 'C:\Windows\System32\VSSVC.exe'}
-- rule: Removable disk connected
+- rule: USB storage device connected
   fires:
     - {Channel: Security, EventID: 6416, Computer: ws1.example, SubjectUserName: WS1$,
        DeviceId: 'USBSTOR\Disk&Ven_X&Prod_Y\1', ClassName: DiskDrive}
   quiet:
     - {Channel: Security, EventID: 6416, Computer: ws1.example, SubjectUserName: WS1$,
        DeviceId: 'HID\VID_1&PID_2\1', ClassName: Mouse}
-- rule: Renamed machine refused by the list of accounts
+- rule: sAMAccountName spoofing blocked (CVE-2021-42278)
   fires:
     - {Channel: System, Provider_Name: Microsoft-Windows-Directory-Services-SAM, EventID: 16990,
        Computer: dc1.example}
   quiet:
     - {Channel: System, Provider_Name: Microsoft-Windows-Directory-Services-SAM, EventID: 16962,
        Computer: dc1.example}
-- rule: Program stopped by the rules of what may run
+- rule: Execution blocked by AppLocker
   fires:
     - {Channel: Microsoft-Windows-AppLocker/EXE and DLL, EventID: 8004, Computer: fs1.example,
        FilePath: '%OSDRIVE%\USERS\LEE\A.EXE'}
   quiet:
     - {Channel: Microsoft-Windows-AppLocker/EXE and DLL, EventID: 8002, Computer: fs1.example,
        FilePath: '%PROGRAMFILES%\A\A.EXE'}
-- rule: Revoked driver or program loaded
+- rule: Revoked driver or executable loaded
   fires:
     - {Channel: Microsoft-Windows-CodeIntegrity/Operational, EventID: 3023, Computer: fs1.example,
        FileNameBuffer: \Device\HarddiskVolume2\x\gdrv.sys}
   quiet:
     - {Channel: Microsoft-Windows-CodeIntegrity/Operational, EventID: 3085, Computer: fs1.example}
-- rule: Module of a web server installed
+- rule: IIS module installed
   fires:
     - {Channel: Microsoft-IIS-Configuration/Operational, EventID: 29, Computer: web1.example,
        Configuration: '/system.webServer/globalModules/add[@name=''x'']'}
   quiet:
     - {Channel: Microsoft-IIS-Configuration/Operational, EventID: 29, Computer: web1.example,
        Configuration: /system.applicationHost/sites}
-- rule: Server that gives out addresses loaded a foreign library
+- rule: DHCP server loaded a callout DLL
   fires:
     - {Channel: System, Provider_Name: Microsoft-Windows-DHCP-Server, EventID: 1033,
        Computer: dc1.example}
   quiet:
     - {Channel: System, Provider_Name: Microsoft-Windows-DHCP-Server, EventID: 1020,
        Computer: dc1.example}
-- rule: Unsigned library refused by the process that checks passwords
+- rule: Unsigned DLL blocked or audited in LSASS
   fires:
     - {Channel: Microsoft-Windows-CodeIntegrity/Operational, EventID: 3033, Computer: fs1.example,
        FileNameBuffer: \Device\HarddiskVolume2\x\a.dll,
@@ -120,21 +120,21 @@
     - {Channel: Microsoft-Windows-CodeIntegrity/Operational, EventID: 3033, Computer: fs1.example,
        FileNameBuffer: \Device\HarddiskVolume2\x\a.dll,
        ProcessNameBuffer: \Device\HarddiskVolume2\x\a.exe}
-- rule: Certificate exported with its key
+- rule: Certificate exported with its private key
   fires:
     - {Channel: Microsoft-Windows-CertificateServicesClient-Lifecycle-System/Operational,
        EventID: 1007, Computer: fs1.example, SubjectNames: web1.example}
   quiet:
     - {Channel: Microsoft-Windows-CertificateServicesClient-Lifecycle-System/Operational,
        EventID: 1001, Computer: fs1.example}
-- rule: Service for logging or protection died
+- rule: Security or logging service terminated unexpectedly
   fires:
     - {Channel: System, Provider_Name: Service Control Manager, EventID: 7034,
        Computer: fs1.example, param1: Windows Event Log, param2: '1'}
   quiet:
     - {Channel: System, Provider_Name: Service Control Manager, EventID: 7034,
        Computer: fs1.example, param1: Print Spooler, param2: '1'}
-- rule: Event log cleared by management instrumentation
+- rule: Event log cleared through WMI
   fires:
     - {Channel: Microsoft-Windows-WMI-Activity/Operational, EventID: 5858, Computer: fs1.example,
        ClientMachine: WS1,
@@ -143,21 +143,21 @@
     - {Channel: Microsoft-Windows-WMI-Activity/Operational, EventID: 5858, Computer: fs1.example,
        ClientMachine: WS1,
        Operation: 'Start IWbemServices::ExecQuery - root\cimv2 : select * from Win32_Process'}
-- rule: Copy of the accounts' registry loaded
+- rule: Copy of the SAM or SECURITY hive loaded
   fires:
     - {Channel: System, Provider_Name: Microsoft-Windows-Kernel-General, EventID: 16,
        Computer: fs1.example, HiveName: '\??\C:\Users\lee\AppData\Local\Temp\SAM'}
   quiet:
     - {Channel: System, Provider_Name: Microsoft-Windows-Kernel-General, EventID: 16,
        Computer: fs1.example, HiveName: \SystemRoot\System32\Config\SAM}
-- rule: Process that checks passwords crashed
+- rule: LSASS crashed
   fires:
     - {Channel: Application, Provider_Name: Application Error, EventID: 1000, Computer: fs1.example,
        Data: [lsass.exe, 10.0.1, a.dll]}
   quiet:
     - {Channel: Application, Provider_Name: Application Error, EventID: 1000, Computer: fs1.example,
        Data: [notepad.exe, 10.0.1, a.dll]}
-- rule: Image of a disk opened
+- rule: Disk image mounted from a download directory
   fires:
     - {Channel: Microsoft-Windows-VHDMP-Operational, EventID: 1, Computer: ws1.example,
        VhdFileName: '\??\C:\Users\lee\Downloads\a.iso'}

@@ -1,11 +1,10 @@
-# Other logs of Windows that tell of one kind of abuse each: name server, management
-# instrumentation, transfers in the background, installer, backup and what may run at all.
-title: Name server of the domain loaded a foreign library
+# Other Windows logs: DNS server, WMI, BITS, Windows Installer, backup and application control.
+title: DNS server loaded a plugin DLL
 id: f0c7b12c-d1c6-491f-b2fd-a900d58488c3
 status: test
 description: >
-  The name server, mostly a domain controller, runs a library that somebody named in its
-  settings.
+  The DNS server loaded or failed to load a plugin DLL. The DLL runs as SYSTEM, usually on a domain
+  controller.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -21,14 +20,15 @@ detection:
       - 770
   condition: selection
 falsepositives:
-  - Products that filter names
+  - DNS filtering products
 level: high
 ---
-title: Name server of the domain told to load a library
+title: DNS ServerLevelPluginDll setting changed
 id: fa78c175-1329-4e96-b460-f5e02a472d77
 status: test
 description: >
-  The setting by which the name server loads a library at its next start was written.
+  The DNS server was configured to load a plugin DLL at its next start. Members of DnsAdmins
+  escalate privileges in this way.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -43,15 +43,15 @@ detection:
     Setting|contains: serverlevelplugindll
   condition: selection
 falsepositives:
-  - Products that filter names
+  - DNS filtering products
 level: high
 ---
-title: Program bound to an event of the system
+title: Permanent WMI event subscription registered
 id: f35028c3-cbdc-44a6-8344-68677693c42b
 status: test
 description: >
-  Windows will start a program or script whenever something happens, without a file that shows
-  it.
+  A permanent WMI event consumer was registered. This provides persistence without a file or an
+  autostart entry.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -73,15 +73,14 @@ detection:
     CONSUMER|contains: SCM Event Log Consumer
   condition: selection and not 1 of filter_*
 falsepositives:
-  - Software for managing machines
+  - Management software
 level: medium
 ---
-title: Process started by management instrumentation failed
+title: Failed process creation through WMI
 id: 95567f0c-ff3b-4bc1-be56-60381698272f
 status: test
 description: >
-  Somebody tried to start a program by way of Windows Management Instrumentation, mostly from
-  another machine.
+  A WMI call to create a process failed. It may be an attempt at lateral movement.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -96,15 +95,15 @@ detection:
     Operation|contains: 'Win32_Process::Create'
   condition: selection
 falsepositives:
-  - Software for managing machines
+  - Management software
 level: medium
 ---
-title: Transfer in the background from an unusual place
+title: BITS transfer from a suspicious source
 id: 25319495-328b-47c3-908f-4ebfc016d382
 status: test
 description: >
-  Windows fetches a file in the background for somebody, from a bare address or a place where
-  anybody may leave files.
+  BITS transferred a file from an IP address or a paste or file sharing site. Attackers host
+  payloads there.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -141,14 +140,14 @@ detection:
     url|contains: /filestreamingservice/
   condition: selection and 1 of selection_* and not 1 of filter_*
 falsepositives:
-  - Updates from servers of the company that have no name
+  - Updates from in-house servers without a DNS name
 level: medium
 ---
-title: Transfer in the background started by a script
+title: BITS job created by a script or bitsadmin
 id: 46835083-7e22-49a6-b062-c813c3cc91f7
 status: test
 description: >
-  A person's script or command fetches or sends a file by the service that fetches updates.
+  PowerShell or bitsadmin created a BITS job. Attackers use BITS to hide downloads and uploads.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -171,14 +170,15 @@ detection:
     jobTitle: BITS Transfer
   condition: selection and 1 of selection_*
 falsepositives:
-  - Scripts of administrators
+  - Administration scripts
 level: low
 ---
-title: Package installed from the web
+title: MSI package installed from a URL
 id: 0f2518d8-8481-49dd-84f7-4dcfc2e7cec1
 status: test
 description: >
-  The installer of Windows was started with an address instead of a file.
+  Windows Installer ran a package directly from the web. Attackers use this to deliver malware
+  through a trusted program.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -201,11 +201,11 @@ falsepositives:
   - Administrators
 level: medium
 ---
-title: Catalogue of backups deleted
+title: Backup catalog deleted
 id: a6c3fd50-e551-4d20-b862-c885a9341393
 status: test
 description: >
-  Without it the backups of this machine are not found any more.
+  The Windows Backup catalog was deleted. Ransomware does this to prevent recovery.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -223,12 +223,12 @@ falsepositives:
   - Unlikely
 level: high
 ---
-title: Shadow copy made by a command
+title: Shadow copy created by a command-line tool
 id: c7e53555-42fd-4cd5-b898-ab969db2d3f6
 status: test
 description: >
-  A copy of the disk was made by hand. From it files can be read that are locked, such as
-  those with the hashes of accounts.
+  A command-line tool created a shadow copy. Attackers use shadow copies to read locked files such
+  as ntds.dit and the SAM.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -248,15 +248,15 @@ detection:
       - powershell
   condition: selection
 falsepositives:
-  - Scripts for backups
+  - Backup scripts
 level: low
 ---
-title: Shadow copies used by a person
+title: Volume Shadow Copy Service used by a user account
 id: 728766e7-9ca1-4129-a469-d406c71d208c
 status: test
 description: >
-  A person's program makes or reads a copy of the disk. From it files can be read that are
-  locked, such as those with the hashes of accounts.
+  A user's process created or read a shadow copy. Attackers use shadow copies to read locked files
+  such as ntds.dit and the SAM.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -275,14 +275,14 @@ detection:
     SubjectUserName|endswith: '$'
   condition: selection and not filter_machine
 falsepositives:
-  - Scripts for backups
+  - Backup scripts
 level: low
 ---
-title: Removable disk connected
+title: USB storage device connected
 id: 2a31d657-0044-4e6d-a5b4-bed608c39aa9
 status: test
 description: >
-  A disk was plugged in that may carry programs from elsewhere, or data away.
+  A USB storage device was connected. It can carry malware in or data out.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -297,15 +297,15 @@ detection:
     DeviceId|startswith: USBSTOR\
   condition: selection
 falsepositives:
-  - People who bring files along
+  - Users who transfer files
 level: low
 ---
-title: Renamed machine refused by the list of accounts
+title: sAMAccountName spoofing blocked (CVE-2021-42278)
 id: be33b9f9-3f2b-4c32-bd8e-df87d2b426f6
 status: test
 description: >
-  A machine's account was to get a name that only a domain controller or a person may have.
-  The flaw that this belongs to (CVE-2021-42278) gives away the domain.
+  The SAM rejected or flagged a computer account with an invalid name or type. The noPac exploit
+  uses such names to take over a domain.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -325,11 +325,11 @@ falsepositives:
   - Unlikely
 level: high
 ---
-title: Program stopped by the rules of what may run
+title: Execution blocked by AppLocker
 id: e8d73250-eb80-44f9-bc74-c351640c1b45
 status: test
 description: >
-  A program, script or package that is not allowed on this machine was to run.
+  AppLocker blocked a program, script or package. A user or malware tried to run unapproved code.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -347,14 +347,15 @@ detection:
       - 8025
   condition: selection
 falsepositives:
-  - People who try a program of their own
+  - Users who try their own software
 level: low
 ---
-title: Revoked driver or program loaded
+title: Revoked driver or executable loaded
 id: 43c963e8-db5b-4a8c-b957-4e80392555d8
 status: test
 description: >
-  The file was signed once, and the signature was called back since: the file is misused.
+  Code Integrity reported a file whose signature has been revoked. Signatures are revoked when a
+  file is abused.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -377,11 +378,11 @@ falsepositives:
   - Old drivers
 level: medium
 ---
-title: Module of a web server installed
+title: IIS module installed
 id: 22223256-e40f-4853-b374-8a1a1bdc8c54
 status: test
 description: >
-  The web server runs a new library for each request.
+  A module was added to IIS. It processes every request and can serve as a stealthy backdoor.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -398,14 +399,15 @@ detection:
       - /modules/add
   condition: selection
 falsepositives:
-  - Setup of a web application
+  - Web application setup
 level: medium
 ---
-title: Server that gives out addresses loaded a foreign library
+title: DHCP server loaded a callout DLL
 id: 2c4a7d62-009b-4fe1-9fed-93f5d0c8a9a7
 status: test
 description: >
-  The server, often a domain controller, runs a library that somebody named in its settings.
+  The DHCP server loaded or failed to load a callout DLL. The DLL runs with high privileges, often
+  on a domain controller.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -424,15 +426,15 @@ detection:
       - 1034
   condition: selection
 falsepositives:
-  - Products that watch which machines come
+  - Network monitoring products
 level: high
 ---
-title: Unsigned library refused by the process that checks passwords
+title: Unsigned DLL blocked or audited in LSASS
 id: 8e6c080b-dcf4-4572-8bc3-07c535d0563d
 status: test
 description: >
-  A library without the signature that Windows asks for was to be loaded where passwords are
-  checked.
+  A DLL without the required signature was to be loaded into LSASS. It may be an attempt to capture
+  credentials.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -451,14 +453,14 @@ detection:
     ProcessNameBuffer|endswith: \lsass.exe
   condition: selection
 falsepositives:
-  - Products for logons with cards or one-time codes
+  - Smart card and one-time password products
 level: low
 ---
-title: Certificate exported with its key
+title: Certificate exported with its private key
 id: ced56f20-0720-4268-874a-547733d11b23
 status: test
 description: >
-  A certificate left this machine as a file. Whoever has it can be its owner.
+  A certificate was exported from the store. A stolen key allows impersonation of its owner.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -472,15 +474,15 @@ detection:
     EventID: 1007
   condition: selection
 falsepositives:
-  - Administrators who move a web server
+  - Administrators migrating a web server
 level: medium
 ---
-title: Service for logging or protection died
+title: Security or logging service terminated unexpectedly
 id: 4ababf5e-a954-4255-92a8-c515f679e5a1
 status: test
 description: >
-  The service that writes the event logs or guards against malware ended by itself, as when
-  its process is killed.
+  The event log, Defender, firewall or Sysmon service crashed. An attacker may have killed its
+  process.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -504,14 +506,14 @@ detection:
       - Sysmon64
   condition: selection
 falsepositives:
-  - Faults of these services
+  - Faults in these services
 level: medium
 ---
-title: Event log cleared by management instrumentation
+title: Event log cleared through WMI
 id: 00b1000a-0501-4848-bfde-da469b616241
 status: test
 description: >
-  A log was to be emptied by way of Windows Management Instrumentation.
+  A WMI call tried to clear an event log. Attackers do this to remove evidence.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -528,12 +530,12 @@ falsepositives:
   - Unlikely
 level: high
 ---
-title: Copy of the accounts' registry loaded
+title: Copy of the SAM or SECURITY hive loaded
 id: 939bef0c-3c57-45ad-bc4a-06a957d48adf
 status: test
 description: >
-  Windows opened a registry of accounts that does not lie in its place, as when somebody reads
-  a copy of it.
+  Windows opened a credential hive outside its normal location. This happens when a dumped hive is
+  read.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -559,14 +561,14 @@ detection:
       - \$WINDOWS.~BT\
   condition: selection and not filter_place
 falsepositives:
-  - Backups and repairs of Windows
+  - Backups and Windows repairs
 level: medium
 ---
-title: Process that checks passwords crashed
+title: LSASS crashed
 id: 1676dfb0-a4ab-48dc-82dc-8162d08ac4d2
 status: test
 description: >
-  Tools that reach into this process may break it.
+  The LSASS process crashed. Credential dumpers and injected code can cause this.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -585,15 +587,15 @@ detection:
     AppName: lsass.exe
   condition: selection and 1 of selection_*
 falsepositives:
-  - Faults of products for logons
+  - Faults in authentication products
 level: medium
 ---
-title: Image of a disk opened
+title: Disk image mounted from a download directory
 id: c35afffd-7ded-49e0-83bc-bdf385eb85c5
 status: test
 description: >
-  What lies in the image does not carry the mark of files from the internet, so that Windows
-  does not warn of it.
+  An ISO or VHD file was mounted from a download or mail directory. Phishing uses disk images to
+  bypass the Mark of the Web.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -612,5 +614,5 @@ detection:
       - \Content.Outlook\
   condition: selection
 falsepositives:
-  - Setup of programs that come as an image
+  - Software that is distributed as an image
 level: low

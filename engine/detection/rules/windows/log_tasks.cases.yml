@@ -1,4 +1,4 @@
-- rule: Scheduled task created by a person
+- rule: Scheduled task created by a user
   fires:
     - {Channel: Security, EventID: 4698, Computer: fs1.example, SubjectUserName: kim,
        TaskName: \nightly, TaskContent: '<Command>C:\tools\a.exe</Command>'}
@@ -7,7 +7,7 @@
        TaskName: \nightly, TaskContent: '<Command>C:\tools\a.exe</Command>'}
     - {Channel: Security, EventID: 4698, Computer: fs1.example, SubjectUserName: kim,
        TaskName: \OneDrive Reporting, TaskContent: '<Command>a.exe</Command>'}
-- rule: Scheduled task runs a hidden or foreign command
+- rule: Scheduled task with an encoded or download command
   fires:
     - {Channel: Security, EventID: 4698, Computer: fs1.example, SubjectUserName: kim,
        TaskName: \aBcDeFgH,
@@ -17,21 +17,21 @@
   quiet:
     - {Channel: Security, EventID: 4698, Computer: fs1.example, SubjectUserName: kim,
        TaskName: \nightly, TaskContent: '<Command>C:\tools\a.exe</Command>'}
-- rule: Scheduled task runs a shell or an interpreter
+- rule: Scheduled task runs a shell or interpreter
   fires:
     - {Channel: Security, EventID: 4698, Computer: fs1.example, SubjectUserName: kim,
        TaskName: \nightly, TaskContent: '<Command>powershell.exe</Command>'}
   quiet:
     - {Channel: Security, EventID: 4698, Computer: fs1.example, SubjectUserName: kim,
        TaskName: \nightly, TaskContent: '<Command>C:\tools\a.exe</Command>'}
-- rule: Scheduled task's program lies where anybody can write
+- rule: Scheduled task runs from a user-writable directory
   fires:
     - {Channel: Security, EventID: 4698, Computer: fs1.example, SubjectUserName: kim, TaskName: \x,
        TaskContent: '<Command>C:\Users\Public\a.exe</Command>'}
   quiet:
     - {Channel: Security, EventID: 4698, Computer: fs1.example, SubjectUserName: kim,
        TaskName: \nightly, TaskContent: '<Command>C:\tools\a.exe</Command>'}
-- rule: Scheduled task of a person created
+- rule: Scheduled task created
   fires:
     - {Channel: Security, EventID: 4698, Computer: fs1.example, SubjectUserName: kim, TaskName: \x}
   quiet:
@@ -41,7 +41,7 @@
     - {Channel: Security, EventID: 4699, Computer: fs1.example, SubjectUserName: kim, TaskName: \x}
   quiet:
     - {Channel: Security, EventID: 4698, Computer: fs1.example, SubjectUserName: kim, TaskName: \x}
-- rule: Scheduled task lived for moments
+- rule: Short-lived scheduled task
   fires:
     - - {Channel: Security, EventID: 4698, Computer: fs1.example, SubjectUserName: kim,
          TaskName: \x}
@@ -52,42 +52,42 @@
          TaskName: \x}
       - {Channel: Security, EventID: 4699, Computer: fs1.example, SubjectUserName: kim,
          TaskName: \y}
-- rule: Scheduled task changed by a person
+- rule: Scheduled task modified by a user
   fires:
     - {Channel: Security, EventID: 4702, Computer: fs1.example, SubjectUserName: kim,
        TaskName: \nightly}
   quiet:
     - {Channel: Security, EventID: 4702, Computer: fs1.example, SubjectUserName: kim,
        TaskName: \Microsoft\Windows\UpdateOrchestrator\Reboot}
-- rule: Protection task of Windows removed or disabled
+- rule: Windows security task deleted or disabled
   fires:
     - {Channel: Security, EventID: 4701, Computer: fs1.example, SubjectUserName: kim,
        TaskName: \Microsoft\Windows\Windows Defender\Windows Defender Scheduled Scan}
   quiet:
     - {Channel: Security, EventID: 4701, Computer: fs1.example, SubjectUserName: WS1$,
        TaskName: \Microsoft\Windows\Windows Defender\Windows Defender Scheduled Scan}
-- rule: Task scheduler registered a task of a person
+- rule: Non-standard task registered by a user (Task Scheduler log)
   fires:
     - {Channel: Microsoft-Windows-TaskScheduler/Operational, EventID: 106, Computer: fs1.example,
        TaskName: \nightly, UserContext: EXAMPLE\kim}
   quiet:
     - {Channel: Microsoft-Windows-TaskScheduler/Operational, EventID: 106, Computer: fs1.example,
        TaskName: \Microsoft\Windows\x, UserContext: EXAMPLE\kim}
-- rule: Task registered
+- rule: Task registered (Task Scheduler log)
   fires:
     - {Channel: Microsoft-Windows-TaskScheduler/Operational, EventID: 106, Computer: fs1.example,
        TaskName: \x, UserContext: EXAMPLE\kim}
   quiet:
     - {Channel: Microsoft-Windows-TaskScheduler/Operational, EventID: 106, Computer: fs1.example,
        TaskName: \x, UserContext: S-1-5-18}
-- rule: Task removed
+- rule: Task deleted (Task Scheduler log)
   fires:
     - {Channel: Microsoft-Windows-TaskScheduler/Operational, EventID: 141, Computer: fs1.example,
        TaskName: \x}
   quiet:
     - {Channel: Microsoft-Windows-TaskScheduler/Operational, EventID: 106, Computer: fs1.example,
        TaskName: \x}
-- rule: Task registered for moments
+- rule: Short-lived task (Task Scheduler log)
   fires:
     - - {Channel: Microsoft-Windows-TaskScheduler/Operational, EventID: 106, Computer: fs1.example,
          TaskName: \x, UserContext: EXAMPLE\kim}
@@ -98,7 +98,7 @@
          TaskName: \x, UserContext: EXAMPLE\kim}
       - {Channel: Microsoft-Windows-TaskScheduler/Operational, EventID: 141, Computer: fs1.example,
          TaskName: \y}
-- rule: Task scheduler started a shell among temporary files
+- rule: Task ran a program from a user-writable directory
   fires:
     - {Channel: Microsoft-Windows-TaskScheduler/Operational, EventID: 200, Computer: fs1.example,
        TaskName: \x, ActionName: 'C:\Users\Public\a.exe'}

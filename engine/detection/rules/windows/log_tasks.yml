@@ -1,9 +1,10 @@
-# Scheduled tasks as the security log and the task scheduler tell of them.
-title: Scheduled task created by a person
+# Scheduled tasks in the Security and Task Scheduler logs.
+title: Scheduled task created by a user
 id: 6fd3264b-593c-4b38-8983-a71db24876d5
 status: test
 description: >
-  A program will run at a time or an event, with no one there.
+  A user created a scheduled task. Tasks are a common mechanism for persistence and remote
+  execution.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -34,15 +35,15 @@ detection:
   condition: selection and not 1 of filter_*
 falsepositives:
   - Administrators
-  - Setup of programs
+  - Software installation
 level: low
 ---
-title: Scheduled task runs a hidden or foreign command
+title: Scheduled task with an encoded or download command
 id: 11b8b16e-9ebb-49c5-a051-0fab87af91f7
 status: test
 description: >
-  The task hands a program over as text, fetches one, or leaves what a command says among
-  temporary files, as tools do that run commands on other machines.
+  A scheduled task decodes or downloads a payload, or redirects its output to a temporary file as
+  atexec does.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -79,11 +80,11 @@ falsepositives:
   - Unlikely
 level: high
 ---
-title: Scheduled task runs a shell or an interpreter
+title: Scheduled task runs a shell or interpreter
 id: 4301038f-ae3c-4b08-b9d0-c622fd0175d3
 status: test
 description: >
-  The task starts a program that can do anything it is told to.
+  A new scheduled task starts a shell, script host or LOLBin. Malware commonly persists in this way.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -112,15 +113,15 @@ detection:
     TaskName|startswith: \Microsoft\
   condition: selection and not 1 of filter_*
 falsepositives:
-  - Scripts of administrators
+  - Administration scripts
 level: low
 ---
-title: Scheduled task's program lies where anybody can write
+title: Scheduled task runs from a user-writable directory
 id: 00cdfaa9-9b61-4fb7-938f-9adf8d78ebf6
 status: test
 description: >
-  The program to run lies among temporary files, in a folder for all, or among what was
-  downloaded.
+  A new scheduled task runs a program from a temporary, download or public directory. Malware
+  commonly persists in this way.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -143,15 +144,16 @@ detection:
     SubjectUserName|endswith: '$'
   condition: selection and not filter_machine
 falsepositives:
-  - Programs that people installed for themselves
+  - Software that users install themselves
 level: medium
 ---
-title: Scheduled task of a person created
+title: Scheduled task created
 id: f3f6512b-cc2d-4c64-b259-7c99fd38a217
 name: windows_task_created
 status: test
 description: >
-  Nothing by itself; told where the task is gone soon after.
+  A user created a scheduled task. This is a building block for the short-lived task correlation and
+  harmless by itself.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -175,7 +177,8 @@ id: 3f0018e2-d5a9-46ef-b8d5-f7db7d25fcd2
 name: windows_task_deleted
 status: test
 description: >
-  Nothing by itself.
+  A scheduled task was deleted. This is a building block for the short-lived task correlation and
+  harmless by itself.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -189,15 +192,15 @@ detection:
     EventID: 4699
   condition: selection
 falsepositives:
-  - Every removed program
+  - Every uninstalled program
 level: informational
 ---
-title: Scheduled task lived for moments
+title: Short-lived scheduled task
 id: 8f3c607a-a6a7-4e47-b46b-f9c43d943deb
 status: test
 description: >
-  A task was created and deleted within a minute. It ran once, for somebody who wanted a
-  command to be run and not to be seen.
+  A scheduled task was created and deleted within a minute. Remote execution tools run one command
+  and clean up in this way.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -213,14 +216,14 @@ correlation:
     - TaskName
   timespan: 1m
 falsepositives:
-  - Setups that run a step as a task
+  - Installers that run a step as a task
 level: medium
 ---
-title: Scheduled task changed by a person
+title: Scheduled task modified by a user
 id: f1a91dcf-3d56-4c32-bca2-8212d58f74fe
 status: test
 description: >
-  What a task runs, or when, was changed.
+  A user changed a scheduled task. Attackers hijack existing tasks to avoid creating new ones.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -246,14 +249,15 @@ detection:
   condition: selection and not 1 of filter_*
 falsepositives:
   - Administrators
-  - Updates of programs
+  - Software updates
 level: low
 ---
-title: Protection task of Windows removed or disabled
+title: Windows security task deleted or disabled
 id: bf1da428-91bd-4df3-a0ea-9090a5591a7b
 status: test
 description: >
-  Tasks that update Windows, check it or save its state were switched off by a person.
+  A user removed or disabled a task for Defender, Windows Update, System Restore or BitLocker. This
+  weakens protection or recovery.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -278,15 +282,15 @@ detection:
     SubjectUserName|endswith: '$'
   condition: selection and not filter_machine
 falsepositives:
-  - Administrators who tune a machine
+  - Administrators tuning a host
 level: medium
 ---
-title: Task scheduler registered a task of a person
+title: Non-standard task registered by a user (Task Scheduler log)
 id: c120394e-74be-4cb4-bc4e-950b96ac3fd2
 status: test
 description: >
-  The task scheduler's own log, which is there without an audit policy, tells of a new task
-  outside the folders of Windows and of common programs.
+  The Task Scheduler log shows a new task outside the folders of Windows and common software. It may
+  be persistence; this log needs no audit policy.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -316,15 +320,16 @@ detection:
   condition: selection and not 1 of filter_*
 falsepositives:
   - Administrators
-  - Setup of programs
+  - Software installation
 level: low
 ---
-title: Task registered
+title: Task registered (Task Scheduler log)
 id: 9a59827f-9409-4c77-86de-0604b56b5b81
 name: windows_task_registered
 status: test
 description: >
-  Nothing by itself; told where the task is gone soon after.
+  A task was registered. This is a building block for the short-lived task correlation and harmless
+  by itself.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -346,12 +351,13 @@ falsepositives:
   - Every new task
 level: informational
 ---
-title: Task removed
+title: Task deleted (Task Scheduler log)
 id: 2a395f95-46ae-4ef6-8d44-db61e3d376bb
 name: windows_task_removed
 status: test
 description: >
-  Nothing by itself.
+  A task was deleted. This is a building block for the short-lived task correlation and harmless by
+  itself.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -365,14 +371,15 @@ detection:
     EventID: 141
   condition: selection
 falsepositives:
-  - Every removed program
+  - Every uninstalled program
 level: informational
 ---
-title: Task registered for moments
+title: Short-lived task (Task Scheduler log)
 id: 5e34cbdf-3d54-47d7-a8d7-6b33042c751d
 status: test
 description: >
-  The task scheduler had a person's task for less than a minute: long enough to run once.
+  A task was registered and deleted within a minute. Remote execution tools run one command and
+  clean up in this way.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -388,14 +395,15 @@ correlation:
     - TaskName
   timespan: 1m
 falsepositives:
-  - Setups that run a step as a task
+  - Installers that run a step as a task
 level: medium
 ---
-title: Task scheduler started a shell among temporary files
+title: Task ran a program from a user-writable directory
 id: 2d8be9ce-6c3c-4098-ba83-014d4e4407e3
 status: test
 description: >
-  A task runs a program from a place where anybody can write.
+  Task Scheduler started a program from a temporary, download or public directory. Malware commonly
+  persists in this way.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -419,5 +427,5 @@ detection:
     Path|contains: *places
   condition: selection and 1 of selection_*
 falsepositives:
-  - Programs that people installed for themselves
+  - Software that users install themselves
 level: medium

@@ -1,4 +1,4 @@
-- rule: Program of Windows under another name
+- rule: Renamed Windows system binary
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Users\ann\a.exe', OriginalFileName: wscript.exe,
@@ -11,7 +11,7 @@
        Image: 'C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe',
        OriginalFileName: PowerShell.EXE, ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: powershell}
-- rule: Administration or remote tool under another name
+- rule: Renamed administration or remote access tool
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Users\ann\a.exe', OriginalFileName: AdFind.exe,
@@ -20,7 +20,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Tools\PsExec64.exe', OriginalFileName: psexec.c,
        ParentImage: 'C:\Windows\System32\cmd.exe', CommandLine: 'PsExec64.exe \\srv'}
-- rule: 'Name of a system process outside of the system''s folders'
+- rule: System process name outside the system directories
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Users\ann\Downloads\taskhost.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -31,7 +31,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\svchost.exe', ParentImage: 'C:\Windows\System32\services.exe',
        CommandLine: svchost.exe -k netsvcs}
-- rule: System process with a parent that it never has
+- rule: System process with an unexpected parent
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\svchost.exe', ParentImage: 'C:\Users\ann\a.exe',
@@ -45,7 +45,7 @@
        CommandLine: svchost.exe -k netsvcs}
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\lsass.exe', ParentImage: 'C:\Windows\System32\wininit.exe'}
-- rule: Service host without its group
+- rule: Svchost started without a service group
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\svchost.exe', ParentImage: 'C:\Users\ann\a.exe',
@@ -54,7 +54,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\svchost.exe', ParentImage: 'C:\Windows\System32\services.exe',
        CommandLine: svchost.exe -k netsvcs -p -s Schedule}
-- rule: Program with two endings to its name
+- rule: Executable with a double extension
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Users\ann\Downloads\invoice.pdf.exe', ParentImage: 'C:\Windows\explorer.exe',
@@ -66,7 +66,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Users\ann\setup.1.2.exe', ParentImage: 'C:\Windows\explorer.exe',
        CommandLine: setup.1.2.exe}
-- rule: File with two endings written
+- rule: File with a double extension created
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
        Image: 'C:\Windows\explorer.exe', TargetFilename: 'C:\Users\ann\Downloads\a.pdf.exe'}
@@ -74,7 +74,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
        Image: 'C:\Windows\explorer.exe',
        TargetFilename: 'C:\Users\ann\AppData\Roaming\Microsoft\Windows\Recent\a.pdf.lnk'}
-- rule: Name written from right to left
+- rule: Right-to-left override in a file name
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: "D:\\Ann\u202egepj.exe", ParentImage: 'C:\Windows\explorer.exe',
@@ -83,7 +83,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Users\ann\Anna.exe', ParentImage: 'C:\Windows\explorer.exe',
        CommandLine: Anna.exe}
-- rule: Program run from a folder that holds none
+- rule: Execution from a suspicious directory
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Users\Public\a.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -94,7 +94,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Program Files\App\a.exe', ParentImage: 'C:\Windows\explorer.exe',
        CommandLine: a.exe}
-- rule: Program with the name of a document or picture
+- rule: Executable with a non-executable extension
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Users\ann\a.jpg', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -103,7 +103,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Users\ann\AppData\Local\Temp\is-1.tmp\setup.tmp',
        ParentImage: 'C:\Windows\System32\cmd.exe', CommandLine: setup.tmp}
-- rule: Copy of a system program made
+- rule: System binary copied
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\cmd.exe', ParentImage: 'C:\Windows\explorer.exe',
@@ -112,7 +112,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\cmd.exe', ParentImage: 'C:\Windows\explorer.exe',
        CommandLine: 'cmd /c copy C:\Temp\a.txt D:\'}
-- rule: Path that walks back to hide the program
+- rule: Path traversal in a command line
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\cmd.exe', ParentImage: 'C:\Windows\explorer.exe',
@@ -121,21 +121,21 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\cmd.exe', ParentImage: 'C:\Windows\explorer.exe',
        CommandLine: 'cmd.exe /c ..\build.bat'}
-- rule: Library put where Windows looks for one that it lacks
+- rule: Phantom DLL planted
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
        Image: 'C:\Windows\System32\cmd.exe', TargetFilename: 'C:\Windows\System32\WLBSCTRL.dll'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
        Image: 'C:\Windows\System32\msiexec.exe', TargetFilename: 'C:\Program Files\App\oci.dll'}
-- rule: Library named like one of the system written elsewhere
+- rule: 'Possible DLL side-loading: system DLL name written elsewhere'
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
        Image: 'C:\Windows\system32\cmd.exe', TargetFilename: 'C:\tdh.dll'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
        Image: 'C:\Windows\explorer.exe', TargetFilename: 'C:\Program Files\App\version.dll'}
-- rule: Unsigned library named like one of the system loaded
+- rule: 'DLL side-loading: unsigned DLL with a system name loaded'
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 7, Computer: ws1.example,
        Image: 'C:\Users\ann\a.exe', ImageLoaded: 'C:\Users\ann\version.dll', Signed: 'false'}
@@ -143,7 +143,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 7, Computer: ws1.example,
        Image: 'C:\Program Files\App\a.exe', ImageLoaded: 'C:\Windows\System32\version.dll',
        Signed: 'true'}
-- rule: Program written to a false bin or a folder that holds none
+- rule: Executable dropped in a suspicious directory
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
        Image: 'C:\Windows\system32\cmd.exe', TargetFilename: 'C:\RECYCLERS.BIN\a.exe'}
@@ -153,7 +153,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
        Image: 'C:\Windows\explorer.exe',
        TargetFilename: 'C:\$Recycle.Bin\S-1-5-21-1-2-3-1001\$R1.exe'}
-- rule: Files hidden by their attributes
+- rule: Files hidden with attributes
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\attrib.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -162,7 +162,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\attrib.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: attrib -r a.txt}
-- rule: Time of a file set back
+- rule: Timestomping from the command line
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe',
@@ -173,7 +173,7 @@
        Image: 'C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe',
        ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: 'powershell Get-ChildItem | Sort-Object LastWriteTime'}
-- rule: Time of a program file set by a script
+- rule: Executable creation time changed by a script
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 2, Computer: ws1.example,
        Image: 'C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe',
@@ -182,7 +182,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 2, Computer: ws1.example,
        Image: 'C:\Program Files\Google\Chrome\Application\chrome.exe',
        TargetFilename: 'C:\Users\ann\Downloads\a.exe'}
-- rule: Image mounted or archive opened that carries a program
+- rule: Execution from an archive or mounted image
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Users\ann\AppData\Local\Temp\Temp1_a.zip\a.exe',

@@ -1,11 +1,10 @@
-# Programs and files that pretend to be something else, and libraries put where others look for
-# theirs.
-title: Program of Windows under another name
+# Masquerading and DLL hijacking.
+title: Renamed Windows system binary
 id: e92d279d-68c2-481d-b795-3cf25111489a
 status: test
 description: >
-  The file says in its own description that it is a shell, a script host or an administration
-  tool, and it is called otherwise on the disk.
+  A shell, script host or system tool ran under a file name that differs from its original name.
+  Renaming evades name-based detection.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -108,15 +107,15 @@ detection:
       - 'C:\Windows\Installer\'
   condition: selection and not 1 of filter_*
 falsepositives:
-  - Software that ships a renamed tool of Windows
+  - Software that ships a renamed Windows tool
 level: high
 ---
-title: Administration or remote tool under another name
+title: Renamed administration or remote access tool
 id: ec9b3d43-412d-4270-9fbd-e2b278ba1a7e
 status: test
 description: >
-  The file says of itself that it is a tool for remote control, dumps, archives or tunnels, and
-  it is called otherwise on the disk.
+  A tool such as PsExec, ProcDump or AnyDesk ran under a different file name. Renaming evades
+  name-based detection.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -224,14 +223,15 @@ detection:
       - 'C:\Windows\Installer\'
   condition: selection and not 1 of filter_*
 falsepositives:
-  - Scripts compiled with AutoHotkey or AutoIt
+  - Scripts that are compiled with AutoHotkey or AutoIt
 level: medium
 ---
-title: 'Name of a system process outside of the system''s folders'
+title: System process name outside the system directories
 id: 1ce4565e-5416-4c2f-ad11-9db7eaad557a
 status: test
 description: >
-  A program runs under the name of a part of Windows, from a folder where that part never is.
+  A program with a name such as svchost.exe or lsass.exe ran from the wrong directory. Malware uses
+  these names to blend in.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -312,15 +312,15 @@ detection:
       - smss.exe
   condition: selection and not 1 of filter_*
 falsepositives:
-  - Copies of Windows that are looked at on another disk
+  - Examination of a Windows copy on another disk
 level: high
 ---
-title: System process with a parent that it never has
+title: System process with an unexpected parent
 id: da40ece9-6224-4ec6-bfd1-29882ca5cd57
 status: test
 description: >
-  A part of Windows that only one other part starts was started by something else, as when a
-  program hides behind its name.
+  A core Windows process was started by the wrong parent. This indicates masquerading or process
+  hollowing.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -384,12 +384,11 @@ falsepositives:
   - Sandboxes and debuggers
 level: high
 ---
-title: Service host without its group
+title: Svchost started without a service group
 id: 1ff762a9-ce8f-4a71-a130-dad4b5e20ad0
 status: test
 description: >
-  The host of services was started without the switch that says which services it is to hold, so
-  that it holds something else.
+  Svchost ran without its -k argument. Malware starts it in this way as a host for injected code.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -414,14 +413,15 @@ detection:
       - '\rpcnetp.exe'
   condition: selection and not 1 of filter_*
 falsepositives:
-  - None is known
+  - Unlikely
 level: high
 ---
-title: Program with two endings to its name
+title: Executable with a double extension
 id: 068d1745-de20-43eb-a54f-42dd3c807495
 status: test
 description: >
-  A program or script ends like a document before its true ending, which Windows hides.
+  A program or script has a document extension before its real one, such as invoice.pdf.exe. This
+  tricks users into running it.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -455,14 +455,15 @@ detection:
       wsf|hta|ps1|bat|cmd|lnk|cpl|scr|pif)["']?(\s|$)
   condition: 1 of option_*
 falsepositives:
-  - Files named by hand
+  - Manually named files
 level: high
 ---
-title: File with two endings written
+title: File with a double extension created
 id: a970e7a5-6c18-4e4c-b57d-4e1292eb0935
 status: test
 description: >
-  A file was written that ends like a document before its true ending.
+  A file was created with a document extension before an executable one. This tricks users into
+  running it.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -483,15 +484,15 @@ detection:
       - '\Office\Recent'
   condition: selection and not filter_recent
 falsepositives:
-  - Files named by hand
+  - Manually named files
 level: medium
 ---
-title: Name written from right to left
+title: Right-to-left override in a file name
 id: b10617a3-ebc6-40b4-9f12-e6e35412dec7
 status: test
 description: >
-  A sign in the name turns the order of its letters around, so that a program ends like a
-  picture.
+  A file name or command contains a right-to-left override character. It makes an executable look
+  like a document.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -509,15 +510,15 @@ detection:
       - '[U+202E]'
   condition: 1 of option_*
 falsepositives:
-  - 'Names in languages that are written from right to left, rarely'
+  - Occasional names in right-to-left languages
 level: high
 ---
-title: Program run from a folder that holds none
+title: Execution from a suspicious directory
 id: 9b0a70c7-a8f8-49f4-b331-b7083d0fee83
 status: test
 description: >
-  A program runs from a bin, a folder of fonts, logs or pictures, or another place where people
-  and installers put none.
+  A program ran from a location such as the Recycle Bin, Fonts or PerfLogs. Malware hides where
+  software is not normally installed.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -571,14 +572,15 @@ detection:
       - '\systemprofile\Citrix\'
   condition: selection and not filter_shipped
 falsepositives:
-  - People who start downloads from odd places
+  - Users who run downloads from unusual places
 level: medium
 ---
-title: Program with the name of a document or picture
+title: Executable with a non-executable extension
 id: 3f40a0c1-b27e-4f08-9ff5-e965627e192b
 status: test
 description: >
-  What was started as a program does not end like one.
+  A process was started from a file with a document, image or data extension. Malware disguises
+  itself in this way.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -604,12 +606,11 @@ falsepositives:
   - Installers that unpack under temporary names
 level: medium
 ---
-title: Copy of a system program made
+title: System binary copied
 id: 46531cbc-9331-4f70-8513-f7fc469d68e6
 status: test
 description: >
-  A shell copied a program of Windows to another folder, after which rules that go by the folder
-  or the name miss it.
+  A shell copied a Windows executable elsewhere. The copy evades rules that match on name or path.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -632,15 +633,14 @@ detection:
       \s["']?(c:|%systemroot%|%windir%)\\?(windows)?\\(system32|syswow64)\\?["']?\s*$
   condition: selection and not filter_back
 falsepositives:
-  - Preparation of images for installation
+  - Preparation of installation images
 level: medium
 ---
-title: Path that walks back to hide the program
+title: Path traversal in a command line
 id: 1269f345-864c-4ea2-a50e-83d27e9aa169
 status: test
 description: >
-  The command line goes down into one folder and up again before it names what runs, so that a
-  reader sees another program.
+  A command line uses .. sequences to disguise which program runs.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -676,12 +676,12 @@ falsepositives:
   - Build scripts
 level: medium
 ---
-title: Library put where Windows looks for one that it lacks
+title: Phantom DLL planted
 id: 5214cf3e-26c7-4c40-b053-7e67a0b8068c
 status: test
 description: >
-  A file was written under the name of a library that Windows asks for and does not have.
-  Whatever lies there is loaded with the rights of the system.
+  A DLL was written with a name that a Windows service tries to load but that does not exist by
+  default. It will run with that service's privileges.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -728,15 +728,15 @@ detection:
       - '\Program Files'
   condition: selection and not 1 of filter_*
 falsepositives:
-  - 'Clients of Oracle''s database'
+  - Oracle database clients
 level: high
 ---
-title: Library named like one of the system written elsewhere
+title: 'Possible DLL side-loading: system DLL name written elsewhere'
 id: 56bf0f39-66af-4586-b551-863376141ca9
 status: test
 description: >
-  A shell, script or tool wrote a library with the name of one of Windows' own outside of the
-  system's folders. A program beside it loads it in the place of the true one.
+  A shell or tool wrote a DLL with a system library's name outside the system directories. A program
+  next to it will load it instead of the original.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -841,15 +841,15 @@ detection:
       - 'C:\Windows\servicing\'
   condition: selection_name and selection_writer and not filter_system
 falsepositives:
-  - Software that is copied as a folder
+  - Software that is deployed by copying a directory
 level: medium
 ---
-title: Unsigned library named like one of the system loaded
+title: 'DLL side-loading: unsigned DLL with a system name loaded'
 id: 0e700050-15e3-4c42-88fa-0c2c07fbee24
 status: test
 description: >
-  A program loaded a library with the name of one of Windows' own that nobody signed and that
-  lies in a folder where anyone may write.
+  A process loaded an unsigned DLL with a system library's name from a user-writable directory.
+  Malware runs inside trusted programs in this way.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -912,12 +912,12 @@ falsepositives:
   - Games and portable software
 level: medium
 ---
-title: Program written to a false bin or a folder that holds none
+title: Executable dropped in a suspicious directory
 id: ce7ca87c-08ff-476b-a142-4b41a47ce437
 status: test
 description: >
-  A program or script was written to a folder that looks like the recycle bin, or to one where
-  people and installers put none.
+  An executable or script was written to a fake Recycle Bin or a location such as PerfLogs or
+  Public. Attackers stage their tools there.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -964,14 +964,14 @@ detection:
       - '\wuauclt.exe'
   condition: selection_place and selection_kind and not filter_setup
 falsepositives:
-  - People who share programs in the public folder
+  - Users who share programs in the Public directory
 level: medium
 ---
-title: Files hidden by their attributes
+title: Files hidden with attributes
 id: a0b6531d-e129-47f3-9e0c-1aa70a7d8f3c
 status: test
 description: >
-  A command gave files the attributes of hidden parts of the system.
+  A command set the hidden or system attribute on files. Malware does this to conceal itself.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -996,12 +996,11 @@ falsepositives:
   - Installers
 level: low
 ---
-title: Time of a file set back
+title: Timestomping from the command line
 id: 3f77548c-6e8c-4335-9d46-5fca2426895b
 status: test
 description: >
-  A command changed when a file claims to have been made or written, so that it looks as old as
-  its neighbours.
+  A command changed a file's timestamps. This hides a planted or modified file.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -1029,14 +1028,15 @@ detection:
       - '-lt '
   condition: selection and not filter_read
 falsepositives:
-  - Scripts that keep the times of copied files
+  - Scripts that preserve timestamps when copying
 level: medium
 ---
-title: Time of a program file set by a script
+title: Executable creation time changed by a script
 id: 06420ef1-8bd8-4454-8f5f-dbab5d099996
 status: test
 description: >
-  A shell or script changed the time at which a program claims to have been made.
+  A shell or script host changed the creation time of an executable or script. Timestomping hides
+  planted files.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -1075,15 +1075,15 @@ detection:
       - '__PSScriptPolicyTest'
   condition: selection and not filter_modules
 falsepositives:
-  - Scripts that unpack archives
+  - Scripts that extract archives
 level: medium
 ---
-title: Image mounted or archive opened that carries a program
+title: Execution from an archive or mounted image
 id: ca2b6680-ab6c-4703-8d41-2a7e3541992e
 status: test
 description: >
-  A program was started straight out of a disk image or an archive, which loses the mark of the
-  internet.
+  A program ran directly from an archive, or a downloaded disk image was mounted. Phishing uses
+  containers to bypass the Mark of the Web.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -1109,5 +1109,5 @@ detection:
       - '\setup'
   condition: 1 of option_* and not filter_installer
 falsepositives:
-  - People who start installers without unpacking them
+  - Users who run installers without extracting them
 level: low

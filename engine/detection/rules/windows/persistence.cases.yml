@@ -1,4 +1,4 @@
-- rule: 'Program entered among those that start at logon, by a command'
+- rule: Autostart entry added from the command line
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\reg.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -12,7 +12,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\reg.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: 'reg query HKLM\Software\Microsoft\Windows\CurrentVersion\Run'}
-- rule: 'Program of a user''s folder, or a shell, starts at logon'
+- rule: Run key points to a script or user-writable directory
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
        Image: 'C:\Users\ann\a.exe',
@@ -23,7 +23,7 @@
        Image: 'C:\Program Files\App\setup.exe',
        TargetObject: 'HKLM\SOFTWARE\Microsoft\Windows\CurrentVersion\Run\App',
        Details: '"C:\Program Files\App\tray.exe"'}
-- rule: Entry that starts a program at logon written by a shell
+- rule: Run key set by a shell or script
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
        Image: 'C:\Windows\System32\reg.exe',
@@ -34,7 +34,7 @@
        Image: 'C:\Windows\System32\msiexec.exe',
        TargetObject: 'HKLM\SOFTWARE\Microsoft\Windows\CurrentVersion\Run\App',
        Details: 'C:\Program Files\App\a.exe'}
-- rule: Script or program put into the startup folder
+- rule: Script or executable dropped in the Startup folder
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
        Image: 'C:\Windows\explorer.exe',
@@ -44,7 +44,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
        Image: 'C:\Windows\System32\msiexec.exe',
        TargetFilename: 'C:\ProgramData\Microsoft\Windows\Start Menu\Programs\Startup\App.lnk'}
-- rule: What Windows starts at logon replaced
+- rule: Winlogon shell, userinit or helper DLL changed
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
        Image: 'C:\Windows\System32\reg.exe',
@@ -55,7 +55,7 @@
        Image: 'C:\Windows\System32\reg.exe',
        TargetObject: 'HKLM\SOFTWARE\Microsoft\Windows NT\CurrentVersion\Winlogon\Shell',
        Details: explorer.exe}
-- rule: Another program started in the place of one
+- rule: Image File Execution Options injection
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
        Image: 'C:\Windows\System32\reg.exe',
@@ -68,7 +68,7 @@
        TargetObject: 'HKLM\SOFTWARE\Microsoft\Windows NT\CurrentVersion\Image File Execution
          Options\taskmgr.exe\Debugger',
        Details: 'C:\Tools\procexp64.exe'}
-- rule: Start of programs bent by a command
+- rule: Event-triggered execution configured from the command line
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\reg.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -79,7 +79,7 @@
        Image: 'C:\Windows\System32\reg.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: 'reg query "HKLM\SOFTWARE\Microsoft\Windows NT\CurrentVersion\Image File
          Execution Options"'}
-- rule: Program for the disabled replaced
+- rule: Accessibility binary replaced (sticky keys backdoor)
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
        Image: 'C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe',
@@ -88,7 +88,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
        Image: 'C:\Windows\WinSxS\x\TiWorker.exe',
        TargetFilename: 'C:\Windows\System32\sethc.exe'}
-- rule: Program for the disabled replaced or misused by a command
+- rule: Accessibility binary abuse from the command line
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\cmd.exe', ParentImage: 'C:\Windows\explorer.exe',
@@ -99,7 +99,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\sethc.exe', ParentImage: 'C:\Windows\System32\winlogon.exe',
        CommandLine: sethc.exe 101}
-- rule: 'Part of a program''s interface turned to another library'
+- rule: COM hijacking
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
        Image: 'C:\Windows\system32\reg.exe',
@@ -112,7 +112,7 @@
        TargetObject:
          'HKU\S-1-5-21-1-2-3-500_Classes\CLSID\{97D47D56-3777-49FB-8E8F-90D7E30E1A1E}\InprocServer32\(Default)',
        Details: 'C:\Users\ann\AppData\Local\App\shell.dll'}
-- rule: Library entered that all programs load
+- rule: AppInit DLL registered
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
        Image: 'C:\Windows\system32\reg.exe',
@@ -123,7 +123,7 @@
        Image: 'C:\Windows\system32\reg.exe',
        TargetObject: 'HKLM\SOFTWARE\Microsoft\Windows NT\CurrentVersion\Windows\LoadAppInit_DLLs',
        Details: 'DWORD (0x00000000)'}
-- rule: Library entered that system programs load
+- rule: AppCert, netsh helper or similar DLL registered
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
        Image: 'C:\Windows\system32\netsh.exe', TargetObject: 'HKLM\SOFTWARE\Microsoft\Netsh\a',
@@ -132,7 +132,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
        Image: 'C:\Windows\WinSxS\TiWorker.exe', TargetObject: 'HKLM\SOFTWARE\Microsoft\Netsh\4',
        Details: wcnnetsh.dll}
-- rule: Library for printing ports or printing entered
+- rule: Print monitor or print processor registered
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
        Image: 'C:\Windows\system32\reg.exe',
@@ -143,7 +143,7 @@
        Image: 'C:\Windows\system32\spoolsv.exe',
        TargetObject: 'HKLM\System\CurrentControlSet\Control\Print\Monitors\PDF\Driver',
        Details: pdfmon.dll}
-- rule: Library entered into the logon process
+- rule: LSA package or network provider registered
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
        Image: 'C:\Windows\system32\reg.exe',
@@ -154,7 +154,7 @@
        Image: 'C:\Windows\system32\msiexec.exe',
        TargetObject: 'HKLM\System\CurrentControlSet\Control\Lsa\Notification Packages',
        Details: Binary Data}
-- rule: Package for passwords or networks entered by a command
+- rule: Password filter or network provider registered from the command line
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\reg.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -164,7 +164,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\reg.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: 'reg query HKLM\SYSTEM\CurrentControlSet\Control\Lsa'}
-- rule: Script for the logon of a user entered
+- rule: UserInitMprLogonScript set in the registry
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
        Image: 'C:\Windows\system32\reg.exe',
@@ -174,7 +174,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
        Image: 'C:\Windows\system32\reg.exe',
        TargetObject: 'HKU\S-1-5-21-1-2-3-500\Environment\Path', Details: 'C:\bin'}
-- rule: Script for logon entered by a command
+- rule: Logon script registered from the command line
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\reg.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -183,7 +183,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\reg.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: 'REG ADD HKCU\Environment /v TEMP /d C:\a'}
-- rule: Screen saver set to a program
+- rule: Screensaver set to a custom program
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
        Image: 'C:\Windows\system32\reg.exe',
@@ -194,7 +194,7 @@
        Image: 'C:\Windows\system32\rundll32.exe',
        TargetObject: 'HKU\S-1-5-21-1-2-3-500\Control Panel\Desktop\SCRNSAVE.EXE',
        Details: 'C:\Windows\system32\Bubbles.scr'}
-- rule: Database of compatibility shims installed
+- rule: Application shim installed with sdbinst
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\sdbinst.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -203,7 +203,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\sdbinst.exe', ParentImage: 'C:\Windows\System32\svchost.exe',
        CommandLine: sdbinst.exe -m -bg}
-- rule: Database of compatibility shims written
+- rule: Custom shim database created
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
        Image: 'C:\Windows\explorer.exe', TargetFilename: 'C:\Windows\apppatch\CustomSDB\a.sdb'}
@@ -211,7 +211,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
        Image: 'C:\Windows\WinSxS\TiWorker.exe',
        TargetFilename: 'C:\Windows\apppatch\sysmain.sdb'}
-- rule: Kind of file opened by another program
+- rule: File association queried or changed
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\cmd.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -223,7 +223,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\cmd.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: cmd /c dir associations}
-- rule: Events of WMI bound to a program
+- rule: WMI event subscription created
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 20, Computer: ws1.example,
        Operation: Created, Name: '"a"', Type: Command Line, Destination: '"C:\\a.exe"'}
@@ -234,7 +234,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 19, Computer: ws1.example,
        Operation: Created, Name: '"SCM Event Log Filter"',
        Query: '"select * from MSFT_SCMEventLogEvent"'}
-- rule: Subscription to events of WMI made by a command
+- rule: WMI event subscription from the command line
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\wbem\WMIC.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -247,7 +247,7 @@
        Image: 'C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe',
        ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: 'powershell Get-WmiObject -Namespace root\subscription -Class __EventFilter'}
-- rule: 'Script of PowerShell''s profile written'
+- rule: PowerShell profile file written
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
        Image: 'C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe',
@@ -256,7 +256,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
        Image: 'C:\Windows\System32\notepad.exe',
        TargetFilename: 'C:\Users\ann\Documents\WindowsPowerShell\profile.ps1'}
-- rule: 'Office made to load a template, add-in or page of others'
+- rule: Office persistence or macro setting changed in the registry
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
        Image: 'C:\Windows\system32\reg.exe',
@@ -269,7 +269,7 @@
        TargetObject: 'HKU\S-1-5-21-1-2-3-500\Software\Microsoft\Office\16.0\Word\Security\Trusted
          Documents\TrustRecords\a',
        Details: Binary Data}
-- rule: Template or add-in put where Office loads it by itself
+- rule: Office template or add-in dropped in a startup location
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
        Image: 'C:\Windows\system32\cmd.exe',
@@ -278,7 +278,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
        Image: 'C:\Program Files\Microsoft Office\root\Office16\EXCEL.EXE',
        TargetFilename: 'C:\Users\ann\AppData\Roaming\Microsoft\Excel\XLSTART\PERSONAL.XLSM'}
-- rule: Provider of signatures or trust entered
+- rule: SIP or trust provider hijacking
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
        Image: 'C:\Windows\system32\regsvr32.exe',
@@ -291,7 +291,7 @@
        TargetObject: 'HKLM\SOFTWARE\Microsoft\Cryptography\OID\EncodingType
          0\CryptSIPDllPutSignedDataMsg\{E59B6E68-3312-4738-961F-DB9405B2DDCB}\Dll',
        Details: 'C:\a.dll'}
-- rule: Root certificate installed by a command
+- rule: Root certificate installed from the command line
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\certutil.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -300,7 +300,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\certutil.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: certutil -store my}
-- rule: Page or module for a web server written by it
+- rule: Possible web shell written to a web directory
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
        Image: 'C:\Windows\System32\inetsrv\w3wp.exe',
@@ -310,7 +310,7 @@
        Image: 'C:\Windows\System32\inetsrv\w3wp.exe',
        TargetFilename: 'C:\Windows\Microsoft.NET\Framework64\v4.0.30319\Temporary ASP.NET
          Files\a.aspx'}
-- rule: Module added to the web server or its log switched off
+- rule: IIS module installed or logging disabled from the command line
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\inetsrv\appcmd.exe',
@@ -320,7 +320,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\inetsrv\appcmd.exe',
        ParentImage: 'C:\Windows\System32\cmd.exe', CommandLine: appcmd list site}
-- rule: 'Database server started for one user, or its shell switched on'
+- rule: SQL Server single-user mode or xp_cmdshell from the command line
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\net.exe',
@@ -333,7 +333,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\net.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: net start MSSQLSERVER}
-- rule: Profiler loaded into programs of .NET
+- rule: .NET profiler registered (COR_PROFILER)
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
        Image: 'C:\Windows\system32\reg.exe',
@@ -344,7 +344,7 @@
        TargetObject: 'HKLM\System\CurrentControlSet\Control\Session
          Manager\Environment\COR_PROFILER_PATH',
        Details: 'C:\Program Files\Monitor\a.dll'}
-- rule: Host of scripts for events of WMI started
+- rule: WMI script event consumer executed
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\wbem\scrcons.exe',
@@ -354,7 +354,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\wbem\WmiPrvSE.exe',
        ParentImage: 'C:\Windows\System32\svchost.exe', CommandLine: wmiprvse.exe}
-- rule: Seldom used place from which code is started written
+- rule: Uncommon autostart location modified
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
        Image: 'C:\Windows\system32\reg.exe',
@@ -365,7 +365,7 @@
        Image: 'C:\Windows\system32\msiexec.exe',
        TargetObject: 'HKLM\SOFTWARE\Microsoft\Windows\CurrentVersion\App Paths\a.exe\(Default)',
        Details: 'C:\Program Files\a.exe'}
-- rule: Command typed into the Run dialog that fetches or hides something
+- rule: 'ClickFix: suspicious command in the Run dialog history'
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
        Image: 'C:\Windows\explorer.exe',
@@ -378,7 +378,7 @@
        TargetObject:
          'HKU\S-1-5-21-1-2-3-500\Software\Microsoft\Windows\CurrentVersion\Explorer\RunMRU\a',
        Details: 'powershell\1'}
-- rule: Root certificate entered in the registry
+- rule: Root certificate added to the registry by a suspicious process
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
        Image: 'C:\Windows\system32\certutil.exe',
@@ -391,7 +391,7 @@
        TargetObject:
          'HKLM\SOFTWARE\Microsoft\SystemCertificates\AuthRoot\Certificates\0123456789ABCDEF0123456789ABCDEF01234567\Blob',
        Details: Binary Data}
-- rule: Policy or task that many hosts run written by hand
+- rule: Group Policy or task file written directly
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
        Image: 'C:\Windows\system32\cmd.exe', TargetFilename: 'C:\Windows\System32\Tasks\a'}

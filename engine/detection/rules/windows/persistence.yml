@@ -1,9 +1,10 @@
-# What makes a program come back: places from which Windows starts or loads programs by itself.
-title: 'Program entered among those that start at logon, by a command'
+# Persistence: locations from which Windows automatically starts or loads code.
+title: Autostart entry added from the command line
 id: e43812e9-e23f-44b0-b388-f065a421b0dc
 status: test
 description: >
-  A shell or script wrote one of the places from which Windows starts programs at logon.
+  A shell or script wrote to a Run key, the Startup folder or a similar location, so a program
+  starts at each logon.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -40,12 +41,12 @@ falsepositives:
   - Deployment scripts
 level: medium
 ---
-title: 'Program of a user''s folder, or a shell, starts at logon'
+title: Run key points to a script or user-writable directory
 id: 69d8153b-51be-4ce6-803b-f8b47850b28e
 status: test
 description: >
-  An entry was written that starts a script, a shell or a program at logon that lies where
-  anyone may write.
+  A Run key was set to start a shell, a script or a program in a user-writable directory at logon.
+  Malware commonly persists in this way.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -73,14 +74,15 @@ detection:
       iernonce\.dll|advpack\.dll,delnoderundll32
   condition: selection and selection_what and not filter_known
 falsepositives:
-  - Small programs that people install for themselves
+  - Small programs that users install themselves
 level: medium
 ---
-title: Entry that starts a program at logon written by a shell
+title: Run key set by a shell or script
 id: f4591bbc-fa06-475b-be64-39333a5628cb
 status: test
 description: >
-  A shell or the registry tool wrote an entry that starts a program at logon.
+  A shell, script host or reg.exe wrote an autostart entry. Installers normally write these entries
+  themselves.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -113,12 +115,12 @@ falsepositives:
   - Deployment scripts
 level: low
 ---
-title: Script or program put into the startup folder
+title: Script or executable dropped in the Startup folder
 id: 66633311-d5be-4bf4-aa27-73cee52157e4
 status: test
 description: >
-  A file that is no shortcut was written to the folder whose contents start at logon, or a
-  shortcut by a shell or script.
+  An executable or script, or a shortcut created by a script, was written to the Startup folder. It
+  will run at each logon.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -171,14 +173,15 @@ detection:
     Image|endswith: '.exe'
   condition: 1 of option_* and not filter_setup
 falsepositives:
-  - Administrators who start scripts at logon
+  - Administrators who add logon scripts
 level: medium
 ---
-title: What Windows starts at logon replaced
+title: Winlogon shell, userinit or helper DLL changed
 id: 57b1ae7b-8817-4842-b181-7d79c56710b4
 status: test
 description: >
-  The shell, the logon program or a helper of the logon process was changed in the registry.
+  A program or DLL that Winlogon loads at each logon was changed. Attackers use this for
+  persistence.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -208,15 +211,15 @@ detection:
       - '\usrlogon.exe'
   condition: selection and not 1 of filter_*
 falsepositives:
-  - Kiosks that start one program only
+  - Kiosks that start a single program
 level: high
 ---
-title: Another program started in the place of one
+title: Image File Execution Options injection
 id: b21dd15e-3111-423f-af67-b5bcdbcf3578
 status: test
 description: >
-  The options for debugging were set so that Windows starts another program in the place of, or
-  after, the one that was asked for.
+  A debugger or exit monitor was registered for a program. It then runs whenever that program starts
+  or exits.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -250,15 +253,16 @@ detection:
       ^\(empty\)$
   condition: 1 of option_* and not filter_known
 falsepositives:
-  - 'Developers, programs that replace the task manager'
+  - Developers
+  - Task Manager replacements
 level: high
 ---
-title: Start of programs bent by a command
+title: Event-triggered execution configured from the command line
 id: bd52b6a3-e6c7-40b4-b7f3-e62e26dd353f
 status: test
 description: >
-  A command changed a place of the registry from which Windows loads a library or starts a
-  program when something else happens.
+  A command changed a registry location from which Windows automatically loads a DLL or starts a
+  program. Attackers use these locations for persistence.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -308,12 +312,12 @@ falsepositives:
   - Developers
 level: medium
 ---
-title: Program for the disabled replaced
+title: Accessibility binary replaced (sticky keys backdoor)
 id: 23009089-be2b-41a3-8702-26a4a8dc1eb3
 status: test
 description: >
-  One of the programs that can be started before logon was written by something other than an
-  update. A shell in its place gives everyone at the screen all rights.
+  A program such as sethc.exe or utilman.exe was overwritten outside an update. The replacement runs
+  as SYSTEM from the logon screen.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -348,15 +352,15 @@ detection:
       - '\dismhost.exe'
   condition: selection and not filter_update
 falsepositives:
-  - None is known
+  - Unlikely
 level: high
 ---
-title: Program for the disabled replaced or misused by a command
+title: Accessibility binary abuse from the command line
 id: b405691a-be33-43eb-84eb-c9c13662c438
 status: test
 description: >
-  A command copies, owns or moves one of the programs that can be started before logon, or one
-  of these started a shell.
+  A command replaced or took ownership of an accessibility program, or one of them started a shell.
+  This gives SYSTEM access from the logon screen.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -414,15 +418,15 @@ detection:
       - taskmgr.exe
   condition: 1 of option_*
 falsepositives:
-  - None is known
+  - Unlikely
 level: high
 ---
-title: 'Part of a program''s interface turned to another library'
+title: COM hijacking
 id: 83a7bafd-01e7-4965-87d6-a3a603630df5
 status: test
 description: >
-  The registry was told, for one user or by a detour, to load another library for a part that
-  programs share. Windows then loads it without a question.
+  A COM class was redirected to another DLL or script. Programs that use the class will load the
+  attacker's code.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -452,15 +456,15 @@ detection:
       integrator)\.exe$
   condition: 1 of option_* and not filter_known
 falsepositives:
-  - Software that people install for themselves
+  - Software that users install themselves
 level: medium
 ---
-title: Library entered that all programs load
+title: AppInit DLL registered
 id: 74085c77-96b7-42ef-af61-e5cca959b071
 status: test
 description: >
-  A library was entered in the lists from which Windows loads into every program with a window,
-  or into every one that starts others.
+  The AppInit_DLLs setting was changed. Listed DLLs are loaded into every process that has a user
+  interface.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -486,15 +490,15 @@ detection:
       - '\svchost.exe'
   condition: selection and not 1 of filter_*
 falsepositives:
-  - Old security or graphics software
+  - Legacy security or graphics software
 level: high
 ---
-title: Library entered that system programs load
+title: AppCert, netsh helper or similar DLL registered
 id: aaf8aef6-1f1d-400f-9c1c-79437626fdf6
 status: test
 description: >
-  A library was entered that certain programs of Windows load by themselves when they start
-  others, set up the network or lose a session.
+  A DLL or command was registered that Windows programs load automatically. Attackers use these
+  locations for persistence.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -538,12 +542,12 @@ falsepositives:
   - Installers of network software
 level: high
 ---
-title: Library for printing ports or printing entered
+title: Print monitor or print processor registered
 id: f3fd18e2-4823-4798-9a81-bf8ea47ed277
 status: test
 description: >
-  A library was entered that the print service loads with the rights of the system at each
-  start.
+  A DLL was registered that the print spooler loads as SYSTEM at each start. Attackers use this for
+  persistence.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -571,15 +575,14 @@ detection:
     Image|startswith: 'C:\Program Files'
   condition: selection and not 1 of filter_*
 falsepositives:
-  - Installers of printers
+  - Printer installers
 level: medium
 ---
-title: Library entered into the logon process
+title: LSA package or network provider registered
 id: f9c771d1-d7d4-4008-b1a9-a62c1e3324cb
 status: test
 description: >
-  A package was entered that the process loads which checks passwords. It sees every one of
-  them.
+  A package was registered that Windows loads during authentication. It can capture every password.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -614,15 +617,15 @@ detection:
     Image|startswith: 'C:\Program Files'
   condition: selection and not 1 of filter_*
 falsepositives:
-  - Installers of filters for passwords or of network drives
+  - Installers of password filters or network drive clients
 level: high
 ---
-title: Package for passwords or networks entered by a command
+title: Password filter or network provider registered from the command line
 id: 631df8ba-85dc-41d0-a8a7-7b6518d238b4
 status: test
 description: >
-  A command wrote the list of libraries that see passwords at logon, at a change or when a drive
-  is connected.
+  A command changed the list of DLLs that receive passwords at logon or when they are changed. Such
+  a DLL can capture plaintext credentials.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -648,14 +651,14 @@ detection:
     CommandLine|re|i: '\badd\b|set-itemproperty|new-itemproperty|\bsp\s|regwrite|new-item'
   condition: selection_key and selection_write
 falsepositives:
-  - Installers of filters for passwords
+  - Installers of password filters
 level: high
 ---
-title: Script for the logon of a user entered
+title: UserInitMprLogonScript set in the registry
 id: 728f7897-204d-49b2-b18c-eefeabd98d0f
 status: test
 description: >
-  The place was written from which one user's logon runs a script that no administrator sees.
+  A per-user logon script was registered. It runs at each logon and is invisible in the directory.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -669,14 +672,14 @@ detection:
     TargetObject|contains: '\Environment\UserInitMprLogonScript'
   condition: selection
 falsepositives:
-  - Old ways to map drives
+  - Legacy drive mapping
 level: high
 ---
-title: Script for logon entered by a command
+title: Logon script registered from the command line
 id: f4db770d-eece-4d9f-af80-4205c9f6e88b
 status: test
 description: >
-  A command wrote the place from which a logon runs a script.
+  A command registered a script that runs at logon or startup. Attackers use this for persistence.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -696,15 +699,15 @@ detection:
     CommandLine|re|i: 'reg(\.exe)?"?\s+query'
   condition: selection and not filter_query
 falsepositives:
-  - Old ways to map drives
+  - Legacy drive mapping
 level: high
 ---
-title: Screen saver set to a program
+title: Screensaver set to a custom program
 id: d6b93fc2-e5d9-430e-a559-531f7d20ae99
 status: test
 description: >
-  The screen saver was set by a command, or to a program outside of Windows' own folder. It
-  starts whenever its user is away.
+  The screensaver was set by a script or to a program outside the Windows directory. It runs
+  whenever the user is idle.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -740,15 +743,14 @@ detection:
     Image|endswith: '\svchost.exe'
   condition: selection and 1 of option_* and not filter_policy
 falsepositives:
-  - Companies that set a screen saver by script
+  - Scripts that set a corporate screensaver
 level: medium
 ---
-title: Database of compatibility shims installed
+title: Application shim installed with sdbinst
 id: 122a344b-2e48-4812-94e0-69ea63aabec9
 status: test
 description: >
-  A database was installed by which Windows changes programs as they start. It can load
-  libraries into them.
+  A shim database was installed. Shims can inject DLLs into programs as they start.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -769,14 +771,15 @@ detection:
       - '\tiworker.exe'
   condition: selection and not filter_setup
 falsepositives:
-  - Packages for old software
+  - Compatibility packages for legacy software
 level: medium
 ---
-title: Database of compatibility shims written
+title: Custom shim database created
 id: 64f7b638-5f73-46ef-bf00-19ec6c56d696
 status: test
 description: >
-  A file was put into the folder from which Windows changes programs as they start.
+  A shim database was written to the AppPatch directory. Shims can inject DLLs into programs as they
+  start.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -796,15 +799,15 @@ detection:
       - '\poqexec.exe'
   condition: selection and not filter_setup
 falsepositives:
-  - Packages for old software
+  - Compatibility packages for legacy software
 level: medium
 ---
-title: Kind of file opened by another program
+title: File association queried or changed
 id: c5f5d431-71bd-4960-b6cd-6b63bd7bdab2
 status: test
 description: >
-  Which program opens a kind of file was listed or changed on the command line. Programs and
-  scripts can be bent this way.
+  A command listed or changed the program that opens a file type. A hijacked association runs the
+  attacker's program.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -830,12 +833,12 @@ falsepositives:
   - Deployment scripts
 level: low
 ---
-title: Events of WMI bound to a program
+title: WMI event subscription created
 id: 57498f70-f768-417d-842f-d64e114ed0d1
 status: test
 description: >
-  A subscription was made by which WMI starts a command or script when something happens. It
-  outlives restarts and leaves no file.
+  Sysmon recorded a WMI event filter, consumer or binding. This provides persistence that survives
+  reboots and needs no file.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -870,15 +873,15 @@ detection:
       - TSLogon
   condition: 1 of option_* and not 1 of filter_*
 falsepositives:
-  - Management software when it is installed
+  - Installation of management software
 level: medium
 ---
-title: Subscription to events of WMI made by a command
+title: WMI event subscription from the command line
 id: c3f6a4dd-89c8-46c8-98e2-ef7ad17208df
 status: test
 description: >
-  A command made a filter or consumer of events, or the host of scripts for such events started
-  a program.
+  A command created a WMI event filter or consumer, or the WMI script host started a program. This
+  indicates fileless persistence.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -921,11 +924,12 @@ falsepositives:
   - Management software
 level: high
 ---
-title: 'Script of PowerShell''s profile written'
+title: PowerShell profile file written
 id: 3ad39f93-7838-4869-90cd-8c502a4432b4
 status: test
 description: >
-  The script was written that PowerShell runs at every start, by something other than an editor.
+  A PowerShell profile was written by a program other than an editor. It runs whenever PowerShell
+  starts.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -959,14 +963,14 @@ detection:
       - '\miniconda3\'
   condition: selection and not 1 of filter_*
 falsepositives:
-  - Developers who set up their shell
+  - Developers customizing their shell
 level: medium
 ---
-title: 'Office made to load a template, add-in or page of others'
+title: Office persistence or macro setting changed in the registry
 id: a7131864-b3ef-4fd9-99ea-9e98f1a97dc3
 status: test
 description: >
-  A place was written from which Office or Outlook loads code at each start.
+  A registry value was set that makes Office or Outlook load code at startup or trust macros.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -1003,14 +1007,15 @@ detection:
     Image|endswith: '\svchost.exe'
   condition: 1 of option_* and not filter_policy
 falsepositives:
-  - Deployment of settings by script
+  - Scripted deployment of Office settings
 level: medium
 ---
-title: Template or add-in put where Office loads it by itself
+title: Office template or add-in dropped in a startup location
 id: a14c1449-1596-4671-85e5-bcc4361de905
 status: test
 description: >
-  A file was written from which an Office program runs code at each start.
+  A template, add-in or Outlook macro project was written where Office loads it automatically.
+  Attackers use this for persistence.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -1036,15 +1041,15 @@ detection:
       - '\OneDrive.exe'
   condition: selection and not filter_office
 falsepositives:
-  - Deployment of templates
+  - Template deployment
 level: medium
 ---
-title: Provider of signatures or trust entered
+title: SIP or trust provider hijacking
 id: c79c92c7-0e5a-466f-b544-2120aa37ac81
 status: test
 description: >
-  A library was entered that tells Windows whether a file is signed. It can call anything
-  signed.
+  A DLL for signature verification was registered or changed. A malicious one can make any file
+  appear validly signed.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -1075,15 +1080,15 @@ detection:
       - PowerShell
   condition: selection and not 1 of filter_*
 falsepositives:
-  - Installers of software with a format of its own
+  - Installers of software with its own file format
 level: high
 ---
-title: Root certificate installed by a command
+title: Root certificate installed from the command line
 id: 1b415c5f-aa61-4d14-8da1-ba4be098b198
 status: test
 description: >
-  A certificate was put among those that are trusted for everything. Who has its key can pretend
-  to be any site or maker.
+  A command added a trusted root certificate. Its owner can intercept TLS and sign code that the
+  host trusts.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -1110,14 +1115,15 @@ detection:
     ParentImage|contains: '\'
   condition: 1 of option_* and not filter_setup
 falsepositives:
-  - 'Deployment of a company''s own certificate'
+  - Deployment of a corporate certificate
 level: low
 ---
-title: Page or module for a web server written by it
+title: Possible web shell written to a web directory
 id: f48e5a32-459e-48a0-b940-a085a43d0c75
 status: test
 description: >
-  The process of a web server, or a shell, wrote a page with code into a folder that is served.
+  A web server or a shell wrote a server-side script to a served directory. A web shell gives
+  lasting remote command execution.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -1179,15 +1185,15 @@ detection:
       - '\cache\'
   condition: 1 of option_* and not filter_compiled
 falsepositives:
-  - Content management that writes its own pages
+  - Content management systems that generate pages
 level: medium
 ---
-title: Module added to the web server or its log switched off
+title: IIS module installed or logging disabled from the command line
 id: 4acb8460-7100-406a-8713-25ab9504a349
 status: test
 description: >
-  A command added a module through which all requests pass, rules that bend them, or stopped the
-  log of requests.
+  A command added an IIS module, rewrite rule or transport agent, or disabled request logging. This
+  can install or hide a server backdoor.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -1219,15 +1225,15 @@ detection:
       - '\devenv.exe'
   condition: 1 of option_* and not filter_setup
 falsepositives:
-  - Administrators of web servers
+  - Web server administrators
 level: medium
 ---
-title: 'Database server started for one user, or its shell switched on'
+title: SQL Server single-user mode or xp_cmdshell from the command line
 id: 520eef5e-b6ad-45c8-bb5d-c8038207278f
 status: test
 description: >
-  SQL Server was started so that any local administrator owns it, or told to run commands of the
-  system.
+  A command started SQL Server in single-user mode or used its command execution features. Either
+  gives control of the database or host.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -1258,14 +1264,15 @@ detection:
       trustworthy)
   condition: 1 of option_*
 falsepositives:
-  - Administrators who lost a password
+  - Administrators recovering a lost password
 level: medium
 ---
-title: Profiler loaded into programs of .NET
+title: .NET profiler registered (COR_PROFILER)
 id: 5d2551cd-55e2-43dd-9614-de3888cf75ec
 status: test
 description: >
-  Variables or entries were set by which every program of .NET loads a library.
+  An environment setting makes .NET processes load a profiler DLL. Attackers use this for
+  persistence and injection.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -1292,14 +1299,15 @@ detection:
       - '\services.exe'
   condition: selection and not 1 of filter_*
 falsepositives:
-  - Monitoring of applications
+  - Application performance monitoring
 level: medium
 ---
-title: Host of scripts for events of WMI started
+title: WMI script event consumer executed
 id: 8010dd9c-72ee-4496-847b-15465c4a3763
 status: test
 description: >
-  The program ran that carries out scripts which somebody bound to events of WMI.
+  Scrcons.exe ran, which executes scripts that are bound to WMI events. This can be the trigger of
+  fileless persistence.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -1316,12 +1324,12 @@ falsepositives:
   - Management software
 level: low
 ---
-title: Seldom used place from which code is started written
+title: Uncommon autostart location modified
 id: e891acce-2c6a-4d34-bbea-eb5803d89a3d
 status: test
 description: >
-  A tool or script wrote one of the many lesser known places from which Windows or its programs
-  load libraries or start commands.
+  A script or tool wrote to one of the lesser-known registry locations from which code is loaded.
+  Attackers choose them to avoid autostart checks.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -1405,15 +1413,15 @@ detection:
       - '\wmiprvse.exe'
   condition: selection and selection_writer
 falsepositives:
-  - Scripts that set up computers
+  - Computer setup scripts
 level: low
 ---
-title: Command typed into the Run dialog that fetches or hides something
+title: 'ClickFix: suspicious command in the Run dialog history'
 id: bb55cdd8-e009-4afb-a654-50e0e34a2685
 status: test
 description: >
-  The list of what was typed into the Run dialog or the address line of a folder got a command
-  that downloads, decodes or hides.
+  The Run dialog or Explorer address history received a command that downloads, decodes or hides
+  code. Fake CAPTCHA pages trick users into pasting such commands.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -1438,12 +1446,12 @@ falsepositives:
   - Administrators who paste commands into the Run dialog
 level: high
 ---
-title: Root certificate entered in the registry
+title: Root certificate added to the registry by a suspicious process
 id: dabeaab6-cb14-4300-8d1e-969a4c0d8034
 status: test
 description: >
-  A certificate was put among those that are trusted for everything by a tool or a program of a
-  user's folder.
+  A script, tool or program in a user directory added a trusted root certificate. Its owner can
+  intercept TLS and sign code that the host trusts.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -1474,15 +1482,15 @@ detection:
       - '\Mozilla\'
   condition: selection and not filter_browser
 falsepositives:
-  - 'Deployment of a company''s own certificate'
+  - Deployment of a corporate certificate
 level: low
 ---
-title: Policy or task that many hosts run written by hand
+title: Group Policy or task file written directly
 id: 7ea46ab8-5f81-40cd-a311-21e1bf7b47df
 status: test
 description: >
-  A file was written into the group policies by which tasks, scripts or rights go to all hosts,
-  or into the folder of tasks, by something other than the programs for it.
+  A shell or script wrote a GPO file in SYSVOL or a task definition, bypassing the management tools.
+  This can deploy malware across a domain.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -1520,5 +1528,5 @@ detection:
       - '\winword.exe'
   condition: 1 of option_*
 falsepositives:
-  - Administrators of a domain
+  - Domain administrators
 level: medium

@@ -1,4 +1,4 @@
-- rule: Consent to more rights passed by in the registry
+- rule: UAC bypass through a registry hijack
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
        Image: 'C:\Windows\System32\reg.exe',
@@ -13,7 +13,7 @@
        Image: 'C:\Program Files\App\a.exe',
        TargetObject: 'HKU\S-1-5-21-1-2-3-500_Classes\app.document\shell\open\command\(Default)',
        Details: 'C:\Program Files\App\a.exe %1'}
-- rule: Consent to more rights passed by with a command
+- rule: UAC bypass prepared from the command line
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\reg.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -23,7 +23,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\reg.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: 'reg query HKCR\exefile\shell\open\command'}
-- rule: Program that elevates itself started a shell
+- rule: 'UAC bypass: auto-elevating program spawned a shell'
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\cmd.exe', ParentImage: 'C:\Windows\System32\fodhelper.exe',
@@ -34,7 +34,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\mmc.exe', ParentImage: 'C:\Windows\System32\eventvwr.exe',
        CommandLine: mmc.exe eventvwr.msc}
-- rule: Question for consent switched off
+- rule: UAC disabled or weakened
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
        Image: 'C:\Windows\System32\reg.exe',
@@ -45,7 +45,7 @@
        Image: 'C:\Windows\System32\svchost.exe',
        TargetObject: 'HKLM\SOFTWARE\Microsoft\Windows\CurrentVersion\Policies\System\EnableLUA',
        Details: 'DWORD (0x00000001)'}
-- rule: Library planted for an elevated program
+- rule: UAC bypass through DLL hijacking
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
        Image: 'C:\a.exe', TargetFilename: 'C:\Windows \System32\version.dll'}
@@ -54,7 +54,7 @@
        Image: 'C:\Windows\System32\Dism.exe',
        TargetFilename:
          'C:\Users\ann\AppData\Local\Temp\0B6C6E9D-2F1A-4C61-9A1D-2B1B6B0A1C11\DismHost.exe'}
-- rule: Tool that takes the rights of a service
+- rule: Potato or token impersonation tool
   fires:
     - {Channel: Security, EventID: 4688, Computer: ws1.example,
        NewProcessName: 'C:\TOOLS\GodPotato.exe', CommandLine: GodPotato.exe -cmd whoami}
@@ -65,7 +65,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\whoami.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: whoami}
-- rule: Service account started a shell with the rights of the system
+- rule: Service account spawned a SYSTEM shell
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\cmd.exe', CommandLine: cmd,
@@ -75,7 +75,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\cmd.exe', CommandLine: cmd, ParentUser: 'NT AUTHORITY\SYSTEM',
        User: 'NT AUTHORITY\SYSTEM'}
-- rule: Program run as another user by a command
+- rule: Process started with runas
   fires:
     - {Channel: Security, EventID: 4688, Computer: ws1.example,
        NewProcessName: 'C:\Windows\System32\runas.exe',
@@ -85,7 +85,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\runas.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: 'runas /?'}
-- rule: Program run with a saved or foreign identity for the network
+- rule: Runas with /netonly or /savecred
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\runas.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -94,7 +94,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\runas.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: 'runas /netonly /user:OTHER\ann "mmc dsa.msc"'}
-- rule: Shell with the rights of the system opened by a tool for it
+- rule: SYSTEM or TrustedInstaller shell opened by an elevation tool
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Tools\NSudo.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -106,7 +106,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Tools\PsExec64.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: 'PsExec64.exe \\srv1 ipconfig'}
-- rule: Print service started a shell
+- rule: Print spooler spawned a shell
   fires:
     - {Channel: Security, EventID: 4688, Computer: ws1.example,
        NewProcessName: 'C:\Windows\System32\cmd.exe',
@@ -115,7 +115,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\splwow64.exe', ParentImage: 'C:\Windows\System32\spoolsv.exe',
        CommandLine: splwow64.exe 8192}
-- rule: Printer with its driver fetched from a foreign host
+- rule: Printer added from an external host
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\rundll32.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -124,7 +124,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\rundll32.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: 'rundll32 printui.dll,PrintUIEntry /in /n"\\print1\Floor2"'}
-- rule: Library of the print service written by a stranger
+- rule: DLL written to the printer driver directory by an unusual process
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
        Image: 'C:\a.exe', TargetFilename: 'C:\Windows\System32\spool\drivers\x64\3\a.dll'}
@@ -132,7 +132,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
        Image: 'C:\Windows\System32\spoolsv.exe',
        TargetFilename: 'C:\Windows\System32\spool\drivers\x64\3\a.dll'}
-- rule: Driver with a known hole loaded or brought along
+- rule: Vulnerable or suspicious driver loaded (BYOVD)
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 6, Computer: ws1.example,
        ImageLoaded: 'C:\Windows\Temp\RTCore64.sys', Signed: 'true',
@@ -141,7 +141,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 6, Computer: ws1.example,
        ImageLoaded: 'C:\Windows\System32\drivers\tcpip.sys', Signed: 'true',
        Signature: Microsoft Windows}
-- rule: Driver loaded by a tool or command for it
+- rule: Kernel driver loader or mapper executed
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Users\ann\kdu.exe', OriginalFileName: Hamakaze.exe,
@@ -150,7 +150,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\sc.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: 'sc create a type= kernel binPath= C:\Windows\System32\drivers\a.sys'}
-- rule: 'Device or virtual machine''s guard switched off'
+- rule: Device disabled from the command line
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Tools\devcon.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -159,7 +159,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Tools\devcon.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: 'devcon.exe status *'}
-- rule: Installer with the rights of the system started a shell
+- rule: Windows Installer spawned a suspicious shell command
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\cmd.exe', ParentImage: 'C:\Windows\System32\msiexec.exe',
@@ -168,7 +168,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\cmd.exe', ParentImage: 'C:\Windows\System32\msiexec.exe',
        CommandLine: 'cmd /c "C:\Program Files\App\post.bat"'}
-- rule: Packages allowed to install with all rights
+- rule: AlwaysInstallElevated enabled
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
        Image: 'C:\Windows\System32\reg.exe',
@@ -179,7 +179,7 @@
        Image: 'C:\Windows\System32\reg.exe',
        TargetObject: 'HKLM\SOFTWARE\Policies\Microsoft\Windows\Installer\AlwaysInstallElevated',
        Details: 'DWORD (0x00000000)'}
-- rule: Shell with the rights of the system opened by PsExec
+- rule: SYSTEM shell opened with PsExec
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Tools\PsExec64.exe', ParentImage: 'C:\Windows\System32\cmd.exe',

@@ -1,11 +1,10 @@
-# More rights than the user was given: the question for consent passed by, tokens taken, drivers
-# abused.
-title: Consent to more rights passed by in the registry
+# Privilege escalation: UAC bypasses, token impersonation and vulnerable drivers.
+title: UAC bypass through a registry hijack
 id: 09315dcf-f3c3-4f56-927c-f34dfc0fde24
 status: test
 description: >
-  What an elevated program of Windows looks up for its user was changed, so that it starts
-  another program without a question.
+  A registry handler that an auto-elevating Windows program executes was changed. This gains
+  administrator rights without a prompt.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -45,14 +44,15 @@ detection:
       - '\TiWorker.exe'
   condition: 1 of option_* and not filter_setup
 falsepositives:
-  - None is known
+  - Unlikely
 level: high
 ---
-title: Consent to more rights passed by with a command
+title: UAC bypass prepared from the command line
 id: 3e8795f2-073f-479d-9250-e44c2c0143d9
 status: test
 description: >
-  A command prepares a place that an elevated program of Windows looks up for its user.
+  A command set up a registry key or COM call that is used by a known UAC bypass. This gains
+  administrator rights without a prompt.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -81,15 +81,15 @@ detection:
     CommandLine|re|i: '\badd\b|set-item|new-item|\bsp\s|regwrite|/run|cmstp|dllhost|copy'
   condition: selection_key and selection_write
 falsepositives:
-  - None is known
+  - Unlikely
 level: high
 ---
-title: Program that elevates itself started a shell
+title: 'UAC bypass: auto-elevating program spawned a shell'
 id: 7319061d-ada5-4b82-ad71-d95d45fbf18d
 status: test
 description: >
-  A program of Windows that gets all rights without a question started something that is not its
-  own.
+  An auto-elevating program such as fodhelper or eventvwr started an unexpected child process, which
+  now has administrator rights.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -177,15 +177,15 @@ detection:
       - OfficeBackgroundTask
   condition: 1 of option_* and not filter_own
 falsepositives:
-  - None is known
+  - Unlikely
 level: high
 ---
-title: Question for consent switched off
+title: UAC disabled or weakened
 id: 4dc472c2-db4a-4c16-812a-fc09966b4546
 status: test
 description: >
-  Windows was told to give administrators all rights without a question, or network logons the
-  full token.
+  A registry value disabled UAC, its consent prompt or remote token filtering. Malware then gets
+  administrator rights silently.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -213,12 +213,12 @@ falsepositives:
   - Preparation of hosts for remote administration
 level: high
 ---
-title: Library planted for an elevated program
+title: UAC bypass through DLL hijacking
 id: 866ce0f2-da25-4634-813f-b08b96eeb1d3
 status: test
 description: >
-  A file was written where a program of Windows that elevates itself, or an installer of it,
-  loads a library from.
+  A DLL was written to a location from which an auto-elevating Windows program loads it. This gains
+  administrator rights without a prompt.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -255,15 +255,14 @@ detection:
       - '\tiworker.exe'
   condition: 1 of option_* and not filter_setup
 falsepositives:
-  - None is known
+  - Unlikely
 level: high
 ---
-title: Tool that takes the rights of a service
+title: Potato or token impersonation tool
 id: e8bac7ea-34fa-454e-bcba-139fe49255e6
 status: test
 description: >
-  A program ran whose name or arguments are those of public tools that turn the rights of a
-  service account into those of the system.
+  A tool such as JuicyPotato or PrintSpoofer was run. It escalates from a service account to SYSTEM.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -302,15 +301,15 @@ detection:
       echo\s+[a-z0-9_]+\s*>\s*\\\\\.\\pipe\\[a-z0-9_]+|rundll32.*\\pipe\\|,a\s+/p:[a-z0-9_]+
   condition: 1 of option_*
 falsepositives:
-  - Tests of security
+  - Authorized penetration tests
 level: high
 ---
-title: Service account started a shell with the rights of the system
+title: Service account spawned a SYSTEM shell
 id: 84ffbca3-57fd-40c3-ae54-735fe32bdb78
 status: test
 description: >
-  A shell with the rights of the system has a parent that runs as a service account of the
-  network or of a web or database server.
+  A shell runs as SYSTEM although its parent runs as a restricted service account. This indicates
+  successful token impersonation.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -345,11 +344,11 @@ falsepositives:
   - Management software
 level: medium
 ---
-title: Program run as another user by a command
+title: Process started with runas
 id: 1ad95dd0-e9f5-465d-9322-8866cd91e23b
 status: test
 description: >
-  A program was started under the name of another account, with its password.
+  A program was started under another account. Attackers use stolen passwords in this way.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -372,15 +371,15 @@ detection:
     CommandLine|re|i: 'start-process.*-credential|start-process.*-verb\s+runas.*(powershell|cmd)'
   condition: 1 of option_*
 falsepositives:
-  - Administrators with a second account
+  - Administrators who use a second account
 level: low
 ---
-title: Program run with a saved or foreign identity for the network
+title: Runas with /netonly or /savecred
 id: c00c0736-250a-4976-bd48-3c0ada213d7c
 status: test
 description: >
-  A program was started that uses other credentials on the network than here, or saved ones
-  without a question.
+  A program was started with different network credentials or with saved ones. Attackers use stolen
+  or cached credentials in this way.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -405,12 +404,12 @@ falsepositives:
   - Administrators of another domain
 level: medium
 ---
-title: Shell with the rights of the system opened by a tool for it
+title: SYSTEM or TrustedInstaller shell opened by an elevation tool
 id: 27efe530-20c0-46f1-b3f3-c96a603d9b3f
 status: test
 description: >
-  A tool gave its user a program with the rights of the system or of the owner of Windows'
-  files.
+  A tool such as NSudo or AdvancedRun started a program as SYSTEM or TrustedInstaller. Attackers use
+  these rights to disable Defender.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -463,14 +462,15 @@ detection:
       - superUser.exe
   condition: 1 of option_*
 falsepositives:
-  - Administrators who repair a host
+  - Administrators repairing a host
 level: medium
 ---
-title: Shell with the rights of the system opened by PsExec
+title: SYSTEM shell opened with PsExec
 id: 198feb6d-aacf-5320-a475-2bda4bbeebe2
 status: test
 description: >
-  PsExec or a program like it was asked for a shell with the rights of the system.
+  PsExec or a similar tool was asked to run a program as SYSTEM. This escalates from administrator
+  rights.
 references:
   - T1134.002
 author: Watchfire
@@ -494,15 +494,14 @@ detection:
       regedit|explorer|mmc|\.exe)
   condition: selection
 falsepositives:
-  - Administrators who repair a host
+  - Administrators repairing a host
 level: low
 ---
-title: Print service started a shell
+title: Print spooler spawned a shell
 id: a2f6caf4-89c5-4ddf-b258-ff92081ae838
 status: test
 description: >
-  The service for printing started a shell or a program that loads code. A planted driver does
-  so.
+  The print spooler started a shell or LOLBin. This follows exploits such as PrintNightmare.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -541,14 +540,15 @@ detection:
       - printui
   condition: selection and not filter_ports
 falsepositives:
-  - Drivers that call scripts
+  - Printer drivers that call scripts
 level: high
 ---
-title: Printer with its driver fetched from a foreign host
+title: Printer added from an external host
 id: b820b743-8b04-441e-9f06-3e21b7af6cde
 status: test
 description: >
-  A command connected a printer whose driver comes from a host outside.
+  A command connected a printer on a remote host. Its driver comes from that host and runs as
+  SYSTEM.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -576,15 +576,15 @@ detection:
       - '.internal\'
   condition: selection and not filter_domain
 falsepositives:
-  - Print servers that are called by their full name
+  - Print servers that are addressed by their full name
 level: medium
 ---
-title: Library of the print service written by a stranger
+title: DLL written to the printer driver directory by an unusual process
 id: 095d45be-a709-4125-9481-face40dca1a7
 status: test
 description: >
-  A library was written into the folder of print drivers by something other than the print
-  service or an installer.
+  A process other than the spooler or an installer wrote a DLL to the printer driver directory. The
+  spooler loads it as SYSTEM.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -614,15 +614,15 @@ detection:
     Image|startswith: 'C:\Program Files'
   condition: selection and not 1 of filter_*
 falsepositives:
-  - Installers of printers
+  - Printer installers
 level: medium
 ---
-title: Driver with a known hole loaded or brought along
+title: Vulnerable or suspicious driver loaded (BYOVD)
 id: c7ca5237-e780-4501-8178-f80cd1dfbc90
 status: test
 description: >
-  A driver was loaded or written by whose holes tools get into the heart of the system and end
-  guards.
+  A known vulnerable driver, an unsigned driver or one in a user directory was loaded. Attackers use
+  such drivers to disable security products from the kernel.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -685,14 +685,15 @@ detection:
     ImageLoaded|contains: '\Microsoft\Windows Defender\'
   condition: 1 of option_* and not filter_defender
 falsepositives:
-  - Tools for hardware and overclocking
+  - Hardware and overclocking tools
 level: high
 ---
-title: Driver loaded by a tool or command for it
+title: Kernel driver loader or mapper executed
 id: 28af61b3-cb5a-441b-b731-94523e0b8e71
 status: test
 description: >
-  A tool loads drivers past the check of signatures, or a service for a driver was made by hand.
+  A tool such as KDU or kdmapper ran, or a driver service was created from a user directory. This
+  bypasses driver signature enforcement.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -733,14 +734,15 @@ detection:
       \btype\s*=\s*(kernel|filesys)\b.*\\(users|temp|programdata)\\
   condition: 1 of option_*
 falsepositives:
-  - Tests of drivers
+  - Driver testing
 level: high
 ---
-title: 'Device or virtual machine''s guard switched off'
+title: Device disabled from the command line
 id: 72a82475-db65-487c-abe7-1b1f1614160c
 status: test
 description: >
-  A tool for devices switched one off through which a virtual machine or a guard is reached.
+  A command disabled or removed a device. Attackers do this to cut off security products or virtual
+  machine tools.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -762,15 +764,15 @@ detection:
       pnputil.*[-/](disable|remove)-device
   condition: selection
 falsepositives:
-  - Repairs of devices
+  - Device repairs
 level: medium
 ---
-title: Installer with the rights of the system started a shell
+title: Windows Installer spawned a suspicious shell command
 id: 0e0dc563-b8b9-4ed5-92da-5448822fcd79
 status: test
 description: >
-  The service that installs packages started a shell that is no part of a package, as with
-  packages made to gain rights.
+  Msiexec started a shell that runs discovery, account or download commands. Malicious packages
+  escalate privileges in this way.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -795,14 +797,15 @@ detection:
       - '\Users\Public\'
   condition: selection
 falsepositives:
-  - Packages with actions of their own
+  - Packages with custom actions
 level: low
 ---
-title: Packages allowed to install with all rights
+title: AlwaysInstallElevated enabled
 id: 024e0ee7-b020-499f-b679-3faad82cd7f7
 status: test
 description: >
-  Windows was told to install any package with the rights of the system.
+  Windows was configured to install every package as SYSTEM, which lets any user escalate
+  privileges.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -817,5 +820,5 @@ detection:
     Details: 'DWORD (0x00000001)'
   condition: selection
 falsepositives:
-  - None is known
+  - Unlikely
 level: high

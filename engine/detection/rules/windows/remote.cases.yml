@@ -1,4 +1,4 @@
-- rule: Program run on another host with a tool for it
+- rule: PsExec or a similar remote execution tool
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Tools\PsExec64.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -10,7 +10,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Tools\pslist.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: pslist}
-- rule: Shell opened on this host by a remote tool
+- rule: PsExec service spawned a shell
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\cmd.exe', ParentImage: 'C:\Windows\PSEXESVC.exe',
@@ -19,7 +19,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\ipconfig.exe', ParentImage: 'C:\Windows\PSEXESVC.exe',
        CommandLine: ipconfig}
-- rule: Pipe of a tool for remote execution or control
+- rule: Named pipe of Cobalt Strike or another attack tool
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 17, Computer: ws1.example,
        Image: 'C:\Windows\System32\rundll32.exe', PipeName: '\MSSE-1234-server'}
@@ -31,14 +31,14 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 17, Computer: ws1.example,
        Image: 'C:\Program Files\Google\Chrome\Application\chrome.exe',
        PipeName: '\mojo.1234.5678.999'}
-- rule: Pipe of PsExec or of a remote shell
+- rule: PsExec named pipe created
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 17, Computer: ws1.example,
        Image: 'C:\Windows\PSEXESVC.exe', PipeName: '\PSEXESVC'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 17, Computer: ws1.example,
        Image: 'C:\Windows\System32\svchost.exe', PipeName: '\wkssvc'}
-- rule: Program run on another host through WMI or remote management
+- rule: Remote process creation through WMI
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\wbem\WMIC.exe',
@@ -49,7 +49,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\wbem\WMIC.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: wmic os get caption}
-- rule: Another host asked through WMI by a command
+- rule: WMIC used against a remote host
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\wbem\WMIC.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -58,7 +58,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\wbem\WMIC.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: wmic os get caption}
-- rule: Command sent to another host by remote management
+- rule: WinRM or PowerShell remoting from the command line
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\winrs.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -67,7 +67,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\winrs.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: 'winrs /?'}
-- rule: Program started by remote management
+- rule: WinRM host process spawned a shell or tool
   fires:
     - {Channel: Security, EventID: 4688, Computer: ws1.example,
        NewProcessName: 'C:\Windows\System32\cmd.exe',
@@ -79,7 +79,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\ipconfig.exe',
        ParentImage: 'C:\Windows\System32\wsmprovhost.exe', CommandLine: ipconfig}
-- rule: Program started through objects of another host
+- rule: DCOM lateral movement
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\cmd.exe', CommandLine: cmd /c calc,
@@ -90,7 +90,7 @@
        Image: 'C:\Windows\System32\cmd.exe', CommandLine: cmd,
        ParentImage: 'C:\Windows\System32\mmc.exe',
        ParentCommandLine: '"C:\Windows\system32\mmc.exe" compmgmt.msc'}
-- rule: Console of Windows started a shell
+- rule: MMC spawned a shell
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe',
@@ -98,7 +98,7 @@
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\eventvwr.exe', ParentImage: 'C:\Windows\System32\mmc.exe'}
-- rule: Administrative share of another host connected or written by a command
+- rule: Administrative share mapped or written from the command line
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\net.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -110,7 +110,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\net.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: 'net use H: \\files\ann'}
-- rule: Drive or pipe of another host connected with a password on the command line
+- rule: Share mapped with a plaintext password or over WebDAV
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\net.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -123,7 +123,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\net.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: 'net use H: \\files\ann'}
-- rule: 'Share made, changed or removed by a command'
+- rule: Network share changed from the command line
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\net.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -132,7 +132,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\net.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: net share}
-- rule: Program copied to the administrative share of another host
+- rule: Executable copied to a remote administrative share
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\cmd.exe', ParentImage: 'C:\Windows\explorer.exe',
@@ -141,7 +141,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\cmd.exe', ParentImage: 'C:\Windows\explorer.exe',
        CommandLine: 'cmd /c copy a.txt \\files\public'}
-- rule: Session of another user taken over or watched
+- rule: RDP session hijacking or shadowing
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\tscon.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -153,7 +153,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\mstsc.exe', ParentImage: 'C:\Windows\explorer.exe',
        CommandLine: 'mstsc /v:srv1'}
-- rule: Rules for the remote desktop changed in the registry
+- rule: RDP shadowing or session policy changed in the registry
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 12, Computer: ws1.example,
        EventType: CreateKey, Image: 'C:\Windows\system32\reg.exe',
@@ -167,7 +167,7 @@
        Image: 'C:\Windows\system32\svchost.exe',
        TargetObject: 'HKLM\SOFTWARE\Policies\Microsoft\Windows NT\Terminal Services\Shadow',
        Details: 'DWORD (0x00000001)'}
-- rule: Remote desktop opened in the registry
+- rule: RDP enabled or weakened in the registry
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
        Image: 'C:\Windows\system32\reg.exe',
@@ -178,7 +178,7 @@
        Image: 'C:\Windows\system32\reg.exe',
        TargetObject: 'HKLM\System\CurrentControlSet\Control\Terminal Server\fDenyTSConnections',
        Details: 'DWORD (0x00000001)'}
-- rule: Remote desktop file opened from a mail or download
+- rule: RDP file opened from a mail or download
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\mstsc.exe',
@@ -189,7 +189,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\mstsc.exe', ParentImage: 'C:\Windows\explorer.exe',
        CommandLine: 'mstsc.exe /v:srv1'}
-- rule: Port of this host passed on to another
+- rule: Port forwarding with netsh or SSH
   fires:
     - {Channel: Security, EventID: 4688, Computer: ws1.example,
        NewProcessName: 'C:\Windows\System32\netsh.exe',
@@ -210,7 +210,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\OpenSSH\ssh.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: 'ssh ann@srv1'}
-- rule: Port passed on in the registry
+- rule: Port proxy configured in the registry
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
        Image: 'C:\Windows\system32\netsh.exe',
@@ -221,7 +221,7 @@
        Image: 'C:\Windows\system32\svchost.exe',
        TargetObject: 'HKLM\System\CurrentControlSet\Services\Tcpip\Parameters\Domain',
        Details: a}
-- rule: Tunnel to the outside opened by a tool for it
+- rule: Tunneling tool executed on Windows
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\a\chisel.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -233,7 +233,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\OpenSSH\ssh.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: 'ssh ann@srv1'}
-- rule: Program for remote control started
+- rule: Remote access software executed
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Users\ann\Desktop\AnyDesk.exe', ParentImage: 'C:\Windows\explorer.exe',
@@ -242,7 +242,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Program Files\TeamViewer\TeamViewer_Service.exe',
        ParentImage: 'C:\Windows\System32\services.exe', CommandLine: TeamViewer_Service.exe}
-- rule: Program for remote control installed unseen or with its password
+- rule: Remote access software installed silently
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\a\AnyDesk.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -256,7 +256,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Program Files (x86)\AnyDesk\AnyDesk.exe',
        ParentImage: 'C:\Windows\explorer.exe', CommandLine: AnyDesk.exe}
-- rule: Files of a program for remote control written
+- rule: Remote access software files created
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
        Image: 'C:\Users\ann\Desktop\AnyDesk.exe',
@@ -264,7 +264,7 @@
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
        Image: 'C:\a.exe', TargetFilename: 'C:\Users\ann\AppData\Roaming\App\user.conf'}
-- rule: Name of a service for remote control asked for
+- rule: DNS query for a remote access service
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 22, Computer: ws1.example,
        Image: 'C:\Users\ann\Desktop\AnyDesk.exe', QueryName: relay-1.net.anydesk.com,
@@ -273,7 +273,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 22, Computer: ws1.example,
        Image: 'C:\Program Files\Google\Chrome\Application\chrome.exe',
        QueryName: www.anydesk.com, QueryStatus: '0'}
-- rule: Program other than the client speaks remote desktop or administration
+- rule: Suspicious process connected to an administration port
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 3, Computer: ws1.example,
        Image: 'C:\Users\Public\a.exe', Initiated: 'true', DestinationIp: '10.1.1.1',
@@ -282,7 +282,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 3, Computer: ws1.example,
        Image: 'C:\Windows\System32\mstsc.exe', Initiated: 'true', DestinationIp: '10.1.1.1',
        DestinationPort: 3389}
-- rule: 'Program connects to a hidden network, a port of attack tools or a chat'
+- rule: Connection to a common C2 port or abused web service
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 3, Computer: ws1.example,
        Image: 'C:\Windows\System32\rundll32.exe', Initiated: 'true',
@@ -291,7 +291,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 3, Computer: ws1.example,
        Image: 'C:\Program Files\Google\Chrome\Application\chrome.exe', Initiated: 'true',
        DestinationIp: '203.0.113.9', DestinationPort: 443, DestinationHostname: discord.com}
-- rule: Browser for hidden services started
+- rule: Tor or I2P executed
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Users\ann\Desktop\Tor Browser\Browser\firefox.exe',
@@ -300,7 +300,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Program Files\Mozilla Firefox\firefox.exe',
        ParentImage: 'C:\Windows\explorer.exe', CommandLine: firefox.exe}
-- rule: Remote desktop switched on by a command
+- rule: RDP enabled from the command line
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\reg.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -310,7 +310,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\reg.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: 'reg query "HKLM\SYSTEM\CurrentControlSet\Control\Terminal Server"'}
-- rule: Plain connection tool started
+- rule: 'Possible reverse shell: netcat executed on Windows'
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\a\nc.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -319,7 +319,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\telnet.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: telnet srv1}
-- rule: Feature that lets others in switched on
+- rule: Insecure or remote access Windows feature enabled
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe',
@@ -330,7 +330,7 @@
        Image: 'C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe',
        ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: powershell Get-WindowsOptionalFeature -Online}
-- rule: 'Shell started by the secure shell''s server'
+- rule: OpenSSH server spawned a shell on Windows
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\cmd.exe', ParentImage: 'C:\Windows\System32\OpenSSH\sshd.exe',
@@ -339,7 +339,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\OpenSSH\sshd.exe',
        ParentImage: 'C:\Windows\System32\OpenSSH\sshd.exe', CommandLine: sshd.exe -y}
-- rule: Virtual machine started out of sight
+- rule: Headless virtual machine started
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\a\qemu-system-x86_64.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -349,7 +349,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Program Files\Oracle\VirtualBox\VirtualBox.exe',
        ParentImage: 'C:\Windows\explorer.exe', CommandLine: VirtualBox.exe}
-- rule: Server for the secure shell installed or started by a command
+- rule: OpenSSH server installed or started on Windows
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe',
@@ -362,7 +362,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\net.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: net start spooler}
-- rule: Room for another system switched on or used
+- rule: Hyper-V, Windows Sandbox or WSL enabled
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\Dism.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -374,7 +374,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\wsl.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: wsl --status}
-- rule: Remote desktop of another host opened from a shell
+- rule: RDP client started from a shell
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\mstsc.exe', ParentImage: 'C:\Windows\System32\cmd.exe',

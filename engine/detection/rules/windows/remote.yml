@@ -1,11 +1,10 @@
-# From one host to the next, and in from outside: remote execution, remote desktops, tunnels and
-# tools for remote control.
-title: Program run on another host with a tool for it
+# Lateral movement and remote access: remote execution, RDP, tunnels and remote access software.
+title: PsExec or a similar remote execution tool
 id: d5379296-74b3-4a88-b80b-27551f36fe71
 status: test
 description: >
-  A public tool for administrators ran a program on another host. Those who break in use the
-  same one.
+  A remote administration tool ran a program on another host. Ransomware operators use the same
+  tools to spread.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -57,11 +56,12 @@ falsepositives:
   - Administrators
 level: low
 ---
-title: Shell opened on this host by a remote tool
+title: PsExec service spawned a shell
 id: 183948bb-817d-4692-af83-bd3760dee15c
 status: test
 description: >
-  The service that a tool for remote execution leaves on a host started a shell.
+  The service of PsExec or a similar tool started a shell, so a remote user is running commands on
+  this host.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -94,11 +94,12 @@ falsepositives:
   - Administrators
 level: low
 ---
-title: Pipe of a tool for remote execution or control
+title: Named pipe of Cobalt Strike or another attack tool
 id: 7d492caa-6adb-445b-9d3c-d600025db60e
 status: test
 description: >
-  A pipe was made or opened under the name that a public attack tool gives it.
+  A named pipe has the default name of a C2 framework or remote execution tool. An implant is
+  probably running on this host.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -121,14 +122,15 @@ detection:
       583da945-62af-10e8-4902-a8f205c72b2e)
   condition: selection
 falsepositives:
-  - None is known
+  - Unlikely
 level: high
 ---
-title: Pipe of PsExec or of a remote shell
+title: PsExec named pipe created
 id: a6cdfef8-c3f8-4078-8e2d-49cc6709bd09
 status: test
 description: >
-  A pipe was made by a tool with which administrators run programs on other hosts.
+  The named pipe of PsExec or a similar tool was created, so a remote user is running commands on
+  this host.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -150,11 +152,12 @@ falsepositives:
   - Administrators
 level: low
 ---
-title: Program run on another host through WMI or remote management
+title: Remote process creation through WMI
 id: c920c27d-e9df-460a-9cdd-4963e35f88d5
 status: test
 description: >
-  A command starts a program on another host through WMI or remote management.
+  A command started a process on another host through WMI or CIM. Attackers use this for lateral
+  movement.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -178,14 +181,14 @@ detection:
       wmiexec|new-cimsession.*invoke
   condition: 1 of option_*
 falsepositives:
-  - Administration by script
+  - Administration scripts
 level: medium
 ---
-title: Another host asked through WMI by a command
+title: WMIC used against a remote host
 id: 94f33669-f7cc-4144-8549-64f5b0559f81
 status: test
 description: >
-  wmic asked or changed something on another host.
+  WMIC queried or changed another host. Attackers use it for remote discovery and lateral movement.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -202,14 +205,14 @@ detection:
     CommandLine|re|i: '/node:'
   condition: program and selection
 falsepositives:
-  - Inventory
+  - Inventory tools
 level: low
 ---
-title: Command sent to another host by remote management
+title: WinRM or PowerShell remoting from the command line
 id: 51f6c542-505d-4514-8494-c41f7f3a62dd
 status: test
 description: >
-  A command was sent to another host through remote management of Windows.
+  A command used or enabled Windows Remote Management. Attackers use WinRM for lateral movement.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -240,12 +243,12 @@ falsepositives:
   - Administrators
 level: low
 ---
-title: Program started by remote management
+title: WinRM host process spawned a shell or tool
 id: 7952c9c9-a3f5-43b3-8f3d-17826be9936a
 status: test
 description: >
-  The host of remote management started a shell or a program that looks around or fetches files,
-  for somebody on another host.
+  A WinRM session started a shell, discovery command or download tool, so a remote user is running
+  commands on this host.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -286,12 +289,12 @@ falsepositives:
   - Administrators and configuration management
 level: low
 ---
-title: Program started through objects of another host
+title: DCOM lateral movement
 id: 3b6f7dc5-7c0f-4072-804f-d22c0b38036e
 status: test
 description: >
-  A console, Excel or the desktop's shell started a program because another host called one of
-  its objects.
+  MMC, Office or the shell started a program after being activated through DCOM. Attackers run
+  remote commands through these objects.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -344,14 +347,15 @@ detection:
     CommandLine|contains: SHCreateLocalServerRunDll
   condition: 1 of option_* and not filter_desktop
 falsepositives:
-  - Automation of Office between hosts
+  - Office automation between hosts
 level: high
 ---
-title: Console of Windows started a shell
+title: MMC spawned a shell
 id: 00cbc786-f25b-4cee-9a22-7db6124d2fcf
 status: test
 description: >
-  The console for administration started a shell or script host. Files for it can hold commands.
+  Microsoft Management Console started a shell or script host. Malicious .msc files run commands in
+  this way.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -391,11 +395,12 @@ falsepositives:
   - Snap-ins that call scripts
 level: medium
 ---
-title: Administrative share of another host connected or written by a command
+title: Administrative share mapped or written from the command line
 id: 6b1f3916-da02-4607-9b7b-bb897b139299
 status: test
 description: >
-  A command connected a share that only administrators may use, or copied files to one.
+  A command connected to, or copied files to, an administrative share on another host. This often
+  precedes remote execution.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -417,12 +422,12 @@ falsepositives:
   - Administrators
 level: low
 ---
-title: Drive or pipe of another host connected with a password on the command line
+title: Share mapped with a plaintext password or over WebDAV
 id: 59267134-fc5c-434a-a2a4-3691da7088c9
 status: test
 description: >
-  A command connected to another host and gave the password in plain text, or opened a folder of
-  a web server.
+  A command connected to a share with a password on its command line, or to a WebDAV server.
+  Attackers use stolen credentials in this way.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -445,14 +450,14 @@ detection:
     CommandLine|re|i: '/(delete|d)\b'
   condition: selection and not filter_removal
 falsepositives:
-  - Scripts of administrators
+  - Administration scripts
 level: medium
 ---
-title: 'Share made, changed or removed by a command'
+title: Network share changed from the command line
 id: 50185cdb-de90-48a0-a014-e38f576c6e63
 status: test
 description: >
-  A command shared a folder with others or stopped to.
+  A command created, changed or removed a share. Attackers create shares to stage tools and data.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -476,15 +481,15 @@ detection:
       - '\msiexec.exe'
   condition: selection and not filter_setup
 falsepositives:
-  - Administrators of file servers
+  - File server administrators
 level: low
 ---
-title: Program copied to the administrative share of another host
+title: Executable copied to a remote administrative share
 id: 8a9ad411-42bb-434e-b9f6-4bd8e5aa07ac
 status: test
 description: >
-  A command copies a program or script to another host's disk by way of its administrative
-  share.
+  A command copied an executable or script to another host's administrative share. This usually
+  precedes remote execution.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -505,14 +510,15 @@ detection:
       - '\ccmexec'
   condition: selection and not filter_deployment
 falsepositives:
-  - Deployments by hand
+  - Manual deployments
 level: medium
 ---
-title: Session of another user taken over or watched
+title: RDP session hijacking or shadowing
 id: dcc0adfe-2bc7-4767-943d-b528fe3acf33
 status: test
 description: >
-  A command took over another user's desktop session, or watches it without being asked in.
+  A command took over another user's Remote Desktop session with tscon, or shadowed it without
+  consent.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -545,15 +551,15 @@ detection:
     IntegrityLevel: System
   condition: 1 of option_*
 falsepositives:
-  - Support staff who help people this way
+  - Support staff who assist users in this way
 level: high
 ---
-title: Rules for the remote desktop changed in the registry
+title: RDP shadowing or session policy changed in the registry
 id: c4e01da8-ac03-4089-9e4a-e5c22d5ea9f1
 status: test
 description: >
-  A tool changed whether a session may be watched without consent, or how many a user may have,
-  or opened the remote desktop.
+  A tool changed Remote Desktop policies, such as shadowing without consent. Attackers use this to
+  spy on users.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -589,15 +595,15 @@ detection:
       - '\TiWorker.exe'
   condition: 1 of option_* and not filter_policy
 falsepositives:
-  - Administrators who help people by watching
+  - Administrators who assist users by shadowing
 level: medium
 ---
-title: Remote desktop opened in the registry
+title: RDP enabled or weakened in the registry
 id: b5933c8c-7a44-4ad6-a55c-e950fee5b3f6
 status: test
 description: >
-  The remote desktop was switched on, its port moved, its logon made weaker, or its library
-  changed.
+  Remote Desktop was enabled, or its port, authentication or service DLL was changed. Attackers do
+  this to gain interactive access.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -636,16 +642,15 @@ detection:
       - '\SystemSettingsAdminFlows.exe'
   condition: 1 of option_* and not 1 of filter_*
 falsepositives:
-  - Administrators who open remote control
+  - Administrators enabling remote access
 level: medium
 ---
-title: Remote desktop file opened from a mail or download
+title: RDP file opened from a mail or download
 id: d7fea293-28bb-45c6-b407-02e73884c2bc
 status: test
 description: >
-  The client for the remote desktop was started with a file of settings out of a mail, a
-  download or an archive, or by a program that has no need to. Such a file can share this
-  computer's disks.
+  The Remote Desktop client opened an .rdp file from mail, a download or an archive. A malicious
+  file exposes local drives to the attacker's server.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -669,14 +674,14 @@ detection:
       - '\thunderbird.exe'
   condition: 1 of option_*
 falsepositives:
-  - Access to virtual desktops by a downloaded file
+  - Virtual desktops that are accessed through a downloaded file
 level: medium
 ---
-title: Port of this host passed on to another
+title: Port forwarding with netsh or SSH
 id: adef756f-4f25-4a15-bd79-8be0c8a949f7
 status: test
 description: >
-  A rule was made by which connections to this host are passed on to another one.
+  A command created a port proxy or an SSH tunnel. Attackers use these to pivot or to expose RDP.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -706,14 +711,14 @@ detection:
       stricthostkeychecking=no.*-r
   condition: 1 of option_*
 falsepositives:
-  - Administrators who reach hosts by way of another
+  - Administrators who use a jump host
 level: medium
 ---
-title: Port passed on in the registry
+title: Port proxy configured in the registry
 id: ce16a376-2eb5-45c8-bf4d-cc61b8cfc85a
 status: test
 description: >
-  A rule was written by which connections to this host are passed on to another one.
+  A port forwarding rule was added to the host. Attackers use it to pivot into other networks.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -730,14 +735,15 @@ detection:
       - '\Services\PortProxy\v4tov6\tcp'
   condition: selection
 falsepositives:
-  - Developers of the Linux subsystem
+  - Developers who use WSL
 level: medium
 ---
-title: Tunnel to the outside opened by a tool for it
+title: Tunneling tool executed on Windows
 id: b30e9d75-9ca6-4797-845c-7443c889cb9c
 status: test
 description: >
-  A program was started that opens a way into this network from outside.
+  A tool such as ngrok, cloudflared or chisel was started. It exposes the host or its network
+  through an outbound connection.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -797,15 +803,15 @@ detection:
       - '\git.exe'
   condition: 1 of option_* and not 1 of filter_*
 falsepositives:
-  - Developers who show their work to others
+  - Developers who share a local service
 level: medium
 ---
-title: Program for remote control started
+title: Remote access software executed
 id: dabb2ccf-4024-4214-a4bf-78cddb104d3f
 status: test
 description: >
-  A program was started with which others can use this computer from afar. Support uses them;
-  those who break in bring their own.
+  A tool such as AnyDesk, TeamViewer or ScreenConnect was started. Attackers install these tools for
+  persistent access.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -858,15 +864,15 @@ detection:
       - '\svchost.exe'
   condition: 1 of option_* and not filter_service
 falsepositives:
-  - Support
+  - Support staff
 level: low
 ---
-title: Program for remote control installed unseen or with its password
+title: Remote access software installed silently
 id: cd72e568-bb18-460b-b3b9-b8592df20cfd
 status: test
 description: >
-  A program for remote control was installed without a window, entered with a password on the
-  command line, or started a shell.
+  A remote access tool was installed without a user interface, was given a password on the command
+  line, or started a shell. Attackers deploy it in this way.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -937,14 +943,15 @@ detection:
       winvnc|meshagent[a-z0-9_]*|screenconnect\.client[a-z0-9_]*|anydesk|ultravnc)\.exe$
   condition: 1 of option_*
 falsepositives:
-  - Support that works through it
+  - Support teams that use the tool
 level: medium
 ---
-title: Files of a program for remote control written
+title: Remote access software files created
 id: 5f8ed0f4-14d3-4f1b-8195-0206c68506bc
 status: test
 description: >
-  Files were written that a program for remote control makes when it runs for the first time.
+  Files were created that a remote access tool writes on its first run. Attackers install these
+  tools for persistent access.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -973,14 +980,14 @@ detection:
       - '\AppData\Local\QuickAssist\'
   condition: selection
 falsepositives:
-  - Support
+  - Support staff
 level: low
 ---
-title: Name of a service for remote control asked for
+title: DNS query for a remote access service
 id: 5f9ba726-53b4-4b79-b9aa-267577275a1a
 status: test
 description: >
-  A program looked up a host of a service for remote control.
+  A process resolved a domain of a remote access service. This can reveal an unapproved tool.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -1026,15 +1033,15 @@ detection:
       - '\svchost.exe'
   condition: selection and not filter_browser
 falsepositives:
-  - Support
+  - Support staff
 level: low
 ---
-title: Program other than the client speaks remote desktop or administration
+title: Suspicious process connected to an administration port
 id: 2a481269-a87a-495e-a332-3475b50581e5
 status: test
 description: >
-  A program that is no client for it opened connections to the port of the remote desktop, of
-  files or of remote management, from a user's folder or a script host.
+  A script host or a program in a user-writable directory connected to RDP, SMB, WinRM, Kerberos or
+  LDAP. Offensive tools bring their own clients.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -1086,15 +1093,15 @@ detection:
       - '::1/128'
   condition: 1 of option_* and not 1 of filter_*
 falsepositives:
-  - Software that people install for themselves
+  - Software that users install themselves
 level: medium
 ---
-title: 'Program connects to a hidden network, a port of attack tools or a chat'
+title: Connection to a common C2 port or abused web service
 id: bfd5f940-15f4-40eb-aabc-b0747d97973a
 status: test
 description: >
-  A program that is no browser connected to a port that remote shells use by default, or to a
-  service by which malware talks.
+  A script host or a program in a user directory connected to a default C2 port or to a service such
+  as Telegram or Pastebin. Malware uses these for C2.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -1170,14 +1177,14 @@ detection:
       - '\Microsoft\Teams\'
   condition: 1 of option_* and not 1 of filter_*
 falsepositives:
-  - 'Developers'' own services'
+  - Developers' own services
 level: medium
 ---
-title: Browser for hidden services started
+title: Tor or I2P executed
 id: f4b13b20-2a92-4855-8c25-6cfcd03dcd95
 status: test
 description: >
-  A program was started that hides where its connections go.
+  An anonymizing network client was started. Malware uses it to hide its C2 traffic.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -1194,15 +1201,15 @@ detection:
     Image|re|i: '\\(tor|torbrowser[^\\]*|i2p[^\\]*|start tor browser)\.exe$|\\tor browser\\'
   condition: selection
 falsepositives:
-  - People who care for their privacy
+  - Users who protect their privacy
 level: medium
 ---
-title: Remote desktop switched on by a command
+title: RDP enabled from the command line
 id: d6b33182-f954-42f3-98dc-c319970863ed
 status: test
 description: >
-  A command opened the remote desktop, made its logon weaker or let one user have several
-  sessions.
+  A command enabled Remote Desktop, weakened its authentication or allowed multiple sessions.
+  Attackers do this to gain interactive access.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -1228,15 +1235,14 @@ detection:
       - rdtoggle
   condition: 1 of option_*
 falsepositives:
-  - Administrators who open remote control
+  - Administrators enabling remote access
 level: medium
 ---
-title: Plain connection tool started
+title: 'Possible reverse shell: netcat executed on Windows'
 id: 53cecb87-8409-4933-a415-0060f8d7c2dc
 status: test
 description: >
-  A program was started that passes data between a port and a program, the plainest of remote
-  shells.
+  Netcat or a similar tool was started. It can attach a shell to a network connection.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -1264,15 +1270,15 @@ detection:
     Image|contains: '\Program Files'
   condition: 1 of option_* and not filter_shipped
 falsepositives:
-  - Administrators of networks
+  - Network administrators
 level: high
 ---
-title: Feature that lets others in switched on
+title: Insecure or remote access Windows feature enabled
 id: 0057ef46-005e-40e0-a49e-a1ed4693c389
 status: test
 description: >
-  A command added a part of Windows that serves commands or files to others, or that is old and
-  weak.
+  A command enabled a feature such as Telnet, TFTP, SMBv1 or PowerShell Web Access. This enlarges
+  the attack surface or adds a backdoor.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -1296,14 +1302,14 @@ detection:
       tftp|internet-explorer|powershellv2|ftpserver|rsat)
   condition: selection
 falsepositives:
-  - Administrators who set up servers
+  - Server setup by administrators
 level: low
 ---
-title: 'Shell started by the secure shell''s server'
+title: OpenSSH server spawned a shell on Windows
 id: 4855f990-af41-42f3-95ad-8209c8454a10
 status: test
 description: >
-  Somebody came in by secure shell and got a shell of Windows.
+  A user obtained a Windows shell over SSH. Attackers install OpenSSH for remote access.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -1329,12 +1335,12 @@ falsepositives:
   - Administrators
 level: low
 ---
-title: Virtual machine started out of sight
+title: Headless virtual machine started
 id: eee8c0e5-e5e5-434c-a9a7-b8b94a3dea42
 status: test
 description: >
-  A virtual machine was started without a window or with a way to the outside. What runs in it
-  is seen by no guard.
+  A virtual machine was started without a display or with a network tunnel. Security products on the
+  host cannot see inside it.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -1367,12 +1373,11 @@ falsepositives:
   - Developers
 level: medium
 ---
-title: Server for the secure shell installed or started by a command
+title: OpenSSH server installed or started on Windows
 id: 8cf53bf7-f0ae-47c3-a4af-630e89297195
 status: test
 description: >
-  A command put the server for the secure shell on this host or started it, after which others
-  can get a shell.
+  A command installed or started the OpenSSH server. Attackers use it for remote access.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -1399,12 +1404,12 @@ falsepositives:
   - Administrators
 level: low
 ---
-title: Room for another system switched on or used
+title: Hyper-V, Windows Sandbox or WSL enabled
 id: 856fd941-ba57-4464-bd10-09f042619c87
 status: test
 description: >
-  A command switched on virtual machines, the sandbox or the Linux subsystem, in which programs
-  run that no guard of this host sees.
+  A command enabled or used a virtualized environment. Attackers run tools there, out of sight of
+  the host's security products.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -1434,11 +1439,12 @@ falsepositives:
   - Developers
 level: low
 ---
-title: Remote desktop of another host opened from a shell
+title: RDP client started from a shell
 id: 2dd5e4d9-6d96-437d-91c6-b9c4b4d29606
 status: test
 description: >
-  A shell or script started the client for the remote desktop. People start it from the desktop.
+  A shell or script started the Remote Desktop client. Users normally start it from the desktop, so
+  this can be lateral movement.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -1460,5 +1466,5 @@ detection:
       - '\mshta.exe'
   condition: selection
 falsepositives:
-  - Administrators who like the command line
+  - Administrators who prefer the command line
 level: low

@@ -1,4 +1,4 @@
-- rule: Service made by a command
+- rule: Service created from the command line
   fires:
     - {Channel: Security, EventID: 4688, Computer: ws1.example,
        NewProcessName: 'C:\Windows\System32\sc.exe',
@@ -8,7 +8,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\sc.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: sc query a}
-- rule: 'Service made for a shell or a program of a user''s folder'
+- rule: Service configured to run a shell or user-writable program
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\sc.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -17,7 +17,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\sc.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: 'sc create a binPath= "C:\Program Files\App\a.exe"'}
-- rule: Program of a service changed by a command
+- rule: Service binary changed from the command line
   fires:
     - {Channel: Security, EventID: 4688, Computer: ws1.example,
        NewProcessName: 'C:\Windows\System32\sc.exe',
@@ -37,7 +37,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\sc.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: 'sc failure a reset= 86400 actions= restart/60000'}
-- rule: Permissions of a service changed
+- rule: Service permissions changed
   fires:
     - {Channel: Security, EventID: 4688, Computer: ws1.example,
        NewProcessName: 'C:\Windows\System32\sc.exe',
@@ -51,7 +51,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\sc.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: sc sdshow a}
-- rule: Service entered that runs a shell or a hidden program
+- rule: Service registry entry points to a shell or suspicious path
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
        Image: 'C:\Windows\system32\services.exe',
@@ -62,7 +62,7 @@
        Image: 'C:\Windows\system32\services.exe',
        TargetObject: 'HKLM\System\CurrentControlSet\Services\a\ImagePath',
        Details: 'C:\Program Files\App\a.exe'}
-- rule: Service entered by other than the manager of services
+- rule: Service registry entry written directly
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
        Image: 'C:\Windows\system32\reg.exe',
@@ -71,7 +71,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
        Image: 'C:\Windows\system32\services.exe',
        TargetObject: 'HKLM\System\CurrentControlSet\Services\a\ImagePath', Details: 'C:\a.exe'}
-- rule: Service started a shell
+- rule: Service Control Manager spawned a shell
   fires:
     - {Channel: Security, EventID: 4688, Computer: ws1.example,
        NewProcessName: 'C:\Windows\System32\cmd.exe',
@@ -83,7 +83,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\cmd.exe', ParentImage: 'C:\Windows\System32\services.exe',
        CommandLine: 'cmd.exe /c "C:\Program Files\App\run.bat"'}
-- rule: Scheduled task made by a command
+- rule: Scheduled task created from the command line
   fires:
     - {Channel: Security, EventID: 4688, Computer: ws1.example,
        NewProcessName: 'C:\Windows\System32\schtasks.exe',
@@ -93,7 +93,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\schtasks.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: schtasks /query}
-- rule: 'Scheduled task made for a shell or a program of a user''s folder'
+- rule: Suspicious scheduled task created from the command line
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\schtasks.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -102,7 +102,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\schtasks.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: 'schtasks /create /tn Backup /tr "C:\Program Files\Backup\run.exe" /sc daily'}
-- rule: Scheduled task made on another host
+- rule: Scheduled task created or run on a remote host
   fires:
     - {Channel: Security, EventID: 4688, Computer: ws1.example,
        NewProcessName: 'C:\Windows\System32\schtasks.exe',
@@ -112,7 +112,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\schtasks.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: schtasks /query /s srv2}
-- rule: Old scheduler used
+- rule: Job scheduled with at.exe
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\at.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -121,7 +121,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\at.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: at}
-- rule: Scheduled task hidden or taken away by hand
+- rule: Scheduled task hidden by deleting its registry values
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 12, Computer: ws1.example,
        EventType: DeleteValue, Image: 'C:\Windows\system32\reg.exe',
@@ -132,7 +132,7 @@
        EventType: DeleteValue, Image: 'C:\Windows\system32\svchost.exe',
        TargetObject: 'HKLM\SOFTWARE\Microsoft\Windows
          NT\CurrentVersion\Schedule\TaskCache\Tree\a\Index'}
-- rule: Scheduled task written by hand
+- rule: Scheduled task written directly to the registry
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
        Image: 'C:\Windows\system32\reg.exe',
@@ -145,7 +145,7 @@
        TargetObject: 'HKLM\SOFTWARE\Microsoft\Windows
          NT\CurrentVersion\Schedule\TaskCache\Tree\a\Index',
        Details: 'DWORD (0x00000003)'}
-- rule: Task of Windows that guards it removed or switched off
+- rule: Windows security task disabled from the command line
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\schtasks.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -154,7 +154,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\schtasks.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: schtasks /delete /tn Backup /f}
-- rule: 'Scheduler started a script out of a user''s folder'
+- rule: Task Scheduler ran a script from a user-writable directory
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\wscript.exe',
@@ -166,7 +166,7 @@
        Image: 'C:\Windows\System32\cmd.exe', CommandLine: 'cmd /c D:\Scripts\night.bat',
        ParentImage: 'C:\Windows\System32\svchost.exe',
        ParentCommandLine: 'C:\Windows\system32\svchost.exe -k netsvcs -p -s Schedule'}
-- rule: Scheduled task made for a script
+- rule: Scheduled task for a script created from the command line
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\schtasks.exe', ParentImage: 'C:\Windows\System32\cmd.exe',

@@ -1,9 +1,9 @@
-# Services and scheduled tasks: made, changed, hidden, or run for a purpose that is not theirs.
-title: Service made by a command
+# Creation, hijacking and hiding of services and scheduled tasks.
+title: Service created from the command line
 id: 99178812-9d01-4a75-a679-c04d20955b80
 status: test
 description: >
-  A service was made from a command line. Deployments and administrators do it too.
+  A command created a service. Services provide persistence with high privileges.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -28,15 +28,15 @@ detection:
       - '\services.exe'
   condition: 1 of option_* and not filter_setup
 falsepositives:
-  - Deployments
+  - Software deployment
 level: low
 ---
-title: 'Service made for a shell or a program of a user''s folder'
+title: Service configured to run a shell or user-writable program
 id: 57e365a2-9a99-4771-8692-9b96da327927
 status: test
 description: >
-  A service was made or changed to run a shell, a script or a program that lies where anyone may
-  write.
+  A command created or changed a service so that it runs a shell, a script or a program in a
+  user-writable directory. This is typical of malware.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -82,15 +82,15 @@ detection:
       localhost)\\
   condition: selection_tool and selection_what
 falsepositives:
-  - Home-made deployments
+  - In-house deployment scripts
 level: high
 ---
-title: Program of a service changed by a command
+title: Service binary changed from the command line
 id: ceaa347c-b0c2-43ec-92c2-3143d70a8388
 status: test
 description: >
-  A service that was there before was told to start another program, or to start one when it
-  fails.
+  A command changed the executable or failure command of an existing service. Attackers hijack
+  services for persistence or privilege escalation.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -118,15 +118,15 @@ detection:
     CommandLine|re|i: 'set-service\s.*-binarypathname|win32_service.*(change|pathname)'
   condition: 1 of option_*
 falsepositives:
-  - Repairs of services
+  - Service repairs
 level: medium
 ---
-title: Permissions of a service changed
+title: Service permissions changed
 id: 4928c03c-e616-4f68-adad-e9e25b456f4f
 status: test
 description: >
-  Who may see, stop or change a service was set anew. Services are hidden this way, or opened to
-  everyone.
+  A command changed a service's security descriptor. This can hide the service or let any user
+  reconfigure it.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -151,14 +151,15 @@ detection:
       - subinacl
   condition: 1 of option_*
 falsepositives:
-  - Hardening of services
+  - Service hardening
 level: medium
 ---
-title: Service entered that runs a shell or a hidden program
+title: Service registry entry points to a shell or suspicious path
 id: 0445d891-370f-421d-949e-02c93357596d
 status: test
 description: >
-  The registry got a service whose program is a shell, a script, or lies where anyone may write.
+  A service's image path, DLL or failure command was set to a shell or a user-writable location.
+  This is typical of malware and remote execution tools.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -191,15 +192,15 @@ detection:
       - SysInternals
   condition: 1 of option_* and not filter_known
 falsepositives:
-  - Tools that bring a driver and take it along again
+  - Tools that install a temporary driver
 level: high
 ---
-title: Service entered by other than the manager of services
+title: Service registry entry written directly
 id: 49d28921-4cf0-4539-904c-106499dd6097
 status: test
 description: >
-  The program, start or library of a service was written to the registry by a shell or a script,
-  behind the back of the manager of services.
+  A shell or script changed a service in the registry, bypassing the Service Control Manager and its
+  logging.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -229,15 +230,15 @@ detection:
       - '\python.exe'
   condition: selection
 falsepositives:
-  - Repairs of services
+  - Service repairs
 level: medium
 ---
-title: Service started a shell
+title: Service Control Manager spawned a shell
 id: 12bbca15-8533-4017-87eb-13f3c22eb18b
 status: test
 description: >
-  The manager of services started a shell itself. Tools that run commands on other hosts make a
-  service for each of them.
+  Services.exe started a shell or script host directly. Remote execution tools create a service for
+  each command.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -265,14 +266,14 @@ detection:
       - srvany
   condition: selection and not filter_known
 falsepositives:
-  - Home-made services
+  - In-house services that wrap a script
 level: medium
 ---
-title: Scheduled task made by a command
+title: Scheduled task created from the command line
 id: 073e2220-5336-4c4f-90f5-6ef08334f3a5
 status: test
 description: >
-  A task was made from a command line. Deployments and administrators do it too.
+  A command created a scheduled task. Tasks are a common persistence mechanism.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -304,15 +305,15 @@ detection:
     ParentImage|contains: '\Program Files'
   condition: 1 of option_* and not 1 of filter_*
 falsepositives:
-  - Deployments
+  - Software deployment
 level: low
 ---
-title: 'Scheduled task made for a shell or a program of a user''s folder'
+title: Suspicious scheduled task created from the command line
 id: 69ec3e2b-c462-468d-a81b-6a097614ab37
 status: test
 description: >
-  A task was made that runs a shell, a script or a program that lies where anyone may write, or
-  with a definition that is no definition by its name.
+  A command created a task that runs an encoded command, a LOLBin or a program in a user-writable
+  directory. Malware commonly persists in this way.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -350,11 +351,11 @@ falsepositives:
   - Administrators who schedule scripts
 level: medium
 ---
-title: Scheduled task made for a script
+title: Scheduled task for a script created from the command line
 id: 39dc842f-22cc-53e2-a749-c0ec155b36de
 status: test
 description: >
-  A task was made that runs a shell or a script.
+  A command created a task that runs a shell or script. Malware commonly persists in this way.
 references:
   - T1053.005
 author: Watchfire
@@ -383,11 +384,11 @@ falsepositives:
   - Administrators who schedule scripts
 level: low
 ---
-title: Scheduled task made on another host
+title: Scheduled task created or run on a remote host
 id: cacbd658-439b-4fcf-9802-b88449c7aadc
 status: test
 description: >
-  A task was made or run on another host, which runs a command there.
+  Schtasks created, changed or ran a task on another host. Attackers use this for lateral movement.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -409,15 +410,14 @@ detection:
     CommandLine|re|i: '[-/]s\s+["'']?(localhost|127\.)'
   condition: selection and not filter_here
 falsepositives:
-  - Administration of several hosts
+  - Administration of multiple hosts
 level: medium
 ---
-title: Old scheduler used
+title: Job scheduled with at.exe
 id: b8f18b3e-9b40-472e-9ffd-fc2f2682725f
 status: test
 description: >
-  The command for the scheduler of old Windows was used. It runs commands with the rights of the
-  system.
+  The legacy at command was used. Its jobs run as SYSTEM.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -432,15 +432,15 @@ detection:
     CommandLine|re|i: '[0-9]+:[0-9]+|interactive|/delete|\\\\'
   condition: selection
 falsepositives:
-  - Scripts of old times
+  - Legacy scripts
 level: medium
 ---
-title: Scheduled task hidden or taken away by hand
+title: Scheduled task hidden by deleting its registry values
 id: ac59df33-68ec-4ffc-bfef-b601f4d326e0
 status: test
 description: >
-  A part of a task was removed from the registry, so that it still runs but no tool lists it, by
-  something other than the scheduler.
+  A process other than Task Scheduler deleted part of a task's registry entry. The task keeps
+  running but is no longer listed.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -464,15 +464,15 @@ detection:
       - '\poqexec.exe'
   condition: selection and not filter_scheduler
 falsepositives:
-  - Repairs of a broken task
+  - Repair of a broken task
 level: high
 ---
-title: Scheduled task written by hand
+title: Scheduled task written directly to the registry
 id: c88f8f8d-6d13-4f66-8898-fb65775454b7
 status: test
 description: >
-  A task was written into the registry or the folder of tasks by something other than the
-  scheduler, or set to be no longer listed.
+  A task was written to the registry by a process other than Task Scheduler, or its index was set to
+  zero. This hides the task and avoids its creation event.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -499,15 +499,15 @@ detection:
     TargetObject|contains: '\Tree\Microsoft\Windows\UpdateOrchestrator\'
   condition: 1 of option_* and not filter_windows
 falsepositives:
-  - Repairs of a broken task
+  - Repair of a broken task
 level: high
 ---
-title: Task of Windows that guards it removed or switched off
+title: Windows security task disabled from the command line
 id: eecb19f6-88a7-4789-91b0-a99049044c26
 status: test
 description: >
-  A command removed, ended or switched off a task by which Windows restores, updates, scans or
-  backs itself up.
+  A command deleted or disabled a task for Defender, Windows Update, backups or System Restore. This
+  weakens protection or recovery.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -543,14 +543,15 @@ detection:
       exploit\ guard|malicious\ software
   condition: selection_tool and selection_what
 falsepositives:
-  - Images that are made lean
+  - Slimmed-down system images
 level: medium
 ---
-title: 'Scheduler started a script out of a user''s folder'
+title: Task Scheduler ran a script from a user-writable directory
 id: 3c98d8c7-3c1a-4f27-9ce3-c55cda661bc1
 status: test
 description: >
-  A task started a script or program that lies where anyone may write.
+  A scheduled task started a script or LOLBin with a user-writable path, an encoded command or a
+  URL. This can be malware persistence at work.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -590,5 +591,5 @@ detection:
       - OneDrive
   condition: selection and selection_what and not filter_known
 falsepositives:
-  - Scripts that people schedule for themselves
+  - Scripts that users schedule themselves
 level: low

@@ -1,4 +1,4 @@
-- rule: mshta runs a script or a page of the internet
+- rule: Mshta executed a remote or inline script
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\mshta.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -11,7 +11,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\mshta.exe', ParentImage: 'C:\Windows\explorer.exe',
        CommandLine: '"C:\Windows\System32\mshta.exe" "C:\Program Files\Scanner\help.hta"'}
-- rule: HTML application started
+- rule: HTML application executed with mshta
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\mshta.exe', ParentImage: 'C:\Windows\explorer.exe',
@@ -20,7 +20,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\notepad.exe', ParentImage: 'C:\Windows\explorer.exe',
        CommandLine: 'notepad.exe C:\Tools\menu.hta'}
-- rule: regsvr32 loads a scriptlet or an odd library
+- rule: Regsvr32 loaded a scriptlet or disguised file (Squiblydoo)
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\regsvr32.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -32,7 +32,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\regsvr32.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: 'regsvr32 /s "C:\Program Files\App\shell.dll"'}
-- rule: 'regsvr32 loads a library of a user''s folder'
+- rule: Regsvr32 loaded a DLL from a user-writable directory
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\regsvr32.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -41,7 +41,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\regsvr32.exe', ParentImage: 'C:\Windows\System32\msiexec.exe',
        CommandLine: 'regsvr32 /s C:\ProgramData\App\a.dll'}
-- rule: rundll32 runs a script or another program
+- rule: Rundll32 proxy execution
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\rundll32.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -53,7 +53,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\rundll32.exe', ParentImage: 'C:\Windows\explorer.exe',
        CommandLine: 'rundll32.exe shell32.dll,Control_RunDLL desk.cpl'}
-- rule: 'rundll32 loads a library of a user''s folder or by a false name'
+- rule: Rundll32 loaded a suspicious DLL
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\rundll32.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -70,7 +70,7 @@
        CommandLine: 'rundll32.exe
          "C:\Users\ann\AppData\Local\Temp\MSI1.tmp",zzzzInvokeManagedCustomActionOutOfProc SfxCA_1
          1 A!B.C.D'}
-- rule: rundll32 calls a function by number
+- rule: Rundll32 called a function by ordinal
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\rundll32.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -79,7 +79,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\rundll32.exe', ParentImage: 'C:\Windows\explorer.exe',
        CommandLine: 'rundll32.exe shell32.dll,#61'}
-- rule: System program started bare to hold foreign code
+- rule: 'Possible process injection: system program started without arguments'
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\rundll32.exe', ParentImage: 'C:\Users\Public\a.exe',
@@ -91,7 +91,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\rundll32.exe', ParentImage: 'C:\Windows\System32\svchost.exe',
        CommandLine: 'rundll32.exe C:\Windows\System32\PcaSvc.dll,PcaPatchSdbTask'}
-- rule: Build or installation tool of .NET runs code out of place
+- rule: MSBuild or .NET utility abuse
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\Microsoft.NET\Framework64\v4.0.30319\MSBuild.exe',
@@ -106,7 +106,7 @@
        Image: 'C:\Windows\Microsoft.NET\Framework64\v4.0.30319\MSBuild.exe',
        ParentImage: 'C:\Program Files\Microsoft Visual Studio\devenv.exe',
        CommandLine: MSBuild.exe app.csproj}
-- rule: Package of the internet installed by msiexec
+- rule: Msiexec installed a remote package or loaded a DLL
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\msiexec.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -118,7 +118,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\msiexec.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: 'msiexec /i \\files.example\soft\a.msi /qn /l*v C:\Temp\a.log'}
-- rule: Driver or profile installer runs commands of a file
+- rule: Proxy execution with cmstp, odbcconf or an INF installer
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\cmstp.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -130,7 +130,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\odbcconf.exe', ParentImage: 'C:\Windows\System32\msiexec.exe',
        CommandLine: 'odbcconf.exe /S /A {INSTALLDRIVER "SQL"}'}
-- rule: Style sheet used to run code
+- rule: XSL script processing with WMIC or msxsl
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\wbem\WMIC.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -142,7 +142,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\wbem\WMIC.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: 'wmic os get caption /format:csv'}
-- rule: Compiled help file opened
+- rule: Compiled HTML help file opened
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\hh.exe', ParentImage: 'C:\Windows\explorer.exe',
@@ -150,7 +150,7 @@
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\hh.exe', ParentImage: 'C:\Windows\explorer.exe', CommandLine: hh.exe}
-- rule: Compiled help from the internet or with commands
+- rule: Compiled HTML help abuse
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\hh.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -162,7 +162,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\hh.exe', ParentImage: 'C:\Windows\explorer.exe',
        CommandLine: 'hh.exe C:\Windows\Help\mui\0409\a.chm'}
-- rule: Program started by way of another that only passes it on
+- rule: Indirect command execution through a LOLBin
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\forfiles.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -180,7 +180,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\conhost.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: '\??\C:\Windows\system32\conhost.exe 0xffffffff -ForceV1'}
-- rule: Program started by a tool that starts none
+- rule: LOLBin spawned a shell
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\cmd.exe', ParentImage: 'C:\Windows\System32\regsvr32.exe',
@@ -198,7 +198,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\rundll32.exe', ParentImage: 'C:\Windows\System32\control.exe',
        CommandLine: 'rundll32.exe Shell32.dll,Control_RunDLL desk.cpl'}
-- rule: Troubleshooter made to run a command
+- rule: MSDT abuse (Follina)
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\msdt.exe',
@@ -208,7 +208,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\msdt.exe', ParentImage: 'C:\Windows\explorer.exe',
        CommandLine: msdt.exe -id NetworkDiagnosticsWeb}
-- rule: Signed script of Windows runs code for others
+- rule: Proxy execution through a signed Microsoft script
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\wscript.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -222,7 +222,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\cscript.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: cscript slmgr.vbs /dli}
-- rule: 'Developers'' tool that runs code of any file'
+- rule: Proxy execution through a developer tool
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Tools\csi.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -231,7 +231,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Program Files\Microsoft Visual Studio\csi.exe',
        ParentImage: 'C:\Program Files\Microsoft Visual Studio\devenv.exe', CommandLine: csi.exe}
-- rule: Signed program loads a library or command that it was given
+- rule: Proxy execution through a signed Windows program
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\mavinject.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -243,7 +243,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\wuauclt.exe', ParentImage: 'C:\Windows\System32\svchost.exe',
        CommandLine: wuauclt.exe /detectnow}
-- rule: Browser or app made to start another program
+- rule: Electron or Chromium application used to launch a program
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Program Files (x86)\Microsoft\Edge\Application\msedge.exe',
@@ -254,7 +254,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Program Files (x86)\Microsoft\Edge\Application\msedge.exe',
        ParentImage: 'C:\Windows\explorer.exe', CommandLine: msedge.exe --no-startup-window}
-- rule: Updater of an app made to start another program
+- rule: Application updater used for proxy execution
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Users\ann\AppData\Local\Microsoft\Teams\Update.exe',
@@ -264,7 +264,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Users\ann\AppData\Local\slack\Update.exe',
        ParentImage: 'C:\Windows\explorer.exe', CommandLine: Update.exe --processStart slack.exe}
-- rule: Code kept beside a file in a second stream
+- rule: Alternate data stream used from the command line
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\wscript.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -280,7 +280,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\notepad.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: 'notepad C:\Temp\a.txt'}
-- rule: Program kept in a second stream of a file
+- rule: Executable stored in an alternate data stream
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 15, Computer: ws1.example,
        Image: 'C:\Windows\System32\cmd.exe', TargetFilename: 'C:\Temp\a.txt:b.exe',
@@ -289,7 +289,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 15, Computer: ws1.example,
        Image: 'C:\Windows\explorer.exe', TargetFilename: 'C:\Temp\a.exe:Zone.Identifier',
        Hash: 'SHA256=AB,IMPHASH=00000000000000000000000000000000'}
-- rule: System program reaches the internet that has no need to
+- rule: Outbound connection from a LOLBin
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 3, Computer: ws1.example,
        Image: 'C:\Windows\System32\regsvr32.exe', Initiated: 'true',
@@ -298,7 +298,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 3, Computer: ws1.example,
        Image: 'C:\Windows\System32\mshta.exe', Initiated: 'true', DestinationIp: '10.1.2.3',
        DestinationPort: 443}
-- rule: Package installed without a window from a shell
+- rule: Silent MSI installation from a shell
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\msiexec.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -307,7 +307,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\msiexec.exe', ParentImage: 'C:\Windows\CCM\CcmExec.exe',
        CommandLine: msiexec /q /i a.msi}
-- rule: Program started from a web page by ClickOnce
+- rule: ClickOnce application launched from the web
   fires:
     - {Channel: Security, EventID: 4688, Computer: ws1.example,
        NewProcessName: 'C:\Windows\System32\rundll32.exe',

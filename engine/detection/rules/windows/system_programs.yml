@@ -1,9 +1,10 @@
-# Programs that come with Windows, or are signed by its maker, made to run code of others.
-title: mshta runs a script or a page of the internet
+# Proxy execution through programs that Microsoft signs (LOLBins).
+title: Mshta executed a remote or inline script
 id: 0e93c054-790b-41a9-8c8b-aeb313f5fdc6
 status: test
 description: >
-  The host of HTML applications was given a script, or a page that lies on another machine.
+  Mshta ran a script from its command line or from another host. Attackers use this signed program
+  to bypass application control.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -39,14 +40,15 @@ detection:
     CommandLine|re|i: '\\\\([0-9]+\.|\S+@)'
   condition: program and 1 of option_*
 falsepositives:
-  - Old intranet applications on a file server
+  - Legacy intranet applications on a file server
 level: high
 ---
-title: HTML application started
+title: HTML application executed with mshta
 id: 76238f76-1f6c-499a-94c7-2ac7513ec56b
 status: test
 description: >
-  An HTML application runs with all rights of its user. Few programs still use them.
+  Mshta ran an HTML application with the user's full rights. HTA files are rare in legitimate use
+  and common in phishing.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -61,15 +63,15 @@ detection:
     - OriginalFileName: mshta.exe
   condition: program
 falsepositives:
-  - Old administration tools
+  - Legacy administration tools
 level: low
 ---
-title: regsvr32 loads a scriptlet or an odd library
+title: Regsvr32 loaded a scriptlet or disguised file (Squiblydoo)
 id: c6b866a0-06db-4b91-85f4-511c4dd09a35
 status: test
 description: >
-  The program that registers libraries was given a scriptlet, an address of the internet or a
-  file that is no library.
+  Regsvr32 was given a scriptlet, a URL or a file without a DLL extension. This bypasses application
+  control.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -89,14 +91,15 @@ detection:
       xml|sct|pdf|html?|zip|bin)["']?(\s|$)
   condition: program and selection
 falsepositives:
-  - Installers that unpack libraries under temporary names
+  - Installers that unpack DLLs under temporary names
 level: high
 ---
-title: 'regsvr32 loads a library of a user''s folder'
+title: Regsvr32 loaded a DLL from a user-writable directory
 id: 7bbd4eed-56a8-4fd6-b7b2-65be81ed0a27
 status: test
 description: >
-  A library was registered, and its code run, out of a folder where anyone may write.
+  Regsvr32 ran a DLL from a temporary, download or profile directory. Malware loaders start in this
+  way.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -134,15 +137,15 @@ detection:
       - '\msiexec.exe'
   condition: program and selection and not 1 of filter_*
 falsepositives:
-  - Software that users install for themselves
+  - Software that users install themselves
 level: medium
 ---
-title: rundll32 runs a script or another program
+title: Rundll32 proxy execution
 id: 0309a563-2f44-473f-9273-90bc3abe1adb
 status: test
 description: >
-  A function of a system library was called by name, of which it is known that it runs scripts
-  or starts programs for whoever asks.
+  Rundll32 called a system DLL function that runs scripts or other programs. This bypasses
+  application control.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -190,15 +193,15 @@ detection:
       - 'url.dll,OpenURL http'
   condition: program and selection and not filter_drivers
 falsepositives:
-  - Installers of drivers
+  - Driver installers
 level: high
 ---
-title: 'rundll32 loads a library of a user''s folder or by a false name'
+title: Rundll32 loaded a suspicious DLL
 id: 7c04553a-d6b1-4a78-8a1e-ce539e397141
 status: test
 description: >
-  Code of a library was run that lies where anyone may write, on another machine, or in a file
-  that is not named like a library.
+  Rundll32 ran a DLL from a user-writable directory, a remote share or a file with a misleading
+  extension. Malware loaders start in this way.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -241,15 +244,15 @@ detection:
       - '\Windows Defender\'
   condition: program and 1 of option_* and not filter_setup
 falsepositives:
-  - Software that users install for themselves
+  - Software that users install themselves
 level: medium
 ---
-title: rundll32 calls a function by number
+title: Rundll32 called a function by ordinal
 id: f486675d-3e18-4811-9002-fe1f5d6c03ed
 status: test
 description: >
-  A library outside of the system's folders was entered by the number of a function, which hides
-  what it is called.
+  Rundll32 called a function of a non-system DLL by number. Malware does this to hide the function's
+  name.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -275,15 +278,15 @@ detection:
       - '\Program Files'
   condition: program and selection and not filter_system
 falsepositives:
-  - Control panels of hardware
+  - Hardware control panels
 level: medium
 ---
-title: System program started bare to hold foreign code
+title: 'Possible process injection: system program started without arguments'
 id: 16e996d8-61a7-4124-a4aa-3c8e6399b49d
 status: test
 description: >
-  A program that does nothing without arguments was started without any. Attack tools start it
-  like this and put their code into it.
+  A program such as rundll32 or dllhost started without the arguments that it needs. Cobalt Strike
+  injects code into such sacrificial processes.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -329,15 +332,15 @@ detection:
       - '\pwsh.exe'
   condition: selection and not 1 of filter_*
 falsepositives:
-  - Typing errors in scripts
+  - Mistakes in scripts
 level: high
 ---
-title: Build or installation tool of .NET runs code out of place
+title: MSBuild or .NET utility abuse
 id: 9b572560-8d28-4582-9f22-961853cfb25f
 status: test
 description: >
-  MSBuild, InstallUtil, RegAsm or RegSvcs ran code of a file that is no project or program of a
-  developer, or was started by a script or a document.
+  MSBuild, InstallUtil, RegAsm or RegSvcs ran an unusual file or was started by a script or
+  document. This bypasses application control.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -411,15 +414,15 @@ detection:
       - '\vbcscompiler.exe'
   condition: 1 of option_* and not filter_build
 falsepositives:
-  - Build servers that keep projects in temporary folders
+  - Build servers that keep projects in temporary directories
 level: medium
 ---
-title: Package of the internet installed by msiexec
+title: Msiexec installed a remote package or loaded a DLL
 id: 11b52e75-5cbb-4805-a452-030ffcce0111
 status: test
 description: >
-  msiexec installed a package straight from the internet or another host's address, or loaded a
-  library.
+  Msiexec ran a package from a URL or IP address, a disguised file or a DLL. Attackers deliver
+  malware through this signed program.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -445,15 +448,15 @@ detection:
       - '\Windows\Installer\'
   condition: program and selection and not 1 of filter_*
 falsepositives:
-  - Deployments from a web server
+  - Deployment from a web server
 level: medium
 ---
-title: Driver or profile installer runs commands of a file
+title: Proxy execution with cmstp, odbcconf or an INF installer
 id: 11539150-7ff8-4b3b-b35d-daa860eea278
 status: test
 description: >
-  cmstp, odbcconf or the installer of information files were given a file whose lines load
-  libraries or run commands.
+  A signed installer was given a file that loads DLLs or runs commands. This bypasses application
+  control, and sometimes UAC.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -497,12 +500,12 @@ falsepositives:
   - Installers of VPN profiles and database drivers
 level: medium
 ---
-title: Style sheet used to run code
+title: XSL script processing with WMIC or msxsl
 id: 78b22316-5a8b-416b-9caa-c64bb129022f
 status: test
 description: >
-  wmic or msxsl was given a style sheet of its own to format what it says. Style sheets may hold
-  scripts.
+  WMIC or msxsl processed a custom stylesheet, which can contain scripts. This bypasses application
+  control.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -521,15 +524,14 @@ detection:
     OriginalFileName: msxsl.exe
   condition: 1 of option_*
 falsepositives:
-  - 'Reports in a company''s own format'
+  - Reports with a custom format
 level: high
 ---
-title: Compiled help file opened
+title: Compiled HTML help file opened
 id: 073c9100-fd97-494f-b609-3f222b7ae6eb
 status: test
 description: >
-  The reader of compiled help opened a file or an address. Such files may hold scripts, and few
-  programs still bring them.
+  Hh.exe opened a CHM file or URL. CHM files can run scripts and are used in phishing.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -550,14 +552,15 @@ detection:
       - ms-its
   condition: program and selection
 falsepositives:
-  - Help of older software
+  - Help files of older software
 level: low
 ---
-title: Compiled help from the internet or with commands
+title: Compiled HTML help abuse
 id: 71a07fdd-e94d-47ea-b7bf-0614afa329d8
 status: test
 description: >
-  The reader of compiled help opened an address, unpacked a file, or started a shell.
+  Hh.exe opened remote content, decompiled a file or started a shell. This indicates a malicious CHM
+  file.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -594,15 +597,15 @@ detection:
       - '\curl.exe'
   condition: 1 of option_*
 falsepositives:
-  - Help on a file server
+  - Help files on a file server
 level: high
 ---
-title: Program started by way of another that only passes it on
+title: Indirect command execution through a LOLBin
 id: d7a9df1e-ba68-419f-a487-628cd4abf061
 status: test
 description: >
-  A tool that searches, copies or mends things was used to start a program, so that the shell is
-  not its parent.
+  A program such as forfiles, pcalua or conhost was used to start another program. This hides the
+  real parent process.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -705,15 +708,15 @@ detection:
       - ssh -W
   condition: 1 of option_* and not 1 of filter_*
 falsepositives:
-  - 'Clean-up jobs and administrators'' shortcuts'
+  - Cleanup jobs and administrators' shortcuts
 level: medium
 ---
-title: Program started by a tool that starts none
+title: LOLBin spawned a shell
 id: 221e4662-1d0e-4cdd-9b4a-12955fe0384d
 status: test
 description: >
-  The parent is a program of Windows that opens help, settings, archives or calls to libraries,
-  and has no reason to start a shell.
+  A program such as mshta, regsvr32 or msdt started a shell or script host. It is probably running
+  an attacker's payload.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -823,15 +826,15 @@ detection:
       - '\Windows\System32\rundll32.exe'
   condition: selection and not 1 of filter_*
 falsepositives:
-  - Old applications built on HTML or scripts
+  - Legacy applications that are built on HTML or scripts
 level: medium
 ---
-title: Troubleshooter made to run a command
+title: MSDT abuse (Follina)
 id: db767eb0-2229-46ab-aac4-74d75447b896
 status: test
 description: >
-  The diagnostic tool of Windows was started with a file of answers, an answer that holds a
-  command, or by a document.
+  The Microsoft Support Diagnostic Tool was started with an answer file or an embedded command, or
+  by a document. This can run arbitrary code.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -868,14 +871,15 @@ detection:
       - '\wsl.exe'
   condition: program and 1 of option_*
 falsepositives:
-  - Support staff who start it by hand
+  - Support staff who start it manually
 level: high
 ---
-title: Signed script of Windows runs code for others
+title: Proxy execution through a signed Microsoft script
 id: 9688c2f8-ed16-4888-b811-a1ab39c17a7c
 status: test
 description: >
-  One of the scripts that Microsoft signs was given a command, an object or an address to load.
+  A script that Microsoft signs, such as pubprn.vbs, was given a command or URL to run. This
+  bypasses application control.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -913,16 +917,15 @@ detection:
       invoke\ create\ wmicimv2/win32_process)
   condition: 1 of option_*
 falsepositives:
-  - Packages of App-V
+  - App-V packages
 level: high
 ---
-title: 'Developers'' tool that runs code of any file'
+title: Proxy execution through a developer tool
 id: 022c3cf5-6dae-4164-b8f5-48dd040c1af4
 status: test
 description: >
-  A signed tool of a development kit ran that loads any code it is given. Off a developer's
-  machine, and outside of a development environment, it is a way around lists of allowed
-  programs.
+  A signed developer tool that can run arbitrary code was started outside a development environment.
+  This bypasses application control.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -1056,15 +1059,15 @@ detection:
       - '\vstest.console.exe'
   condition: program and not filter_build
 falsepositives:
-  - Developers and administrators of databases
+  - Developers and database administrators
 level: low
 ---
-title: Signed program loads a library or command that it was given
+title: Proxy execution through a signed Windows program
 id: bb27810c-c0bc-4ed6-bd32-dea00df8cc7b
 status: test
 description: >
-  A program of Windows or Office was started with the switch by which it loads a library or runs
-  a command for others.
+  A Windows or Office program was started with an option that loads a DLL or runs a command. This
+  bypasses application control.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -1192,15 +1195,15 @@ detection:
     ParentImage|contains: '\Program Files'
   condition: selection and not filter_folder
 falsepositives:
-  - Support tools that start them the same way
+  - Support tools that use the same options
 level: medium
 ---
-title: Browser or app made to start another program
+title: Electron or Chromium application used to launch a program
 id: 6841071d-892a-4457-a58f-495674deb7d0
 status: test
 description: >
-  A browser, or an app built on one, was started with a switch that names a program to run in
-  the place of its own helper.
+  A browser or Electron application was given an option that runs another program in place of its
+  helper process. This hides the real caller.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -1221,15 +1224,15 @@ detection:
     CommandLine|re|i: 'browser-subprocess-path=\S*(program files|appdata)'
   condition: selection and not filter_own
 falsepositives:
-  - Developers of browsers
+  - Browser developers
 level: high
 ---
-title: Updater of an app made to start another program
+title: Application updater used for proxy execution
 id: cde7590f-3116-448c-8ba5-0e0da8d814f8
 status: test
 description: >
-  The updater that many apps share was told to start a program that is not the app's, or to
-  fetch one.
+  An updater such as Squirrel's Update.exe was told to start or download an unrelated program. This
+  bypasses application control.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -1261,14 +1264,15 @@ detection:
       - '\winword.exe'
   condition: selection and selection_shell
 falsepositives:
-  - Scripts that start Teams and its like
+  - Scripts that start Teams or similar applications
 level: medium
 ---
-title: Code kept beside a file in a second stream
+title: Alternate data stream used from the command line
 id: 25272af8-a34a-464b-bd5a-f9f62da09aa5
 status: test
 description: >
-  A command runs, writes or reads a named stream of a file, which no folder shows.
+  A command ran, wrote or read an NTFS alternate data stream. Streams hide payloads from directory
+  listings.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -1294,14 +1298,15 @@ detection:
       - 'file:'
   condition: selection and not 1 of filter_*
 falsepositives:
-  - Tools that mark files this way
+  - Tools that tag files with streams
 level: medium
 ---
-title: Program kept in a second stream of a file
+title: Executable stored in an alternate data stream
 id: 821cdd52-d3f9-48dc-8694-3452d6f9f5cb
 status: test
 description: >
-  A stream beside a file was written that holds a program.
+  An executable was written to an NTFS alternate data stream, which hides it from directory
+  listings.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -1317,14 +1322,15 @@ detection:
     Hash|contains: 'IMPHASH=00000000000000000000000000000000'
   condition: selection and not filter_none
 falsepositives:
-  - None is known
+  - Unlikely
 level: high
 ---
-title: System program reaches the internet that has no need to
+title: Outbound connection from a LOLBin
 id: 437ae5a0-46e1-49fd-a8d4-5183d443f685
 status: test
 description: >
-  A program that registers libraries, shows help or builds code connected to an address outside.
+  A program such as regsvr32, mshta or MSBuild connected to an external address. It may be fetching
+  a payload or acting as a C2 implant.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -1384,14 +1390,16 @@ detection:
     DestinationPort: 80
   condition: selection and not 1 of filter_*
 falsepositives:
-  - 'Builds that fetch packages, scripts of administrators'
+  - Builds that fetch packages
+  - Administration scripts
 level: medium
 ---
-title: Package installed without a window from a shell
+title: Silent MSI installation from a shell
 id: aa5b7569-0fe8-4755-b958-a9c18c14b330
 status: test
 description: >
-  Somebody at a shell installed a package so that nothing shows.
+  A shell installed a package without a user interface. Attackers install remote access tools in
+  this way.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -1425,12 +1433,12 @@ falsepositives:
   - Administrators
 level: low
 ---
-title: Program started from a web page by ClickOnce
+title: ClickOnce application launched from the web
 id: 5a3d9f0e-61c4-4b7e-9a52-0c8e7f1d2b96
 status: test
 description: >
-  Windows installed and started a program that a web page offers. Organisations hand out programs of
-  their own in this way, and attackers theirs.
+  A ClickOnce application was installed and started from a URL. Phishing uses ClickOnce to run
+  malware with few prompts.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -1444,5 +1452,5 @@ detection:
     CommandLine|contains: ShOpenVerbApplication http
   condition: selection
 falsepositives:
-  - Programs of the intranet
+  - Intranet applications
 level: low

@@ -1,4 +1,4 @@
-- rule: Command of an offensive PowerShell tool
+- rule: Offensive PowerShell command
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe',
@@ -9,7 +9,7 @@
        Image: 'C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe',
        ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: 'powershell -c "Invoke-Command { Get-Date }"'}
-- rule: Command line in the shape of a control framework
+- rule: C2 framework command line (Cobalt Strike beacon, Empire, Metasploit)
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe',
@@ -20,7 +20,7 @@
        Image: 'C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe',
        ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: powershell -NoProfile -File a.ps1}
-- rule: Tool for break-ins started
+- rule: Known attack tool executed (Mimikatz, Rubeus, SharpHound)
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Users\ann\a.exe', OriginalFileName: Rubeus.exe,
@@ -30,7 +30,7 @@
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\a\app.exe', ParentImage: 'C:\Windows\System32\cmd.exe', CommandLine: app.exe}
-- rule: Tool of Sysinternals used for the first time
+- rule: First use of a Sysinternals tool
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
        Image: 'C:\Users\ann\Downloads\PsService.exe',
@@ -41,7 +41,7 @@
        Image: 'C:\Tools\procexp64.exe',
        TargetObject: 'HKU\S-1-5-21-1-2-3-500\Software\Sysinternals\Process Explorer\EulaAccepted',
        Details: 'DWORD (0x00000001)'}
-- rule: Code put into another process
+- rule: Process injection with a remote thread
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 8, Computer: ws1.example,
        SourceImage: 'C:\Users\Public\a.exe', TargetImage: 'C:\Windows\explorer.exe',
@@ -50,14 +50,14 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 8, Computer: ws1.example,
        SourceImage: 'C:\Windows\System32\csrss.exe', TargetImage: 'C:\Windows\System32\cmd.exe',
        StartModule: 'C:\Windows\System32\KERNELBASE.dll', StartFunction: CtrlRoutine}
-- rule: Program changed in memory after its start
+- rule: Process hollowing or image tampering
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 25, Computer: ws1.example,
        Image: 'C:\Windows\System32\notepad.exe', Type: Image is replaced}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 25, Computer: ws1.example,
        Image: 'C:\Program Files\Google\Chrome\Application\chrome.exe', Type: Image is replaced}
-- rule: PowerShell or .NET loaded by a program that has no need to
+- rule: PowerShell or .NET runtime loaded by an unusual process
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 7, Computer: ws1.example,
        Image: 'C:\Windows\System32\rundll32.exe',
@@ -66,14 +66,14 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 7, Computer: ws1.example,
        Image: 'C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe',
        ImageLoaded: 'C:\Windows\assembly\System.Management.Automation.ni.dll'}
-- rule: 'Library for secrets, dumps or copies loaded by a strange program'
+- rule: Credential access DLL loaded by an unusual process
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 7, Computer: ws1.example,
        Image: 'C:\Windows\System32\rundll32.exe', ImageLoaded: 'C:\Windows\System32\comsvcs.dll'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 7, Computer: ws1.example,
        Image: 'C:\Windows\System32\Taskmgr.exe', ImageLoaded: 'C:\Windows\System32\dbgcore.dll'}
-- rule: Link that makes an app open something on a foreign server
+- rule: URI handler pointed at a remote server
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Program Files\WindowsApps\Microsoft.ScreenSketch\SnippingTool.exe',
@@ -85,7 +85,7 @@
        Image: 'C:\Program Files\WindowsApps\Microsoft.ScreenSketch\SnippingTool.exe',
        ParentImage: 'C:\Program Files (x86)\Microsoft\Edge\Application\msedge.exe',
        CommandLine: '"SnippingTool.exe" ms-screensketch:edit'}
-- rule: Address or letters written so that nobody reads them
+- rule: Obfuscated IP address or homoglyphs in a command line
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\curl.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -97,7 +97,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\ping.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: ping 192.168.1.1}
-- rule: Picture signs in a command line
+- rule: Emoji in a command line
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe',
@@ -106,7 +106,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe',
        ParentImage: 'C:\Windows\System32\cmd.exe', CommandLine: 'powershell -c "Get-Date"'}
-- rule: Runner for builds or agent of a foreign service registered
+- rule: CI runner or cloud management agent registered
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Users\ann\.dev-env\bin\Runner.Listener.exe',
@@ -117,7 +117,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\config.cmd', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: config.cmd --help}
-- rule: Code for an agent of artificial intelligence fetched
+- rule: AI agent skill or MCP server installed
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Program Files\nodejs\node.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -127,7 +127,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Program Files\nodejs\node.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: node npx-cli.js webpack}
-- rule: Explorer started without the separation of rights
+- rule: Explorer started with /NOUACCHECK
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\explorer.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -136,7 +136,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\explorer.exe', ParentImage: 'C:\Windows\System32\svchost.exe',
        CommandLine: explorer.exe /NOUACCHECK}
-- rule: Task manager with the rights of the system or a shell under it
+- rule: Task Manager spawned a shell
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\cmd.exe', ParentImage: 'C:\Windows\System32\taskmgr.exe',
@@ -145,7 +145,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\mmc.exe', ParentImage: 'C:\Windows\System32\taskmgr.exe',
        CommandLine: mmc services.msc}
-- rule: Terminal or archive program started a shell that fetches something
+- rule: Archive tool or unusual parent spawned a shell
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\cmd.exe', ParentImage: 'C:\Program Files\WinRAR\WinRAR.exe',
@@ -155,7 +155,7 @@
        Image: 'C:\Windows\System32\cmd.exe',
        ParentImage: 'C:\Program Files\VMware\VMware Tools\vmtoolsd.exe',
        CommandLine: 'cmd /c "C:\Program Files\VMware\VMware Tools\poweron-vm-default.bat"'}
-- rule: Tool that administrators and intruders share started
+- rule: Dual-use administration tool executed
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\a\ProcessHacker.exe', ParentImage: 'C:\Windows\explorer.exe',
@@ -167,7 +167,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\a\procexp64.exe', ParentImage: 'C:\Windows\explorer.exe',
        CommandLine: procexp64.exe}
-- rule: PowerShell script run from a folder where anyone may write
+- rule: PowerShell script run from a user-writable directory
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe',
@@ -178,7 +178,7 @@
        Image: 'C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe',
        ParentImage: 'C:\Windows\System32\svchost.exe',
        CommandLine: 'powershell -File C:\Scripts\night.ps1'}
-- rule: System process started a shell
+- rule: Core system process spawned a shell
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\cmd.exe', ParentImage: 'C:\Windows\System32\lsass.exe',
@@ -186,7 +186,7 @@
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\services.exe', ParentImage: 'C:\Windows\System32\wininit.exe'}
-- rule: Program of a public folder started a shell
+- rule: Program in a public or temporary directory spawned a shell
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\cmd.exe', ParentImage: 'C:\Users\Public\a.exe',
@@ -195,7 +195,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\cmd.exe', ParentImage: 'C:\Users\ann\Downloads\AppSetup.exe',
        CommandLine: cmd /c dir}
-- rule: Output of a command kept where nobody looks
+- rule: Command output redirected to a temporary or public directory
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\cmd.exe', ParentImage: 'C:\Windows\explorer.exe',
@@ -204,7 +204,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\cmd.exe', ParentImage: 'C:\Windows\explorer.exe',
        CommandLine: 'cmd /c systeminfo > a.txt'}
-- rule: Files or folders deleted by a command without a question
+- rule: Forced file deletion from the command line
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\cmd.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -213,7 +213,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\cmd.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: cmd /c del a.txt}
-- rule: Driver installed by a command
+- rule: Driver installed with pnputil
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\pnputil.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -222,7 +222,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\pnputil.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: pnputil /enum-drivers}
-- rule: Code of an attack fetched with git
+- rule: Exploit or attack tool cloned with Git
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Program Files\Git\cmd\git.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -231,7 +231,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Program Files\Git\cmd\git.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: 'git clone https://github.com/a/b'}
-- rule: Short names used to hide what a program is called
+- rule: Program invoked by its 8.3 short name
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\a\PAYLOA~1.EXE', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -240,7 +240,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\a\a.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: 'C:\PROGRA~1\a\a.exe'}
-- rule: File of an attack tool written
+- rule: Attack tool or its output written to disk
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
        Image: 'C:\a.exe', TargetFilename: 'C:\Users\ann\20260102030405_BloodHound.zip'}
@@ -249,7 +249,7 @@
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
        Image: 'C:\a.exe', TargetFilename: 'C:\Users\ann\report.zip'}
-- rule: Program or script written by a shell
+- rule: Executable or script dropped by a script host
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
        Image: 'C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe',
@@ -258,14 +258,14 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
        Image: 'C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe',
        TargetFilename: 'C:\Users\ann\AppData\Local\Temp\__PSScriptPolicyTest_a.ps1'}
-- rule: 'Program for remote execution, storage or a certificate with its key written'
+- rule: Remote execution tool, transfer tool or private key file created
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
        Image: System, TargetFilename: 'C:\Windows\PSEXESVC.exe'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
        Image: 'C:\a.exe', TargetFilename: 'C:\a.txt'}
-- rule: Backup files deleted by a shell
+- rule: Backup files deleted by a shell or script
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 23, Computer: ws1.example,
        Image: 'C:\Windows\system32\cmd.exe', TargetFilename: 'D:\Backup\a.vbk'}

@@ -1,10 +1,9 @@
-# Tools made for break-ins and the words of their command lines, code put into other processes, and
-# what does not fit elsewhere.
-title: Command of an offensive PowerShell tool
+# Attack tools and their command lines, process injection, and rules that fit no other file.
+title: Offensive PowerShell command
 id: bd98f267-054b-4aa7-bb1f-17fbbce9c125
 status: test
 description: >
-  The command line holds a command of a public collection of scripts for break-ins.
+  A command line contains a function from a public attack toolkit such as PowerSploit or Nishang.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -71,15 +70,15 @@ detection:
       - Invoke-Tater
   condition: selection
 falsepositives:
-  - Tests of security
+  - Authorized penetration tests
 level: high
 ---
-title: Command line in the shape of a control framework
+title: C2 framework command line (Cobalt Strike beacon, Empire, Metasploit)
 id: 86b54bc8-4182-4a2e-87c0-0c148bcccde8
 status: test
 description: >
-  A command line has the shape in which a public framework for remote control starts its agents
-  or commands.
+  A command line matches the way in which a public C2 framework launches its agents or commands. An
+  attacker probably controls this host.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -135,15 +134,15 @@ detection:
       - mythic_
   condition: 1 of option_*
 falsepositives:
-  - Tests of security
+  - Authorized penetration tests
 level: high
 ---
-title: Tool for break-ins started
+title: Known attack tool executed (Mimikatz, Rubeus, SharpHound)
 id: f1e393bc-48cb-495a-9f10-9d0c36969556
 status: test
 description: >
-  A program was started whose name, or description of itself, is that of a public tool for
-  break-ins.
+  A program's name or metadata identifies it as a public attack tool. An attacker is probably active
+  on this host.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -248,15 +247,16 @@ detection:
     Image|startswith: 'C:\Program Files'
   condition: 1 of option_* and not filter_names
 falsepositives:
-  - 'Tests of security, administrators with tools of their own'
+  - Authorized penetration tests
+  - Administrators who use these tools
 level: high
 ---
-title: Tool of Sysinternals used for the first time
+title: First use of a Sysinternals tool
 id: d4ecfd4f-60d0-4a69-b8a4-e4a26ce00c7f
 status: test
 description: >
-  Somebody accepted the licence of a tool for administrators on this host, as happens when one
-  is first used.
+  The license of a Sysinternals tool was accepted on this host. Attackers bring tools such as PsExec
+  and ProcDump with them.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -284,11 +284,12 @@ falsepositives:
   - Administrators
 level: low
 ---
-title: Code put into another process
+title: Process injection with a remote thread
 id: ba9d0fdd-ac8c-4b07-99e9-8d40dc0c8aa9
 status: test
 description: >
-  A program of a user's folder, or a script host, made another process run code.
+  A script host or a program in a user-writable directory created a thread in another process.
+  Malware hides in trusted processes in this way.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -357,14 +358,15 @@ detection:
     TargetImage|endswith: '\conhost.exe'
   condition: 1 of option_* and not 1 of filter_*
 falsepositives:
-  - Debuggers and programs for people with disabilities
+  - Debuggers and accessibility software
 level: medium
 ---
-title: Program changed in memory after its start
+title: Process hollowing or image tampering
 id: 41a949b9-d119-426b-a8f8-75038e0b05f7
 status: test
 description: >
-  What runs under a program's name is no longer the file that was started.
+  A process's image in memory no longer matches its file. Malware runs under the name of a trusted
+  program in this way.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -387,15 +389,15 @@ detection:
       - MEMCOMPRESSION
   condition: selection and not filter_browser
 falsepositives:
-  - Browsers and programs that protect themselves against copying
+  - Browsers and copy-protected software
 level: medium
 ---
-title: PowerShell or .NET loaded by a program that has no need to
+title: PowerShell or .NET runtime loaded by an unusual process
 id: 0c7b7e29-de5d-4ecd-af07-1ac7a9074082
 status: test
 description: >
-  A script host, an Office program or a program of a user's folder loaded the library in which
-  PowerShell or code of .NET runs.
+  A script host, Office application or program in a user directory loaded the PowerShell or .NET
+  runtime. Attackers run code in this way without starting powershell.exe.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -444,15 +446,15 @@ detection:
       - '\Package Cache\'
   condition: 1 of option_* and not filter_setup
 falsepositives:
-  - Scripts that use objects of .NET
+  - Scripts that use .NET objects
 level: medium
 ---
-title: 'Library for secrets, dumps or copies loaded by a strange program'
+title: Credential access DLL loaded by an unusual process
 id: 038060f9-8cc5-4ef7-8283-d743e66eafa0
 status: test
 description: >
-  A program of a user's folder, or a loader of libraries, loaded the library that opens saved
-  passwords, writes dumps of memory or handles shadow copies.
+  A suspicious process loaded a library for the Windows Vault, the SAM, memory dumps or shadow
+  copies. Credential dumpers use these libraries.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -494,15 +496,15 @@ detection:
       - '\Package Cache\'
   condition: 1 of option_* and not filter_known
 falsepositives:
-  - Portable programs for backups
+  - Portable backup programs
 level: medium
 ---
-title: Link that makes an app open something on a foreign server
+title: URI handler pointed at a remote server
 id: e76f55a6-810d-444c-80b2-a532a24c4ffd
 status: test
 description: >
-  A link in a page or mail started an app of Windows and gave it a place on another server to
-  open, which gives away the hash of the user's password or brings a file.
+  A link started a Windows application with a remote path. This can leak the user's NTLM hash or
+  deliver a file.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -532,15 +534,15 @@ detection:
       - onedrive
   condition: option_app and not filter_office
 falsepositives:
-  - 'Links to a company''s own files'
+  - Links to the organization's own files
 level: medium
 ---
-title: Address or letters written so that nobody reads them
+title: Obfuscated IP address or homoglyphs in a command line
 id: 867dcca9-1886-4912-92ac-8e31bb148a71
 status: test
 description: >
-  An address is given as one number, or letters were replaced by signs that look alike or by
-  pictures.
+  A command line uses a decimal, octal or hex IP address, or lookalike Unicode characters.
+  Obfuscation defeats keyword searches.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -574,14 +576,14 @@ detection:
     CommandLine|re|i: '[\x{0400}-\x{045f}]{4}'
   condition: 1 of option_* and not 1 of filter_*
 falsepositives:
-  - Commands copied out of documents
+  - Commands that were copied from documents
 level: medium
 ---
-title: Picture signs in a command line
+title: Emoji in a command line
 id: e1e5de3d-7a48-479a-8bb3-e4b72c919b83
 status: test
 description: >
-  A command line holds emoji, in which some scripts hide words.
+  A command line contains emoji, which some malicious scripts use for obfuscation.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -608,14 +610,15 @@ detection:
       - '\outlook.exe'
   condition: selection and not filter_files
 falsepositives:
-  - Files with such names
+  - Files with emoji in their names
 level: low
 ---
-title: Runner for builds or agent of a foreign service registered
+title: CI runner or cloud management agent registered
 id: 26fcd019-d252-4cb7-a80a-849f780563bc
 status: test
 description: >
-  A program was registered with a service in the internet that then sends it commands to run.
+  A host was enrolled with a service such as GitHub Actions, AWS Systems Manager or Azure Arc. The
+  owner of that account can run commands on it.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -648,12 +651,12 @@ falsepositives:
   - Administrators of build servers and clouds
 level: medium
 ---
-title: Code for an agent of artificial intelligence fetched
+title: AI agent skill or MCP server installed
 id: 2eb5ab42-d7a4-4a29-8cbf-df8d5906c142
 status: test
 description: >
-  Instructions and code for a programming agent were fetched from a public place. The agent does
-  what they say.
+  A skill or MCP server for a coding agent was installed from a public source. A malicious one can
+  run commands as the user.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -677,11 +680,12 @@ falsepositives:
   - Developers
 level: low
 ---
-title: Explorer started without the separation of rights
+title: Explorer started with /NOUACCHECK
 id: a509235a-a2ea-48e9-9f78-6948775c9ced
 status: test
 description: >
-  The desktop's shell was started so that what it opens keeps all rights.
+  Explorer was started in a mode in which the programs that it launches stay elevated without a UAC
+  prompt.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -704,11 +708,12 @@ falsepositives:
   - Administrators
 level: medium
 ---
-title: Task manager with the rights of the system or a shell under it
+title: Task Manager spawned a shell
 id: 9aabddda-bc94-41aa-b01e-bf46083bea37
 status: test
 description: >
-  The task manager started a shell. From there, programs can be ended or dumped.
+  Task Manager started a shell or script host. Attackers use it to escape kiosks or to obtain an
+  elevated prompt.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -728,14 +733,15 @@ detection:
       - '\wscript.exe'
   condition: selection
 falsepositives:
-  - Support
+  - Support staff
 level: low
 ---
-title: Terminal or archive program started a shell that fetches something
+title: Archive tool or unusual parent spawned a shell
 id: d3e3b49a-f367-4583-91f7-432a003e4276
 status: test
 description: >
-  A program from which no commands are given as a rule started a shell.
+  An archive tool, updater or similar program started a shell or script host. This can be a script
+  inside a malicious archive, or a hijacked program.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -793,15 +799,16 @@ detection:
       - '\Program Files'
   condition: 1 of option_* and not filter_known
 falsepositives:
-  - 'Logon scripts, people who open scripts inside of archives'
+  - Logon scripts
+  - Users who open scripts inside archives
 level: medium
 ---
-title: Tool that administrators and intruders share started
+title: Dual-use administration tool executed
 id: b18fb394-e484-4f1c-8834-990a0773c4c5
 status: test
 description: >
-  A program was started with which administrators look into processes, drivers or memory, and
-  intruders end guards and dump secrets.
+  A tool such as Process Hacker, NirCmd or a Sysinternals program was started. Attackers use the
+  same tools to kill security products and dump credentials.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -836,12 +843,12 @@ falsepositives:
   - Administrators
 level: low
 ---
-title: PowerShell script run from a folder where anyone may write
+title: PowerShell script run from a user-writable directory
 id: d394826c-0c78-41d2-840e-7ed62b2dc98f
 status: test
 description: >
-  PowerShell ran or loaded a script that lies in a folder for downloads or temporary files, or
-  the text of another file.
+  PowerShell ran a script from a download, temporary or public directory. Attackers stage their
+  scripts there.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -875,15 +882,15 @@ detection:
       - '\Code.exe'
   condition: selection_shell and selection and not filter_agents
 falsepositives:
-  - 'People who download scripts, installers'
+  - Users who download scripts
+  - Installers
 level: low
 ---
-title: System process started a shell
+title: Core system process spawned a shell
 id: 0595de24-7270-45f0-8b5c-901616d4cf59
 status: test
 description: >
-  A part of Windows that starts no programs for people started a shell, as when code was put
-  into it.
+  A process such as LSASS or CSRSS started a shell. This indicates injected code or an exploit.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -930,14 +937,15 @@ detection:
       - Control_RunDLL
   condition: selection and not filter_settings
 falsepositives:
-  - None is known
+  - Unlikely
 level: high
 ---
-title: Program of a public folder started a shell
+title: Program in a public or temporary directory spawned a shell
 id: ea6b393d-8f07-418b-8f72-f73485183040
 status: test
 description: >
-  A program that lies where anyone may write started a shell or a tool of Windows.
+  A program in a user-writable directory started a shell or LOLBin. Droppers and implants run their
+  commands in this way.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -987,11 +995,12 @@ falsepositives:
   - Installers
 level: low
 ---
-title: Output of a command kept where nobody looks
+title: Command output redirected to a temporary or public directory
 id: fcc351c7-ecda-482e-b793-a49956556d98
 status: test
 description: >
-  A shell wrote what a command says into a folder for temporary or shared files.
+  A shell wrote command output to a temporary or shared directory. Attackers stage collected data
+  there.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -1028,14 +1037,14 @@ detection:
       - '\Code.exe'
   condition: selection and not filter_agents
 falsepositives:
-  - Scripts of installers
+  - Installer scripts
 level: low
 ---
-title: Files or folders deleted by a command without a question
+title: Forced file deletion from the command line
 id: 0972c3ea-2e1a-472d-854b-3cb364ffb01f
 status: test
 description: >
-  Files were deleted from a shell by force or with all below them. Scripts clean up this way.
+  A shell deleted files forcibly or recursively. Attackers remove their tools in this way.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -1066,14 +1075,14 @@ detection:
       - '\obj'
   condition: selection and not filter_setup
 falsepositives:
-  - Scripts that clean up
+  - Cleanup scripts
 level: low
 ---
-title: Driver installed by a command
+title: Driver installed with pnputil
 id: 003aed41-e4a5-4a7c-9fc8-7d96251b9d87
 status: test
 description: >
-  A command added a driver to Windows. Makers' updates and deployments do it too.
+  A command added a driver to Windows. A malicious or vulnerable driver gives kernel access.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -1095,15 +1104,15 @@ detection:
       - setup
   condition: selection and not filter_setup
 falsepositives:
-  - Deployments of drivers
+  - Driver deployment
 level: low
 ---
-title: Code of an attack fetched with git
+title: Exploit or attack tool cloned with Git
 id: 2a58b894-4058-449f-afa7-b9ad63bb2dcd
 status: test
 description: >
-  The name of what was copied from a public place speaks of holes, exploits or tools for break-
-  ins.
+  Git cloned a repository whose name suggests an exploit or offensive tool. An attacker may be
+  fetching tools.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -1124,15 +1133,14 @@ detection:
       hacktool|invoke-|mimikatz|poc\b|keylog|ransom|c2\b)
   condition: selection
 falsepositives:
-  - Researchers of security
+  - Security researchers
 level: medium
 ---
-title: Short names used to hide what a program is called
+title: Program invoked by its 8.3 short name
 id: 05c4748b-ef14-4175-a403-94ce8efc202b
 status: test
 description: >
-  A program was called by the short name that old software needs, which no search for its true
-  name finds.
+  A program or script was referenced by its short file name. This evades searches for the real name.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -1154,15 +1162,15 @@ detection:
       - install
   condition: selection and not filter_setup
 falsepositives:
-  - Old software
+  - Legacy software
 level: low
 ---
-title: File of an attack tool written
+title: Attack tool or its output written to disk
 id: e586cf60-ceb3-49cc-bd18-483a95ea699f
 status: test
 description: >
-  A file was written under the name that a public tool for break-ins gives its programs, logs or
-  loot.
+  A file was created with a name that is typical of attack tools or their output, such as BloodHound
+  archives.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -1203,14 +1211,15 @@ detection:
       - '\WER\'
   condition: 1 of option_* and not filter_reader
 falsepositives:
-  - Tests of security
+  - Authorized penetration tests
 level: high
 ---
-title: Program or script written by a shell
+title: Executable or script dropped by a script host
 id: 504e3872-b506-4de2-8cd2-16e597d9680f
 status: test
 description: >
-  PowerShell or a script host wrote a program, library or script. Deployments do it too.
+  PowerShell, curl or a script host wrote an executable, DLL or script. It may have downloaded a
+  payload.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -1271,12 +1280,12 @@ falsepositives:
   - Deployments and installers
 level: low
 ---
-title: 'Program for remote execution, storage or a certificate with its key written'
+title: Remote execution tool, transfer tool or private key file created
 id: a6334e20-c666-4caf-90e9-87855058fd04
 status: test
 description: >
-  A file was written that belongs to a tool for running programs elsewhere or copying data out,
-  or that holds a private key.
+  A file was created that belongs to PsExec, rclone or a tunneling tool, or that holds a private
+  key. These files appear during lateral movement and exfiltration.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -1327,11 +1336,11 @@ falsepositives:
   - Administrators
 level: low
 ---
-title: Backup files deleted by a shell
+title: Backup files deleted by a shell or script
 id: 1640d477-1f9b-432a-9deb-2020b996f07f
 status: test
 description: >
-  A shell or script deleted files in which backups lie.
+  A shell or script deleted backup files or virtual disks. Ransomware does this to prevent recovery.
 author: Watchfire
 date: 2026-12-22
 tags:
