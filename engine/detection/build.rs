@@ -1,6 +1,6 @@
 //! Generates the list of built-in rule files, so that every file under `rules/` is shipped.
 
-#![allow(clippy::disallowed_methods, reason = "it runs where the crate is built")]
+#![allow(clippy::disallowed_methods, reason = "build scripts run on the build host")]
 
 use std::fmt::Write;
 use std::path::Path;

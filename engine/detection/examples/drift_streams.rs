@@ -7,7 +7,7 @@
 #![allow(
     clippy::expect_used,
     clippy::disallowed_methods,
-    reason = "an example takes a folder, writes to it, tells what failed and ends"
+    reason = "this example writes files and exits on the first error"
 )]
 
 use detection::drift::{DriftDetector, RUN_LENGTH};
@@ -30,7 +30,7 @@ const KINDS: [(&str, f64, f64); 7] = [
     ("mean down by one deviation", -1.0, 1.0),
     ("deviation doubled", 0.0, 2.0),
     ("deviation halved", 0.0, 0.5),
-    ("nothing, log-normal", 0.0, 1.0),
+    ("no change, log-normal", 0.0, 1.0),
 ];
 
 fn stream(kind: usize, seed: u64) -> Vec<f64> {
@@ -63,7 +63,7 @@ fn alarms(values: &[f64], seed: u64) -> Vec<usize> {
 }
 
 fn main() {
-    let dir = std::env::args().nth(1).expect("a folder to write streams.csv to");
+    let dir = std::env::args().nth(1).expect("expected an output directory for streams.csv");
     let mut csv = String::new();
     println!("{:32} {:>12} {:>8} {:>12}", "shift", "false alarms", "found", "median delay");
     for (kind, (name, ..)) in KINDS.iter().enumerate() {

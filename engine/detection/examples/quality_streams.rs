@@ -99,5 +99,5 @@ fn main() {
         reported += notes.len();
         compared += seen;
     }
-    println!("clean: {reported} notes in {} streams, {compared} observations", STATIONARY.0);
+    println!("clean: {reported} issues in {} streams, {compared} observations", STATIONARY.0);
 }

@@ -8,7 +8,7 @@
     clippy::disallowed_methods,
     clippy::unwrap_used,
     clippy::expect_used,
-    reason = "a measurement reads files, and ends at the first error"
+    reason = "this benchmark reads files and exits on the first error"
 )]
 
 #[path = "../tests/it/support/days.rs"]
@@ -67,7 +67,7 @@ fn rules() -> RuleSet {
 fn main() {
     let rules = Arc::new(rules());
     let arguments: Vec<String> = std::env::args().skip(1).collect();
-    let first = arguments.first().expect("seeds, or a folder");
+    let first = arguments.first().expect("expected seeds or a directory");
     if let Ok(seeds) = first.parse::<u64>() {
         let settings = || arguments[1..].iter().filter_map(|a| a.split_once('='));
         for seed in 1..=seeds {

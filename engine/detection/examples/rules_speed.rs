@@ -8,7 +8,7 @@
     clippy::disallowed_methods,
     clippy::unwrap_used,
     clippy::expect_used,
-    reason = "a measurement reads files and a clock, and ends at the first error"
+    reason = "this benchmark reads files and a clock, and exits on the first error"
 )]
 
 use detection::rules::{EventView, RuleSet, WindowField, WindowValues};
@@ -23,7 +23,7 @@ use std::path::Path;
 use std::time::Instant;
 
 fn rule_files(dir: &Path, out: &mut Vec<(String, String)>) {
-    for entry in std::fs::read_dir(dir).expect("a folder of rules") {
+    for entry in std::fs::read_dir(dir).expect("expected a rule directory") {
         let path = entry.unwrap().path();
         if path.is_dir() {
             rule_files(&path, out);
@@ -162,8 +162,8 @@ fn main() {
         start.elapsed().as_secs_f64() * 1e3,
         problems.len()
     );
-    measure("flow, pack and folder", &all, &flow(), 200_000);
-    measure("process, pack and folder", &all, &process(), 500);
+    measure("flow, pack and directory", &all, &flow(), 200_000);
+    measure("process, pack and directory", &all, &process(), 500);
     let parsed = files.iter().map(|(_, yaml)| rsigma_parser::parse_sigma_yaml(yaml).unwrap());
     let rules: Vec<SigmaRule> = parsed.flat_map(|it| it.rules).collect();
     let (dir, _) = RuleSet::load(false, &files);
@@ -172,7 +172,7 @@ fn main() {
         println!("{log}: {events} events");
         for (name, (seconds, hits)) in ["watchfire", "engine", "engine, bloom"].iter().zip(all) {
             println!(
-                "  {name:14} {seconds:6.2} s, {:8.0} a second, {hits} hits",
+                "  {name:14} {seconds:6.2} s, {:8.0} per second, {hits} hits",
                 events as f64 / seconds
             );
         }

@@ -55,7 +55,7 @@ fn main() -> Result<(), Error> {
         })?;
         println!(
             "{:>20} {:>9.2} s for {TRAIN_ROWS} rows",
-            format!("{name}, learn"),
+            format!("{name}, train"),
             took.as_secs_f64()
         );
         let Some(model) = trained else { continue };
@@ -83,11 +83,11 @@ fn time(name: &str, mut work: impl FnMut() -> Result<(), Error>) -> Result<(), E
     rounds.sort();
     let per_row = |d: Duration| d.as_nanos() as f64 / MAX_BATCH_EVENTS as f64;
     let (median, best) = (per_row(rounds[ROUNDS / 2]), per_row(rounds[0]));
-    println!("{name:>20} {median:>9.0} ns a row (best {best:.0})");
+    println!("{name:>20} {median:>9.0} ns per row (best {best:.0})");
     Ok(())
 }
 
-#[expect(clippy::disallowed_methods, reason = "a measurement needs a clock; nothing decides by it")]
+#[expect(clippy::disallowed_methods, reason = "this benchmark needs a clock")]
 fn elapsed(work: &mut impl FnMut() -> Result<(), Error>) -> Result<Duration, Error> {
     let start = std::time::Instant::now();
     work()?;

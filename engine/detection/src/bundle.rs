@@ -34,17 +34,17 @@ pub const MAX_DESCRIPTION_BYTES: usize = 1_024;
 /// An error from building or loading a bundle.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
-    #[error("bundle: {0}")]
+    #[error("invalid model bundle: {0}")]
     Codec(#[from] codec::Error),
-    #[error("{0} does not match its hash")]
+    #[error("{0} does not match its hash; the file may be corrupt")]
     Hash(String),
-    #[error("description of {0} bytes is over the limit of {MAX_DESCRIPTION_BYTES}")]
+    #[error("description of {0} bytes exceeds the limit of {MAX_DESCRIPTION_BYTES} bytes")]
     Description(usize),
     #[error("class {class}: {reason}")]
     Class { class: &'static str, reason: String },
     #[error(
-        "class {class}: this build has no detector {detector} of format {format}; another release \
-         wrote the bundle"
+        "class {class}: unsupported format {format} for detector {detector}; the model bundle was \
+         written by another release"
     )]
     UnknownDetector { class: &'static str, detector: &'static str, format: u8 },
     #[error("class {class}, detector {detector}: {source}")]
@@ -96,7 +96,7 @@ impl Artifact {
         if model.kind() == self.kind {
             Ok(model)
         } else {
-            let reason = format!("artifact {detector} holds a {}", model.kind().name());
+            let reason = format!("artifact {detector} contains a {} model", model.kind().name());
             Err(Error::Class { class, reason })
         }
     }

@@ -32,9 +32,9 @@ const EMPIRICAL_QUANTILE: f64 = 0.95;
 pub enum Error {
     #[error("calibration needs {MIN_CALIBRATION_ROWS} held-out benign scores, got {0}")]
     TooFew(usize),
-    #[error("score {index} of the held-out benign scores is {value}")]
+    #[error("held-out benign score {index} is not finite: {value}")]
     NotFinite { index: usize, value: f32 },
-    #[error("`{text}` is no budget: {reason}; write 5/day, 10/million or 1%")]
+    #[error("invalid false positive budget `{text}`: {reason}; use 5/day, 10/million or 1%")]
     Budget { text: String, reason: &'static str },
 }
 
@@ -86,16 +86,16 @@ impl TryFrom<CalibratorParams> for Calibrator {
         let ascending = params.knots.is_sorted_by(|a, b| a.0 < b.0 && a.1 <= b.1);
         let last = params.knots.last().map_or(f64::INFINITY, |k| f64::from(k.1));
         if !finite || !ascending || params.knots.len() > 2 * MAX_QUANTILES {
-            return Err("calibration knots out of order");
+            return Err("calibration knots are invalid or out of order");
         }
         if !(params.beyond.is_finite() && params.beyond >= last) {
-            return Err("calibration tail falls");
+            return Err("calibration tail is not monotonic");
         }
         if !(params.scale.is_finite() && params.scale > 0.0) {
-            return Err("calibration without a scale");
+            return Err("calibration scale must be positive");
         }
         if !(0.0..=MAX_SHAPE).contains(&params.shape) {
-            return Err("calibration shape out of range");
+            return Err("calibration shape is out of range");
         }
         Ok(Self { params })
     }

@@ -14,16 +14,16 @@ use std::sync::Arc;
 /// An error from training, loading or running a detector.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
-    #[error("{detector} needs {needed} rows to learn, got {got}")]
+    #[error("{detector} needs at least {needed} training rows, got {got}")]
     TooFewRows { detector: &'static str, needed: usize, got: usize },
-    #[error("the model reads {expected} columns, the block has {got}")]
+    #[error("the model expects {expected} columns, got {got}")]
     Width { expected: usize, got: usize },
-    #[error("artifact: {0}")]
+    #[error("invalid model artifact: {0}")]
     Codec(#[from] domain::codec::Error),
-    #[error("artifact is not a valid {detector}: {reason}")]
+    #[error("invalid {detector} model: {reason}")]
     Invalid { detector: &'static str, reason: String },
     /// A fault injected by a test or a chaos experiment.
-    #[error("injected: {0}")]
+    #[error("injected fault: {0}")]
     Injected(String),
 }
 

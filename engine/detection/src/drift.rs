@@ -185,7 +185,7 @@ mod tests {
         for (expected, draw) in cases {
             let alarms: Vec<DriftAlarm> =
                 (0..20).filter_map(|seed| first_alarm(seed, RUN_LENGTH, 5_000, draw)).collect();
-            assert_eq!(alarms.len(), 20, "each is found");
+            assert_eq!(alarms.len(), 20, "every change is detected");
             let named = alarms.iter().filter(|a| a.change == expected).count();
             assert!(named >= 15, "{expected:?}: {alarms:?}");
             assert!(alarms.iter().all(|a| a.since <= a.observations));

@@ -47,7 +47,7 @@ impl TryFrom<StoredEncoder> for Encoder {
 
     fn try_from(stored: StoredEncoder) -> Result<Self, String> {
         if let Some(bad) = stored.numeric.iter().find(|n| !n.is_valid()) {
-            return Err(format!("numeric column out of its rules: {bad:?}"));
+            return Err(format!("invalid numeric column: {bad:?}"));
         }
         let column = |stats| CategoryEncoder::from_parts(stats, stored.rows);
         let categories = stored.categories.into_iter().map(column).collect::<Result<_, _>>()?;

@@ -27,7 +27,7 @@ pub const MAX_RAW_BYTES: usize = 2_048;
 /// An error from re-scoring stored inputs.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
-    #[error("the bundle has no models for {0:?} events")]
+    #[error("the model bundle has no models for {0:?} events")]
     NoModels(EventClass),
     #[error("stored inputs have {got} columns, the schema has {expected}")]
     Shape { expected: usize, got: usize },

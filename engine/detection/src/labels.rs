@@ -21,11 +21,11 @@ const FEEDBACK_METRIC: &str = "taught";
 /// An error from applying labels to a bundle.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
-    #[error("a labelled row: {0}")]
+    #[error("cannot apply a labelled event: {0}")]
     Model(#[from] detector::Error),
     #[error(transparent)]
     Bundle(#[from] crate::bundle::Error),
-    #[error("a labelled row: {0}")]
+    #[error("cannot apply a labelled event: {0}")]
     Row(#[from] explain::Error),
 }
 

@@ -50,8 +50,8 @@ impl ObservedRow<'_> {
         let (name, there) = (self.name(column), self.format_encoded(column, code));
         let here = self.format_value(column);
         match self.category(column) {
-            None => format!("{name} {there} (here {here})"),
-            Some(_) => format!("{name} as in {there} of benign events (here {here})"),
+            None => format!("{name} {there} (observed {here})"),
+            Some(_) => format!("{name} seen in {there} of benign events (observed {here})"),
         }
     }
 
@@ -60,11 +60,13 @@ impl ObservedRow<'_> {
         let (name, here) = (self.name(column), self.format_value(column));
         let split = self.format_encoded(column, split);
         match (self.category(column), above) {
-            (None, true) => format!("{name} at least {split} (here {here})"),
-            (None, false) => format!("{name} below {split} (here {here})"),
+            (None, true) => format!("{name} at least {split} (observed {here})"),
+            (None, false) => format!("{name} below {split} (observed {here})"),
             // Rarer values have larger encodings.
-            (_, true) => format!("{name} of at most {split} of benign events (here {here})"),
-            (_, false) => format!("{name} of more than {split} of benign events (here {here})"),
+            (_, true) => {
+                format!("{name} seen in at most {split} of benign events (observed {here})")
+            }
+            (_, false) => format!("{name} seen in over {split} of benign events (observed {here})"),
         }
     }
 

@@ -16,9 +16,9 @@ type Forms = [&'static str; 2];
 
 const PROTOCOLS: [Forms; 4] = [
     ["TCP connection", "TCP connections"],
-    ["UDP exchange", "UDP exchanges"],
-    ["ICMP exchange", "ICMP exchanges"],
-    ["exchange by another protocol", "exchanges by other protocols"],
+    ["UDP flow", "UDP flows"],
+    ["ICMP flow", "ICMP flows"],
+    ["flow over another protocol", "flows over other protocols"],
 ];
 const TCP: Token = 0;
 const ICMP: Token = 2;
@@ -34,12 +34,12 @@ const PORTS: [Forms; 16] = [
     [" to an SMB or RPC port", " to SMB or RPC ports"],
     [" to a remote desktop port", " to remote desktop ports"],
     [" to a DHCP port", " to DHCP ports"],
-    [" to a port of local name lookups", " to ports of local name lookups"],
+    [" to a local name resolution port", " to local name resolution ports"],
     [" to a Kerberos or LDAP port", " to Kerberos or LDAP ports"],
     [" to a Telnet port", " to Telnet ports"],
     [" to another port below 1024", " to other ports below 1024"],
     [" to a registered port", " to registered ports"],
-    [" to a high port", " to high ports"],
+    [" to an ephemeral port", " to ephemeral ports"],
 ];
 
 const QUERIES: [&str; 8] = [
@@ -53,26 +53,26 @@ const QUERIES: [&str; 8] = [
     " for another type",
 ];
 const ANSWERS: [&str; 4] = [
-    " without a recorded answer",
-    " answered without error",
-    " that found no such name",
-    " answered with an error",
+    " without a recorded response",
+    " that returned NOERROR",
+    " that returned NXDOMAIN",
+    " that returned an error",
 ];
 const LENGTHS: [Forms; 4] = [
     [" with a short name", " with short names"],
-    [" with a name of usual length", " with names of usual length"],
+    [" with a medium-length name", " with medium-length names"],
     [" with a long name", " with long names"],
     [" with a very long name", " with very long names"],
 ];
 
 const METHODS: [&str; 6] = ["", "GET ", "POST ", "HEAD ", "PUT ", "other "];
 const STATUSES: [&str; 6] = [
-    " without an answer",
-    " answered 1xx",
-    " answered 2xx",
-    " answered 3xx",
-    " answered 4xx",
-    " answered 5xx",
+    " without a response",
+    " that returned 1xx",
+    " that returned 2xx",
+    " that returned 3xx",
+    " that returned 4xx",
+    " that returned 5xx",
 ];
 const CONTENTS: [&str; 6] = [
     "",
@@ -83,7 +83,7 @@ const CONTENTS: [&str; 6] = [
     " with other data",
 ];
 
-const VERSIONS: [&str; 3] = ["TLS", "TLS 1.2 or 1.3", "old TLS"];
+const VERSIONS: [&str; 3] = ["TLS", "TLS 1.2 or 1.3", "legacy TLS"];
 const HANDSHAKES: [&str; 3] = ["", "established ", "failed "];
 const CERTIFICATES: [Forms; 3] = [
     [""; 2],
@@ -94,7 +94,7 @@ const TLS_PORTS: [Forms; 4] = [PORTS[3], PORTS[13], PORTS[14], PORTS[15]];
 
 const OUTCOMES: [&str; 3] = ["successful ", "failed ", ""];
 const ACTIVITIES: [Forms; 3] =
-    [["logon", "logons"], ["logoff", "logoffs"], ["switch of account", "switches of account"]];
+    [["logon", "logons"], ["logoff", "logoffs"], ["account switch", "account switches"]];
 const CREDENTIALS: [&str; 4] =
     ["", " with a password", " with a public key", " with other credentials"];
 
@@ -177,10 +177,10 @@ fn describe_group(schema: &Schema, components: &[Token], count: usize) -> String
                 if unknown == 1 { [" as an unknown user", " as unknown users"][form] } else { "" };
             format!("{outcome}{activity}{}{user}", word(&CREDENTIALS, method))
         }
-        (_, &[DIFFERENT]) => "events of different kinds".to_owned(),
+        (_, &[DIFFERENT]) => "events of different types".to_owned(),
         (_, components) => {
             let kind = components.first().copied().unwrap_or_default();
-            format!("{} of kind {kind}", ["event", "events"][form])
+            format!("{} of type {kind}", ["event", "events"][form])
         }
     };
     match count {
@@ -219,7 +219,7 @@ fn forms(table: &[Forms], part: Token, form: usize) -> &'static str {
     table.get(usize::from(part)).map_or("", |forms| forms[form])
 }
 
-/// Chooses the article by pronunciation: "an HTTP request", "a UDP exchange".
+/// Chooses the article by pronunciation: "an HTTP request", "a UDP flow".
 fn article(words: &str) -> &'static str {
     let vowel = words.starts_with(['a', 'e', 'i', 'o', 'u', 'I']) || words.starts_with("HTTP");
     if vowel { "an" } else { "a" }
@@ -241,7 +241,7 @@ mod tests {
                 let mut seen = BTreeMap::new();
                 for token in 0..schema.tokens {
                     let words = describe_events(&schema, token, count);
-                    let known = !words.contains("of kind") && !words.contains("  ");
+                    let known = !words.contains("of type") && !words.contains("  ");
                     assert!(known, "{}: {words}", schema.name);
                     let other = seen.insert(words.clone(), token);
                     // ICMP codes are not ports, so their tokens may share a phrase.
@@ -270,10 +270,10 @@ mod tests {
             ..Dns::default()
         };
         let words = describe_events(&schemas::for_class(EventClass::Dns), tokens::dns(&dns), 1);
-        assert_eq!(words, "a DNS query for TXT with a long name that found no such name");
+        assert_eq!(words, "a DNS query for TXT with a long name that returned NXDOMAIN");
         let http = Http { method: Some("POST".into()), status: Some(404), ..Http::default() };
         let words = describe_events(&schemas::for_class(EventClass::Http), tokens::http(&http), 1);
-        assert_eq!(words, "an HTTP POST request answered 4xx");
+        assert_eq!(words, "an HTTP POST request that returned 4xx");
         let logon = Authentication {
             outcome: AuthOutcome::Failure,
             invalid_user: true,
@@ -299,8 +299,8 @@ mod tests {
         let table = Schema { name: "commands".into(), tokens: 90, ..flows };
         assert_eq!(
             describe_history(&table, &[7, 7, 8]),
-            "2 events of kind 7 and an event of kind 8"
+            "2 events of type 7 and an event of type 8"
         );
-        assert_eq!(describe_history(&table, &[1, 2, 3, 4]), "4 events of different kinds");
+        assert_eq!(describe_history(&table, &[1, 2, 3, 4]), "4 events of different types");
     }
 }

@@ -67,8 +67,8 @@ pub fn summarize(event: &Event, lineage: &Lineage) -> String {
             f.resp_bytes.unwrap_or(0)
         ),
         Body::Http(h) => format!("{} http://{}{}", text(&h.method), text(&h.host), text(&h.uri)),
-        Body::Dns(d) => format!("asks {} {}: {}", text(&d.qtype), text(&d.query), text(&d.rcode)),
-        Body::Tls(t) => format!("tls to {}", text(&t.server_name)),
+        Body::Dns(d) => format!("query {} {}: {}", text(&d.qtype), text(&d.query), text(&d.rcode)),
+        Body::Tls(t) => format!("TLS to {}", text(&t.server_name)),
         Body::Authentication(a) => format!(
             "{} logon {} as {}",
             text(&a.service),
@@ -77,7 +77,7 @@ pub fn summarize(event: &Event, lineage: &Lineage) -> String {
         ),
         Body::Finding(f) => format!("alert: {}", f.name),
         Body::File(f) => format!("file {} ({})", text(&f.name), text(&f.mime)),
-        Body::Anomaly(a) => format!("oddity: {}", a.name),
+        Body::Anomaly(a) => format!("protocol anomaly: {}", a.name),
         Body::Generic if event.is_host_activity() => summarize_host_record(event),
         Body::Generic => event.origin.service.to_string(),
     };

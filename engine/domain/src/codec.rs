@@ -16,16 +16,16 @@ use serde::{Deserialize, Serialize, de::DeserializeOwned};
 /// An encoding or decoding error.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
-    #[error("{0} bytes are over the limit of {MAX_CODEC_BYTES}")]
+    #[error("frame of {0} bytes exceeds the limit of {MAX_CODEC_BYTES} bytes")]
     TooLarge(usize),
     #[error("empty frame")]
     Empty,
     #[error(
-        "frame has version {found}, this build reads {expected}{}",
-        if found > expected { "; a newer release wrote it" } else { "" }
+        "unsupported format version {found}, expected {expected}{}",
+        if found > expected { "; written by a newer release" } else { "" }
     )]
     Version { found: u8, expected: u8 },
-    #[error("{0} bytes follow the value")]
+    #[error("{0} trailing bytes after the value")]
     Trailing(usize),
     #[error("cannot encode: {0}")]
     Encode(#[from] EncodeError),

@@ -122,7 +122,7 @@ impl<'de> Deserialize<'de> for Host {
             type Value = Host;
 
             fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-                f.write_str("an address or a name")
+                f.write_str("an IP address or a host name")
             }
 
             fn visit_str<E: de::Error>(self, text: &str) -> Result<Host, E> {

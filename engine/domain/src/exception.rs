@@ -53,13 +53,13 @@ pub struct Exception {
 /// The reason an exception is invalid.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, thiserror::Error)]
 pub enum Error {
-    #[error("an exception needs a host, an account, an address or a rule")]
+    #[error("an exception requires a host, account, address or rule")]
     HidesAll,
-    #[error("an exception needs a reason")]
+    #[error("an exception requires a reason")]
     NoReason,
-    #[error("the exception ends before it begins")]
+    #[error("the exception must expire after its creation time")]
     EndsBefore,
-    #[error("the texts of the exception have {0} bytes, more than {MAX_EXCEPTION_BYTES}")]
+    #[error("exception text of {0} bytes exceeds the limit of {MAX_EXCEPTION_BYTES} bytes")]
     TooLong(u64),
 }
 

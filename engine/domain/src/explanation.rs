@@ -31,17 +31,17 @@ impl Contribution {
             let population = if account_feature.is_some() { "this account's" } else { "benign" };
             let percent = frequency * 100.0;
             let share = if percent < 0.1 { "<0.1".to_owned() } else { format!("{percent:.1}") };
-            return Some(format!("in {share}% of {population} rows"));
+            return Some(format!("in {share}% of {population} events"));
         }
         let observed = &self.observed;
         Some(match account_feature {
-            Some("host") => format!("first logon of this account to {observed}"),
-            Some("source") => format!("first logon of this account from {observed}"),
-            Some("country") => format!("first logon of this account from the country {observed}"),
-            Some("hour") => format!("at an hour at which this account is never seen: {observed}"),
-            Some("weekday") => format!("on a day on which this account is never seen: {observed}"),
-            Some(_) => format!("this account never did so before: {observed}"),
-            None => "never seen in benign rows".to_owned(),
+            Some("host") => format!("first logon by this account to {observed}"),
+            Some("source") => format!("first logon by this account from {observed}"),
+            Some("country") => format!("first logon by this account from country {observed}"),
+            Some("hour") => format!("new time of day for this account: {observed}"),
+            Some("weekday") => format!("new day of the week for this account: {observed}"),
+            Some(_) => format!("new activity for this account: {observed}"),
+            None => "never seen in benign events".to_owned(),
         })
     }
 }

@@ -108,7 +108,7 @@ mod tests {
         for order in [[0, 2, 1], [1, 0, 2], [1, 2, 0], [2, 0, 1], [2, 1, 0]] {
             assert_eq!(joined(&order), all);
         }
-        assert_eq!(joined(&[0, 1, 2, 1, 0]), all, "as often as one likes");
+        assert_eq!(joined(&[0, 1, 2, 1, 0]), all, "merging is idempotent");
         assert_eq!(all.sum(), 8);
     }
 
@@ -120,7 +120,11 @@ mod tests {
         }
         hour.add("000", SCANS, 2);
         assert_eq!(hour.counts[&(String::new(), FLOWS)], 10);
-        assert_eq!(hour.counts[&("000".into(), SCANS)], 2, "a known one keeps its name");
+        assert_eq!(
+            hour.counts[&("000".into(), SCANS)],
+            2,
+            "a known source is still counted by name"
+        );
         assert_eq!(hour.sum(), MAX_HOUR_SOURCES as u64 + 12);
     }
 }

@@ -68,7 +68,8 @@ impl ClassModels {
         for (artifact, calibrator) in stored.models {
             let origin = (artifact.schema_hash, artifact.rows, artifact.window, artifact.seed);
             if origin != (schema_hash, stored.rows, stored.window, seed) {
-                let reason = format!("artifact {} is of another training", artifact.kind.name());
+                let reason =
+                    format!("artifact {} is from another training run", artifact.kind.name());
                 return Err(Error::Class { class: class.name(), reason });
             }
             models.push((artifact.kind, artifact.open(class)?, calibrator));
@@ -94,29 +95,29 @@ impl ClassModels {
         let reject =
             |reason: &str| Err(Error::Class { class: class.name(), reason: reason.to_owned() });
         if !self.encoder.is_compatible(&self.schema) {
-            return reject("the encoder has other columns than the schema");
+            return reject("the encoder's columns do not match the schema");
         }
         if let Some(problem) = self.ensemble.problem() {
             return reject(problem);
         }
         let [a, b, c] = self.voters;
         if a == b || b == c || a == c {
-            return reject("a voter is named twice");
+            return reject("a voter is listed twice");
         }
         if !self.models.is_sorted_by(|a, b| a.0 < b.0) {
             return reject("the models are not in catalogue order");
         }
         if self.models.iter().any(|(kind, model, _)| model.kind() != *kind) {
-            return reject("a model is of another kind than its place says");
+            return reject("a model does not match its declared detector");
         }
         if self.metrics.keys().any(|k| self.models.iter().all(|m| m.0 != *k)) {
-            return reject("a metric is of no model");
+            return reject("a metric refers to a missing model");
         }
         if self.metrics.values().flat_map(|m| m.values()).any(|v| !v.is_finite()) {
-            return reject("a metric is no number");
+            return reject("a metric is not finite");
         }
         if self.window.0 > self.window.1 {
-            return reject("the training window ends before it begins");
+            return reject("the training window ends before it starts");
         }
         self.reference.validate(self).or_else(|reason| reject(&reason))
     }

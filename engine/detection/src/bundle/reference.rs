@@ -110,13 +110,13 @@ impl ReferenceSet {
                 && r.history.as_slice().iter().all(|&t| t == 0 || t < schema.tokens)
         };
         if self.rows.len() > REFERENCE_ROWS || !self.rows.iter().all(fits) {
-            return Err("the reference rows have other columns than the schema".into());
+            return Err("the reference rows do not match the schema".into());
         }
         if !self.expected.keys().eq(class.models.iter().map(|m| &m.0)) {
-            return Err("the reference scores are not those of the models".into());
+            return Err("the reference scores do not match the models".into());
         }
         if self.expected.values().any(|scores| scores.len() != self.rows.len()) {
-            return Err("a model has not one reference score a row".into());
+            return Err("a model needs exactly one score per reference row".into());
         }
         Ok(())
     }

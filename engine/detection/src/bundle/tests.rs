@@ -105,7 +105,7 @@ const GOLDEN: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/golden/bundle-1
 /// intentional format change, bump the version and regenerate the file with `--ignored
 /// write_golden`.
 #[test]
-#[expect(clippy::disallowed_methods, reason = "a golden file is read by its test")]
+#[expect(clippy::disallowed_methods, reason = "the test reads its golden file")]
 fn golden_bundle_loads_with_identical_scores() {
     let golden = std::fs::read(GOLDEN).unwrap();
     let bundle = Bundle::decode(&golden).unwrap();
@@ -116,7 +116,7 @@ fn golden_bundle_loads_with_identical_scores() {
 
 #[test]
 #[ignore = "writes the golden file"]
-#[expect(clippy::disallowed_methods, reason = "a golden file is written by its test")]
+#[expect(clippy::disallowed_methods, reason = "the test writes its golden file")]
 fn write_golden() {
     let classes = BTreeMap::from([(EventClass::Flow, class())]);
     let bundle = Bundle::new(1, SEED, "golden", classes).unwrap();
@@ -198,7 +198,7 @@ fn invalid_content_with_valid_hash_is_rejected() {
 #[test]
 fn inconsistent_class_is_rejected() {
     let reason = validation_error(|c| c.voters[1] = DetectorKind::Forest);
-    assert!(reason.contains("named twice"), "{reason}");
+    assert!(reason.contains("listed twice"), "{reason}");
     let reason = validation_error(|c| c.models.swap(0, 1));
     assert!(reason.contains("catalogue order"), "{reason}");
     let reason = validation_error(|c| c.window = (c.window.1, c.window.0));
@@ -206,9 +206,9 @@ fn inconsistent_class_is_rejected() {
     let reason = validation_error(|c| {
         c.metrics.insert(DetectorKind::Forest, BTreeMap::from([("auc".into(), f64::NAN)]));
     });
-    assert!(reason.contains("no number"), "{reason}");
+    assert!(reason.contains("not finite"), "{reason}");
     let reason = validation_error(|c| c.reference.rows[3].raw.clear());
-    assert!(reason.contains("other columns"), "{reason}");
+    assert!(reason.contains("do not match the schema"), "{reason}");
     let reason = validation_error(|c| {
         let narrow = shared::block(100, 2, |r, _| r as f32);
         c.encoder = Encoder::fit(&narrow.schema, &narrow.raw, &Array2::zeros((100, 0)));

@@ -65,18 +65,18 @@ impl FromStr for Budget {
             match trimmed.split_once('/').map(|(n, unit)| (n, unit.trim())) {
                 Some((n, "day")) => (n, Self::PerDay),
                 Some((n, "million")) => (n, Self::PerMillion),
-                Some(_) => return Err(invalid("the unit after `/` is day or million")),
-                None => return Err(invalid("it has no unit")),
+                Some(_) => return Err(invalid("the unit must be `day` or `million`")),
+                None => return Err(invalid("missing unit")),
             }
         };
-        let number: f64 = number.trim().parse().map_err(|_| invalid("it starts with no number"))?;
+        let number: f64 = number.trim().parse().map_err(|_| invalid("expected a number"))?;
         if !(number.is_finite() && number > 0.0) {
-            return Err(invalid("the number must be above 0"));
+            return Err(invalid("the number must be positive"));
         }
         let budget = make(number);
         match budget {
-            Self::Percent(n) if n > 100.0 => Err(invalid("a share is at most 100%")),
-            Self::PerMillion(n) if n > 1e6 => Err(invalid("at most all of a million are false")),
+            Self::Percent(n) if n > 100.0 => Err(invalid("the maximum is 100%")),
+            Self::PerMillion(n) if n > 1e6 => Err(invalid("the maximum is 1000000/million")),
             _ => Ok(budget),
         }
     }

@@ -41,7 +41,7 @@ const NAME: &str = "forest";
 
 pub const ENTRY: CatalogueEntry = CatalogueEntry {
     kind: DetectorKind::Forest,
-    summary: "isolation forest: how few random splits separate a row from the benign ones",
+    summary: "isolation forest: events that few random splits separate from benign events",
     format: FORMAT,
     train: Trainer::Benign(|block, options| Ok(Arc::new(Forest::train(block, options)?))),
     decode: |bytes| Ok(Arc::new(Forest::decode(bytes)?)),
@@ -96,7 +96,7 @@ impl Forest {
         let (width, sample) = (stored.width as usize, stored.sample as usize);
         check_width(width)?;
         if !(2..=FOREST_SAMPLE).contains(&sample) || stored.trees.len() != FOREST_TREES {
-            return Err(invalid("trees or their rows are not as many as there must be"));
+            return Err(invalid("wrong number of trees or sample rows"));
         }
         let trees = stored.trees.iter().map(|t| Tree::load(t, width, sample));
         let trees = trees.collect::<Result<_, _>>().map_err(invalid)?;
@@ -152,7 +152,7 @@ fn check_width(width: usize) -> Result<(), Error> {
     if (1..=MAX_FOREST_COLUMNS).contains(&width) {
         Ok(())
     } else {
-        Err(invalid(format!("{width} columns; 1 to {MAX_FOREST_COLUMNS} can be read")))
+        Err(invalid(format!("expected 1 to {MAX_FOREST_COLUMNS} columns, got {width}")))
     }
 }
 

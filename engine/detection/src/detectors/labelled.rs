@@ -58,7 +58,7 @@ const NAME: &str = "labelled";
 
 pub const ENTRY: CatalogueEntry = CatalogueEntry {
     kind: DetectorKind::Labelled,
-    summary: "trees: how much a row is like attacks that were labelled in training",
+    summary: "supervised trees: similarity to the attacks labelled in training",
     format: RANDOM_FORMAT,
     train: Trainer::Labelled(|block, attack, options| {
         Ok(Arc::new(match attack.iter().filter(|a| **a).count() {
@@ -102,7 +102,7 @@ fn count_attacks(block: &Block, attack: &[bool], needed: usize) -> Result<usize,
         return Err(Error::TooFewRows { detector: NAME, needed, got });
     }
     if !(1..=MAX_LABELLED_COLUMNS).contains(&block.schema.width()) {
-        return Err(invalid("it reads 1 to 512 columns"));
+        return Err(invalid("expected 1 to 512 columns"));
     }
     Ok(attacks)
 }
@@ -187,13 +187,13 @@ impl Labelled {
         }
         let shares = model.kinds.iter().flatten().map(|k| k.1);
         if !shares.chain([model.usual]).all(f32::is_finite) || !model.start.is_finite() {
-            return Err(invalid("a share is no number"));
+            return Err(invalid("a category rate is not finite"));
         }
         if !model.kinds.iter().all(|k| k.is_sorted_by(|a, b| a.0 < b.0)) {
             return Err(invalid("values are out of order"));
         }
         let is_valid = model.trees.iter().all(|tree| tree.is_valid(model.width(), nodes));
-        if is_valid { Ok(model) } else { Err(invalid("a tree is not whole")) }
+        if is_valid { Ok(model) } else { Err(invalid("a tree is malformed")) }
     }
 
     fn width(&self) -> usize {
@@ -280,19 +280,19 @@ impl Model for Labelled {
             let (name, times) = (row.name(column), value(change.abs().exp()));
             if self.random {
                 let (here, trees) = (row.format_value(column), share(f64::from(change.abs())));
-                let side = if change > 0.0 { "for an attack" } else { "against one" };
-                return format!("{name} {here}: speaks {side} (by {trees} of the trees)");
+                let side = if change > 0.0 { "attack" } else { "benign" };
+                return format!("{name} {here}: suggests {side} ({trees} of the tree vote)");
             }
             let here = match row.category(column) {
                 None => row.format_value(column),
                 Some(_) => format!(
-                    "with {} attacks among labelled events",
+                    "with an attack rate of {} in labelled events",
                     share(f64::from(values[column]))
                 ),
             };
             match change > 0.0 {
-                true => format!("{name} {here}: speaks for an attack (odds times {times})"),
-                false => format!("{name} {here}: speaks against one (odds divided by {times})"),
+                true => format!("{name} {here}: suggests attack (odds × {times})"),
+                false => format!("{name} {here}: suggests benign (odds ÷ {times})"),
             }
         });
         lines.collect()

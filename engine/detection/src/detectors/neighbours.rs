@@ -45,7 +45,7 @@ const NAME: &str = "neighbours";
 
 pub const ENTRY: CatalogueEntry = CatalogueEntry {
     kind: DetectorKind::Neighbours,
-    summary: "neighbours: the distance to the three nearest of a sample of benign rows",
+    summary: "nearest neighbours: distance to the three closest events in a benign sample",
     format: FORMAT,
     train: Trainer::Benign(|block, options| Ok(Arc::new(Neighbours::train(block, options)?))),
     decode: |bytes| Ok(Arc::new(Neighbours::decode(bytes)?)),
@@ -103,20 +103,20 @@ impl Neighbours {
         let width = stored.width as usize;
         if !(1..=MAX_NEIGHBOUR_COLUMNS).contains(&width) || stored.typical.len() != width {
             return Err(invalid(format!(
-                "{width} columns; 1 to {MAX_NEIGHBOUR_COLUMNS} can be read"
+                "expected 1 to {MAX_NEIGHBOUR_COLUMNS} columns, got {width}"
             )));
         }
         let count = stored.rows.len();
         if !(NEAREST + 1..=NEIGHBOUR_POINTS).contains(&count)
             || stored.values.len() != count * width
         {
-            return Err(invalid(format!("{count} points")));
+            return Err(invalid(format!("invalid sample of {count} points")));
         }
         if !stored.rows.is_sorted_by(|a, b| a < b) {
             return Err(invalid("points are out of order"));
         }
         if !stored.values.iter().chain(&stored.typical).all(|v| v.is_finite()) {
-            return Err(invalid("a value is no number"));
+            return Err(invalid("a value is not finite"));
         }
         let points = PointIndex::new(&stored.values, width);
         Ok(Self { stored, points })
@@ -202,7 +202,7 @@ impl Model for Neighbours {
         let usual: f32 = self.stored.typical.iter().sum();
         let far = (usual > 0.0).then(|| {
             let times = value(mean(&near) / usual);
-            format!("its nearest benign events are {times} times as far as is usual among them")
+            format!("the nearest benign events are at {times} times the typical distance")
         });
         let describe =
             |n: &Neighbour| describe_neighbour(row, &values, self.point(n.point as usize));
@@ -222,9 +222,9 @@ fn describe_neighbour(row: &ObservedRow<'_>, values: &[f32], point: &[f32]) -> S
     order.truncate(MAX_EXPLAINED_COLUMNS);
     let differences: Vec<_> = order.iter().map(|&c| row.format_comparison(c, point[c])).collect();
     if differences.is_empty() {
-        "a benign event is the same in all that is compared".to_owned()
+        "identical to a benign event in all compared features".to_owned()
     } else {
-        format!("a near benign event: {}", differences.join(", "))
+        format!("similar benign event: {}", differences.join(", "))
     }
 }
 

@@ -145,7 +145,7 @@ mod tests {
         assert_eq!(drifts[0].detector, voters(EventClass::Flow)[1]);
         assert_eq!(drifts[0].observations, 6_000);
         feed(&mut monitor, 2, false);
-        assert_eq!(monitor.drifts(), [], "other models, other scores");
+        assert_eq!(monitor.drifts(), [], "a new bundle resets the drift status");
     }
 
     #[test]

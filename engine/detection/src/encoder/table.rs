@@ -63,11 +63,11 @@ impl CategoryEncoder {
     pub(super) fn from_parts(parts: CategoryStats, rows: u64) -> Result<Self, String> {
         let CategoryStats { counts, distinct } = parts;
         if counts.len() > MAX_CATEGORY_VALUES || distinct < counts.len() as u64 {
-            return Err(format!("{} category values of {distinct} distinct", counts.len()));
+            return Err(format!("invalid category: {} values, {distinct} distinct", counts.len()));
         }
         let sum = counts.iter().try_fold(0u64, |a, c| a.checked_add(c.1));
         if !counts.is_sorted_by(|a, b| a.0 < b.0) || sum.is_none_or(|s| s > rows) {
-            return Err("category counts unsorted or above the number of rows".into());
+            return Err("category counts are unsorted or exceed the row count".into());
         }
         // Identity columns have no counts.
         Ok(Self::build(counts, distinct, if distinct == 0 { 0 } else { rows }))

@@ -345,10 +345,10 @@ mod tests {
         assert!(risks.0 > 6.0, "{risks:?}");
         assert!(risks.1 < 1.0, "{risks:?}");
         let usual = observe(&mut settled, &logon(24_240.0, "10.0.0.5", "10.0.1.1"));
-        assert_eq!(usual.get(W::AuthAccountRisk), 0.0, "a usual logon is not held against it");
+        assert_eq!(usual.get(W::AuthAccountRisk), 0.0, "a usual logon adds no risk");
         let at = Timestamp::from_secs_f64(24_240.0).unwrap();
         let (now, later) = (settled.risk(at), settled.risk(at.plus_secs(86_400.0)));
-        assert!(now > 5.0 && (later - now / 2.0).abs() < 0.01, "half is left a day later");
+        assert!(now > 5.0 && (later - now / 2.0).abs() < 0.01, "risk halves in a day");
     }
 
     #[test]

@@ -119,7 +119,7 @@ impl HostRole {
             Self::Directory => "directory server",
             Self::Proxy => "web proxy",
             Self::Mail => "mail relay",
-            Self::Gateway => "gateway of several people",
+            Self::Gateway => "NAT gateway",
             Self::Monitoring => "monitoring system",
             Self::Backup => "backup server",
             Self::Server => "server",

@@ -33,16 +33,16 @@ pub const GROUPS: usize = 64;
 /// An error from restoring a checkpoint entry.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
-    #[error("no state of kind {0} is known")]
+    #[error("unknown entity state kind {0}")]
     UnknownKind(u8),
-    #[error("{0:?} is state of another table")]
+    #[error("{0:?} state does not belong in this table")]
     WrongTable(StateKind),
-    #[error("{0} packed bytes are no state")]
+    #[error("cannot unpack entity state of {0} bytes")]
     Packing(usize),
     /// The entry has another version or cannot be decoded.
     #[error(transparent)]
     Codec(#[from] codec::Error),
-    #[error("{0:?} with numbers that no events give")]
+    #[error("{0:?} state contains invalid values")]
     Invalid(StateKind),
 }
 

@@ -280,7 +280,7 @@ mod tests {
             table.take_changed(|key, owner, value| all.push((key, owner, *value)));
             all
         };
-        assert_eq!(taken(&mut table), [], "nothing is noted before the first call");
+        assert_eq!(taken(&mut table), [], "tracking starts with the first call");
         *table.touch_by(1, 4) = 11;
         *table.touch_by(1, 8) = 12;
         table.touch(2);
@@ -290,7 +290,7 @@ mod tests {
         for key in 3..9 {
             *table.touch_by(key, key) = 30;
         }
-        assert_eq!(taken(&mut table).len(), 2, "what had to make room is gone");
+        assert_eq!(taken(&mut table).len(), 2, "evicted entries are not reported");
     }
 
     #[test]

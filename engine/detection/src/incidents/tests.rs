@@ -85,7 +85,7 @@ fn infected_host_is_one_incident_with_raised_severity() {
     let i = &incidents[0];
     assert_eq!(
         i.title,
-        "Host 192.168.1.116 looks infected: command and control, generated domain names"
+        "Host 192.168.1.116 is likely compromised: Command and Control, Domain Generation"
     );
     assert_eq!(i.severity, Severity::High);
     assert_eq!((i.count, i.findings.len()), (973, 4));
@@ -109,7 +109,7 @@ fn host_and_network_findings_join_by_name() {
     let mut names = HostNames::default();
     let separate = group(&findings, &names);
     assert_eq!(separate.len(), 2);
-    assert_eq!(separate[0].title, format!("Host {host}: credential theft, discovery"));
+    assert_eq!(separate[0].title, format!("Host {host}: Credential Access, Discovery"));
     assert_eq!(separate[0].severity, Severity::High, "one clear tactic, and a faint one");
     names.insert(&Host::parse("10.1.2.3"), "WS1");
     let joined = group(&findings, &names);
@@ -130,10 +130,7 @@ fn external_finding_alone_does_not_imply_infection() {
     let only = [finding("198.51.100.7", class, &["192.168.1.116:4000/tcp"], 30)];
     let incidents = group(&only, &HostNames::default());
     assert_eq!(incidents.len(), 1);
-    assert_eq!(
-        incidents[0].title,
-        "198.51.100.7 takes part in command and control with 192.168.1.116"
-    );
+    assert_eq!(incidents[0].title, "Command and Control involving 198.51.100.7 and 192.168.1.116");
 }
 
 #[test]
@@ -143,7 +140,7 @@ fn infected_host_with_public_address_is_one_incident() {
     let findings = far.map(|end| finding("198.51.100.7", class, &[end], 30));
     let incidents = group(&findings, &HostNames::default());
     assert_eq!(incidents.len(), 1);
-    assert_eq!(incidents[0].title, "Host 198.51.100.7 looks infected: command and control");
+    assert_eq!(incidents[0].title, "Host 198.51.100.7 is likely compromised: Command and Control");
 }
 
 #[test]
@@ -155,7 +152,7 @@ fn capped_targets_are_a_lower_bound() {
         |t: &Finding| group(std::slice::from_ref(t), &HostNames::default())[0].title.clone();
     assert_eq!(title(&t), "Host 192.168.1.77 scans at least 2 hosts");
     t.targets.counts.retain(|target, _| target.starts_with("10.0.0.1"));
-    assert_eq!(title(&t), "Host 192.168.1.77 scans ports of 10.0.0.1");
+    assert_eq!(title(&t), "Host 192.168.1.77 scans ports on 10.0.0.1");
 }
 
 #[test]
@@ -198,10 +195,10 @@ fn brute_force_sweeps_and_insiders_are_separate() {
         group(&findings, &HostNames::default()).into_iter().map(|i| i.title).collect();
     let has = |t: &str| assert!(titles.iter().any(|x| x.starts_with(t)), "{t}: {titles:?}");
     assert_eq!(titles.len(), 4);
-    has("240 hosts guess SSH credentials on 192.168.1.5 (most active: 203.0.113.0, ");
-    has("198.51.100.1 reaches 4 internal hosts: network scan");
+    has("SSH brute force from 240 hosts against 192.168.1.5 (most active: 203.0.113.0, ");
+    has("198.51.100.1 targets 4 internal hosts: Network Scan");
     has("Host 192.168.1.77 scans 2 hosts");
-    has("Account eve acts unlike itself");
+    has("Account eve deviates from its baseline");
 }
 
 #[test]
@@ -211,7 +208,7 @@ fn guessed_accounts_without_addresses_are_one_incident() {
         .collect();
     let incidents = group(&findings, &HostNames::default());
     assert_eq!(incidents.len(), 1);
-    assert!(incidents[0].title.starts_with("Credentials of 500 accounts are guessed"));
+    assert!(incidents[0].title.starts_with("Brute force against 500 accounts"));
 }
 
 #[test]

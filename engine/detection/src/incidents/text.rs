@@ -2,12 +2,12 @@
 
 use super::{ClassFamily, FindingGroup, IncidentKey, target_host};
 use domain::entity::Entity;
-use domain::{Finding, FindingClass, Host, Incident, Severity, Text};
+use domain::{Finding, FindingClass, Incident, Severity, Text};
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 use text::number;
 
-/// Maximum number of actors named in a title. More would obscure the verb.
+/// Maximum number of actors named in a title. More would obscure the activity.
 const MAX_TITLE_ACTORS: usize = 3;
 
 /// Returns the primary finding: classified before anomalous, then by severity and score.
@@ -40,31 +40,7 @@ fn classes(findings: &[&Finding]) -> Vec<FindingClass> {
 }
 
 fn class_list(findings: &[&Finding]) -> String {
-    classes(findings).into_iter().map(class_phrase).collect::<Vec<_>>().join(", ")
-}
-
-fn class_phrase(c: FindingClass) -> &'static str {
-    match c {
-        FindingClass::Scan => "network scan",
-        FindingClass::BruteForce => "credential guessing",
-        FindingClass::CommandAndControl => "command and control",
-        FindingClass::DomainGeneration => "generated domain names",
-        FindingClass::DnsTunnel => "DNS tunnel",
-        FindingClass::Exfiltration => "data exfiltration",
-        FindingClass::LateralMovement => "lateral movement",
-        FindingClass::InsiderMisuse => "misuse",
-        FindingClass::Signature => "signature match",
-        FindingClass::Anomaly => "unusual behaviour",
-        FindingClass::InitialAccess => "initial access",
-        FindingClass::Execution => "unwanted execution",
-        FindingClass::Persistence => "persistence",
-        FindingClass::PrivilegeEscalation => "privilege escalation",
-        FindingClass::DefenceEvasion => "defence evasion",
-        FindingClass::CredentialTheft => "credential theft",
-        FindingClass::Discovery => "discovery",
-        FindingClass::Collection => "data collection",
-        FindingClass::Impact => "destruction",
-    }
+    classes(findings).into_iter().map(FindingClass::title).collect::<Vec<_>>().join(", ")
 }
 
 /// Returns the well-known service on the port that the majority of the targets use, if any.
@@ -105,7 +81,7 @@ fn subject(e: &Entity) -> String {
     match e {
         Entity::Host(h) => format!("Host {h}"),
         Entity::User(u) => format!("Account {u}"),
-        Entity::Source(s) => format!("Log {s}"),
+        Entity::Source(s) => format!("Source {s}"),
     }
 }
 
@@ -122,42 +98,26 @@ fn top_rule(findings: &[&Finding]) -> Option<Text> {
 
 /// Returns the title for an internal entity's incident.
 fn internal_title(entity: &Entity, findings: &[&Finding]) -> String {
-    let name = subject(entity);
-    let classes = classes(findings);
-    let list = class_list(findings);
-    let reached = super::target_counts(findings.iter().copied());
-    // A finding stores a limited number of targets, so the count may be a lower bound.
-    let more = findings.iter().any(|t| t.targets.overflow > 0);
-    let location = match (reached.len(), more) {
-        (1, false) => reached.keys().next().map_or(String::new(), |h| format!(" on {h}")),
-        // The stored targets are ports of one host, and the dropped ones may be too.
-        (1, true) => reached.keys().next().map_or(String::new(), |h| format!(" on ports of {h}")),
-        (n, false) => format!(" on {}", plural(n as u64, "host")),
-        (n, true) => format!(" on at least {}", plural(n as u64, "host")),
-    };
-    let takes_part = |t: &&Finding| {
+    let (name, list) = (subject(entity), class_list(findings));
+    let is_compromise = |t: &&Finding| {
         t.severity >= Severity::Medium
             && ClassFamily::from_class(t.class) == ClassFamily::Compromise
     };
-    if findings.iter().any(takes_part) {
-        let looks = if matches!(entity, Entity::Host(_)) { "looks infected" } else { "is abused" };
-        return format!("{name} {looks}: {list}");
+    if findings.iter().any(is_compromise) {
+        return format!("{name} is likely compromised: {list}");
     }
-    match classes.as_slice() {
-        [FindingClass::Scan] if reached.is_empty() => format!("{name} scans the network"),
-        [FindingClass::Scan] => format!("{name} scans{}", location.replacen(" on", "", 1)),
-        [FindingClass::BruteForce] => {
-            let service_prefix =
-                dominant_service(findings).map_or(String::new(), |s| format!("{s} "));
-            let location = if reached.is_empty() { "" } else { &location };
-            format!("{name} guesses {service_prefix}credentials{location}")
+    match (classes(findings).as_slice(), describe_targets(findings)) {
+        ([FindingClass::Scan], None) => format!("{name} scans the network"),
+        ([FindingClass::Scan], Some(targets)) => format!("{name} scans {targets}"),
+        ([FindingClass::BruteForce], targets) => {
+            let against = targets.map_or(String::new(), |targets| format!(" against {targets}"));
+            format!("{name}: {}{against}", brute_force(findings))
         }
-        [FindingClass::InsiderMisuse] => format!("{name} acts unlike itself"),
-        [FindingClass::Signature] => {
-            format!("{name}: {}", top_rule(findings).unwrap_or_else(|| "signature match".into()))
+        ([FindingClass::InsiderMisuse], _) => format!("{name} deviates from its baseline"),
+        ([FindingClass::Signature], _) => {
+            format!("{name}: {}", top_rule(findings).unwrap_or(list.into()))
         }
-        [FindingClass::Anomaly] => format!("{name} behaves unusually"),
-        [class] if class.is_on_host() => {
+        ([class], _) if class.is_on_host() => {
             let rule = top_rule(findings).map_or(String::new(), |rule| format!(" ({rule})"));
             format!("{name}: {list}{rule}")
         }
@@ -165,31 +125,45 @@ fn internal_title(entity: &Entity, findings: &[&Finding]) -> String {
     }
 }
 
-/// Returns a family's verb phrase, singular or plural, and the preposition before its object.
-fn verb_phrase(family: ClassFamily, many: bool, findings: &[&Finding]) -> (String, &'static str) {
-    let s = if many { "" } else { "s" };
-    match family {
-        ClassFamily::Reconnaissance => (format!("scan{s}"), " "),
-        ClassFamily::Credentials => {
-            let guess = if many { "guess" } else { "guesses" };
-            let service_prefix =
-                dominant_service(findings).map_or(String::new(), |s| format!("{s} "));
-            (format!("{guess} {service_prefix}credentials"), " on ")
+/// Names the only target host, or counts the hosts.
+fn describe_targets(findings: &[&Finding]) -> Option<String> {
+    let hosts = super::target_counts(findings.iter().copied());
+    let first = hosts.keys().next()?;
+    // A finding stores a limited number of targets, so the count may be a lower bound.
+    let has_more = findings.iter().any(|t| t.targets.overflow > 0);
+    Some(match (hosts.len() as u64, has_more) {
+        (1, false) => first.to_string(),
+        // The stored targets are ports of one host, and the dropped ones may be too.
+        (1, true) => format!("ports on {first}"),
+        (n, false) => plural(n, "host"),
+        (n, true) => format!("at least {}", plural(n, "host")),
+    })
+}
+
+fn brute_force(findings: &[&Finding]) -> String {
+    dominant_service(findings).map_or("Brute force".into(), |name| format!("{name} brute force"))
+}
+
+/// Returns the title for an attack by external `sources`, and the text that precedes its target.
+fn attack_title(
+    family: ClassFamily,
+    (sources, many): (&str, bool),
+    findings: &[&Finding],
+) -> (String, &'static str) {
+    let activity = match family {
+        ClassFamily::Reconnaissance => {
+            return (format!("{sources} {}", if many { "scan" } else { "scans" }), " ");
         }
         ClassFamily::Compromise => {
-            let take = if many { "take" } else { "takes" };
-            (format!("{take} part in {}", class_list(findings)), " with ")
+            return (format!("{} involving {sources}", class_list(findings)), " and ");
         }
-        ClassFamily::Misuse => {
-            (format!("act{s} unlike {}", if many { "themselves" } else { "itself" }), " on ")
-        }
+        ClassFamily::Credentials => brute_force(findings),
         ClassFamily::Signature => {
-            let name = top_rule(findings).map_or("a signature".into(), |r| format!("\"{r}\""));
-            (format!("trigger{s} {name}"), " against ")
+            top_rule(findings).map_or_else(|| class_list(findings), |rule| format!("\"{rule}\""))
         }
-        ClassFamily::Unusual => (format!("behave{s} unusually"), " towards "),
-        ClassFamily::Intrusion => (format!("show{s} signs of {}", class_list(findings)), " on "),
-    }
+        ClassFamily::Misuse | ClassFamily::Unusual | ClassFamily::Intrusion => class_list(findings),
+    };
+    (format!("{activity} from {sources}"), " against ")
 }
 
 /// Formats the actors as a count such as `240 hosts`, or by name if there is only one.
@@ -200,7 +174,7 @@ fn describe_actors(actors: &[(&Entity, u64)]) -> String {
         [(first, _), ..] if actors.iter().all(|a| a.0.kind() == first.kind()) => match first {
             Entity::Host(_) => plural(count, "host"),
             Entity::User(_) => plural(count, "account"),
-            Entity::Source(_) => plural(count, "log"),
+            Entity::Source(_) => plural(count, "source"),
         },
         _ => format!("{} entities", number(count)),
     }
@@ -222,7 +196,7 @@ pub(super) fn title(group: &FindingGroup<'_>, actors: &[(&Entity, u64)]) -> Stri
         IncidentKey::Internal(e) => internal_title(e, ts),
         IncidentKey::Sweep(e) => {
             let hosts = plural(super::internal_targets(ts) as u64, "internal host");
-            format!("{e} reaches {hosts}: {}", class_list(ts))
+            format!("{e} targets {hosts}: {}", class_list(ts))
         }
         IncidentKey::Attack(ClassFamily::Credentials, victim)
             if actors.iter().all(|a| matches!(a.0, Entity::User(_))) =>
@@ -230,18 +204,19 @@ pub(super) fn title(group: &FindingGroup<'_>, actors: &[(&Entity, u64)]) -> Stri
             let accounts =
                 if many { describe_actors(actors) } else { format!("account {}", actors[0].0) };
             let on = victim.as_ref().map_or(String::new(), |v| format!(" on {v}"));
-            format!("Credentials of {accounts} are guessed{on}{}", most_active(actors))
-        }
-        IncidentKey::Attack(family, victim) if actors.iter().any(|a| a.0.is_crowd()) => {
-            let (verb, to) = verb_phrase(*family, true, ts);
-            let object = victim.as_ref().map_or(String::new(), |v: &Host| format!("{to}{v}"));
-            let named: Vec<_> = actors.iter().filter(|a| !a.0.is_crowd()).copied().collect();
-            format!("Many sources {verb}{object}{}", most_active(&named))
+            format!("Brute force against {accounts}{on}{}", most_active(actors))
         }
         IncidentKey::Attack(family, victim) => {
-            let (verb, to) = verb_phrase(*family, many, ts);
-            let object = victim.as_ref().map_or(String::new(), |v: &Host| format!("{to}{v}"));
-            format!("{} {verb}{object}{}", describe_actors(actors), most_active(actors))
+            let named: Vec<_> = actors.iter().filter(|a| !a.0.is_crowd()).copied().collect();
+            let has_crowd = named.len() < actors.len();
+            let sources = match family {
+                _ if !has_crowd => describe_actors(actors),
+                ClassFamily::Reconnaissance => "Many sources".to_owned(),
+                _ => "many sources".to_owned(),
+            };
+            let (title, to) = attack_title(*family, (&sources, many || has_crowd), ts);
+            let target = victim.as_ref().map_or(String::new(), |v| format!("{to}{v}"));
+            format!("{title}{target}{}", most_active(&named))
         }
     }
 }
@@ -262,8 +237,8 @@ const fn host_advice(tactic: FindingClass) -> &'static str {
              isolate the host, and patch the way that was used."
         }
         FindingClass::DefenceEvasion => {
-            "Switch on again what was switched off, and read other logs of that time: what was \
-             hidden is what matters."
+            "Re-enable the disabled protection, and review other logs for activity while it was \
+             disabled."
         }
         FindingClass::CredentialTheft => {
             "Isolate the host and treat every account that was logged on there as known to the \
@@ -296,8 +271,8 @@ pub(super) fn advice(group: &FindingGroup<'_>, main: &Finding) -> String {
              host off the network and look for what came before."
         }
         (FindingClass::Scan, None) => {
-            "Check that the firewall closes what nobody needs to reach, and that no probed service \
-             answered; then block the most active sources."
+            "Check that the firewall blocks unneeded ports and that no probed service responded; \
+             then block the most active sources."
         }
         (FindingClass::BruteForce, _) => {
             "Look for a successful logon from these sources after the failures; if there is one, \
@@ -333,12 +308,12 @@ pub(super) fn advice(group: &FindingGroup<'_>, main: &Finding) -> String {
              pair."
         }
         (FindingClass::Anomaly, Some(_)) => {
-            "Compare what was seen with what is usual for the top features; if the host has a new \
-             role, mark the findings benign, otherwise look at its processes and logons."
+            "Compare the top features with their baselines; if the host has a new role, label the \
+             findings as false positives, otherwise review its processes and logons."
         }
         (FindingClass::Anomaly, None) => {
-            "Check whether the attacked host answered these contacts; if it did and nobody expects \
-             them, block the sources and look at the host."
+            "Check whether the target responded to these connections; if it did and they are \
+             unexpected, block the sources and investigate the host."
         }
         (tactic, _) => host_advice(tactic),
     }

@@ -306,8 +306,8 @@ fn collect_failures(
         ConditionExpr::And(parts) | ConditionExpr::Or(parts) => {
             parts.iter().for_each(|part| collect_failures(part, fractions, because));
         }
-        ConditionExpr::Identifier(name) => because.push(format!("{name} does not hold")),
-        ConditionExpr::Selector { .. } => because.push(format!("{condition} does not hold")),
+        ConditionExpr::Identifier(name) => because.push(format!("{name} does not match")),
+        ConditionExpr::Selector { .. } => because.push(format!("{condition} does not match")),
         ConditionExpr::Not(part) => {
             let mut names = Vec::new();
             if let ConditionExpr::Selector { pattern, .. } = &**part {
@@ -315,7 +315,7 @@ fn collect_failures(
                 names.extend(matching.map(|(name, _)| name));
             }
             let subject = if names.is_empty() { part.to_string() } else { names.join(" and ") };
-            because.push(format!("{subject} holds, which the condition excludes"));
+            because.push(format!("{subject} matches, but the condition excludes it"));
         }
     }
 }

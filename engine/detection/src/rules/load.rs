@@ -115,7 +115,7 @@ impl ParsedRules {
     fn add_file(&mut self, (file, yaml): RuleFile<'_>, built_in: bool, ids: &mut BTreeSet<String>) {
         if yaml.len() > MAX_RULE_FILE_BYTES {
             let reason =
-                format!("{} bytes are over the limit of {MAX_RULE_FILE_BYTES}", yaml.len());
+                format!("file of {} bytes exceeds the limit of {MAX_RULE_FILE_BYTES}", yaml.len());
             return self.problem(file, reason);
         }
         for document in documents(yaml) {
@@ -134,13 +134,14 @@ impl ParsedRules {
             }
             for rule in collection.rules {
                 if self.rules.len() >= MAX_RULES {
-                    return self.problem(file, format!("over the limit of {MAX_RULES} rules"));
+                    return self.problem(file, format!("more than {MAX_RULES} rules"));
                 }
                 self.add_rule(file, rule, built_in, ids);
             }
             for correlation in collection.correlations {
                 if self.correlations.len() >= MAX_CORRELATIONS {
-                    return self.problem(file, format!("over {MAX_CORRELATIONS} correlations"));
+                    return self
+                        .problem(file, format!("more than {MAX_CORRELATIONS} correlations"));
                 }
                 self.correlations.push((correlation, file.to_owned()));
             }
@@ -168,10 +169,10 @@ impl ParsedRules {
                 Err(error) => return self.problem(file, format!("{}: {error}", rule.title)),
             };
         if rule.id.as_ref().is_some_and(|id| !ids.insert(id.clone())) {
-            return self.problem(file, format!("{}: its id was used before", rule.title));
+            return self.problem(file, format!("{}: duplicate rule ID", rule.title));
         }
         if rule.detection.timeframe.is_some() {
-            let reason = "a timeframe has no effect here; use a correlation";
+            let reason = "`timeframe` is ignored; use a correlation rule";
             self.warn(file, format!("{}: {reason}", rule.title));
         }
         let template = HitTemplate::new(rule.id.as_deref(), &rule.title, rule.level, &rule.tags)
@@ -251,7 +252,7 @@ fn title(document: &str) -> Option<&str> {
 fn condense_error(error: &str) -> String {
     let quoted = |line: &str| line.trim_start().starts_with(|c: char| c.is_ascii_digit());
     if error.lines().any(|line| quoted(line) && line.matches('|').count() > 1) {
-        return "`| count() by` and the like are no longer Sigma; use a correlation".to_owned();
+        return "aggregations such as `| count() by` are obsolete; use a correlation".to_owned();
     }
     error.split_whitespace().collect::<Vec<_>>().join(" ")
 }
@@ -334,8 +335,8 @@ fn validate_correlation(correlation: CompiledCorrelation) -> Result<CompiledCorr
         CorrelationType::EventCount | CorrelationType::Temporal | CorrelationType::TemporalOrdered
     );
     match (events || correlation.condition.field.is_some(), correlation.rule_refs.is_empty()) {
-        (_, true) => Err("names no rules".to_owned()),
-        (false, _) => Err("its condition names no field".to_owned()),
+        (_, true) => Err("the correlation refers to no rules".to_owned()),
+        (false, _) => Err("the correlation condition needs a `field`".to_owned()),
         (true, false) => Ok(correlation),
     }
 }

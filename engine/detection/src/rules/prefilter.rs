@@ -542,6 +542,6 @@ mod tests {
         let window = WindowValues::default();
         let view = EventView::new(&event, &window, &[]);
         RuleIndex::new(vec![prefilter], 0)
-            .for_each_candidate(&view, &mut |_| panic!("it is asked"));
+            .for_each_candidate(&view, &mut |_| panic!("the rule must not be a candidate"));
     }
 }

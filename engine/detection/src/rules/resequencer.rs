@@ -14,7 +14,7 @@ pub const MAX_PENDING_BATCHES: usize = 8_192;
 /// The reason why a part was rejected.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum Error {
-    #[error("batch {0} was released already")]
+    #[error("batch {0} was already released")]
     AlreadyReleased(u64),
     #[error("batch {sequence} has {expected} parts, not {got}")]
     PartCount {

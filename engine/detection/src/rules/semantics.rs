@@ -16,13 +16,13 @@ use rsigma_parser::{
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub(super) enum Error {
     /// Placeholders need a processing pipeline, which is not supported.
-    #[error("{0}|expand: placeholders have no values here; write the values into the rule")]
+    #[error("{0}|expand: placeholders are not supported; list the values in the rule")]
     Placeholders(String),
     /// The engine would ignore one of the modifiers.
     #[error("{0}: |neq cannot be combined with another comparison; use `not` in the condition")]
     Neq(String),
     /// The engine would treat the wildcard as a literal.
-    #[error("{0}: wildcards cannot be combined with |windash and encodings")]
+    #[error("{0}: wildcards cannot be combined with |windash or encoding modifiers")]
     Wildcards(String),
 }
 
@@ -207,7 +207,7 @@ mod tests {
     #[test]
     fn unsupported_features_are_reported() {
         for (selection, reason) in [
-            ("Host|expand: '%Servers%'", "Odd: Host|expand: placeholders have no values here"),
+            ("Host|expand: '%Servers%'", "Odd: Host|expand: placeholders are not supported"),
             ("Host|re|neq: 'a.c'", "Odd: Host: |neq cannot be combined"),
             ("Host|windash|contains: ' -f*'", "Odd: Host: wildcards cannot be combined"),
         ] {

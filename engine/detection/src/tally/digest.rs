@@ -164,8 +164,8 @@ mod tests {
                 part.drain_into(&mut parts);
             }
         }
-        assert_eq!(parts.report(|_| true), digest.report(|_| true), "handed on piece by piece");
-        assert_eq!(digest.report(|_| false), [], "a later bundle learnt from it");
+        assert_eq!(parts.report(|_| true), digest.report(|_| true), "drained incrementally");
+        assert_eq!(digest.report(|_| false), [], "a later bundle trained on the device");
         digest.report(|_| true)[0].unusual.iter().map(|u| u.score).collect()
     }
 

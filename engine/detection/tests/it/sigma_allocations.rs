@@ -14,7 +14,7 @@ thread_local! {
     static COUNT: Cell<usize> = const { Cell::new(0) };
 }
 
-#[expect(unsafe_code, reason = "counting allocations takes an allocator")]
+#[expect(unsafe_code, reason = "counting allocations requires a custom allocator")]
 // SAFETY: all calls are forwarded to the system allocator.
 unsafe impl GlobalAlloc for CountingAllocator {
     unsafe fn alloc(&self, layout: Layout) -> *mut u8 {

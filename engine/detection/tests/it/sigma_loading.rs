@@ -76,7 +76,13 @@ fn correlations_without_rules_or_field_are_reported() {
     let (titles, problems) = load(&yaml.join("---\n"));
     assert_eq!(titles, ["A"]);
     let reasons: Vec<&str> = problems.iter().map(|p| &*p.reason).collect();
-    assert_eq!(reasons, ["Value: its condition names no field", "Nothing: names no rules"]);
+    assert_eq!(
+        reasons,
+        [
+            "Value: the correlation condition needs a `field`",
+            "Nothing: the correlation refers to no rules"
+        ]
+    );
 }
 
 #[test]

@@ -49,7 +49,7 @@ fn every_rule_is_complete() {
     assert_eq!(set.rules().count(), count);
     for rule in set.rules() {
         let class = rule.technique.map(domain::FindingClass::from_technique);
-        assert_ne!(class, Some(None), "{}: a technique that tells of no class", rule.title);
+        assert_ne!(class, Some(None), "{}: the technique maps to no class", rule.title);
     }
 }
 

@@ -35,7 +35,7 @@ where
     D: Deserializer<'de>,
 {
     let _guard =
-        DepthGuard::enter().ok_or_else(|| D::Error::custom("values are nested too deep"))?;
+        DepthGuard::enter().ok_or_else(|| D::Error::custom("values are nested too deeply"))?;
     T::deserialize(deserializer)
 }
 

@@ -74,7 +74,7 @@ impl MixtureStatistics {
     pub fn problem(&self) -> Option<&'static str> {
         let expected_len = self.rows.len().checked_mul(self.columns);
         if expected_len != Some(self.sum.len()) || expected_len != Some(self.squares.len()) {
-            return Some("statistics are of another shape");
+            return Some("statistics have the wrong shape");
         }
         if self.rows.len() > MAX_COMPONENTS {
             return Some("too many components");
@@ -83,7 +83,7 @@ impl MixtureStatistics {
             return Some("statistics are not finite");
         }
         if !self.rows.iter().chain(&self.squares).all(|x| x.is_finite() && *x >= 0.0) {
-            return Some("statistics are not finite or negative");
+            return Some("statistics are negative or not finite");
         }
         None
     }

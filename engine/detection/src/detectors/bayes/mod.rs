@@ -30,7 +30,7 @@ use text::{one_in, share};
 
 pub const ENTRY: CatalogueEntry = CatalogueEntry {
     kind: DetectorKind::Bayes,
-    summary: "amounts of low density, or a kind of event seldom seen, among benign events",
+    summary: "Bayesian mixture: volumes or categorical values that are rare in benign events",
     format: FORMAT,
     train: Trainer::Benign(|block, options| Ok(Arc::new(Bayes::train(block, options)?))),
     decode: |bytes| Ok(Arc::new(Bayes::decode(bytes)?)),
@@ -134,14 +134,14 @@ impl Bayes {
         let ascending = params.columns.windows(2).all(|w| w[0] < w[1]);
         let inside = params.columns.last().is_none_or(|&c| c < params.numeric);
         if !ascending || !inside || params.numeric > params.width {
-            return Err(invalid("columns are not ascending within the row"));
+            return Err(invalid("column indices are out of order or out of range"));
         }
         if params.statistics.columns != params.columns.len() {
-            return Err(invalid("statistics have other columns"));
+            return Err(invalid("statistics do not match the columns"));
         }
         let positive = params.rows > 0.0 && params.surprisal >= 0.0;
         if !positive || !(params.rows + params.surprisal).is_finite() {
-            return Err(invalid("surprisals are not finite or negative"));
+            return Err(invalid("surprisals are negative or not finite"));
         }
         let model = Self::from_params(params);
         if model.density.is_finite() { Ok(model) } else { Err(invalid("density is not finite")) }
@@ -229,13 +229,13 @@ impl Bayes {
             let [low, high] = [mean - deviation, mean + deviation]
                 .map(|code| row.format_encoded(column, code as f32));
             let (name, here) = (row.name(column), row.format_value(column));
-            format!("{name} ({here}, there mostly {low} to {high})")
+            format!("{name} ({here}, typically {low} to {high})")
         });
         let differences: Vec<String> = differences.collect();
         let group = share(self.mixture.weight[k]);
-        let but = if differences.is_empty() { "" } else { ", but differ in " };
+        let but = if differences.is_empty() { "" } else { "; differs in " };
         let differences = differences.join(", ");
-        Some(format!("its amounts come closest to {group} of benign events{but}{differences}"))
+        Some(format!("closest benign cluster ({group} of events){but}{differences}"))
     }
 }
 
@@ -302,9 +302,7 @@ impl Model for Bayes {
             let name = row.name(column);
             let seen = if frequency > 0.0 { one_in(frequency) } else { "never seen".to_owned() };
             let usual = one_in(f64::from(-self.mean_surprisal()).exp());
-            Some(format!(
-                "its rarest value is the {name}: {seen} among benign events, where {usual} is usual"
-            ))
+            Some(format!("rarest value is the {name}: {seen} in benign events (typically {usual})"))
         });
         self.describe_closest_component(row, &amounts).into_iter().chain(rarest).collect()
     }

@@ -38,20 +38,20 @@ const FORMAT: u8 = 1;
 /// An error from the supervised classifier.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
-    #[error("evidence has {got} pieces, expected {expected}")]
+    #[error("evidence has {got} features, expected {expected}")]
     FeatureCount { expected: usize, got: usize },
     /// The class limit is reached, or the class is `unknown`, which cannot be trained.
-    #[error("cannot learn the class {0:?}")]
+    #[error("cannot train class {0:?}: unknown, reserved or over the class limit")]
     Class(String),
-    #[error("{0} rows are no base rate")]
+    #[error("invalid base rate {0}: must be finite and not negative")]
     Rate(f64),
     /// The shape exceeds [`MAX_FEATURES`] or [`MAX_BINS`], or a feature has no bins.
-    #[error("the shape of the evidence is over its limits")]
+    #[error("evidence needs at most {MAX_FEATURES} features with 1 to {MAX_BINS} bins each")]
     Shape,
-    #[error("posterior: {0}")]
+    #[error("invalid classifier: {0}")]
     Codec(#[from] codec::Error),
     /// The bytes decode, but the counts are negative, not finite or of the wrong shape.
-    #[error("posterior: counts are invalid")]
+    #[error("invalid classifier: counts are out of range or have the wrong shape")]
     Counts,
 }
 

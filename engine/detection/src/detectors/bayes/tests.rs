@@ -103,7 +103,7 @@ fn rows_between_clusters_and_rare_categories_score_high() {
     let mut noisy = benign(300, 7);
     noisy.iter_mut().for_each(|r| r[3] = 15.0);
     let found = auc(&usual, &scores(&model, &block(&schema, &noisy)));
-    assert!((0.4..0.6).contains(&found), "a column that is no volume is not modelled: {found}");
+    assert!((0.4..0.6).contains(&found), "only volume columns are modelled: {found}");
 }
 
 #[test]
@@ -137,11 +137,11 @@ fn explanation_sums_to_score_and_names_anomalous_column() {
     let amount = model.explain(&block, 200);
     assert_eq!(amount.contributions[0].0, 2, "{amount:?}");
     let steps = path(&model, &block, 200);
-    assert!(steps[0].contains(" but differ in n2 ("), "{steps:?}");
+    assert!(steps[0].contains("; differs in n2 ("), "{steps:?}");
     let kind = model.explain(&block, 201);
     assert_eq!(kind.contributions[0].0, 5, "{kind:?}");
     let steps = path(&model, &block, 201);
-    assert!(steps[1].starts_with("its rarest value is the c1: "), "{steps:?}");
+    assert!(steps[1].starts_with("rarest value is the c1: "), "{steps:?}");
     assert!((kind.contributions[0].1 - 5.0 * (9.0 - model.mean_surprisal())).abs() < 1e-4);
 }
 

@@ -123,7 +123,7 @@ impl Tree {
         let mut stack = vec![(1usize, 0usize)];
         let mut total = 0usize;
         while let Some((at, depth)) = stack.pop() {
-            let &column = columns.next().ok_or("tree ends early")?;
+            let &column = columns.next().ok_or("tree is truncated")?;
             if column == LEAF {
                 let &size = sizes.next().ok_or("leaf without a size")?;
                 let length = (depth as f64 + average_path(usize::from(size))) as f32;
@@ -137,17 +137,17 @@ impl Tree {
             }
             let &threshold = thresholds.next().ok_or("split without a threshold")?;
             if depth == DEPTH || usize::from(column) >= width || !threshold.is_finite() {
-                return Err(format!("split {at} out of its rules"));
+                return Err(format!("split {at} is invalid"));
             }
             tree.nodes[at] = Node { threshold, column: u32::from(column) };
             stack.push((2 * at + 1, depth + 1));
             stack.push((2 * at, depth + 1));
         }
         if columns.next().is_some() || thresholds.next().is_some() || sizes.next().is_some() {
-            return Err("tree goes on after its end".into());
+            return Err("trailing data after the tree".into());
         }
         if total != sample {
-            return Err(format!("{total} rows in the leaves of a tree of {sample}"));
+            return Err(format!("leaves hold {total} rows, expected {sample}"));
         }
         tree.compute_expected();
         Ok(tree)

@@ -49,7 +49,7 @@ fn explanation_sums_to_score_and_names_relevant_columns() {
         e.contributions.iter().for_each(|c| parts[c.0] += c.1.abs());
         let path = path(&*model, &test, row);
         assert_eq!(path.len(), e.contributions.len());
-        assert!(path.iter().all(|l| l.contains(": speaks ")), "{path:?}");
+        assert!(path.iter().all(|l| l.contains(": suggests ")), "{path:?}");
     }
     assert!(parts[0] > 5.0 * parts[2] && parts[1] > 5.0 * parts[2], "{parts:?}");
 }
@@ -102,7 +102,7 @@ fn randomized_trees_learn_from_ten_attacks() {
     assert_eq!(scores(Arc::new(Labelled::decode(&bytes).unwrap()), &test), all);
     let e = model.explain(&test, 0);
     assert!(e.unattributed.abs() < 1e-4 && e.contributions[0].0 == 1, "{e:?}");
-    assert!(path(&*model, &test, 0)[0].contains("speaks for an attack"));
+    assert!(path(&*model, &test, 0)[0].contains("suggests attack"));
 }
 
 #[test]

@@ -57,8 +57,8 @@ fn contributions_sum_to_score_and_path_lists_neighbours() {
         assert_eq!(e.contributions[0].0, 5);
         let path = path(&*model, &odd, row);
         assert_eq!(path.len(), 1 + NEAREST);
-        assert!(path[0].ends_with(" times as far as is usual among them"), "{path:?}");
-        assert!(path[1].starts_with("a near benign event: n5 "), "{path:?}");
+        assert!(path[0].ends_with(" times the typical distance"), "{path:?}");
+        assert!(path[1].starts_with("similar benign event: n5 "), "{path:?}");
     }
     // A benign row scores close to the base.
     let benign_scores = scores(model.clone(), &benign(500, 8, 8));
@@ -75,7 +75,7 @@ fn degenerate_inputs_are_handled() {
     assert_eq!(scores(equal.clone(), &block(1, 3, |_, _| 2.0)), [0.0]);
     let same = block(1, 3, |_, _| 2.0);
     assert!(equal.explain(&same, 0).contributions.is_empty());
-    assert!(path(&*equal, &same, 0)[0].starts_with("a benign event is the same"));
+    assert!(path(&*equal, &same, 0)[0].starts_with("identical to a benign event"));
     let mut out = vec![];
     let other = equal.scorer().score(&block(1, 4, |_, _| 0.0), &mut out);
     assert!(matches!(other, Err(Error::Width { expected: 3, got: 4 })));

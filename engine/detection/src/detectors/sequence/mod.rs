@@ -35,7 +35,7 @@ use train::Segment;
 
 pub const ENTRY: CatalogueEntry = CatalogueEntry {
     kind: DetectorKind::Sequence,
-    summary: "an event token that an LSTM did not expect after the entity's last tokens",
+    summary: "LSTM: events that are unexpected after the entity's recent events",
     format: FORMAT,
     train: Trainer::Benign(|block, options| Ok(Arc::new(Sequence::train(block, options)?))),
     decode: |bytes| Ok(Arc::new(Sequence::decode(bytes)?)),
@@ -165,11 +165,11 @@ impl Sequence {
     pub fn decode(bytes: &[u8]) -> Result<Self, Error> {
         let artifact: StoredSequence = codec::decode(FORMAT, bytes)?;
         let vocabulary = Vocabulary::new(artifact.alphabet, artifact.seen)
-            .ok_or_else(|| invalid("seen tokens are not ascending within the alphabet".into()))?;
+            .ok_or_else(|| invalid("tokens are out of order or outside the alphabet".into()))?;
         let weights = Weights::from_flat(vocabulary.classes(), &artifact.weights)
-            .ok_or_else(|| invalid("weights are not finite or of another shape".into()))?;
+            .ok_or_else(|| invalid("weights are not finite or have the wrong shape".into()))?;
         if !artifact.mean.is_finite() {
-            return Err(invalid("mean surprise is not finite".into()));
+            return Err(invalid("mean surprisal is not finite".into()));
         }
         Ok(Self::from_parts(vocabulary, weights, artifact.mean))
     }
@@ -180,7 +180,7 @@ impl Sequence {
         if got == expected {
             return Ok(());
         }
-        Err(invalid(format!("its alphabet has {expected} tokens, that of the rows {got}")))
+        Err(invalid(format!("expected an alphabet of {expected} tokens, got {got}")))
     }
 
     fn state_after(&self, history: &[Token]) -> lstm::LstmState {
@@ -268,25 +268,25 @@ impl Model for Sequence {
         let class = self.vocabulary.class(token);
         let score = self.cell.surprisal(&state, class, &mut Vec::new());
         let chance = |surprisal: f32| one_in(f64::from(-surprisal).exp());
-        let new = if class == self.vocabulary.seen.len() { ", new to the model" } else { "" };
+        let new = if class == self.vocabulary.seen.len() { ", not seen in training" } else { "" };
         let usual =
             Self::most_likely(&self.class_probabilities(&state)).into_iter().map(|(class, p)| {
                 let seen = self.vocabulary.seen.get(class);
                 let description =
-                    seen.map_or("something new".to_owned(), |&t| describe_events(schema, t, 1));
+                    seen.map_or("an unseen event".to_owned(), |&t| describe_events(schema, t, 1));
                 format!("{description} ({})", share(f64::from(p)))
             });
         vec![
             format!(
-                "{}{new}: {} after what it did before; benign events are mostly {}",
+                "{}{new}: {} given the preceding events (typically {})",
                 describe_events(schema, token, 1),
                 chance(score),
                 chance(self.mean)
             ),
-            format!("usual here: {}", usual.collect::<Vec<_>>().join(", ")),
+            format!("expected: {}", usual.collect::<Vec<_>>().join(", ")),
             match describe_history(schema, latest) {
-                none if none.is_empty() => "nothing is known to have come before it".to_owned(),
-                past => format!("just before it: {past}"),
+                none if none.is_empty() => "no preceding events".to_owned(),
+                past => format!("preceded by: {past}"),
             },
         ]
     }

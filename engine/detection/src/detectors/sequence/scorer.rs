@@ -134,7 +134,7 @@ impl SequenceScorer {
 }
 
 impl Scorer for SequenceScorer {
-    #[cfg_attr(target_arch = "x86_64", expect(unsafe_code, reason = "chosen by the processor"))]
+    #[cfg_attr(target_arch = "x86_64", expect(unsafe_code, reason = "runtime AVX2 dispatch"))]
     fn score(&mut self, block: &Block, out: &mut Vec<RowScore>) -> Result<(), Error> {
         out.clear();
         if block.schema.tokens == 0 {

@@ -44,7 +44,7 @@ use text::{number, value};
 
 pub const ENTRY: CatalogueEntry = CatalogueEntry {
     kind: DetectorKind::Users,
-    summary: "an account that acts unlike its own past and its peers",
+    summary: "user behavior: accounts that deviate from their own baseline and their peers",
     format: FORMAT,
     train: Trainer::Benign(|block, options| Ok(Arc::new(Users::train(block, options)?))),
     decode: |bytes| Ok(Arc::new(Users::decode(bytes)?)),
@@ -155,7 +155,7 @@ impl Users {
             return Err(invalid("accounts are out of order"));
         }
         if params.accounts.iter().any(|a| usize::from(a.group) >= params.groups.len()) {
-            return Err(invalid("an account is in no group"));
+            return Err(invalid("an account refers to a missing peer group"));
         }
         if !(params.span.is_finite() && params.mean.is_finite()) {
             return Err(invalid("a number is not finite"));
@@ -168,7 +168,7 @@ impl Users {
         if fits && column_names(block, columns) == self.params.kinds {
             return Ok(());
         }
-        Err(invalid("the rows have other columns"))
+        Err(invalid("the columns do not match the schema"))
     }
 
     fn account(&self, id: u64) -> Option<&AccountProfile> {
@@ -349,28 +349,28 @@ impl Model for Users {
             return Vec::new();
         }
         let Some(id) = account_of(block, &columns, row.row) else {
-            return vec!["the event names no account that was shown to be its user's".to_owned()];
+            return vec!["the event has no authenticated account".to_owned()];
         };
         let mut lines = Vec::new();
         if let Some(account) = self.account(id) {
             let rows = number(account.profile.rows);
-            lines.push(format!("events of this account that are known: {rows}"));
+            lines.push(format!("events in the account's baseline: {rows}"));
             for e in self.evidence(account, block, &columns, row.row) {
                 let name = row.name(block.schema.numeric.len() + e.category);
                 let (own, peers, ratio) =
                     (describe_count(e.own), describe_count(e.peers), describe_ratio(e.log_ratio));
-                let ratio = if e.habit { "a habit by now" } else { &ratio };
+                let ratio = if e.habit { "now an established habit" } else { &ratio };
                 lines.push(format!(
-                    "{name}: {own} seen with this account, {peers} with accounts like it; {ratio}"
+                    "{name}: {own} seen for this account, {peers} for its peers; {ratio}"
                 ));
             }
             if block.schema.tokens > 0 {
                 let description = describe_events(&block.schema, block.token[row.row], 1);
                 let ratio = describe_ratio(self.token_evidence(account, block, row.row));
-                lines.push(format!("{description}, after what it did before: {ratio}"));
+                lines.push(format!("{description}, given the previous event: {ratio}"));
             }
         } else {
-            lines.push("the account is new to the model".to_owned());
+            lines.push("the account has no baseline yet".to_owned());
         }
         lines.extend(columns.risk.map(|c| format!("{}: {}", row.name(c), row.format_value(c))));
         lines
@@ -393,9 +393,9 @@ fn describe_count(n: u64) -> String {
 fn describe_ratio(evidence: f64) -> String {
     let times = value(evidence.abs().exp().round() as f32);
     match evidence.abs() < 1.5f64.ln() {
-        true => "as likely for it as for others".to_owned(),
-        false if evidence > 0.0 => format!("{times} times as likely for others"),
-        false => format!("{times} times as likely for it as for others"),
+        true => "equally likely for this account and others".to_owned(),
+        false if evidence > 0.0 => format!("{times} times as likely for other accounts"),
+        false => format!("{times} times as likely for this account"),
     }
 }
 

@@ -91,12 +91,12 @@ fn novel_values_raise_score_and_peers_share_hosts() {
         let all = model.evidence(account, &row, &columns, 0);
         (all[0].log_ratio, all[0].own, all[0].peers)
     };
-    assert!(score_row(&model, (1, 200, 12, 2, 0.0, 2)) > own + 3.0, "a host of the other half");
-    assert!(score_row(&model, (1, 999, 12, 2, 0.0, 2)) > own + 3.0, "a host of nobody");
+    assert!(score_row(&model, (1, 200, 12, 2, 0.0, 2)) > own + 3.0, "a host of the other group");
+    assert!(score_row(&model, (1, 999, 12, 2, 0.0, 2)) > own + 3.0, "an unused host");
     assert!(score_row(&model, (1, 100, 3, 2, 0.0, 2)) > own + 1.0, "at night");
     assert!(score_row(&model, (1, 100, 12, 7, 0.0, 2)) > own + 1.0, "on the seventh day");
     assert!(score_row(&model, (1, 100, 12, 2, 5.0, 2)) > own + 4.9, "at risk");
-    assert!(score_row(&model, (1, 100, 12, 2, 0.0, 5)) > own + 1.0, "doing what another one does");
+    assert!(score_row(&model, (1, 100, 12, 2, 0.0, 5)) > own + 1.0, "another account's activity");
     let (theirs, unused) = (peers(200), peers(999));
     assert_eq!((theirs.1, unused.1, theirs.2), (0, 0, 0), "{theirs:?} {unused:?}");
     let half = model.params.accounts.iter().filter(|a| a.id % 2 == 1).map(|a| a.group);
@@ -173,8 +173,8 @@ fn explanation_sums_to_score_and_names_novel_values() {
     assert!((e.base + sum + e.unattributed - e.score).abs() < 1e-4);
     assert_eq!(e.account_frequency[&2], 0.0, "the host is the second category after one number");
     let path = path(&model, &row, 0);
-    for column in ["host logged on to", "hour of the day"] {
-        let never = format!("{column}: never seen with this account, ");
+    for column in ["logon destination", "hour of the day"] {
+        let never = format!("{column}: never seen for this account, ");
         assert!(path.iter().any(|l| l.starts_with(&never)), "{path:?}");
     }
 }

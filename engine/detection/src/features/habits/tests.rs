@@ -57,8 +57,8 @@ fn new_server_becomes_habit_across_failover() {
     entries.iter().for_each(|entry| site.state.restore(entry).unwrap());
     site.score(at(17, 0), 1);
     assert!(site.score(at(18, 0), 1) < 0.5);
-    assert!(site.score(at(18, 60), 2) > 3.0, "it excuses no other server");
-    assert!(site.score(at(60, 0), 1) > 3.0, "and is forgotten");
+    assert!(site.score(at(18, 60), 2) > 3.0, "a habit covers only its own server");
+    assert!(site.score(at(60, 0), 1) > 3.0, "an unused habit expires");
 }
 
 #[test]

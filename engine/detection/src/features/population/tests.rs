@@ -29,7 +29,7 @@ fn prevalence_separates_common_from_rare_at_any_site_size() {
         assert!(common.share(&site) > 0.1, "{hosts}: {}", common.share(&site));
         assert_eq!(rare.share(&site), 0.0, "{hosts}");
         common.add(1, at(3.0 * HALF_DAY));
-        assert_eq!(common.share(&site), 0.0, "{hosts}: forgotten after a day");
+        assert_eq!(common.share(&site), 0.0, "{hosts}: expires after a day");
     }
 }
 
@@ -44,8 +44,8 @@ fn program_is_new_once_per_host_with_baseline() {
         workstation.record_process(1_001, at(200.0))
             && !workstation.record_process(1_001, at(300.0))
     );
-    assert!(!workstation.record_process(1_001, at(HALF_DAY + 400.0)), "half a day is remembered");
-    assert!(workstation.record_process(1_001, at(4.0 * HALF_DAY)), "and a long one is not");
+    assert!(!workstation.record_process(1_001, at(HALF_DAY + 400.0)), "retained for half a day");
+    assert!(workstation.record_process(1_001, at(4.0 * HALF_DAY)), "expired after two days");
 }
 
 #[test]
@@ -122,8 +122,12 @@ fn daily_sweeps_from_first_day_imply_scanner() {
         profile.role()
     };
     assert_eq!(after(&[2.0, 26.0]), HostRole::Scanner);
-    assert_eq!(after(&[2.0]), HostRole::Client, "once is no habit");
-    assert_eq!(after(&[30.0, 54.0, 78.0]), HostRole::Client, "it was something else before");
+    assert_eq!(after(&[2.0]), HostRole::Client, "one sweep is not enough");
+    assert_eq!(
+        after(&[30.0, 54.0, 78.0]),
+        HostRole::Client,
+        "the host did not sweep on its first day"
+    );
     let always: Vec<f64> = (0..60).map(f64::from).collect();
-    assert_eq!(after(&always), HostRole::Client, "who never pauses is no scanner");
+    assert_eq!(after(&always), HostRole::Client, "a continuous sweep is not a scanner");
 }

@@ -166,7 +166,7 @@ proptest! {
             prop_assert_eq!(verdicts, verdicts_again);
             differs |= dump(&features) != dump(&fresh.process(batch).0);
         }
-        prop_assert!(differs || before.len() < 60, "or else this would say nothing");
+        prop_assert!(differs || before.len() < 60, "the test would be vacuous");
     }
 
     #[test]

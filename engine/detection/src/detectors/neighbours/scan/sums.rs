@@ -36,7 +36,7 @@ pub(super) fn lane_position(lane: usize) -> (usize, usize) {
 /// Returns the fastest kernel that this CPU supports.
 pub(super) fn select_kernel() -> SadKernel {
     #[cfg(target_arch = "x86_64")]
-    #[expect(unsafe_code, reason = "compilers cannot know the processor; it is four times faster")]
+    #[expect(unsafe_code, reason = "AVX2 is detected at runtime and is four times faster")]
     if std::arch::is_x86_feature_detected!("avx2") {
         // SAFETY: the function's only requirement is AVX2, which was detected above.
         return |points, row, rounding_error, out| unsafe {
