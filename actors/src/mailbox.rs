@@ -21,7 +21,7 @@ use tokio::time::Instant;
 /// A failed send, which returns the message to the sender.
 #[derive(Debug, thiserror::Error)]
 pub enum SendError<M> {
-    #[error("no credit is left")]
+    #[error("no mailbox credit available")]
     NoCredit(M),
     /// The actor is down but may be restarted.
     #[error("the actor is down")]
@@ -43,10 +43,10 @@ pub enum CallError {
     #[error("the actor is down")]
     Down,
     /// The actor stopped or dropped the request before responding.
-    #[error("the request was dropped without an answer")]
+    #[error("the actor dropped the request without responding")]
     Dropped,
     /// The call timed out. The request may or may not have been handled.
-    #[error("no answer in time")]
+    #[error("request timed out")]
     Timeout,
 }
 

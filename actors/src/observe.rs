@@ -212,7 +212,7 @@ impl Directory {
                 },
             );
         } else {
-            tracing::error!(path, "the directory is full: this actor is not listed");
+            tracing::error!(path, "actor directory is full; not listing this actor");
         }
     }
 

@@ -17,12 +17,12 @@ pub type BoxFuture<'a, T> = Pin<Box<dyn Future<Output = T> + Send + 'a>>;
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
     /// Storage failed. The node stops, because a failed write is never retried.
-    #[error("storage: {0}")]
+    #[error("storage error: {0}")]
     Storage(String),
     /// The data does not match its hash or checksum.
-    #[error("corrupt: {0}")]
+    #[error("corrupt data: {0}")]
     Corrupt(String),
-    #[error("panicked: {0}")]
+    #[error("task panicked: {0}")]
     Panicked(String),
 }
 

@@ -47,7 +47,7 @@ impl Service {
         let future = Mutex::new(Some(future));
         Self::new(name, move |_| {
             let future = lock(&future).take();
-            future.unwrap_or_else(|| Box::pin(async { Err("its state was lost with it".into()) }))
+            future.unwrap_or_else(|| Box::pin(async { Err("service state was lost".into()) }))
         })
     }
 
@@ -122,6 +122,6 @@ impl Actor for ServiceActor {
     ) -> Result<(), ActorProcessingErr> {
         // Here the loop's panic is the actor's, and a kill cancels it at any await point.
         (self.0)(&self.1).await?;
-        Err("it ended by itself".into())
+        Err("service exited unexpectedly".into())
     }
 }

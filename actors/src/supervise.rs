@@ -44,12 +44,12 @@ pub struct ActorContext {
 /// An error from adding or removing a child.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum Error {
-    #[error("there is a child `{0}` already")]
+    #[error("child `{0}` already exists")]
     NameTaken(String),
-    #[error("there is no child `{0}`")]
+    #[error("child `{0}` not found")]
     Unknown(String),
     /// The supervisor already has [`MAX_CHILDREN`] children.
-    #[error("a supervisor has at most {MAX_CHILDREN} children")]
+    #[error("supervisor has reached the limit of {MAX_CHILDREN} children")]
     TooMany,
 }
 
@@ -184,7 +184,7 @@ async fn conclude(
         state.publish();
         return Ok(());
     };
-    tracing::error!(path = state.path(), reason, "supervisor gives up");
+    tracing::error!(path = state.path(), reason, "supervisor escalated a failure");
     state.stop_all().await;
     state.publish();
     let directory = state.directory();

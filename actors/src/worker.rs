@@ -348,5 +348,5 @@ impl<Req, Resp> Drop for WorkerThread<Req, Resp> {
 pub(crate) fn panic_message(panic: &(dyn Any + Send)) -> String {
     let text = panic.downcast_ref::<&str>().map(|s| (*s).to_owned());
     let text = text.or_else(|| panic.downcast_ref::<String>().cloned());
-    text.unwrap_or_else(|| "panicked without a text".to_owned())
+    text.unwrap_or_else(|| "panicked without a message".to_owned())
 }

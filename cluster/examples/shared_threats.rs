@@ -28,7 +28,7 @@ const TIMEOUT: Duration = Duration::from_secs(30);
 #[tokio::main]
 async fn main() -> Fallible<()> {
     let mut arguments = std::env::args().skip(1);
-    let dir = PathBuf::from(arguments.next().ok_or("name a folder for the files")?);
+    let dir = PathBuf::from(arguments.next().ok_or("specify a data directory")?);
     let count: u32 = arguments.next().map_or(Ok(1_000_000), |n| n.parse())?;
     let world = World::new(&dir)?;
     let eu = world.node("eu-1", 1, 1, true).await?;
@@ -103,7 +103,10 @@ async fn bench_propagation(own: &Member, others: &[&Member], next: &AtomicU32) -
         elapsed.push(since.elapsed().as_secs_f64() * 1e3);
     }
     elapsed.sort_unstable_by(f64::total_cmp);
-    println!("known to all after {:.1} ms (half), {:.1} ms (all of 50)", elapsed[25], elapsed[49]);
+    println!(
+        "replicated to all nodes after {:.1} ms (median), {:.1} ms (maximum of 50)",
+        elapsed[25], elapsed[49]
+    );
     Ok(())
 }
 
@@ -134,8 +137,8 @@ async fn bench_repair(
     wait_converged(&all).await?;
     let status = member.status().threats;
     println!(
-        "{differences} differences on each side of {known}: equal {:.0} ms after it was admitted; \
-         it sent {} bytes",
+        "{differences} differences on each side of {known}: converged {:.0} ms after admission; \
+         {} bytes sent",
         since.elapsed().as_secs_f64() * 1e3,
         status.sent_bytes
     );
@@ -151,7 +154,10 @@ async fn bench_startup(world: &World, count: u32) -> Fallible<()> {
         own.merge(part.iter().map(|n| record(*n)).collect()).await?;
     }
     let elapsed = since.elapsed().as_secs_f64();
-    println!("{count} threats folded by 4,096: {:.0} a second", f64::from(count) / elapsed);
+    println!(
+        "{count} findings merged in batches of 4,096: {:.0} per second",
+        f64::from(count) / elapsed
+    );
     let since = Instant::now();
     let page = own.list(&replication::FindingQuery { open: true, ..Default::default() }).await;
     println!("a page of {}: {:.0} ms", page.matching, since.elapsed().as_secs_f64() * 1e3);
@@ -161,7 +167,7 @@ async fn bench_startup(world: &World, count: u32) -> Fallible<()> {
     let since = Instant::now();
     let own = world.standalone("alone")?;
     let elapsed = since.elapsed().as_secs_f64();
-    println!("opened with {} threats in {elapsed:.2} s, {file} bytes", own.status().records);
+    println!("opened with {} findings in {elapsed:.2} s, {file} bytes", own.status().records);
     own.close().await?;
     Ok(())
 }
@@ -175,7 +181,7 @@ async fn wait_converged(members: &[&Member]) -> Fallible<()> {
             return Ok(());
         }
         if Instant::now() > until {
-            return Err(format!("they still differ: {all:?}").into());
+            return Err(format!("the replicas still differ: {all:?}").into());
         }
         tokio::time::sleep(Duration::from_millis(2)).await;
     }

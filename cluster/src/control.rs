@@ -210,7 +210,7 @@ pub struct ConnectionCounts {
 /// The error of a control RPC.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
-    #[error("no node answers: {0}")]
+    #[error("no node is reachable: {0}")]
     Unreachable(String),
     /// The reachable nodes rejected the caller for this reason.
     #[error("{0}")]
@@ -219,7 +219,7 @@ pub enum Error {
     Link(#[from] crate::transport::Error),
     #[error("not a message: {0}")]
     Codec(#[from] codec::Error),
-    #[error("no leader within {0:?}: a majority of the voters has to be there")]
+    #[error("no leader found within {0:?}; a majority of the voters must be reachable")]
     NoLeader(Duration),
 }
 
@@ -275,7 +275,7 @@ pub fn capabilities<'a>(
             ControlResponse::Capabilities(capabilities) => return Ok(capabilities),
             response if response.is_undecodable() => {}
             ControlResponse::Refused(reason) => return Err(Error::Refused(reason)),
-            other => return Err(Error::Refused(format!("unexpected answer: {other:?}"))),
+            other => return Err(Error::Refused(format!("unexpected response: {other:?}"))),
         }
         // The last request that level 2 added. Even a refusal shows that the node decoded it.
         let left = deadline.saturating_duration_since(Instant::now());
@@ -299,7 +299,7 @@ pub fn call_leader<'a>(
     Box::pin(async move {
         let deadline = Instant::now() + within;
         let (mut redirected, mut refused) = (false, None);
-        let mut last_error = String::from("no address was given");
+        let mut last_error = String::from("no address specified");
         let final_error = |redirected, refused: Option<String>, last_error| match refused {
             _ if redirected => Error::NoLeader(within),
             Some(reason) => Error::Refused(reason),

@@ -26,7 +26,7 @@ pub use table::WorkloadOwner;
 use coordination::agreement::{FailureAgreement, FailureReport, Subject, dead_subjects};
 use coordination::control_log::ControlLog;
 use coordination::directives::{self, RegionDirective};
-use coordination::failure_detector::{FailureDetector, Liveness};
+use coordination::failure_detector::{FailureDetector, Liveness, LivenessChange};
 use coordination::lease::{Grantor, LeaseRenewal, LeaseTerms, RenewalDecision};
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -178,10 +178,10 @@ impl Coordinator {
         changed || !changes.is_empty()
     }
 
-    fn log_changes(&self, changes: &[coordination::failure_detector::LivenessChange]) {
+    fn log_changes(&self, changes: &[LivenessChange]) {
         for change in changes {
-            let (peer, from, to) = (change.peer, change.from, change.to);
-            tracing::info!(node = self.me, peer, phi = change.phi, "{from:?} -> {to:?}");
+            let LivenessChange { peer, from, to, phi } = *change;
+            tracing::info!(node = self.me, peer, phi, ?from, ?to, "peer liveness changed");
         }
     }
 

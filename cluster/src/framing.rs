@@ -14,7 +14,7 @@ pub enum Error {
     #[error(transparent)]
     Codec(#[from] codec::Error),
     /// The frame's size does not match its declared lengths.
-    #[error("{0} bytes, of which the head says otherwise")]
+    #[error("frame size of {0} bytes does not match its header")]
     Length(usize),
 }
 

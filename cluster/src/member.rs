@@ -103,9 +103,9 @@ pub enum Error {
     #[error(transparent)]
     Control(#[from] control::Error),
     /// The outcome is unknown, and the request may be retried.
-    #[error("the cluster has not decided: {0}")]
+    #[error("join outcome unknown: {0}")]
     Undecided(String),
-    #[error("the cluster refuses: {0}")]
+    #[error("the cluster rejected this node: {0}")]
     Refused(String),
 }
 

@@ -61,36 +61,35 @@ pub type GcObserver = Arc<dyn Fn(FindingId, Stamp) + Send + Sync>;
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
     #[error(
-        "{path} is corrupt ({reason}), and this node does not start with it. Move it away and \
-         start the node again: it takes the threats from the other nodes. What this node alone \
-         knew is in the file that was moved",
+        "{path} is corrupt ({reason}); move the file away and restart the node to fetch the \
+         findings from its peers. Findings that were never replicated remain only in that file",
         path = .path.display()
     )]
     Corrupt { path: PathBuf, reason: String },
     #[error(transparent)]
     Store(#[from] store::Error),
     /// The disk failed or the node is shutting down. The write may have been stored.
-    #[error("the threats of this node are closed")]
+    #[error("the finding store of this node is closed")]
     Stopped,
     /// Some records were dropped for lack of room or refused as invalid. The others are durable.
-    #[error("{no_room} threats found no room, {refused} were refused{}", format_cause(.first))]
+    #[error("{no_room} findings dropped (store full), {refused} rejected{}", format_cause(.first))]
     NotAccepted { no_room: u64, refused: u64, first: Option<findings::Error> },
     /// The records are durable locally, but only on the peers in `durable`.
-    #[error("{} of {need} nodes have it on disk within {within:?}", .durable.len())]
+    #[error("only {} of {need} peers stored the findings within {within:?}", .durable.len())]
     TooFewReplicas { durable: Vec<u64>, need: usize, within: Duration },
     #[error(transparent)]
     Record(#[from] findings::Error),
     #[error(transparent)]
     Link(#[from] transport::Error),
-    #[error("not a message: {0}")]
+    #[error("malformed message: {0}")]
     Codec(#[from] codec::Error),
-    #[error("it refuses: {0}")]
+    #[error("rejected by the peer: {0}")]
     Refused(String),
     /// Transient while both nodes apply a new garbage collection floor.
-    #[error("its floor for closed threats is another one: one of both has not read of it yet")]
+    #[error("the peer has a different retention cutoff; one node lags behind the control log")]
     FloorMismatch,
     /// The peer sent an unexpected response, or did not accept all records.
-    #[error("it answers something else")]
+    #[error("unexpected response from the peer")]
     UnexpectedResponse,
 }
 

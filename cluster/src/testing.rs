@@ -1,6 +1,6 @@
 //! Members that run in one process, for the tests of other crates.
 
-#![expect(clippy::unwrap_used, reason = "a failure here is a failed test")]
+#![expect(clippy::unwrap_used, reason = "a panic here fails the test")]
 
 use crate::consensus::{ConsensusStorage, FatalHandler, TimingProfile};
 use crate::coordinator::TokioClock;

@@ -119,7 +119,7 @@ impl Actor for DetectorActor {
                 }
             }
             DetectorMessage::Abandon => {
-                tracing::warn!(thread = self.name, "stuck: leaving its thread behind");
+                tracing::warn!(thread = self.name, "abandoning stuck detector thread");
                 thread.abandon();
                 self.observed.publish(Some(thread.status()));
             }
@@ -140,7 +140,7 @@ fn score(
     buggify: &dyn Buggify,
 ) -> Result<BatchScores, Absence> {
     let [panic, error, stuck, nan] = fault_points(scorers.kind());
-    assert!(!buggify.fires(panic), "planted");
+    assert!(!buggify.fires(panic), "injected fault");
     if buggify.fires(error) {
         return Err(Absence::Failed);
     }
@@ -148,7 +148,7 @@ fn score(
         std::hint::spin_loop();
     }
     let mut scores = scorers.score(features).map_err(|error| {
-        tracing::warn!(detector = scorers.kind().name(), %error, "cannot score");
+        tracing::warn!(detector = scorers.kind().name(), %error, "failed to score batch");
         Absence::Failed
     })?;
     if buggify.fires(nan) {

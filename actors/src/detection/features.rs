@@ -95,7 +95,7 @@ impl FeaturesState {
                 Ok(()) => self.status.restored += 1,
                 Err(error) => {
                     self.status.not_restored += 1;
-                    tracing::debug!("an entity begins anew: {error}");
+                    tracing::debug!(%error, "failed to restore entity state");
                 }
             }
         }
@@ -123,7 +123,7 @@ impl FeaturesActor {
         let matched = catch_unwind(matching).unwrap_or_else(|_| {
             state.status.rule_panics += 1;
             self.losses.record(Loss::RuleEngineFailed, features.rows.len() as u64);
-            tracing::error!(batch = batch.sequence, "the rule engine panicked");
+            tracing::error!(batch = batch.sequence, "rule engine panicked");
             vec![RuleMatches::default(); features.rows.len()]
         });
         let dropped_hits = matched.iter().map(|matched| matched.dropped_hits as u64).sum();

@@ -216,11 +216,11 @@ pub fn train(learner: Learner, blocks: BTreeMap<EventClass, Block>, settings: Tr
                 match save_with_labels(store.as_ref(), bundle, &labels).await {
                     Ok(bundle) => return host.finish(Some(bundle)),
                     Err(error) => {
-                        tracing::error!(%error, "the bundle could not be kept and is not used")
+                        tracing::error!(%error, "failed to store model bundle")
                     }
                 }
             }
-            Ok(Err(error)) => tracing::warn!(%error, "no bundle was made"),
+            Ok(Err(error)) => tracing::warn!(%error, "failed to train model bundle"),
             Err(error) => tracing::error!(%error, "training panicked"),
         }
         host.finish(None);
@@ -242,7 +242,7 @@ pub async fn save_with_labels(
         }
         Ok(None) => Ok(bundle),
         Err(error) => {
-            tracing::error!(%error, "labels are left out");
+            tracing::error!(%error, "failed to apply labels to model bundle");
             Ok(bundle)
         }
     }

@@ -48,27 +48,27 @@ losses! {
         "events dropped from full correlation windows",
         "shorten the correlation's `timespan`, or group by more fields";
     EventUnscored, "event_unscored",
-        "events that only rules analyzed because detectors were late or failing",
+        "events analyzed only by rules because detectors were late or failing",
         "give the node more CPU; `watchfire actors` shows failing detectors";
     RuleEngineFailed, "rule_engine_failed",
-        "events that no rule saw because the rule engine failed",
-        "please report this with the log and your own rules";
+        "events not matched against rules because the rule engine failed",
+        "report this as a bug, with the node's log and your custom rules";
     BatchAbandoned, "batch_abandoned",
-        "batches given up because a shard never answered",
-        "please report this with the log";
+        "batches abandoned because a shard did not respond",
+        "report this as a bug, with the node's log";
     FindingOverflow, "finding_overflow",
         "events merged into an overflow finding because their class or sender has too \
          many findings",
-        "look at the findings of `many sources`, and add an exception for the noise";
+        "review the findings of `many sources`, and add an exception for the noise";
     FindingTableFull, "finding_table_full",
-        "events that got no finding because too many findings are open",
+        "events without a finding because too many findings are open",
         "analyze fewer hours of logs at a time";
     FindingStoreCrowded, "finding_store_crowded",
         "findings merged into an overflow finding because their class or sender crowds \
          the finding store",
-        "close handled findings, or lower `retention_days`";
+        "close triaged findings, or lower `retention_days`";
     FindingExampleDropped, "finding_example_dropped",
-        "events with new evidence that were not kept as examples",
+        "events with new evidence that were not stored as examples",
         "read the original log for that entity and hour";
     IndicatorHitDropped, "indicator_hit_dropped",
         "indicator hits dropped because one event had more than eight",
@@ -77,7 +77,7 @@ losses! {
     // Findings
     FindingStoreFull, "finding_store_full",
         "findings or updates dropped because the finding store is full",
-        "close handled findings, or lower `retention_days`";
+        "close triaged findings, or lower `retention_days`";
     FindingReplicaInvalid, "finding_replica_invalid",
         "findings from other nodes that this node rejected as invalid",
         "the node's log has the reason; compare the nodes' releases and clocks";
@@ -105,11 +105,11 @@ losses! {
         "notifications dropped because the service rejects them while it accepts others",
         "`watchfire notify log` shows the service's reason";
     MailRecipientRejected, "mail_recipient_rejected",
-        "mails that did not reach all of their recipients",
+        "emails that did not reach all of their recipients",
         "`watchfire notify log` names the addresses to correct";
     NotificationSummarized, "notification_summarized",
         "incidents that a notification only counted because of the rate limit",
-        "see them with `watchfire threats list --open`, or raise the channel's `--severity`";
+        "see `watchfire findings list --open`, or raise the channel's `--severity`";
 
     // Responses
     AutomaticResponseLimit, "automatic_response_limit",
@@ -120,7 +120,7 @@ losses! {
         "the node's log has the reason, such as a playbook without an active version";
     ResponseOutputDropped, "response_output_dropped",
         "outputs of playbook steps dropped because they are too long",
-        "make the command print less";
+        "reduce the command's output";
 
     // Cluster and API
     AuditEntryMissing, "audit_entry_missing",

@@ -50,7 +50,7 @@ impl Drop for Permit {
 /// A credit reserved before its message exists, as a source does before it reads. If dropped
 /// unused, it counts as refused.
 #[derive(Debug)]
-#[must_use = "a credit that is dropped goes back"]
+#[must_use = "dropping a credit returns it unused"]
 pub struct Credit<M> {
     inbox: Inbox<M>,
     permit: Permit,

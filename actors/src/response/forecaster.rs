@@ -125,15 +125,15 @@ impl ForecasterActor {
             match effect {
                 ForecasterEvent::Fitted(why) => {
                     state.status.fitted += 1;
-                    tracing::debug!(%subject, ?why, "a model was fitted");
+                    tracing::debug!(%subject, ?why, "fitted forecast model");
                 }
                 ForecasterEvent::FellBack(day, kind) => {
                     state.status.fell_back += 1;
-                    let floor = kind.name();
-                    tracing::info!(%subject, day = day + 1, floor, "a floor does better");
+                    let baseline = kind.name();
+                    tracing::info!(%subject, day = day + 1, baseline, "forecast falls back");
                 }
                 ForecasterEvent::Recovered(day) => {
-                    tracing::info!(%subject, day = day + 1, "forecasts do better again");
+                    tracing::info!(%subject, day = day + 1, "forecast no longer falls back");
                 }
             }
         }

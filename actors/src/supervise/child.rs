@@ -46,7 +46,7 @@ impl Child {
     /// Creates a permanent worker with a custom factory. `name` must not contain `/`.
     pub fn new(name: impl Into<String>, start: ChildFactory) -> Self {
         let name = name.into();
-        debug_assert!(!name.contains('/'), "a name with a slash makes two of a path: {name}");
+        debug_assert!(!name.contains('/'), "child name must not contain a slash: {name}");
         let (restart, drain_timeout) = (Restart::Permanent, DRAIN_TIMEOUT);
         Self { name, restart, supervisor: false, drain_timeout, start }
     }

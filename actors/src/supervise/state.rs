@@ -149,7 +149,7 @@ impl SupervisorState {
         for cell in self.directory().live_actors(&slot.path) {
             cell.kill();
             if cell.wait(Some(KILL_TIMEOUT)).await.is_err() {
-                return Err(format!("its earlier incarnation {} has not ended", cell.get_id()));
+                return Err(format!("previous incarnation {} is still running", cell.get_id()));
             }
         }
         self.directory().declare(&slot.path, index, slot.child.supervisor);
@@ -163,7 +163,7 @@ impl SupervisorState {
                 ractor::SpawnErr::StartupFailed(reason) => reason.to_string(),
                 other => other.to_string(),
             }),
-            Err(_) => Err(format!("no start within {START_TIMEOUT:?}")),
+            Err(_) => Err(format!("failed to start within {START_TIMEOUT:?}")),
         }
     }
 
@@ -184,7 +184,7 @@ impl SupervisorState {
         let now = self.now();
         let path = self.slots[index].path.clone();
         if reason != ExitReason::Normal {
-            tracing::warn!(path, %reason, "child ended");
+            tracing::warn!(path, %reason, "actor exited");
             let failure = ActorFailure { at: now, reason: reason.clone() };
             self.directory().record_failure(&path, failure);
         }
@@ -239,7 +239,7 @@ impl SupervisorState {
         }
         let ended = cell.kill_and_wait(Some(KILL_TIMEOUT)).await.is_ok();
         if drains || !ended {
-            tracing::warn!(path = slot.path, ended, "child did not drain and was killed");
+            tracing::warn!(path = slot.path, ended, "actor did not drain in time and was killed");
         }
     }
 

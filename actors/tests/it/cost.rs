@@ -77,7 +77,7 @@ async fn measure(runtime: &str) {
     })
     .await;
     bench(&format!("{runtime}: supervised credited cast"), || target.send(Command::Count)).await;
-    eventually("all credits back", || target.credits().in_flight() == 0).await;
+    eventually("all credits are returned", || target.credits().in_flight() == 0).await;
     assert!(puppet.stats.counted.load(SeqCst) >= u64::from(ROUNDS));
     node.stop(None);
     plain.stop(None);

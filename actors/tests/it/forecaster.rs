@@ -158,7 +158,7 @@ async fn interval_coverage_holds_across_restart() {
     let (status, _) = harness.observed.read();
     assert_eq!(status.end, Some(from + WEEK));
     assert_eq!(status.coverage["events"][0][0], outlook.accuracy[0].online.coverage()[0].share());
-    assert_eq!(status.series, outlooks.len() + 4 + 2, "all, of the region, of the source");
+    assert_eq!(status.series, outlooks.len() + 4 + 2, "total, region and source");
 }
 
 #[tokio::test(flavor = "current_thread")]
@@ -177,7 +177,7 @@ async fn falls_back_to_baseline_when_it_is_more_accurate() {
             shown.get_or_insert(hour - from);
             let forecast = outlook.forecast.as_ref().unwrap();
             let floor = forecast.baselines.iter().find(|(k, _)| *k == kind).unwrap();
-            assert_eq!(forecast.mean[..24], floor.1[..24], "the floor is what is shown");
+            assert_eq!(forecast.mean[..24], floor.1[..24], "the baseline is shown");
         }
     }
     assert!(shown.is_some_and(|hours| hours > 24), "{shown:?}");

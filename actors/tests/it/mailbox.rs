@@ -63,9 +63,9 @@ async fn credits_and_messages_balance_across_crashes() {
     for sender in senders {
         tokio::time::timeout(Duration::from_secs(60), sender).await.expect("no stall").unwrap();
     }
-    eventually("all credits back", || target.credits().in_flight() == 0).await;
+    eventually("all credits are returned", || target.credits().in_flight() == 0).await;
     let (credits, mailbox) = (target.credits(), puppet.inbox.metrics());
-    assert!(puppet.starts() > 10, "it did end: {}", puppet.starts());
+    assert!(puppet.starts() > 10, "the actor exited: {}", puppet.starts());
     assert_eq!(mailbox.depth, 0);
     assert!(mailbox.high_water <= LIMIT);
     assert_eq!(mailbox.sent, sent.load(SeqCst));
@@ -157,13 +157,13 @@ async fn stopped_actor_stays_down_until_started() {
         spawn_root("node", policy(Strategy::OneForOne, 1), children, context).await.unwrap();
     let status = |index: usize| directory.list()[index + 1].status.clone();
     assert!(directory.set_stopped("node/c0", true) && !directory.set_stopped("node/c2", true));
-    eventually("it has ended", || status(0) == LifecycleStatus::Stopped).await;
+    eventually("the actor has stopped", || status(0) == LifecycleStatus::Stopped).await;
     tokio::time::sleep(Duration::from_millis(700)).await;
     assert_eq!((status(0), status(1)), (LifecycleStatus::Stopped, LifecycleStatus::Up));
-    assert!(puppet.inbox.send(Command::Count).is_err(), "who sends to it is told at once");
+    assert!(puppet.inbox.send(Command::Count).is_err(), "senders fail immediately");
     assert!(directory.set_stopped("node/c0", false));
-    eventually("it is back", || status(0) == LifecycleStatus::Up).await;
+    eventually("the actor has restarted", || status(0) == LifecycleStatus::Up).await;
     puppet.inbox.send(Command::Count).unwrap();
-    eventually("it works", || puppet.stats.counted.load(SeqCst) == 1).await;
+    eventually("messages are handled", || puppet.stats.counted.load(SeqCst) == 1).await;
     node.stop(None);
 }

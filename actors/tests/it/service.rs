@@ -44,16 +44,20 @@ async fn service_restarts_with_captured_state_after_any_exit() {
         let children = vec![service.child()];
         let (node, ended) =
             spawn_root("node", policy(Strategy::OneForOne, 3), children, context).await.unwrap();
-        eventually("it is begun", || starts.load(SeqCst) == 1).await;
+        eventually("the service starts", || starts.load(SeqCst) == 1).await;
         go.notify_one();
         if case == 3 {
             directory.actor("node/loop").unwrap().kill();
         }
-        eventually("it is begun again", || starts.load(SeqCst) == 2).await;
+        eventually("the service restarts", || starts.load(SeqCst) == 2).await;
         wait_for_tree(&directory, &declared()).await;
         let listed = directory.list().into_iter().find(|l| l.path == "node/loop").unwrap();
-        let reasons =
-            ["failed: a panic", "failed: an error", "failed: it ended by itself", "killed"];
+        let reasons = [
+            "failed: a panic",
+            "failed: an error",
+            "failed: service exited unexpectedly",
+            "killed",
+        ];
         assert_eq!(listed.failures[0].reason.to_string(), reasons[case]);
         // A service has no mailbox to drain, so it stops without waiting for the drain timeout.
         node.stop(None);
@@ -95,5 +99,5 @@ async fn one_shot_service_cannot_restart() {
     drop(end);
     ended.await.unwrap();
     let listed = directory.list().into_iter().find(|l| l.path == "node/loop").unwrap();
-    assert!(listed.failures[1].reason.to_string().contains("its state was lost"), "{listed:?}");
+    assert!(listed.failures[1].reason.to_string().contains("service state was lost"), "{listed:?}");
 }

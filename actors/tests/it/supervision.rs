@@ -73,7 +73,10 @@ async fn every_exit_restarts_child_under_every_strategy() {
             node.stop(None);
             handle.await.unwrap();
             let ended = puppets.each_ref().map(|s| s.stats.exit_order.load(SeqCst));
-            assert!(ended[0] > ended[1] && ended[1] > ended[2], "not last first: {ended:?}");
+            assert!(
+                ended[0] > ended[1] && ended[1] > ended[2],
+                "not stopped in reverse order: {ended:?}"
+            );
             for s in &puppets {
                 assert_eq!((s.stats.alive.load(SeqCst), s.stats.max_alive.load(SeqCst)), (0, 1));
             }
@@ -142,7 +145,7 @@ async fn transient_and_temporary_children_are_not_restarted() {
     puppets[1].inbox.send(Command::Stop).unwrap();
     puppets[2].inbox.send(Command::Panic).unwrap();
     let status = |i: usize| directory.tree("node").unwrap().children[i].status.clone();
-    eventually("both end", || {
+    eventually("both actors stop", || {
         status(1) == LifecycleStatus::Finished && status(2) == LifecycleStatus::Finished
     })
     .await;
@@ -193,7 +196,7 @@ async fn failing_worker_restarts_only_its_subtree() {
         eventually("up", || bad.starts() == round).await;
         eventually("taken", || bad.inbox.send(Command::Panic).is_ok()).await;
     }
-    eventually("the branch starts anew", || other.starts() == 2).await;
+    eventually("the branch restarts", || other.starts() == 2).await;
     let declared = TreeSpec::supervisor(
         "node",
         policy(Strategy::OneForOne, 3),
@@ -314,7 +317,10 @@ async fn shutdown_drains_mailboxes_and_kills_hung_actors() {
     }
     node.stop(None);
     // The hung actor has a shorter drain timeout than the default.
-    tokio::time::timeout(DRAIN_TIMEOUT * 9 / 10, handle).await.expect("it is killed").unwrap();
+    tokio::time::timeout(DRAIN_TIMEOUT * 9 / 10, handle)
+        .await
+        .expect("the actor is killed")
+        .unwrap();
     assert_eq!(busy.stats.counted.load(SeqCst), 100, "drained, not dropped");
     assert_eq!(stuck.stats.alive.load(SeqCst), 0);
     assert_eq!(directory.tree("node").unwrap().status, LifecycleStatus::Finished);

@@ -47,11 +47,11 @@ enum RaftResponse {
 /// A protocol error, as opposed to a transport failure.
 #[derive(Debug, thiserror::Error)]
 enum Error {
-    #[error("the message: {0}")]
+    #[error("malformed Raft message: {0}")]
     Codec(#[from] codec::Error),
     #[error("the node is shutting down")]
     Stopped,
-    #[error("the answer does not fit the request")]
+    #[error("unexpected response type")]
     UnexpectedResponse,
 }
 

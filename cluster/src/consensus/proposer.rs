@@ -135,11 +135,11 @@ mod tests {
         );
         assert!(batch.0.windows(2).all(|w| w[0].sequence < w[1].sequence));
         drop(reply_rx);
-        assert_eq!(next_batch(&mut waiting).0.0.len(), 0, "nobody waits for these any more");
+        assert_eq!(next_batch(&mut waiting).0.0.len(), 0, "abandoned proposals are skipped");
         let sizes = [MAX_ENTRY_BYTES + 9, MAX_ENTRY_BYTES - 1, 1, 1];
         let (mut waiting, _reply_rx): (VecDeque<_>, Vec<_>) =
             sizes.into_iter().zip(0..).map(|(bytes, n)| proposal(n, bytes)).unzip();
         let counts: Vec<usize> = (0..3).map(|_| next_batch(&mut waiting).0.0.len()).collect();
-        assert_eq!(counts, [1, 2, 1], "one that is too large goes alone");
+        assert_eq!(counts, [1, 2, 1], "an oversized request gets its own entry");
     }
 }

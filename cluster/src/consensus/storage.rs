@@ -10,7 +10,7 @@
 //! There are two databases because redb allows only one writer per database. The journal needs one
 //! fsync and one small write per append, where the database needs two fsyncs and eight pages.
 
-#![allow(clippy::result_large_err, reason = "openraft's storage traits give this error by value")]
+#![allow(clippy::result_large_err, reason = "required by openraft's storage traits")]
 
 mod durable;
 mod flusher;
@@ -107,7 +107,7 @@ fn storage_error(error: &(impl std::error::Error + 'static)) -> StorageError {
 
 /// The writer thread has exited.
 #[derive(Debug, thiserror::Error)]
-#[error("the storage of consensus is closed")]
+#[error("Raft storage is closed")]
 struct Closed;
 
 /// The open Raft log and state machine files.
@@ -138,7 +138,7 @@ impl ConsensusStorage {
         let log = log_disk::LogDisk::open(&dir.join("raft.redb"), alive.clone())?;
         let path = dir.join("raft.journal");
         if log.journal_generation()?.is_some() && !path.exists() {
-            return Err(store::Error::Corrupt { detail: format!("{} is gone", path.display()) });
+            return Err(store::Error::Corrupt { detail: format!("{} is missing", path.display()) });
         }
         let journal = Journal::open(&path, JOURNAL_AREA_BYTES)?;
         let state = state_disk::StateDisk::open(&dir.join("state.redb"), alive)?;

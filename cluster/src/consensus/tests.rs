@@ -123,7 +123,7 @@ fn new_learner_installs_snapshot_and_becomes_voter() {
         world.add(4, 3).await;
         leader.add_learner(4, "n4".into()).await.unwrap();
         let new = world.node(4).await.unwrap();
-        assert!(new.status().snapshot.is_some(), "it did not get a snapshot");
+        assert!(new.status().snapshot.is_some(), "the node received no snapshot");
         assert_eq!(new.status().role, RaftRole::Learner);
         leader.change_voters(BTreeSet::from([1, 2, 3, 4])).await.unwrap();
         let log = world.settle().await;
@@ -253,7 +253,7 @@ fn cluster_on_files_converges_across_restart() {
             }
         });
     }
-    assert_eq!(digests.len(), 2, "one state a round, on all nodes");
+    assert_eq!(digests.len(), 2, "one state per round on all nodes");
 }
 
 #[test]
@@ -283,7 +283,7 @@ fn disk_failure_stops_node_but_garbage_rpcs_do_not() {
         disks[1].fail_next_sync();
         let failed = node.propose(request(2), TIMEOUT).await;
         assert!(matches!(failed, Err(Error::Stopped | Error::Timeout)), "{failed:?}");
-        assert!(fatal_calls.load(Ordering::Relaxed) > 0, "the process was not told to end");
+        assert!(fatal_calls.load(Ordering::Relaxed) > 0, "the fatal handler was not called");
         assert_eq!(node.status().role, RaftRole::Stopped);
         // Another node cannot use these files.
         node.crash().await;

@@ -16,10 +16,10 @@ pub struct RaftPeer {
 /// A failure to get a response. The request may or may not have arrived.
 #[derive(Debug, thiserror::Error)]
 pub enum RaftTransportError {
-    #[error("no answer in time")]
+    #[error("request timed out")]
     Timeout,
     /// The node is unreachable, so the caller should back off.
-    #[error("not reachable: {0}")]
+    #[error("node unreachable: {0}")]
     Unreachable(String),
 }
 

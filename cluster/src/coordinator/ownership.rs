@@ -312,7 +312,7 @@ mod tests {
             applied + 1,
             vec![(renewal, RenewalDecision::Acknowledged)],
         );
-        assert_eq!(ownership.lease_epoch(7), None, "the leader knows of an entry that is not here");
+        assert_eq!(ownership.lease_epoch(7), None, "the leader's entry is not applied yet");
         ownership.observe(&log);
         assert_eq!(ownership.lease_epoch(7), None);
         apply(&mut log, Command::SetFlag { name: "a".into(), value: None });

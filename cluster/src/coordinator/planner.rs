@@ -30,7 +30,7 @@ impl Coordinator {
         self.unplaced = plan.unplaced.iter().map(|(n, r)| (*n, r.to_string())).collect();
         if !plan.is_empty() {
             if confirmed {
-                plan.steps.iter().for_each(|step| tracing::info!(leader = self.me, "{step}"));
+                plan.steps.iter().for_each(|step| self.log_move(step));
             }
             return plan.commands().collect();
         }
@@ -46,7 +46,7 @@ impl Coordinator {
         let round = balancer::plan_round(log, &conditions, &RegionLatency::default(), &moved, now);
         if confirmed || round.moves.is_empty() {
             self.last_balanced = now;
-            round.moves.iter().for_each(|step| tracing::info!(leader = self.me, "{step}"));
+            round.moves.iter().for_each(|step| self.log_move(step));
         }
         round.moves.iter().map(balancer::Move::command).collect()
     }
@@ -69,6 +69,10 @@ impl Coordinator {
             steps: plan.steps.iter().map(Into::into).collect(),
             unplaced: plan.unplaced.iter().map(|(n, r)| (*n, r.to_string())).collect(),
         }
+    }
+
+    fn log_move(&self, step: &impl std::fmt::Display) {
+        tracing::info!(leader = self.me, %step, "moving workload");
     }
 
     fn plan(

@@ -29,7 +29,7 @@ impl Progress {
         for node in stalled.difference(&self.stalled) {
             tracing::warn!(
                 node,
-                "a member no longer applies the control log and loses its workloads"
+                "member stopped applying the control log; reassigning its workloads"
             );
         }
         self.stalled = stalled;

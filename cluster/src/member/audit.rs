@@ -24,7 +24,7 @@ impl Inner {
         let entry = AuditEntry { at: self.replication.time(), actor: who.into(), action, detail };
         if let Err(error) = self.command(Command::Note(Box::new(entry))).await {
             self.failed_audit_entries.fetch_add(1, Ordering::Relaxed);
-            tracing::warn!(who, change, outcome, %error, "an audit entry may not be committed");
+            tracing::warn!(who, change, outcome, %error, "failed to commit audit entry");
         }
     }
 }

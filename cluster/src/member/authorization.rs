@@ -30,7 +30,7 @@ pub(super) enum PeerKind {
 pub(super) fn classify(log: &ControlLog, caller: &Caller) -> Result<PeerKind, String> {
     let (id, identity) = (caller.node, &caller.identity);
     let barred = |flag: &str, name: &str| {
-        Err(format!("{identity} is barred; `watchfire cluster unbar {name}{flag}` lifts it"))
+        Err(format!("{identity} is barred; to undo, run `watchfire cluster unbar {name}{flag}`"))
     };
     match &identity.principal {
         Principal::Operator { name, .. } if log.barred().operators().contains(&**name) => {
@@ -41,13 +41,13 @@ pub(super) fn classify(log: &ControlLog, caller: &Caller) -> Result<PeerKind, St
         Principal::Node { name, region } => match log.nodes().members().get(&id) {
             Some(node) if *node.name == **name && *node.region == **region => Ok(PeerKind::Member),
             Some(node) => Err(format!(
-                "{identity} says that it is node {id}, which is {} in {}",
+                "{identity} claims node id {id}, which belongs to {} in {}",
                 node.name, node.region
             )),
             // Id 0 means that the node has none yet.
             None if id != 0 && log.nodes().has_left(id) => Err(format!(
-                "{identity} was node {id}, which was removed for good: delete the folder of its \
-                 state and start it again, and it joins anew"
+                "{identity} (node {id}) was permanently removed; delete its data directory and \
+                 restart it to join as a new node"
             )),
             None => Ok(PeerKind::UnknownNode),
         },
@@ -88,8 +88,7 @@ impl PeerAuthorizer for ControlLogAuthorizer {
         let rejection = reason?;
         // A new node does not know its peers yet, so its rejections are not worth logging.
         if is_member && let Some(suppressed) = self.throttle.due() {
-            let me = &inner.me.name;
-            tracing::warn!("{me} refuses: {rejection} ({suppressed} refusals before this one)");
+            tracing::warn!(node = inner.me.name, reason = %rejection, suppressed, "rejected peer");
         }
         Some(rejection)
     }
@@ -99,11 +98,11 @@ impl PeerAuthorizer for ControlLogAuthorizer {
 fn check_peer(log: &ControlLog, me: &str, peer: &Caller) -> Option<String> {
     // Raft stays open, so that a barred node can learn that it was unbarred.
     if peer.lane != Lane::Raft && log.barred().nodes().contains(me) {
-        return Some(format!("{me} is barred, and is of no use to anybody"));
+        return Some(format!("{me} is barred and cannot serve requests"));
     }
     match classify(log, peer) {
         Ok(PeerKind::UnknownNode) if !matches!(peer.lane, Lane::Control | Lane::Raft) => {
-            Some(format!("{} is not known as node {} here", peer.identity, peer.node))
+            Some(format!("{} is not registered as node {}", peer.identity, peer.node))
         }
         Ok(_) => None,
         Err(reason) => Some(reason),

@@ -120,7 +120,7 @@ impl Inner {
         });
         match moves {
             Some(moves) => ControlResponse::Moves(Box::new(moves)),
-            None => ControlResponse::Refused(format!("there is no region {region}")),
+            None => ControlResponse::Refused(format!("region {region} not found")),
         }
     }
 
@@ -147,7 +147,7 @@ impl Inner {
 
     pub(super) fn on_release(&self, caller: &Caller, released: &[(u32, u64)]) -> ControlResponse {
         if self.member_id(caller).is_none() {
-            return ControlResponse::Refused("an operator has no lease".into());
+            return ControlResponse::Refused("only members can release leases".into());
         }
         self.release(released);
         ControlResponse::Done
@@ -163,7 +163,7 @@ impl Inner {
         renewals: Vec<LeaseRenewal>,
     ) -> Result<(u64, Vec<(LeaseRenewal, RenewalDecision)>), HandlerError> {
         let Some(node) = self.member_id(caller).filter(|_| renewals.len() <= MAX_WORKLOADS) else {
-            return Err(HandlerError::Refused("no node, or too much at once".into()));
+            return Err(HandlerError::Refused("not a member, or too many lease renewals".into()));
         };
         self.grant(node, &renewals).await
     }
@@ -258,7 +258,7 @@ impl Inner {
                     Ok(reply) if self.renew_if_evicted(&reply) => return,
                     Ok(reply) => {
                         if let Some(rejection) = reply.rejection() {
-                            tracing::info!(leader = self.me.id, "overtaken: {rejection}");
+                            tracing::info!(leader = self.me.id, %rejection, "placement rejected");
                         }
                     }
                     // The next round replans the remainder.

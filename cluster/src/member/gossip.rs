@@ -70,7 +70,7 @@ async fn run_gc(inner: &Inner) {
             && !inner.renew_if_evicted(&reply)
             && let Some(rejection) = reply.rejection()
         {
-            tracing::info!("closed threats are not collected now: {rejection}");
+            tracing::info!(%rejection, "postponed removal of closed findings");
         }
     }
 }

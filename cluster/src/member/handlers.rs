@@ -30,7 +30,7 @@ impl RequestHandler for Inner {
                         Ok(decoded) => timeout(COMMIT_TIMEOUT, self.control(caller, decoded))
                             .await
                             .unwrap_or_else(|_| {
-                                ControlResponse::Unknown("it took too long".into())
+                                ControlResponse::Unknown("request timed out".into())
                             }),
                         Err(error) => ControlResponse::Refused(format!("{UNDECODABLE}: {error}")),
                     };
@@ -80,7 +80,7 @@ fn outcome(response: &ControlResponse) -> String {
         ControlResponse::Refused(reason) => format!("refused, {reason}"),
         ControlResponse::Unknown(reason) => format!("outcome unknown, {reason}"),
         ControlResponse::Reply(CommandReply::Refused(rejection)) => format!("refused, {rejection}"),
-        ControlResponse::Reply(CommandReply::Unchanged) => "it was so already".into(),
+        ControlResponse::Reply(CommandReply::Unchanged) => "unchanged".into(),
         _ => "done".into(),
     }
 }
@@ -95,10 +95,15 @@ fn joining_node(
     (id, address, incarnation, is_voter): (u64, String, u64, bool),
 ) -> Result<LocalNode, HandlerError> {
     if id != caller.node {
-        return Err(HandlerError::Refused(format!("node {} cannot arrive as {id}", caller.node)));
+        return Err(HandlerError::Refused(format!(
+            "node {} cannot join as node {id}",
+            caller.node
+        )));
     }
     match caller.identity.principal.clone() {
-        Principal::Operator { .. } => Err(HandlerError::Refused("an operator is no node".into())),
+        Principal::Operator { .. } => {
+            Err(HandlerError::Refused("joining requires a node certificate".into()))
+        }
         Principal::Node { region, name } => {
             Ok(LocalNode { id, name, region, address, incarnation, is_voter })
         }
@@ -159,11 +164,11 @@ impl Inner {
     ) -> Result<(), String> {
         let status = self.consensus.read(|log| classify(log, caller)).1?;
         if status == PeerKind::UnknownNode && !is_join_request(request) {
-            return Err(format!("{} is no member here", caller.identity));
+            return Err(format!("{} is not a cluster member", caller.identity));
         }
         // It carries a whole finding, which is merged into the replicated state.
         if status == PeerKind::Operator && matches!(request, ControlRequest::HandleIf { .. }) {
-            return Err("only nodes send conditional triage; use the API".into());
+            return Err("only nodes may send conditional triage; use the API".into());
         }
         // Log shippers lack read access but must be able to discover the nodes.
         let is_status = matches!(request, ControlRequest::Status { .. });
@@ -262,8 +267,7 @@ impl Inner {
     fn compare_profile(&self, caller: &Caller, theirs: &str) -> ControlResponse {
         let ours = self.profile.name();
         if theirs != ours {
-            let other = &caller.identity;
-            tracing::warn!("{other} has profile {theirs:?}, this node {ours:?}");
+            tracing::warn!(peer = %caller.identity, theirs, ours, "peer has a different `profile`");
         }
         ControlResponse::Profile(ours.to_owned())
     }
@@ -296,7 +300,7 @@ impl Inner {
         match self.replication.apply_triage(id, update).await {
             Ok(record) => ControlResponse::Threat(Box::new(record)),
             Err(replication::Error::Stopped) => {
-                ControlResponse::Unknown("this node is about to end".into())
+                ControlResponse::Unknown("this node is shutting down".into())
             }
             Err(error) => ControlResponse::Refused(error.to_string()),
         }
@@ -312,7 +316,7 @@ impl Inner {
             permissions::attribute(&mut request.command, name);
         }
         if let Command::RaiseLevel(_) = request.command {
-            return Err(HandlerError::Refused("the leader sets the feature level itself".into()));
+            return Err(HandlerError::Refused("only the leader can set the feature level".into()));
         }
         if let Command::Bar { name, operator: false } = &request.command {
             let voters = self.consensus.status().voters;
@@ -325,8 +329,8 @@ impl Inner {
             });
             if is_voter && left <= voters.len() / 2 {
                 return Err(HandlerError::Refused(format!(
-                    "without {name}, {left} of {} voters are left, which agree on nothing; demote \
-                     it first (`watchfire cluster demote {name}`)",
+                    "barring {name} would leave {left} of {} voters, which is not a quorum; run \
+                     `watchfire cluster demote {name}` first",
                     voters.len()
                 )));
             }
@@ -357,7 +361,7 @@ impl Inner {
     /// returned again, because the first response may have been lost.
     async fn reserve_id(&self, caller: &Caller, address: String) -> Result<u64, HandlerError> {
         let Principal::Node { name, region } = &caller.identity.principal else {
-            return Err(HandlerError::Refused("an operator is no node".into()));
+            return Err(HandlerError::Refused("joining requires a node certificate".into()));
         };
         let _guard = self.membership_lock.lock().await;
         let (name, region) = (Text::from(&**name), Text::from(&**region));
@@ -366,8 +370,8 @@ impl Inner {
             match nodes.members().iter().find(|(_, n)| n.name == name) {
                 Some((id, n)) if n.incarnation == RESERVED_INCARNATION => Ok((*id, false)),
                 Some((id, _)) => Err(HandlerError::Refused(format!(
-                    "{name} is a member already, with id {id}. If its files are lost, remove it \
-                     first (`watchfire cluster remove {name}`); it then joins as a new node"
+                    "{name} is already a member with id {id}; if its data is lost, run `watchfire \
+                     cluster remove {name}` so that it can join as a new node"
                 ))),
                 None => {
                     let last = nodes.members().keys().next_back().copied().unwrap_or_default();
@@ -403,12 +407,12 @@ impl Inner {
             sleep(RETRY_DELAY).await;
         };
         let reason = format!(
-            "{} does not answer at {}, where others have to reach it: {error}. Is `advertise` in \
-             its configuration right, and the port open?",
+            "{} is unreachable at its advertised address {}: {error}; check `advertise` in its \
+             configuration and that the port is open",
             node.name, node.address
         );
         if self.unreachable_log.due().is_some() {
-            tracing::warn!("a node is not taken in: {reason}");
+            tracing::warn!(%reason, "failed to admit node");
         }
         Err(HandlerError::Refused(reason))
     }
@@ -454,9 +458,7 @@ impl Inner {
             let names: Vec<String> = members.values().map(|n| n.name.to_string()).collect();
             (id, names.join(", "))
         });
-        id.ok_or_else(|| {
-            HandlerError::Refused(format!("no member is named {name}; there are {names}"))
-        })
+        id.ok_or_else(|| HandlerError::Refused(format!("no member named {name}; members: {names}")))
     }
 
     async fn set_voter(&self, name: &str, is_voter: bool) -> Result<(), HandlerError> {
@@ -476,7 +478,7 @@ impl Inner {
     async fn remove(&self, name: &str) -> Result<(), HandlerError> {
         let id = self.find_member(name)?;
         if id == self.me.id {
-            let reason = format!("{name} leads; demote it first, then another node does");
+            let reason = format!("{name} is the leader; demote it first");
             return Err(HandlerError::Refused(reason));
         }
         if self.consensus.status().voters.contains(&id) {

@@ -61,7 +61,7 @@ pub(super) async fn join_cluster(inner: &Inner) {
         };
         // The first attempt often coincides with an election, so do not log it.
         if !failure.is_empty() && tries > 1 && throttle.due().is_some() {
-            tracing::warn!("{} is not taken in yet: {failure}", me.name);
+            tracing::warn!(node = me.name, error = %failure, "failed to join cluster; retrying");
         }
         sleep(JOIN_RETRY_DELAY).await;
     }
@@ -80,11 +80,7 @@ async fn compare_profiles(inner: &Inner) {
             control::call(&inner.transport, &address, &request, COMMIT_TIMEOUT / 2).await;
         if let Ok(ControlResponse::Profile(theirs)) = response {
             if theirs != ours {
-                tracing::warn!(
-                    "{} has profile {ours:?}, and the node at {address} {theirs:?}: set the same \
-                     `profile` in the configurations of all nodes",
-                    me.name
-                );
+                tracing::warn!(address, theirs, ours, "`profile` must be the same on all nodes");
             }
             return;
         }

@@ -50,8 +50,8 @@ impl Survey {
         };
         let lagging: Vec<String> = self.0.values().filter_map(describe).collect();
         let reason = format!(
-            "{UNSUPPORTED} {feature} (feature level {needed}): {}. Upgrade, start or remove the \
-             members named here, then try again",
+            "{UNSUPPORTED} {feature} (feature level {needed}): {}. Upgrade, start or remove these \
+             members, then retry",
             lagging.join(", ")
         );
         (!lagging.is_empty()).then(|| Rejection::Unsupported(reason.into()))
@@ -126,7 +126,7 @@ impl Inner {
             let request = self.new_request(Command::RaiseLevel(level));
             let reply = self.consensus.propose(request, COMMIT_TIMEOUT).await?;
             if !self.renew_if_evicted(&reply) {
-                tracing::info!(target: "audit", %level, "members support a higher feature level");
+                tracing::info!(target: "audit", %level, "cluster feature level raised");
             }
         }
         Ok(())

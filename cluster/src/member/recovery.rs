@@ -101,7 +101,7 @@ pub(super) async fn catch_up(inner: &Inner) {
         sleep(RETRY_DELAY).await;
     }
     if fenced_term.is_some() {
-        tracing::warn!("{} was restored from a copy and votes again", inner.me.name);
+        tracing::warn!(node = inner.me.name, "restored node has caught up and votes again");
     }
 }
 
@@ -112,15 +112,13 @@ async fn wait_applied(inner: &Inner, index: u64) -> bool {
     timeout(COMMIT_TIMEOUT, reached).await.is_ok_and(|result| result.is_ok())
 }
 
-fn warn_waiting(me: &str, errors: &BTreeMap<String, String>) {
-    let error: Vec<String> =
-        errors.iter().map(|(address, error)| format!("{address}: {error}")).collect();
+fn warn_waiting(me: &str, unreachable: &BTreeMap<String, String>) {
     tracing::warn!(
-        "{me} was restored from a copy and does not vote until a majority of the voters is there \
-         without it: it may lack what it acknowledged after the copy was made. Start the other \
-         voters. If they are lost for good, start this node once with --restored; what they alone \
-         knew is lost then. Not reached: {}",
-        if error.is_empty() { "none".to_owned() } else { error.join("; ") }
+        node = me,
+        ?unreachable,
+        "node was restored from a backup and may lack acknowledged writes, so it does not vote \
+         until the other voters form a quorum. Start them. If they are permanently lost, start \
+         this node once with --restored, which loses the writes that only they had"
     );
 }
 
@@ -160,7 +158,7 @@ async fn status(
     let result = match control::call(&transport, &address, &request, COMMIT_TIMEOUT / 2).await {
         Ok(ControlResponse::Status(status)) => Ok(*status),
         Ok(ControlResponse::Refused(reason)) => Err(reason),
-        Ok(other) => Err(format!("unexpected answer: {other:?}")),
+        Ok(other) => Err(format!("unexpected response: {other:?}")),
         Err(error) => Err(error.to_string()),
     };
     (address, result)

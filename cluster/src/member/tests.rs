@@ -31,7 +31,7 @@ async fn cluster_forms_and_survives_leader_restart() {
     let us = world.join("us-1", "eu-1").await;
     let ap = world.join("ap-1", "us-1").await;
     assert_eq!((us.status().id, ap.status().id), (2, 3));
-    until("three vote", || eu.status().voters.len() == 3).await;
+    until("three voters", || eu.status().voters.len() == 3).await;
     // Any node accepts commands, and operators may query any node.
     for member in [&eu, &us, &ap] {
         let reply = member.propose(flag(&member.status().name)).await.unwrap();
@@ -49,7 +49,7 @@ async fn cluster_forms_and_survives_leader_restart() {
     };
     assert_eq!((status.id, status.members.len(), status.serving), (2, 3, true));
     assert!(status.durable);
-    until("all have it", || {
+    until("all nodes have applied it", || {
         let digests = [&eu, &us, &ap].map(|m| m.status().digest);
         digests[0] == digests[1] && digests[1] == digests[2]
     })
@@ -61,7 +61,7 @@ async fn cluster_forms_and_survives_leader_restart() {
     assert_eq!(us.propose(flag("after")).await.unwrap(), CommandReply::Done);
     let eu = world.node("eu-1", 1, 2, &[]).await;
     timeout(TIMEOUT, eu.wait_admitted()).await.unwrap();
-    until("it has caught up", || eu.status().digest == us.status().digest).await;
+    until("the node has caught up", || eu.status().digest == us.status().digest).await;
     assert!(eu.read(|log| log.settings().flags().contains_key("after")).1);
     assert_eq!(eu.status().incarnation, 2);
 }
@@ -131,19 +131,19 @@ async fn members_are_promoted_demoted_and_removed_by_name() {
     let ControlResponse::Refused(reason) =
         world.call_leader(&["us-1"], ControlRequest::Promote("xx".into())).await
     else {
-        panic!("promoted nobody")
+        panic!("promoted an unknown member")
     };
     assert!(reason.contains("eu-1, us-1"), "{reason}");
     assert!(matches!(
         world.call_leader(&["us-1"], ControlRequest::Demote("us-1".into())).await,
         ControlResponse::Done
     ));
-    until("one votes", || eu.status().voters.len() == 1).await;
+    until("one voter", || eu.status().voters.len() == 1).await;
     assert!(matches!(
         world.call_leader(&["us-1"], ControlRequest::Promote("us-1".into())).await,
         ControlResponse::Done
     ));
-    until("two vote", || eu.status().voters.len() == 2).await;
+    until("two voters", || eu.status().voters.len() == 2).await;
     assert!(matches!(
         world.call_leader(&["us-1"], ControlRequest::Remove("eu-1".into())).await,
         ControlResponse::Refused(_)

@@ -152,10 +152,7 @@ impl Replication {
         self.count_invalid(outcome.rejected.len() as u64);
         self.counters.merged.fetch_add(outcome.repaired as u64, Ordering::Relaxed);
         if let Some(error) = outcome.rejected.first() {
-            tracing::warn!(
-                "{} records of another node are refused: {error}",
-                outcome.rejected.len()
-            );
+            tracing::warn!(count = outcome.rejected.len(), %error, "rejected findings from peer");
         }
         self.writer.flush().await?;
         Ok(SyncReply::new(outcome, wall))

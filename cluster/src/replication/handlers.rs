@@ -25,7 +25,7 @@ impl Replication {
             self.dispatch(caller, request).await
         } else {
             self.counters.refused.fetch_add(1, Ordering::Relaxed);
-            GossipResponse::Refused(format!("{} is not known as a member here", caller.identity))
+            GossipResponse::Refused(format!("{} is not a cluster member", caller.identity))
         };
         let bytes = wire::encode(&response).unwrap_or_default();
         self.counters.sent.fetch_add(bytes.len() as u64, Ordering::Relaxed);
@@ -88,7 +88,7 @@ impl Replication {
             }
         }
         if let Some(error) = first {
-            tracing::warn!("{refused} records of another node are refused: {error}");
+            tracing::warn!(count = refused, %error, "rejected findings from peer");
         }
         self.counters.merged.fetch_add(merged, Ordering::Relaxed);
         self.count_invalid(refused);

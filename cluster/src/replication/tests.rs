@@ -126,7 +126,7 @@ fn corrupt_file_is_rejected_with_advice() {
     let error = on_disk(dir.path()).err().unwrap();
     assert!(matches!(&error, Error::Corrupt { .. }), "{error}");
     let text = error.to_string();
-    assert!(text.contains(FILE_NAME) && text.contains("Move it away"), "{text}");
+    assert!(text.contains(FILE_NAME) && text.contains("move the file away"), "{text}");
     std::fs::write(&path, whole).unwrap();
     assert_eq!(on_disk(dir.path()).unwrap().state.len(), 500);
 }

@@ -21,7 +21,7 @@ impl Registry {
     pub(crate) async fn dispatch(&self, service: &str, caller: &Caller, body: &[u8]) -> Handled {
         let handler = lock(&self.0).get(service).cloned();
         let Some(handler) = handler else {
-            let reason = format!("this node is starting, or has no service {service}; retry");
+            let reason = format!("service {service} is unavailable or still starting; retry");
             return Handled { change: None, result: Err(Error::Rejected(reason)) };
         };
         handler.call(caller, body).await

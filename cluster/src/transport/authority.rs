@@ -101,7 +101,7 @@ pub(super) fn check_public_key(bytes: &[u8]) -> Result<(), Error> {
     if bytes.len() == POINT.0 && bytes.first() == Some(&POINT.1) {
         Ok(())
     } else {
-        Err(Error::Key("not a point of P-256".into()))
+        Err(Error::Key("not an uncompressed P-256 point".into()))
     }
 }
 

@@ -54,43 +54,43 @@ const MAX_WRONG_SECRETS: u32 = 5;
 /// An enrollment failure on either side.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
-    #[error("the token is incomplete: copy all of what `watchfire ca invite` printed")]
+    #[error("the token is incomplete; copy the whole token from `watchfire ca invite`")]
     Garbled,
-    #[error("the token has version {0}, unknown to this build: use the same build on both sides")]
+    #[error("unsupported token version {0}; use the same release on both machines")]
     Version(u8),
     #[error(
-        "{address} does not answer: {reason}. `watchfire ca invite` has to run there, within reach \
-         of this machine, until this node has its certificate"
+        "cannot reach {address}: {reason}; `watchfire ca invite` must be running there and \
+         reachable until this node has its certificate"
     )]
     Unreachable { address: String, reason: String },
     #[error(
-        "{address} is not the authority that the token names, and the token was not sent to it: \
+        "{address} does not match the token's certificate authority, so the token was not sent: \
          {reason}"
     )]
     NotTheAuthority { address: String, reason: String },
-    #[error("the token was refused: {0}")]
+    #[error("the token was rejected: {0}")]
     Refused(TokenRejection),
     #[error(
-        "{MAX_WRONG_SECRETS} wrong tokens were tried: somebody else tries to join. The invitation \
-         has ended; make a new one that only the new node can reach"
+        "invitation cancelled after {MAX_WRONG_SECRETS} invalid tokens, possibly from an \
+         attacker; create a new one that only the new node can reach"
     )]
     Guessed,
     #[error(transparent)]
     Link(#[from] LinkError),
-    #[error("tls: {0}")]
+    #[error("TLS error: {0}")]
     Tls(#[from] rustls::Error),
-    #[error("not a message: {0}")]
+    #[error("malformed message: {0}")]
     Codec(#[from] codec::Error),
-    #[error("connection: {0}")]
+    #[error("connection failed: {0}")]
     Io(#[from] std::io::Error),
 }
 
 /// The reason why an inviter rejected a token.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, thiserror::Error)]
 pub enum TokenRejection {
-    #[error("it belongs to another invitation; copy the token that the running one has printed")]
+    #[error("it belongs to another invitation; copy the token of the running invitation")]
     Wrong,
-    #[error("it has been used already; make a new one with `watchfire ca invite`")]
+    #[error("it was already used; create a new one with `watchfire ca invite`")]
     Used,
 }
 
@@ -208,7 +208,7 @@ impl Inviter {
                         }
                         match ended {
                             Ok(Ok(Ok(true))) => return Ok(()),
-                            Ok(Ok(Err(error))) => tracing::info!("not the new node: {error}"),
+                            Ok(Ok(Err(error))) => tracing::info!(%error, "enrollment failed"),
                             _ => {}
                         }
                     }
@@ -303,13 +303,13 @@ pub fn enroll<'a>(
                 .await?;
             stream.flush().await?;
             let bytes = frame::read_bytes(&mut stream, MAX_RESPONSE_BYTES).await?;
-            let bytes = bytes.ok_or_else(|| unreachable("it ended the connection".into()))?;
+            let bytes = bytes.ok_or_else(|| unreachable("connection closed".into()))?;
             match codec::decode(FORMAT, &bytes)? {
                 EnrollResponse::Welcome(enrollment) => Ok((*enrollment, PendingEnrollment(stream))),
                 EnrollResponse::Refused(rejection) => Err(Error::Refused(rejection)),
             }
         };
-        let late = || Err(unreachable("no answer in time".into()));
+        let late = || Err(unreachable("request timed out".into()));
         timeout(CONNECTION_TIMEOUT, exchange).await.unwrap_or_else(|_| late())
     })
 }

@@ -8,43 +8,43 @@ use std::io;
 pub enum Error {
     /// The text is not a valid node or operator identity.
     #[error(
-        "{0:?} is not a name of a node or operator: spiffe://CLUSTER/node/REGION/NAME, or \
-             spiffe://CLUSTER/operator/NAME, of lower-case letters, digits and hyphens"
+        "invalid identity {0:?}; expected spiffe://CLUSTER/node/REGION/NAME or \
+         spiffe://CLUSTER/operator/NAME with lowercase letters, digits and hyphens"
     )]
     Name(String),
-    #[error("certificate: {0}")]
+    #[error("invalid certificate: {0}")]
     Certificate(String),
-    #[error("key: {0}")]
+    #[error("invalid key: {0}")]
     Key(String),
-    #[error("tls: {}", describe(.0))]
+    #[error("TLS error: {}", describe(.0))]
     Tls(#[from] rustls::Error),
-    #[error("{found} is not of cluster {expected}")]
+    #[error("{found} does not belong to cluster {expected}")]
     OtherCluster { found: String, expected: String },
     #[error("{0} is not a node, and only nodes may use this lane")]
     NotANode(String),
-    #[error("node {found} answers where node {expected} should")]
+    #[error("expected node {expected} at this address, found node {found}")]
     OtherNode { found: u64, expected: u64 },
-    #[error("refused by the other side: {0}")]
+    #[error("rejected by the peer: {0}")]
     Refused(String),
     /// This side rejected the peer, which is barred or claims a false id.
-    #[error("what answers there is not listened to: {0}")]
+    #[error("peer is not authorized: {0}")]
     PeerRejected(String),
-    #[error("the other side uses version {found} of the protocol, this node {expected}")]
+    #[error("the peer uses protocol version {found}, but this node uses {expected}")]
     Protocol { found: u16, expected: u16 },
     /// A frame exceeds the limit. No memory was allocated for it.
-    #[error("a frame of {found} bytes is over the limit of {limit}")]
+    #[error("frame of {found} bytes exceeds the limit of {limit}")]
     TooLarge { found: usize, limit: usize },
     #[error("not a message: {0}")]
     Codec(#[from] domain::codec::Error),
-    #[error("connection: {0}")]
+    #[error("connection failed: {0}")]
     Io(io::Error),
-    #[error("no answer in time")]
+    #[error("request timed out")]
     Timeout,
     /// There is no connection. The text is the error of the last attempt.
     #[error("not connected: {0}")]
     NotConnected(String),
     /// The connection closed after the request was sent.
-    #[error("not connected: the connection ended")]
+    #[error("connection closed before a response arrived")]
     ConnectionEnded,
     #[error("too many pending requests: the limit is {0}")]
     Full(usize),
@@ -79,29 +79,29 @@ fn describe(error: &rustls::Error) -> String {
         rustls::Error::InvalidCertificate(cause) => match cause {
             // A recreated authority with the same name fails as a bad signature.
             CertificateError::UnknownIssuer | CertificateError::BadSignature => {
-                "the other side's certificate is signed by an authority that this side does not \
-                 trust: compare ca.pem on both, and which ca.key it was issued with"
+                "the peer's certificate is signed by an untrusted authority; compare ca.pem on \
+                 both machines, and check which ca.key issued the certificate"
             }
             CertificateError::Expired | CertificateError::ExpiredContext { .. } => {
-                "the other side's certificate has ended: it needs a new one. Or this clock is wrong"
+                "the peer's certificate has expired; issue a new one, or check the local clock"
             }
             CertificateError::NotValidYet | CertificateError::NotValidYetContext { .. } => {
-                "the other side's certificate is not valid yet: one of the two clocks is wrong"
+                "the peer's certificate is not valid yet; check the clocks of both machines"
             }
             CertificateError::NotValidForName | CertificateError::NotValidForNameContext { .. } => {
-                "the other side is not of this cluster"
+                "the peer belongs to another cluster"
             }
             _ => return error.to_string(),
         },
         rustls::Error::AlertReceived(
             AlertDescription::UnknownCA | AlertDescription::DecryptError,
         ) => {
-            "the other side does not trust the authority that has signed this side's certificate: \
-             issue it with the ca.key of this cluster, and compare ca.pem on both"
+            "the peer does not trust the authority that signed the local certificate; reissue it \
+             with this cluster's ca.key, and compare ca.pem on both machines"
         }
         rustls::Error::AlertReceived(AlertDescription::CertificateExpired) => {
-            "this side's certificate has ended, as the other side sees it: issue a new one. Or one \
-             of the two clocks is wrong"
+            "the peer reports that the local certificate has expired; issue a new one, or check \
+             the clocks of both machines"
         }
         _ => return error.to_string(),
     };

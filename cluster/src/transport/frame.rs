@@ -69,7 +69,7 @@ pub(super) async fn read(
 ) -> Result<Option<Frame>, Error> {
     let Some(length) = read_length(from, limit).await? else { return Ok(None) };
     let Some(rest) = length.checked_sub(NUMBER_BYTES) else {
-        let short = io::Error::new(io::ErrorKind::InvalidData, "a frame without number");
+        let short = io::Error::new(io::ErrorKind::InvalidData, "frame has no request number");
         return Err(Error::Io(short));
     };
     let mut number = [0; NUMBER_BYTES];

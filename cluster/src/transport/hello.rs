@@ -56,7 +56,7 @@ impl Caller {
     pub fn authorize(&self, permission: Permission) -> Result<(), String> {
         match &self.identity.principal {
             Principal::Operator { name, role } if !role.allows(permission) => {
-                Err(format!("{name} is {role} here, and that needs {permission}"))
+                Err(format!("{name} has role {role}, which lacks the permission {permission}"))
             }
             _ => Ok(()),
         }

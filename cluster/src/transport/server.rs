@@ -138,7 +138,7 @@ impl Inner {
             && error.is_certificate_error()
             && let Some(suppressed) = self.certificate_log.due()
         {
-            tracing::warn!("a connection was turned away: {error} ({suppressed} before this one)");
+            tracing::warn!(%error, suppressed, "rejected connection");
         }
         let (Ok(Ok((stream, caller))), Some((_, task))) = (outcome, task) else {
             lock(&self.stats).handshake_failed += 1;

@@ -195,7 +195,9 @@ async fn garbage_or_missing_certificate_gets_no_response() {
     for mut stream in streams {
         let mut rest = vec![];
         // At most a TLS alert comes back.
-        let _ = timeout(TIMEOUT, stream.read_to_end(&mut rest)).await.expect("it stays open");
+        let _ = timeout(TIMEOUT, stream.read_to_end(&mut rest))
+            .await
+            .expect("the connection stays open");
         assert!(rest.len() < 16, "{rest:?}");
     }
     let stats = b.server.stats();
@@ -251,7 +253,7 @@ async fn silent_connection_is_replaced() {
     assert!(matches!(never, Err(Error::Timeout)), "{never:?}");
     sleep(limits::SILENCE_TIMEOUT + Duration::from_secs(1)).await;
     call(&a.transport, 2, Lane::Data, b"x").await.unwrap();
-    assert_eq!(b.server.stats().established, 2, "it did not dial again");
+    assert_eq!(b.server.stats().established, 2, "the client did not reconnect");
 }
 
 #[tokio::test(start_paused = true)]
@@ -267,7 +269,7 @@ async fn server_closes_abandoned_connection() {
     let since = Instant::now();
     let end = timeout(2 * limits::SERVER_IDLE_TIMEOUT, stream.read(&mut [0]))
         .await
-        .expect("it stays open");
+        .expect("the connection stays open");
     assert!(matches!(end, Ok(0) | Err(_)), "{end:?}");
     assert!(since.elapsed() >= limits::SERVER_IDLE_TIMEOUT);
 }

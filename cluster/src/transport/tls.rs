@@ -43,7 +43,7 @@ fn certificates(pem: &str) -> Result<Vec<CertificateDer<'static>>, Error> {
 }
 
 fn no_certificate() -> Error {
-    Error::certificate("the file has none")
+    Error::certificate("no certificate in the file")
 }
 
 fn root_store(authorities: &str) -> Result<Arc<RootCertStore>, Error> {
@@ -70,7 +70,7 @@ pub fn verify_certificate(
         Ok(_) => Ok(()),
         // A cluster's authorities share a name, so a wrong one may fail as a bad signature.
         Err(rustls::Error::InvalidCertificate(UnknownIssuer | BadSignature)) => {
-            Err(Error::certificate("another authority has signed it"))
+            Err(Error::certificate("signed by another authority"))
         }
         Err(error) => Err(Error::certificate(error)),
     }
@@ -155,7 +155,7 @@ impl Credentials {
         if certificates.is_none() && is_live(Mutant::NoCertificateAccepted) {
             return Identity::operator(&self.identity.cluster, "anybody");
         }
-        let none = || Error::Certificate("the other side has shown none".into());
+        let none = || Error::Certificate("the peer presented no certificate".into());
         let identity =
             Identity::from_certificate(certificates.and_then(<[_]>::first).ok_or_else(none)?)?;
         let other = identity.cluster != self.identity.cluster;

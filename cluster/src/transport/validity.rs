@@ -21,7 +21,7 @@ pub(super) fn validity(certificate: &CertificateDer<'_>) -> Result<Range<SystemT
             Some(Refusal::CertNotValidYet { not_before, .. }),
             Some(Refusal::CertExpired { not_after, .. }),
         ) => Ok(at(not_before)..at(not_after)),
-        _ => Err(Error::Certificate("it does not say from when until when it is valid".into())),
+        _ => Err(Error::Certificate("no validity period".into())),
     }
 }
 

@@ -25,8 +25,8 @@ fn main() -> Fallible<()> {
     }
     let elapsed = now() - start;
     let resident = resident()? - before;
-    println!("{FINDINGS} threats: {} bytes each resident", resident / u64::from(FINDINGS));
-    println!("taking one: {:.2} us", elapsed * 1e6 / f64::from(FINDINGS));
+    println!("{FINDINGS} findings: {} resident bytes each", resident / u64::from(FINDINGS));
+    println!("merging one: {:.2} us", elapsed * 1e6 / f64::from(FINDINGS));
     a.take_unsent(usize::MAX, usize::MAX);
     for differences in [0, 10, 100, 500, 1_000, 10_000] {
         let mut b = a.clone();
@@ -98,7 +98,7 @@ fn exchange(a: &mut FindingReplica, b: &mut FindingReplica) -> Fallible<(usize, 
 }
 
 /// Returns the resident memory of this process in bytes.
-#[expect(clippy::disallowed_methods, reason = "a measurement; nothing decides by it")]
+#[expect(clippy::disallowed_methods, reason = "only used for measurement")]
 fn resident() -> Fallible<u64> {
     let status = std::fs::read_to_string("/proc/self/status")?;
     let line = status.lines().find_map(|l| l.strip_prefix("VmRSS:")).ok_or("no VmRSS")?;
@@ -107,7 +107,7 @@ fn resident() -> Fallible<u64> {
 }
 
 /// Returns the seconds since the first call.
-#[expect(clippy::disallowed_methods, reason = "a measurement; nothing decides by it")]
+#[expect(clippy::disallowed_methods, reason = "only used for measurement")]
 fn now() -> f64 {
     static START: std::sync::OnceLock<std::time::Instant> = std::sync::OnceLock::new();
     START.get_or_init(std::time::Instant::now).elapsed().as_secs_f64()

@@ -58,13 +58,13 @@ pub struct FailureReport {
 /// The reason why a report or a voter set was rejected.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum Error {
-    #[error("{0} has no vote")]
+    #[error("{0} is not a voter")]
     NotAVoter(Subject),
     #[error("report {given:?} of {voter} is not newer than {known:?}")]
     Stale { voter: Subject, given: (u64, u64), known: (u64, u64) },
-    #[error("a report names {0} as dead; {MAX_SUBJECTS} is the limit")]
+    #[error("failure report lists {0} subjects; the limit is {MAX_SUBJECTS}")]
     TooMany(usize),
-    #[error("there are {0} voters; {MAX_VOTERS} is the limit")]
+    #[error("too many voters: {0}; the limit is {MAX_VOTERS}")]
     Voters(usize),
 }
 

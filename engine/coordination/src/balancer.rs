@@ -102,7 +102,11 @@ impl Display for BalanceRound {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
         writeln!(f, "balance {}", self.before)?;
         self.moves.iter().try_for_each(|m| writeln!(f, "{m}"))?;
-        if self.moves.is_empty() { Ok(()) } else { writeln!(f, "balance then {}", self.after) }
+        if self.moves.is_empty() {
+            Ok(())
+        } else {
+            writeln!(f, "balance after moves {}", self.after)
+        }
     }
 }
 

@@ -34,7 +34,7 @@ pub struct Stamp {
 
 /// The error for a stamp that is too far in the future.
 #[derive(Clone, Copy, Debug, PartialEq, thiserror::Error)]
-#[error("a stamp of node {node} is {seconds:.0} s ahead; its clock or this one is wrong")]
+#[error("timestamp from node {node} is {seconds:.0} s ahead; check the clocks of both nodes")]
 pub struct StampTooFarAhead {
     pub node: u64,
     pub seconds: f64,

@@ -63,7 +63,7 @@ type LegacySnapshot =
 /// A failure to encode or decode a snapshot.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
-    #[error("a snapshot of the control log: {0}")]
+    #[error("invalid control log snapshot: {0}")]
     Codec(#[from] codec::Error),
 }
 

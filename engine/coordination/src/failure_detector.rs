@@ -89,7 +89,7 @@ pub struct PeerStats {
 /// A failure to start watching a peer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum Error {
-    #[error("{MAX_PEERS} peers are watched already, which is the limit")]
+    #[error("cannot monitor more than {MAX_PEERS} peers")]
     Full,
 }
 

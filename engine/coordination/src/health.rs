@@ -62,29 +62,30 @@ impl Vitals {
         };
         let certificate = self.certificate.filter(ends).map(|(left, _)| {
             let ends = match left.as_secs() / DAY.as_secs() {
-                0 if left.is_zero() => "has ended".to_owned(),
-                days => format!("ends in {days} days"),
+                0 if left.is_zero() => "has expired".to_owned(),
+                days => format!("expires in {days} days"),
             };
             format!(
-                "the certificate of this node {ends}, and no other node listens to it then: issue \
-                 a new one (`watchfire ca issue`), copy it to the node and send SIGHUP"
+                "node certificate {ends}, and peers reject expired certificates; issue a new one \
+                 with `watchfire ca issue`, copy it to the node and send SIGHUP"
             )
         });
-        let renewal = self.renewal_error.as_ref().map(|reason| {
-            format!("the certificate of this node is not renewed, and it asks again: {reason}")
-        });
+        let renewal = self
+            .renewal_error
+            .as_ref()
+            .map(|reason| format!("failed to renew the node certificate, retrying: {reason}"));
         let skew = self.clock_ahead.abs();
         let clock = (skew > CLOCK_SKEW_WARNING_SECS).then(|| {
             let side = if self.clock_ahead > 0.0 { "ahead of" } else { "behind" };
             format!(
-                "the clock of this machine is {skew:.0} s {side} those of most nodes: have NTP set \
-                 it, since of two changes of a threat the later one counts"
+                "system clock is {skew:.0} s {side} the cluster median; enable NTP, because \
+                 triage updates are ordered by time"
             )
         });
         let disk = self.free_bytes.filter(|free| *free < MIN_FREE_BYTES).map(|free_bytes| {
             format!(
-                "{} MiB are free on the disk with the data of this node, and a full disk ends it: \
-                 make room",
+                "only {} MiB free on the data disk; free up space, because a full disk stops the \
+                 node",
                 free_bytes >> 20
             )
         });
@@ -140,31 +141,31 @@ mod tests {
     fn each_warning_fires_at_its_threshold() {
         assert_eq!(GOOD.warnings(), Warnings::new());
         let short = Vitals { certificate: Some((3 * DAY, 7 * DAY)), ..GOOD };
-        assert_eq!(short.warnings(), Warnings::new(), "it has just been issued");
+        assert_eq!(short.warnings(), Warnings::new(), "a new certificate causes no warning");
         assert_eq!(
             Vitals::default().warnings(),
             Warnings::new(),
-            "what is not known is no trouble"
+            "missing measurements cause no warning"
         );
         let certificate = Some((CERTIFICATE_WARNING_PERIOD - HOUR, LIFETIME));
         let message = only(Vitals { certificate, ..GOOD }, Concern::Certificate);
-        assert!(message.contains("ends in 29 days"), "{message}");
-        let renewal_error = Some("nobody answers".into());
+        assert!(message.contains("expires in 29 days"), "{message}");
+        let renewal_error = Some("no node is reachable".into());
         let message = only(Vitals { renewal_error, ..GOOD }, Concern::Renewal);
-        assert!(message.ends_with("nobody answers"), "{message}");
+        assert!(message.ends_with("no node is reachable"), "{message}");
         let message = only(Vitals { clock_ahead: 5.6, ..GOOD }, Concern::Clock);
         assert!(message.contains("6 s ahead of"), "{message}");
         let message = only(Vitals { clock_ahead: -3_600.0, ..GOOD }, Concern::Clock);
         assert!(message.contains("3600 s behind"), "{message}");
         let message = only(Vitals { free_bytes: Some(MIN_FREE_BYTES - 1), ..GOOD }, Concern::Disk);
-        assert!(message.starts_with("2047 MiB are free"), "{message}");
+        assert!(message.starts_with("only 2047 MiB free"), "{message}");
     }
 
     #[test]
     fn persistent_warnings_are_throttled() {
         let bad = Vitals {
             certificate: Some((DAY, LIFETIME)),
-            renewal_error: Some("nobody answers".into()),
+            renewal_error: Some("no node is reachable".into()),
             clock_ahead: 60.0,
             free_bytes: Some(0),
         };

@@ -69,7 +69,7 @@ mod tests {
     fn skewed_clock_is_clamped_to_median() {
         let mut times = PeerTime::default();
         let second = Duration::from_secs(1);
-        assert_eq!(times.bound(at(HOUR), second), at(HOUR), "nobody was heard");
+        assert_eq!(times.bound(at(HOUR), second), at(HOUR), "no peer has reported");
         times.record(2, at(10), second);
         times.record(3, at(20), second);
         times.record(4, at(2 * HOUR), second);
@@ -77,7 +77,7 @@ mod tests {
         assert_eq!(
             times.bound(at(HOUR), second * 2),
             at(20 + MAX_DEVIATION_MICROS + 1_000_000),
-            "time goes on"
+            "time advances"
         );
         assert_eq!(times.bound(at(17), second), at(17), "a clock that is right is left alone");
         assert_eq!(
@@ -86,7 +86,7 @@ mod tests {
             "one that fell behind is not"
         );
         times.retain(|node| node == 4);
-        assert_eq!(times.bound(at(HOUR), second), at(HOUR), "who left does not count");
+        assert_eq!(times.bound(at(HOUR), second), at(HOUR), "departed nodes are ignored");
     }
 
     #[test]

@@ -58,7 +58,7 @@ impl FromStr for Permission {
         let all = Role::Admin.writes().iter().map(|resource| Self::Write(*resource));
         let found =
             all.chain([Self::Read, Self::Own]).find(|permission| permission.to_string() == text);
-        found.ok_or_else(|| format!("{text:?} is no permission"))
+        found.ok_or_else(|| format!("unknown permission {text:?}"))
     }
 }
 
@@ -148,7 +148,7 @@ impl FromStr for Role {
         let found = Self::ALL.iter().find(|(_, name, _)| *name == text);
         found.map(|(role, ..)| *role).ok_or_else(|| {
             let names: Vec<&str> = Self::ALL.iter().map(|(_, name, _)| *name).collect();
-            format!("{text:?} is no role; there are {}", names.join(", "))
+            format!("unknown role {text:?}; valid roles: {}", names.join(", "))
         })
     }
 }

@@ -158,7 +158,7 @@ impl PuppetHandle {
 pub async fn wait_for_tree(directory: &Directory, declared: &TreeSpec) {
     let started = Instant::now();
     loop {
-        let live = directory.tree(&declared.name).expect("the root is entered");
+        let live = directory.tree(&declared.name).expect("the root is registered");
         let differences = diff(declared, &live);
         if differences.is_empty() {
             return;

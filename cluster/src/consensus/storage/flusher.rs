@@ -82,5 +82,5 @@ impl Flusher {
 }
 
 fn thread_gone() -> Error {
-    Error::Corrupt { detail: "what moves the journal into the log has ended".into() }
+    Error::Corrupt { detail: "the Raft journal flusher thread has exited".into() }
 }

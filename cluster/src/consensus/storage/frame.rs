@@ -47,12 +47,12 @@ pub(super) fn pack(writes: &[LogWrite]) -> Result<Vec<u8>> {
 
 /// Decodes the writes of a frame.
 pub(super) fn unpack(frame: &[u8]) -> Result<Vec<LogWrite>> {
-    let corrupt = || Error::Corrupt { detail: "a frame of the journal of consensus".into() };
+    let corrupt = || Error::Corrupt { detail: "a Raft journal frame is truncated".into() };
     let (length, rest) = frame.split_first_chunk::<PREFIX_BYTES>().ok_or_else(corrupt)?;
     let length = u32::from_le_bytes(*length) as usize;
     let (heads, mut records) = rest.split_at_checked(length).ok_or_else(corrupt)?;
     let heads: Vec<WriteHeader> = codec::decode(VERSION, heads)
-        .map_err(|error| Error::undecodable("a frame of the consensus journal", &error))?;
+        .map_err(|error| Error::undecodable("a Raft journal frame", &error))?;
     let mut record = |(id, length): (LogId, u32)| {
         let (own, others) = records.split_at_checked(length as usize).ok_or_else(corrupt)?;
         records = others;

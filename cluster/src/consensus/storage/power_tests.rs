@@ -133,7 +133,7 @@ impl World {
             snapshot_id: "ahead".into(),
             ..SnapshotMeta::default()
         };
-        let bytes = Box::new(Cursor::new(log.encode().expect("it is small")));
+        let bytes = Box::new(Cursor::new(log.encode().expect("the entry is small")));
         self.model.in_flight = ahead[self.model.log.len()..].to_vec();
         let (purged, installed) =
             tokio::join!(s.log.purge(ahead[upto].log_id), s.state.install_snapshot(&meta, bytes),);
@@ -150,7 +150,7 @@ impl World {
         let vote = s.log.read_vote().await.unwrap();
         assert!(vote == m.vote || vote == m.in_flight_vote, "the vote was lost");
         let state = s.log.get_log_state().await.unwrap();
-        let durable = s.state.durable().borrow().expect("the disk is well");
+        let durable = s.state.durable().borrow().expect("the disk has not failed");
         let purged = state.last_purged_log_id.map_or(0, |p| p.index + 1);
         assert!(durable >= purged, "purged up to {purged}, applied only {durable}");
         // Apply the committed entries, as openraft does at startup.
@@ -169,7 +169,7 @@ impl World {
         let count = last.map_or(0, |l| l.index as usize + 1);
         let mut log = ControlLog::default();
         all[..count].iter().for_each(|e| apply(&mut log, e));
-        assert_eq!(s.state.read().log, log, "what is applied is not the log up to {count}");
+        assert_eq!(s.state.read().log, log, "the applied state differs from the log up to {count}");
         if let Some(snapshot) = s.state.get_current_snapshot().await.unwrap() {
             assert!(snapshot.meta.last_log_id <= last);
         } else {

@@ -106,8 +106,9 @@ impl MemoryRaftTransport {
             pause(outbound).await;
             handler.handle_request(from, &request).await
         });
-        let response =
-            response.await.map_err(|_| RaftTransportError::Unreachable("it panicked".into()))?;
+        let response = response
+            .await
+            .map_err(|_| RaftTransportError::Unreachable("the handler panicked".into()))?;
         let Some(inbound) = net.draw_delay(to, from) else { return std::future::pending().await };
         pause(inbound).await;
         Ok(response)

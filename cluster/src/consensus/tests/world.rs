@@ -106,7 +106,7 @@ impl World {
             }
             sleep(Duration::from_millis(50)).await;
         }
-        panic!("nobody leads: {:?}", self.nodes().await);
+        panic!("no leader: {:?}", self.nodes().await);
     }
 
     /// Retries a request on each node in turn until one replies.

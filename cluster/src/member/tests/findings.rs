@@ -53,7 +53,7 @@ async fn three(world: &World) -> [Member; 3] {
 
 /// Waits until all members have the same `count` findings.
 async fn wait_converged(members: &[&Member], count: u64) {
-    until("all know the same", || {
+    until("the replicas converge", || {
         let all: Vec<_> = members.iter().map(|m| m.status().threats).collect();
         all.iter().all(|s| s.records == count && s.digest == all[0].digest)
     })
@@ -62,7 +62,7 @@ async fn wait_converged(members: &[&Member], count: u64) {
 
 /// Waits until each member has synced with both others.
 async fn wait_synced(members: &[Member; 3]) {
-    until("all answer one another", || {
+    until("all peers are reachable", || {
         members.iter().all(|m| {
             let peers = m.status().threats.peers;
             peers.len() == 2 && peers.values().all(|p| p.reachable && p.compared_ms_ago.is_some())
@@ -94,7 +94,7 @@ async fn findings_replicate_and_survive_restart() {
     )
     .await
     else {
-        panic!("it is not handled")
+        panic!("the triage update failed")
     };
     assert_eq!(updated.status(), TriageStatus::Closed);
     wait_converged(&[eu, us, ap], 100).await;
@@ -103,7 +103,7 @@ async fn findings_replicate_and_survive_restart() {
     let request = ControlRequest::Handle { id: FindingId(5), update: Box::new(update) };
     let refused = control::call(&world.operator(), "ap-1", &request, TIMEOUT).await;
     assert!(
-        matches!(&refused, Ok(ControlResponse::Refused(r)) if r.contains("no threat")),
+        matches!(&refused, Ok(ControlResponse::Refused(r)) if r.contains("not found on this node")),
         "{refused:?}"
     );
     let query =
@@ -153,7 +153,7 @@ async fn repair_large_divergence() -> Duration {
     ap.replication().merge(records(100_000..110_000)).await.unwrap();
     eu.replication().merge(records(200_000..210_000)).await.unwrap();
     wait_converged(&[eu, us], 15_000).await;
-    until("the cut is seen", || {
+    until("the partition is detected", || {
         let all = [eu, us, ap].map(|m| m.status().threats);
         !all[0].peers[&3].reachable && !all[2].peers[&1].reachable && !all[2].peers[&2].reachable
     })
@@ -166,8 +166,10 @@ async fn repair_large_divergence() -> Duration {
     wait_converged(&[eu, us, ap], 25_000).await;
     let took = since.elapsed();
     eprintln!("equal {took:?} after the link healed");
-    until("all is on the disks", || [eu, us, ap].iter().all(|m| m.status().threats.unstored == 0))
-        .await;
+    until("all changes are persisted", || {
+        [eu, us, ap].iter().all(|m| m.status().threats.unstored == 0)
+    })
+    .await;
     took
 }
 
@@ -209,7 +211,7 @@ async fn wait_collected(world: &World, members: &[&Member], count: u64) {
         if all.iter().all(|s| s.records == count && s.digest == all[0].digest) {
             return;
         }
-        assert!(since.elapsed() < 6 * TIMEOUT, "closed threats are not collected: {all:?}");
+        assert!(since.elapsed() < 6 * TIMEOUT, "closed findings are not collected: {all:?}");
         let since_then = moved.elapsed().as_millis() as u64;
         let peers = || all.iter().flat_map(|s| s.peers.values()).filter(|p| p.reachable);
         if peers().all(|p| p.compared_ms_ago.is_some_and(|ms| ms < since_then)) {
@@ -240,7 +242,7 @@ async fn absent_node_does_not_resurrect_collected_findings() {
     wait_converged(&[eu, us, ap], 20).await;
     close(us, 0..5).await;
     wait_converged(&[eu, us, ap], 20).await;
-    assert_eq!(eu.status().threats.floor, None, "what was closed just now stays");
+    assert_eq!(eu.status().threats.floor, None, "recently closed findings remain");
     for (n, member) in (20..).zip(&members) {
         member.replication().merge(vec![record(n)]).await.unwrap();
     }
@@ -271,7 +273,7 @@ async fn absent_node_does_not_resurrect_collected_findings() {
     let gone = |m: &Member| (0..10).all(|n| m.replication().get(record(n).id).is_none());
     assert!(members.iter().all(|m| gone(m) && m.status().threats.floor == floor));
     // The result survives a restart.
-    until("all is on the disk", || ap.status().threats.unstored == 0).await;
+    until("all changes are persisted", || ap.status().threats.unstored == 0).await;
     let [eu, us, ap] = members;
     ap.shutdown().await.unwrap();
     let ap = world.node("ap-1", 3, 2, &["eu-1"]).await;

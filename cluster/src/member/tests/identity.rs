@@ -48,7 +48,7 @@ async fn three(world: &World) -> [Member; 3] {
     timeout(TIMEOUT, eu.wait_admitted()).await.unwrap();
     let us = world.join("us-1", "eu-1").await;
     let ap = world.join("ap-1", "eu-1").await;
-    until("three vote", || eu.status().voters.len() == 3).await;
+    until("three voters", || eu.status().voters.len() == 3).await;
     [eu, us, ap]
 }
 
@@ -94,7 +94,7 @@ async fn forged_id_is_rejected_on_every_lane() {
         ControlRequest::Arrive { id: 3, address: "x".into(), incarnation: 99, votes: true };
     let response = control::call(&member, "eu-1", &arrive, TIMEOUT).await.unwrap();
     assert!(
-        matches!(&response, ControlResponse::Refused(r) if r.contains("cannot arrive as 3")),
+        matches!(&response, ControlResponse::Refused(r) if r.contains("cannot join as node 3")),
         "{response:?}"
     );
     let other = VoteRequest::<u64>::new(Vote::new(1_000, 3), None);
@@ -109,7 +109,7 @@ async fn forged_id_is_rejected_on_every_lane() {
         .unwrap();
     let response: ControlResponse = control::decode(&response).unwrap();
     assert!(
-        matches!(&response, ControlResponse::Refused(r) if r.contains("is no member here")),
+        matches!(&response, ControlResponse::Refused(r) if r.contains("is not a cluster member")),
         "{response:?}"
     );
     assert_eq!(us.propose(flag("honest")).await.unwrap(), CommandReply::Done);
@@ -136,9 +136,9 @@ async fn impostor_at_member_address_gets_no_requests() {
     let requests = Arc::new(Counting::default());
     let server =
         TransportServer::start(&imposter, Box::new(world.listen("us-1")), requests.clone());
-    until("it is found out", || {
+    until("the false id is detected", || {
         let trouble = eu.status().threats.peers.remove(&2).and_then(|peer| peer.error);
-        trouble.is_some_and(|t| t.contains("not listened to") && t.contains("us-1 in us"))
+        trouble.is_some_and(|t| t.contains("peer is not authorized") && t.contains("us-1 in us"))
     })
     .await;
     assert!(server.stats().established > 0);
@@ -152,14 +152,14 @@ async fn removed_node_is_rejected_under_old_id() {
     us.shutdown().await.unwrap();
     remove_us_1(&world, &eu).await;
     let reasons = rejections_per_lane(&world, &node("us", "us-1"), 2, "eu-1").await;
-    assert!(reasons.iter().all(|r| r.contains("removed for good")), "{reasons:?}");
+    assert!(reasons.iter().all(|r| r.contains("permanently removed")), "{reasons:?}");
     // A removed node that returns gets an explanation.
     let transport = world.transport(&node("us", "us-1"));
     transport.set_node_id(2);
     let (to, request) = (["eu-1".into(), "ap-1".into()], ControlRequest::Status { digest: false });
     let response = control::call_leader(&transport, &to, &request, Duration::from_secs(1)).await;
     let response = response.unwrap_err().to_string();
-    assert!(response.contains("delete the folder of its state"), "{response}");
+    assert!(response.contains("delete its data directory"), "{response}");
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -185,7 +185,7 @@ async fn barred_node_is_rejected_until_unbarred() {
         propose(&world, "eu-1", unbar("us-1", false)).await,
         ControlResponse::Reply(_)
     ));
-    until("it goes on as who it was", || us.status().digest == eu.status().digest).await;
+    until("the node keeps its identity", || us.status().digest == eu.status().digest).await;
     // After removal, the certificate allows rejoining only once the bar is lifted.
     propose(&world, "eu-1", bar("us-1", false)).await;
     remove_us_1(&world, &eu).await;
@@ -251,7 +251,7 @@ async fn remove_us_1(world: &World, eu: &Member) {
 async fn until_async<F: Future<Output = bool>>(mut condition: impl FnMut() -> F) {
     let since = Instant::now();
     while !condition().await {
-        assert!(since.elapsed() < TIMEOUT, "it does not come about");
+        assert!(since.elapsed() < TIMEOUT, "the condition was not reached");
         sleep(Duration::from_millis(10)).await;
     }
 }

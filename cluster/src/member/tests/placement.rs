@@ -27,7 +27,7 @@ impl ThreeRegions {
 
     /// Waits until the nodes hold these numbers of leases, in descending order.
     async fn wait_for_shares(&self, counts: &[usize]) {
-        self.poll_until("the workloads are shared out", || {
+        self.poll_until("the workloads are distributed", || {
             let mut acting = self.nodes.each_ref().map(|n| n.ownership().active_leases().len());
             acting.sort_unstable_by(|a, b| b.cmp(a));
             acting[..counts.len()] == *counts && acting.iter().sum::<usize>() == 64
@@ -76,7 +76,7 @@ async fn dead_nodes_workloads_fail_over_with_higher_epochs() {
     let others: Vec<_> = (0..3).filter(|n| *n != isolated).collect();
     let owners = others.iter().map(|n| three.nodes[*n].ownership()).collect::<Vec<_>>();
     three
-        .poll_until("others act for all that it owned", || {
+        .poll_until("other nodes take over all its workloads", || {
             theirs.iter().all(|w| {
                 let epoch = owners.iter().find_map(|o| o.lease_epoch(*w));
                 epoch.is_some_and(|epoch| epoch > before[w].epoch)
@@ -123,7 +123,7 @@ async fn failover_completes_despite_coordinator_restarts() {
     // detected until after the last move.
     let failing = async { tokio::join!(fail(leader, 370), fail(other, 410)) };
     let survivors = [leader, other].map(|n| three.nodes[n].ownership());
-    let takeover = three.poll_until("others act for all that it owned", || {
+    let takeover = three.poll_until("other nodes take over all its workloads", || {
         theirs.iter().all(|w| {
             let epoch = survivors.iter().find_map(|o| o.lease_epoch(*w));
             epoch.is_some_and(|epoch| epoch > before[w].epoch)
@@ -131,7 +131,10 @@ async fn failover_completes_despite_coordinator_restarts() {
     });
     tokio::join!(failing, takeover);
     let after = three.view(leader).workloads;
-    assert!(before.iter().all(|(w, b)| theirs.contains(w) || after[w] == *b), "more has moved");
+    assert!(
+        before.iter().all(|(w, b)| theirs.contains(w) || after[w] == *b),
+        "other workloads moved too"
+    );
     three.world.partitions.heal();
     three.wait_for_shares(&[22, 21, 21]).await;
 }
@@ -145,7 +148,7 @@ async fn isolated_leader_moves_nothing_and_loses_leases() {
     let others = (0..3).filter(|n| *n != leader);
     let owners: Vec<_> = others.map(|n| three.nodes[n].ownership()).collect();
     three
-        .poll_until("the others act for all", || {
+        .poll_until("the other nodes own all workloads", || {
             owners.iter().map(|o| o.active_leases().len()).sum::<usize>() == 64
         })
         .await;
@@ -166,11 +169,11 @@ async fn full_partition_expires_leases_but_keeps_owners() {
     sleep(Duration::from_secs(3)).await;
     assert!(
         three.nodes.iter().all(|n| n.placement_status().workloads == before),
-        "somebody moved alone"
+        "a workload moved without a quorum"
     );
     three.world.partitions.heal();
     three.wait_for_shares(&[22, 21, 21]).await;
-    assert_eq!(three.view(0).workloads, before, "owners changed although nobody failed alone");
+    assert_eq!(three.view(0).workloads, before, "owners changed although no single node failed");
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -200,10 +203,10 @@ async fn drain_and_failback_match_preview() {
         let mut expected = before.clone();
         expected.extend(plan.steps.iter().map(|s| (s.workload, s.to)));
         three.nodes[1].propose(directives::command("us", Some(directive))).await.unwrap();
-        three.poll_until("it is empty", || owners() == expected).await;
+        three.poll_until("the region is drained", || owners() == expected).await;
         let others = [&three.nodes[0], &three.nodes[2]].map(Member::ownership);
         three
-            .poll_until("the others act for all", || {
+            .poll_until("the other nodes own all workloads", || {
                 others.iter().map(|o| o.active_leases().len()).sum::<usize>() == 64
             })
             .await;
@@ -213,7 +216,7 @@ async fn drain_and_failback_match_preview() {
         let home = planned(None).await;
         assert_eq!(home.steps.len(), 21);
         three.nodes[1].propose(directives::command("us", None)).await.unwrap();
-        three.poll_until("all is home", || owners() == before).await;
+        three.poll_until("all workloads are in their home regions", || owners() == before).await;
         three.wait_for_shares(&[22, 21, 21]).await;
     }
 }

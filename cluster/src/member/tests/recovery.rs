@@ -18,7 +18,7 @@ async fn three(world: &World) -> [Member; 3] {
     timeout(TIMEOUT, eu.wait_admitted()).await.unwrap();
     let us = world.join("us-1", "eu-1").await;
     let ap = world.join("ap-1", "us-1").await;
-    until("three vote", || ap.status().voters.len() == 3).await;
+    until("three voters", || ap.status().voters.len() == 3).await;
     [eu, us, ap]
 }
 
@@ -49,7 +49,7 @@ async fn restored_voter_cannot_undo_committed_write() {
     for member in [&eu, &us, &ap] {
         timeout(TIMEOUT, member.wait_admitted()).await.unwrap();
         let has = || member.read(|log| log.settings().flags().contains_key("acknowledged")).1;
-        until("it has the flag", has).await;
+        until("the node has the flag", has).await;
     }
     // The restored node votes again, so the cluster survives losing another voter.
     eu.shutdown().await.unwrap();

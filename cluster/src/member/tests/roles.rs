@@ -64,7 +64,7 @@ async fn operator_commands_are_authorized_and_attributed() {
     let decide = |user: &str| Command::Decide { id, person: user.into(), approve: true, now };
     propose(&world, ("ann", Role::Responder), request).await.unwrap();
     let own = propose(&world, ("ann", Role::Responder), decide("bob")).await.unwrap();
-    assert!(own.rejection().is_some(), "who asked approves nothing: {own:?}");
+    assert!(own.rejection().is_some(), "requesters cannot approve: {own:?}");
     propose(&world, ("bob", Role::Responder), decide("eve")).await.unwrap();
     let (_, approval) = eu.read(|log| log.approvals().all()[&id].clone());
     assert_eq!((&*approval.requester, approval.approvers.len()), ("ann", 1));

@@ -153,7 +153,7 @@ impl World {
         let transport = self.transport(&Identity::node("acme", region, name).unwrap());
         let id = reserve_node_id(&transport, &[seed.to_owned()], name, TIMEOUT).await.unwrap();
         let member = self.node(name, id, 1, &[seed]).await;
-        timeout(TIMEOUT, member.wait_admitted()).await.expect("it is not taken in");
+        timeout(TIMEOUT, member.wait_admitted()).await.expect("the node is not admitted");
         member
     }
 

@@ -56,7 +56,7 @@ impl World {
     }
 
     async fn finish(self) -> Result<(), Error> {
-        timeout(TIMEOUT, self.run).await.expect("it goes on").unwrap()
+        timeout(TIMEOUT, self.run).await.expect("the inviter is still running").unwrap()
     }
 }
 
@@ -204,6 +204,6 @@ fn inviter_rejects_operator_identity_and_mismatched_key() {
     };
     assert!(make(identity(), &one.key).is_ok());
     let differ = make(identity(), &other.key).unwrap_err();
-    assert!(differ.to_string().contains("differ"), "{differ}");
+    assert!(differ.to_string().contains("does not match the CA certificate"), "{differ}");
     assert!(make(Identity::operator("acme", "me").unwrap(), &one.key).is_err());
 }

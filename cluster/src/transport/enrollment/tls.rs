@@ -62,7 +62,7 @@ pub(super) fn acceptor(
     let now = UnixTime::since_unix_epoch(now);
     // Fail here if the client would reject this chain.
     verifier.verify_server_cert(&own, std::slice::from_ref(&root), &name, &[], now).map_err(
-        |e| LinkError::Certificate(format!("the authority's key and certificate differ: {e}")),
+        |e| LinkError::Certificate(format!("CA key does not match the CA certificate: {e}")),
     )?;
     let mut config = ServerConfig::builder_with_provider(provider())
         .with_protocol_versions(&[&rustls::version::TLS13])?

@@ -147,7 +147,7 @@ mod tests {
         let back: JoinToken = format!(" {text}\n").parse().unwrap();
         assert_eq!(back.to_string(), text);
         assert_eq!((&*back.address, back.expires), ("ca.example.net:7799", 1_800_000_000));
-        assert!(!format!("{back:?}").contains("9, 9"), "the secret is told");
+        assert!(!format!("{back:?}").contains("9, 9"), "the secret is exposed");
         let mut later = decode(&text).unwrap();
         later[0] = 2;
         assert!(matches!(encode(&later).parse::<JoinToken>(), Err(Error::Version(2))));

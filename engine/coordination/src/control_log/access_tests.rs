@@ -42,12 +42,12 @@ fn link_works_once_before_expiry() {
         log.access().authenticate(&TokenId::from_secret(secret), at(now)).map(|caller| caller.role)
     };
     assert_eq!(role(&log, b"browser", 3), Some(Role::Analyst));
-    assert_eq!(role(&log, b"browser", 102), None, "it has ended");
+    assert_eq!(role(&log, b"browser", 102), None, "the actor has stopped");
     assert_eq!(role(&log, b"link", 3), None);
     let again = run(&mut log, exchange(b"link", b"other", 3));
     assert_eq!(again, CommandReply::Refused(Rejection::LinkUsed));
     run(&mut log, add(TokenKind::Link, "eve", b"late", 10));
-    assert_eq!(role(&log, b"late", 3), None, "a link is no session");
+    assert_eq!(role(&log, b"late", 3), None, "a link is not a session");
     assert_eq!(
         run(&mut log, exchange(b"late", b"x", 10)),
         CommandReply::Refused(Rejection::LinkUsed)
@@ -69,7 +69,10 @@ fn user_changes_apply_to_existing_sessions() {
     run(&mut log, put(Role::Viewer, true));
     assert_eq!(role(&log), None);
     run(&mut log, add(TokenKind::Link, "bob", b"again", 10));
-    assert!(run(&mut log, exchange(b"again", b"new", 4)).rejection().is_some(), "locked is locked");
+    assert!(
+        run(&mut log, exchange(b"again", b"new", 4)).rejection().is_some(),
+        "a locked user is rejected"
+    );
     run(&mut log, put(Role::Admin, false));
     assert_eq!(role(&log), Some(Role::Admin));
     // A password change revokes all sessions except the one that made it.
@@ -134,7 +137,7 @@ fn region_scope_survives_other_user_changes() {
     assert_eq!(run(&mut log, put(&["eu", "us"])), CommandReply::Done);
     assert!(
         log.authenticate(&TokenId::from_secret(b"browser"), at(3)).is_none(),
-        "locked is locked"
+        "a locked user is rejected"
     );
     run(&mut log, Command::PutPerson { name: name.clone(), role, locked: false, now: at(3) });
     assert_eq!(regions(&log, b"browser"), "eu us");

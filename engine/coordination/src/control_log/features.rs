@@ -68,7 +68,7 @@ impl fmt::Display for Feature {
             Self::Documents => "cluster-wide rules, indicators and notification channels",
             Self::Runs => "playbook runs",
             Self::Negotiation => "feature negotiation",
-            Self::ShipperRole => "the role shipper",
+            Self::ShipperRole => "the shipper role",
         })
     }
 }

@@ -135,7 +135,9 @@ fn document_update_requires_current_version() {
         hash: hash.map(|h| [h; 32]),
         by: "a".into(),
     };
-    let CommandReply::Version(first) = run(&mut log, put(None, Some(1))) else { panic!("not put") };
+    let CommandReply::Version(first) = run(&mut log, put(None, Some(1))) else {
+        panic!("not created")
+    };
     assert_eq!(run(&mut log, put(None, Some(1))), CommandReply::Unchanged);
     assert!(matches!(refused(run(&mut log, put(None, Some(2)))), Rejection::Overtaken(..)));
     let CommandReply::Version(second) = run(&mut log, put(Some(first), Some(2))) else {
@@ -158,7 +160,7 @@ fn only_one_concurrent_run_update_succeeds() {
         lasts: Timestamp::from_micros(i64::from(state)),
     };
     let CommandReply::Version(first) = run(&mut log, put("a", None, 1, None)) else {
-        panic!("not begun")
+        panic!("not started")
     };
     let CommandReply::Version(second) = run(&mut log, put("a", Some(first), 2, None)) else {
         panic!("not changed")

@@ -76,11 +76,11 @@ impl std::fmt::Display for ObjectKind {
             Self::Flag => "flag",
             Self::Key => "key",
             Self::Approval => "approval",
-            Self::Person => "person",
+            Self::Person => "user",
             Self::Subject => "subject",
             Self::Quorum => "quorum",
             Self::Exception => "exception",
-            Self::Pass => "link, session or key",
+            Self::Pass => "sign-in link, session or API key",
             Self::Password => "password",
             Self::Entry => "audit entry",
             Self::Document => "document",
@@ -92,69 +92,69 @@ impl std::fmt::Display for ObjectKind {
 /// The reason why a command was rejected. A rejected command changes nothing.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, thiserror::Error)]
 pub enum Rejection {
-    #[error("there is no {0} {1}")]
+    #[error("{0} {1} not found")]
     Unknown(ObjectKind, Text),
-    #[error("{0} {1} already exists with other content")]
+    #[error("{0} {1} already exists with different content")]
     Exists(ObjectKind, Text),
-    #[error("the {0} is empty")]
+    #[error("{0} must not be empty")]
     Empty(ObjectKind),
     /// A text's length in bytes, or a number, exceeds its limit.
-    #[error("{0}: {1} is over the limit of {2}")]
+    #[error("{0} is too large: {1} exceeds the limit of {2}")]
     TooLarge(ObjectKind, u64, u64),
-    #[error("the limit of {1} is reached: {what}", what = describe_full(*.0, *.1))]
+    #[error("limit of {1} reached: {what}", what = describe_full(*.0, *.1))]
     Full(ObjectKind, u64),
     /// A concurrent change won. Reread the state and retry.
-    #[error("stale epoch: expected {expected}, the current one is {current}")]
+    #[error("stale epoch: expected {expected}, found {current}")]
     StaleEpoch { expected: u64, current: u64 },
-    #[error("incarnation {given} of the node is not newer than {known}")]
+    #[error("node incarnation {given} is not newer than {known}")]
     StaleIncarnation { given: u64, known: u64 },
     /// The id belongs to a departed node. A returning node needs a new id.
-    #[error("node id {0} was used before")]
+    #[error("node id {0} belongs to a removed node and cannot be reused")]
     NodeLeft(u64),
     #[error("node {0} is not admitted")]
     NotAdmitted(u64),
     #[error("{0} {1} is in use by {2} {3}")]
     InUse(ObjectKind, Text, ObjectKind, Text),
-    #[error("node {0} is in neither region of the workload")]
+    #[error("node {0} is not in the workload's home or failover region")]
     OutsideRegions(u64),
     #[error("shard {shard} belongs to workload {workload}")]
     ShardTaken { shard: u32, workload: u32 },
-    #[error("this step is not possible while bundle {version} is {stage:?}")]
+    #[error("operation not allowed while bundle {version} is in stage {stage:?}")]
     Stage { version: u64, stage: BundleStage },
-    #[error("bundle {0} is in its canary region already")]
+    #[error("bundle {0} is already in the canary stage")]
     CanaryBusy(u64),
-    #[error("no node of region {region} is ready with bundle {version}")]
+    #[error("no node in region {region} has loaded bundle {version}")]
     NotReady { version: u64, region: Text },
     #[error("version {given} is not greater than {newest}")]
     OldVersion { given: u64, newest: u64 },
-    #[error("the approval is {0:?}")]
+    #[error("the approval is already closed: {0:?}")]
     Decided(ApprovalState),
-    #[error("the requester cannot approve it")]
+    #[error("requesters cannot approve their own requests")]
     OwnRequest,
-    #[error("it expires before it starts")]
+    #[error("the expiry time must be in the future")]
     AlreadyExpired,
     /// The cached reply is evicted. An earlier attempt may have been applied, but not this one.
-    #[error("request {sequence} is too old: its outcome is no longer known")]
+    #[error("request {sequence} is too old; its outcome is unknown")]
     Forgotten { sequence: u64 },
     /// The client is unknown and no newer than an evicted client.
-    #[error("client {0:?} has expired: open a new one")]
+    #[error("client {0:?} has expired; open a new one")]
     ForgottenClient(Client),
     /// The client's `opened` index is ahead of the log.
-    #[error("client {0:?} is from the future")]
+    #[error("client {0:?} is ahead of the control log")]
     FutureClient(Client),
     /// A concurrent change moved the workload. Reread the state and retry.
-    #[error("its home region is {home} by now, with {failover} as failover region")]
+    #[error("the workload has moved to home region {home} and failover region {failover}")]
     Placed { home: Text, failover: Text },
-    #[error("{0} is barred; `watchfire cluster unbar {0}` restores its access")]
+    #[error("{0} is barred; run `watchfire cluster unbar {0}` to restore access")]
     Barred(Text),
-    #[error("{0} {1} is set by the cluster itself")]
+    #[error("{0} {1} is managed by the cluster")]
     Own(ObjectKind, Text),
     /// A concurrent change won. Reread the state and retry.
-    #[error("{0} {1} was changed in between")]
+    #[error("{0} {1} was modified concurrently; retry")]
     Overtaken(ObjectKind, Text),
     #[error(transparent)]
     Exception(domain::exception::Error),
-    #[error("the link was used before, or its time is over; ask for a new one")]
+    #[error("the sign-in link has expired or was already used; request a new one")]
     LinkUsed,
     /// Some members lack a feature that the command needs, so it was never proposed. Older nodes
     /// cannot decode this variant: it is neither stored nor sent.
@@ -172,7 +172,7 @@ fn describe_full(kind: ObjectKind, limit: u64) -> String {
         }
         ObjectKind::Pass => "unused sign-in links. Revoke some with `watchfire access revoke`",
         ObjectKind::Run => {
-            "unfinished playbook runs. Answer or stop some; `watchfire respond list` shows them"
+            "unfinished playbook runs. Approve or stop some; see `watchfire respond list`"
         }
         _ => return kind.to_string(),
     }

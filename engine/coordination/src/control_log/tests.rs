@@ -129,7 +129,7 @@ fn workloads_go_to_admitted_nodes_of_their_regions() {
     assert_eq!(refused(&bench.run(assign(Some(3), 0))), &Rejection::OutsideRegions(3));
     assert_eq!(refused(&bench.run(assign(Some(4), 0))), &Rejection::NotAdmitted(4));
     let unknown_node = bench.run(assign(Some(9), 0));
-    assert_eq!(refused(&unknown_node).to_string(), "there is no node 9");
+    assert_eq!(refused(&unknown_node).to_string(), "node 9 not found");
     let taken = bench.run(define(8, [1, 2]));
     assert_eq!(refused(&taken).to_string(), "shard 1 belongs to workload 7");
     assert!(matches!(refused(&bench.run(define(8, [MAX_SHARDS]))), Rejection::TooLarge(..)));
@@ -180,7 +180,7 @@ fn stale_incarnation_is_rejected() {
     let mut bench = Bench::two_regions();
     assert_eq!(bench.run(join(1, "a", 1)), CommandReply::Unchanged);
     assert_eq!(bench.run(join(1, "a", 3)), CommandReply::Done);
-    assert!(bench.log.nodes().members()[&1].admitted, "it stays admitted");
+    assert!(bench.log.nodes().members()[&1].admitted, "the node stays admitted");
     let stale = Rejection::StaleIncarnation { given: 2, known: 3 };
     assert_eq!(refused(&bench.run(join(1, "a", 2))), &stale);
 }
@@ -203,7 +203,10 @@ fn bundle_activates_and_rolls_back() {
     assert_eq!(bench.activate(second), CommandReply::Epoch(4));
     assert_eq!(bench.log.bundles().active(), Some(second));
     let retire = bench.run(Command::RetireBundle { version: first });
-    assert!(matches!(refused(&retire), Rejection::Stage { .. }), "it can be gone back to");
+    assert!(
+        matches!(refused(&retire), Rejection::Stage { .. }),
+        "a rollback target cannot be retired"
+    );
     let late = Command::RollbackBundle { version: second, expected_epoch: 3, evidence: "".into() };
     assert_eq!(refused(&bench.run(late)), &Rejection::StaleEpoch { expected: 3, current: 4 });
     assert_eq!(bench.roll_back(second), CommandReply::Epoch(5));
@@ -279,7 +282,7 @@ fn approval_requires_quorum_before_deadline() {
     assert_eq!(bench.run(request(1, 2, 10)), open(2));
     assert_eq!(refused(&bench.run(decide(1, "ann", true, 1))), &Rejection::OwnRequest);
     assert_eq!(bench.run(decide(1, "bob", true, 2)), open(1));
-    assert_eq!(bench.run(decide(1, "bob", true, 3)), open(1), "one person counts once");
+    assert_eq!(bench.run(decide(1, "bob", true, 3)), open(1), "each user counts once");
     assert_eq!(
         bench.run(decide(1, "eve", true, 9)),
         CommandReply::Approval(ApprovalState::Granted)

@@ -25,9 +25,9 @@ impl Display for MoveReason {
         match self {
             Self::Failed(subject) => write!(f, "{subject} has failed"),
             Self::Draining(subject) => write!(f, "{subject} is being drained"),
-            Self::Gone => f.write_str("its owner has left the cluster"),
-            Self::NoOwner => f.write_str("it has no owner"),
-            Self::Home => f.write_str("its home region is available again"),
+            Self::Gone => f.write_str("owner left the cluster"),
+            Self::NoOwner => f.write_str("no owner"),
+            Self::Home => f.write_str("home region is available again"),
         }
     }
 }
@@ -67,7 +67,7 @@ impl Display for FailoverStep {
         match &self.from {
             Some((node, region)) if !region.is_empty() => write!(f, "node {node} ({region})")?,
             Some((node, _)) => write!(f, "node {node}")?,
-            None => f.write_str("nobody")?,
+            None => f.write_str("unassigned")?,
         }
         let (node, region) = &self.to;
         write!(f, " -> node {node} ({region}), {}% full; {}", self.fill, self.reason)?;
@@ -104,13 +104,13 @@ impl FailoverPlan {
 impl Display for FailoverPlan {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
         if self.steps.is_empty() && self.unplaced.is_empty() {
-            return writeln!(f, "nothing has to move");
+            return writeln!(f, "no moves needed");
         }
         for step in &self.steps {
             writeln!(f, "{step}")?;
         }
         for (workload, reason) in &self.unplaced {
-            writeln!(f, "workload {workload}: stays, no node can take it; {reason}")?;
+            writeln!(f, "workload {workload}: not moved, no node has capacity; {reason}")?;
         }
         Ok(())
     }

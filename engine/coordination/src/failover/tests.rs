@@ -35,7 +35,7 @@ fn healthy_placement_is_unchanged() {
     conditions.suspect.insert(1);
     conditions.capacity.insert(1, 10);
     let plan = plan(&bench.log, &conditions, FailoverPolicy::default());
-    assert_eq!(plan.to_string(), "nothing has to move\n");
+    assert_eq!(plan.to_string(), "no moves needed\n");
 }
 
 #[test]
@@ -104,7 +104,7 @@ fn drain_moves_workload_only_when_there_is_room() {
     conditions.draining.insert(region("a"));
     conditions.capacity.extend([(3, 59), (4, 59), (5, 59)]);
     let none = plan(&bench.log, &conditions, FailoverPolicy::default());
-    let text = "workload 7: stays, no node can take it; region a is being drained\n";
+    let text = "workload 7: not moved, no node has capacity; region a is being drained\n";
     assert!(none.is_empty() && none.to_string() == text, "{none}");
     conditions.capacity.insert(4, 60);
     let plan = plan(&bench.log, &conditions, FailoverPolicy::default());

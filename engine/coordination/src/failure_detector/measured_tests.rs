@@ -90,7 +90,7 @@ fn run(link: &Link, seed: u64) -> (u64, usize, usize) {
                 _ => {}
             }
         }
-        assert!(now < death + 10_000, "the death is not seen");
+        assert!(now < death + 10_000, "the failure is not detected");
     }
 }
 

@@ -27,11 +27,11 @@ pub const MAX_COUNTS: usize = 256;
 /// The reason why a record or an update was rejected.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
-    #[error("record {id} is of another threat than its id says")]
+    #[error("finding {id} does not match its id")]
     IdMismatch { id: FindingId },
-    #[error("record {id}: {reason}")]
+    #[error("invalid finding {id}: {reason}")]
     Invalid { id: FindingId, reason: &'static str },
-    #[error("no threat {id} is known here")]
+    #[error("finding {id} not found on this node")]
     Unknown { id: FindingId },
     #[error(transparent)]
     Ahead(#[from] StampTooFarAhead),
@@ -220,25 +220,25 @@ impl ReplicatedFinding {
             return Err(Error::IdMismatch { id });
         }
         let reason = if !(self.score.is_finite() && self.score.is_sign_positive()) {
-            "the score is no amount"
+            "score is negative or not finite"
         } else if self.last_seen < self.first_seen
             || self.last_seen.hour() != self.first_seen.hour()
         {
-            "it ends before it begins, or in another hour"
+            "last seen is before first seen or in another hour"
         } else if self.counts.len() > MAX_COUNTS
             || !self.counts.is_sorted_by(|a, b| log_key(a) < log_key(b))
         {
-            "its counts are out of order"
+            "source counts are unsorted or too many"
         } else if !(self.targets.is_valid() && self.rules.is_valid()) {
-            "a sample is none"
+            "target or rule sample is malformed"
         } else if self.entity.with_text(str::len) > MAX_ENTITY_BYTES
             || self.technique.as_ref().is_some_and(|t| t.len() > MAX_TEXT_BYTES)
         {
-            "a name is too long"
+            "entity or technique is too long"
         } else if self.triage().is_some_and(|h| *h == TriageState::default()) {
-            "it was handled by nobody"
+            "triage state is empty"
         } else if self.triage().and_then(|h| h.assignee.get()).is_some_and(is_too_long) {
-            "the name of who works on it is too long"
+            "assignee is too long"
         } else {
             return Ok(());
         };

@@ -184,11 +184,11 @@ fn invalid_record_is_rejected_without_effect() {
         record
     };
     let cases: [(fn(&mut ReplicatedFinding), &str); 6] = [
-        (|r| r.id = FindingId(5), "another threat"),
-        (|r| r.entity = Entity::Host(Host::parse("10.0.0.9")), "another threat"),
+        (|r| r.id = FindingId(5), "does not match its id"),
+        (|r| r.entity = Entity::Host(Host::parse("10.0.0.9")), "does not match its id"),
         (|r| r.score = f32::NAN, "score"),
         (|r| r.score = -1.0, "score"),
-        (|r| r.last_seen = Timestamp::from_micros(0), "ends before"),
+        (|r| r.last_seen = Timestamp::from_micros(0), "before first seen"),
         (|r| r.last_seen = r.last_seen.plus_secs(7_200.0), "another hour"),
     ];
     for (corrupt, reason) in cases {
@@ -222,7 +222,7 @@ fn changes_are_sent_once_in_batches() {
     assert_eq!((state.take_unsent(2, usize::MAX).len(), state.unsent()), (2, 1));
     assert_eq!(state.take_unsent(2, usize::MAX).len(), 1);
     assert_eq!(state.merge_local(fresh(1, 0)).unwrap(), MergeOutcome::Unchanged);
-    assert!(state.take_unsent(2, usize::MAX).is_empty(), "nothing new, nothing to tell");
+    assert!(state.take_unsent(2, usize::MAX).is_empty(), "unchanged records are not pushed");
     assert_eq!(state.merge_local(fresh(1, 9)).unwrap(), MergeOutcome::Updated);
     assert_eq!(state.take_unsent(2, usize::MAX).len(), 1);
 }

@@ -29,9 +29,11 @@ fn sync(links: &mut GossipLinks, now: Duration, meanwhile: impl FnOnce(&mut Goss
 #[test]
 fn batch_skipped_during_sync_triggers_another() {
     let mut links = links();
-    links.on_failure(2, "it is silent".into());
+    links.on_failure(2, "the peer is silent".into());
     let later = NOW + Duration::from_secs(1);
-    sync(&mut links, later, |links| assert!(!links.try_reserve(2), "it does not answer yet"));
+    sync(&mut links, later, |links| {
+        assert!(!links.try_reserve(2), "the peer is still unreachable")
+    });
     assert!(links.due(later).is_empty(), "not at once");
     sync(&mut links, later + PROBE_INTERVAL, |_| ());
     assert!(links.due(later + PROBE_INTERVAL * 2).is_empty());
@@ -41,7 +43,7 @@ fn batch_skipped_during_sync_triggers_another() {
 fn batch_lost_during_sync_triggers_another() {
     let mut links = links();
     assert!(links.try_reserve(2));
-    links.on_failure(2, "it is silent".into());
+    links.on_failure(2, "the peer is silent".into());
     sync(&mut links, NOW + PROBE_INTERVAL, |links| links.on_lost(2, "too late".into()));
     assert_eq!(links.due(NOW + PROBE_INTERVAL * 2), [2].into());
 }

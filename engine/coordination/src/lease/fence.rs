@@ -12,10 +12,10 @@ pub const MAX_FENCED: usize = 2 * MAX_WORKLOADS;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum FenceError {
     /// A later owner exists.
-    #[error("stale epoch {given} of workload {workload}: the current one is {known}")]
+    #[error("stale epoch {given} for workload {workload}; the current epoch is {known}")]
     Stale { workload: u32, given: u64, known: u64 },
     /// The workload is unknown and cannot be tracked. The fence fails closed.
-    #[error("workload {0} is not known, and {MAX_FENCED} others are")]
+    #[error("cannot fence workload {0}: already tracking {MAX_FENCED} workloads")]
     Full(u32),
 }
 

@@ -94,7 +94,7 @@ fn owner_keeps_lease_across_leader_change() {
     let mut grantor = Grantor::new(ms(10_000), terms, &known(ms(9_000)));
     let decision = grantor.decide(ms(10_001), 1, old, bench.log.workloads());
     let wait = terms.safe_wait() - ms(1_001);
-    assert_eq!(decision, RenewalDecision::TooEarly(wait), "the owner before may act still");
+    assert_eq!(decision, RenewalDecision::TooEarly(wait), "the previous owner may still act");
     let mut grantor = Grantor::new(ms(10_000), terms, &known(ms(2_000)));
     let decision = grantor.decide(ms(10_001), 1, old, bench.log.workloads());
     assert_eq!(decision, RenewalDecision::Acknowledged);
@@ -174,7 +174,7 @@ fn fence_rejects_stale_epochs_of_removed_workloads() {
     let old = bench.assign(7, Some(1));
     assert_eq!(fence.admit(7, old), Ok(()));
     let new = bench.assign(7, Some(2));
-    assert_eq!(fence.admit(7, old), Ok(()), "the receiver has not heard of it");
+    assert_eq!(fence.admit(7, old), Ok(()), "the receiver has not seen the new epoch");
     fence.observe(bench.log.workloads());
     let stale = FenceError::Stale { workload: 7, given: old, known: new };
     assert_eq!(fence.admit(7, old), Err(stale));

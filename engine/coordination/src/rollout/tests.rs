@@ -69,7 +69,7 @@ fn good_bundle_is_promoted_once_evidence_suffices() {
     let mut reports = TrialReports::new();
     assert_eq!(step(&mut controller, 0, &mut bench, &reports), 1);
     assert_eq!(stage(&bench, version), BundleStage::Shadow);
-    assert_eq!(step(&mut controller, 1, &mut bench, &reports), 0, "nobody is ready");
+    assert_eq!(step(&mut controller, 1, &mut bench, &reports), 0, "no node is ready");
     for node in [1, 3, 5] {
         bench.run(Command::ReadyBundle { version, node, evidence: "".into() });
     }
@@ -80,7 +80,11 @@ fn good_bundle_is_promoted_once_evidence_suffices() {
     // The smallest fully ready region.
     assert_eq!(stage(&bench, version), BundleStage::Canary("ap".into()));
     assert_eq!(step(&mut controller, 100, &mut bench, &reports), 0);
-    assert_eq!(step(&mut controller, 200, &mut bench, &reports), 0, "it has judged nothing");
+    assert_eq!(
+        step(&mut controller, 200, &mut bench, &reports),
+        0,
+        "the bundle has scored nothing"
+    );
     let with = LiveCounts { rows: CANARY_ROWS, batches: 50, ..LiveCounts::default() };
     let used = TrialReport { uses: true, with, ..report(&bench, version, good) };
     reports.insert(5, vec![used]);

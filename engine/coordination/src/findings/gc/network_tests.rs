@@ -158,7 +158,11 @@ impl World {
                 continue;
             }
             let outcome = node.state.merge_remote(record, &mut node.clock, at(self.now)).unwrap();
-            assert_ne!(outcome, MergeOutcome::BelowFloor, "nobody keeps what is below its floor");
+            assert_ne!(
+                outcome,
+                MergeOutcome::BelowFloor,
+                "no node retains records below its floor"
+            );
         }
     }
 

@@ -30,8 +30,8 @@ fn closed_record_is_lifted_until_all_members_have_it() {
             && is_below_floor(lifted, at(6))
     );
     assert_eq!(node.state.gc_stats(), GcStats { lifted: 1, ..GcStats::default() });
-    assert!(!node.state.advance_floor(&floor(5, &[]), 1, &members), "a floor is moved to once");
-    assert!(!node.state.advance_floor(&floor(4, &[]), 1, &members), "and never back");
+    assert!(!node.state.advance_floor(&floor(5, &[]), 1, &members), "a floor is applied once");
+    assert!(!node.state.advance_floor(&floor(4, &[]), 1, &members), "a floor never falls");
     // An acknowledgment for a sync that started under another floor is ignored.
     let mark = SyncMark { floor: None, ..node.state.mark(at(7)) };
     node.state.record_ack(2, mark, at(7));
@@ -65,7 +65,7 @@ fn away_node_collects_only_closed_records() {
     node.store();
     node.crash();
     assert!(node.state.advance_floor(&floor(50, &[2, 3]), 3, &members));
-    assert_eq!(node.state.len(), 2, "the one that was closed goes, and closes others'");
+    assert_eq!(node.state.len(), 2, "the closed record is collected and closes other copies");
     assert_eq!(node.state.gc_stats(), GcStats { collected: 1, ..GcStats::default() });
     // Sequence numbers are not reused after a crash.
     node.store();
@@ -164,8 +164,8 @@ fn next_floor_waits_only_for_reachable_members() {
         state.next_floor(at(101), ten, &all, &reachable.iter().copied().collect())
     };
     assert_eq!(next(&state, &[2]), Some(floor(90, &[3, 4])));
-    assert_eq!(next(&state, &[2, 3]), Some(floor(40, &[4])), "it has nothing newer yet");
-    assert_eq!(next(&state, &[2, 4]), None, "it was never told");
+    assert_eq!(next(&state, &[2, 3]), Some(floor(40, &[4])), "the peer has nothing newer yet");
+    assert_eq!(next(&state, &[2, 4]), None, "the peer never synced");
     assert_eq!(next(&state, &[]), Some(floor(91, &[3, 4])));
 }
 
