@@ -12,8 +12,9 @@
 //!
 //! The number of incidents is not limited: unrelated hosts are never merged to shorten a list.
 //!
-//! Grouping is pure and independent of input order. Titles and advice are in [`text`].
+//! Grouping is pure and independent of input order.
 
+mod recommendations;
 mod text;
 
 use crate::ensemble::raise;
@@ -328,6 +329,7 @@ fn build_incident(group: &FindingGroup<'_>) -> Incident {
     ids.sort_unstable();
     let hash = blake3::hash(group.key.text().as_bytes()).to_hex();
     let top_actors = actors.iter().take(MAX_FINDING_INDICATORS);
+    let is_internal = matches!(group.key, IncidentKey::Internal(_));
     Incident {
         // Twelve hex digits are enough to avoid collisions within a run.
         id: format!("inc-{}", &hash[..12]).into(),
@@ -346,7 +348,7 @@ fn build_incident(group: &FindingGroup<'_>) -> Incident {
         count: ts.iter().map(|t| t.count).sum(),
         findings: ids.into_iter().map(|(_, id)| id).collect(),
         actor_count: actors.len() as u64,
-        advice: text::advice(group, main),
+        advice: recommendations::steps(main, is_internal).join(" "),
         actors: top_actors.map(|(entity, count)| (entity.to_string().into(), *count)).collect(),
     }
 }

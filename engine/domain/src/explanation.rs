@@ -105,6 +105,13 @@ pub struct Incident {
     pub actors: Vec<(Text, u64)>,
     /// The total number of acting entities.
     pub actor_count: u64,
-    /// The recommended next step, in a sentence or two.
+    /// The recommended steps, one sentence each.
     pub advice: String,
+}
+
+impl Incident {
+    /// Returns the recommended steps.
+    pub fn steps(&self) -> impl Iterator<Item = &str> {
+        self.advice.split_inclusive(". ").map(str::trim_end)
+    }
 }

@@ -23,6 +23,7 @@ mod lock;
 pub mod mutants;
 pub mod quota;
 pub mod severity;
+pub mod technique;
 pub mod time;
 pub mod verdict;
 

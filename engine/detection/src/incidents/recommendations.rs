@@ -1,0 +1,53 @@
+//! The recommended response to an incident, by ATT&CK technique.
+
+use domain::{Finding, FindingClass};
+
+/// Returns the steps for an incident's main finding, one sentence each. `is_internal` is `true` if
+/// the incident is about an internal host or account.
+pub(super) fn steps(main: &Finding, is_internal: bool) -> Vec<&'static str> {
+    let special = match main.class {
+        _ if is_internal => None,
+        FindingClass::Scan if main.entity.crowd_target().is_some() => Some("flood"),
+        FindingClass::Scan => Some("external_scan"),
+        FindingClass::Anomaly => Some("external_anomaly"),
+        _ => None,
+    };
+    let technique = main.technique.as_deref();
+    let parent = technique.and_then(|id| id.split('.').next());
+    let keys = [special, technique, parent, Some(main.class.name())];
+    keys.into_iter().flatten().find_map(block).unwrap_or_default()
+}
+
+fn block(key: &str) -> Option<Vec<&'static str>> {
+    include_str!("recommendations.txt").split("\n\n").skip(1).find_map(|block| {
+        let (keys, steps) = block.split_once('\n')?;
+        let steps = steps.lines().filter_map(|line| line.strip_prefix("- "));
+        keys.split(' ').any(|it| it == key).then(|| steps.collect())
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::rules::RuleSet;
+
+    #[test]
+    fn every_class_has_steps() {
+        let special = ["flood", "external_scan", "external_anomaly"];
+        for key in FindingClass::ALL.map(FindingClass::name).into_iter().chain(special) {
+            let steps = block(key).unwrap_or_default();
+            assert!(steps.len() >= 2, "{key}");
+            // Reports split the joined steps at these boundaries.
+            assert!(steps.iter().all(|step| step.ends_with('.') && !step.contains(". ")), "{key}");
+        }
+    }
+
+    #[test]
+    fn every_built_in_technique_has_a_name_and_steps() {
+        let (rules, _) = RuleSet::load(true, &[]);
+        for id in rules.rules().filter_map(|rule| rule.technique) {
+            assert!(domain::technique::name(id).is_some(), "{id}");
+            assert!(block(id).or_else(|| block(&id[..5])).is_some(), "{id}");
+        }
+    }
+}
