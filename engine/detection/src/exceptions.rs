@@ -10,6 +10,7 @@ pub use finding::{propose, suppresses};
 
 use crate::aggregation::finding_entity;
 use crate::ensemble::finalize_verdict;
+use crate::rules::pack::current_title;
 use domain::entity::Entity;
 use domain::exception::{Exception, ExceptionId, MODELS};
 use domain::{Event, Host, Severity, Text, Verdict, VerdictSource};
@@ -76,7 +77,9 @@ impl CompiledException {
 /// Returns `true` if `exception` names `rule`, or names no rule at all.
 fn covers_rule(exception: &Exception, rule: &str) -> bool {
     let rules = &exception.rules;
-    rules.is_empty() || rules.iter().any(|named| named.eq_ignore_ascii_case(rule))
+    // Both stored exceptions and stored findings may have the titles of an earlier release.
+    let rule = current_title(rule);
+    rules.is_empty() || rules.iter().any(|named| current_title(named).eq_ignore_ascii_case(rule))
 }
 
 /// A flagged verdict after exceptions have been applied.

@@ -65,6 +65,16 @@ fn apply(all: Vec<Exception>, event: &Event, verdict: &Verdict) -> Option<(Vec<S
 }
 
 #[test]
+fn exception_matches_rule_under_its_previous_or_current_title() {
+    let titles = ["Port range of one host swept", "Large port scan of one host"];
+    for (named, hit) in titles.into_iter().flat_map(|named| titles.map(|hit| (named, hit))) {
+        let all = vec![exception("", &[&named.to_lowercase()])];
+        let remaining = apply(all, &event("10.0.0.5", "10.0.0.9"), &verdict(&[hit, "b"], 0.0));
+        assert_eq!(remaining, Some((vec!["b".into()], true)), "{named}, {hit}");
+    }
+}
+
+#[test]
 fn exception_for_one_rule_leaves_others_active() {
     let (event, both) = (event("10.0.0.5", "10.0.0.9"), verdict(&["a", "b"], 0.0));
     let one = exception("10.0.0.5", &["A"]);

@@ -271,8 +271,8 @@ pub(super) fn load<'f>(
     custom.for_each(|file| parsed.add_file(file, false, &mut ids));
     let mut indices = BTreeMap::new();
     for (index, LoadedRule { rule, .. }) in parsed.rules.iter().enumerate() {
-        for name in [&rule.id, &rule.name, &Some(rule.title.clone())].into_iter().flatten() {
-            indices.entry(name.clone()).or_insert(index);
+        for name in names_of([&rule.id, &rule.name], &rule.title) {
+            indices.entry(name).or_insert(index);
         }
     }
     parsed.apply_filters(&indices);
@@ -282,6 +282,13 @@ pub(super) fn load<'f>(
     order_correlations(parsed.correlations, &mut names, &mut loaded);
     set_generation(&mut loaded);
     loaded
+}
+
+/// Returns the names by which filters and correlations can refer to a rule.
+fn names_of(id_and_name: [&Option<String>; 2], title: &str) -> Vec<String> {
+    let previous = super::pack::RENAMED.iter().filter(|it| it.1 == title).map(|it| it.0);
+    let titles = previous.chain([title]).map(str::to_owned);
+    id_and_name.into_iter().flatten().cloned().chain(titles).collect()
 }
 
 /// Repeatedly adds the correlations whose references are all resolved, until there is no progress.
@@ -297,7 +304,7 @@ fn order_correlations(
                 pending.push((rule, file));
                 continue;
             }
-            let own_names = [rule.id.clone(), rule.name.clone(), Some(rule.title.clone())];
+            let own_names = names_of([&rule.id, &rule.name], &rule.title);
             resolve(&mut rule, names);
             let compiled = compile_correlation(&rule).map_err(|e| e.to_string());
             let compiled = match compiled.and_then(validate_correlation) {
@@ -309,7 +316,7 @@ fn order_correlations(
                 }
             };
             let key = correlation_key(loaded.correlations.len());
-            for name in own_names.into_iter().flatten() {
+            for name in own_names {
                 names.entry(name).or_insert_with(|| key.clone());
             }
             let template =

@@ -1,6 +1,8 @@
 //! The built-in rules and their test cases. They live in the crate's `rules/` directory, one file
 //! per topic, and `build.rs` generates the list.
 
+use std::sync::LazyLock;
+
 /// File name suffix of the test cases for the adjacent rule file.
 pub const CASES_SUFFIX: &str = ".cases.yml";
 
@@ -13,3 +15,15 @@ const FILES: (Files, Files) = include!(concat!(env!("OUT_DIR"), "/pack.rs"));
 pub const PACK: Files = FILES.0;
 
 pub const CASES: Files = FILES.1;
+
+/// Pairs of a built-in rule's title in an earlier release and its current title.
+pub static RENAMED: LazyLock<Vec<(&str, &str)>> = LazyLock::new(|| {
+    let lines = include_str!("../../rules/previous_titles.txt").lines();
+    lines.filter(|line| !line.starts_with('#')).filter_map(|line| line.split_once(" | ")).collect()
+});
+
+/// Returns the current title of the built-in rule that was titled `name`, or else `name` itself.
+pub fn current_title(name: &str) -> &str {
+    let renamed = RENAMED.iter().find(|(previous, _)| previous.eq_ignore_ascii_case(name));
+    renamed.map_or(name, |(_, current)| current)
+}

@@ -3,7 +3,7 @@
 
 use crate::support::flow;
 use crate::support::pack_cases::{Case, attacks, auth_case, benign_cases, tcp};
-use detection::rules::pack::PACK;
+use detection::rules::pack::{PACK, RENAMED, current_title};
 use detection::rules::{Correlator, EventView, RuleInfo, RuleSet, WindowField, WindowValues};
 use domain::Event;
 use domain::event::{AuthOutcome, ConnState};
@@ -54,10 +54,33 @@ fn every_rule_is_complete() {
 }
 
 #[test]
+fn previous_titles_lead_to_exactly_one_rule() {
+    let (set, _) = RuleSet::load(true, &[]);
+    let titles: BTreeSet<&str> = set.rules().map(|rule| rule.title).collect();
+    assert_eq!(titles.len(), set.rules().count(), "titles are unique");
+    assert!(RENAMED.len() > 900);
+    for (previous, current) in RENAMED.iter() {
+        assert!(titles.contains(current) && !titles.contains(previous), "{previous}");
+        assert_eq!(current_title(previous), *current);
+    }
+}
+
+#[test]
+fn custom_filter_refers_to_rule_by_previous_title() {
+    let filter = "title: Ours\nlogsource: {product: watchfire, category: flow}\nfilter:\n  \
+                  rules: [Many hosts tried in a minute]\n  any: {dst_port|exists: true}\n  \
+                  condition: not any\n";
+    let (set, problems) = RuleSet::load(true, &[("ours.yml".into(), filter.into())]);
+    assert!(problems.is_empty(), "{problems:?}");
+    let fired = titles(&set, &attacks()["Fast host sweep"]);
+    assert!(!fired.iter().any(|title| title == "Fast host sweep"), "{fired:?}");
+}
+
+#[test]
 fn every_stateless_rule_fires_on_its_attack() {
     let (set, _) = RuleSet::load(true, &[]);
     let attacks = attacks();
-    let base = ["Connection attempt without an answer", "ssh session of unknown outcome"];
+    let base = ["Failed connection attempt", "SSH session with an unknown outcome"];
     // Rules in subdirectories have their own case files.
     let is_top_level = |r: &RuleInfo<'_>| !r.correlation && !r.file.contains('/');
     for rule in set.rules().filter(|r| is_top_level(r) && !base.contains(&r.title)) {
@@ -81,18 +104,18 @@ fn site_baseline_suppresses_rule() {
     let (set, _) = RuleSet::load(true, &[]);
     let attacks = attacks();
     for (title, field, value) in [
-        ("Data in DNS names", W::DnsFollowers, 0.3),
-        ("Data in DNS names", W::DnsRelayed, 1.0),
-        ("Bulk of text records under one domain", W::DnsFollowers, 0.3),
-        ("Many domains that do not exist", W::SrcRole, 4.0),
-        ("Regular contact with an outside host", W::DstFollowers, 0.6),
-        ("Regular contact with jitter", W::SrcRole, 6.0),
-        ("Upload far above the usual, 1 GB", W::SrcRole, 7.0),
-        ("Administration of a large part of the network", W::SrcRole, 7.0),
-        ("Many ports of one host tried", W::SrcUsualFailures, 1.0),
-        ("Hundreds of services tried in a minute", W::SrcRole, 10.0),
-        ("Repeated failed logons from one source", W::SrcRole, 10.0),
-        ("One source tried many accounts", W::AuthSuccessRatioSrc10m, 0.8),
+        ("DNS tunneling: data encoded in subdomains", W::DnsFollowers, 0.3),
+        ("DNS tunneling: data encoded in subdomains", W::DnsRelayed, 1.0),
+        ("DNS tunneling: many TXT or similar queries under one domain", W::DnsFollowers, 0.3),
+        ("DGA activity: many NXDOMAIN responses", W::SrcRole, 4.0),
+        ("C2 beaconing at a fixed interval", W::DstFollowers, 0.6),
+        ("C2 beaconing with jitter", W::SrcRole, 6.0),
+        ("Possible exfiltration: over 1 GB uploaded, far above baseline", W::SrcRole, 7.0),
+        ("Lateral movement: remote administration of 30 or more hosts", W::SrcRole, 7.0),
+        ("Port scan of one host", W::SrcUsualFailures, 1.0),
+        ("Fast service scan", W::SrcRole, 10.0),
+        ("Brute force: repeated failed logons from one source", W::SrcRole, 10.0),
+        ("Password spraying from one source", W::AuthSuccessRatioSrc10m, 0.8),
     ] {
         let (event, mut window) = attacks[title].clone();
         let fires = |window| titles(&set, &(event.clone(), window)).iter().any(|t| t == title);
@@ -105,7 +128,7 @@ fn site_baseline_suppresses_rule() {
 #[test]
 fn hit_includes_source_role() {
     let (set, _) = RuleSet::load(true, &[]);
-    let (event, mut window) = attacks()["Many hosts tried in a minute"].clone();
+    let (event, mut window) = attacks()["Fast host sweep"].clone();
     let role = |window: &WindowValues| {
         let hits = set.matches(&EventView::new(&event, window, &[]));
         hits[0].fields.iter().find(|(name, _)| name == "src_role").map(|(_, role)| role.clone())
@@ -136,9 +159,9 @@ fn slow_scans_and_session_floods_are_correlated() {
         flow(i * 1_800, "203.0.113.9", dst, port, tcp(ConnState::S0))
     };
     let ports = correlated((0..30).map(|i| probe(i, "192.168.1.2", 100 + i as u16)));
-    assert_eq!(ports, BTreeSet::from(["Ports of one host tried over a day".to_owned()]));
+    assert_eq!(ports, BTreeSet::from(["Slow port scan of one host".to_owned()]));
     let hosts = correlated((0..60).map(|i| probe(i / 2, &format!("192.168.1.{i}"), 23)));
-    assert_eq!(hosts, BTreeSet::from(["One port tried on many hosts over a day".to_owned()]));
+    assert_eq!(hosts, BTreeSet::from(["Slow host sweep on one port".to_owned()]));
     let retries = correlated((0..500).map(|i| probe(i % 40, "192.168.1.2", 443)));
     assert_eq!(retries, BTreeSet::new());
 
@@ -148,7 +171,10 @@ fn slow_scans_and_session_floods_are_correlated() {
         e
     };
     let flood = correlated((0..24).map(|i| session(i, AuthOutcome::Unknown)));
-    assert_eq!(flood, BTreeSet::from(["Flood of ssh sessions from one source".to_owned()]));
+    assert_eq!(
+        flood,
+        BTreeSet::from(["Possible SSH brute force: session flood from one source".to_owned()])
+    );
     assert_eq!(correlated((0..24).map(|i| session(i, AuthOutcome::Success))), BTreeSet::new());
     assert_eq!(correlated((0..24).map(|i| session(4 * i, AuthOutcome::Unknown))), BTreeSet::new());
 }

@@ -110,15 +110,15 @@ fn scans() -> BTreeMap<&'static str, Case> {
     let inside = "192.168.1.20";
     BTreeMap::from([
         (
-            "Many ports of one host tried",
+            "Port scan of one host",
             flow_case(inside, 81, REJ, &[(W::SrcPortsOnHost10m, 15.0), (W::SrcFailed10m, 14.0)]),
         ),
         (
-            "Port range of one host swept",
+            "Large port scan of one host",
             flow_case(inside, 81, REJ, &[(W::SrcPortsOnHost10m, 90.0), (W::SrcFailed10m, 80.0)]),
         ),
         (
-            "Many hosts tried in a minute",
+            "Fast host sweep",
             flow_case(
                 inside,
                 445,
@@ -127,7 +127,7 @@ fn scans() -> BTreeMap<&'static str, Case> {
             ),
         ),
         (
-            "Many hosts tried in ten minutes",
+            "Host sweep over ten minutes",
             flow_case(
                 inside,
                 445,
@@ -136,15 +136,15 @@ fn scans() -> BTreeMap<&'static str, Case> {
             ),
         ),
         (
-            "Hundreds of services tried in a minute",
+            "Fast service scan",
             flow_case(inside, 81, S0, &[(W::SrcPorts1m, 200.0), (W::SrcFailedRatio1m, 0.9)]),
         ),
         (
-            "Round of a vulnerability scanner",
+            "Recurring vulnerability scan by a known scanner",
             flow_case(inside, 445, REJ, &[(W::SrcRole, 10.0), (W::SrcHosts10m, 30.0)]),
         ),
         (
-            "One host probed by many sources",
+            "Distributed scan of one host",
             (
                 flow(0, "198.51.100.7", inside, 23, tcp(S0)),
                 window(&[(W::DstFailedSources10m, 34.0)]),
@@ -158,7 +158,7 @@ fn control_and_movement() -> BTreeMap<&'static str, Case> {
     let (inside, outside) = ("192.168.1.20", "198.51.100.7");
     BTreeMap::from([
         (
-            "Regular contact with an outside host",
+            "C2 beaconing at a fixed interval",
             flow_case(
                 outside,
                 443,
@@ -167,7 +167,7 @@ fn control_and_movement() -> BTreeMap<&'static str, Case> {
             ),
         ),
         (
-            "Regular contact with jitter",
+            "C2 beaconing with jitter",
             flow_case(
                 outside,
                 443,
@@ -182,14 +182,14 @@ fn control_and_movement() -> BTreeMap<&'static str, Case> {
             ),
         ),
         (
-            "Connection held open for hours",
+            "Long-lived outbound connection",
             (
                 flow(0, "192.168.1.9", outside, 443, Flow { duration: Some(40_000.0), ..tcp(SF) }),
                 window(&[]),
             ),
         ),
         (
-            "Stubborn attempts at one outside service",
+            "Persistent retries to an unresponsive external service",
             flow_case(
                 outside,
                 443,
@@ -198,7 +198,7 @@ fn control_and_movement() -> BTreeMap<&'static str, Case> {
             ),
         ),
         (
-            "Sustained contact on an uncommon port",
+            "Sustained external traffic on an uncommon port",
             flow_case(
                 outside,
                 4975,
@@ -212,11 +212,11 @@ fn control_and_movement() -> BTreeMap<&'static str, Case> {
             ),
         ),
         (
-            "Administration of unusually many hosts",
+            "Lateral movement: remote administration of unusually many hosts",
             flow_case(inside, 445, SF, &[(W::AdminHosts1h, 16.0), (W::AdminBaseline, 1.0)]),
         ),
         (
-            "Administration of a large part of the network",
+            "Lateral movement: remote administration of 30 or more hosts",
             flow_case(inside, 3389, SF, &[(W::AdminHosts1h, 40.0), (W::AdminBaseline, 6.0)]),
         ),
     ])
@@ -230,7 +230,7 @@ fn names_and_uploads() -> BTreeMap<&'static str, Case> {
     let moved = [(W::SrcBytesOut1h, 2e9), (W::SrcBytesOutBaseline, 9e6), (W::UploadRatio, 900.0)];
     BTreeMap::from([
         (
-            "Many domains that do not exist",
+            "DGA activity: many NXDOMAIN responses",
             dns_case(
                 "qzx.com",
                 "A",
@@ -239,7 +239,7 @@ fn names_and_uploads() -> BTreeMap<&'static str, Case> {
             ),
         ),
         (
-            "Several domains that do not exist",
+            "Possible DGA activity: high NXDOMAIN ratio",
             dns_case(
                 "qzx.com",
                 "A",
@@ -248,17 +248,29 @@ fn names_and_uploads() -> BTreeMap<&'static str, Case> {
             ),
         ),
         (
-            "Data in DNS names",
+            "DNS tunneling: data encoded in subdomains",
             dns_case(long, "A", "NOERROR", &[tunnel[0], tunnel[1], names, ratio]),
         ),
         (
-            "Bulk of text records under one domain",
+            "DNS tunneling: many TXT or similar queries under one domain",
             dns_case(long, "TXT", "NOERROR", &[tunnel[0], names, ratio]),
         ),
-        ("Upload far above the usual, 200 MB", upload(5_000_000, &moved)),
-        ("Upload far above the usual, 1 GB", upload(5_000_000, &moved)),
-        ("Much data to a host outside that few use", upload(5_000_000, &[moved[2], all])),
-        ("Very large one-way upload", upload(600_000_000, &[(W::UploadRatio, 60.0)])),
+        (
+            "Possible exfiltration: over 200 MB uploaded, far above baseline",
+            upload(5_000_000, &moved),
+        ),
+        (
+            "Possible exfiltration: over 1 GB uploaded, far above baseline",
+            upload(5_000_000, &moved),
+        ),
+        (
+            "Possible exfiltration: large upload to a rare destination",
+            upload(5_000_000, &[moved[2], all]),
+        ),
+        (
+            "Possible exfiltration: very large one-way upload",
+            upload(600_000_000, &[(W::UploadRatio, 60.0)]),
+        ),
     ])
 }
 
@@ -269,29 +281,35 @@ fn accounts() -> BTreeMap<&'static str, Case> {
     let many = [(W::AuthHostsUser1h, 9.0), odd[1], (W::AuthAccountRisk, 4.0)];
     let (risk, journey) = ((W::AuthAccountRisk, 7.5), (W::AuthTravelSpeed, 4_000.0));
     BTreeMap::from([
-        ("Repeated failed logons from one source", failed(W::AuthFailuresSrc10m, 22.0)),
-        ("Sustained password guessing from one source", failed(W::AuthFailuresSrc10m, 90.0)),
-        ("Slow guessing from one source", failed(W::AuthFailuresSrc1h, 30.0)),
-        ("Repeated failed logons to one account", failed(W::AuthFailuresUser10m, 20.0)),
-        ("Distributed guessing against one host", failed(W::AuthFailedSourcesDst10m, 9.0)),
         (
-            "One source tried many accounts",
+            "Brute force: repeated failed logons from one source",
+            failed(W::AuthFailuresSrc10m, 22.0),
+        ),
+        (
+            "Brute force: sustained password guessing from one source",
+            failed(W::AuthFailuresSrc10m, 90.0),
+        ),
+        ("Slow brute force from one external source", failed(W::AuthFailuresSrc1h, 30.0)),
+        ("Brute force against one account", failed(W::AuthFailuresUser10m, 20.0)),
+        ("Distributed brute force against one host", failed(W::AuthFailedSourcesDst10m, 9.0)),
+        (
+            "Password spraying from one source",
             auth_case(Failure, &[(W::AuthUsersSrc10m, 9.0), (W::AuthFailuresSrc10m, 9.0)]),
         ),
         (
-            "Logon succeeded after many failures",
+            "Successful logon after brute force",
             auth_case(Success, &[(W::AuthSuccessesAfterFailures, 14.0)]),
         ),
         (
-            "Rapid ssh sessions between two hosts",
+            "Possible SSH brute force: rapid sessions between two hosts",
             auth_case(Unknown, &[(W::PairCount, 25.0), (W::PairInterval, 12.0)]),
         ),
-        ("Account on many hosts it never used", auth_case(Success, &many)),
-        ("Several logons unlike the account's own past", auth_case(Success, &[risk])),
-        ("Logon from a place that cannot be reached in time", auth_case(Success, &[journey])),
-        ("Logon at a rare hour to a new host", auth_case(Success, &odd)),
+        ("Lateral movement: account logs on to many new hosts", auth_case(Success, &many)),
+        ("Repeated logons that deviate from the account's baseline", auth_case(Success, &[risk])),
+        ("Impossible travel", auth_case(Success, &[journey])),
+        ("Logon to a new host at an unusual hour", auth_case(Success, &odd)),
         (
-            "Logon at a rare hour to a new host with much data moving",
+            "Logon to a new host at an unusual hour with a large data transfer",
             auth_case(Success, &[odd[0], odd[1], (W::SrcBytesOut1h, 3e8)]),
         ),
     ])
@@ -303,34 +321,31 @@ fn agents_and_alerts() -> BTreeMap<&'static str, Case> {
     let zeek = |name| alert_case("zeek", name, "", Low);
     let fake = "Mozilla/4.0 (compatible; MSIE 2.0; Windows NT 5.0; Trident/4.0)";
     BTreeMap::from([
-        ("User agent of a scanning tool", http_case("Mozilla/5.0 zgrab/0.x", &[])),
-        ("User agent of an attack tool", http_case("Mozilla/4.0 (Hydra)", &[])),
-        ("User agent of a browser that never was", http_case(fake, &[])),
-        ("SIP scanning tool", sip_case()),
+        ("Web scanner user agent", http_case("Mozilla/5.0 zgrab/0.x", &[])),
+        ("Web attack tool user agent", http_case("Mozilla/4.0 (Hydra)", &[])),
+        ("Forged Internet Explorer user agent", http_case(fake, &[])),
+        ("SIP scanner user agent", sip_case()),
         (
-            "Program that calls on many hosts",
+            "Non-browser client contacting many web hosts",
             http_case("python-requests/2.31", &[(W::HttpHostsUa10m, 40.0)]),
         ),
-        ("Suricata alert of the highest severity", suricata("X", "Y", High)),
-        ("Suricata alert of middle severity", suricata("X", "Y", Medium)),
-        ("Suricata alert of low severity", suricata("X", "Y", Low)),
+        ("Suricata alert: high severity", suricata("X", "Y", High)),
+        ("Suricata alert: medium severity", suricata("X", "Y", Medium)),
+        ("Suricata alert: low severity", suricata("X", "Y", Low)),
         ("Suricata scan signature", suricata("ET SCAN Inbound to 1433", "Y", Medium)),
+        ("Suricata malware or C2 signature", suricata("X", "A Network Trojan was detected", High)),
+        ("Zeek notice: SSH brute force", zeek("SSH::Password_Guessing")),
+        ("Zeek notice: SSH logon after brute force", zeek("SSH::Login_By_Password_Guesser")),
+        ("Zeek notice: network scan", zeek("Scan::Port_Scan")),
+        ("Zeek notice: SQL injection", zeek("HTTP::SQL_Injection_Attacker")),
+        ("Zeek notice: known malicious file", zeek("TeamCymruMalwareHashRegistry::Match")),
+        ("Zeek notice: threat intelligence match", zeek("Intel::Notice")),
+        ("Zeek notice: traceroute", zeek("Traceroute::Detected")),
         (
-            "Suricata malware or controller signature",
-            suricata("X", "A Network Trojan was detected", High),
-        ),
-        ("Zeek notice of ssh password guessing", zeek("SSH::Password_Guessing")),
-        ("Zeek notice of an ssh logon after guessing", zeek("SSH::Login_By_Password_Guesser")),
-        ("Zeek notice of a scan", zeek("Scan::Port_Scan")),
-        ("Zeek notice of SQL injection", zeek("HTTP::SQL_Injection_Attacker")),
-        ("Zeek notice of a known malicious file", zeek("TeamCymruMalwareHashRegistry::Match")),
-        ("Zeek notice of an indicator", zeek("Intel::Notice")),
-        ("Zeek notice of traceroute", zeek("Traceroute::Detected")),
-        (
-            "Zeek notice of an ssh logon from an odd host name",
+            "Zeek notice: SSH logon from an unusual host name",
             zeek("SSH::Interesting_Hostname_Login"),
         ),
-        ("Zeek notice of an invalid certificate", zeek("SSL::Invalid_Server_Cert")),
+        ("Zeek notice: invalid TLS certificate", zeek("SSL::Invalid_Server_Cert")),
     ])
 }
 
