@@ -59,7 +59,7 @@ pub fn find_token(access: &AccessControl, prefix: &str) -> Result<(TokenId, Acce
     match (found.pop(), found.len()) {
         (Some((id, token)), 0) => Ok((*id, token.clone())),
         (Some(_), more) => Err(Error::Ambiguous {
-            kind: "keys",
+            kind: "API keys",
             prefix: prefix.to_owned(),
             matching: more as u64 + 1,
             examples: found.iter().map(|(id, token)| format!("{id} {}", token.name)).collect(),
@@ -67,7 +67,7 @@ pub fn find_token(access: &AccessControl, prefix: &str) -> Result<(TokenId, Acce
         (None, _) => {
             let keys = access.tokens().iter().filter(|(_, token)| token.kind == TokenKind::Key);
             let known = keys.map(|(id, token)| format!("{id} ({})", token.name));
-            Err(Error::unknown("key", prefix, known))
+            Err(Error::unknown("API key", prefix, known))
         }
     }
 }
@@ -116,7 +116,7 @@ impl ClusterClient {
     pub async fn set_user_locked(&self, name: &str, locked: bool) -> Result<CommitOutcome, Error> {
         let access = self.access().await?;
         let users = access.users();
-        let user = users.get(name).ok_or_else(|| Error::unknown("person", name, users.keys()))?;
+        let user = users.get(name).ok_or_else(|| Error::unknown("user", name, users.keys()))?;
         let (role, now) = (user.role, wall());
         self.propose(Command::PutPerson { name: name.into(), role, locked, now }).await
     }

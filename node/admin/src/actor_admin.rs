@@ -115,7 +115,7 @@ impl ActorAdmin {
     /// Handles a request, independently of how it arrived.
     pub async fn handle_request(&self, request: ActorAdminRequest) -> ActorAdminResponse {
         let Some(node) = self.node.get() else {
-            return ActorAdminResponse::Refused("this node is starting; ask again".into());
+            return ActorAdminResponse::Refused("the node is starting; retry shortly".into());
         };
         match request {
             ActorAdminRequest::ListLocal { states } => {
@@ -137,7 +137,7 @@ impl ActorAdmin {
     }
 
     fn local_actors(&self, states: bool) -> Result<Vec<ActorView>, String> {
-        let (directory, clock) = self.watched.get().ok_or("its actors are starting")?;
+        let (directory, clock) = self.watched.get().ok_or("the actors are still starting")?;
         let (now, mut budget) = (clock.now(), if states { MAX_STATE_BYTES } else { 0 });
         let rates = lock(&self.rates).clone();
         let all = directory.list().into_iter().take(MAX_ACTORS);
@@ -145,12 +145,12 @@ impl ActorAdmin {
     }
 
     fn execute(&self, path: &str, command: ActorCommand) -> Result<(), String> {
-        let (directory, _) = self.watched.get().ok_or("its actors are starting")?;
-        tracing::warn!(path, ?command, "somebody asked for it");
-        let actor = || directory.actor(path).ok_or_else(|| format!("{path} is not up"));
+        let (directory, _) = self.watched.get().ok_or("the actors are still starting")?;
+        tracing::warn!(path, ?command, "actor command received");
+        let actor = || directory.actor(path).ok_or_else(|| format!("actor {path} is not running"));
         let done = match command {
             ActorCommand::Stop | ActorCommand::Start if !is_stoppable(path) => {
-                return Err(format!("{path} is needed: the node does not work without it"));
+                return Err(format!("cannot stop or start {path}: the node requires this actor"));
             }
             ActorCommand::Stop => {
                 directory.set_suspended(path, false);
@@ -158,7 +158,7 @@ impl ActorAdmin {
             }
             ActorCommand::Start => directory.set_stopped(path, false),
             ActorCommand::Restart if !is_restartable(path) => {
-                return Err(format!("{path} holds events: a restart of it would end the node"));
+                return Err(format!("cannot restart {path}: the node would exit with it"));
             }
             ActorCommand::Restart => {
                 let actor = actor()?;
@@ -171,7 +171,7 @@ impl ActorAdmin {
                 directory.set_suspended(path, command == ActorCommand::Suspend)
             }
         };
-        if done { Ok(()) } else { Err(format!("{path} gets no messages")) }
+        if done { Ok(()) } else { Err(format!("actor {path} has no mailbox")) }
     }
 
     async fn cluster_actors(
@@ -189,14 +189,14 @@ impl ActorAdmin {
                 .collect::<Vec<_>>()
         });
         let Some(mut members) = members else {
-            return ActorAdminResponse::Refused("this node is about to end".into());
+            return ActorAdminResponse::Refused("the node is shutting down".into());
         };
         if let Some(only) = only {
             let names: Vec<String> = members.iter().map(|(_, name, ..)| name.clone()).collect();
             members.retain(|(_, name, ..)| name == only);
             if members.is_empty() {
                 let names = names.join(", ");
-                let reason = format!("no member is named {only}; there are {names}");
+                let reason = format!("member {only} not found; available: {names}");
                 return ActorAdminResponse::Refused(reason);
             }
         }
@@ -214,7 +214,7 @@ impl ActorAdmin {
                 let actors = result.map_err(|error| error.to_string()).and_then(|mut nodes| {
                     match nodes.pop() {
                         Some(found) if found.node == node => found.actors,
-                        _ => Err("another node answers there".into()),
+                        _ => Err("a different node responded at this address".into()),
                     }
                 });
                 (id, NodeActors { node, region, actors })
@@ -226,7 +226,7 @@ impl ActorAdmin {
             let Ok((id, mut node)) = result else { continue };
             match budget.checked_sub(encode(&node).map_or(0, |bytes| bytes.len())) {
                 Some(rest) => budget = rest,
-                None => node.actors = Err("too much for one answer: ask for it by name".into()),
+                None => node.actors = Err("response too large; query this node by name".into()),
             }
             found.insert(id, node);
         }

@@ -87,21 +87,21 @@ impl OidcConfig {
     pub fn validate(&self) -> Result<(), String> {
         if !is_safe(&self.issuer) {
             let issuer = &self.issuer;
-            return Err(format!("{issuer:?} is no issuer: it begins with https://"));
+            return Err(format!("invalid issuer {issuer:?}: must start with https://"));
         }
         if self.audience.is_none() && self.client_id.is_none() {
-            return Err("give `audience` to take access tokens, `client_id` for people".into());
+            return Err("set `audience` for access tokens, or `client_id` for user sign-in".into());
         }
         if self.audience == self.client_id {
             // Otherwise an ID token would also be accepted as an access token.
-            return Err("`audience` and `client_id` have to differ".into());
+            return Err("`audience` and `client_id` must differ".into());
         }
         if self.url.as_ref().is_some_and(|url| !is_safe(url)) {
-            return Err("`url` is an address such as https://watchfire.example.com".into());
+            return Err("`url` must be a URL such as https://watchfire.example.com".into());
         }
         if self.groups.is_empty() {
             return Err(
-                "nobody gets in: say what a group may do under [[api.openid.groups]]".into()
+                "no group has access; add a role mapping under [[api.openid.groups]]".into()
             );
         }
         Ok(())
@@ -116,12 +116,12 @@ impl ApiConfig {
     /// Returns a message that describes the problem and its fix.
     pub fn address(&self, node: &str) -> Result<Option<SocketAddr>, String> {
         if self.certificate.is_some() != self.key.is_some() {
-            return Err("a certificate and its key belong together: give both or none".into());
+            return Err("`certificate` and `key` must be set together".into());
         }
         let address = match self.listen.as_deref() {
             Some(OFF) => return Ok(None),
             Some(text) => text.parse().map_err(|_| {
-                format!("{text:?} is no address and port such as 127.0.0.1:8300, and not \"{OFF}\"")
+                format!("{text:?} is neither IP:PORT, such as 127.0.0.1:8300, nor \"{OFF}\"")
             })?,
             None => {
                 let port = node.rsplit_once(':').and_then(|(_, port)| port.parse::<u16>().ok());
@@ -136,8 +136,8 @@ impl ApiConfig {
         };
         if !address.ip().is_loopback() && self.certificate.is_none() {
             return Err(format!(
-                "{address} is reached by other machines, which need TLS: give `certificate` and \
-                 `key`, or an address of this machine such as 127.0.0.1:{}",
+                "{address} is not a loopback address and requires TLS; set `certificate` and \
+                 `key`, or listen on 127.0.0.1:{}",
                 address.port()
             ));
         }
@@ -182,16 +182,16 @@ mod tests {
         let good = text("client_id = \"c\"");
         assert_eq!(check(&good), Ok(()));
         for (from, to, expected) in [
-            ("https://a", "http://a", "begins with https://"),
-            ("\"c\"", "\"b\"", "have to differ"),
+            ("https://a", "http://a", "must start with https://"),
+            ("\"c\"", "\"b\"", "must differ"),
             ("\"c\"", "\"c\"\nurl = \"a\"", "https://watchfire.example.com"),
         ] {
             let error = check(&good.replace(from, to)).unwrap_err();
             assert!(error.contains(expected), "{to}: {error}");
         }
         let no_groups = "issuer = \"https://a.example\"\ngroups = []\n";
-        assert!(check(no_groups).unwrap_err().contains("`client_id` for people"));
+        assert!(check(no_groups).unwrap_err().contains("`client_id` for user sign-in"));
         let no_groups = format!("{no_groups}audience = \"b\"");
-        assert!(check(&no_groups).unwrap_err().contains("nobody gets in"));
+        assert!(check(&no_groups).unwrap_err().contains("no group has access"));
     }
 }

@@ -44,8 +44,7 @@ impl Rollouts {
         let (all, active) = (self.nodes.len(), describe_version(self.latest.active));
         Ok(match step {
             BundleStep::Shadow => format!(
-                "the {all} nodes judge a sample of their events with bundle {version}, without \
-                 effect"
+                "{all} nodes score a sample of their events with bundle {version} in shadow mode"
             ),
             BundleStep::Canary(region) => {
                 let nodes = reachable().filter(|s| s.region == *region);
@@ -56,19 +55,19 @@ impl Rollouts {
                 }
                 let ready = nodes.clone().filter(is_ready).count();
                 format!(
-                    "the {} nodes of {region} use bundle {version}, which {ready} of them have \
-                     ready; other regions keep {active}",
+                    "{} nodes in {region} switch to bundle {version} ({ready} ready); other \
+                     regions keep {active}",
                     nodes.count()
                 )
             }
             BundleStep::Activate => format!(
-                "all nodes use bundle {version} instead of {active}; {} of {all} have it ready, \
-                 the others follow later",
+                "all nodes switch from {active} to bundle {version}; {} of {all} are ready, and \
+                 the others follow when ready",
                 reachable().filter(is_ready).count()
             ),
             BundleStep::Rollback if bundle.stage == "active" => format!(
-                "bundle {version} is rolled back; all nodes use the former one, or the models that \
-                 they learned themselves if there is none"
+                "bundle {version} is rolled back; all nodes use the previous bundle, or their \
+                 locally trained models if there is none"
             ),
             BundleStep::Rollback => {
                 format!("bundle {version} is rolled back; its nodes use {active}")
@@ -78,7 +77,7 @@ impl Rollouts {
 }
 
 fn describe_version(version: Option<u64>) -> String {
-    version.map_or_else(|| "the models that they learned".into(), |v| format!("bundle {v}"))
+    version.map_or_else(|| "locally trained models".into(), |v| format!("bundle {v}"))
 }
 
 impl ClusterClient {
@@ -100,18 +99,18 @@ impl ClusterClient {
     /// Returns [`Error::Declined`] if the self-test fails, or [`Error::Unreachable`].
     pub async fn plan_bundle(&self, bytes: &[u8], auto: bool) -> Result<String, Error> {
         let tested = Bundle::decode(bytes).and_then(|bundle| bundle.self_test());
-        tested.map_err(|error| Error::Declined(format!("it does not pass its test: {error}")))?;
+        tested.map_err(|error| Error::Declined(format!("bundle self-test failed: {error}")))?;
         let hash = hex_hash(bytes);
         let all = self.rollouts().await?;
         let known = all.latest.bundles.iter().find(|(_, bundle)| bundle.hash == hash);
         let nodes = all.nodes.len();
         Ok(match known {
-            Some((version, _)) => format!("nothing: it is bundle {version} already"),
+            Some((version, _)) => format!("no change: already registered as bundle {version}"),
             None if auto => format!(
-                "{nodes} nodes get the bundle and test it; then it continues to shadow, a canary \
-                 region and all regions, as far as the evidence allows"
+                "{nodes} nodes fetch and test the bundle; it is then promoted to shadow, canary \
+                 and active as long as its checks pass"
             ),
-            None => format!("{nodes} nodes get the bundle and test it; none uses it yet"),
+            None => format!("{nodes} nodes fetch and test the bundle; it is not activated"),
         })
     }
 

@@ -279,7 +279,7 @@ fn check_response(response: ControlResponse) -> Result<ControlResponse, Error> {
 
 /// Returns the error for a response that does not match its request.
 pub(super) fn unexpected<T>(response: &impl Debug) -> Result<T, Error> {
-    Err(Error::Unexpected(format!("unexpected answer: {response:?}")))
+    Err(Error::Unexpected(format!("unexpected response: {response:?}")))
 }
 
 pub(super) async fn status(

@@ -189,7 +189,7 @@ impl NodeConfig {
         config.seeds.iter().try_for_each(|s| check_address("seeds", s))?;
         config.tls.renew.iter().try_for_each(|r| check_address("tls.renew", r))?;
         if config.profile().is_none() {
-            let reason = format!("{:?} is none of lan, wan80 and wan150", config.profile);
+            let reason = format!("{:?} is not one of lan, wan80 or wan150", config.profile);
             return Err(value("profile", reason));
         }
         let (min, max) = (FeatureLevel::BASE, FeatureLevel::CURRENT);
@@ -197,7 +197,7 @@ impl NodeConfig {
             return Err(value("feature_level", format!("{level} is not between {min} and {max}")));
         }
         if config.wan_ms > MAX_WAN_MS {
-            let reason = format!("{} is over {MAX_WAN_MS}, what a satellite takes", config.wan_ms);
+            let reason = format!("{} exceeds the maximum of {MAX_WAN_MS}", config.wan_ms);
             return Err(value("wan_ms", reason));
         }
         config.api.address(&config.listen).map_err(|reason| value("api.listen", reason))?;
@@ -215,8 +215,7 @@ impl NodeConfig {
         }
         let days = config.findings.retention_days;
         if !(1..=MAX_RETENTION_DAYS).contains(&days) {
-            let reason =
-                format!("{days} days: closed threats are kept for 1 to {MAX_RETENTION_DAYS}");
+            let reason = format!("{days} days is not between 1 and {MAX_RETENTION_DAYS}");
             return Err(value("threats.retention_days", reason));
         }
         Ok(config)
@@ -241,7 +240,7 @@ impl OperatorConfig {
     /// directory.
     pub fn text(nodes: &[String], name: &str) -> String {
         format!(
-            "nodes = {nodes:?}  # some or all of the cluster\n\
+            "nodes = {nodes:?}  # some or all cluster members\n\
              \n\
              [tls]\n\
              authorities = \"ca.pem\"\n\
@@ -255,10 +254,10 @@ impl OperatorConfig {
         let config: Self = toml::from_str(text)?;
         config.nodes.iter().try_for_each(|n| check_address("nodes", n))?;
         if config.nodes.is_empty() {
-            return Err(Error::Value { field: "nodes", reason: "name at least one".into() });
+            return Err(Error::Value { field: "nodes", reason: "must not be empty".into() });
         }
         if config.tls.renew.is_some() {
-            let reason = "only the certificates of nodes are renewed".into();
+            let reason = "only node certificates can be renewed".into();
             return Err(Error::Value { field: "tls.renew", reason });
         }
         Ok(config)
@@ -297,50 +296,50 @@ impl NodeConfigTemplate {
         let Self { cluster, region, name, listen, data, seeds, votes, profile, .. } = self;
         let wan = match self.wan_ms {
             0 => String::new(),
-            ms => format!("wan_ms = {ms}  # round trip to other regions, played\n"),
+            ms => format!("wan_ms = {ms}  # simulated round trip to other regions\n"),
         };
         let advertise = match &self.advertise {
-            None => "# advertise = \"HOST:PORT\"  # where others reach it, if not there".into(),
-            Some(address) => format!("advertise = {address:?}  # where others reach it"),
+            None => "# advertise = \"HOST:PORT\"  # address for peers, if not `listen`".into(),
+            Some(address) => format!("advertise = {address:?}  # address for peers"),
         };
         let days = FindingsConfig::default().retention_days;
         format!(
             "# A node of a Watchfire cluster: `watchfire node --config THIS`\n\
              cluster = {cluster:?}\n\
              region = {region:?}\n\
-             name = {name:?}  # unique; as in the certificate\n\
+             name = {name:?}  # unique; must match the certificate\n\
              listen = {listen:?}\n\
              {advertise}\n\
-             data = {data:?}  # folder of its state\n\
-             seeds = {seeds:?}  # nodes that know the cluster\n\
-             votes = {votes}  # three or five nodes do, in different regions\n\
-             profile = {profile:?}  # lan, wan80, wan150: the round trip between voters\n\
+             data = {data:?}  # data directory\n\
+             seeds = {seeds:?}  # addresses of other members\n\
+             votes = {votes}  # three or five voters, in different regions\n\
+             profile = {profile:?}  # lan, wan80 or wan150, by round trip between voters\n\
              {wan}\n\
              [tls]\n\
              authorities = \"ca.pem\"\n\
              certificate = \"{name}.pem\"\n\
              key = \"{name}.key\"\n\
-             # renew = \"HOST:PORT\"  # where `watchfire ca serve` renews the certificate\n\
+             # renew = \"HOST:PORT\"  # `watchfire ca serve`, for automatic renewal\n\
              \n\
              [detection]\n\
-             budget = \"10/million\"  # false verdicts that are accepted; or N/day, N%\n\
-             # rules = [\"rules\"]  # Sigma, beside the shipped ones\n\
-             # indicators = [\"feed.csv\"]  # bad addresses, domains, URLs and files\n\
-             # output = \"findings.jsonl\"  # findings as OCSF, one a line\n\
+             budget = \"10/million\"  # false positive budget; or N/day, N%\n\
+             # rules = [\"rules\"]  # Sigma rules, in addition to the built-in ones\n\
+             # indicators = [\"feed.csv\"]  # malicious addresses, domains, URLs and files\n\
+             # output = \"findings.jsonl\"  # findings as OCSF, one per line\n\
              \n\
              [threats]\n\
-             retention_days = {days}  # closed threats go after so long; the same on all nodes\n\
+             retention_days = {days}  # for closed findings; the same on all nodes\n\
              \n\
              # [api]\n\
-             # listen = \"127.0.0.1:8300\"  # or \"off\"; other machines need the next two\n\
+             # listen = \"127.0.0.1:8300\"  # or \"off\"; remote access requires TLS\n\
              # certificate = \"web.pem\"\n\
              # key = \"web.key\"\n\
-             # [api.openid]  # accounts of your company: see docs/api.md\n\
+             # [api.openid]  # single sign-on; see docs/api.md\n\
              \n\
-             # [[logs]]  # followed and judged by the cluster; once for each\n\
-             # path = \"/var/log/zeek\"  # a file, or a folder of files\n\
+             # [[logs]]  # local logs to follow; repeat for each path\n\
+             # path = \"/var/log/zeek\"  # a file or a directory\n\
              \n\
-             # [[syslog]]  # over TCP; with a certificate and its key over TLS\n\
+             # [[syslog]]  # TCP, or TLS with a certificate and key\n\
              # listen = \"0.0.0.0:6514\"\n"
         )
     }
@@ -390,10 +389,10 @@ pub(crate) mod tests {
                 "listen = \"here\"",
                 "listen: \"here\" is not HOST:PORT",
             ),
-            ("profile = \"wan80\"", "profile = \"moon\"", "none of lan, wan80 and wan150"),
+            ("profile = \"wan80\"", "profile = \"moon\"", "not one of lan, wan80 or wan150"),
             ("# renew = \"HOST:PORT\"", "renew = \"there\"", "tls.renew: \"there\" is not HOST"),
             ("region = \"eu\"", "region = \"E U\"", "lower-case"),
-            ("wan_ms = 80", "wan_ms = 9000", "satellite"),
+            ("wan_ms = 80", "wan_ms = 9000", "exceeds the maximum of 1000"),
             ("cluster = \"demo\"\n", "", "missing field `cluster`"),
             ("days = 30", "days = 0", "threats.retention_days: 0 days"),
         ] {

@@ -84,10 +84,10 @@ impl ClusterClient {
             let behind = |(name, result): (&String, &Result<Documents, Error>)| {
                 let reason = match result {
                     Err(error) => Some(error.to_string()),
-                    Ok(all) if all.keys().ne(expected.keys()) => Some("it is behind".to_owned()),
+                    Ok(all) if all.keys().ne(expected.keys()) => Some("out of date".to_owned()),
                     Ok(all) => all.iter().find_map(|(name, one)| match &one.problem {
                         Some(problem) => Some(format!("{name}: {problem}")),
-                        None if one.hash != expected[name].hash => Some("it is behind".to_owned()),
+                        None if one.hash != expected[name].hash => Some("out of date".to_owned()),
                         None => None,
                     }),
                 };
@@ -106,6 +106,6 @@ impl ClusterClient {
 async fn fetch_documents(node: NodeClient) -> Result<Documents, Error> {
     match tokio::time::timeout(NODE_TIMEOUT, documents(&node.transport, &node.address)).await {
         Ok(result) => Ok(result?),
-        Err(_) => unexpected(&"no answer in time"),
+        Err(_) => unexpected(&"request timed out"),
     }
 }

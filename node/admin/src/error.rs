@@ -11,7 +11,7 @@ pub enum Error {
     #[error(transparent)]
     Files(#[from] cluster_files::Error),
     /// No node responded. Holds each address with its error.
-    #[error("no node answers{}", format_node_errors(.0))]
+    #[error("no node is reachable{}", format_node_errors(.0))]
     Unreachable(Vec<(String, String)>),
     /// A control request failed, or there is no leader.
     #[error(transparent)]
@@ -25,10 +25,10 @@ pub enum Error {
     #[error(transparent)]
     Label(#[from] labels::Error),
     /// The named object does not exist. `known` lists the names that do.
-    #[error("no {kind} is named {name}{}", format_alternatives(.known))]
+    #[error("{kind} {name} not found{}", format_alternatives(.known))]
     Unknown { kind: &'static str, name: String, known: Vec<String> },
     /// No finding has this ID or ID prefix.
-    #[error("no finding begins with {prefix}; {location} knows {known} threats")]
+    #[error("no finding ID starts with {prefix} ({location} has {known} findings)")]
     FindingNotFound {
         prefix: String,
         /// The node or store that was searched.
@@ -37,7 +37,7 @@ pub enum Error {
         known: u64,
     },
     /// The ID prefix matches several objects, of which `examples` is a sample.
-    #[error("{matching} {kind} begin with {prefix}, give more digits:\n  {}",
+    #[error("{matching} {kind} start with {prefix}; use a longer prefix:\n  {}",
         .examples.join("\n  "))]
     Ambiguous { kind: &'static str, prefix: String, matching: u64, examples: Vec<String> },
     /// The control log rejected the command. Nothing was changed.
@@ -82,5 +82,5 @@ fn format_node_errors(all: &[(String, String)]) -> String {
 }
 
 fn format_alternatives(all: &[String]) -> String {
-    if all.is_empty() { String::new() } else { format!("; there are {}", all.join(", ")) }
+    if all.is_empty() { String::new() } else { format!("; available: {}", all.join(", ")) }
 }

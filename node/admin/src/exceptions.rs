@@ -196,7 +196,7 @@ fn validate(exception: &Exception) -> Result<(), Error> {
     let malformed =
         fields.into_iter().flatten().find(|p| p.contains('/') && parse_network(p).is_none());
     if let Some(text) = malformed {
-        return Err(Error::Declined(format!("{text} is no network; write it as 10.1.0.0/16")));
+        return Err(Error::Declined(format!("invalid network {text}: use the form 10.1.0.0/16")));
     }
     Ok(())
 }

@@ -407,7 +407,7 @@ fn query_store(view: &StoreView, query: &FindingQuery) -> Result<FindingList, Er
             view.finding(id)?.into_iter().for_each(&mut visit);
         }
     }
-    let (total, node) = (view.finding_count()?, "this state".into());
+    let (total, node) = (view.finding_count()?, "the local store".into());
     Ok(FindingList { node, total, matching, records: first.into_values().collect() })
 }
 
@@ -419,8 +419,8 @@ fn store_label(
     let TriageUpdate { status: None, assignee: None, severity: None, classification: Some(new) } =
         update
     else {
-        let reason = "a state folder stores only the classification of a finding; status, assignee \
-                   and severity need a cluster";
+        let reason =
+            "a local store supports only labels; status, assignee and severity require a cluster";
         return Err(Error::Declined(reason.into()));
     };
     match new {

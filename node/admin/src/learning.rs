@@ -45,7 +45,7 @@ impl ClusterClient {
             })
         };
         let response = serde_json::from_slice(&self.try_nodes(send).await?);
-        response.map_err(|error| Error::Declined(format!("not an answer about learning: {error}")))
+        response.map_err(|error| Error::Declined(format!("invalid retraining response: {error}")))
     }
 
     pub async fn retraining_status(&self) -> Result<LearningStatus, Error> {
@@ -108,7 +108,7 @@ impl ClusterClient {
             ("percent", update.percent, (1, 100), &mut schedule.percent),
         ] {
             if requested.is_some_and(|requested| !(min..=max).contains(&requested)) {
-                return Err(Error::Declined(format!("{name}: from {min} to {max}")));
+                return Err(Error::Declined(format!("{name} must be between {min} and {max}")));
             }
             *value = requested.unwrap_or(*value);
         }

@@ -58,27 +58,27 @@ impl fmt::Display for MembershipPlan {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let effect = match self.change {
             MembershipChange::Promote => "becomes a voter",
-            MembershipChange::Demote => "becomes a learner without a vote",
-            MembershipChange::Remove { .. } => "is removed for good; its id is never used again",
+            MembershipChange::Demote => "becomes a non-voting learner",
+            MembershipChange::Remove { .. } => "is removed permanently; its ID is never reused",
         };
         let (count, quorum) = (self.voters.len(), self.quorum());
         write!(
             f,
-            "{} {effect}. The voters are then {}: the quorum is {quorum} of {count}, {} may fail",
+            "{} {effect}. Resulting voters: {}; the quorum is {quorum} of {count}, {} may fail",
             self.name,
             self.voters.join(", "),
             count.saturating_sub(quorum)
         )?;
         if count % 2 == 0 {
-            f.write_str("; one voter less would tolerate as many failures")?;
+            f.write_str("; one voter fewer would tolerate as many failures")?;
         }
         if !self.has_quorum() {
             let silent = self.silent.join(", ");
-            write!(f, ". NOTHING COULD BE AGREED ON: {silent} does not answer")?;
+            write!(f, ". THE CLUSTER WOULD LOSE QUORUM; unreachable: {silent}")?;
         }
         if self.change == (MembershipChange::Remove { bar: true }) {
             let name = &self.name;
-            write!(f, ". Its name is barred until `watchfire cluster unbar {name}`")?;
+            write!(f, ". Its name stays on the deny list until `watchfire cluster unbar {name}`")?;
         }
         Ok(())
     }
@@ -132,8 +132,8 @@ impl ClusterClient {
         if !plan.has_quorum() {
             let silent = plan.silent.join(", ");
             return Err(Error::Declined(format!(
-                "without {name} {} of {} voters would have to agree, and {silent} does not answer: \
-                 bring it back or remove it first",
+                "changing {name} would lose the quorum ({} of {} voters required); first restore \
+                 or remove the unreachable voters: {silent}",
                 plan.quorum(),
                 plan.voters.len()
             )));
@@ -175,7 +175,7 @@ impl ClusterClient {
         let member = newest.and_then(|status| status.members.get(&caller.node));
         match &identity.principal {
             Principal::Node { name, .. } if deny_list.nodes.contains(name) => {
-                Err(Error::Declined(format!("{identity} is barred")))
+                Err(Error::Declined(format!("{identity} is on the deny list")))
             }
             Principal::Node { name, region }
                 if member.is_some_and(|m| (&m.name, &m.region) == (name, region)) =>

@@ -110,10 +110,10 @@ impl ClusterClient {
     async fn missing_channel_error(&self, name: &str) -> Result<Error, Error> {
         let known: Vec<String> = self.channels().await?.0.into_iter().map(|t| t.name).collect();
         if known.iter().any(|known| known == name) {
-            let reason = "no node sends to it at this moment: try again in some seconds";
+            let reason = "no node is serving this channel yet; retry in a few seconds";
             return Ok(Error::Declined(reason.into()));
         }
-        Ok(Error::unknown("target", name, known))
+        Ok(Error::unknown("notification channel", name, known))
     }
 
     /// Returns the recent deliveries of all nodes, oldest first.

@@ -115,7 +115,7 @@ impl PlacementSnapshot {
     }
 
     pub fn describe_move(&self, step: &PlannedMove) -> String {
-        let from = step.from.map_or("nobody", |id| self.name(id));
+        let from = step.from.map_or("no owner", |id| self.name(id));
         let (to, region) = (self.name(step.to), self.region_of(step.to));
         let PlannedMove { workload, fill, reason, .. } = step;
         let mut text = format!("workload {workload}: {from} -> {to} ({region}), {fill}% full");

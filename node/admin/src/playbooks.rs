@@ -32,10 +32,10 @@ impl ClusterClient {
         let versions = all.latest.playbooks.get(&name).map(|p| &p.versions);
         let hash = hex_hash(bytes);
         Ok(match versions.and_then(|v| v.iter().find(|(_, known)| **known == hash)) {
-            Some((version, _)) => format!("nothing: it is version {version} of {name} already"),
+            Some((version, _)) => format!("no change: already version {version} of {name}"),
             None => format!(
-                "{} nodes store a new version of {name} beside the {} existing ones; the active \
-                 version stays",
+                "{} nodes store a new version of {name} ({} existing); the active version is \
+                 unchanged",
                 all.nodes.len(),
                 versions.map_or(0, BTreeMap::len)
             ),
@@ -61,7 +61,7 @@ impl ClusterClient {
         }
         let before =
             playbook.active.map_or("none".to_owned(), |active| format!("version {active}"));
-        Ok(format!("version {version} of {name} becomes active; before: {before}"))
+        Ok(format!("version {version} of {name} becomes active (previously: {before})"))
     }
 
     pub async fn activate_playbook(

@@ -133,8 +133,8 @@ impl ClusterClient {
         let moves = self.would_move(region, order).await?;
         let snapshot = PlacementSnapshot::fetch(self).await?;
         let first = match order {
-            Some(order) => format!("store the order in the control log: {region} {order}"),
-            None => format!("remove the order for {region} from the control log"),
+            Some(order) => format!("record the operation in the control log: {order} {region}"),
+            None => format!("return {region} to service in the control log"),
         };
         let steps = moves.steps.iter().map(|step| snapshot.describe_move(step));
         let mut to = BTreeMap::new();
@@ -182,7 +182,7 @@ impl ClusterClient {
         &self,
         to: &BTreeMap<u32, u64>,
     ) -> Result<MoveOutcome, Error> {
-        let unseen = |workload: &u32| format!("workload {workload}: no node has said how it is");
+        let unseen = |workload: &u32| format!("workload {workload}: status unknown");
         let mut outcome =
             MoveOutcome { missing: to.keys().map(unseen).collect(), ..MoveOutcome::default() };
         let waiting = async {
@@ -226,7 +226,7 @@ fn move_outcome(snapshot: &PlacementSnapshot, to: &BTreeMap<u32, u64>) -> MoveOu
     let mut outcome = MoveOutcome { unreachable: snapshot.unreachable(), ..MoveOutcome::default() };
     for (number, expected) in to {
         let Some(workload) = snapshot.authoritative.workloads.get(number) else { continue };
-        let owner = workload.owner.map_or("nobody", |owner| snapshot.name(owner));
+        let owner = workload.owner.map_or("no owner", |owner| snapshot.name(owner));
         let served = snapshot.is_served(*number, workload);
         let word = if served { "is active" } else { "is not active yet" };
         let text = format!("workload {number}: {owner} {word}, epoch {}", workload.epoch);
@@ -234,7 +234,7 @@ fn move_outcome(snapshot: &PlacementSnapshot, to: &BTreeMap<u32, u64>) -> MoveOu
             outcome.done.push(text);
         } else {
             let expected = snapshot.name(*expected);
-            outcome.missing.push(format!("{text}; it should move to {expected}"));
+            outcome.missing.push(format!("{text}; expected owner: {expected}"));
         }
     }
     outcome
@@ -242,7 +242,7 @@ fn move_outcome(snapshot: &PlacementSnapshot, to: &BTreeMap<u32, u64>) -> MoveOu
 
 fn describe_unplaced(moves: &MovePreview) -> Vec<String> {
     let text = |(workload, reason): (&u32, &String)| {
-        format!("workload {workload}: stays, no node can take it; {reason}")
+        format!("workload {workload}: not moved, no eligible node; {reason}")
     };
     moves.unplaced.iter().map(text).collect()
 }

@@ -38,15 +38,15 @@ enum RenewalResponse {
 /// A failure to renew the certificate.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
-    #[error("it refuses: {0}")]
+    #[error("the CA refused the request: {0}")]
     Refused(String),
     /// The authority is unreachable, or its certificate is invalid for the key.
     #[error(transparent)]
     Link(#[from] LinkError),
-    #[error("not a message: {0}")]
+    #[error("invalid renewal message: {0}")]
     Codec(#[from] codec::Error),
     /// The new certificate has another identity or does not extend the validity.
-    #[error("its certificate is for another node, or does not last longer")]
+    #[error("the new certificate is for another node or does not extend the validity")]
     Unusable,
     #[error(transparent)]
     Config(#[from] cluster_files::Error),
@@ -93,7 +93,7 @@ impl CertificateRenewer {
         }
         let pem = format!("{certificate}{}", pair.key);
         write(&self.data_dir.join(RENEWED_FILE), pem.as_bytes(), true)?;
-        tracing::info!(target: "audit", "the certificate of this node was renewed by {address}");
+        tracing::info!(target: "audit", ca = address, "node certificate renewed");
         transport.rotate(new);
         Ok(())
     }

@@ -45,7 +45,7 @@ pub fn describe_changes(r: &ReplicatedFinding, update: &TriageUpdate) -> Vec<Str
     }
     if let Some(new) = &update.assignee {
         let name =
-            |assignee: Option<&Text>| assignee.map_or_else(|| "nobody".into(), |n| visible(n));
+            |assignee: Option<&Text>| assignee.map_or_else(|| "unassigned".into(), |n| visible(n));
         let before = state.assignee.get().and_then(Option::as_ref);
         record_change("assignee", &name(before), &name(new.as_ref()));
     }
@@ -54,7 +54,7 @@ pub fn describe_changes(r: &ReplicatedFinding, update: &TriageUpdate) -> Vec<Str
         record_change("classification", classification_name(before), classification_name(new));
     }
     if let Some(new) = update.severity {
-        let word = |s: Option<Severity>| s.map_or_else(|| "from verdicts".into(), severity_name);
+        let word = |s: Option<Severity>| s.map_or_else(|| "automatic".into(), severity_name);
         let before = state.severity.get().copied().flatten();
         record_change("severity", &word(before), &word(new));
     }
@@ -90,7 +90,7 @@ pub(super) fn single_match(
     let examples = list.records.iter().map(|r| r.id.to_string()).collect();
     match list.records.into_iter().next() {
         Some(record) if matching == 1 => Ok(record),
-        Some(_) => Err(Error::Ambiguous { kind: "threats", prefix: text, matching, examples }),
+        Some(_) => Err(Error::Ambiguous { kind: "findings", prefix: text, matching, examples }),
         None => Err(Error::FindingNotFound { prefix: text, location: node, known }),
     }
 }

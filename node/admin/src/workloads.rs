@@ -54,7 +54,7 @@ impl ClusterClient {
 fn first_steps(snapshot: &PlacementSnapshot, workload: u32, to: &str) -> Result<MoveSteps, Error> {
     let steps = steps(snapshot, workload, snapshot.by_name(to)?)?;
     if steps.is_empty() {
-        return Err(Error::Declined(format!("{to} owns workload {workload} already")));
+        return Err(Error::Declined(format!("{to} already owns workload {workload}")));
     }
     Ok(steps)
 }
@@ -68,8 +68,8 @@ fn steps(snapshot: &PlacementSnapshot, number: u32, to: u64) -> Result<MoveSteps
     let (name, region) = (snapshot.name(to), snapshot.region_of(to));
     if let Some(order) = snapshot.authoritative.orders.get(region) {
         return Err(Error::Declined(format!(
-            "{region} has the order {order}: workloads that move there would leave at once; \
-             `watchfire region failback {region}` ends the order"
+            "cannot move workloads to {region} while its {order} is in effect; run `watchfire \
+             region failback {region}` first"
         )));
     }
     let mut steps = Vec::new();
@@ -88,7 +88,7 @@ fn steps(snapshot: &PlacementSnapshot, number: u32, to: u64) -> Result<MoveSteps
         steps.push((text, command));
     }
     if current.owner != Some(to) {
-        let from = current.owner.map_or("nobody", |owner| snapshot.name(owner));
+        let from = current.owner.map_or("no owner", |owner| snapshot.name(owner));
         let text = format!("workload {number}: {from} -> {name} ({region}), epoch {epoch}");
         let command =
             Command::AssignWorkload { workload: number, owner: Some(to), expected_epoch: epoch };

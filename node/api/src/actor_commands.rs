@@ -25,7 +25,7 @@ pub struct ActorCommandRequest {
     act: ActorCommand,
     /// The reason, recorded in the audit log with the request body.
     #[serde(default)]
-    #[allow(dead_code, reason = "it is noted with all that is sent")]
+    #[allow(dead_code, reason = "recorded in the audit log with the request body")]
     reason: Option<String>,
 }
 
@@ -37,7 +37,7 @@ pub struct ActorCommandRequest {
     path = "/api/v1/actors/acts",
     tag = "cluster",
     request_body = ActorCommandRequest,
-    responses((status = 204, description = "It is done.")),
+    responses((status = 204, description = "The command was executed.")),
     extensions(("x-permission" = json!("members:write"))),
 )]
 pub async fn act(

@@ -45,7 +45,7 @@ pub struct AuditEntries {
     path = "/api/v1/audit",
     tag = "access",
     params(AuditQuery),
-    responses((status = 200, description = "The entries after the given one.",
+    responses((status = 200, description = "The audit entries after the given number.",
         body = AuditEntries)),
     extensions(("x-permission" = json!("*:read"))),
 )]
@@ -70,7 +70,7 @@ impl AuditFileHealth {
     pub(super) fn set(&self, problem: Option<String>) {
         let mut current = lock(&self.0);
         if let Some(problem) = problem.as_ref().filter(|_| *current != problem) {
-            tracing::warn!(problem, "the audit file cannot be written");
+            tracing::warn!(problem, "failed to write the audit file");
         }
         *current = problem;
     }
@@ -79,7 +79,7 @@ impl AuditFileHealth {
 impl Reporter for AuditFileHealth {
     fn warnings(&self) -> Vec<String> {
         let problem = lock(&self.0);
-        problem.iter().map(|error| format!("the audit file cannot be written: {error}")).collect()
+        problem.iter().map(|error| format!("failed to write the audit file: {error}")).collect()
     }
 }
 

@@ -20,12 +20,12 @@ pub async fn read_body(body: Body, limit: usize) -> Result<Bytes, Problem> {
     match timeout(BODY_TIMEOUT, to_bytes(body, limit)).await {
         Ok(Ok(bytes)) => Ok(bytes),
         Ok(Err(error)) => {
-            let detail = format!("a body has at most {limit} bytes here: {error}");
+            let detail = format!("failed to read the body (limit: {limit} bytes): {error}");
             Err(Problem::new(StatusCode::PAYLOAD_TOO_LARGE, detail))
         }
         Err(_) => {
             let detail =
-                format!("the body did not come whole in {BODY_TIMEOUT:?}: nothing was done");
+                format!("the body was not received within {BODY_TIMEOUT:?}; nothing was changed");
             Err(Problem::new(StatusCode::REQUEST_TIMEOUT, detail))
         }
     }
@@ -51,7 +51,7 @@ pub fn deserialize_ids<'de, D: Deserializer<'de>>(
     let parse = |id: &String| {
         let id = Some(id).filter(|id| id.len() == ID_DIGITS).and_then(|id| id.parse().ok());
         id.ok_or_else(|| {
-            D::Error::custom(format!("an id has {ID_DIGITS} digits, 0 to 9 and a to f"))
+            D::Error::custom(format!("a finding ID must have {ID_DIGITS} hexadecimal digits"))
         })
     };
     all.iter().map(parse).collect()

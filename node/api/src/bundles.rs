@@ -17,7 +17,7 @@ use utoipa::{IntoParams, ToSchema};
     get,
     path = "/api/v1/bundles",
     tag = "cluster",
-    responses((status = 200, description = "What is known, and what nodes use.", body = Object)),
+    responses((status = 200, description = "The rollout status.", body = Object)),
     extensions(("x-permission" = json!("*:read"))),
 )]
 pub async fn bundles(api: SharedState) -> Result<Json<Value>, Problem> {
@@ -76,7 +76,7 @@ pub struct RegisteredBundle {
     tag = "cluster",
     params(UploadBundleQuery),
     request_body(content = String, content_type = "application/octet-stream"),
-    responses((status = 201, description = "It is known.", body = RegisteredBundle)),
+    responses((status = 201, description = "The bundle was registered.", body = RegisteredBundle)),
     extensions(("x-permission" = json!("bundles:write"))),
 )]
 pub async fn register(
@@ -125,9 +125,9 @@ pub struct StageRequest {
     put,
     path = "/api/v1/bundles/{version}/stage",
     tag = "cluster",
-    params(("version" = u64, Path, description = "Its version.")),
+    params(("version" = u64, Path, description = "The bundle version.")),
     request_body = StageRequest,
-    responses((status = 200, description = "What was done, or would be.", body = ChangeSummary)),
+    responses((status = 200, description = "The applied or planned change.", body = ChangeSummary)),
     extensions(("x-permission" = json!("bundles:write"))),
 )]
 pub async fn step(
@@ -137,8 +137,8 @@ pub async fn step(
 ) -> Result<Json<ChangeSummary>, Problem> {
     let step = match (stage, region) {
         (BundleStage::Canary, Some(region)) => Ok(BundleStep::Canary(region)),
-        (BundleStage::Canary, None) => Err("region: name the one that tries it"),
-        (_, Some(_)) => Err("region: a canary alone has one"),
+        (BundleStage::Canary, None) => Err("region is required for the canary stage"),
+        (_, Some(_)) => Err("region is only valid for the canary stage"),
         (BundleStage::Shadow, None) => Ok(BundleStep::Shadow),
         (BundleStage::Active, None) => Ok(BundleStep::Activate),
         (BundleStage::RolledBack, None) => Ok(BundleStep::Rollback),
@@ -158,8 +158,8 @@ pub async fn step(
     delete,
     path = "/api/v1/bundles/{version}",
     tag = "cluster",
-    params(("version" = u64, Path, description = "Its version.")),
-    responses((status = 204, description = "It is gone.")),
+    params(("version" = u64, Path, description = "The bundle version.")),
+    responses((status = 204, description = "The bundle was deleted.")),
     extensions(("x-permission" = json!("bundles:write"))),
 )]
 pub async fn retire(api: SharedState, Path(version): Path<u64>) -> Result<StatusCode, Problem> {
@@ -172,7 +172,7 @@ pub async fn retire(api: SharedState, Path(version): Path<u64>) -> Result<Status
     get,
     path = "/api/v1/playbooks",
     tag = "cluster",
-    responses((status = 200, description = "Their versions, by name.", body = Object)),
+    responses((status = 200, description = "The playbooks, by name.", body = Object)),
     extensions(("x-permission" = json!("*:read"))),
 )]
 pub async fn playbooks(api: SharedState) -> Result<Json<Value>, Problem> {
@@ -188,7 +188,7 @@ pub async fn playbooks(api: SharedState) -> Result<Json<Value>, Problem> {
     path = "/api/v1/playbooks",
     tag = "cluster",
     request_body = Object,
-    responses((status = 201, description = "Its name and version.", body = PublishedPlaybook)),
+    responses((status = 201, description = "The published version.", body = PublishedPlaybook)),
     extensions(("x-permission" = json!("playbooks:write"))),
 )]
 pub async fn publish(
@@ -211,7 +211,7 @@ pub struct ActivationRequest {
     plan: bool,
     /// The reason, recorded in the audit log with the request body.
     #[serde(default)]
-    #[allow(dead_code, reason = "it is noted with all that is sent")]
+    #[allow(dead_code, reason = "recorded in the audit log with the request body")]
     reason: Option<String>,
 }
 
@@ -220,9 +220,9 @@ pub struct ActivationRequest {
     put,
     path = "/api/v1/playbooks/{name}/active",
     tag = "cluster",
-    params(("name" = String, Path, description = "The playbook.")),
+    params(("name" = String, Path, description = "The playbook name.")),
     request_body = ActivationRequest,
-    responses((status = 200, description = "What was done, or would be.", body = ChangeSummary)),
+    responses((status = 200, description = "The applied or planned change.", body = ChangeSummary)),
     extensions(("x-permission" = json!("playbooks:write"))),
 )]
 pub async fn activate(

@@ -102,22 +102,22 @@ impl ExperimentRequest {
     pub fn validate(&self, available: &[ExperimentInfo]) -> Result<(World, String), Error> {
         let invalid = |message: String| Err(Error::Invalid(message));
         let Some(experiment) = available.iter().find(|it| it.name == self.experiment) else {
-            return invalid(format!("experiment: there is none named {:?}", self.experiment));
+            return invalid(format!("experiment {:?} not found", self.experiment));
         };
         let world = self.world.or(experiment.worlds.first().copied());
         let Some(world) = world.filter(|world| experiment.worlds.contains(world)) else {
             let names: Vec<_> = experiment.worlds.iter().map(|world| world.name()).collect();
-            return invalid(format!("world: {} runs {}", self.experiment, names.join(" or ")));
+            return invalid(format!("world: {} needs {}", self.experiment, names.join(" or ")));
         };
         if !SEEDS.contains(&self.seeds) {
-            return invalid(format!("seeds: {} to {}", SEEDS.start(), SEEDS.end()));
+            return invalid(format!("seeds must be {} to {}", SEEDS.start(), SEEDS.end()));
         }
         if !MINUTES.contains(&self.minutes) {
-            return invalid(format!("minutes: {} to {}", MINUTES.start(), MINUTES.end()));
+            return invalid(format!("minutes must be {} to {}", MINUTES.start(), MINUTES.end()));
         }
         match self.first.checked_add(self.seeds - 1) {
             Some(last) if self.first > 0 => Ok((world, format!("{}..{last}", self.first))),
-            _ => invalid("first: a seed is a number from 1 on".into()),
+            _ => invalid("first: seeds must be positive 64-bit integers".into()),
         }
     }
 }
@@ -220,7 +220,7 @@ pub enum Error {
     #[error("{0}")]
     Invalid(String),
     /// Another run is in progress. Runs are serialized so that any slowdown can be attributed.
-    #[error("run {0} is under way on this node: wait for it, or stop it")]
+    #[error("run {0} is in progress on this node; wait for it or stop it")]
     Busy(u32),
     #[error("{0}")]
     Host(String),
@@ -244,7 +244,7 @@ mod tests {
         let defaults = ExperimentRequest::with_defaults("a");
         assert_eq!(defaults.validate(&all).unwrap(), (World::Virtual, "1..100".into()));
         for (invalid, expected) in [
-            (ExperimentRequest::with_defaults("c"), "none named"),
+            (ExperimentRequest::with_defaults("c"), "not found"),
             (
                 ExperimentRequest {
                     world: Some(World::Virtual),
@@ -255,8 +255,8 @@ mod tests {
             (ExperimentRequest { seeds: 0, ..defaults.clone() }, "1 to 10000"),
             (ExperimentRequest { seeds: 10_001, ..defaults.clone() }, "1 to 10000"),
             (ExperimentRequest { minutes: 61, ..defaults.clone() }, "1 to 60"),
-            (ExperimentRequest { first: 0, ..defaults.clone() }, "from 1 on"),
-            (ExperimentRequest { first: u64::MAX, ..defaults.clone() }, "from 1 on"),
+            (ExperimentRequest { first: 0, ..defaults.clone() }, "must be positive"),
+            (ExperimentRequest { first: u64::MAX, ..defaults.clone() }, "must be positive"),
         ] {
             let error = invalid.validate(&all).unwrap_err().to_string();
             assert!(error.contains(expected), "{error}");

@@ -36,7 +36,7 @@ pub async fn wrap_request(State(losses): State<Losses>, request: Request, next: 
     let mut response = match tokio::time::timeout(limit, next.run(request)).await {
         Ok(response) => normalize_error(response).await,
         Err(_) => {
-            let detail = format!("no answer within {limit:?}; it may still be done");
+            let detail = format!("the request timed out after {limit:?}; it may still complete");
             Problem::unavailable(detail).into_response()
         }
     };
@@ -68,5 +68,5 @@ async fn normalize_error(response: Response) -> Response {
 
 /// Returns 404 for unknown paths.
 pub async fn not_found(uri: Uri) -> Problem {
-    Problem::not_found(format!("there is nothing at {}", uri.path()))
+    Problem::not_found(format!("path {} not found", uri.path()))
 }

@@ -53,7 +53,7 @@ pub struct BulkOperationRequest {
     path = "/api/threat/bulk-operations",
     tag = "findings",
     request_body = BulkOperationRequest,
-    responses((status = 200, description = "What became of each.", body = BulkTriageResponse)),
+    responses((status = 200, description = "The bulk update result.", body = BulkTriageResponse)),
     extensions(("x-permission" = json!("threats:write"))),
 )]
 pub async fn bulk(
@@ -67,7 +67,7 @@ pub async fn bulk(
         BulkOperation::Classify => "classification",
     };
     if change.0.fields() != [field] {
-        return Err(Problem::invalid(format!("parameters: this operation takes {field} alone")));
+        return Err(Problem::invalid(format!("parameters must contain only {field}")));
     }
     triage_many(api, Json(Object(BulkTriageRequest { ids, change }))).await
 }
@@ -107,7 +107,7 @@ pub struct ExportQuery {
     params(ExportQuery),
     responses((
         status = 200,
-        description = "The file.",
+        description = "The exported findings.",
         content((String = "text/csv"), (Vec<FindingView> = "application/json")),
     )),
     extensions(("x-permission" = json!("*:read"))),

@@ -86,5 +86,5 @@ impl ControlLogHandle {
 }
 
 fn shutting_down() -> Problem {
-    Problem::unavailable("this node is about to end: ask another")
+    Problem::unavailable("the node is shutting down; retry on another node")
 }

@@ -13,6 +13,6 @@ pub fn decode_cursor<T: DeserializeOwned>(text: &str) -> Result<T, Problem> {
     let byte = |pair: &[u8]| u8::from_str_radix(std::str::from_utf8(pair).ok()?, 16).ok();
     let bytes: Option<Vec<u8>> = text.as_bytes().chunks(2).map(byte).collect();
     let decoded = bytes.and_then(|bytes| serde_json::from_slice(&bytes).ok());
-    let detail = "cursor: give `next_cursor` of the page before as it is";
+    let detail = "invalid cursor: pass the previous page's `next_cursor` unchanged";
     decoded.ok_or_else(|| Problem::bad_request(detail))
 }

@@ -79,7 +79,7 @@ struct AlertSummary {
     get,
     path = "/api/threat/dashboard-metrics",
     tag = "findings",
-    responses((status = 200, description = "As things are now.", body = DashboardMetrics)),
+    responses((status = 200, description = "The current metrics.", body = DashboardMetrics)),
     extensions(("x-permission" = json!("*:read"))),
 )]
 pub async fn metrics(api: SharedState) -> Result<Json<DashboardMetrics>, Problem> {

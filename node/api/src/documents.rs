@@ -27,7 +27,7 @@ pub struct DocumentSummary {
     get,
     path = "/api/v1/documents",
     tag = "cluster",
-    responses((status = 200, description = "What all nodes use, by name.",
+    responses((status = 200, description = "The files, by name.",
                body = BTreeMap<String, DocumentSummary>)),
     extensions(("x-permission" = json!("*:read"))),
 )]
@@ -48,7 +48,7 @@ pub async fn documents(
     tag = "cluster",
     params(("name" = String, Path,
             description = "`rules.json` or `indicators%2FNAME.jsonl`.")),
-    responses((status = 200, description = "As it is.", body = String,
+    responses((status = 200, description = "The file content.", body = String,
                content_type = "application/octet-stream")),
     extensions(("x-permission" = json!("*:read"))),
 )]
@@ -71,7 +71,7 @@ pub async fn document(api: SharedState, Path(name): Path<String>) -> Result<Vec<
     params(("name" = String, Path,
             description = "`rules.json` or `indicators%2FNAME.jsonl`.")),
     request_body(content = String, content_type = "application/octet-stream"),
-    responses((status = 204, description = "All nodes get it.")),
+    responses((status = 204, description = "The file is being distributed to all nodes.")),
     extensions(("x-permission" = json!("playbooks:write"))),
 )]
 pub async fn put_document(
@@ -80,7 +80,7 @@ pub async fn put_document(
     text: Bytes,
 ) -> Result<StatusCode, Problem> {
     if !is_valid_name(&name) {
-        let detail = format!("{name:?}: there are rules.json and indicators/NAME.jsonl");
+        let detail = format!("invalid name {name:?}: expected rules.json or indicators/NAME.jsonl");
         return Err(Problem::invalid(detail));
     }
     let cluster = api.cluster()?;
@@ -96,7 +96,7 @@ pub async fn put_document(
     tag = "cluster",
     params(("name" = String, Path,
             description = "`rules.json` or `indicators%2FNAME.jsonl`.")),
-    responses((status = 204, description = "No node uses it any more.")),
+    responses((status = 204, description = "The file was deleted.")),
     extensions(("x-permission" = json!("playbooks:write"))),
 )]
 pub async fn remove_document(

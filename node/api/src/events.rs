@@ -63,12 +63,12 @@ impl StreamFilter {
         let topics = split_list(&query.topics);
         if let Some(other) = topics.iter().flatten().find(|one| !TOPICS.contains(&one.as_str())) {
             let known = TOPICS.join(" and ");
-            return Err(Problem::bad_request(format!("{other:?} is no topic: there are {known}")));
+            return Err(Problem::bad_request(format!("unknown topic {other:?}; use {known}")));
         }
         let class = |name: String| {
             FindingClass::ALL.into_iter().find(|class| class.name() == name).ok_or_else(|| {
                 let known = FindingClass::ALL.map(FindingClass::name).join(", ");
-                Problem::bad_request(format!("{name:?} is no class: there are {known}"))
+                Problem::bad_request(format!("unknown class {name:?}; available: {known}"))
             })
         };
         let classes = split_list(&query.class).map(|all| all.into_iter().map(class).collect());
@@ -179,7 +179,7 @@ impl ApiState {
     pub fn acquire_stream_permit(&self) -> Result<OwnedSemaphorePermit, Problem> {
         Arc::clone(&self.hub.stream_permits).try_acquire_owned().map_err(|_| {
             self.monitor.losses().record(Loss::StreamRefused, 1);
-            Problem::unavailable(format!("{MAX_STREAMS} streams are open here: ask another node"))
+            Problem::unavailable(format!("too many streams ({MAX_STREAMS}); use another node"))
         })
     }
 }
@@ -199,7 +199,7 @@ impl ApiState {
     path = "/api/v1/events",
     tag = "events",
     params(StreamQuery),
-    responses((status = 200, description = "A stream without end.", body = String,
+    responses((status = 200, description = "The event stream.", body = String,
                content_type = "text/event-stream")),
     extensions(("x-permission" = json!("*:read"))),
 )]

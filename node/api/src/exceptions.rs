@@ -34,7 +34,7 @@ pub struct NewException {
     #[serde(default)]
     rules: Vec<String>,
     /// The reason for the exception.
-    #[schema(example = "our own scanner")]
+    #[schema(example = "internal vulnerability scanner")]
     reason: String,
     /// The number of days until the exception expires.
     #[serde(default = "default_days")]
@@ -61,7 +61,7 @@ pub struct CreatedException {
     get,
     path = "/api/v1/exceptions",
     tag = "findings",
-    responses((status = 200, description = "All, with what each has hidden.", body = Object)),
+    responses((status = 200, description = "All exceptions.", body = Object)),
     extensions(("x-permission" = json!("*:read"))),
 )]
 pub async fn exceptions(api: SharedState) -> Result<Json<Value>, Problem> {
@@ -75,7 +75,7 @@ pub async fn exceptions(api: SharedState) -> Result<Json<Value>, Problem> {
     path = "/api/v1/exceptions",
     tag = "findings",
     request_body = NewException,
-    responses((status = 201, description = "It holds from now on.", body = CreatedException)),
+    responses((status = 201, description = "The exception was added.", body = CreatedException)),
     extensions(("x-permission" = json!("threats:write"))),
 )]
 pub async fn except(
@@ -85,7 +85,7 @@ pub async fn except(
 ) -> Result<(StatusCode, Json<CreatedException>), Problem> {
     if !EXCEPTION_DAYS.contains(&new.days) {
         let (min, max) = (EXCEPTION_DAYS.start(), EXCEPTION_DAYS.end());
-        return Err(Problem::invalid(format!("an exception holds for {min} to {max} days")));
+        return Err(Problem::invalid(format!("days must be between {min} and {max}")));
     }
     let added = api.clock.wall();
     let non_empty =
@@ -99,7 +99,7 @@ pub async fn except(
     };
     if let Some(finding) = &new.finding {
         if conditions != Exception::default() {
-            return Err(Problem::invalid("name a finding, or a host, account, address and rules"));
+            return Err(Problem::invalid("set either finding or conditions, not both"));
         }
         let finding = parse_finding_id(finding).map_err(Problem::invalid)?;
         conditions = api.findings.exception_for(&api.findings.get(&finding).await?.1)?;
@@ -108,7 +108,7 @@ pub async fn except(
     let exception =
         Exception { reason: new.reason.into(), by: caller.name, added, until, ..conditions };
     if exception.rules.iter().any(|rule| rule.trim().is_empty()) {
-        return Err(Problem::invalid("rules: each has an id or a title"));
+        return Err(Problem::invalid("rules must not contain an empty ID or title"));
     }
     let (id, scope) = (exception.id().to_string(), exception.scope());
     exception.validate().map_err(Problem::invalid)?;
@@ -121,8 +121,8 @@ pub async fn except(
     delete,
     path = "/api/v1/exceptions/{id}",
     tag = "findings",
-    params(("id" = String, Path, description = "Its id, or the first digits.")),
-    responses((status = 204, description = "What it hid is reported from now on.")),
+    params(("id" = String, Path, description = "The exception ID or an ID prefix.")),
+    responses((status = 204, description = "The exception was removed.")),
     extensions(("x-permission" = json!("threats:write"))),
 )]
 pub async fn unexcept(api: SharedState, Path(id): Path<String>) -> Result<StatusCode, Problem> {

@@ -36,7 +36,7 @@ impl From<Error> for Problem {
 
 impl ApiState {
     fn require_experiments(&self) -> Result<&Arc<ExperimentRunner>, Problem> {
-        self.experiments().ok_or_else(|| Problem::not_found("this program was built without them"))
+        self.experiments().ok_or_else(|| Problem::not_found("this build has no chaos experiments"))
     }
 }
 
@@ -55,7 +55,7 @@ pub struct ExperimentList {
     get,
     path = "/api/v1/experiments",
     tag = "chaos",
-    responses((status = 200, description = "Those of this node.", body = ExperimentList)),
+    responses((status = 200, description = "The experiments and runs.", body = ExperimentList)),
     extensions(("x-permission" = json!("*:read"))),
 )]
 pub async fn experiments(api: SharedState) -> Result<Json<ExperimentList>, Problem> {
@@ -72,7 +72,7 @@ pub async fn experiments(api: SharedState) -> Result<Json<ExperimentList>, Probl
     path = "/api/v1/experiments/runs",
     tag = "chaos",
     request_body = ExperimentRequest,
-    responses((status = 201, description = "It has begun.", body = ExperimentRun)),
+    responses((status = 201, description = "The run has started.", body = ExperimentRun)),
     extensions(("x-permission" = json!("regions:write"))),
 )]
 pub async fn run_experiment(
@@ -90,8 +90,8 @@ pub async fn run_experiment(
     post,
     path = "/api/v1/experiments/runs/{number}/stop",
     tag = "chaos",
-    params(("number" = u32, Path, description = "The run.")),
-    responses((status = 204, description = "It ends.")),
+    params(("number" = u32, Path, description = "The run number.")),
+    responses((status = 204, description = "The run is stopping.")),
     extensions(("x-permission" = json!("regions:write"))),
 )]
 pub async fn stop_experiment(
@@ -119,9 +119,9 @@ pub struct ReplayRequest {
     post,
     path = "/api/v1/experiments/runs/{number}/replays",
     tag = "chaos",
-    params(("number" = u32, Path, description = "The run.")),
+    params(("number" = u32, Path, description = "The run number.")),
     request_body = ReplayRequest,
-    responses((status = 202, description = "It has begun.")),
+    responses((status = 202, description = "The run has started.")),
     extensions(("x-permission" = json!("regions:write"))),
 )]
 pub async fn replay_experiment(
@@ -141,7 +141,7 @@ pub async fn replay_experiment(
     path = "/api/v1/experiments/runs/{number}/reports/{file}",
     tag = "chaos",
     params(
-        ("number" = u32, Path, description = "The run."),
+        ("number" = u32, Path, description = "The run number."),
         ("file" = String, Path, description = "The seed, with `.json` or `.html`."),
     ),
     responses((status = 200, description = "The report.", content(
@@ -154,7 +154,7 @@ pub async fn experiment_report(
 ) -> Result<([(HeaderName, String); 2], Vec<u8>), Problem> {
     let parsed = file.split_once('.').and_then(|(seed, kind)| Some((seed.parse().ok()?, kind)));
     let parsed = parsed.filter(|(_, kind)| ["json", "html"].contains(kind));
-    let unknown = || Problem::not_found("reports are SEED.json and SEED.html");
+    let unknown = || Problem::not_found("the report name must be SEED.json or SEED.html");
     let (seed, kind) = parsed.ok_or_else(unknown)?;
     let (run, text) = api.require_experiments()?.report(number, seed, kind)?;
     let headers = if kind == "html" {

@@ -45,9 +45,9 @@ pub struct ExplainPredictionRequest {
 pub struct ExplainPredictionResponse {
     /// The finding's full ID.
     threat_event_id: String,
-    /// One explanation for each stored verdict.
+    /// One explanation for each stored example event.
     verdicts: Vec<EventExplanation>,
-    /// Unreachable nodes, each with its error. They may hold more verdicts.
+    /// Unreachable nodes, each with its error. They may hold more events.
     missing: BTreeMap<String, String>,
 }
 
@@ -128,7 +128,7 @@ struct FeatureDifference {
     path = "/api/ml/explain-prediction",
     tag = "findings",
     request_body = ExplainPredictionRequest,
-    responses((status = 200, description = "Why it was reported.",
+    responses((status = 200, description = "The explanation.",
         body = ExplainPredictionResponse)),
     extensions(("x-permission" = json!("*:read"))),
 )]

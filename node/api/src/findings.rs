@@ -47,7 +47,7 @@ impl FindingFilter {
     fn to_query(&self) -> Result<FindingQuery, Problem> {
         let limit = self.limit.unwrap_or(100);
         if !PAGE_SIZES.contains(&limit) {
-            let detail = format!("limit: {} to {}", PAGE_SIZES.start(), PAGE_SIZES.end());
+            let detail = format!("limit must be {} to {}", PAGE_SIZES.start(), PAGE_SIZES.end());
             return Err(Problem::bad_request(detail));
         }
         Ok(FindingQuery {
@@ -64,7 +64,7 @@ impl FindingFilter {
 pub(super) fn parse_severity(text: &str) -> Result<Severity, Problem> {
     Severity::parse(text).ok_or_else(|| {
         let levels = Severity::ALL.map(|level| level.name().to_lowercase()).join(", ");
-        Problem::bad_request(format!("{text:?} is no severity: use {levels}"))
+        Problem::bad_request(format!("unknown severity {text:?}; use one of {levels}"))
     })
 }
 
@@ -91,7 +91,7 @@ pub struct FindingPage {
     path = "/api/v1/findings",
     tag = "findings",
     params(FindingFilter),
-    responses((status = 200, description = "A page of them.", body = FindingPage)),
+    responses((status = 200, description = "A page of findings.", body = FindingPage)),
     extensions(("x-permission" = json!("*:read"))),
 )]
 pub async fn findings(
@@ -135,10 +135,10 @@ fn with_etag(view: FindingView) -> (AppendHeaders<[(HeaderName, String); 1]>, Js
     get,
     path = "/api/v1/findings/{id}",
     tag = "findings",
-    params(("id" = String, Path, description = "Its id, or the first six digits or more.")),
+    params(("id" = String, Path, description = "The finding ID or a 6+ digit prefix.")),
     responses(
-        (status = 200, description = "It, with an `ETag`.", body = FindingView),
-        (status = 304, description = "It is as `If-None-Match` has it."),
+        (status = 200, description = "The finding, with an `ETag`.", body = FindingView),
+        (status = 304, description = "The finding still matches `If-None-Match`."),
     ),
     extensions(("x-permission" = json!("*:read"))),
 )]
@@ -164,8 +164,8 @@ pub async fn finding(
     get,
     path = "/api/v1/findings/{id}/explanation",
     tag = "findings",
-    params(("id" = String, Path, description = "Its id, or the first six digits or more.")),
-    responses((status = 200, description = "Why it was reported.", body = Object)),
+    params(("id" = String, Path, description = "The finding ID or a 6+ digit prefix.")),
+    responses((status = 200, description = "The explanation.", body = Object)),
     extensions(("x-permission" = json!("*:read"))),
 )]
 pub async fn explanation(api: SharedState, Path(id): Path<String>) -> Result<Json<Value>, Problem> {
@@ -262,7 +262,7 @@ impl TriageRequest {
             severity: self.severity.map(level).transpose()?,
         };
         if update == TriageUpdate::default() {
-            let detail = "say what changes: status, assignee, classification or severity";
+            let detail = "specify at least one of status, assignee, classification or severity";
             return Err(Problem::invalid(detail));
         }
         Ok(update)
@@ -278,11 +278,11 @@ impl TriageRequest {
     patch,
     path = "/api/v1/findings/{id}",
     tag = "findings",
-    params(("id" = String, Path, description = "Its id, or the first six digits or more.")),
+    params(("id" = String, Path, description = "The finding ID or a 6+ digit prefix.")),
     request_body = TriageRequest,
     responses(
-        (status = 200, description = "It as it is now, on the disk of a node.", body = FindingView),
-        (status = 412, description = "It is not as `If-Match` has it.", body = Problem,
+        (status = 200, description = "The updated finding.", body = FindingView),
+        (status = 412, description = "The finding does not match `If-Match`.", body = Problem,
          content_type = "application/problem+json"),
     ),
     extensions(("x-permission" = json!("threats:write"))),
@@ -298,7 +298,7 @@ pub async fn triage(
     let _guard = api.triage_lock.lock().await;
     let (_, record) = api.findings.get(&parse_id(&id)?).await?;
     let view = FindingView::from(&record);
-    let detail = "the finding was changed since you read it; read it again";
+    let detail = "the finding has changed since you read it; fetch it and retry";
     let conflict = || Problem::new(StatusCode::PRECONDITION_FAILED, detail);
     let condition = headers.get(IF_MATCH).filter(|known| *known != "*");
     if condition.is_some_and(|known| !is_triage_unchanged(known, &view)) {
@@ -356,7 +356,7 @@ struct TriageFailure {
     path = "/api/v1/findings/changes",
     tag = "findings",
     request_body = BulkTriageRequest,
-    responses((status = 200, description = "What became of each.", body = BulkTriageResponse)),
+    responses((status = 200, description = "The bulk update result.", body = BulkTriageResponse)),
     extensions(("x-permission" = json!("threats:write"))),
 )]
 pub async fn triage_many(
@@ -367,7 +367,8 @@ pub async fn triage_many(
     ids.sort_unstable();
     ids.dedup();
     if !BULK_SIZES.contains(&ids.len()) {
-        let detail = format!("ids: {} to {}", BULK_SIZES.start(), BULK_SIZES.end());
+        let detail =
+            format!("ids must have {} to {} entries", BULK_SIZES.start(), BULK_SIZES.end());
         return Err(Problem::invalid(detail));
     }
     let count = ids.len();
@@ -393,7 +394,7 @@ pub struct IncidentPage {
 /// List incidents
 ///
 /// Returns open findings grouped into incidents, with recommended next steps, as printed by
-/// `watchfire threats incidents --output json`. The `X-Total-Count` header holds the total across
+/// `watchfire findings incidents --output json`. The `X-Total-Count` header holds the total across
 /// all pages. `X-Findings-Omitted` counts the least severe findings beyond the 10,000 that are
 /// grouped.
 #[utoipa::path(
@@ -401,7 +402,7 @@ pub struct IncidentPage {
     path = "/api/v1/incidents",
     tag = "findings",
     params(IncidentPage),
-    responses((status = 200, description = "The most severe first.", body = [Object])),
+    responses((status = 200, description = "The incidents, most severe first.", body = [Object])),
     extensions(("x-permission" = json!("*:read"))),
 )]
 pub async fn incidents(

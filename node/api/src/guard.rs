@@ -139,7 +139,7 @@ pub async fn authorize(
     // Spawn the write so that it runs to completion even if the client disconnects.
     let change = async move { guard.run_write(&caller, parts, body, next).await };
     tokio::spawn(change).await.unwrap_or_else(|_| {
-        Err(Problem::internal("it failed, and may be half done: the log of this node says why"))
+        Err(Problem::internal("the request failed and may be partly applied; see the node log"))
     })
 }
 
@@ -151,7 +151,7 @@ pub(super) fn require_permission(
     if caller.role.allows(permission) {
         return Ok(());
     }
-    Err(Problem::forbidden(format!("the role {} has no permission for {permission}", caller.role)))
+    Err(Problem::forbidden(format!("role {} lacks the permission {permission}", caller.role)))
 }
 
 impl Guard {
@@ -159,7 +159,7 @@ impl Guard {
     fn method_not_allowed(&self, path: Option<&str>) -> Response {
         let methods = self.requirements.keys().filter(|(p, _)| Some(&**p) == path).map(|(_, m)| *m);
         let allow = methods.collect::<Vec<_>>().join(", ");
-        let detail = format!("this path has {allow}");
+        let detail = format!("method not allowed; this path supports {allow}");
         let problem = Problem::new(StatusCode::METHOD_NOT_ALLOWED, detail);
         (AppendHeaders([(ALLOW, allow)]), problem).into_response()
     }
@@ -203,7 +203,7 @@ impl Guard {
 /// Passwords and channel secrets are redacted.
 fn audit_detail(path: &str, body: &Bytes) -> String {
     if path.ends_with("/password") {
-        return "a new password".into();
+        return "password redacted".into();
     }
     if path.starts_with(notify::CHANNELS_PATH) {
         return notify::audit_detail(body);
@@ -234,7 +234,7 @@ pub fn check_same_origin(headers: &HeaderMap) -> Result<(), Problem> {
     if site && origin {
         return Ok(());
     }
-    Err(Problem::forbidden("another site sent this: changes come from here alone"))
+    Err(Problem::forbidden("cross-site requests are not allowed"))
 }
 
 /// Builds a `Set-Cookie` value that scripts cannot read and cross-site requests do not carry.
@@ -306,11 +306,9 @@ impl ApiState {
         };
         caller.ok_or_else(|| match secret {
             None => Problem::unauthorized(
-                "sign in, or send `Authorization: Bearer KEY` with a key of `watchfire access key`",
+                "sign in, or send `Authorization: Bearer KEY` (see `watchfire access key`)",
             ),
-            Some(_) => Problem::unauthorized(
-                "the session or the key has ended, or never was: sign in again",
-            ),
+            Some(_) => Problem::unauthorized("the session or API key is invalid or has expired"),
         })
     }
 }

@@ -25,8 +25,8 @@ pub struct Health {
     path = "/api/v1/health",
     tag = "node",
     responses(
-        (status = 200, description = "It answers.", body = Health),
-        (status = 503, description = "It does not.", body = Health),
+        (status = 200, description = "The node is serving.", body = Health),
+        (status = 503, description = "The node is not serving.", body = Health),
     ),
     extensions(("x-permission" = json!("none"))),
 )]

@@ -64,10 +64,10 @@ impl IdempotencyCache {
         if let Some(entry) = entries.get(&cache_key) {
             return match &entry.response {
                 _ if entry.fingerprint != fingerprint => Err(Problem::invalid(
-                    "this Idempotency-Key was used for another request: take a new one",
+                    "the Idempotency-Key was used for a different request; use a new key",
                 )),
                 Some(cached) => Ok(CacheLookup::Completed(clone_response(cached))),
-                None => Err(Problem::conflict("the same request is under way: ask again")),
+                None => Err(Problem::conflict("the request is still in progress; retry later")),
             };
         }
         if entries.len() >= MAX_CACHED_RESPONSES {
@@ -76,7 +76,7 @@ impl IdempotencyCache {
         if entries.len() >= MAX_CACHED_RESPONSES {
             let completed = entries.iter().filter(|(_, entry)| entry.response.is_some());
             let oldest = completed.min_by_key(|(_, it)| it.created_at).map(|(key, _)| key.clone());
-            let detail = "too many requests with an Idempotency-Key are under way";
+            let detail = "too many requests with an Idempotency-Key are in progress";
             entries.remove(&oldest.ok_or_else(|| Problem::unavailable(detail))?);
         }
         entries

@@ -88,7 +88,7 @@ impl Issuer {
     /// Returns 503 until the first successful fetch.
     pub fn discovery(&self) -> Result<DiscoveryDocument, Problem> {
         lock(&self.cache).discovery.clone().ok_or_else(|| {
-            Problem::unavailable("the issuer was not reached yet: the log of this node says why")
+            Problem::unavailable("the OIDC issuer has not been reached yet; see the node's log")
         })
     }
 
@@ -130,7 +130,9 @@ impl Issuer {
                 let fetched_at = Some(self.clock.now());
                 *lock(&self.cache) = IssuerCache { keys, discovery: Some(discovery), fetched_at };
             }
-            Err(error) => tracing::warn!("issuer {}: {error}", self.settings.issuer),
+            Err(error) => {
+                tracing::warn!(issuer = self.settings.issuer, error, "OIDC discovery failed")
+            }
         }
     }
 }
@@ -142,7 +144,7 @@ fn fetch_metadata(settings: &OidcConfig) -> Result<(DiscoveryDocument, Vec<Jwk>)
     let discovery: DiscoveryDocument =
         from_value(discovery).map_err(|error| format!("{url}: {error}"))?;
     if discovery.issuer != *issuer {
-        return Err(format!("it calls itself {:?}: `issuer` has to be the same", discovery.issuer));
+        return Err(format!("`issuer` differs from the discovered {:?}", discovery.issuer));
     }
     let others = [
         &discovery.authorization_endpoint,
@@ -151,7 +153,7 @@ fn fetch_metadata(settings: &OidcConfig) -> Result<(DiscoveryDocument, Vec<Jwk>)
     ];
     for url in others.into_iter().flatten().chain([&discovery.jwks_uri]) {
         if !is_safe(url) || is_local(url) && !is_local(issuer) {
-            return Err(format!("it names {url:?}, which is not https"));
+            return Err(format!("the discovered endpoint {url:?} does not use HTTPS"));
         }
     }
     let url = &discovery.jwks_uri;

@@ -19,7 +19,7 @@ use serde_json::{Map, Value, json};
     get,
     path = "/api/ml/model-status",
     tag = "learning",
-    responses((status = 200, description = "How they stand.", body = Object)),
+    responses((status = 200, description = "The model and training status.", body = Object)),
     extensions(("x-permission" = json!("*:read"))),
 )]
 pub async fn model_status(api: SharedState) -> Result<Json<Value>, Problem> {
@@ -53,7 +53,7 @@ pub async fn model_status(api: SharedState) -> Result<Json<Value>, Problem> {
     post,
     path = "/api/ml/model-status",
     tag = "learning",
-    responses((status = 200, description = "How they stand.", body = Object)),
+    responses((status = 200, description = "The model and training status.", body = Object)),
     extensions(("x-permission" = json!("*:read"))),
 )]
 pub async fn post_model_status(api: SharedState) -> Result<Json<Value>, Problem> {
@@ -67,7 +67,7 @@ pub async fn post_model_status(api: SharedState) -> Result<Json<Value>, Problem>
     get,
     path = "/api/ml/feature-importance",
     tag = "learning",
-    responses((status = 200, description = "By class of events.", body = Object)),
+    responses((status = 200, description = "The results by event class.", body = Object)),
     extensions(("x-permission" = json!("*:read"))),
 )]
 pub async fn feature_importance(api: SharedState) -> Result<Json<Value>, Problem> {
@@ -79,7 +79,7 @@ pub async fn feature_importance(api: SharedState) -> Result<Json<Value>, Problem
     };
     Ok(Json(json!({
         "bundle": insights.bundle,
-        "method": "mean share in what raises the voters' highest recent scores",
+        "method": "mean contribution to the detectors' highest recent scores",
         "classes": insights.classes.iter().map(class).collect::<Value>(),
     })))
 }
@@ -92,7 +92,7 @@ pub async fn feature_importance(api: SharedState) -> Result<Json<Value>, Problem
     get,
     path = "/api/ml/drift-detection",
     tag = "learning",
-    responses((status = 200, description = "By class of events.", body = Object)),
+    responses((status = 200, description = "The results by event class.", body = Object)),
     extensions(("x-permission" = json!("*:read"))),
 )]
 pub async fn drift_detection(api: SharedState) -> Result<Json<Value>, Problem> {
@@ -112,7 +112,7 @@ pub async fn drift_detection(api: SharedState) -> Result<Json<Value>, Problem> {
     post,
     path = "/api/ml/retraining",
     tag = "learning",
-    responses((status = 202, description = "Its number, as `cycle`.", body = Object)),
+    responses((status = 202, description = "The cycle number, as `cycle`.", body = Object)),
     extensions(("x-permission" = json!("bundles:write"))),
 )]
 pub async fn retraining(api: SharedState) -> Result<(StatusCode, Json<Value>), Problem> {
@@ -125,7 +125,7 @@ pub async fn retraining(api: SharedState) -> Result<(StatusCode, Json<Value>), P
     path = "/api/v1/learning",
     tag = "learning",
     request_body = RetrainingUpdate,
-    responses((status = 200, description = "How it stands then.", body = Object)),
+    responses((status = 200, description = "The updated retraining status.", body = Object)),
     extensions(("x-permission" = json!("bundles:write"))),
 )]
 pub async fn steer_learning(
@@ -137,7 +137,7 @@ pub async fn steer_learning(
 
 /// Score records without side effects
 ///
-/// Uses only the models, with any registered bundle and any false-positive budget. Entities have no
+/// Uses only the models, with any registered bundle and any false positive budget. Entities have no
 /// history beyond these records. Nothing is stored, learned or reported.
 #[utoipa::path(
     post,

@@ -210,7 +210,7 @@ impl ApiState {
 
     /// Returns the cluster client, or 404 in standalone mode.
     fn cluster(&self) -> Result<&ClusterClient, Problem> {
-        let detail = "these are the findings of one run, not a cluster";
+        let detail = "this endpoint requires a cluster; the server is in standalone mode";
         self.findings.cluster().ok_or_else(|| Problem::not_found(detail))
     }
 
@@ -244,7 +244,7 @@ impl ApiState {
             }
             sleep(Duration::from_millis(5)).await;
         }
-        let detail = "this node does not hear of what the others agree on: ask another";
+        let detail = "this node is lagging behind the control log; retry on another node";
         Err(Problem::unavailable(detail))
     }
 }
@@ -385,7 +385,7 @@ impl Api {
             let api = Arc::clone(&api);
             Box::pin(async move {
                 if let Err(error) = api.run().await {
-                    tracing::warn!("no API: {error}");
+                    tracing::warn!(%error, "failed to start the API");
                     return Err(error.into());
                 }
                 // The API is disabled or has shut down.
@@ -411,8 +411,8 @@ impl Api {
                 Err(error) if !warned => {
                     warned = true;
                     tracing::warn!(
-                        "no API yet: {listen_address}: {error}; `listen` under [api] names \
-                         another place"
+                        address = %listen_address, %error,
+                        "failed to bind the API address; retrying (see `listen` under [api])"
                     );
                 }
                 Err(_) => {}

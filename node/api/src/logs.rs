@@ -74,7 +74,7 @@ struct RejectedRecord {
     params(IngestQuery),
     request_body(content = String, content_type = "application/octet-stream"),
     responses(
-        (status = 200, description = "What became of them.", body = IngestResponse),
+        (status = 200, description = "The ingest result.", body = IngestResponse),
         (status = 422, description = "No record could be parsed.", body = Problem),
     ),
     extensions(("x-permission" = json!("events:write"))),
@@ -159,7 +159,7 @@ impl ApiState {
     path = "/api/threat/detect-realtime",
     tag = "logs",
     request_body(content = String, content_type = "application/octet-stream"),
-    responses((status = 200, description = "What they tell.", body = DetectionResponse)),
+    responses((status = 200, description = "The analysis result.", body = DetectionResponse)),
     extensions(("x-permission" = json!("events:write"))),
 )]
 pub async fn detect(api: SharedState, upload: Upload) -> Result<Json<DetectionResponse>, Problem> {
@@ -174,7 +174,7 @@ pub async fn detect(api: SharedState, upload: Upload) -> Result<Json<DetectionRe
     path = "/api/threat/analyze-behavior",
     tag = "logs",
     request_body(content = String, content_type = "application/octet-stream"),
-    responses((status = 200, description = "What they tell.", body = DetectionResponse)),
+    responses((status = 200, description = "The analysis result.", body = DetectionResponse)),
     extensions(("x-permission" = json!("events:write"))),
 )]
 pub async fn behaviour(
@@ -197,7 +197,7 @@ pub async fn behaviour(
     path = "/api/threat/monitor-network",
     tag = "logs",
     request_body(content = String, content_type = "application/octet-stream"),
-    responses((status = 200, description = "What they tell.", body = DetectionResponse)),
+    responses((status = 200, description = "The analysis result.", body = DetectionResponse)),
     extensions(("x-permission" = json!("events:write"))),
 )]
 pub async fn network(api: SharedState, upload: Upload) -> Result<Json<DetectionResponse>, Problem> {

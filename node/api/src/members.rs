@@ -22,7 +22,7 @@ use utoipa::{IntoParams, ToSchema};
     get,
     path = "/api/v1/members",
     tag = "cluster",
-    responses((status = 200, description = "How each is, by name.", body = Object)),
+    responses((status = 200, description = "The status of each member, by name.", body = Object)),
     extensions(("x-permission" = json!("*:read"))),
 )]
 pub async fn members(api: SharedState) -> Result<Json<Map<String, Value>>, Problem> {
@@ -51,9 +51,9 @@ pub struct VoteRequest {
     put,
     path = "/api/v1/members/{name}/vote",
     tag = "cluster",
-    params(("name" = String, Path, description = "The member.")),
+    params(("name" = String, Path, description = "The member name.")),
     request_body = VoteRequest,
-    responses((status = 200, description = "Who votes then.", body = Object)),
+    responses((status = 200, description = "The resulting voters.", body = Object)),
     extensions(("x-permission" = json!("members:write"))),
 )]
 pub async fn vote(
@@ -86,8 +86,8 @@ pub struct RemoveMemberQuery {
     delete,
     path = "/api/v1/members/{name}",
     tag = "cluster",
-    params(("name" = String, Path, description = "The member."), RemoveMemberQuery),
-    responses((status = 200, description = "Who votes then.", body = Object)),
+    params(("name" = String, Path, description = "The member name."), RemoveMemberQuery),
+    responses((status = 200, description = "The resulting voters.", body = Object)),
     extensions(("x-permission" = json!("members:write"))),
 )]
 pub async fn remove(
@@ -113,12 +113,12 @@ impl ApiState {
     }
 }
 
-/// List the certificate deny list
+/// Get the certificate deny list
 #[utoipa::path(
     get,
     path = "/api/v1/barred",
     tag = "cluster",
-    responses((status = 200, description = "Names whose certificates no node takes.",
+    responses((status = 200, description = "The denied node and operator names.",
                body = DenyList)),
     extensions(("x-permission" = json!("*:read"))),
 )]
@@ -144,9 +144,9 @@ pub enum PrincipalKind {
     put,
     path = "/api/v1/barred/{whose}/{name}",
     tag = "cluster",
-    params(("whose" = inline(PrincipalKind), Path, description = "Whose name it is."),
-           ("name" = String, Path, description = "The name.")),
-    responses((status = 204, description = "It is barred.")),
+    params(("whose" = inline(PrincipalKind), Path, description = "The kind of principal."),
+           ("name" = String, Path, description = "The name in the certificate.")),
+    responses((status = 204, description = "The name was added to the deny list.")),
     extensions(("x-permission" = json!("members:write"))),
 )]
 pub async fn bar(
@@ -162,9 +162,9 @@ pub async fn bar(
     delete,
     path = "/api/v1/barred/{whose}/{name}",
     tag = "cluster",
-    params(("whose" = inline(PrincipalKind), Path, description = "Whose name it is."),
-           ("name" = String, Path, description = "The name.")),
-    responses((status = 204, description = "It is not barred any more.")),
+    params(("whose" = inline(PrincipalKind), Path, description = "The kind of principal."),
+           ("name" = String, Path, description = "The name in the certificate.")),
+    responses((status = 204, description = "The name was removed from the deny list.")),
     extensions(("x-permission" = json!("members:write"))),
 )]
 pub async fn unbar(
@@ -180,7 +180,7 @@ pub async fn unbar(
     get,
     path = "/api/v1/flags",
     tag = "cluster",
-    responses((status = 200, description = "What all nodes agree on, by name.",
+    responses((status = 200, description = "The flags, by name.",
                body = BTreeMap<String, String>)),
     extensions(("x-permission" = json!("*:read"))),
 )]
@@ -202,9 +202,9 @@ pub struct FlagRequest {
     put,
     path = "/api/v1/flags/{name}",
     tag = "cluster",
-    params(("name" = String, Path, description = "The flag.")),
+    params(("name" = String, Path, description = "The flag name.")),
     request_body = FlagRequest,
-    responses((status = 204, description = "All nodes agree on it.")),
+    responses((status = 204, description = "The flag was set.")),
     extensions(("x-permission" = json!("flags:write"))),
 )]
 pub async fn set_flag(
@@ -214,7 +214,7 @@ pub async fn set_flag(
     Json(Object(FlagRequest { value })): Json<Object<FlagRequest>>,
 ) -> Result<StatusCode, Problem> {
     if value.len() > MAX_FLAG_BYTES {
-        return Err(Problem::invalid(format!("value: at most {MAX_FLAG_BYTES} bytes")));
+        return Err(Problem::invalid(format!("value must be at most {MAX_FLAG_BYTES} bytes")));
     }
     api.update_flag(&caller, &name, Some(&value)).await
 }
@@ -224,8 +224,8 @@ pub async fn set_flag(
     delete,
     path = "/api/v1/flags/{name}",
     tag = "cluster",
-    params(("name" = String, Path, description = "The flag.")),
-    responses((status = 204, description = "It is cleared.")),
+    params(("name" = String, Path, description = "The flag name.")),
+    responses((status = 204, description = "The flag was cleared.")),
     extensions(("x-permission" = json!("flags:write"))),
 )]
 pub async fn clear_flag(

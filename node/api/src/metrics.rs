@@ -22,35 +22,35 @@ const TEXT_FORMAT: &str = "text/plain; version=0.0.4";
 fn write_node(metrics: &mut Metrics, status: &NodeStatus, (serving, durable): (bool, bool)) {
     let version =
         [("version", host::VERSION), ("node", &*status.name), ("region", &*status.region)];
-    metrics.add(("info", "gauge", "What runs here."), [(&version[..], 1.0)]);
+    metrics.add(("info", "gauge", "Version, name and region of the node."), [(&version[..], 1.0)]);
     let gauge = |is_set: bool| f64::from(is_set);
-    metrics.one(("serving", "gauge", "Whether the node answers."), gauge(serving));
-    let help = "Whether a majority keeps what the node is told.";
+    metrics.one(("serving", "gauge", "Whether the node serves requests."), gauge(serving));
+    let help = "Whether a quorum is available to make writes durable.";
     metrics.one(("durable", "gauge", help), gauge(durable));
     let is_leader = status.leader == Some(status.id);
-    metrics.one(("raft_is_leader", "gauge", "Whether the node leads."), gauge(is_leader));
-    let help = "The latest term of the control log.";
+    metrics.one(("raft_is_leader", "gauge", "Whether this is the Raft leader."), gauge(is_leader));
+    let help = "Current Raft term.";
     metrics.one(("raft_term", "gauge", help), status.term as f64);
-    let help = "The last applied entry of the control log.";
+    let help = "Index of the last applied control log entry.";
     metrics.one(("raft_applied_index", "gauge", help), status.applied as f64);
-    let help = "The last entry of the control log that the node has.";
+    let help = "Index of the last control log entry stored on the node.";
     metrics.one(("raft_last_log_index", "gauge", help), status.last_log as f64);
-    let help = "Connections that were refused, of strangers and of members.";
+    let help = "Refused peer connections, authenticated or not.";
     let refused = status.connections.refused as f64;
     metrics.one(("connections_refused_total", "counter", help), refused);
     let findings = &status.threats;
-    metrics.one(("threats", "gauge", "Threats that the node knows."), findings.records as f64);
-    let help = "Threats for which there was no room.";
+    metrics.one(("threats", "gauge", "Findings stored on the node."), findings.records as f64);
+    let help = "Findings dropped because the store was full.";
     metrics.one(("threats_turned_away_total", "counter", help), findings.turned_away as f64);
-    let help = "Closed findings that were removed after their retention period.";
+    let help = "Closed findings removed after their retention period.";
     metrics.one(("findings_expired_total", "counter", help), findings.collected as f64);
-    let help = "Changes of threats that other nodes lack.";
+    let help = "Finding changes not yet replicated to other nodes.";
     metrics.one(("threats_untold", "gauge", help), findings.unsent as f64);
     let name = |id: &u64| status.members.get(id).map_or("?", |member| &*member.name);
     let peers: Vec<_> =
         findings.peers.iter().map(|(id, peer)| ([("peer", name(id))], peer)).collect();
     let equal = peers.iter().map(|(label, peer)| (&label[..], gauge(peer.equal)));
-    metrics.add(("threats_equal", "gauge", "Whether a peer knew the same threats."), equal);
+    metrics.add(("threats_equal", "gauge", "Whether a peer had the same findings."), equal);
 }
 
 /// Adds the counts of open findings, which are the same on all nodes.
@@ -58,16 +58,16 @@ fn write_open(metrics: &mut Metrics, open: &[(String, u64)]) {
     let labels: Vec<_> =
         open.iter().map(|(severity, count)| ([("severity", &**severity)], *count)).collect();
     let open = labels.iter().map(|(label, count)| (&label[..], *count as f64));
-    let help = "Threats that are not closed; all nodes count the same.";
+    let help = "Open findings; the same on all nodes.";
     metrics.add(("threats_open", "gauge", help), open);
 }
 
 /// Adds the number of health warnings and the certificate expiry time.
 fn write_health(metrics: &mut Metrics, health: &HealthView, now: Timestamp) {
-    let help = "What will hurt the node before long: `watchfire cluster status` says what.";
+    let help = "Active health warnings; `watchfire cluster status` lists them.";
     metrics.one(("warnings", "gauge", help), health.warnings.len() as f64);
     if let Some(remaining) = health.certificate_secs {
-        let help = "When the node's certificate ends.";
+        let help = "Expiry time of the node's certificate.";
         let end = now.secs() as f64 + remaining as f64;
         metrics.one(("certificate_expiry_timestamp_seconds", "gauge", help), end);
     }
@@ -87,7 +87,7 @@ fn write_detectors(metrics: &mut Metrics, actors: &[ActorView]) {
         ([("detector", kind.name())], tripped as f64)
     });
     let shards = shards.iter().map(|(label, tripped)| (&label[..], *tripped));
-    let help = "Shards that go on without a detector, since it failed or was slow.";
+    let help = "Shards running without a detector because it failed or timed out.";
     metrics.add(("detector_shards_out", "gauge", help), shards);
 }
 
@@ -97,14 +97,14 @@ fn write_actors(metrics: &mut Metrics, actors: &[ActorView]) {
         labels.iter().filter_map(move |(label, actor)| Some((&label[..], value(actor)?)))
     };
     let up = all(|actor| Some(f64::from(u8::from(actor.status.name() == "up"))));
-    metrics.add(("actor_up", "gauge", "Whether an actor is up."), up);
+    metrics.add(("actor_up", "gauge", "Whether the actor is running."), up);
     let restarts = all(|actor| Some(actor.restarts as f64));
-    metrics.add(("actor_restarts_total", "counter", "Times it was started again."), restarts);
+    metrics.add(("actor_restarts_total", "counter", "Restarts of the actor."), restarts);
     let waiting = all(|actor| Some(actor.mailbox?.depth as f64));
-    metrics.add(("actor_mailbox_messages", "gauge", "Messages that wait for it."), waiting);
+    metrics.add(("actor_mailbox_messages", "gauge", "Messages queued for the actor."), waiting);
     let handled = all(|actor| Some(actor.mailbox?.handled as f64));
-    metrics.add(("actor_messages_total", "counter", "Messages that it handled."), handled);
-    let help = "Seconds that a message took of late, on average.";
+    metrics.add(("actor_messages_total", "counter", "Messages handled by the actor."), handled);
+    let help = "Recent mean time to handle one message.";
     let time = all(|actor| Some(actor.mailbox?.handling_ms / 1_000.0));
     metrics.add(("actor_handling_seconds", "gauge", help), time);
 }
@@ -136,7 +136,7 @@ impl ApiState {
     get,
     path = "/metrics",
     tag = "node",
-    responses((status = 200, description = "What it counts.", body = String,
+    responses((status = 200, description = "The node's metrics.", body = String,
                content_type = "text/plain")),
     extensions(("x-permission" = json!("*:read"))),
 )]
@@ -153,15 +153,15 @@ pub async fn read_metrics(
             let count = |owner| log.workloads().all().values().filter(|w| w.owner == owner).count();
             (count(Some(status.id)), count(None))
         })?;
-        metrics.one(("workloads_owned", "gauge", "Workloads of this node."), owned as f64);
-        metrics.one(("workloads_ownerless", "gauge", "Workloads of no node."), ownerless as f64);
+        metrics.one(("workloads_owned", "gauge", "Workloads owned by this node."), owned as f64);
+        metrics.one(("workloads_ownerless", "gauge", "Unowned workloads."), ownerless as f64);
         if let Ok(health) = local.health().await {
             write_health(&mut metrics, &health, api.clock.wall());
         }
         for node in cluster.actors(Some(&status.name), true).await? {
             if let Some((events, attacks)) = event_counts(&node) {
-                metrics.one(("events_total", "counter", "Events that were judged."), events as f64);
-                let help = "Events that were judged to be threats.";
+                metrics.one(("events_total", "counter", "Events analyzed."), events as f64);
+                let help = "Events classified as malicious.";
                 metrics.one(("attacks_total", "counter", help), attacks as f64);
             }
             let actors = node.actors.as_deref().unwrap_or_default();
@@ -170,18 +170,18 @@ pub async fn read_metrics(
         }
     }
     if let Some(staleness) = api.control.staleness() {
-        let help = "Time since the member was heard that is silent longest.";
+        let help = "Longest time since the last heartbeat from any member.";
         metrics.one(("silence_seconds", "gauge", help), staleness as f64 / 1_000.0);
     }
     if let Some(free_bytes) = api.audit_file.as_ref().and_then(AuditFile::free_bytes) {
-        let help = "Free room on the disk of the node's state.";
+        let help = "Free space on the data directory's disk.";
         metrics.one(("disk_free_bytes", "gauge", help), free_bytes as f64);
     }
-    let help = "Streams of events that are open.";
+    let help = "Open event streams.";
     metrics.one(("api_streams", "gauge", help), api.hub.open_streams() as f64);
-    let help = "Memory that is resident.";
+    let help = "Resident memory size.";
     metrics.one(("memory_bytes", "gauge", help), memory_mib() * 1_048_576.0);
-    let help = "Processor time that was used.";
+    let help = "CPU time used.";
     metrics.one(("cpu_seconds_total", "counter", help), cpu_time().as_secs_f64());
     api.monitor.metrics(&mut metrics);
     Ok(([(CONTENT_TYPE, TEXT_FORMAT)], metrics.finish()))

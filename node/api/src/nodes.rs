@@ -15,7 +15,7 @@ use utoipa::{IntoParams, ToSchema};
     get,
     path = "/api/v1/regions",
     tag = "cluster",
-    responses((status = 200, description = "Their health, as the leader sees it.", body = Object)),
+    responses((status = 200, description = "The region and workload status.", body = Object)),
     extensions(("x-permission" = json!("*:read"))),
 )]
 pub async fn regions(api: SharedState) -> Result<Json<Value>, Problem> {
@@ -37,7 +37,7 @@ pub struct RegionOrderRequest {
     /// The reason, recorded in the audit log with the request body.
     #[serde(default)]
     #[schema(example = "maintenance")]
-    #[allow(dead_code, reason = "it is noted with all that is sent")]
+    #[allow(dead_code, reason = "recorded in the audit log with the request body")]
     reason: Option<String>,
 }
 
@@ -48,9 +48,9 @@ pub struct RegionOrderRequest {
     put,
     path = "/api/v1/regions/{name}/order",
     tag = "cluster",
-    params(("name" = String, Path, description = "The region.")),
+    params(("name" = String, Path, description = "The region name.")),
     request_body = RegionOrderRequest,
-    responses((status = 200, description = "What moved, or would.", body = Object)),
+    responses((status = 200, description = "The completed or planned moves.", body = Object)),
     extensions(("x-permission" = json!("regions:write"))),
 )]
 pub async fn order(
@@ -70,8 +70,8 @@ pub async fn order(
     delete,
     path = "/api/v1/regions/{name}/order",
     tag = "cluster",
-    params(("name" = String, Path, description = "The region.")),
-    responses((status = 200, description = "What moved back.", body = Object)),
+    params(("name" = String, Path, description = "The region name.")),
+    responses((status = 200, description = "The workloads that moved back.", body = Object)),
     extensions(("x-permission" = json!("regions:write"))),
 )]
 pub async fn end_order(api: SharedState, Path(name): Path<String>) -> Result<Json<Value>, Problem> {
@@ -97,9 +97,9 @@ pub struct MoveWorkloadRequest {
     put,
     path = "/api/v1/workloads/{number}/owner",
     tag = "cluster",
-    params(("number" = u32, Path, description = "The workload, as `/api/v1/regions` has it.")),
+    params(("number" = u32, Path, description = "The workload number from `/api/v1/regions`.")),
     request_body = MoveWorkloadRequest,
-    responses((status = 200, description = "What moved, or would.", body = Object)),
+    responses((status = 200, description = "The completed or planned moves.", body = Object)),
     extensions(("x-permission" = json!("regions:write"))),
 )]
 pub async fn own(
@@ -119,7 +119,7 @@ pub async fn own(
     get,
     path = "/api/v1/actors",
     tag = "cluster",
-    responses((status = 200, description = "Those of all nodes.", body = [Object])),
+    responses((status = 200, description = "The actors of all nodes.", body = [Object])),
     extensions(("x-permission" = json!("*:read"))),
 )]
 pub async fn actors(api: SharedState) -> Result<Json<Vec<Value>>, Problem> {

@@ -57,7 +57,7 @@ pub fn audit_detail(body: &[u8]) -> String {
     get,
     path = "/api/v1/notify/targets",
     tag = "notify",
-    responses((status = 200, description = "All, and how it is with each.", body = ChannelList)),
+    responses((status = 200, description = "The channels and their status.", body = ChannelList)),
     extensions(("x-permission" = json!("*:read"))),
 )]
 pub async fn targets(api: SharedState) -> Result<Json<ChannelList>, Problem> {
@@ -75,7 +75,7 @@ pub async fn targets(api: SharedState) -> Result<Json<ChannelList>, Problem> {
     tag = "notify",
     params(("name" = String, Path, description = "Lower-case letters, digits, `-` and `_`.")),
     request_body = ChannelSpec,
-    responses((status = 204, description = "It is told of findings from now on.")),
+    responses((status = 204, description = "The channel was saved.")),
     extensions(("x-permission" = json!("playbooks:write"))),
 )]
 pub async fn put_target(
@@ -96,8 +96,8 @@ pub async fn put_target(
     delete,
     path = "/api/v1/notify/targets/{name}",
     tag = "notify",
-    params(("name" = String, Path, description = "The target.")),
-    responses((status = 204, description = "It is told of nothing any more.")),
+    params(("name" = String, Path, description = "The channel name.")),
+    responses((status = 204, description = "The channel was removed.")),
     extensions(("x-permission" = json!("playbooks:write"))),
 )]
 pub async fn remove_target(
@@ -113,8 +113,8 @@ pub async fn remove_target(
     post,
     path = "/api/v1/notify/targets/{name}/test",
     tag = "notify",
-    params(("name" = String, Path, description = "The target.")),
-    responses((status = 204, description = "The target took it.")),
+    params(("name" = String, Path, description = "The channel name.")),
+    responses((status = 204, description = "The test notification was delivered.")),
     extensions(("x-permission" = json!("playbooks:write"))),
 )]
 pub async fn test_target(
@@ -135,7 +135,7 @@ pub async fn test_target(
     get,
     path = "/api/v1/notify/log",
     tag = "notify",
-    responses((status = 200, description = "Of all nodes.", body = DeliveryLog)),
+    responses((status = 200, description = "The recent deliveries.", body = DeliveryLog)),
     extensions(("x-permission" = json!("*:read"))),
 )]
 pub async fn messages(api: SharedState) -> Result<Json<DeliveryLog>, Problem> {

@@ -11,25 +11,25 @@ pub fn openapi_document(routes: &OpenApi) -> Result<Value, serde_json::Error> {
     spec["info"] = json!({
         "title": "Watchfire",
         "version": host::VERSION,
-        "description": "Reads security logs and says who is attacked, or behaves like an attacker.",
+        "description": "Analyzes security logs and reports attacks by and on hosts and accounts.",
         "license": { "name": "Apache-2.0", "identifier": "Apache-2.0" },
     });
     spec["components"]["securitySchemes"] = json!({
-        "key": { "type": "http", "scheme": "bearer", "description": "A key of a program." },
+        "key": { "type": "http", "scheme": "bearer", "description": "An API key." },
         "session": {
             "type": "apiKey",
             "in": "cookie",
             "name": "watchfire-CLUSTER",
-            "description": "What `POST /api/v1/sessions` sets in a browser.",
+            "description": "The session cookie set by `POST /api/v1/sessions`.",
         },
     });
     let problem = json!({
-        "description": "It was not done: the answer says why.",
+        "description": "The request failed. The body describes the error.",
         "content": { PROBLEM_MEDIA_TYPE: { "schema": { "$ref": "#/components/schemas/Problem" } } },
     });
     let mut rate_limited = problem.clone();
     rate_limited["description"] =
-        json!("Too many requests: `Retry-After` has the seconds to wait.");
+        json!("Too many requests. `Retry-After` gives the seconds to wait.");
     let paths = spec["paths"].as_object_mut().into_iter().flat_map(|paths| paths.values_mut());
     for operation in paths.flat_map(|path| path.as_object_mut()).flat_map(|p| p.values_mut()) {
         if operation.get("responses").is_none() {
@@ -46,14 +46,14 @@ pub fn openapi_document(routes: &OpenApi) -> Result<Value, serde_json::Error> {
 
 /// The page's sections in order, as (OpenAPI tag, description).
 pub const TAGS: [(&str, &str); 10] = [
-    ("findings", "What was found, why, and what became of it."),
-    ("logs", "What is to be judged."),
-    ("events", "What changes, as it changes."),
-    ("notify", "Who is told of findings elsewhere."),
+    ("findings", "Findings, incidents, explanations, triage and exceptions."),
+    ("logs", "Log ingest and analysis."),
+    ("events", "Live change streams."),
+    ("notify", "Notification channels and deliveries."),
     ("cluster", "Nodes, regions, models, actors and forecasts."),
     ("responses", "Playbook runs and approvals."),
     ("learning", "Model status, drift and retraining."),
-    ("chaos", "Experiments that break simulated clusters."),
-    ("access", "Who may sign in, and what they changed."),
-    ("node", "The node that answers."),
+    ("chaos", "Chaos experiments on simulated clusters."),
+    ("access", "Users, sessions, API keys and the audit log."),
+    ("node", "Health and metrics of the responding node."),
 ];

@@ -57,8 +57,7 @@ impl ApiState {
         let issuer = self.issuer.as_ref();
         let client =
             issuer.and_then(|issuer| Some((issuer, issuer.settings.client_id.as_deref()?)));
-        let detail =
-            "nobody signs in through an issuer here; `client_id` under [api.openid] has it so";
+        let detail = "OIDC sign-in is not configured; set `client_id` under [api.openid]";
         client.ok_or_else(|| Problem::not_found(detail))
     }
 
@@ -83,14 +82,14 @@ impl ApiState {
     get,
     path = "/api/v1/openid",
     tag = "access",
-    responses((status = 303, description = "To the issuer.")),
+    responses((status = 303, description = "A redirect to the issuer.")),
     extensions(("x-permission" = json!("none"))),
 )]
 pub async fn begin(api: SharedState, headers: HeaderMap) -> Result<impl IntoResponse, Problem> {
     let (issuer, client) = api.oidc_client()?;
     issuer.ensure_loaded().await;
     let Some(endpoint) = issuer.discovery()?.authorization_endpoint else {
-        return Err(issuer_unavailable("it signs nobody in"));
+        return Err(issuer_unavailable("it has no authorization endpoint"));
     };
     let secret = secret();
     let LoginAttempt { state, nonce, verifier } = LoginAttempt::from_secret(&secret);
@@ -111,7 +110,7 @@ pub async fn begin(api: SharedState, headers: HeaderMap) -> Result<impl IntoResp
 }
 
 fn issuer_unavailable(reason: &str) -> Problem {
-    Problem::unavailable(format!("the issuer cannot help now: {reason}"))
+    Problem::unavailable(format!("the OIDC issuer is unavailable: {reason}"))
 }
 
 /// Exchanges an authorization code, creates or updates the user, and returns a new session for the
@@ -132,7 +131,7 @@ pub async fn complete_login(
         attempt.filter(|attempt| attempt.state == state)
     else {
         return Err(Problem::unauthorized(
-            "this browser did not begin this, or long ago: begin again",
+            "the sign-in expired or began in another browser; sign in again",
         ));
     };
     issuer.exchange_limiter.acquire("")?;
@@ -147,9 +146,9 @@ pub async fn complete_login(
             (issuer.verify(&token, &header, client)?, user_info)
         }
         Ok(Err(Error::Refused(status, error_code))) if status < 500 => {
-            tracing::warn!("issuer {}: a code: {status} {error_code}", issuer.settings.issuer);
+            tracing::warn!(status, error_code, "the OIDC issuer rejected an authorization code");
             return Err(Problem::unauthorized(
-                "the issuer did not take the code, which counts once: begin again",
+                "the issuer rejected the authorization code; sign in again",
             ));
         }
         Ok(Err(error)) => return Err(issuer_unavailable(&error.to_string())),
@@ -158,7 +157,7 @@ pub async fn complete_login(
     let is_for_other_client = claims.get("azp").is_some_and(|azp| azp != client);
     if claims["nonce"] != *nonce || is_for_other_client {
         return Err(Problem::unauthorized(
-            "the issuer's answer belongs to another sign-in: begin again",
+            "the ID token belongs to another sign-in; sign in again",
         ));
     }
     // Some issuers report groups only through the UserInfo endpoint.

@@ -38,7 +38,7 @@ impl PasswordService {
     pub async fn hash(&self, password: String) -> Result<Text, Problem> {
         if !PASSWORD_LENGTHS.contains(&password.chars().count()) {
             let (min, max) = (PASSWORD_LENGTHS.start(), PASSWORD_LENGTHS.end());
-            return Err(Problem::invalid(format!("a password has {min} to {max} characters")));
+            return Err(Problem::invalid(format!("the password needs {min} to {max} characters")));
         }
         let hash = self.run_blocking(move || {
             let salt = random_bytes();
@@ -61,7 +61,7 @@ impl PasswordService {
         &self,
         job: impl FnOnce() -> T + Send + 'static,
     ) -> Result<T, Problem> {
-        let shutting_down = || Problem::unavailable("this node is about to end");
+        let shutting_down = || Problem::unavailable("the node is shutting down");
         let permit = Arc::clone(&self.0).acquire_owned().await.map_err(|_| shutting_down())?;
         // The job outlives a cancelled caller, so it holds the permit itself.
         let result = ThreadMode::default().run_blocking(move || (job(), permit).0).await;

@@ -173,7 +173,7 @@ impl KeyView {
     get,
     path = "/api/v1/people",
     tag = "access",
-    responses((status = 200, description = "All who may sign in.", body = [UserView])),
+    responses((status = 200, description = "All users.", body = [UserView])),
     extensions(("x-permission" = json!("*:read"))),
 )]
 pub async fn people(api: SharedState) -> Result<Json<Vec<UserView>>, Problem> {
@@ -188,9 +188,9 @@ pub async fn people(api: SharedState) -> Result<Json<Vec<UserView>>, Problem> {
     put,
     path = "/api/v1/people/{name}",
     tag = "access",
-    params(("name" = String, Path, description = "The person's name.")),
+    params(("name" = String, Path, description = "The user name.")),
     request_body = UpdateUserRequest,
-    responses((status = 204, description = "It counts from now on, also for their sessions.")),
+    responses((status = 204, description = "The user was updated, including active sessions.")),
     extensions(("x-permission" = json!("people:write"))),
 )]
 pub async fn change_person(
@@ -199,7 +199,7 @@ pub async fn change_person(
     Json(Object(request)): Json<Object<UpdateUserRequest>>,
 ) -> Result<StatusCode, Problem> {
     if !api.control.read(|log| log.access().users().contains_key(&*name))? {
-        let detail = format!("nobody is called {name}; `POST /api/v1/links` invites people");
+        let detail = format!("user {name} not found; invite users with `POST /api/v1/links`");
         return Err(Problem::not_found(detail));
     }
     let unrestricted = request.regions.as_ref().is_none_or(Vec::is_empty);
@@ -223,7 +223,7 @@ fn protect_last_admin(log: &ControlLog, name: &str) -> Result<(), Problem> {
     let admins = people.filter(|(_, user)| user.role == Role::Admin && !user.locked);
     let unrestricted = admins.filter(|(name, _)| log.region_scopes().for_user(name).is_empty());
     if unrestricted.map(|(name, _)| &**name).eq([name]) {
-        let detail = format!("{name} is the only administrator: make another one first");
+        let detail = format!("{name} is the only administrator; add another one first");
         return Err(Problem::conflict(detail));
     }
     Ok(())
@@ -234,8 +234,8 @@ fn protect_last_admin(log: &ControlLog, name: &str) -> Result<(), Problem> {
     delete,
     path = "/api/v1/people/{name}",
     tag = "access",
-    params(("name" = String, Path, description = "The person's name.")),
-    responses((status = 204, description = "They are removed, and their sessions have ended.")),
+    params(("name" = String, Path, description = "The user name.")),
+    responses((status = 204, description = "The user was removed and signed out.")),
     extensions(("x-permission" = json!("people:write"))),
 )]
 pub async fn remove_person(
@@ -256,7 +256,7 @@ pub async fn remove_person(
     path = "/api/v1/links",
     tag = "access",
     request_body = InviteRequest,
-    responses((status = 201, description = "The link, which is told once.", body = InviteResponse)),
+    responses((status = 201, description = "The link, shown only once.", body = InviteResponse)),
     extensions(("x-permission" = json!("people:write"))),
 )]
 pub async fn invite(
@@ -277,7 +277,7 @@ pub async fn invite(
     get,
     path = "/api/v1/keys",
     tag = "access",
-    responses((status = 200, description = "All keys, without their secrets.", body = [KeyView])),
+    responses((status = 200, description = "The keys, without their secrets.", body = [KeyView])),
     extensions(("x-permission" = json!("*:read"))),
 )]
 pub async fn keys(api: SharedState) -> Result<Json<Vec<KeyView>>, Problem> {
@@ -294,7 +294,7 @@ pub async fn keys(api: SharedState) -> Result<Json<Vec<KeyView>>, Problem> {
     path = "/api/v1/keys",
     tag = "access",
     request_body = CreateKeyRequest,
-    responses((status = 201, description = "The key, which is told once.",
+    responses((status = 201, description = "The API key, shown only once.",
         body = CreateKeyResponse)),
     extensions(("x-permission" = json!("people:write"))),
 )]
@@ -305,7 +305,7 @@ pub async fn make_key(
 ) -> Result<(StatusCode, Json<CreateKeyResponse>), Problem> {
     if !KEY_DAYS.contains(&request.days) {
         let (min, max) = (KEY_DAYS.start(), KEY_DAYS.end());
-        return Err(Problem::invalid(format!("a key holds for {min} to {max} days")));
+        return Err(Problem::invalid(format!("days must be between {min} and {max}")));
     }
     let seconds = f64::from(request.days) * SECS_PER_DAY;
     let issued = issue_token(TokenKind::Key, &request.name, request.role, &caller.name, seconds)
@@ -320,8 +320,8 @@ pub async fn make_key(
     delete,
     path = "/api/v1/keys/{id}",
     tag = "access",
-    params(("id" = String, Path, description = "The id of the key.")),
-    responses((status = 204, description = "It counts no more.")),
+    params(("id" = String, Path, description = "The API key ID.")),
+    responses((status = 204, description = "The API key was revoked.")),
     extensions(("x-permission" = json!("people:write"))),
 )]
 pub async fn revoke_key(api: SharedState, Path(id): Path<String>) -> Result<StatusCode, Problem> {

@@ -16,7 +16,7 @@ pub const PROBLEM_MEDIA_TYPE: &str = "application/problem+json";
     "type": "about:blank",
     "title": "Forbidden",
     "status": 403,
-    "detail": "the role viewer has no permission for threats:write"
+    "detail": "role viewer lacks the permission threats:write"
 }))]
 pub struct Problem {
     /// Always `about:blank`: the status code identifies the kind of problem.

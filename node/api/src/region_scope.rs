@@ -24,7 +24,7 @@ impl ApiState {
         }
         let (name, regions) = (&caller.name, &caller.regions);
         let regions = regions.iter().map(|region| &**region).collect::<Vec<_>>().join(", ");
-        let detail = format!("{name} has {permission} in {regions} alone: this reaches further");
+        let detail = format!("{name} has {permission} only in {regions}, not in other regions");
         Err(Problem::forbidden(detail))
     }
 }

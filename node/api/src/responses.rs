@@ -80,7 +80,7 @@ pub struct ProposalQuery {
     get,
     path = "/api/v1/responses",
     tag = "responses",
-    responses((status = 200, description = "The latest first.", body = RunList)),
+    responses((status = 200, description = "The results, newest first.", body = RunList)),
     extensions(("x-permission" = json!("*:read"))),
 )]
 pub async fn runs(api: SharedState) -> Result<Json<RunList>, Problem> {
@@ -95,7 +95,7 @@ pub async fn runs(api: SharedState) -> Result<Json<RunList>, Problem> {
     path = "/api/v1/responses/proposals",
     tag = "responses",
     params(ProposalQuery),
-    responses((status = 200, description = "The best first.", body = ProposalList)),
+    responses((status = 200, description = "The playbooks, best first.", body = ProposalList)),
     extensions(("x-permission" = json!("*:read"))),
 )]
 pub async fn proposals(
@@ -114,7 +114,7 @@ pub async fn proposals(
     path = "/api/v1/responses/plan",
     tag = "responses",
     request_body = StartRunRequest,
-    responses((status = 200, description = "Step by step.", body = PlaybookPlan)),
+    responses((status = 200, description = "The planned steps.", body = PlaybookPlan)),
     extensions(("x-permission" = json!("approvals:write"))),
 )]
 pub async fn plan(
@@ -133,7 +133,7 @@ pub async fn plan(
     path = "/api/v1/responses/replay",
     tag = "responses",
     request_body = ReplayRequest,
-    responses((status = 200, description = "The latest first.", body = ReplayReport)),
+    responses((status = 200, description = "The results, newest first.", body = ReplayReport)),
     extensions(("x-permission" = json!("playbooks:write"))),
 )]
 pub async fn replay_playbook(
@@ -149,7 +149,7 @@ pub async fn replay_playbook(
     path = "/api/v1/responses",
     tag = "responses",
     request_body = StartRunRequest,
-    responses((status = 201, description = "It has begun.", body = StartRunResponse)),
+    responses((status = 201, description = "The run has started.", body = StartRunResponse)),
     extensions(("x-permission" = json!("approvals:write"))),
 )]
 pub async fn begin_run(
@@ -167,7 +167,7 @@ pub async fn begin_run(
     path = "/api/v1/responses/stopped",
     tag = "responses",
     request_body = EmergencyStopRequest,
-    responses((status = 204, description = "All nodes know it.")),
+    responses((status = 204, description = "The emergency stop was updated.")),
     extensions(("x-permission" = json!("approvals:write"))),
 )]
 pub async fn stop_all(
@@ -200,7 +200,7 @@ pub async fn run(api: SharedState, Path(id): Path<String>) -> Result<Json<RunDet
     tag = "responses",
     params(("id" = String, Path, description = "The run.")),
     request_body = AnswerRequest,
-    responses((status = 204, description = "It was told.")),
+    responses((status = 204, description = "The answer was recorded.")),
     extensions(("x-permission" = json!("approvals:write"))),
 )]
 pub async fn answer(
@@ -221,7 +221,7 @@ pub async fn answer(
     path = "/api/v1/responses/{id}/undo",
     tag = "responses",
     params(("id" = String, Path, description = "The run.")),
-    responses((status = 202, description = "It is being undone.")),
+    responses((status = 202, description = "The run is being undone.")),
     extensions(("x-permission" = json!("approvals:write"))),
 )]
 pub async fn undo(

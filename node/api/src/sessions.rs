@@ -119,7 +119,7 @@ pub async fn sign_in(
             let session = issue_token(TokenKind::Session, "", Role::Viewer, "", SESSION_TTL_SECS);
             let (link, now) = (TokenId::from_secret(link.as_bytes()), api.clock.wall());
             let redeem = Command::UseLink { link, session: session.id, now, until: session.until };
-            ("a link", SESSION_TTL_SECS, IssuedToken { command: redeem, ..session })
+            ("link", SESSION_TTL_SECS, IssuedToken { command: redeem, ..session })
         }
         SignInRequest::Code { code, state } => {
             let session = openid::complete_login(&api, &headers, code, &state).await?;
@@ -134,11 +134,11 @@ pub async fn sign_in(
                 person.password.clone().filter(|_| !person.locked)
             })?;
             if !api.passwords.verify(password, hash).await? {
-                return Err(Problem::unauthorized("there is no such person with this password"));
+                return Err(Problem::unauthorized("invalid user name or password"));
             }
             let session =
                 issue_token(TokenKind::Session, &name, Role::Viewer, BY_PASSWORD, SESSION_TTL_SECS);
-            ("a password", SESSION_TTL_SECS, session)
+            ("password", SESSION_TTL_SECS, session)
         }
     };
     let IssuedToken { secret, id, command, .. } = issued;
@@ -146,7 +146,7 @@ pub async fn sign_in(
     // A follower applies the committed session slightly later than the leader.
     let caller = api.wait_for_applied(|log| log.authenticate(&id, api.clock.wall())).await?;
     // Audit before releasing the secret, so that no sign-in goes unrecorded.
-    api.audit(&caller, "POST /api/v1/sessions", format!("signed in by {method}")).await?;
+    api.audit(&caller, "POST /api/v1/sessions", format!("signed in with {method}")).await?;
     cookies.push((SET_COOKIE, build_cookie(&api, &api.cookie, &secret, seconds)));
     Ok((StatusCode::CREATED, AppendHeaders(cookies), Json(current_user(&caller))))
 }
@@ -168,7 +168,7 @@ pub async fn sign_out(
 ) -> Result<impl IntoResponse, Problem> {
     let secret = extract_secret(&headers, &api.cookie).unwrap_or_default();
     if caller.kind != Some(TokenKind::Session) {
-        let detail = "only browsers have sessions; `DELETE /api/v1/keys/{id}` revokes a key";
+        let detail = "an API key has no session; revoke it with `DELETE /api/v1/keys/{id}`";
         return Err(Problem::conflict(detail));
     }
     api.control.propose(Command::EndPass(TokenId::from_secret(secret.as_bytes()))).await?;
@@ -181,7 +181,7 @@ pub async fn sign_out(
     get,
     path = "/api/v1/me",
     tag = "access",
-    responses((status = 200, description = "Whoever asks.", body = CurrentUser)),
+    responses((status = 200, description = "The authenticated caller.", body = CurrentUser)),
     extensions(("x-permission" = json!("*:read"))),
 )]
 pub async fn who(Extension(caller): Extension<AuthenticatedCaller>) -> Json<CurrentUser> {
@@ -197,7 +197,7 @@ pub async fn who(Extension(caller): Extension<AuthenticatedCaller>) -> Json<Curr
     path = "/api/v1/me/password",
     tag = "access",
     request_body = Password,
-    responses((status = 204, description = "It is set.")),
+    responses((status = 204, description = "The password was set.")),
     extensions(("x-permission" = json!("me:write"))),
 )]
 pub async fn set_password(
@@ -207,10 +207,10 @@ pub async fn set_password(
     Json(Object(request)): Json<Object<Password>>,
 ) -> Result<StatusCode, Problem> {
     if caller.kind != Some(TokenKind::Session) {
-        return Err(Problem::conflict("only who is signed in by a browser sets a password"));
+        return Err(Problem::conflict("setting a password requires a browser session"));
     }
     if tokens::is_oidc_user(&caller.name) {
-        let detail = "the issuer has your password: with one here, you would stay when you left it";
+        let detail = "OIDC users cannot set a local password; change it at your identity provider";
         return Err(Problem::conflict(detail));
     }
     let keep =
@@ -219,7 +219,7 @@ pub async fn set_password(
     if required.is_some() {
         api.password_attempts.acquire(&caller.name)?;
         if !api.passwords.verify(request.current_password.unwrap_or_default(), required).await? {
-            let detail = "the current password is missing or wrong. If you forgot it, ask an \
+            let detail = "the current password is missing or incorrect; if you forgot it, ask an \
                           administrator for a new sign-in link";
             return Err(Problem::forbidden(detail));
         }

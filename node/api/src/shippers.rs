@@ -62,8 +62,8 @@ pub struct HecResponse {
     tag = "logs",
     request_body(content = String, content_type = "application/json"),
     responses(
-        (status = 200, description = "They are judged.", body = HecResponse),
-        (status = 400, description = "They cannot be read.", body = HecResponse),
+        (status = 200, description = "The events were analyzed.", body = HecResponse),
+        (status = 400, description = "The events could not be parsed.", body = HecResponse),
     ),
     extensions(("x-permission" = json!("events:write"))),
 )]
@@ -99,8 +99,8 @@ async fn collect_records(
     tag = "logs",
     request_body(content = String, content_type = "application/json"),
     responses(
-        (status = 200, description = "They are judged.", body = HecResponse),
-        (status = 400, description = "They cannot be read.", body = HecResponse),
+        (status = 200, description = "The events were analyzed.", body = HecResponse),
+        (status = 400, description = "The events could not be parsed.", body = HecResponse),
     ),
     extensions(("x-permission" = json!("events:write"))),
 )]
@@ -115,8 +115,8 @@ pub async fn collect_too(upload: Upload) -> Result<Response, Problem> {
     tag = "logs",
     request_body(content = String, content_type = "text/plain"),
     responses(
-        (status = 200, description = "They are judged.", body = HecResponse),
-        (status = 400, description = "They cannot be read.", body = HecResponse),
+        (status = 200, description = "The events were analyzed.", body = HecResponse),
+        (status = 400, description = "The events could not be parsed.", body = HecResponse),
     ),
     extensions(("x-permission" = json!("events:write"))),
 )]
@@ -129,7 +129,7 @@ pub async fn collect_lines(upload: Upload) -> Result<Response, Problem> {
     get,
     path = "/services/collector/health",
     tag = "logs",
-    responses((status = 200, description = "They are.", body = HecResponse)),
+    responses((status = 200, description = "The endpoint is available.", body = HecResponse)),
     extensions(("x-permission" = json!("none"))),
 )]
 pub async fn collects() -> Json<HecResponse> {
@@ -158,7 +158,7 @@ pub struct BulkResponse {
     path = "/_bulk",
     tag = "logs",
     request_body(content = String, content_type = "application/x-ndjson"),
-    responses((status = 200, description = "What became of each.", body = BulkResponse)),
+    responses((status = 200, description = "The result for each document.", body = BulkResponse)),
     extensions(("x-permission" = json!("events:write"))),
 )]
 pub async fn take_documents(
@@ -190,9 +190,9 @@ pub async fn take_documents(
     post,
     path = "/{index}/_bulk",
     tag = "logs",
-    params(("index" = String, Path, description = "Any name: it has no effect.")),
+    params(("index" = String, Path, description = "The index name, which is ignored.")),
     request_body(content = String, content_type = "application/x-ndjson"),
-    responses((status = 200, description = "What became of each.", body = BulkResponse)),
+    responses((status = 200, description = "The result for each document.", body = BulkResponse)),
     extensions(("x-permission" = json!("events:write"))),
 )]
 pub async fn take_documents_of(
@@ -208,7 +208,7 @@ pub async fn take_documents_of(
     get,
     path = "/_cat/health",
     tag = "logs",
-    responses((status = 200, description = "They are.", body = String,
+    responses((status = 200, description = "The endpoint is available.", body = String,
                content_type = "text/plain")),
     extensions(("x-permission" = json!("none"))),
 )]

@@ -69,7 +69,7 @@ struct Subscription {
     get,
     path = "/api/v1/socket",
     tag = "events",
-    responses((status = 101, description = "The connection speaks WebSocket from then on.")),
+    responses((status = 101, description = "The connection is upgraded to WebSocket.")),
     extensions(("x-permission" = json!("*:read"))),
 )]
 pub async fn socket(
@@ -147,14 +147,14 @@ fn handle_message(
     match serde_json::from_str(text).map_err(|error| error.to_string())? {
         ClientMessage::Subscribe { channel, filter, priority, credit } => {
             if channels.len() >= MAX_CHANNELS && !channels.contains_key(&channel) {
-                return Err(format!("a socket has at most {MAX_CHANNELS} channels"));
+                return Err(format!("a socket can have at most {MAX_CHANNELS} channels"));
             }
             let cursor = StreamCursor::new(api, &filter, None).map_err(|problem| problem.detail)?;
             channels.insert(channel, Subscription { cursor, priority, credit });
         }
         ClientMessage::Unsubscribe { channel } => drop(channels.remove(&channel)),
         ClientMessage::Credit { channel, more } => {
-            let unknown = || format!("there is no channel {channel:?}");
+            let unknown = || format!("channel {channel:?} not found");
             let subscription = channels.get_mut(&channel).ok_or_else(unknown)?;
             subscription.credit = subscription.credit.map(|credit| credit.saturating_add(more));
         }

@@ -92,7 +92,7 @@ impl TestServer {
                 let read = stream.read(&mut more).unwrap();
                 assert!(
                     read > 0,
-                    "it ended before {until}: {}",
+                    "the stream ended before {until}: {}",
                     String::from_utf8_lossy(&received)
                 );
                 received.extend(&more[..read]);
@@ -171,7 +171,7 @@ async fn user_signs_in_with_single_use_link_then_password() {
     for used in [&link, &other] {
         assert_eq!(server.request("POST /api/v1/sessions", &[], used).await.status, 401);
     }
-    assert_eq!(server.api.create_bootstrap_link().await, None, "there is an administrator");
+    assert_eq!(server.api.create_bootstrap_link().await, None, "an administrator exists");
     let cookie = response.head.split("set-cookie: ").nth(1).unwrap().split(';').next().unwrap();
     let cookie = format!("Cookie: other=1; {cookie}");
 
@@ -225,11 +225,11 @@ async fn invalid_requests_return_problem_details() {
     let mut many = 0;
     while server.request("GET /api/v1/me", &[&key], &Value::Null).await.status == 200 {
         many += 1;
-        assert!(many < 10_000, "nobody is held back");
+        assert!(many < 10_000, "the rate limit never applied");
     }
     assert_eq!(server.request("GET /api/v1/health", &[], &Value::Null).await.status, 200);
     server.api.shutdown().await;
-    assert!(TcpStream::connect(server.address).is_err(), "it takes no more connections");
+    assert!(TcpStream::connect(server.address).is_err(), "the listener is still open");
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -317,7 +317,7 @@ async fn retry_with_idempotency_key_executes_once() {
     let other = json!({ "name": "b", "role": "viewer" });
     assert_eq!(server.request("POST /api/v1/keys", &headers, &other).await.status, 422);
     let keys = server.request("GET /api/v1/keys", &[&key], &Value::Null).await;
-    assert_eq!(keys.body.as_array().map(Vec::len), Some(2), "the admin's and the new one");
+    assert_eq!(keys.body.as_array().map(Vec::len), Some(2), "the admin key and the new key");
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -368,7 +368,7 @@ fn openapi_has_valid_references_and_unique_operation_ids() {
     let text = all.to_string();
     let named = text.split("#/components/schemas/").skip(1).map(|rest| rest.split('"').next());
     for name in named.flatten() {
-        assert!(all["components"]["schemas"].get(name).is_some(), "there is no {name}");
+        assert!(all["components"]["schemas"].get(name).is_some(), "missing schema {name}");
     }
     // The documentation page only shows the routes of known tags.
     for tag in text.split("\"tags\":[\"").skip(1).filter_map(|rest| rest.split('"').next()) {
@@ -383,5 +383,5 @@ fn openapi_has_valid_references_and_unique_operation_ids() {
     let count = names.len();
     names.sort_unstable();
     names.dedup();
-    assert_eq!(names.len(), count, "two operations have one name: {names:?}");
+    assert_eq!(names.len(), count, "duplicate operation IDs: {names:?}");
 }

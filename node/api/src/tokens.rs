@@ -45,9 +45,7 @@ pub fn is_oidc_user(name: &str) -> bool {
 pub fn parse_header(token: &str) -> Result<Header, Problem> {
     let header =
         decode_header(token).ok().filter(|header| ACCEPTED_ALGORITHMS.contains(&header.alg));
-    header.ok_or_else(|| {
-        Problem::unauthorized("this is no token that is signed by EdDSA, ES256 or RS256")
-    })
+    header.ok_or_else(|| Problem::unauthorized("expected a JWT signed with EdDSA, ES256 or RS256"))
 }
 
 impl Issuer {
@@ -65,18 +63,16 @@ impl Issuer {
         // The same keys also sign other token types, such as ID and logout tokens.
         let kind = header.typ.as_deref().unwrap_or("jwt").to_lowercase();
         if !["jwt", "at+jwt"].contains(&kind.trim_start_matches("application/")) {
-            return Err(Problem::unauthorized("this is no access token"));
+            return Err(Problem::unauthorized("the token is not an access token"));
         }
         let Some(audience) = &self.settings.audience else {
             return Err(Problem::unauthorized(
-                "no tokens are taken here; `audience` under [api.openid] has it so",
+                "access tokens are disabled; set `audience` under [api.openid]",
             ));
         };
         let claims = self.verify(token, &header, audience)?;
         if claims.get("cnf").is_some() {
-            return Err(Problem::unauthorized(
-                "the token counts only with proof of a key, which is not taken here",
-            ));
+            return Err(Problem::unauthorized("proof-of-possession tokens are not supported"));
         }
         self.resolve_caller(&claims, access)
     }
@@ -87,8 +83,7 @@ impl Issuer {
     /// Returns 401 if the token is invalid, and 503 until the issuer's metadata has been fetched.
     pub fn verify(&self, token: &str, header: &Header, audience: &str) -> Result<Value, Problem> {
         self.discovery()?;
-        let key =
-            self.key(header).ok_or_else(|| Problem::unauthorized("the issuer has no such key"))?;
+        let key = self.key(header).ok_or_else(|| Problem::unauthorized("unknown signing key"))?;
         let mut validation = Validation::new(header.alg);
         validation.set_issuer(&[&self.settings.issuer]);
         validation.set_audience(&[audience]);
@@ -96,18 +91,17 @@ impl Issuer {
         (validation.leeway, validation.validate_nbf) = (MAX_CLOCK_SKEW_SECS, true);
         let claims = decode::<Value>(token, &key, &validation).map_err(|error| {
             Problem::unauthorized(match error.kind() {
-                ErrorKind::InvalidSignature => "no key of the issuer made the signature".into(),
-                ErrorKind::ExpiredSignature => "the token has ended: get a new one".into(),
+                ErrorKind::InvalidSignature => "invalid token signature".into(),
+                ErrorKind::ExpiredSignature => "the token has expired".into(),
                 ErrorKind::ImmatureSignature => {
-                    "the token does not count yet: do the clocks of its issuer and this node agree?"
-                        .into()
+                    "the token is not valid yet; check the clocks".into()
                 }
-                ErrorKind::InvalidIssuer => "the token is of another issuer".into(),
+                ErrorKind::InvalidIssuer => "the token is from another issuer".into(),
                 ErrorKind::InvalidAudience => {
-                    format!("the token is for somebody else: its `aud` has to be {audience}")
+                    format!("invalid audience: `aud` must be {audience}")
                 }
                 ErrorKind::MissingRequiredClaim(claim) => format!("the token has no `{claim}`"),
-                _ => "this is no token that can be read".into(),
+                _ => "the token is malformed".into(),
             })
         })?;
         let claims = claims.claims;
@@ -128,11 +122,11 @@ impl Issuer {
     ) -> Result<AuthenticatedCaller, Problem> {
         let name = self.user_name(claims, access);
         if access.users().get(&name).is_some_and(|person| person.locked) {
-            return Err(Problem::forbidden(format!("an administrator keeps {name} out")));
+            return Err(Problem::forbidden(format!("user {name} is disabled")));
         }
         let Some(group) = self.find_group(claims) else {
             let claim = &self.settings.claim;
-            let detail = format!("{name} is in no group that may come in, by `{claim}`");
+            let detail = format!("{name} is in no group that has access (claim `{claim}`)");
             return Err(Problem::forbidden(detail));
         };
         let regions = region_set(&group.regions);

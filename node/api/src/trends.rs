@@ -122,7 +122,7 @@ struct TrendPoint {
     path = "/api/threat/trend-analysis",
     tag = "findings",
     request_body = TrendRequest,
-    responses((status = 200, description = "By category.", body = TrendList)),
+    responses((status = 200, description = "The trend of each category.", body = TrendList)),
     extensions(("x-permission" = json!("*:read"))),
 )]
 pub async fn trends(
@@ -134,8 +134,7 @@ pub async fn trends(
     let end = parse_time("end", &time_range.end)?.plus_secs(-1e-6).hour() + 1;
     let steps = (end - start + hours - 1).div_euclid(hours);
     if !(1..=MAX_TREND_POINTS).contains(&steps) {
-        let detail =
-            format!("timeRange: it has {steps} steps, and may have 1 to {MAX_TREND_POINTS}");
+        let detail = format!("timeRange has {steps} buckets; it must have 1 to {MAX_TREND_POINTS}");
         return Err(Problem::invalid(detail));
     }
     let measures =
@@ -177,7 +176,7 @@ fn point((hour, count): (i64, u64)) -> TrendPoint {
 
 fn parse_time(name: &str, text: &str) -> Result<Timestamp, Problem> {
     let time = text.parse::<jiff::Timestamp>().map_err(|_| {
-        Problem::invalid(format!("{name}: {text:?} is no time as 2026-12-01T00:00:00Z is one"))
+        Problem::invalid(format!("{name}: {text:?} is not a time like 2026-12-01T00:00:00Z"))
     })?;
     Ok(Timestamp::from_micros(time.as_microsecond()))
 }
@@ -192,8 +191,8 @@ fn parse_measure(name: &str) -> Result<Measure, Problem> {
         let classes = FindingClass::ALL.map(FindingClass::name).join(", ");
         let events = EventClass::ALL.map(EventClass::name).join(", ");
         Problem::invalid(format!(
-            "nothing is called {name:?}: there are threats, attacks and events; of threats \
-             {classes}; of events {events}"
+            "unknown category {name:?}; use threats, attacks, events, a finding class ({classes}) \
+             or an event class ({events})"
         ))
     })
 }
@@ -274,7 +273,7 @@ struct PredictedPoint {
     path = "/api/threat/predictive-modeling",
     tag = "findings",
     request_body = PredictionRequest,
-    responses((status = 200, description = "By metric.", body = Predictions)),
+    responses((status = 200, description = "The prediction for each metric.", body = Predictions)),
     extensions(("x-permission" = json!("*:read"))),
 )]
 pub async fn predictions(
@@ -284,13 +283,13 @@ pub async fn predictions(
     let PredictionRequest { target_metrics, forecast_period, confidence_level } = request;
     if !FORECAST_HOURS.contains(&forecast_period) {
         let (min, max) = FORECAST_HOURS.into_inner();
-        return Err(Problem::invalid(format!("forecastPeriod: {min} to {max} hours")));
+        return Err(Problem::invalid(format!("forecastPeriod must be {min} to {max} hours")));
     }
     if !(0.5..=0.99).contains(&confidence_level) {
-        return Err(Problem::invalid("confidenceLevel: 0.5 to 0.99"));
+        return Err(Problem::invalid("confidenceLevel must be 0.5 to 0.99"));
     }
     if target_metrics.is_empty() {
-        return Err(Problem::invalid("targetMetrics: name some, such as threats or scan"));
+        return Err(Problem::invalid("targetMetrics must name a metric, such as scan"));
     }
     let measures =
         target_metrics.iter().map(|name| parse_measure(name)).collect::<Result<Vec<_>, _>>()?;
@@ -301,9 +300,7 @@ pub async fn predictions(
         let metric = category(measure);
         let forecast = match outlooks.iter().find(|one| one.subject.measure == measure) {
             Some(outlook) => outlook.forecast.clone(),
-            None => {
-                Err("none of it was seen in an hour that ended a quarter of an hour ago".into())
-            }
+            None => Err("no data in any hour that ended at least 15 minutes ago".into()),
         };
         predictions.push(match forecast.map(|all| all.truncated(forecast_period as usize)) {
             Ok(forecast) => to_prediction(metric, forecast, confidence_level),

@@ -132,7 +132,7 @@ impl Upload {
             None => self.gateway().submit(request, on_rejection).await,
         };
         outcome.map_err(|error| {
-            let detail = format!("the records are not acknowledged, send them again: {error}");
+            let detail = format!("the records were not acknowledged; send them again: {error}");
             Problem::unavailable(detail)
         })
     }
@@ -238,6 +238,6 @@ fn too_large() -> Problem {
 }
 
 fn stalled() -> Problem {
-    let detail = "the body stalled or broke off, and nothing was analyzed: send it again";
+    let detail = "the body was not received in full and nothing was analyzed; send it again";
     Problem::new(StatusCode::REQUEST_TIMEOUT, detail)
 }

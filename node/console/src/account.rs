@@ -9,8 +9,8 @@ pub async fn page(_: &Console, request: &PageRequest) -> PageContent {
     let name = request.user.clone().unwrap_or_default();
     let writes: Vec<&str> = request.role.writes().iter().copied().map(resource_label).collect();
     let permissions = match writes.as_slice() {
-        [] => "You may look at everything and change nothing.".to_owned(),
-        all => format!("You may look at everything, and change {}.", all.join(", ")),
+        [] => "You have read-only access.".to_owned(),
+        all => format!("You can view everything and change {}.", all.join(", ")),
     };
     let head = html! {
         div.head #head {
@@ -21,18 +21,18 @@ pub async fn page(_: &Console, request: &PageRequest) -> PageContent {
         section.panel #password aria-labelledby="password-title" {
             header { h2 #password-title { "Password" } }
             form.body.stack method="post" action="/do/password" {
-                p.soft { "It signs you in when you are signed out, and on other machines. All \
-                          your other sessions end when you set it." }
+                p.soft { "Use a password to sign in again or from other devices. Setting it signs \
+                          out all your other sessions." }
                 input type="hidden" name="back" value="/me";
                 input type="text" name="name" value=(name) autocomplete="username" hidden;
-                label.field { span { "Current password (leave it empty if you have none, or have \
-                                      just signed in by a link)" }
+                label.field { span { "Current password (leave empty if you have none or just \
+                                      signed in with a link)" }
                     input name="current" type="password" maxlength="128"
                         autocomplete="current-password"; }
-                label.field { span { "New password, 12 characters or more" }
+                label.field { span { "New password (at least 12 characters)" }
                     input name="password" type="password" minlength="12" maxlength="128" required
                         autocomplete="new-password"; }
-                label.field { span { "The same again" }
+                label.field { span { "Confirm new password" }
                     input name="again" type="password" minlength="12" maxlength="128" required
                         autocomplete="new-password"; }
                 div.acts { button.btn.main { "Set password" } }
@@ -41,18 +41,18 @@ pub async fn page(_: &Console, request: &PageRequest) -> PageContent {
     };
     let more = html! {
         section.panel #session aria-labelledby="session-title" {
-            header { h2 #session-title { "This browser" } }
+            header { h2 #session-title { "Session" } }
             div.body.stack {
                 form method="post" action="/do/sign-out" data-whole {
                     button.btn { "Sign out" }
                 }
-                p.soft { "Programs do the same by " a href="/api/docs" { "the API" } "." }
+                p.soft { "For automation, use " a href="/api/docs" { "the API" } "." }
             }
         }
     };
     // OIDC users have no local password.
     let left = if is_oidc_user(&name) { Vec::new() } else { vec![password] };
-    PageContent { title: "You".into(), class: "incident", head, left, right: vec![more] }
+    PageContent { title: "Account".into(), class: "incident", head, left, right: vec![more] }
 }
 
 const fn resource_label(resource: Resource) -> &'static str {
@@ -66,6 +66,6 @@ const fn resource_label(resource: Resource) -> &'static str {
         Resource::Members => "members",
         Resource::Flags => "flags",
         Resource::Keys => "keys",
-        Resource::People => "who may sign in",
+        Resource::People => "users",
     }
 }

@@ -47,7 +47,7 @@ impl Form {
     }
 
     fn reason(&self) -> Result<&str, &'static str> {
-        self.get("reason").filter(|reason| !reason.trim().is_empty()).ok_or("give a reason")
+        self.get("reason").filter(|reason| !reason.trim().is_empty()).ok_or("a reason is required")
     }
 }
 
@@ -122,14 +122,14 @@ pub async fn handle_form(
     };
     // Some forms read findings before they call the API.
     if !api.can_read(headers) {
-        return render_error(StatusCode::FORBIDDEN, "this role may only send logs");
+        return render_error(StatusCode::FORBIDDEN, "this role can only ingest logs");
     }
     let planned = match action {
         "sign-out" => return sign_out(routes, headers).await,
         "password" => plan_password(form),
         "undo" => match api.history.find(&caller.name, form.get("token").unwrap_or_default()) {
-            Some(completed) => Ok((completed.undo, "Taken back".to_owned(), Vec::new())),
-            None => Err("this can no longer be taken back here".to_owned()),
+            Some(completed) => Ok((completed.undo, "Action undone".to_owned(), Vec::new())),
+            None => Err("this action can no longer be undone".to_owned()),
         },
         "triage" => plan_triage(api, &caller, form).await,
         "order" => plan_region_order(form, form.get("order")),
@@ -143,7 +143,7 @@ pub async fn handle_form(
         "learning" => plan_retraining(form),
         "respond" => plan_response(form),
         "notify" => plan_channel(form),
-        _ => Err(format!("there is no deed {action}")),
+        _ => Err(format!("unknown action {action}")),
     };
     let (calls, message, mut undo) = match planned {
         Ok(planned) => planned,
@@ -175,7 +175,7 @@ async fn call_api(routes: &ApiRouter, headers: &HeaderMap, call: ApiCall) -> Res
     }
     let request = request.header(CONTENT_TYPE, "application/json");
     let Ok(request) = request.body(Body::from(body.to_string())) else {
-        return render_error(StatusCode::UNPROCESSABLE_ENTITY, "this cannot be asked for");
+        return render_error(StatusCode::UNPROCESSABLE_ENTITY, "invalid request");
     };
     let Ok(response) = TowerToHyperService::new(routes.0.clone()).call(request).await;
     response.into_response()
@@ -230,26 +230,26 @@ type ActionPlan = Result<(Vec<ApiCall>, String, Vec<ApiCall>), String>;
 fn plan_password(form: &Form) -> ActionPlan {
     let new = form.get("password");
     if new.is_none() || new != form.get("again") {
-        return Err("both passwords have to be the same".into());
+        return Err("the passwords do not match".into());
     }
     let body = json!({ "password": new, "current_password": form.get("current") });
     ApiCall::new("PUT", "/api/v1/me/password", body)
-        .confirmed_by("Your password is set; other sessions have ended")
+        .confirmed_by("Password set. Your other sessions were signed out")
 }
 
 fn plan_actor_command(form: &Form) -> ActionPlan {
-    let (node, path) = form.get("node").zip(form.get("path")).ok_or("name an actor")?;
-    let (act, reason) = (form.get("act").ok_or("say what is to be done")?, form.reason()?);
+    let (node, path) = form.get("node").zip(form.get("path")).ok_or("select a component")?;
+    let (act, reason) = (form.get("act").ok_or("select an action")?, form.reason()?);
     let call = |act: &str| {
         let body = json!({ "node": node, "path": path, "act": act, "reason": reason });
         ApiCall::new("POST", "/api/v1/actors/acts", body)
     };
     let (word, undo) = match act {
-        "suspend" => ("is suspended", Some("resume")),
-        "resume" => ("goes on", Some("suspend")),
-        "stop" => ("is stopped", Some("start")),
-        "start" => ("is started", None),
-        _ => ("is restarted", None),
+        "suspend" => ("suspended", Some("resume")),
+        "resume" => ("resumed", Some("suspend")),
+        "stop" => ("stopped", Some("start")),
+        "start" => ("started", None),
+        _ => ("restarted", None),
     };
     let message = format!("{} on {node} {word}", super::actors::display_path(path));
     Ok((vec![call(act)], message, undo.map(call).into_iter().collect()))
@@ -259,43 +259,43 @@ fn plan_add_exception(form: &Form) -> ActionPlan {
     let non_empty = |name| form.get(name).map(str::trim).filter(|text| !text.is_empty());
     let rules: Vec<&str> = parse_rules(form.get("rules").unwrap_or_default()).collect();
     let days: u16 =
-        non_empty("days").and_then(|days| days.parse().ok()).ok_or("say for how long")?;
+        non_empty("days").and_then(|days| days.parse().ok()).ok_or("select a duration")?;
     let body = json!({
         "host": non_empty("host"),
         "account": non_empty("account"),
         "address": non_empty("address"),
         "rules": rules,
-        "reason": non_empty("reason").ok_or("give a reason")?,
+        "reason": non_empty("reason").ok_or("a reason is required")?,
         "days": days,
     });
-    ApiCall::new("POST", "/api/v1/exceptions", body).confirmed_by("The exception holds from now on")
+    ApiCall::new("POST", "/api/v1/exceptions", body).confirmed_by("Exception added")
 }
 
 fn plan_remove_exception(form: &Form) -> ActionPlan {
-    let id = url_encode(form.get("id").ok_or("name an exception")?);
+    let id = url_encode(form.get("id").ok_or("select an exception")?);
     ApiCall::new("DELETE", format!("/api/v1/exceptions/{id}"), Value::Null)
-        .confirmed_by("What it hid is reported from now on")
+        .confirmed_by("Exception removed")
 }
 
 /// Plans adding, testing or removing a notification channel.
 fn plan_channel(form: &Form) -> ActionPlan {
-    let name = form.get("name").ok_or("name a target")?;
+    let name = form.get("name").ok_or("a channel name is required")?;
     let path = format!("/api/v1/notify/targets/{}", url_encode(name));
     match form.get("act") {
         Some("test") => ApiCall::new("POST", format!("{path}/test"), Value::Null)
-            .confirmed_by(format!("{name} took the test message")),
+            .confirmed_by(format!("Test notification sent to {name}")),
         Some("remove") => ApiCall::new("DELETE", path, Value::Null)
-            .confirmed_by(format!("{name} is told no more")),
+            .confirmed_by(format!("Channel {name} removed")),
         _ => {
-            let kind = form.get("kind").ok_or("choose a kind")?;
-            let secret = form.get("secret").ok_or("give an address or a key")?.trim();
+            let kind = form.get("kind").ok_or("select a channel type")?;
+            let secret = form.get("secret").ok_or("a webhook URL or key is required")?.trim();
             let secret_field = if kind == "pagerduty" { "key" } else { "url" };
             let body = json!({
                 "target": { "kind": kind, secret_field: secret },
                 "filter": { "severity": form.get("severity") },
                 "internal": form.get("internal").is_some(),
             });
-            ApiCall::new("PUT", path, body).confirmed_by(format!("{name} is told from now on"))
+            ApiCall::new("PUT", path, body).confirmed_by(format!("Channel {name} saved"))
         }
     }
 }
@@ -304,51 +304,52 @@ fn plan_channel(form: &Form) -> ActionPlan {
 fn plan_response(form: &Form) -> ActionPlan {
     let call =
         |method, path: &str, body| ApiCall::new(method, format!("/api/v1/responses{path}"), body);
-    let run = || form.get("run").map(url_encode).ok_or("name a run");
+    let run = || form.get("run").map(url_encode).ok_or("select a run");
     match form.get("act").unwrap_or_default() {
         "run" => {
-            let playbook = form.get("playbook").ok_or("name a playbook")?;
+            let playbook = form.get("playbook").ok_or("select a playbook")?;
             let body = json!({ "playbook": playbook, "finding": form.get("finding") });
-            call("POST", "", body).confirmed_by(format!("{playbook} has begun"))
+            call("POST", "", body).confirmed_by(format!("Started {playbook}"))
         }
         act @ ("stop-all" | "resume") => {
             let stopped = act == "stop-all";
-            let message = if stopped { "All responses are stopped" } else { "Responses go on" };
+            let message = if stopped { "All responses stopped" } else { "Responses resumed" };
             call("PUT", "/stopped", json!({ "stopped": stopped })).confirmed_by(message)
         }
-        "undo" => call("POST", &format!("/{}/undo", run()?), Value::Null)
-            .confirmed_by("It is being undone"),
+        "undo" => {
+            call("POST", &format!("/{}/undo", run()?), Value::Null).confirmed_by("Undo started")
+        }
         answer => {
             let (question, reason) =
                 (form.get("question"), form.get("reason").map_or("", str::trim));
             let body = json!({ "question": question, "answer": answer, "reason": reason });
-            call("POST", &format!("/{}/answers", run()?), body).confirmed_by("The run was told")
+            call("POST", &format!("/{}/answers", run()?), body).confirmed_by("Answer recorded")
         }
     }
 }
 
 /// Plans starting a training cycle or changing the retraining mode.
 fn plan_retraining(form: &Form) -> ActionPlan {
-    match form.get("act").ok_or("say what learning is to do")? {
+    match form.get("act").ok_or("select an action")? {
         "run" => ApiCall::new("POST", "/api/ml/retraining", Value::Null)
-            .confirmed_by("A cycle is asked for"),
+            .confirmed_by("Training requested"),
         mode => ApiCall::new("PATCH", "/api/v1/learning", json!({ "mode": mode }))
-            .confirmed_by(format!("Learning is {mode}")),
+            .confirmed_by(format!("Retraining is {mode}")),
     }
 }
 
 fn plan_playbook_activation(form: &Form) -> ActionPlan {
-    let name = form.get("name").ok_or("name a playbook")?;
-    let version: u64 = form.get("version").and_then(|v| v.parse().ok()).ok_or("name a version")?;
+    let name = form.get("name").ok_or("select a playbook")?;
+    let version: u64 =
+        form.get("version").and_then(|v| v.parse().ok()).ok_or("select a version")?;
     let body = json!({ "version": version, "reason": form.get("reason") });
     ApiCall::new("PUT", format!("/api/v1/playbooks/{}/active", url_encode(name)), body)
         .confirmed_by(format!("Version {version} of {name} is active"))
 }
 
 fn plan_bundle_stage(form: &Form) -> ActionPlan {
-    let version: u64 =
-        form.get("version").and_then(|v| v.parse().ok()).ok_or("name the version of a bundle")?;
-    let stage = form.get("stage").ok_or("say how far the bundle is to be")?;
+    let version: u64 = form.get("version").and_then(|v| v.parse().ok()).ok_or("select a bundle")?;
+    let stage = form.get("stage").ok_or("select a rollout stage")?;
     let mut body = json!({ "stage": stage, "reason": form.reason()? });
     if let Some(region) = form.get("region") {
         body["region"] = json!(region);
@@ -361,13 +362,13 @@ fn plan_bundle_stage(form: &Form) -> ActionPlan {
 fn plan_experiment(action: &str, form: &Form) -> ActionPlan {
     let count = |name: &'static str| -> Result<u64, String> {
         let number = form.get(name).and_then(|text| text.trim().parse().ok());
-        number.ok_or_else(|| format!("{name}: a whole number"))
+        number.ok_or_else(|| format!("{name} must be a whole number"))
     };
     let post =
         |path: &str, body| ApiCall::new("POST", format!("/api/v1/experiments/runs{path}"), body);
     match action {
         "experiment" => {
-            let name = form.get("experiment").ok_or("name an experiment")?;
+            let name = form.get("experiment").ok_or("select an experiment")?;
             let body = json!({
                 "experiment": name,
                 "world": form.get("world"),
@@ -375,30 +376,30 @@ fn plan_experiment(action: &str, form: &Form) -> ActionPlan {
                 "seeds": count("seeds")?,
                 "minutes": count("minutes")?,
             });
-            post("", body).confirmed_by(format!("{name} has begun"))
+            post("", body).confirmed_by(format!("Started {name}"))
         }
         "stop-experiment" => {
             let run = count("run")?;
-            post(&format!("/{run}/stop"), json!({})).confirmed_by(format!("Run {run} ends"))
+            post(&format!("/{run}/stop"), json!({})).confirmed_by(format!("Stopping run {run}"))
         }
         _ => {
             let (run, seed) = (count("run")?, count("seed")?);
             post(&format!("/{run}/replays"), json!({ "seed": seed }))
-                .confirmed_by(format!("Seed {seed} runs again"))
+                .confirmed_by(format!("Replaying seed {seed}"))
         }
     }
 }
 
 /// Plans a region operation, or its end if `order` is `None`.
 fn plan_region_order(form: &Form, order: Option<&str>) -> ActionPlan {
-    let (region, reason) = (form.get("region").ok_or("name a region")?, form.reason()?);
+    let (region, reason) = (form.get("region").ok_or("select a region")?, form.reason()?);
     let path = format!("/api/v1/regions/{}/order", url_encode(region));
     let end = ApiCall::new("DELETE", &path, json!({ "reason": reason }));
     let Some(order) = order else {
-        return end.confirmed_by(format!("The order for {region} has ended"));
+        return end.confirmed_by(format!("Region {region} resumed"));
     };
     let call = ApiCall::new("PUT", path, json!({ "order": order, "reason": reason }));
-    Ok((vec![call], format!("{region} has the order {order}"), vec![end]))
+    Ok((vec![call], format!("Region {region}: {order} started"), vec![end]))
 }
 
 fn triage_call(ids: &[String], change: &Value) -> ApiCall {
@@ -430,7 +431,7 @@ async fn plan_triage(api: &Console, caller: &AuthenticatedCaller, form: &Form) -
         records.extend(snapshot.record(id).map(|record| (record.id.to_string(), record)));
     }
     if records.is_empty() {
-        return Err("choose a finding first: those of this form are no longer known".into());
+        return Err("select at least one finding that still exists".into());
     }
     let in_cluster = api.findings().cluster().is_some();
     let closed = |label: &str| match in_cluster {
@@ -439,14 +440,14 @@ async fn plan_triage(api: &Console, caller: &AuthenticatedCaller, form: &Form) -
     };
     let choice = form.get("say").unwrap_or_default();
     let (update, message) = match choice {
-        "take" => (json!({ "status": "in-progress", "assignee": caller.name }), "taken by you"),
+        "take" => (json!({ "status": "in-progress", "assignee": caller.name }), "assigned to you"),
         "tp" => (closed("true_positive"), "labelled as true positive"),
         "fp" => (closed("false_positive"), "labelled as false positive"),
         "expected" => (json!({ "status": "closed" }), "labelled as expected"),
         "close" => (json!({ "status": "closed" }), "closed"),
-        "reopen" => (json!({ "status": "open", "assignee": null }), "opened again"),
-        "unlabel" => (json!({ "classification": null }), "without a label again"),
-        _ => return Err("this form says nothing of the findings".into()),
+        "reopen" => (json!({ "status": "open", "assignee": null }), "reopened"),
+        "unlabel" => (json!({ "classification": null }), "unlabelled"),
+        _ => return Err("unknown triage action".into()),
     };
     // Findings with the same previous state are restored in one call.
     let mut by_previous: BTreeMap<String, (Value, Vec<String>)> = BTreeMap::new();

@@ -79,31 +79,30 @@ pub fn diagnose(actor: &ActorView) -> Option<ActorProblem> {
     let recent = actor.failures.iter().filter(|failure| failure.ms_ago < 60_000).count();
     let last = actor.failures.first().filter(|failure| failure.ms_ago < FAILURE_DISPLAY_MS);
     let last_reason = || last.map_or_else(String::new, |last| visible(&last.reason));
-    let queued = || plural(actor.mailbox.map_or(0, |m| m.depth), "message waits", "messages wait");
+    let queued =
+        || plural(actor.mailbox.map_or(0, |m| m.depth), "message queued", "messages queued");
     match (&actor.status, actor.mailbox) {
         (LifecycleStatus::Down, _) => report(0, "bad", "bad", "Down", last_reason()),
-        (LifecycleStatus::Stopped, _) => {
-            report(1, "clock", "warn", "Stopped", "by somebody".into())
-        }
+        (LifecycleStatus::Stopped, _) => report(1, "clock", "warn", "Stopped", "manually".into()),
         (LifecycleStatus::Suspended, _) => {
-            report(1, "clock", "warn", "Suspended", format!("by somebody; {} for it", queued()))
+            report(1, "clock", "warn", "Suspended", format!("manually; {}", queued()))
         }
         (_, Some(stats)) if stats.depth > 0 && stats.handled > 0 && stats.per_second == 0.0 => {
-            report(1, "bad", "bad", "Stuck", format!("{} and none was handled for 5 s", queued()))
+            report(1, "bad", "bad", "Stuck", format!("{}, none handled for 5 s", queued()))
         }
         (LifecycleStatus::Restarting, _) => report(2, "loop", "warn", "Restarting", last_reason()),
         _ if recent >= RESTART_STORM_FAILURES => {
-            let text = format!("{recent} in the last minute; {}", last_reason());
+            let text = format!("{recent} restarts in the last minute; {}", last_reason());
             report(3, "warn", "warn", "Restart storm", text)
         }
         (_, Some(stats)) if stats.depth >= BUSY_MAILBOX_DEPTH => {
-            let text = format!("{}, {:.0} are handled in a second", queued(), stats.per_second);
+            let text = format!("{}, {:.0} handled per second", queued(), stats.per_second);
             report(4, "up", "warn", "Busy", text)
         }
         _ => {
             let last = last?;
             let ago = coarse_duration(Duration::from_millis(last.ms_ago / 10_000 * 10_000));
-            report(5, "loop", "soft", "Was restarted", format!("{ago} ago: {}", last_reason()))
+            report(5, "loop", "soft", "Restarted", format!("{ago} ago: {}", last_reason()))
         }
     }
 }
@@ -115,7 +114,7 @@ pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
 fn render(request: &PageRequest, cached: &CachedActors, now: Duration) -> PageContent {
     let Some(nodes) = &cached.value else {
         let panel = error_panel("tree", cached.error.as_deref());
-        return PageContent::unavailable("Actors", "actors", "Actors", panel);
+        return PageContent::unavailable("System health", "actors", "System health", panel);
     };
     // Keep the nodes of a region adjacent.
     let mut nodes: Vec<&NodeActors> = nodes.iter().collect();
@@ -138,7 +137,7 @@ fn render(request: &PageRequest, cached: &CachedActors, now: Duration) -> PageCo
         _ => tree(request, nodes, &all, &fresh),
     };
     PageContent {
-        title: "Actors".into(),
+        title: "System health".into(),
         class: "actors",
         head: head(nodes, all.len(), &problems),
         left: vec![problem_list(&problems, selected, &fresh), table],
@@ -150,9 +149,9 @@ type CachedActors = super::cluster_cache::Cached<Vec<NodeActors>>;
 
 fn head(nodes: &[&NodeActors], all: usize, problems: &[(NodeActor<'_>, ActorProblem)]) -> Markup {
     let bad = problems.iter().filter(|(_, problem)| problem.rank < 5).count() as u64;
-    let count = plural(all as u64, "actor", "actors");
+    let count = plural(all as u64, "component", "components");
     let headline = match bad {
-        0 => format!("All {count} are well"),
+        0 => format!("All {count} healthy"),
         1 => format!("1 of {count} needs attention"),
         bad => format!("{} of {count} need attention", number(bad)),
     };
@@ -162,9 +161,9 @@ fn head(nodes: &[&NodeActors], all: usize, problems: &[(NodeActor<'_>, ActorProb
         div.head #head { div {
             h1 { (headline) }
             p.lede {
-                "All " (plural(nodes.len() as u64, "node runs", "nodes run"))
-                " the same tree, so it is shown once, with one column per node."
-                @if !unreachable.is_empty() { " " b { (list(&unreachable)) } " can't be reached." }
+                (plural(nodes.len() as u64, "node runs", "nodes run"))
+                " the same supervision tree, shown here with one column per node."
+                @if !unreachable.is_empty() { " " b { (list(&unreachable)) } " cannot be reached." }
             }
         } }
     }
@@ -183,9 +182,9 @@ fn problem_list(
     html! {
         section.panel #lints aria-labelledby="lints-title" {
             header { h2 #lints-title { "Problems" }
-                span.more { "found by themselves, the worst first" } (fresh) }
+                span.more { "most severe first" } (fresh) }
             @if problems.is_empty() {
-                p.none { "None. What is stuck, restarts or falls behind appears here." }
+                p.none { "No problems. Stuck, restarting and busy components appear here." }
             }
             @let listed = problems.iter().take(MAX_PROBLEMS);
             ol.lints #problems data-hold { @for (at, problem) in listed {
@@ -215,7 +214,7 @@ fn tree_toolbar(request: &PageRequest, fresh: &Markup) -> Markup {
             form.find-actor role="search" action="/actors" {
                 @if request.param("view") == "top" { input type="hidden" name="view" value="top"; }
                 input.ask type="search" name="q" data-filter value=(request.param("q"))
-                    placeholder="Filter: eu-1 detectors" aria-label="Filter actors";
+                    placeholder="Filter: eu-1 detectors" aria-label="Filter components";
             }
             nav.chips aria-label="View" { @for (view, url, name) in views {
                 @let current = (request.param("view") == view).then_some("true");
@@ -248,16 +247,16 @@ fn tree(
             (tree_toolbar(request, fresh))
             div.scroll { table.tree {
                 thead { tr {
-                    th scope="col" { "Actor" } th.r scope="col" { "Actors" }
+                    th scope="col" { "Component" } th.r scope="col" { "Count" }
                     th scope="col" { (regions(nodes)) }
-                    th.r scope="col" { "Waiting" } th.r scope="col" { "Msgs/s" }
-                    th.r scope="col" { "ms each" } th.r scope="col" { "Restarts" }
+                    th.r scope="col" { "Queued" } th.r scope="col" { "Msgs/s" }
+                    th.r scope="col" { "ms/msg" } th.r scope="col" { "Restarts" }
                 } }
                 tbody { @for (role, actors) in &roles { (row(role, actors, nodes)) } }
             } }
-            div.foot { ul.key { li { i.v {} "height: messages that wait" } li { i.w {}
-                "has a problem" }
-                li { i.n {} "no response" } } }
+            div.foot { ul.key { li { i.v {} "height: queued messages" } li { i.w {}
+                "unhealthy" }
+                li { i.n {} "unreachable" } } }
         }
     }
 }
@@ -368,9 +367,9 @@ fn busiest_table(request: &PageRequest, all: &[NodeActor<'_>], fresh: &Markup) -
         section.panel #tree aria-labelledby="tree-title" {
             (tree_toolbar(request, fresh))
             div.scroll { table.rank {
-                thead { tr { th scope="col" { "Actor" } th scope="col" { "Node" }
-                    th.r scope="col" { "Waiting" } th.r scope="col" { "Msgs/s" }
-                    th.r scope="col" { "ms each" } th.r scope="col" { "Restarts" } } }
+                thead { tr { th scope="col" { "Component" } th scope="col" { "Node" }
+                    th.r scope="col" { "Queued" } th.r scope="col" { "Msgs/s" }
+                    th.r scope="col" { "ms/msg" } th.r scope="col" { "Restarts" } } }
                 tbody #busiest data-hold { @for at in busiest.into_iter().take(MAX_BUSIEST) {
                     @let mailbox = at.actor.mailbox.unwrap_or_default();
                     tr id={ "top-" (at.key()) } tabindex="-1" data-row {
@@ -461,7 +460,7 @@ mod tests {
     fn page_with_100k_actors_is_small() {
         let (sheet, _) = render_cluster(200);
         let bytes: usize = sheet.left.iter().chain(&sheet.right).map(|part| part.0.len()).sum();
-        assert!(sheet.head.0.contains("100,000 actors"), "{:?}", sheet.head);
+        assert!(sheet.head.0.contains("100,000 components"), "{:?}", sheet.head);
         assert!(bytes < 300 << 10, "{bytes} B");
     }
 

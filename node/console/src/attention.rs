@@ -53,12 +53,12 @@ fn region_items(survey: &ClusterSurvey, now: Timestamp) -> Vec<AttentionItem> {
         let unreachable = || region.nodes.iter().filter(|(_, node)| !node.reachable);
         let names: Vec<String> = unreachable().map(|(node, _)| node.clone()).collect();
         let title = match (region.serving, region.durable) {
-            (false, _) => format!("Region {name} does not serve"),
+            (false, _) => format!("Region {name} is not serving"),
             (true, false) => format!("Region {name} is not durable"),
             (true, true) => match &names[..] {
                 [] => continue,
-                [one] => format!("{one} does not respond"),
-                names => format!("{} do not respond", list(names)),
+                [one] => format!("{one} is unreachable"),
+                names => format!("{} are unreachable", list(names)),
             },
         };
         let silent = unreachable().filter_map(|(_, node)| node.heard_ms).max();
@@ -66,14 +66,14 @@ fn region_items(survey: &ClusterSurvey, now: Timestamp) -> Vec<AttentionItem> {
         let (due, since) = silent.map(|from| waiting_time(from, now)).unwrap_or_default();
         let unserved = region.unserved.len() as u64;
         let impact = match unserved {
-            0 => "Others have taken over its workloads.".to_owned(),
+            0 => "Its workloads have failed over.".to_owned(),
             count => format!("{} no owner.", plural(count, "workload has", "workloads have")),
         };
         let text = match names.as_slice() {
             [] => impact,
             names if title.contains(&names[0]) => impact,
-            [one] => format!("{one} does not respond. {impact}"),
-            names => format!("{} do not respond. {impact}", list(names)),
+            [one] => format!("{one} is unreachable. {impact}"),
+            names => format!("{} are unreachable. {impact}", list(names)),
         };
         let level = if region.serving && region.durable { "warn" } else { "bad" };
         all.push(AttentionItem {
@@ -128,7 +128,7 @@ fn unassigned(
     let text = format!("{}.", kinds.join(" · "));
     // Standalone mode has no assignees: an incident is done once all its findings are labelled.
     let (state, link) = match is_standalone {
-        true => ("have no label", "/threats"),
+        true => ("are unlabelled", "/threats"),
         false => ("are unassigned", "/threats?view=nobody"),
     };
     let title = format!("{} incidents {state}", waiting.len());
@@ -147,10 +147,10 @@ fn warnings(health: &NodeResults<HealthView>) -> Vec<AttentionItem> {
         id: format!("need-warning-{n}"),
         icon: "warn",
         class: "warn",
-        title: format!("{} {} you", list(&names), if names.len() == 1 { "warns" } else { "warn" }),
+        title: format!("Health warning on {}", list(&names)),
         text: visible(warning),
         link: "/cluster".into(),
-        verb: "Look",
+        verb: "View",
         ..AttentionItem::default()
     };
     nodes_by_warning.into_iter().enumerate().map(item).collect()
@@ -164,7 +164,7 @@ fn down_actors(nodes: &[NodeActors]) -> Option<AttentionItem> {
         id: "need-actors".into(),
         icon: "bad",
         class: "bad",
-        title: format!("{} down", plural(all.len() as u64, "actor is", "actors are")),
+        title: format!("{} down", plural(all.len() as u64, "component is", "components are")),
         text: all.first()?.clone(),
         link: "/actors".into(),
         verb: "Inspect",

@@ -36,12 +36,12 @@ pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
     let page_url = |from: usize| format!("/audit?q={}&from={from}", url_encode(request.param("q")));
     let table = html! {
         section.panel #entries aria-label="Entries" {
-            @if shown.is_empty() { (empty_state("find", "", "Nothing here", &html! {
-                @if words.is_empty() { "Nobody has changed anything yet." } @else {
-                    a href="/audit" { "Clear the filter" } } })) } @else {
+            @if shown.is_empty() { (empty_state("find", "", "No entries", &html! {
+                @if words.is_empty() { "No changes yet." } @else {
+                    a href="/audit" { "Clear filter" } } })) } @else {
                 div.scroll { table.audit { thead { tr {
-                    th scope="col" { "Time" } th scope="col" { "Who" } th scope="col" { "What" }
-                    th scope="col" { "Sent" } th.r scope="col" { "Entry" }
+                    th scope="col" { "Time" } th scope="col" { "User" } th scope="col" { "Action" }
+                    th scope="col" { "Request" } th.r scope="col" { "Entry" }
                 } }
                 tbody #rows data-hold { @for (number, entry, _) in shown {
                     tr id={ "entry-" (number) } {
@@ -72,9 +72,9 @@ pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
 
 fn head(request: &PageRequest, count: u64, retained: u64, broken: Option<String>) -> Markup {
     let headline = match (&broken, count) {
-        (Some(_), _) => "The audit log was changed".to_owned(),
+        (Some(_), _) => "The audit log has been modified".to_owned(),
         (None, 0) => "No changes yet".to_owned(),
-        (None, count) => format!("{}, none altered", plural(count, "change", "changes")),
+        (None, count) => format!("{}, integrity verified", plural(count, "change", "changes")),
     };
     html! {
         div #head {
@@ -83,10 +83,10 @@ fn head(request: &PageRequest, count: u64, retained: u64, broken: Option<String>
                 @match broken {
                     Some(error) => { p.say.bad { (icon("bad", "bad")) span { (error) } } }
                     None => { p.lede {
-                        "Each entry has a hash of itself and of all before it. The latest "
+                        "Entries form a hash chain. The latest "
                             (number(retained))
-                        " are here and fit together; " code { "watchfire audit verify --file" }
-                        " checks all that a node has kept."
+                        " are shown and verified; " code { "watchfire audit verify --file" }
+                        " verifies a node's full audit file."
                     } }
                 }
             } }

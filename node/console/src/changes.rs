@@ -10,23 +10,25 @@ pub fn describe(entry: &AuditEntry) -> String {
     let resource = path.strip_prefix("/api/v1/").unwrap_or(path);
     let segments: Vec<&str> = resource.split('/').collect();
     if let Some(status) = entry.detail.strip_prefix("not done: ") {
-        return format!("was refused ({status}): {method} {path}");
+        return format!("request failed ({status}): {method} {path}");
     }
     if let Some(status) = entry.detail.strip_prefix("outcome unknown: ") {
-        return format!("got no result ({status}): {method} {path}");
+        return format!("request outcome unknown ({status}): {method} {path}");
     }
     match (method, segments.as_slice()) {
         ("POST", ["findings", "changes"]) => describe_triage(&entry.detail, "findings"),
         ("PATCH", ["findings", id]) => {
             describe_triage(&entry.detail, &format!("finding {}", &id[..id.len().min(12)]))
         }
-        ("PUT", ["notify", "targets", name]) => format!("had {name} told of findings"),
-        ("DELETE", ["notify", "targets", name]) => format!("removed the target {name}"),
-        ("POST", ["notify", "targets", name, "test"]) => format!("sent a test message to {name}"),
+        ("PUT", ["notify", "targets", name]) => format!("saved notification channel {name}"),
+        ("DELETE", ["notify", "targets", name]) => format!("removed notification channel {name}"),
+        ("POST", ["notify", "targets", name, "test"]) => {
+            format!("tested notification channel {name}")
+        }
         ("POST", ["exceptions"]) => "added an exception".into(),
         ("DELETE", ["exceptions", id]) => format!("removed exception {id}"),
         ("PUT", ["regions", region, "order"]) => {
-            format!("ordered region {region}: {}", json_field(&entry.detail, "order"))
+            format!("started {} of region {region}", json_field(&entry.detail, "order"))
         }
         ("POST", ["actors", "acts"]) => {
             let [act, node, path] =
@@ -41,22 +43,22 @@ pub fn describe(entry: &AuditEntry) -> String {
             format!("{verb} {} on {node}", super::actors::display_path(&path))
         }
         ("PUT", ["bundles", version, "stage"]) => {
-            format!("took bundle {version} to {}", json_field(&entry.detail, "stage"))
+            format!("moved bundle {version} to {}", json_field(&entry.detail, "stage"))
         }
         ("POST", ["experiments", "runs"]) => {
-            format!("started the experiment {}", json_field(&entry.detail, "experiment"))
+            format!("started experiment {}", json_field(&entry.detail, "experiment"))
         }
         ("POST", ["experiments", "runs", run, "stop"]) => format!("stopped experiment run {run}"),
         ("POST", ["experiments", "runs", run, _]) => format!("replayed a seed of run {run}"),
-        ("DELETE", ["regions", region, "order"]) => format!("ended the order for region {region}"),
+        ("DELETE", ["regions", region, "order"]) => format!("resumed region {region}"),
         ("PUT", ["me", "password"]) => "set a password".into(),
         ("POST", ["sessions"]) => entry.detail.to_string(),
         ("DELETE", ["sessions", "current"]) => "signed out".into(),
         ("POST", ["links"]) => format!("invited {}", json_field(&entry.detail, "name")),
-        ("POST", ["keys"]) => format!("made a key for {}", json_field(&entry.detail, "name")),
-        ("DELETE", ["keys", id]) => format!("revoked key {id}"),
-        ("DELETE", ["people", name]) => format!("removed {name}"),
-        ("PUT", ["people", name]) => format!("changed who {name} is"),
+        ("POST", ["keys"]) => format!("created API key {}", json_field(&entry.detail, "name")),
+        ("DELETE", ["keys", id]) => format!("revoked API key {id}"),
+        ("DELETE", ["people", name]) => format!("removed user {name}"),
+        ("PUT", ["people", name]) => format!("updated user {name}"),
         ("", _) => describe_command(path, &entry.detail),
         _ => format!("{method} {path}"),
     }
@@ -64,16 +66,20 @@ pub fn describe(entry: &AuditEntry) -> String {
 
 /// Describes a command that an operator issued with a certificate. These are recorded under their
 /// command name, such as `AddPass`.
-fn describe_command(name: &str, detail: &str) -> String {
-    let mut words = String::from("by certificate:");
-    for letter in name.chars() {
-        if letter.is_uppercase() {
-            words.push(' ');
+fn describe_command(command: &str, detail: &str) -> String {
+    let name = detail.split_once("name: \"").and_then(|(_, text)| text.split('"').next());
+    match (command, name, detail.starts_with("done")) {
+        ("AddPass" | "AddPassIn", Some(name), true) if detail.contains("kind: Link") => {
+            format!("invited {name}")
         }
-        words.extend(letter.to_lowercase());
+        ("AddPass" | "AddPassIn", Some(name), true) => format!("created an API key for {name}"),
+        ("EndPass", _, true) => "revoked an API key or invitation".into(),
+        ("PutPerson" | "PutPersonIn", Some(name), true) => format!("updated user {name}"),
+        ("GiveDocument" | "PutDocument", _, true) => "updated rules, indicators or settings".into(),
+        ("Handle" | "HandleIf", _, true) => "triaged a finding".into(),
+        (_, Some(name), _) => format!("sent the command {command} for {name}"),
+        _ => format!("sent the command {command}"),
     }
-    let text = detail.split_once("name: \"").and_then(|(_, text)| text.split('"').next());
-    text.map_or_else(|| words.clone(), |name| format!("{words}, {name}"))
 }
 
 /// Extracts a string field from the audited JSON body, which may be truncated and so cannot be
@@ -91,10 +97,10 @@ fn describe_triage(detail: &str, subject: &str) -> String {
     let text = |name: &str| update[name].as_str();
     match (text("classification"), text("assignee"), text("status")) {
         (Some(label), ..) => format!("labelled {subject} as {}", label.replace('_', " ")),
-        (_, Some(assignee), _) => format!("gave {subject} to {assignee}"),
+        (_, Some(assignee), _) => format!("assigned {subject} to {assignee}"),
         (.., Some("closed")) => format!("closed {subject}"),
-        (.., Some("open")) => format!("opened {subject} again"),
-        _ => format!("changed {subject}"),
+        (.., Some("open")) => format!("reopened {subject}"),
+        _ => format!("updated {subject}"),
     }
 }
 
@@ -116,11 +122,13 @@ mod tests {
         let many = description("POST /api/v1/findings/changes", cut);
         assert_eq!(many, "labelled findings as false positive");
         let order = description("PUT /api/v1/regions/ap/order", r#"{"order":"drain"}"#);
-        assert_eq!(order, "ordered region ap: drain");
+        assert_eq!(order, "started drain of region ap");
         let unknown = description("PUT /api/v1/regions/ap/order", "outcome unknown: 503");
-        assert_eq!(unknown, "got no result (503): PUT /api/v1/regions/ap/order");
+        assert_eq!(unknown, "request outcome unknown (503): PUT /api/v1/regions/ap/order");
         assert_eq!(description("PUT /api/v1/new", ""), "PUT /api/v1/new");
         let pass = description("AddPass", r#"done: { pass: Pass { kind: Link, name: "ann" } }"#);
-        assert_eq!(pass, "by certificate: add pass, ann");
+        assert_eq!(pass, "invited ann");
+        let refused = description("AddPass", r#"refused, no: { kind: Link, name: "ann" }"#);
+        assert_eq!(refused, "sent the command AddPass for ann");
     }
 }

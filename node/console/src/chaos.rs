@@ -18,7 +18,7 @@ type ActiveRun = Option<(u32, Option<u64>)>;
 
 pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
     let Some(all) = api.experiments() else {
-        let head = html! { div.head #head { h1 { "No experiments here" } } };
+        let head = html! { div.head #head { h1 { "Experiments are unavailable" } } };
         return PageContent { title: "Chaos".into(), class: "", head, left: vec![], right: vec![] };
     };
     let (runs, busy, now) = (all.runs(), all.active_run(), api.wall());
@@ -37,14 +37,14 @@ pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
 
 fn head(last: Option<&ExperimentRun>) -> Markup {
     let headline = last.map_or_else(
-        || "No experiment has run here".to_owned(),
+        || "No experiment runs yet".to_owned(),
         |run| format!("{}: {}", run.request.experiment, outcome(run)),
     );
     html! {
         div.head #head { div {
             h1 { (headline) }
-            p.lede { "Experiments break a simulated cluster by seed, and check what must hold. \
-                      Your nodes, logs and findings are not touched." }
+            p.lede { "Experiments inject seeded faults into a simulated cluster and check its \
+                      invariants. Your nodes, logs and findings are not affected." }
         } }
     }
 }
@@ -59,7 +59,7 @@ fn outcome(run: &ExperimentRun) -> String {
         }
         (_, failed @ 1.., _) => format!("{} of {done} failed", number(failed)),
         (false, _, Some("pass")) => format!("{done} passed"),
-        (false, ..) if run.abort_reason.is_some() => format!("ended after {done}"),
+        (false, ..) if run.abort_reason.is_some() => format!("stopped after {done}"),
         _ => "inconclusive".into(),
     }
 }
@@ -87,8 +87,8 @@ fn run_panel(
     now: Timestamp,
 ) -> Markup {
     let Some(run) = run else {
-        let choose = html! { "Choose an experiment and start it." };
-        let placeholder = empty_state("loop", "", "Nothing to show yet", &choose);
+        let choose = html! { "Select an experiment to start a run." };
+        let placeholder = empty_state("loop", "", "No runs yet", &choose);
         return html! { section.panel #run { (placeholder) } };
     };
     let (params, progress) = (&run.request, &run.progress);
@@ -108,7 +108,7 @@ fn run_panel(
                     input type="hidden" name="run" value=(run.number);
                     input type="hidden" name="back" value={ "/chaos?run=" (run.number) };
                     button.btn.stop disabled[!can_write] { "Stop" }
-                    span.soft { "Reports are written when it ends." }
+                    span.soft { "Reports are written when the run ends." }
                 } }
                 @if !progress.reports.is_empty() { ul.seeds { @for report in &progress.reports {
                     (seed_report(run, report, busy, can_write))
@@ -150,9 +150,9 @@ fn seed_report(
         li #{ "seed-" (report.seed) } {
             h3 { "Seed " (report.seed) " " (verdict(&report.verdict)) }
             @if let Some(broken) = &report.violation {
-                p { b.bad { (broken.invariant) " broken" } " at " (format!("{:.3}", broken.seconds))
+                p { b.bad { (broken.invariant) " failed" } " at " (format!("{:.3}", broken.seconds))
                     " s: " (visible(&broken.description)) }
-                p.note { "What must hold: " (broken.statement) "." }
+                p.note { "Invariant: " (broken.statement) "." }
             }
             @for doubt in &report.doubts { p { (visible(doubt)) } }
             form.acts method="post" action="/do/replay" {
@@ -160,7 +160,7 @@ fn seed_report(
                 input type="hidden" name="seed" value=(report.seed);
                 input type="hidden" name="back" value={ "/chaos?run=" (run.number) };
                 a.btn href={ (file) ".html" } { "Timeline" }
-                a.btn href={ (file) ".json" } download { "Save as JSON" }
+                a.btn href={ (file) ".json" } download { "Download JSON" }
                 button.btn disabled[!can_write || busy.is_some()] {
                     @if replays { "Replaying…" } @else { "Replay" } }
             }
@@ -175,10 +175,10 @@ fn seed_report(
 fn run_list(runs: &[ExperimentRun], shown: Option<&ExperimentRun>, now: Timestamp) -> Markup {
     html! {
         section.panel #runs aria-labelledby="runs-title" {
-            header { h2 #runs-title { "Runs" } span.more { "kept on this node" } }
-            @if runs.is_empty() { p.none { "None yet." } } @else { div.scroll { table {
+            header { h2 #runs-title { "Runs" } span.more { "stored on this node" } }
+            @if runs.is_empty() { p.none { "No runs yet" } } @else { div.scroll { table {
                 thead { tr { th scope="col" { "Run" } th scope="col" { "Experiment" }
-                    th scope="col" { "Outcome" } th scope="col" { "Began" } } }
+                    th scope="col" { "Outcome" } th scope="col" { "Started" } } }
                 tbody #run-rows data-hold { @for run in runs {
                     @let is_shown = shown.is_some_and(|shown| shown.number == run.number);
                     tr id={ "run-" (run.number) } tabindex="-1" data-row
@@ -238,16 +238,16 @@ fn start_form(experiment: &ExperimentInfo, busy: ActiveRun, can_write: bool) -> 
             div.three.cols {
                 (field("first", "First seed", defaults.first, None))
                 (field("seeds", "Seeds", defaults.seeds, Some(*SEEDS.end())))
-                (field("minutes", "Minutes at most", defaults.minutes.into(), Some(max)))
+                (field("minutes", "Time limit (minutes)", defaults.minutes.into(), Some(max)))
             }
             div.plan { ul {
-                li { "It gets " (threads) " of this node's machine, after detection." }
-                li { b { "virtual" } " has models of nodes and is fast; " b { "in-process" }
-                    " has the real parts of nodes." }
+                li { "Uses " (threads) " on this node. Detection has priority." }
+                li { b { "virtual" } " uses fast models of nodes; " b { "in-process" }
+                    " uses real node components." }
             } }
             div.acts { button.btn.main disabled[!can_write || busy.is_some()] { "Start" } }
-            @if busy.is_some() { p.soft { "One at a time: another is under way." } }
-            @if !can_write { p.soft { "A chaos operator may start it." } }
+            @if busy.is_some() { p.soft { "Another run is in progress." } }
+            @if !can_write { p.soft { "This requires the chaos operator role." } }
         }
     }
 }

@@ -21,12 +21,7 @@ pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
     let fresh = freshness(&survey, api.now());
     let Some(snapshot) = &survey.value else {
         let panel = error_panel("links", survey.error.as_deref());
-        return PageContent::unavailable(
-            "Cluster",
-            "cluster",
-            "The cluster does not answer",
-            panel,
-        );
+        return PageContent::unavailable("Cluster", "cluster", "Cluster unreachable", panel);
     };
     let rates = api.throughput.rates(&actors);
     let (region, order) = selection(request, snapshot);
@@ -72,13 +67,13 @@ fn head(snapshot: &ClusterSurvey) -> Markup {
         (regions_without(|r| r.serving), regions_without(|r| r.durable));
     let silent: Vec<String> = regions.values().flat_map(unreachable_nodes).collect();
     let headline = match (not_serving.as_slice(), not_durable.as_slice(), silent.as_slice()) {
-        ([], [], []) => "All nodes respond".to_owned(),
-        ([], [], [one]) => format!("{one} does not respond"),
-        ([], [], all) => format!("{} nodes do not respond", all.len()),
+        ([], [], []) => "All nodes are reachable".to_owned(),
+        ([], [], [one]) => format!("{one} is unreachable"),
+        ([], [], all) => format!("{} nodes are unreachable", all.len()),
         ([], [one], _) => format!("Region {one} is not durable"),
         ([], all, _) => format!("Regions {} are not durable", list(all)),
-        ([one], ..) => format!("Region {one} does not serve"),
-        (all, ..) => format!("Regions {} do not serve", list(all)),
+        ([one], ..) => format!("Region {one} is not serving"),
+        (all, ..) => format!("Regions {} are not serving", list(all)),
     };
     let nodes = snapshot.members.len() as u64;
     let orders = regions.iter().filter_map(|(name, region)| Some((name, region.order?)));
@@ -88,10 +83,10 @@ fn head(snapshot: &ClusterSurvey) -> Markup {
             p.lede {
                 (plural(nodes, "node", "nodes")) " in " (plural(regions.len() as u64, "region",
                     "regions")) ". "
-                @if !silent.is_empty() { b { (list(&silent)) } " can't be reached. " }
-                @for (name, order) in orders { b { (name) } " has the order " (order) ". " }
+                @if !silent.is_empty() { b { (list(&silent)) } " cannot be reached. " }
+                @for (name, order) in orders { "Region " b { (name) } " is " (state(order)) ". " }
                 @if silent.is_empty() && not_serving.is_empty() {
-                    "Each workload has an owner, and verdicts are kept on several disks."
+                    "Every workload has an owner, and results are replicated."
                 }
             }
         } }
@@ -149,7 +144,7 @@ fn links(snapshot: &ClusterSurvey, fresh: &Markup) -> Markup {
                 @if names.len() > 1 { div.scroll { table.plain.heard {
                     caption { "Last message received" }
                     thead { tr { th scope="col" { "From" }
-                        @for by in &names { th.r scope="col" { "by " (by) } } } }
+                        @for by in &names { th.r scope="col" { "to " (by) } } } }
                     tbody { @for from in &names { tr {
                         th scope="row" { (from) } @for by in &names { (cell(from, by)) }
                     } } }
@@ -169,7 +164,7 @@ fn nodes(snapshot: &ClusterSurvey, rates: &BTreeMap<String, NodeRate>, fresh: &M
     html! {
         section.panel #nodes aria-labelledby="nodes-title" {
             header { h2 #nodes-title { "Nodes" }
-                span.soft { (reachable) " of " (snapshot.members.len()) " respond" } (fresh) }
+                span.soft { (reachable) " of " (snapshot.members.len()) " reachable" } (fresh) }
             div.body.cols.three {
                 @for (name, region) in &snapshot.regions.regions {
                     section aria-label={ "Region " (name) } {
@@ -191,8 +186,8 @@ fn nodes(snapshot: &ClusterSurvey, rates: &BTreeMap<String, NodeRate>, fresh: &M
                                         td.bar { (bar(rate / max_rate, None, "v")) }
                                         td.r { (number(rate.round() as u64)) }
                                     } @else {
-                                        td colspan="3" { (icon("off", "bad")) " no response"
-                                            @if let Some(ms) = status.heard_ms { ", silent for "
+                                        td colspan="3" { (icon("off", "bad")) " unreachable"
+                                            @if let Some(ms) = status.heard_ms { ", last seen "
                                                 (format_age(ms)) } }
                                     }
                                 }
@@ -224,15 +219,15 @@ fn raft(snapshot: &ClusterSurvey, fresh: &Markup) -> Markup {
     let quorum = voters.len() / 2 + 1;
     html! {
         section.panel #raft aria-labelledby="raft-title" {
-            header { h2 #raft-title { "Agreement" }
+            header { h2 #raft-title { "Raft consensus" }
                 span.more { "term " (snapshot.term) ", "
-                    @match leader { Some((name, _)) => { "led by " (name) } None => { b.bad {
+                    @match leader { Some((name, _)) => { "leader " (name) } None => { b.bad {
                         "no leader" } } } }
                 (fresh) }
             div.body {
                 table.plain.raft {
                     thead { tr { th scope="col" { "Voter" } th scope="col" { "Log applied" }
-                        th.r scope="col" { "Behind" } th.r scope="col" { "Heard by the leader" } } }
+                        th.r scope="col" { "Lag" } th.r scope="col" { "Last heartbeat" } } }
                     tbody { @for (name, member) in &voters { tr {
                         th scope="row" { (name) }
                         @match applied(member) {
@@ -240,7 +235,7 @@ fn raft(snapshot: &ClusterSurvey, fresh: &Markup) -> Markup {
                                 td.bar { (bar(applied as f64 / last.max(1) as f64, None, "v")) }
                                 td.r { (number(last - applied)) }
                             }
-                            None => { td.bad colspan="2" { "no response" } }
+                            None => { td.bad colspan="2" { "unreachable" } }
                         }
                         td.r { @match leader_heartbeat_age(name) {
                             _ if is_leader(member) => { "–" }
@@ -249,8 +244,8 @@ fn raft(snapshot: &ClusterSurvey, fresh: &Markup) -> Markup {
                         } }
                     } } }
                 }
-                p.note { (quorum) " of " (plural(voters.len() as u64, "voter has", "voters have"))
-                    " to agree; " (voters.len() - quorum) " may fail." }
+                p.note { (quorum) " of " (plural(voters.len() as u64, "voter", "voters"))
+                    " required for a quorum; " (voters.len() - quorum) " may fail." }
             }
         }
     }
@@ -272,7 +267,7 @@ fn workloads(snapshot: &ClusterSurvey, fresh: &Markup) -> Markup {
                     rect class=(class) x=(format!("{}.5", n * 17)) y=".5" width="14" height="14"
                         rx="2.5" {
                         title { "workload " (number) ": "
-                            (workload.owner.as_deref().unwrap_or("nobody")) }
+                            (workload.owner.as_deref().unwrap_or("no owner")) }
                     }
                 }
             }
@@ -282,7 +277,7 @@ fn workloads(snapshot: &ClusterSurvey, fresh: &Markup) -> Markup {
         let own = || all.values().filter(|workload| workload.home == home);
         let elsewhere = own().filter(|w| w.served && w.region.as_deref() != Some(home)).count();
         let unserved = own().filter(|w| !w.served).count();
-        let mut text = format!("{} at home here", own().count());
+        let mut text = format!("{} homed here", own().count());
         if elsewhere > 0 {
             text += &format!(", {elsewhere} served elsewhere");
         }
@@ -301,15 +296,23 @@ fn workloads(snapshot: &ClusterSurvey, fresh: &Markup) -> Markup {
     }
 }
 
+const fn state(order: RegionDirective) -> &'static str {
+    match order {
+        RegionDirective::Drain => "drained",
+        RegionDirective::Failover => "failed over",
+        RegionDirective::Isolate => "isolated",
+    }
+}
+
 const fn describe_order(order: RegionDirective) -> &'static str {
     match order {
         RegionDirective::Drain => {
-            "Its nodes hand over what they have, one workload after the other, and keep running. \
-             Meant for maintenance."
+            "Moves the region's workloads away one at a time while its nodes keep running. Use \
+             this for maintenance."
         }
-        RegionDirective::Failover => "It counts as failed: other regions take over its workloads.",
+        RegionDirective::Failover => "Treats the region as failed: other regions take over.",
         RegionDirective::Isolate => {
-            "It counts as cut off: as failed, and none of its nodes may act."
+            "Treats the region as partitioned: it fails over, and its nodes may not act."
         }
     }
 }
@@ -332,7 +335,7 @@ fn orders(
     let troubled = snapshot.regions.regions.get(region).is_some_and(|r| !r.serving || !r.durable);
     html! {
         section.panel.urgent[troubled] #orders aria-labelledby="orders-title" {
-            header { h2 #orders-title { "Orders for a region" } }
+            header { h2 #orders-title { "Region operations" } }
             div.body.stack {
                 form.stack method="get" action="/cluster" data-auto {
                     label.field { span { "Region" } select name="region" {
@@ -341,25 +344,24 @@ fn orders(
                         }
                     } }
                     @if current.is_none() {
-                        div.seg role="radiogroup" aria-label="Order" {
+                        div.seg role="radiogroup" aria-label="Operation" {
                             @for (one, name) in ORDERS {
                                 label { input type="radio" name="order" value=(one.as_str())
                                     checked[order == Some(one)]; (name) }
                             }
                         }
                     }
-                    noscript { button.btn { "Show the plan" } }
+                    noscript { button.btn { "Show plan" } }
                 }
                 @match (current, order) {
                     (Some(current), _) => { (resume_form(region, current, can_write)) }
                     (None, Some(order)) => { (confirm_form(region, order, plan, can_write)) }
                     (None, None) => { p.soft {
-                        "Choose an order to see its plan. Nothing happens before you \
-                                                confirm it." } }
+                        "Select an operation to preview its plan." } }
                 }
                 @if !can_write {
                     p.soft { "Your role " (request.role)
-                        " may look; a platform operator may give orders." }
+                        " lacks permission; ask a platform operator." }
                 }
             }
         }
@@ -368,14 +370,14 @@ fn orders(
 
 fn resume_form(region: &str, current: RegionDirective, can_write: bool) -> Markup {
     html! {
-        p { b { (region) } " has the order " b { (current) } ". " (describe_order(current)) }
+        p { "Region " b { (region) } " is " b { (state(current)) } ". " (describe_order(current)) }
         form.stack method="post" action="/do/end-order" {
             input type="hidden" name="region" value=(region);
             input type="hidden" name="back" value={ "/cluster?region=" (region) };
-            div.plan { h3 { "What will happen" } ul {
-                li { "Workloads that are at home in " (region) " return, one after the other." } } }
-            (reason_field("maintenance is over"))
-            div.acts { button.btn.main disabled[!can_write] { "End the order" } }
+            div.plan { h3 { "Impact" } ul {
+                li { "Workloads homed in " (region) " move back one at a time." } } }
+            (reason_field("maintenance complete"))
+            div.acts { button.btn.main disabled[!can_write] { "Resume region" } }
         }
     }
 }
@@ -402,27 +404,27 @@ fn confirm_form(
             div.plan {
                 h3 { "Plan: " (plural(moves, "move", "moves")) }
                 ol.steps {
-                    li { "Note the order in the control log" }
+                    li { "Record the operation in the control log" }
                     @for (to, count) in &plan.to {
                         li { "Move " b { (plural(*count as u64, "workload", "workloads")) } " to "
                             (to) }
                     }
                 }
                 @if moves > 0 {
-                    details { summary { "Each move" }
+                    details { summary { "All moves" }
                         ul { @for step in plan.steps.iter().skip(1) { li { (visible(step)) } } } }
                 }
                 @for step in &plan.unplaced { p.warn { (visible(step)) } }
             }
             dl.facts {
-                dt { "Duration" } dd { "some seconds; events wait meanwhile" }
-                dt { "Data loss" } dd { "no verdicts; up to 10 s of the history of hosts when \
-                    nodes are gone" }
-                dt { "Undo" } dd { "end the order" }
+                dt { "Duration" } dd { "a few seconds; events are queued meanwhile" }
+                dt { "Data loss" } dd {
+                    "no findings; up to 10 s of host history if nodes are down" }
+                dt { "Undo" } dd { "resume the region" }
             }
-            (reason_field("new kernel on all nodes"))
+            (reason_field("kernel upgrade"))
             div.acts { button.btn.main disabled[!can_write] { (name) " " (region) } }
         }
-        p.twin.soft { "The same: " code { "watchfire region " (order) " " (region) } }
+        p.twin.soft { "CLI equivalent: " code { "watchfire region " (order) " " (region) } }
     }
 }

@@ -132,7 +132,7 @@
     document.body.classList.remove("cut");
     chip.classList.toggle("stale", held);
     chip.classList.remove("cut");
-    chip.textContent = held ? "held" : "live";
+    chip.textContent = held ? "paused" : "live";
   };
   const listen = () => {
     stream?.close();
@@ -149,12 +149,12 @@
     .some((e) => shown(e) && e.value !== e.defaultValue);
   const lost = async () => {
     const since = new Date(heard).toISOString().slice(11, 19);
-    chip.textContent = `cut off since ${since}`;
+    chip.textContent = `offline since ${since}`;
     chip.classList.add("cut");
     document.body.classList.add("cut");
     $("#lost").hidden = false;
     const told = $("#lost [data-told]");
-    told.textContent = `You see the state of ${since} UTC.`;
+    told.textContent = `Showing data from ${since} UTC.`;
     // The stream of a session that has ended is refused by a node that is there.
     const answer = await fetch("/api/v1/me").catch(() => null);
     if (answer?.status === 401) location.reload();
@@ -170,7 +170,7 @@
         return;
       }
     }
-    told.textContent += " Trying again.";
+    told.textContent += " Reconnecting.";
   };
   setInterval(() => {
     if (!document.hidden && !held && Date.now() - heard > 6000) lost();
@@ -233,7 +233,7 @@
     const buttons = $$("button", form);
     for (const button of buttons) button.disabled = true;
     fetch(at, { method: "post", body: fields })
-      .then((answer) => show(answer, true), () => say("This node does not answer: nothing was sent."))
+      .then((answer) => show(answer, true), () => say("The node is unreachable. The form was not submitted."))
       .finally(() => { for (const button of buttons) button.disabled = false; });
   });
   addEventListener("change", (event) => event.target.closest("form[data-auto]")?.requestSubmit());

@@ -21,11 +21,11 @@ pub fn render_docs(spec: &Value) -> Markup {
     html! {
         main.docs {
             p.path { a href="/" { "Console" } " /" }
-            h1 { "The API of Watchfire" }
+            h1 { "Watchfire API" }
             p {
-                "Programs send " code { "Authorization: Bearer KEY" } " with a key that "
-                code { "watchfire access key NAME" } " makes. Browsers "
-                a href="/sign-in" { "sign in" } ". The same as "
+                "API clients send " code { "Authorization: Bearer KEY" } " with an API key from "
+                code { "watchfire access key NAME" } ". Browser users "
+                a href="/sign-in" { "sign in" } ". Also available as "
                 a href="/openapi.json" { "OpenAPI 3.1" } "."
             }
             pre {
@@ -69,7 +69,7 @@ fn render_route(method: &str, path: &str, operation: &Value, spec: &Value) -> Ma
                     td { (render_description(parameter)) }
                 } } } }
                 @if !body_schema.is_null() { h3 { "Body" } (render_fields(body_schema, spec)) }
-                h3 { "Answers" }
+                h3 { "Responses" }
                 @for (status, response) in responses {
                     p { code { (status) } " " (render_description(response)) }
                     @if let Some(json) = response["content"].get("application/json") {

@@ -33,7 +33,7 @@ fn rarity(tail: f32) -> String {
     let one_in = 10f64.powf(f64::from(tail).clamp(0.0, 15.0));
     let digits = 10f64.powf((one_in.log10().floor() - 1.0).max(0.0));
     match (one_in / digits).round() * digits {
-        few if few < 2.0 => "usual".into(),
+        few if few < 2.0 => "common".into(),
         many => format!("1 in {}", number(many as u64)),
     }
 }
@@ -46,7 +46,7 @@ pub fn votes(example: &Example) -> Markup {
     let top = example.verdict.votes.iter().map(tail).fold(4.0, f32::max) * 1.1;
     html! {
         table.votes.plain {
-            caption.sr { "How rare each model finds this among benign events" }
+            caption.sr { "Rarity among benign events, by detector" }
             tbody { @for vote in &example.verdict.votes { tr {
                 th scope="row" { (vote.detector.name()) }
                 @match vote.ballot {
@@ -55,7 +55,7 @@ pub fn votes(example: &Example) -> Markup {
                         td.bar { (bar(f64::from(tail / top), None, class)) }
                         td { (rarity(tail)) }
                         td class=(if flagged { "high" } else { "soft" }) {
-                            (if flagged { "threat" } else { "benign" }) }
+                            (if flagged { "malicious" } else { "benign" }) }
                     }
                     Ballot::Abstained(reason) => { td.soft colspan="3" { (abstention(reason)) } }
                     Ballot::Missing(reason) => {
@@ -65,8 +65,8 @@ pub fn votes(example: &Example) -> Markup {
             } } }
         }
         @if example.verdict.votes.iter().any(|vote| matches!(vote.ballot, Ballot::Voted { .. })) {
-            p.note { "How rare an event like this is among benign ones. Two of three have to \
-                      find it rare enough." }
+            p.note { "Rarity of this event among benign events. Two of three detectors must flag \
+                      it." }
         }
     }
 }
@@ -77,7 +77,7 @@ pub fn rules(hits: &[RuleHit]) -> Markup {
     all.sort_by_key(|hit| std::cmp::Reverse(hit.severity));
     let (first, others) = all.split_at(all.len().min(MAX_EXPANDED_RULES));
     html! {
-        @if all.is_empty() { p.soft { "No rule matched: the models alone found it." } }
+        @if all.is_empty() { p.soft { "No rule matched. The models detected this event." } }
         ul.rules { @for one in first { (hit(one)) } }
         @if !others.is_empty() {
             details.deeper { summary { (others.len()) " more" } ul.rules { @for one in others {
@@ -145,12 +145,12 @@ fn range(c: &Contribution) -> Markup {
 pub fn features(all: &[Contribution]) -> Markup {
     html! {
         @if !all.is_empty() {
-            h3 { "What stood out" }
+            h3 { "Top features" }
             div.scroll { table.features.plain {
                 thead { tr {
                     th scope="col" { "Feature" } th.r scope="col" colspan="2" { "Share of score" }
                     th scope="col" { "Observed" } th scope="col" colspan="2" {
-                        "Usual in benign events" }
+                        "Benign baseline" }
                 } }
                 tbody { @for c in all.iter().take(MAX_FEATURES) { tr {
                     th scope="row" { (feature_name(&c.feature)) }
@@ -182,9 +182,9 @@ pub fn main_reason(all: &[Contribution]) -> Option<Markup> {
 pub fn model_details(explained: &ExplainedVerdict) -> Markup {
     let ModelExplanation::Decided { dossier, .. } = &explained.models else {
         let reason = match &explained.models {
-            ModelExplanation::Learning => "The models were still learning: rules decided alone.",
-            ModelExplanation::Gone => "The models that judged this are no longer kept.",
-            _ => "No model knows events of this kind: rules decided alone.",
+            ModelExplanation::Learning => "Detected by rules only: the models were still training.",
+            ModelExplanation::Gone => "The models that scored this event are no longer stored.",
+            _ => "Detected by rules only: no model covers this event class.",
         };
         return html! { p.note { (reason) } };
     };
@@ -194,7 +194,7 @@ pub fn model_details(explained: &ExplainedVerdict) -> Markup {
             (FeatureValue::Number(from), FeatureValue::Number(to)) => {
                 format!("{} {} instead of {}", feature_name(feature), value(*to), value(*from))
             }
-            _ => format!("{} as it most often is", feature_name(feature)),
+            _ => format!("{} at its most common value", feature_name(feature)),
         }
     };
     html! {
@@ -203,19 +203,19 @@ pub fn model_details(explained: &ExplainedVerdict) -> Markup {
                 p.note { "It would have been benign with: "
                     (changes.iter().map(change).collect::<Vec<_>>().join("; ")) "." }
             }
-            Some(_) => { p.note { "The models alone would have taken it for benign." } }
+            Some(_) => { p.note { "The models alone would have scored it as benign." } }
             None => { p.note { "No small change would have made it benign." } }
         }
         details.deeper {
-            summary { "How each model decided, and the nearest benign events" }
+            summary { "Decision paths and nearest benign events" }
             @for path in &dossier.paths {
                 h4 { (path.detector.name()) }
                 ol { @for step in path.steps.iter().take(12) { li { (visible(step)) } } }
             }
             @for near in &dossier.nearest {
-                h4 { "A benign event at distance " (format!("{:.2}", near.distance)) }
+                h4 { "Benign event at distance " (format!("{:.2}", near.distance)) }
                 ul { @for (feature, actual, benign) in &near.differences {
-                    li { (feature_name(feature)) ": " (value(*benign)) ", here " (value(*actual)) }
+                    li { (feature_name(feature)) ": " (value(*benign)) ", vs. " (value(*actual)) }
                 } }
             }
         }

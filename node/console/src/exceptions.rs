@@ -19,7 +19,7 @@ const MAX_LISTED: usize = 5;
 
 /// The selectable lifetimes in days.
 const LIFETIMES: [(u16, &str); 5] =
-    [(1, "a day"), (7, "a week"), (30, "30 days"), (90, "90 days"), (365, "a year")];
+    [(1, "1 day"), (7, "7 days"), (30, "30 days"), (90, "90 days"), (365, "1 year")];
 
 pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
     let now = api.wall();
@@ -77,10 +77,10 @@ fn head(count: usize) -> Markup {
     };
     html! {
         div.head #head { div {
-            p.path { a href="/threats" { "Threats" } " / Exceptions" }
+            p.path { a href="/threats" { "Findings" } " / Exceptions" }
             h1 { (headline) }
-            p.lede { "What is known and need not be reported. It is counted, and models do not \
-                learn from it. Everything else is still reported." }
+            p.lede { "Exceptions suppress known activity. Matching events are counted, but \
+                      neither reported nor used for training." }
         } }
     }
 }
@@ -96,18 +96,18 @@ fn list(request: &PageRequest, listed: ExceptionListing, now: Timestamp) -> Mark
     all.sort_by_key(|one| (one.is_over, one.exception.until));
     html! {
         section.panel #exceptions aria-label="Exceptions" {
-            @if all.is_empty() { (empty_state("ask", "", "Everything is reported", &html! {
-                "Add an exception for your own scanner, a backup, or a planned test." })) }
+            @if all.is_empty() { (empty_state("ask", "", "No activity is suppressed", &html! {
+                "Add an exception for an internal scanner, a backup or a planned test." })) }
             @else { div.scroll { table.cards {
-                thead { tr { th scope="col" { "What" } th scope="col" { "Why" }
-                    th.r scope="col" { "Hidden" } th scope="col" { "Until" } th {} } }
+                thead { tr { th scope="col" { "Scope" } th scope="col" { "Reason" }
+                    th.r scope="col" { "Suppressed" } th scope="col" { "Expires" } th {} } }
                 tbody #exception-rows data-hold { @for one in &all {
                     tr id={ "exception-" (one.id) } tabindex="-1" data-row {
                         th scope="row" { (visible(&one.scope)) }
                         td { (visible(&one.exception.reason)) " "
                             span.soft { (visible(&one.exception.by)) } }
                         td.r { (number(one.hidden.verdicts)) }
-                        td { @if one.is_over { "is over" }
+                        td { @if one.is_over { "expired" }
                             @else { (time_tag(one.exception.until, now)) } }
                         td { form method="post" action="/do/unexcept" {
                             input type="hidden" name="back" value="/exceptions";
@@ -119,7 +119,7 @@ fn list(request: &PageRequest, listed: ExceptionListing, now: Timestamp) -> Mark
                     }
                 } }
             } } }
-            @if !missing.is_empty() { p.none { "What it hid is not known of "
+            @if !missing.is_empty() { p.none { "Suppression counts are unavailable from "
                 (missing.keys().cloned().collect::<Vec<_>>().join(", ")) "." } }
         }
     }
@@ -137,23 +137,23 @@ fn add_form(
     let text = |part: &Option<Text>| part.as_ref().map_or(String::new(), ToString::to_string);
     let rules = values.rules.iter().map(Text::as_str).collect::<Vec<_>>().join("\n");
     let fields = [
-        ("host", "Host: a name, an address or a network", text(&values.host)),
+        ("host", "Host (name, address or network)", text(&values.host)),
         ("account", "Account", text(&values.account)),
-        ("address", "Address or network at either end", text(&values.address)),
+        ("address", "Source or destination address or network", text(&values.address)),
     ];
     html! {
         section.panel #add data-of=(finding.map_or(String::new(), |r| r.id.to_string()))
             aria-labelledby="add-title" {
             header { h2 #add-title { "Add an exception" }
-                span.more { "all that you name has to hold" } }
+                span.more { "All conditions must match" } }
             div.body.stack {
                 form.stack method="get" action="/exceptions" data-auto {
                     @for (name, title, value) in &fields { label.field { span { (title) }
                         input name=(name) value=(value) autocomplete="off" spellcheck="false"; } }
-                    label.field { span { "Rules, one a line; " code { (MODELS) }
-                        " is the vote of the models" }
+                    label.field { span { "Rules, one per line; enter " code { (MODELS) }
+                        " for anomaly detections" }
                         textarea name="rules" rows="3" spellcheck="false" { (rules) } }
-                    div.acts { button.btn { "Show what it would hide" } }
+                    div.acts { button.btn { "Preview" } }
                 }
                 @if let Some(draft) = &draft { form.stack method="post" action="/do/except" {
                     input type="hidden" name="back" value="/exceptions";
@@ -163,8 +163,8 @@ fn add_form(
                     textarea name="rules" hidden { (rules) }
                     (preview(draft, hidden, scanned))
                     label.field { span { "Reason" } input name="reason" required maxlength="500"
-                        placeholder="e.g. our own scanner"; }
-                    label.field { span { "For" } select name="days" {
+                        placeholder="e.g. internal scanner"; }
+                    label.field { span { "Duration" } select name="days" {
                         @for (days, name) in LIFETIMES {
                             option value=(days) selected[days == DEFAULT_EXCEPTION_DAYS] { (name) }
                         }
@@ -181,7 +181,7 @@ fn add_form(
 fn preview(draft: &Exception, hidden: &[&ReplicatedFinding], scanned: usize) -> Markup {
     html! {
         div.plan {
-            h3 { "Would have hidden " (number(hidden.len() as u64)) " of "
+            h3 { "Would have suppressed " (number(hidden.len() as u64)) " of "
                 (plural(scanned as u64, "finding", "findings")) }
             ul {
                 @for record in hidden.iter().take(MAX_LISTED) { li {
@@ -191,7 +191,7 @@ fn preview(draft: &Exception, hidden: &[&ReplicatedFinding], scanned: usize) -> 
                 @if hidden.len() > MAX_LISTED {
                     li { (number((hidden.len() - MAX_LISTED) as u64)) " more" }
                 }
-                @if hidden.is_empty() { li { "None of the kept findings is covered whole by "
+                @if hidden.is_empty() { li { "No stored finding fully matches "
                     (visible(&draft.scope())) "." } }
             }
         }

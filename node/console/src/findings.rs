@@ -100,7 +100,7 @@ pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
         Ok(snapshot) => snapshot,
         Err(error) => {
             let panel = error_panel("list", Some(&error.to_string()));
-            return PageContent::unavailable("Threats", "threats", "Threats", panel);
+            return PageContent::unavailable("Findings", "threats", "Findings", panel);
         }
     };
     let matching: Vec<&FindingRow> =
@@ -113,7 +113,7 @@ pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
     let on = request.param("on").parse().ok();
     let selected = on.and_then(|id| snapshot.row(id)).or_else(|| listed.first().copied());
     PageContent {
-        title: "Threats".into(),
+        title: "Findings".into(),
         class: "threats",
         head: head(request, &filter, &matching, &viewed),
         left: vec![table(request, &snapshot, &listed, selected, now, is_standalone)],
@@ -131,11 +131,11 @@ fn head(
         |view: &str| matching.iter().filter(|row| filter.is_in_view(view, row)).count() as u64;
     let (open, unassigned) = (count("open"), count("nobody"));
     let headline = match (open, unassigned) {
-        (0, _) => "No open threats".to_owned(),
-        (open, 0) => plural(open, "open threat", "open threats"),
-        (open, _) if filter.is_standalone => plural(open, "threat", "threats"),
+        (0, _) => "No open findings".to_owned(),
+        (open, 0) => plural(open, "open finding", "open findings"),
+        (open, _) if filter.is_standalone => plural(open, "finding", "findings"),
         (open, unassigned) => {
-            let open = plural(open, "open threat", "open threats");
+            let open = plural(open, "open finding", "open findings");
             format!("{open}, {} unassigned", number(unassigned))
         }
     };
@@ -159,7 +159,7 @@ fn head(
                         }
                     }
                     a.chip href="/exceptions" { "Exceptions" }
-                    @if !filter.is_standalone { a.chip href="/notify" { "Notify" } }
+                    @if !filter.is_standalone { a.chip href="/notify" { "Notifications" } }
                 }
             }
             form.filter role="search" action="/threats" {
@@ -203,11 +203,11 @@ fn table(
     let lanes = Lanes::covering(page.iter().map(|row| row.time_range()), now);
     let back = url_with(request, "", "");
     html! {
-        section.panel.list #list aria-label="Threats" {
+        section.panel.list #list aria-label="Findings" {
             form method="post" action="/do/triage" {
                 input type="hidden" name="back" value=(back);
                 header {
-                    span.soft { "By source and kind, most severe first" }
+                    span.soft { "By entity and class, most severe first" }
                     button.chip.new type="button" data-show="rows" hidden {
                         span {} " " i { "show" } }
                     span.more { kbd { "j" } " " kbd { "k" } " move, " kbd { "x" } " select" }
@@ -217,9 +217,9 @@ fn table(
                     div.scroll { table.cards {
                         thead { tr {
                             th scope="col" { span.sr { "Select" } } th scope="col" { "Severity" }
-                            th scope="col" { "Threat" } th scope="col" { "Source" }
+                            th scope="col" { "Finding" } th scope="col" { "Entity" }
                             th.c-lane scope="col" { (lanes.axis()) }
-                            th.r scope="col" { "Verdicts" } th scope="col" { "Last" }
+                            th.r scope="col" { "Matching events" } th scope="col" { "Last seen" }
                             th scope="col" { (if is_standalone { "Label" } else { "Assignee" }) }
                         } }
                         tbody #rows data-hold="steady" {
@@ -241,15 +241,14 @@ fn empty_list(request: &PageRequest, snapshot: &FindingSnapshot) -> Markup {
     if ["q", "severity"].iter().any(|name| !request.param(name).is_empty()) {
         let unfiltered = PageRequest { query: Default::default(), ..request.clone() };
         let url = url_with(&unfiltered, "view", request.param("view"));
-        let link = html! { a href=(url) { "Clear the filter" } };
-        empty_state("find", "", "Nothing matches", &link)
+        let link = html! { a href=(url) { "Clear filter" } };
+        empty_state("find", "", "No matching findings", &link)
     } else if snapshot.total == 0 {
-        let hint =
-            html! { "Events are judged as soon as logs come in: " code { "watchfire send PATH" } };
-        empty_state("ok", "ok", "No threat has been found yet", &hint)
+        let hint = html! { "Send logs to start detection: " code { "watchfire send PATH" } };
+        empty_state("ok", "ok", "No findings yet", &hint)
     } else {
-        let total = plural(snapshot.total as u64, "finding is", "findings are");
-        empty_state("ok", "ok", "Nothing here", &html! { (total) " known in all" })
+        let total = plural(snapshot.total as u64, "finding", "findings");
+        empty_state("ok", "ok", "No findings in this view", &html! { (total) " in total" })
     }
 }
 
@@ -305,7 +304,7 @@ pub fn triage_actions(
             ("fp", "False positive", "f"),
             ("close", "Close", "c"),
         ],
-        (false, true) => &[("reopen", "Open again", "r")],
+        (false, true) => &[("reopen", "Reopen", "r")],
     }
 }
 
@@ -359,12 +358,12 @@ fn preview_pane(
                 p.path.mono { (&id[..12]) }
                 h2 #peek-title { (class_title) " by " (subject) }
                 p.tagline { (badge(row.severity()))
-                    span.soft { (plural(row.verdicts(), "verdict", "verdicts")) } }
+                    span.soft { (plural(row.verdicts(), "matching event", "matching events")) } }
                 dl.facts {
-                    dt { "When" } dd title=(span(from, to)) {
+                    dt { "Time" } dd title=(span(from, to)) {
                         (short_time(from, now)) @if to > from { " to " (short_time(to, now)) } }
                     @if let Some(targets) = targets { dt { "Target" } dd { (targets) } }
-                    @if !models.is_empty() { dt { "Models" } dd { (models.join(", ")) } }
+                    @if !models.is_empty() { dt { "Detectors" } dd { (models.join(", ")) } }
                     @if let Some(rules) = rules { dt { "Rules" } dd { (rules) } }
                     @if let Some(technique) = &first.technique { dt { "Technique" } dd {
                         (visible(technique)) } }

@@ -48,11 +48,11 @@ pub async fn page(api: &Console, _: &PageRequest) -> PageContent {
             (None, Some(error)) => error_state(Some(error)),
             _ => {
                 let hint = html! {
-                    "Forecasts begin with the hours that are counted from now on. Logs of other \
-                     days tell nothing of tomorrow; " code { "watchfire forecast" }
-                    " forecasts any table."
+                    "Forecasts use the hourly counts of live events, not imported historical \
+                     logs. Use " code { "watchfire forecast" }
+                    " to forecast from a table."
                 };
-                empty_state("clock", "", "There is nothing to go by yet", &hint)
+                empty_state("clock", "", "Not enough data yet", &hint)
             }
         };
         left.push(html! { section.panel #forecast-none { (placeholder) } });
@@ -75,7 +75,7 @@ const fn measure_label(measure: Measure) -> &'static str {
     match measure {
         Measure::Events(_) => "Events",
         Measure::Attacks(_) => "Flagged events",
-        Measure::Findings(_) => "New threats",
+        Measure::Findings(_) => "New findings",
     }
 }
 
@@ -96,11 +96,11 @@ fn head(all: &[SeriesView<'_>], now: Timestamp) -> Markup {
     html! {
         div.head #head { div {
             h1 { @match next {
-                Some(window) => { "A busy time may begin " (short_time(window.start, now)) }
+                Some(window) => { "Peak expected from " (short_time(window.start, now)) }
                 None if summaries.is_empty() => { "No forecast yet" }
-                None => { "The next days look ordinary" }
+                None => { "No unusual activity expected" }
             } }
-            p.lede { @if summaries.is_empty() { "It takes some hours of events." }
+            p.lede { @if summaries.is_empty() { "Forecasting needs a few hours of events." }
                 @else { "In the next 24 hours: " (list(&summaries)) "." } }
         } }
     }
@@ -112,7 +112,7 @@ fn large_chart(view: &SeriesView<'_>, now: Timestamp, fresh: Markup) -> Markup {
     let critical = view.analysis.as_ref().map_or(&[][..], |analysis| &analysis.critical[..]);
     html! {
         section.panel id=(id) {
-            header { h2 { (measure_label(subject.measure)) " an hour" } (fresh) }
+            header { h2 { (measure_label(subject.measure)) " per hour" } (fresh) }
             div.body {
                 (plot::hourly_chart(view.outlook, LARGE_CHART, critical, now))
                 (plot::legend(view.outlook.forecast.as_ref().ok()))
@@ -142,10 +142,10 @@ fn critical_windows(all: &[SeriesView<'_>], now: Timestamp) -> Markup {
         section.panel #critical aria-labelledby="critical-title" {
             header { h2 #critical-title { "Critical windows" } }
             @if windows.is_empty() { p.none {
-                "None in the next days: nothing is likely to go far above what is usual." } }
+                "No unusually high counts are expected in the next few days." } }
             @else { div.scroll { table {
-                thead { tr { th scope="col" { "What" } th scope="col" { "When" }
-                    th.r scope="col" { "Chance" } th.r scope="col" { "Up to" } } }
+                thead { tr { th scope="col" { "Series" } th scope="col" { "Time" }
+                    th.r scope="col" { "Probability" } th.r scope="col" { "Up to" } } }
                 tbody { @for (outlook, window) in windows.iter().take(MAX_WINDOWS) { tr {
                     th scope="row" { (visible(&outlook.subject.to_string())) }
                     td { (short_time(window.start, now)) " to " (short_time(window.end, now)) }
@@ -160,7 +160,7 @@ fn critical_windows(all: &[SeriesView<'_>], now: Timestamp) -> Markup {
 fn by_class(classes: &[&SeriesView<'_>], now: Timestamp) -> Markup {
     html! {
         section.panel #classes aria-labelledby="classes-title" {
-            header { h2 #classes-title { "By class" } span.more { "the busiest first" } }
+            header { h2 #classes-title { "By class" } span.more { "most active first" } }
             div.body.stack { @for view in classes.iter().take(MAX_CLASS_CHARTS) {
                 div { h3 { (visible(&view.outlook.subject.to_string())) }
                     (plot::hourly_chart(view.outlook, SMALL_CHART, &[], now)) }

@@ -61,7 +61,7 @@ impl Console {
         let explanation = match self.findings().explain(record.id, &depth).await {
             Ok((all, missing)) if all.is_empty() && !missing.is_empty() => {
                 let names: Vec<&str> = missing.keys().map(String::as_str).collect();
-                Err(format!("{} does not respond, and judged it", names.join(", ")))
+                Err(format!("evidence is on unreachable nodes: {}", names.join(", ")))
             }
             Ok((all, _)) => Ok(Arc::new(all)),
             Err(error) => Err(error.to_string()),
@@ -137,13 +137,13 @@ pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
 fn not_found(id: FindingId, error: Option<&Error>) -> PageContent {
     let head = html! {
         div.head #head { div {
-            p.path { a href="/threats" { "Threats" } " / " span.mono { (&id.to_string()[..12]) } }
-            h1 { "This finding is not known" }
-            p.lede { "It was closed long ago, or never was. " a href="/threats" { "All threats" } }
+            p.path { a href="/threats" { "Findings" } " / " span.mono { (&id.to_string()[..12]) } }
+            h1 { "Finding not found" }
+            p.lede { "The ID is unknown or has expired. " a href="/threats" { "All findings" } }
         } }
     };
     let left = error.iter().map(|error| error_panel("why", Some(&error.to_string()))).collect();
-    PageContent { title: "Unknown".into(), class: "incident", head, left, right: Vec::new() }
+    PageContent { title: "Not found".into(), class: "incident", head, left, right: Vec::new() }
 }
 
 fn head(incident: &Incident, records: &[&ReplicatedFinding], now: Timestamp) -> Markup {
@@ -151,10 +151,10 @@ fn head(incident: &Incident, records: &[&ReplicatedFinding], now: Timestamp) -> 
     let length = incident.last_seen.since(incident.first_seen);
     html! {
         div.head #head { div {
-            p.path { a href="/threats" { "Threats" } " / " span.mono { (visible(&incident.id)) } }
+            p.path { a href="/threats" { "Findings" } " / " span.mono { (visible(&incident.id)) } }
             h1 { (badge(incident.severity)) " " (visible(&incident.title)) }
             p.lede {
-                (plural(incident.count, "verdict", "verdicts")) " since "
+                (plural(incident.count, "matching event", "matching events")) " since "
                     (time_tag(incident.first_seen, now))
                 @if length >= 1.0 { ", over " (duration(length)) }
                 @if !targets.is_empty() {
@@ -178,13 +178,15 @@ fn explanation_panel(first: Option<&ExplanationResult>, incident: &Incident) -> 
     let body = match (explained, first) {
         (Some(one), _) => render_explanation(one),
         (None, Some(Err(explanation))) => error_state(Some(explanation)),
-        _ => html! { p.none { "Its verdicts have made room for others. The rules and models that \
-        reported it are named with its findings." } },
+        _ => {
+            html! { p.none { "The example events are no longer stored. The findings still list \
+            their rules and detectors." } }
+        }
     };
     html! {
         section.panel #why aria-labelledby="why-title" {
             header {
-                h2 #why-title { "Why" }
+                h2 #why-title { "Explanation" }
                 @if let Some(one) = explained { span.more { (decision_summary(&one.example)) } }
                 @else { span.more { (incident.class.title()) } }
             }
@@ -201,9 +203,9 @@ fn decision_summary(example: &Example) -> String {
     let rules = example.verdict.rules.len() as u64;
     match (positive_votes.count(), rules) {
         (0, rules) => format!("{} matched", plural(rules, "rule", "rules")),
-        (votes, 0) => format!("{votes} of 3 models voted threat"),
+        (votes, 0) => format!("flagged by {votes} of 3 detectors"),
         (votes, rules) => {
-            format!("{votes} of 3 models voted threat, {} matched", plural(rules, "rule", "rules"))
+            format!("flagged by {votes} of 3 detectors, {} matched", plural(rules, "rule", "rules"))
         }
     }
 }
@@ -302,7 +304,7 @@ fn timeline<'a>(
             header { h2 #time-title { "Timeline" }
                 span.more { @if let Some(day) = first_day { (day) ", " } "UTC" } }
             ol.timeline {
-                li { (at(incident.first_seen)) i.mark {} p { "First verdict" } }
+                li { (at(incident.first_seen)) i.mark {} p { "First seen" } }
                 @for step in steps.iter().take(MAX_TIMELINE_STEPS) {
                     li class=(severity_key(step.last.verdict.severity)) {
                         (at(step.first.time))
@@ -311,14 +313,14 @@ fn timeline<'a>(
                             @if let Some(rule) = step.rule { b { (visible(rule)) } " " }
                             span.mono { (visible(&truncate(&step.first.summary, 240))) }
                             @if step.count > 1 {
-                                span.soft { " and " (step.count - 1) " like it until "
+                                span.soft { " and " (step.count - 1) " similar until "
                                     (at(step.last.time)) }
                             }
                         }
                     }
                 }
                 @if omitted > 0 { li { time {} i {} p.soft { (omitted) " more" } } }
-                li { (at(incident.last_seen)) i.mark {} p { "Last verdict of "
+                li { (at(incident.last_seen)) i.mark {} p { "Last seen; matching events: "
                     (number(incident.count)) } }
             }
         }
@@ -338,7 +340,7 @@ fn raw<'a>(examples: impl Iterator<Item = &'a Example>, count: u64, now: Timesta
                 h2 #raw-title { "Raw records" }
                 span.soft { (shown) " of " (number(count)) }
             }
-            @if all.is_empty() { p.none { "None is kept any more." } }
+            @if all.is_empty() { p.none { "The raw records are no longer stored." } }
             ol.raw { @for example in all.iter().take(MAX_RAW_RECORDS) { li {
                 span.soft { (short_time(example.time, now)) " · " (visible(&example.source))
                     ", line " (number(example.position.line)) }
@@ -382,11 +384,11 @@ fn next_steps_panel(
     html! {
         section.panel #next aria-labelledby="next-title" {
             header {
-                h2 #next-title { "What to do" }
+                h2 #next-title { "Next steps" }
                 span.more {
-                    @if is_closed { "closed" } @else if let Some(user) = owner { (visible(user))
-                        " works on it" }
-                    @else if !is_standalone { "unassigned" }
+                    @if is_closed { "Closed" }
+                    @else if let Some(user) = owner { "In progress: " (visible(user)) }
+                    @else if !is_standalone { "New" }
                 }
             }
             div.body.stack {
@@ -418,7 +420,7 @@ fn label(request: &PageRequest, records: &[&ReplicatedFinding], is_standalone: b
                 h2 #label-title { "Label" }
                 span.more {
                     @if let Some(current) = current { (classification_label(current)) }
-                    @else { "models learn from it" }
+                    @else { "used for training" }
                 }
             }
             form.body.stack.choice method="post" action="/do/triage" {
@@ -435,24 +437,24 @@ fn label(request: &PageRequest, records: &[&ReplicatedFinding], is_standalone: b
                         "None" } }
                 }
                 div.plan {
-                    h3 { "What this label changes" }
-                    ul.for-none { li { "Choose what it turned out to be." } }
+                    h3 { "Effect of this label" }
+                    ul.for-none { li { "Select a label to see its effect." } }
                     ul.for-fp {
                         li { "The models learn the events of " (count) " as benign"
-                            @if is_standalone { " at the next run." } @else {
+                            @if is_standalone { " on the next run." } @else {
                                 ", on every node within seconds." } }
-                        li { "The threshold rises for events that score as high, a little with \
-                            each label." }
-                        li { b { "Rules report it again." } " To stop that, "
+                        li { "Each label slightly raises the threshold for events with similar \
+                              scores." }
+                        li { b { "Rules will still report it." } " To suppress it, "
                             a href=(exception_url(records)) { "add an exception" } "." }
                     }
                     ul.for-expected {
-                        li { "Right, but harmless: the narrowest " a href=(exception_url(records)) {
-                            "exception" } " hides the like for " (DEFAULT_EXCEPTION_DAYS) " days." }
-                        li { "No model learns from it." }
+                        li { "Harmless activity: a narrow " a href=(exception_url(records)) {
+                            "exception" } " suppresses it for " (DEFAULT_EXCEPTION_DAYS) " days." }
+                        li { "This label is not used for training." }
                     }
                     ul.for-tp {
-                        li { "No false positive moves a threshold above these events." }
+                        li { "False positive labels cannot raise a threshold above these events." }
                     }
                 }
                 div.acts { button.btn disabled[!can_write] {
@@ -490,7 +492,7 @@ fn related(
             ul.related {
                 li { (icon("host", "")) div {
                     a href=(find(&entity)) { (visible(&entity)) }
-                    p { "All findings about it" }
+                    p { "All findings for this entity" }
                 } }
                 @if !targets.is_empty() { li { (icon("net", "")) div {
                     b { (plural(targets.len() as u64, "target", "targets")) }
@@ -499,7 +501,7 @@ fn related(
                 } } }
                 @for (name, count) in actors.take(4) { li { (icon("user", "")) div {
                     a href=(find(name)) { (visible(name)) } p {
-                        (plural(*count, "verdict", "verdicts")) }
+                        (plural(*count, "matching event", "matching events")) }
                 } } }
                 @for one in &others { li class=(severity_key(one.severity)) {
                     (icon("eye", ""))

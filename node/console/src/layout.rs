@@ -38,8 +38,8 @@ pub struct NavItem {
 
 const NAV_ITEMS: &[NavItem] = &[
     NavItem { path: "/", name: "Overview", icon: "home", key: "o", standalone: true },
-    NavItem { path: "/threats", name: "Threats", icon: "eye", key: "t", standalone: true },
-    NavItem { path: "/actors", name: "Actors", icon: "tree", key: "a", standalone: false },
+    NavItem { path: "/threats", name: "Findings", icon: "eye", key: "t", standalone: true },
+    NavItem { path: "/actors", name: "System health", icon: "tree", key: "a", standalone: false },
     NavItem { path: "/cluster", name: "Cluster", icon: "net", key: "c", standalone: false },
     NavItem { path: "/models", name: "Models", icon: "model", key: "m", standalone: false },
     NavItem { path: "/responses", name: "Responses", icon: "act", key: "r", standalone: false },
@@ -179,7 +179,7 @@ pub(super) fn page(
                     span.fresh #link role="status" { "live" }
                     a.icon href="/search" data-dialog="find" aria-label="Search"
                         title="Search (Ctrl K)" { (icon("find", "")) }
-                    button.icon #theme aria-label="Light or dark" { (icon("theme", "")) }
+                    button.icon #theme aria-label="Toggle theme" { (icon("theme", "")) }
                     a.icon href="/me" aria-label={ "Signed in as " (caller.name) }
                         title={ (caller.name) ", " (caller.role) } { (icon("user", "")) }
                 }
@@ -237,7 +237,7 @@ fn connection_lost_banner(others: &[(String, String)]) -> Markup {
             (icon("warn", ""))
             p { b { "Connection lost." } " " span data-told {} }
             @for (name, origin) in others {
-                a.btn.small hidden data-other=(origin) href=(origin) { "Go on at " (name) }
+                a.btn.small hidden data-other=(origin) href=(origin) { "Switch to " (name) }
             }
         }
     }
@@ -249,7 +249,7 @@ fn search_dialog() -> Markup {
             form role="search" action="/search" { label.query {
                 (icon("find", "")) span.sr { "Search" }
                 input type="search" name="q" autofocus autocomplete="off" spellcheck="false"
-                    placeholder="an address, an account, a node, a page";
+                    placeholder="Address, account, node or page";
             } }
             div role="status" {}
         }
@@ -272,7 +272,7 @@ fn shortcuts_dialog<'a>(items: impl Iterator<Item = &'a NavItem>) -> Markup {
                 div { dt { kbd { "Enter" } } dd { "Open the row" } }
                 div { dt { kbd { "Ctrl" } " " kbd { "K" } } dd { "Search everything" } }
                 div { dt { kbd { "/" } } dd { "Filter this page" } }
-                div { dt { kbd { "z" } } dd { "Hold live updates; again to go on" } }
+                div { dt { kbd { "z" } } dd { "Pause or resume live updates" } }
                 div { dt { kbd { "?" } } dd { "Show this list" } }
             }
             form.acts method="dialog" {

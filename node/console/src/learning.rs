@@ -15,7 +15,7 @@ pub async fn panels(api: &Console, request: &PageRequest) -> Vec<Markup> {
         tokio::join!(cluster.retraining_status(), cluster.insights(), cluster.new_devices());
     let learning = html! {
         section.panel #learning aria-labelledby="learning-title" {
-            header { h2 #learning-title { "Learning" } }
+            header { h2 #learning-title { "Retraining" } }
             @match &status {
                 Ok(status) => (cycles(request, status)),
                 Err(error) => (error_state(Some(&error.to_string()))),
@@ -40,7 +40,7 @@ pub async fn panels(api: &Console, request: &PageRequest) -> Vec<Markup> {
                 span.more { "these events are not findings" } }
             @match &new {
                 Ok(new) => div.body.stack {
-                    @if new.devices.is_empty() { p.soft { "None was seen in the last day." } }
+                    @if new.devices.is_empty() { p.soft { "No new devices in the last day." } }
                     @for device in display::new_devices(new) { (render_summary(device)) }
                 },
                 Err(error) => (error_state(Some(&error.to_string()))),
@@ -54,7 +54,7 @@ fn cycles(request: &PageRequest, status: &LearningStatus) -> Markup {
     let (can_write, state) = (request.can_write(Resource::Bundles), &status.state);
     let modes = [
         (LearningMode::On, "on", "Resume"),
-        (LearningMode::Pinned, "pinned", "Pin what is in use"),
+        (LearningMode::Pinned, "pinned", "Pin current models"),
         (LearningMode::Paused, "paused", "Pause"),
     ];
     html! {
@@ -62,7 +62,7 @@ fn cycles(request: &PageRequest, status: &LearningStatus) -> Markup {
             div { @for line in display::status_lines(status) { p { (line) } } }
             form.acts method="post" action="/do/learning" {
                 input type="hidden" name="back" value="/models";
-                button.btn name="act" value="run" disabled[!can_write] { "Learn now" }
+                button.btn name="act" value="run" disabled[!can_write] { "Retrain now" }
                 @for (mode, value, title) in modes { @if mode != state.mode {
                     button.btn name="act" value=(value) disabled[!can_write] { (title) }
                 } }

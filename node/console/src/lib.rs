@@ -194,7 +194,7 @@ async fn serve_page(
     headers: HeaderMap,
 ) -> Response {
     let Some(request) = PageRequest::from_uri(&uri, &caller) else {
-        let detail = "this address is none of the console's";
+        let detail = "Page not found";
         return layout::render_error(StatusCode::BAD_REQUEST, detail);
     };
     let (indicators, content) =

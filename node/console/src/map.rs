@@ -57,9 +57,9 @@ fn line(from: (f64, f64), to: (f64, f64)) -> [(f64, f64); 2] {
 pub fn map(regions: &[RegionBox<'_>], links: &LinkStates<'_>) -> Markup {
     let at = |n: usize| center(n, regions.len());
     let down = links.iter().filter(|(_, is_up)| !**is_up);
-    let broken: Vec<String> = down.map(|((a, b), _)| format!("{b} does not hear {a}")).collect();
+    let broken: Vec<String> = down.map(|((a, b), _)| format!("link {a} to {b} is down")).collect();
     let label =
-        if broken.is_empty() { "All regions hear each other".into() } else { broken.join("; ") };
+        if broken.is_empty() { "All regions are connected".into() } else { broken.join("; ") };
     html! {
         svg.map viewBox=(format!("0 0 {WIDTH} {HEIGHT}")) role="img" aria-label=(label) {
             defs {

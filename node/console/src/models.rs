@@ -52,7 +52,7 @@ fn head(rollouts: &Rollouts, trial: Option<(&u64, &BundleView)>) -> Markup {
             None => format!("Bundle {version} is in {}", bundle.stage),
         },
         (None, Some(active)) => format!("All nodes use bundle {active}"),
-        (None, None) => "Each node uses models that it learned itself".to_owned(),
+        (None, None) => "Each node uses locally trained models".to_owned(),
     };
     html! {
         div.head #head { div {
@@ -61,12 +61,12 @@ fn head(rollouts: &Rollouts, trial: Option<(&u64, &BundleView)>) -> Markup {
                 (Some(_), active) => {
                     "It is compared with "
                     @if let Some(active) = active { "bundle " (active) " on the same events" }
-                    @else { "what nodes learned themselves" }
-                    ". If it does clearly worse, it is rolled back by itself."
+                    @else { "the locally trained models" }
+                    ". A significant regression triggers an automatic rollback."
                 }
-                (None, _) => { "A bundle that all nodes share is learnt, or made by "
+                (None, _) => { "Shared bundles come from retraining, or are created with "
                     code { "watchfire train" }
-                    " and registered by " code { "watchfire bundle register FILE" } "." }
+                    " and registered with " code { "watchfire bundle register FILE" } "." }
             } }
         } }
     }
@@ -76,14 +76,14 @@ fn bundles(rollouts: &Rollouts, selected: Option<u64>, fresh: &Markup) -> Markup
     html! {
         section.panel #bundles aria-labelledby="ladder-title" {
             header { h2 #ladder-title { "Bundles" }
-                span.more { "taken further step by step, on evidence" } (fresh) }
+                span.more { "staged rollout" } (fresh) }
             @if rollouts.latest.bundles.is_empty() {
-                (empty_state("model", "", "No bundle is registered", &html! {
-                    "Nodes learn from what they see, and vote once they have seen enough." }))
+                (empty_state("model", "", "No model bundles", &html! {
+                    "Nodes train their own models once they have seen enough events." }))
             } @else { div.scroll { table.ladder {
                 thead { tr { th scope="col" { "Bundle" }
                     @for (_, title) in STAGES { th scope="col" { (title) } }
-                    th scope="col" { "Now" } } }
+                    th scope="col" { "Stage" } } }
                 tbody #ladder data-hold {
                     @for (version, bundle) in rollouts.latest.bundles.iter().rev() {
                         (bundle_row(*version, bundle, selected == Some(*version)))
@@ -126,7 +126,7 @@ fn bundle_row(version: u64, bundle: &BundleView, is_chosen: bool) -> Markup {
                 } } }
             }
             td class=(class) {
-                (bundle.stage) @if bundle.auto { " " span.soft { "goes on by itself" } }
+                (bundle.stage) @if bundle.auto { " " span.soft { "automatic rollout" } }
             }
         }
     }
@@ -156,10 +156,10 @@ fn evidence(version: u64, rollouts: &Rollouts, fresh: &Markup) -> Markup {
     let more = (share(pairs.lacking) - share(pairs.lacked)).max(0.0);
     html! {
         section.panel #evidence aria-labelledby="evidence-title" {
-            header { h2 #evidence-title { "Bundle " (version) " beside what it replaces" } (fresh) }
+            header { h2 #evidence-title { "Bundle " (version) " vs. current models" } (fresh) }
             div.body {
                 @if pairs.rows == 0 { p.soft {
-                    "Nothing is measured: it is in no trial, or no event came." } }
+                    "No data: the bundle is not in shadow or canary, or no events have arrived." } }
                 @else {
                     table.plain.gauges { tbody {
                         (gauge("New alerts", percent(share(pairs.new)),
@@ -170,12 +170,12 @@ fn evidence(version: u64, rollouts: &Rollouts, fresh: &Markup) -> Markup {
                         (gauge("Time per event", format!("{:.0} µs", each(pairs.micros)),
                             each(pairs.micros) / slow, format!("of {slow:.0} µs")))
                     } }
-                    p.note { (plural(pairs.rows, "event was", "events were")) " judged under both; "
-                        (number(pairs.both)) " same alerts, " (number(pairs.gone))
-                        " gone. Clearly over a limit, it is rolled back by itself." }
+                    p.note { (plural(pairs.rows, "event was", "events were")) " scored by both; "
+                        (number(pairs.both)) " alerts in common, " (number(pairs.gone))
+                        " no longer raised. Clearly exceeding a limit triggers a rollback." }
                 }
                 @if let Some(bundle) = rollouts.latest.bundles.get(&version) {
-                    details.deeper { summary { "Steps and their evidence" } ol {
+                    details.deeper { summary { "Rollout history" } ol {
                         @for (step, reason) in &bundle.steps { li { b { (visible(step)) } " "
                             (visible(&truncate(reason, 300))) } }
                     } }
@@ -194,7 +194,7 @@ fn usage_panel(rollouts: &Rollouts, fresh: &Markup) -> Markup {
     let unreachable: Vec<&str> = unreachable.map(|(name, _)| &**name).collect();
     let words = |nodes: &[&RolloutStatus]| {
         let name =
-            |version: Option<u64>| version.map_or("their own".into(), |v| format!("bundle {v}"));
+            |version: Option<u64>| version.map_or("local models".into(), |v| format!("bundle {v}"));
         let names: BTreeSet<String> = nodes.iter().map(|status| name(status.uses)).collect();
         Vec::from_iter(names).join(", ")
     };
@@ -215,7 +215,7 @@ fn usage_panel(rollouts: &Rollouts, fresh: &Markup) -> Markup {
                     span { (words(nodes)) }
                 } }
                 @if !unreachable.is_empty() {
-                    li.bad { b {} span { (unreachable.join(", ")) ": no response" } }
+                    li.bad { b {} span { (unreachable.join(", ")) ": unreachable" } }
                 }
             }
         }
@@ -263,7 +263,7 @@ fn steps_panel(
         section.panel #steps aria-labelledby="steps-title" {
             header { h2 #steps-title { "Bundle " (version) } }
             div.body.stack {
-                @if next.is_empty() { p.soft { "There is no step to take." } } @else {
+                @if next.is_empty() { p.soft { "No rollout step is available." } } @else {
                     form method="get" action="/models" data-auto {
                         input type="hidden" name="bundle" value=(version);
                         div.seg role="radiogroup" aria-label="Step" { @for (stage, name, _) in &next
@@ -271,7 +271,7 @@ fn steps_panel(
                             label { input type="radio" name="step" value=(stage)
                                 checked[selected.is_some_and(|(s, ..)| s == stage)]; (name) }
                         } }
-                        noscript { button.btn { "Show the plan" } }
+                        noscript { button.btn { "Show plan" } }
                     }
                 }
                 @if let Some((stage, name, step)) = selected {
@@ -281,7 +281,7 @@ fn steps_panel(
                         @if let BundleStep::Canary(region) = step { input type="hidden"
                             name="region" value=(region); }
                         input type="hidden" name="back" value={ "/models?bundle=" (version) };
-                        div.plan { h3 { "What will happen" } ul { li {
+                        div.plan { h3 { "Impact" } ul { li {
                             @match rollouts.plan(version, step) {
                                 Ok(description) => { (visible(&description)) "." }
                                 Err(reason) => { (visible(&reason.to_string())) }
@@ -291,7 +291,7 @@ fn steps_panel(
                     }
                 }
                 @if !can_write { p.soft { "Your role " (request.role)
-                    " may look; an ML engineer may change this." } }
+                    " lacks permission; ask an ML engineer." } }
             }
         }
     }

@@ -28,20 +28,20 @@ pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
     let failing =
         channels.iter().flat_map(|(all, _)| all).filter(|one| delivery_error(one).is_some());
     let headline = match (count, failing.count() as u64) {
-        (0, _) => "Nobody is told".to_owned(),
-        (count, 0) => format!("{} told", plural(count, "target is", "targets are")),
-        (_, bad) => format!("{} not take messages", plural(bad, "target does", "targets do")),
+        (0, _) => "No notification channels".to_owned(),
+        (count, 0) => plural(count, "notification channel", "notification channels"),
+        (_, bad) => plural(bad, "channel is failing", "channels are failing"),
     };
     let head = html! {
         div.head #head { div {
-            p.path { a href="/threats" { "Threats" } " / Notify" }
+            p.path { a href="/threats" { "Findings" } " / Notifications" }
             h1 { (headline) }
-            p.lede { "One attack is one message to people. Programs get each change of each \
-                finding. Who is away gets what was missed." }
+            p.lede { "Chat and paging channels get one notification per attack; webhooks and \
+                      SIEMs get every change to a finding. Failed deliveries are retried." }
         } }
     };
     PageContent {
-        title: "Notify".into(),
+        title: "Notifications".into(),
         class: "incident",
         head,
         left: vec![list(request, channels), delivery_log(messages)],
@@ -63,12 +63,12 @@ fn list(
         Err(error) => return error_panel("targets", Some(&error.to_string())),
     };
     html! {
-        section.panel #targets aria-label="Targets" {
-            @if all.is_empty() { (empty_state("user", "", "No target yet", &html! {
-                "Add one here, or by " code { "watchfire notify add --help" } })) }
+        section.panel #targets aria-label="Notification channels" {
+            @if all.is_empty() { (empty_state("user", "", "No notification channels", &html! {
+                "Add one here, or see " code { "watchfire notify add --help" } })) }
             @else { div.scroll { table.cards {
-                thead { tr { th scope="col" { "Target" } th scope="col" { "Told of" }
-                    th scope="col" { "Now" } th scope="col" { "Last taken" } th {} } }
+                thead { tr { th scope="col" { "Channel" } th scope="col" { "Severity" }
+                    th scope="col" { "Status" } th scope="col" { "Last delivery" } th {} } }
                 tbody #target-rows data-hold { @for one in &all { (row(request, one)) } }
             } } }
         }
@@ -84,11 +84,11 @@ fn row(request: &PageRequest, one: &ChannelView) -> Markup {
             th scope="row" { b { (one.name) } " "
                 span.soft { (one.kind) ", " (visible(&one.destination)) } }
             td { (min_severity)
-                @if one.filter.severity.is_some_and(|s| s < Severity::Critical) { " and up" } }
+                @if one.filter.severity.is_some_and(|s| s < Severity::Critical) { " and above" } }
             td { @match &status.problem {
                 Some(error) => { (icon("bad", "bad")) " " (visible(error)) }
-                None if status.waiting > 0 => { (status.waiting) " wait" }
-                None => { (icon("ok", "ok")) span.sr { "well" } }
+                None if status.waiting > 0 => { (status.waiting) " queued" }
+                None => { (icon("ok", "ok")) span.sr { "healthy" } }
             } }
             td { (status.last.unwrap_or_else(|| "–".into())) }
             td { form.acts method="post" action="/do/notify" {
@@ -105,16 +105,16 @@ fn delivery_log(messages: Result<(Vec<DeliveryLogEntry>, UnreachableNodes), Erro
     let all = messages.map(|(all, _)| all).unwrap_or_default();
     html! {
         section.panel #sent aria-labelledby="sent-title" {
-            header { h2 #sent-title { "Messages" } span.more { "the latest first" } }
-            @if all.is_empty() { p.none { "None was sent yet." } }
+            header { h2 #sent-title { "Deliveries" } span.more { "newest first" } }
+            @if all.is_empty() { p.none { "No deliveries yet." } }
             @else { div.scroll { table { tbody #sent-rows data-hold {
                 @for one in all.iter().rev().take(MAX_DELIVERIES) {
                     tr id={ "m-" (one.channel) (one.id) (one.at) } {
                     td.num { (one.at) } td { (one.channel) } td { (visible(&one.summary)) }
                     td { @match one.outcome {
                         DeliveryOutcome::Sent => "sent",
-                        DeliveryOutcome::Refused => b.bad { "refused" },
-                        DeliveryOutcome::Failed => b.warn { "tried again" },
+                        DeliveryOutcome::Refused => b.bad { "rejected" },
+                        DeliveryOutcome::Failed => b.warn { "retried" },
                     } @if let Some(error) = &one.reason { " " span.soft { (visible(error)) } } }
                     }
                 }
@@ -127,27 +127,27 @@ fn add_form(request: &PageRequest) -> Markup {
     let can_write = request.can_write(Resource::Playbooks);
     html! {
         section.panel #add aria-labelledby="add-title" {
-            header { h2 #add-title { "Tell people" } }
+            header { h2 #add-title { "Add a channel" } }
             form.body.stack method="post" action="/do/notify" {
                 input type="hidden" name="back" value="/notify";
-                div.seg role="radiogroup" aria-label="Kind" { @for (kind, name) in KINDS {
+                div.seg role="radiogroup" aria-label="Type" { @for (kind, name) in KINDS {
                     label { input type="radio" name="kind" value=(kind) required; (name) }
                 } }
-                label.field { span { "Name, such as soc" }
+                label.field { span { "Name (for example, soc)" }
                     input name="name" required pattern="[a-z0-9_\\-]{1,64}" autocomplete="off"; }
-                label.field { span { "Address of the webhook, or key of the PagerDuty service" }
+                label.field { span { "Webhook URL or PagerDuty integration key" }
                     input name="secret" type="password" required autocomplete="off"; }
-                label.field { span { "From which severity on" } select name="severity" {
+                label.field { span { "Minimum severity" } select name="severity" {
                     @for one in [Severity::Medium, Severity::High, Severity::Critical] {
                         option value=(severity_name(one)) { (one.name()) } }
                 } }
                 label { input type="checkbox" name="internal" value="true";
-                    " It is in our own network" }
-                p.soft { "Mail, Jira, signed webhooks and a SIEM: "
+                    " Allow private network addresses" }
+                p.soft { "For mail, Jira, signed webhooks and SIEMs, see "
                     code { "watchfire notify add --help" } }
                 div.acts { button.btn.main name="act" value="add" disabled[!can_write] { "Add" } }
                 @if !can_write { p.soft { "Your role " (request.role)
-                    " may look; a detection engineer may change this." } }
+                    " lacks permission; ask a detection engineer." } }
             }
         }
     }

@@ -64,9 +64,9 @@ fn head(
     survey: &Cached<ClusterSurvey>,
 ) -> Markup {
     let headline = match items.len() {
-        0 => "Nothing needs you".to_owned(),
-        1 => "One thing needs you".to_owned(),
-        count => format!("{count} things need you"),
+        0 => "Nothing needs attention".to_owned(),
+        1 => "1 item needs attention".to_owned(),
+        count => format!("{count} items need attention"),
     };
     let known = snapshot.as_ref().map_or(0, |snapshot| snapshot.total) as u64;
     html! {
@@ -76,11 +76,11 @@ fn head(
                 p.lede {
                     @match &survey.value {
                         Some(survey) => { (summary(&survey.regions)) }
-                        None => { "These are the findings of one run. " }
+                        None => { "Showing the findings of a standalone run. " }
                     }
-                    @if known == 0 { "Nothing has been found yet." }
-                    @else { (plural(known, "finding is", "findings are")) " known: "
-                        a href="/summary" { "summary of the week" } "." }
+                    @if known == 0 { "No findings yet." }
+                    @else { (plural(known, "finding", "findings")) " in total: "
+                        a href="/summary" { "weekly summary" } "." }
                 }
             }
             @if let Some(survey) = &survey.value { (health_summary(&survey.regions)) }
@@ -93,7 +93,7 @@ fn summary(regions: &RegionsStatus) -> Markup {
     let not_serving = failing_regions(regions, |region| region.serving);
     html! {
         @if not_serving.is_empty() { "Detection is running in every region. " }
-        @else { "Some events wait for a node in " b { (not_serving) } ". " }
+        @else { "Events are waiting for a node in " b { (not_serving) } ". " }
     }
 }
 
@@ -116,7 +116,7 @@ fn health_summary(regions: &RegionsStatus) -> Markup {
         html! {
             a class=(class) href="/cluster" {
                 (icon(if failing.is_empty() { "ok" } else { "bad" }, ""))
-                b { (name) @if !failing.is_empty() { ": not in " (failing) } }
+                b { (name) @if !failing.is_empty() { ": degraded in " (failing) } }
                 span { (if failing.is_empty() { healthy } else { unhealthy }) }
             }
         }
@@ -125,9 +125,9 @@ fn health_summary(regions: &RegionsStatus) -> Markup {
         div.health {
             (light("Serving", &serving,
                 format!("All {} have an owner", plural(workloads, "workload", "workloads")),
-                format!("{} without an owner", plural(unserved, "workload is", "workloads are"))))
-            (light("Durable", &durable, "Verdicts are kept on several disks".into(),
-                "Too few of its nodes respond".into()))
+                format!("{} without an owner", plural(unserved, "workload", "workloads"))))
+            (light("Durable", &durable, "Results are replicated".into(),
+                "Too few nodes are reachable".into()))
         }
     }
 }
@@ -151,7 +151,7 @@ pub async fn status_indicators(api: &Console) -> Markup {
         html! {
             span class=(level) {
                 (icon(level, "")) b { (name) }
-                @if !failing.is_empty() { span.sr { ": not in " (failing) } }
+                @if !failing.is_empty() { span.sr { ": degraded in " (failing) } }
             }
         }
     };
@@ -165,14 +165,14 @@ fn queue(items: &[AttentionItem]) -> Markup {
     html! {
         section.panel #needs aria-labelledby="needs-title" {
             header {
-                h2 #needs-title { "Needs you now" }
+                h2 #needs-title { "Needs attention" }
                 @if !items.is_empty() { span.more {
                     kbd { "j" } " " kbd { "k" } " to move, " kbd { "Enter" } " to open"
                 } }
             }
             @if items.is_empty() {
-                (empty_state("ok", "ok", "All is done", &html! {
-                    "What needs a decision appears here by itself." }))
+                (empty_state("ok", "ok", "All clear", &html! {
+                    "Items that need a decision appear here." }))
             }
             ol.queue #queue data-hold {
                 @for (n, item) in items.iter().enumerate() {
@@ -198,7 +198,7 @@ fn incidents(
         Err(error) => error_state(Some(&error.to_string())),
         Ok(snapshot) if snapshot.incidents.is_empty() => {
             let more = match snapshot.rows.first() {
-                Some(_) => html! { a href="/threats?view=closed" { "Findings that are closed" } },
+                Some(_) => html! { a href="/threats?view=closed" { "View closed findings" } },
                 None => html! { "Send logs: " code { "watchfire send PATH" } },
             };
             empty_state("ok", "ok", "No open incidents", &more)
@@ -212,7 +212,7 @@ fn incidents(
                 h2 #incidents-title { "Open incidents" }
                 @if count > 0 { span.soft.num { (count) } }
                 (age_indicator(Some(Duration::ZERO)))
-                a.more href="/threats" { "All threats" }
+                a.more href="/threats" { "All findings" }
             }
             (body)
         }
@@ -235,9 +235,9 @@ fn table(
         div.scroll {
             table.cards.incidents {
                 thead { tr {
-                    th scope="col" { "Severity" } th scope="col" { "What" }
+                    th scope="col" { "Severity" } th scope="col" { "Incident" }
                     th.c-lane scope="col" { (lanes.axis()) }
-                    th.r scope="col" { "Verdicts" }
+                    th.r scope="col" { "Matching events" }
                     th scope="col" { (if is_standalone { "Label" } else { "Assignee" }) }
                 } }
                 tbody #incident-rows data-hold {
@@ -248,7 +248,7 @@ fn table(
         (pagination("/", from, PAGE_SIZE, count))
         @if snapshot.ungrouped > 0 {
             p.none { (plural(snapshot.ungrouped as u64, "finding", "findings"))
-                " that are less severe are in no incident." }
+                " of lower severity not grouped into incidents." }
         }
     }
 }
@@ -306,7 +306,7 @@ fn events(
                 dl.figures {
                     div { dt { "Now" } dd { (format_rate(sum(|rate| rate.events))) } }
                     div { dt { "Flagged/min" } dd { (format_rate(sum(|rate| rate.flagged))) } }
-                    div { dt { "Messages waiting" } dd { (number(waiting)) } }
+                    div { dt { "Queued messages" } dd { (number(waiting)) } }
                     div { dt { "Last 24 h" } dd { (day.map_or("–".into(), number)) } }
                 }
                 @if let Some(load) = load {
@@ -331,7 +331,7 @@ fn squares(region: &admin::RegionStatus) -> Markup {
                     y=".5" width="8" height="8" rx="1.5" {}
             }
         }
-        span.sr { (healthy) " of " (region.nodes.len()) " respond" }
+        span.sr { (healthy) " of " (region.nodes.len()) " reachable" }
     }
 }
 
@@ -390,7 +390,7 @@ fn recent_changes(api: &Console, now: Timestamp) -> Markup {
                 (age_indicator(Some(Duration::ZERO)))
                 a.more href="/audit" { "Audit log" }
             }
-            @if last.is_empty() { p.none { "Nobody has changed anything yet." } }
+            @if last.is_empty() { p.none { "No changes yet." } }
             ol.log {
                 @for (number, at, user, description) in last.iter().rev() {
                     li id={ "change-" (number) } {

@@ -22,8 +22,8 @@ pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
     let head = html! {
         div.head #head { div {
             h1 { (headline) }
-            p.lede { "Documents of CACAO 2.0 that say how to respond. All nodes store them with \
-                their versions. " a href="/responses" { "What was run" } }
+            p.lede { "Response playbooks in CACAO 2.0 format, versioned and stored on all nodes. "
+                a href="/responses" { "View runs" } }
         } }
     };
     PageContent::single_column("Playbooks", head, vec![list])
@@ -34,7 +34,7 @@ fn list(request: &PageRequest, all: &Rollouts, fresh: &Markup) -> Markup {
     html! {
         section.panel #playbooks aria-labelledby="playbooks-title" {
             header { h2 #playbooks-title { "By name" } (fresh) }
-            @if known.is_empty() { (empty_state("act", "", "None is published", &html! {
+            @if known.is_empty() { (empty_state("act", "", "No published playbooks", &html! {
                 "Publish one: " code { "watchfire playbook publish FILE" } })) }
             @else { div.scroll { table.cards {
                 thead { tr { th scope="col" { "Playbook" } th scope="col" { "Active" }
@@ -66,7 +66,7 @@ fn row(request: &PageRequest, name: &str, playbook: &PlaybookView) -> Markup {
                     input type="hidden" name="name" value=(name);
                     label.field { span { "Version" } select name="version" {
                         @for version in others() { option { (version) } } } }
-                    (reason_field("tried last week"))
+                    (reason_field("tested last week"))
                     div.acts { button.btn.main disabled[!can_write] { "Activate" } }
                 }
             } } }

@@ -78,7 +78,7 @@ pub fn hourly_chart(
     // The forecast starts at the last observed value.
     let now_at = observed.len().saturating_sub(1);
     let label = format!(
-        "{} an hour, at most {}; {}",
+        "{} per hour, peak {}; {}",
         outlook.subject,
         format_compact(observed.iter().copied().fold(0.0, f64::max)),
         if next > 0 { "with a forecast" } else { "no forecast yet" }
@@ -125,12 +125,12 @@ pub fn rate_chart(all: &[(f64, f64)], height: f64) -> Markup {
         figure {
             svg.plot viewBox=(format!("0 0 {WIDTH} {height}")) height=(height)
                 preserveAspectRatio="none" role="img"
-                aria-label={ "events in a second, at most " (format_compact(max.round())) } {
+                aria-label={ "events per second, peak " (format_compact(max.round())) } {
                 path.grid d=(grid(height)) {}
                 polyline.line points=(points.join(" ")) {}
             }
             div.axis { span { (format!("{:.0} min ago", (oldest / 60.0).ceil())) }
-                span { "at most " (format_compact(max.round())) } span { "now" } }
+                span { "peak " (format_compact(max.round())) } span { "now" } }
         }
     }
 }
@@ -143,11 +143,11 @@ fn grid(height: f64) -> String {
 pub fn legend(forecast: Option<&Forecast>) -> Markup {
     html! {
         ul.key {
-            li { i.l {} "counted" }
+            li { i.l {} "observed" }
             @if let Some(forecast) = forecast {
                 li { i.m {} "expected" }
                 @for (n, band) in forecast.bands.iter().enumerate() {
-                    li { i.wide[n > 0] {} (format!("{:.0}% band", band.level * 100.0)) }
+                    li { i.wide[n > 0] {} (format!("{:.0}% interval", band.level * 100.0)) }
                 }
             }
         }

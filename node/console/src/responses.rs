@@ -14,7 +14,7 @@ use text::{plural, visible};
 const MAX_DETAILED_RUNS: usize = 20;
 
 /// The headline when no run is active.
-const NONE_ACTIVE: &str = "No response is under way";
+const NONE_ACTIVE: &str = "No active responses";
 
 fn is_open(run: &RunSummary) -> bool {
     matches!(&*run.status, "waiting" | "running")
@@ -22,7 +22,7 @@ fn is_open(run: &RunSummary) -> bool {
 
 pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
     let Some(cluster) = api.findings().cluster() else {
-        let error = "a single run of `detect` runs no playbooks".to_owned();
+        let error = "playbooks require a cluster".to_owned();
         let (head, list) = (head(request, NONE_ACTIVE), list(request, Some(&error), &[], &[]));
         return PageContent::single_column("Responses", head, vec![list]);
     };
@@ -39,9 +39,9 @@ pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
     let headline = match (open.len(), waiting) {
         _ if stopped => "All responses are stopped".to_owned(),
         (0, _) => NONE_ACTIVE.to_owned(),
-        (open, 0) => format!("{} under way", plural(open as u64, "response", "responses")),
+        (open, 0) => format!("{} in progress", plural(open as u64, "response", "responses")),
         (_, waiting) => {
-            format!("{} for you", plural(waiting as u64, "response waits", "responses wait"))
+            format!("{} approval", plural(waiting as u64, "response awaits", "responses await"))
         }
     };
     let list = list(request, runs.as_ref().err(), &details, &older);
@@ -54,19 +54,19 @@ fn head(request: &PageRequest, headline: &str) -> Markup {
         div.head #head {
             div {
                 h1 { (headline) }
-                p.lede { "Playbooks that were run for findings. "
+                p.lede { "Playbook runs for findings. "
                     a href="/playbooks" { "All playbooks" } }
             }
             details { summary { "Stop all responses" }
                 form.stack method="post" action="/do/respond" {
                     input type="hidden" name="back" value="/responses";
-                    p { "Nothing more is done on any node. What was done stays until you undo it." }
+                    p { "No further actions run on any node. Completed actions stay until undone." }
                     div.acts {
                         button.btn.bad name="act" value="stop-all" disabled[!can_write] {
                             "Stop all"
                         }
                         button.btn name="act" value="resume" disabled[!can_write] {
-                            "Let them go on"
+                            "Resume all"
                         }
                     }
                 }
@@ -86,10 +86,10 @@ fn list(
             header { h2 #runs-title { "Runs" } }
             @if let Some(error) = error { (error_state(Some(error))) }
             @else if details.is_empty() && !request.param("run").is_empty() {
-                (empty_state("act", "", "This run is not known", &html! {
+                (empty_state("act", "", "Run not found", &html! {
                     a href="/responses" { "All runs" } })) }
-            @else if details.is_empty() { (empty_state("act", "", "Nothing was run yet", &html! {
-                "Open a finding: it says which playbook fits." })) }
+            @else if details.is_empty() { (empty_state("act", "", "No runs yet", &html! {
+                "Open a finding to see recommended playbooks." })) }
             @else { div.body.stack {
                 @for run in details { (run_details(request, run)) }
                 @for run in older { p { (title(run)) } }
@@ -141,8 +141,8 @@ fn prompt_form(request: &PageRequest, run: &str, question: &RunQuestion) -> Mark
     let name = |choice: &AnswerKind| match choice {
         AnswerKind::Approve => "Approve",
         AnswerKind::Reject => "Reject",
-        AnswerKind::Done => "It is done",
-        AnswerKind::Again => "Try again",
+        AnswerKind::Done => "Mark as done",
+        AnswerKind::Again => "Retry",
     };
     html! {
         form.stack method="post" action="/do/respond" {
@@ -153,7 +153,7 @@ fn prompt_form(request: &PageRequest, run: &str, question: &RunQuestion) -> Mark
             @if !question.plan.is_empty() {
                 ul { @for step in &question.plan { li { (visible(step)) } } }
             }
-            (reason_field("a known scanner"))
+            (reason_field("known scanner"))
             div.acts { @for (at, choice) in question.answers.iter().enumerate() {
                 button.btn.main[at == 0] name="act" value=(choice.name())
                     disabled[!request.can_write(Resource::Approvals)] { (name(choice)) }
@@ -177,7 +177,7 @@ pub fn proposals(
             header { h2 #respond-title { "Respond" } }
             div.body.stack {
                 @for run in runs.iter().take(MAX_DETAILED_RUNS) { p { (title(run)) } }
-                @if fits.is_empty() { p.soft { "No active playbook fits. "
+                @if fits.is_empty() { p.soft { "No active playbook applies. "
                     a href="/playbooks" { "Playbooks" } } }
                 @for (at, proposal) in fits.iter().enumerate() {
                     details open[at == 0] {
@@ -189,17 +189,17 @@ pub fn proposals(
                         ul { @for step in &proposal.plan.steps { li { (visible(step)) } } }
                         @if let Some(minutes) = proposal.minutes { p.soft {
                             "Takes about " (plural(minutes as u64, "minute", "minutes"))
-                            ". Undo it under Responses." } }
+                            ". You can undo it under Responses." } }
                         form.acts method="post" action="/do/respond" {
                             input type="hidden" name="back" value="/responses";
                             input type="hidden" name="finding" value=(finding);
                             input type="hidden" name="playbook" value=(proposal.playbook);
                             button.btn.main[at == 0] name="act" value="run" disabled[!can_write] {
-                                "Run it" }
+                                "Run" }
                         }
                     }
                 }
-                @if !others.is_empty() { details { summary { "Not for this finding" }
+                @if !others.is_empty() { details { summary { "Not applicable" }
                     ul { @for proposal in others { li { (visible(&proposal.playbook)) ": "
                         (visible(proposal.plan.problems.first().unwrap_or(&proposal.rationale)))
                     } } }

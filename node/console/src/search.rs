@@ -60,7 +60,8 @@ pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
                 && terms.all_in(&format!("{} {path}", at.node))
         });
         for (at, path) in matching.take(MAX_PER_KIND) {
-            found.push(SearchResult::new("tree", &path, format!("actor on {}", at.node), at.url()));
+            let description = format!("component on {}", at.node);
+            found.push(SearchResult::new("tree", &path, description, at.url()));
         }
     }
     found.truncate(MAX_RESULTS);
@@ -69,7 +70,7 @@ pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
             form.filter role="search" action="/search" { label.query {
                 (icon("find", "")) span.sr { "Search" }
                 input type="search" name="q" data-filter value=(query)
-                    placeholder="an address, an account, a node, a page";
+                    placeholder="Address, account, node or page";
             } } }
     };
     PageContent::single_column("Search", head, vec![results(&found, query)])
@@ -81,7 +82,7 @@ fn results(found: &[SearchResult], query: &str) -> Markup {
             ul.found { @for one in found { li { a href=(one.link) {
                 (icon(one.icon, "")) b { (one.name) } span.soft { (one.description) }
             } } } }
-            @if found.is_empty() { p.none { "Nothing has " b { (visible(query)) } "." } }
+            @if found.is_empty() { p.none { "No results for " b { (visible(query)) } "." } }
         }
     }
 }
@@ -91,8 +92,8 @@ fn pages(api: &Console, terms: &SearchTerms) -> Vec<SearchResult> {
     let more = [
         ("up", "Summary", "/summary"),
         ("off", "Exceptions", "/exceptions"),
-        ("up", "Notify", "/notify"),
-        ("user", "You", "/me"),
+        ("up", "Notifications", "/notify"),
+        ("user", "Account", "/me"),
     ];
     let matching = all.chain(more).filter(|(_, name, _)| terms.all_in(name));
     matching
@@ -124,7 +125,7 @@ fn findings(snapshot: &FindingSnapshot, terms: &SearchTerms, query: &str) -> Vec
         found.push(result(row.first(), &format!("{class}, {severity}{state}")));
     }
     if matching.len() > MAX_PER_KIND {
-        let all = format!("All {} threats with {query}", number(matching.len() as u64));
+        let all = format!("All {} findings matching {query}", number(matching.len() as u64));
         let link = format!("/threats?q={}", url_encode(query));
         found.push(SearchResult::new("find", &all, "", link));
     }

@@ -27,9 +27,8 @@ pub async fn page(State(api): State<Arc<Console>>, uri: Uri, headers: HeaderMap)
     // An attacker can craft this URL, so show `error` only if it looks like an OAuth error code.
     let is_error_code = |error: &&String| error.chars().all(|c| c.is_ascii_lowercase() || c == '_');
     let error = query.get("error").map(|error| {
-        let error =
-            Some(error).filter(is_error_code).map_or("for a reason of its own", String::as_str);
-        format!("The company's sign-in did not let you in: {error}")
+        let error = Some(error).filter(is_error_code).map_or("unknown error", String::as_str);
+        format!("Single sign-on failed: {error}")
     });
     form(&api, to, error.as_deref(), &headers)
 }
@@ -44,7 +43,7 @@ fn oidc_callback(to: &str, code: &str, state: &str, headers: &HeaderMap) -> Resp
                 input type="hidden" name="to" value=(to);
                 input type="hidden" name="code" value=(code);
                 input type="hidden" name="state" value=(state);
-                button.btn.main { "Go on" }
+                button.btn.main { "Continue" }
             }
         }
         script src="/sign-in.js" data-to=(to) {}
@@ -58,7 +57,7 @@ pub fn form(api: &Console, to: &str, error: Option<&str>, headers: &HeaderMap) -
             h1.brand { (logo()) "Watchfire" }
             form.panel.stack method="post" action="/do/sign-in" {
                 input type="hidden" name="to" value=(to);
-                label.field { span { "Name" }
+                label.field { span { "User name" }
                     input name="name" autocomplete="username" required autofocus; }
                 label.field { span { "Password" }
                     input name="password" type="password" autocomplete="current-password"
@@ -66,17 +65,17 @@ pub fn form(api: &Console, to: &str, error: Option<&str>, headers: &HeaderMap) -
                 @if let Some(error) = error { p.bad #told role="alert" { (error) } }
                 button.btn.main { "Sign in" }
                 @if api.oidc_client().is_ok() {
-                    a.btn #openid href="/api/v1/openid" { "Use your company's account" }
+                    a.btn #openid href="/api/v1/openid" { "Sign in with SSO" }
                 }
             }
             form #link method="post" action="/do/sign-in" hidden {
                 input type="hidden" name="to" value=(to);
                 input type="hidden" name="link";
             }
-            noscript { p.note { "A sign-in link needs JavaScript once: what follows # in it is \
-                                 never sent by itself." } }
+            noscript { p.note { "Sign-in links require JavaScript, because browsers do not send \
+                                 the part after # to the server." } }
             p.note {
-                "No password yet? An administrator makes a link for you: "
+                "No password yet? Ask an administrator for an invitation: "
                 code { "watchfire access invite NAME" }
             }
         }

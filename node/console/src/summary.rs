@@ -71,13 +71,15 @@ fn head(
 ) -> Markup {
     let (total, earlier) = (current.0.len() as u64, previous.0.len() as u64);
     let headline = match total {
-        0 => "Nothing was found".to_owned(),
-        total => format!("{} found", plural(total, "threat was", "threats were")),
+        0 => "No findings".to_owned(),
+        total => plural(total, "finding", "findings"),
     };
     let change = match total.cmp(&earlier) {
-        std::cmp::Ordering::Equal => "As many as before.".to_owned(),
-        std::cmp::Ordering::Greater => format!("{} more than before.", number(total - earlier)),
-        std::cmp::Ordering::Less => format!("{} fewer than before.", number(earlier - total)),
+        std::cmp::Ordering::Equal => "Same as last period.".to_owned(),
+        std::cmp::Ordering::Greater => {
+            format!("{} more than last period.", number(total - earlier))
+        }
+        std::cmp::Ordering::Less => format!("{} fewer than last period.", number(earlier - total)),
     };
     let open = current.count(|record| record.status() != TriageStatus::Closed);
     let count_labelled = |label| current.count(|record| label_of(record) == Some(label));
@@ -87,10 +89,10 @@ fn head(
                 h1 { (headline) }
                 p.lede { (time_tag(from, now)) " to " (time_tag(now, now)) " UTC. " (change) " "
                     b { (number(open)) } " still open, "
-                    (number(count_labelled(Classification::TruePositive))) " confirmed, "
-                    (number(count_labelled(Classification::FalsePositive))) " false." }
+                    (number(count_labelled(Classification::TruePositive))) " true positive, "
+                    (number(count_labelled(Classification::FalsePositive))) " false positive." }
             }
-            nav.acts aria-label="Length" { @for (one, name) in PERIODS {
+            nav.acts aria-label="Period" { @for (one, name) in PERIODS {
                 a.chip aria-current=[(one == days).then_some("true")]
                     href={ "/summary?days=" (one) } { (name) }
             } }
@@ -108,10 +110,10 @@ fn kinds(current: &PeriodFindings<'_>, previous: &PeriodFindings<'_>) -> Markup 
     all.sort_by_key(|(_, now, _)| std::cmp::Reverse(*now));
     html! {
         section.panel #kinds aria-labelledby="kinds-title" {
-            header { h2 #kinds-title { "By kind" } }
-            @if all.is_empty() { p.none { "None, and none before." } } @else { table {
-                thead { tr { th scope="col" { "Kind" } th.r scope="col" { "Now" }
-                    th.r scope="col" { "Before" } } }
+            header { h2 #kinds-title { "By class" } }
+            @if all.is_empty() { p.none { "No findings." } } @else { table {
+                thead { tr { th scope="col" { "Class" } th.r scope="col" { "This period" }
+                    th.r scope="col" { "Previous period" } } }
                 tbody { @for (kind, now, previous) in all { tr {
                     th scope="row" { (kind) } td.r { (number(now)) }
                     td.r.soft { (number(previous)) }
@@ -127,7 +129,7 @@ fn incidents(current: &PeriodFindings<'_>, now: Timestamp) -> Markup {
     let by_id: BTreeMap<_, _> = current.0.iter().map(|record| (record.id, *record)).collect();
     html! {
         section.panel #worst aria-labelledby="worst-title" {
-            header { h2 #worst-title { "The gravest incidents" } }
+            header { h2 #worst-title { "Top incidents" } }
             @if all.is_empty() { p.none { "None." } } @else { div.scroll { table { tbody {
                 @for one in all.iter().take(MAX_INCIDENTS) {
                     @let records = || one.findings.iter().filter_map(|id| by_id.get(id).copied());
@@ -138,15 +140,15 @@ fn incidents(current: &PeriodFindings<'_>, now: Timestamp) -> Markup {
                         td { @match records().find_map(label_of) {
                             Some(label) => { (classification_label(label)) }
                             None => @match records().find_map(assignee) {
-                                Some(user) => { (visible(user)) " works on it" }
-                                None => { span.soft { "not looked at" } }
+                                Some(user) => { "In progress: " (visible(user)) }
+                                None => { span.soft { "New" } }
                             }
                         } }
                     }
                 }
             } } } }
             @if all.len() > MAX_INCIDENTS { p.none {
-                (plural((all.len() - MAX_INCIDENTS) as u64, "incident more", "incidents more")) } }
+                (plural((all.len() - MAX_INCIDENTS) as u64, "more incident", "more incidents")) } }
         }
     }
 }
@@ -160,7 +162,7 @@ fn sources(current: &PeriodFindings<'_>) -> Markup {
     all.sort_by(|a, b| b.1.cmp(&a.1).then_with(|| a.0.cmp(&b.0)));
     html! {
         section.panel #sources aria-labelledby="sources-title" {
-            header { h2 #sources-title { "Hosts and accounts with most verdicts" } }
+            header { h2 #sources-title { "Top hosts and accounts by matching events" } }
             @if all.is_empty() { p.none { "None." } } @else { table { tbody {
                 @for (name, count) in all.iter().take(MAX_ENTITIES) { tr {
                     th.mono scope="row" { (visible(name)) } td.r { (number(*count)) }

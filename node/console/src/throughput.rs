@@ -121,7 +121,7 @@ mod tests {
         assert_eq!(tracker.rates(&poll(10, 1_000)), BTreeMap::new());
         let rate = NodeRate { events: 500.0, flagged: 300.0 };
         assert_eq!(tracker.rates(&poll(12, 2_000)), [("eu-1".to_owned(), rate)].into());
-        assert_eq!(tracker.rates(&poll(12, 2_000))["eu-1"], rate, "the same again");
+        assert_eq!(tracker.rates(&poll(12, 2_000))["eu-1"], rate, "a repeated poll keeps the rate");
         assert_eq!(tracker.rates(&poll(13, 50)), BTreeMap::new());
     }
 }

@@ -47,7 +47,7 @@ pub fn age_indicator(age: Option<Duration>) -> Markup {
             span.fresh title="live" { span.sr { "live" } }
         },
         Some(age) => html! { span.fresh.stale { (coarse_duration(age)) " old" } },
-        None => html! { span.fresh.cut { "nothing heard" } },
+        None => html! { span.fresh.cut { "no data" } },
     }
 }
 
@@ -131,8 +131,8 @@ pub fn empty_state(mark: &str, class: &str, title: &str, details: &Markup) -> Ma
 
 /// Renders the placeholder for a panel whose data could not be loaded.
 pub fn error_state(error: Option<&str>) -> Markup {
-    let error = error.unwrap_or("No node has answered yet.");
-    empty_state("bad", "bad", "This could not be read", &html! { (error) })
+    let error = error.unwrap_or("No node has responded yet.");
+    empty_state("bad", "bad", "Failed to load data", &html! { (error) })
 }
 
 /// Renders a whole panel whose data could not be loaded.
@@ -142,13 +142,13 @@ pub fn error_panel(id: &str, error: Option<&str>) -> Markup {
 
 /// Renders the hint that explains disabled buttons.
 pub fn not_allowed(request: &PageRequest) -> Markup {
-    html! { span.soft { "Your role " (request.role) " may look; an analyst may change this." } }
+    html! { span.soft { "Your role " (request.role) " lacks permission; ask an analyst." } }
 }
 
 /// Renders the input for the reason that is recorded in the audit log.
 pub fn reason_field(example: &str) -> Markup {
     html! {
-        label.field { span { "Reason (goes to the audit log)" }
+        label.field { span { "Reason (recorded in the audit log)" }
             input name="reason" required maxlength="120" placeholder={ "e.g. " (example) }; }
     }
 }

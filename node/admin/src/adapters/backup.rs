@@ -45,7 +45,7 @@ fn list_files(dir: &Path) -> Result<Vec<PathBuf>, Error> {
             } else if kind.is_file() {
                 found.push(path);
             } else {
-                return Err(content_error(&dir.join(path), "it is no file: nobody would save it"));
+                return Err(content_error(&dir.join(path), "not a regular file"));
             }
         }
     }
@@ -64,8 +64,8 @@ fn lock_databases(data: &Path, files: &[PathBuf]) -> Result<Vec<File>, Error> {
             Err(TryLockError::Error(error)) => Err(io_error(&path)(error)),
             Err(TryLockError::WouldBlock) => Err(content_error(
                 data,
-                "the node is running. Stop it first: its files change while they are copied, and \
-                 the other nodes go on",
+                "the node is running; stop it before the backup so that its files do not change. \
+                 The other nodes continue to serve",
             )),
         }
     };
@@ -115,10 +115,10 @@ fn is_empty(dir: &Path) -> bool {
 pub fn create(config: &Path, to: &Path) -> Result<BackupManifest, Error> {
     let config = node_config(config)?;
     if !is_empty(to) {
-        return Err(content_error(to, "there is something in it: name a new folder"));
+        return Err(content_error(to, "the directory is not empty; specify a new directory"));
     }
     if cluster_files::load_identity(&config)?.is_none() {
-        return Err(content_error(&config.data, "the node was never started: nothing to save"));
+        return Err(content_error(&config.data, "nothing to back up: the node never ran"));
     }
     let all = list_files(&config.data)?;
     let _locked = lock_databases(&config.data, &all)?;
@@ -148,33 +148,33 @@ pub fn restore(config: &Path, from: &Path) -> Result<BackupManifest, Error> {
         serde_json::from_str(&read(&path)?).map_err(|e| content_error(&path, e))?;
     if manifest.format != FORMAT {
         let hint = if manifest.format > FORMAT { "; a newer release wrote the backup" } else { "" };
-        let reason = format!("format {}: this version reads {FORMAT}{hint}", manifest.format);
+        let reason = format!("unsupported format {} (expected {FORMAT}){hint}", manifest.format);
         return Err(content_error(&path, reason));
     }
     if (&manifest.cluster, &manifest.node) != (&config.cluster, &config.name) {
         let reason = format!(
-            "the backup is of node {} of cluster {}, the configuration of {} of {}",
+            "the backup belongs to node {} of cluster {}, not to {} of {}",
             manifest.node, manifest.cluster, config.name, config.cluster
         );
         return Err(content_error(&path, reason));
     }
     if !is_empty(&config.data) {
-        let reason = "there is something in it: move it away, and keep it until all is well";
+        let reason = "the data directory is not empty; move it away until the restore is verified";
         return Err(content_error(&config.data, reason));
     }
     let data = from.join(DATA_DIR);
     for (file, hash) in &manifest.files {
         let source = data.join(file);
         if !file.components().all(|part| matches!(part, Component::Normal(_))) {
-            return Err(content_error(&path, format!("{} is no file of a node", file.display())));
+            return Err(content_error(&path, format!("invalid file path {}", file.display())));
         }
         if hash_file(&source)? != *hash {
-            return Err(content_error(&source, "it is not as it was when the backup was made"));
+            return Err(content_error(&source, "checksum mismatch: the file was modified"));
         }
     }
     let saved = NodeConfig { data: data.clone(), ..config.clone() };
     let Some((identity, _)) = cluster_files::load_identity(&saved)? else {
-        return Err(content_error(&path, "it says nothing of who the node is"));
+        return Err(content_error(&path, "the backup contains no node identity"));
     };
     for file in manifest.files.keys() {
         copy(&data.join(file), &config.data.join(file))?;
@@ -197,7 +197,7 @@ mod tests {
         fs::write(at("eu-1.toml"), &text).unwrap();
         fs::write(at("us-1.toml"), text.replace("eu-1", "us-1")).unwrap();
         let config = node_config(&at("eu-1.toml")).unwrap();
-        assert!(create(&at("eu-1.toml"), &at("one")).is_err(), "it was never started");
+        assert!(create(&at("eu-1.toml"), &at("one")).is_err(), "the node has no identity yet");
         fs::create_dir_all(config.data.join("more")).unwrap();
         for file in ["raft.redb", "state.redb", "more/a"] {
             fs::write(config.data.join(file), file).unwrap();
@@ -212,16 +212,16 @@ mod tests {
         assert!(message.contains("running"), "{message}");
         drop(running);
         assert_eq!(create(&at("eu-1.toml"), &at("one")).unwrap().files.len(), 4);
-        assert!(create(&at("eu-1.toml"), &at("one")).is_err(), "there is one already");
+        assert!(create(&at("eu-1.toml"), &at("one")).is_err(), "the backup already exists");
 
         let message = restore(&at("eu-1.toml"), &at("one")).unwrap_err().to_string();
         assert!(message.contains("move it away"), "{message}");
         fs::remove_dir_all(&config.data).unwrap();
         let message = restore(&at("us-1.toml"), &at("one")).unwrap_err().to_string();
-        assert!(message.contains("of node eu-1"), "{message}");
+        assert!(message.contains("belongs to node eu-1"), "{message}");
         fs::write(at("one/data/more/a"), "b").unwrap();
         let message = restore(&at("eu-1.toml"), &at("one")).unwrap_err().to_string();
-        assert!(message.contains("not as it was"), "{message}");
+        assert!(message.contains("checksum mismatch"), "{message}");
         assert!(!config.data.exists());
         fs::write(at("one/data/more/a"), "more/a").unwrap();
         restore(&at("eu-1.toml"), &at("one")).unwrap();

@@ -23,16 +23,16 @@ pub enum Error {
     File(#[from] files::Error),
     /// The certificate has expired.
     #[error(
-        "{path}: this certificate ended on {on}, and no node listens to it any more. Issue a new \
-         one with `{command}`, where the authority's key is",
+        "{path}: the certificate expired on {on}; issue a new one with `{command}` on the host \
+         that has the CA key",
         path = .path.display()
     )]
     Expired { path: PathBuf, on: String, command: String },
     /// A Raft file is missing, so the node may have forgotten its votes.
     #[error(
-        "{path} says that this is node {id} ({name}), but {file} is not there: its consensus state \
-         is lost, so it must not return as the same node. Remove it from another node (`watchfire \
-         cluster remove {name}`), delete the folder, and start it again: it joins as a new node",
+        "{path} identifies node {id} ({name}), but {file} is missing: its consensus state is \
+         lost, so it must not rejoin under the same ID. Run `watchfire cluster remove {name}`, \
+         delete the data directory, and start the node to join as a new member",
         path = .path.display()
     )]
     ConsensusStateLost { path: PathBuf, id: u64, name: String, file: &'static str },
@@ -171,11 +171,11 @@ pub fn load_identity(config: &NodeConfig) -> Result<Option<(NodeIdentity, bool)>
     let IdentityFile { identity, check, fingerprint: known } =
         serde_json::from_str(&read(&path)?).map_err(parsed)?;
     if check.is_some() && check != IdentityFile::new(&identity).map_err(parsed)?.check {
-        return Err(content_error(&path, "the file is damaged: its checksum does not match"));
+        return Err(content_error(&path, "the file is corrupt: its checksum does not match"));
     }
     if (&identity.cluster, &identity.name) != (&config.cluster, &config.name) {
         let reason = format!(
-            "the folder is of node {} of cluster {}, the configuration of {} of {}",
+            "the directory belongs to node {} of cluster {}, not to {} of {}",
             identity.name, identity.cluster, config.name, config.cluster
         );
         return Err(content_error(&path, reason));
@@ -248,7 +248,7 @@ mod tests {
         assert_eq!(
             load_identity(&config).unwrap(),
             Some((me, false)),
-            "as older programs wrote it"
+            "the format of earlier releases"
         );
         config.name = "eu-2".into();
         assert!(matches!(load_identity(&config), Err(Error::File(files::Error::Content { .. }))));
@@ -280,7 +280,7 @@ mod tests {
         }
         assert!(is_copy(&config));
         store_identity(&config, &me, true).unwrap();
-        assert!(is_copy(&config), "it ended before it took part");
+        assert!(is_copy(&config), "the node stopped before rejoining");
         store_identity(&config, &me, false).unwrap();
         assert!(!is_copy(&config));
     }
@@ -310,9 +310,9 @@ mod tests {
         };
         assert_eq!(days_left(30, (&trusted, 90)).unwrap(), 70);
         assert_eq!(days_left(30, (&trusted, 25)).unwrap(), 10);
-        assert_eq!(days_left(30, (&other, 90)).unwrap(), 10, "nobody trusts that authority");
+        assert_eq!(days_left(30, (&other, 90)).unwrap(), 10, "the CA is not trusted");
         assert_eq!(days_left(19, (&trusted, 90)).unwrap(), 70);
         let error = days_left(19, (&trusted, 18)).unwrap_err().to_string();
-        assert!(error.contains("eu-1.pem: this certificate ended on 20"), "{error}");
+        assert!(error.contains("eu-1.pem: the certificate expired on 20"), "{error}");
     }
 }

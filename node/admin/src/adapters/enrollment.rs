@@ -27,7 +27,7 @@ pub enum Error {
     #[error(transparent)]
     Joining(#[from] enrollment::Error),
     /// The token has expired, according to this host's clock.
-    #[error("the token expired {0} s ago; make a new one with `watchfire ca invite`. {1}")]
+    #[error("the token expired {0} s ago; create a new one with `watchfire ca invite`: {1}")]
     Expired(u64, enrollment::Error),
     #[error(transparent)]
     Config(#[from] cluster_files::Error),
@@ -35,12 +35,12 @@ pub enum Error {
     Files(#[from] files::Error),
     /// The directory is already in use.
     #[error(
-        "{path} already exists: use another --folder, or run the node that it belongs to \
-         (`watchfire node --config {CONFIG}` there)", path = .0.display()
+        "{path} already exists; use another --folder, or start the existing node with `watchfire \
+         node --config {CONFIG}`", path = .0.display()
     )]
     AlreadyExists(PathBuf),
     /// The response does not yield a valid node configuration.
-    #[error("the answer is not a valid node configuration, and nothing was written: {0}")]
+    #[error("invalid node configuration; no files were written: {0}")]
     InvalidConfig(String),
     /// Binding a socket or reading randomness failed.
     #[error("{resource}: {error}")]
@@ -216,7 +216,7 @@ fn template(
     advertise: Option<String>,
 ) -> Result<NodeConfigTemplate, Error> {
     let Principal::Node { region, name } = &identity.principal else {
-        return Err(invalid_config(&format!("{identity} is no node")));
+        return Err(invalid_config(&format!("{identity} is not a node identity")));
     };
     Ok(NodeConfigTemplate {
         cluster: identity.cluster.clone(),

@@ -60,7 +60,7 @@ impl RenewalServer {
                 sleep(REISSUE_INTERVAL).await;
                 match credentials(&dir, &name) {
                     Ok(own) => transport.rotate(own),
-                    Err(error) => tracing::warn!("{}: {error}", dir.display()),
+                    Err(error) => tracing::warn!(?dir, %error, "failed to reload the CA"),
                 }
             }
         }))
@@ -88,7 +88,7 @@ impl RenewalHandler {
         let RenewalRequest { public_key } =
             codec::decode(FORMAT_VERSION, request).map_err(|e| e.to_string())?;
         let verified = timeout(MEMBERSHIP_TIMEOUT, self.cluster.verify_member(caller)).await;
-        verified.map_err(|_| "the cluster does not answer in time")?.map_err(|e| e.to_string())?;
+        verified.map_err(|_| "the membership check timed out")?.map_err(|e| e.to_string())?;
         let key = read(&self.dir.join("ca.key")).map_err(|e| e.to_string())?;
         sign(&key, &caller.identity, &public_key, (now(), self.lifetime)).map_err(|e| e.to_string())
     }
@@ -104,11 +104,11 @@ impl RequestHandler for RenewalHandler {
             let (name, renewed) = (&caller.identity, self.renew(caller, &request).await);
             let response = match renewed {
                 Ok(certificate) => {
-                    tracing::info!(target: "audit", "audit: {name} has a new certificate");
+                    tracing::info!(target: "audit", node = %name, "certificate renewed");
                     RenewalResponse::Renewed(certificate)
                 }
                 Err(reason) => {
-                    tracing::warn!("{name} gets no new certificate: {reason}");
+                    tracing::warn!(node = %name, reason, "certificate renewal refused");
                     RenewalResponse::Refused(reason)
                 }
             };

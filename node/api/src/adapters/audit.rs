@@ -37,10 +37,10 @@ pub struct AuditLine {
 #[derive(Debug, thiserror::Error, PartialEq, Eq)]
 pub enum ChainError {
     /// This entry or its predecessor was modified.
-    #[error("entry {0} does not follow from the one before it: one of both was changed")]
+    #[error("hash chain broken at entry {0}: this entry or the previous one was modified")]
     Changed(u64),
     /// A range of entries is missing.
-    #[error("entries {0} to {1} are missing here; other nodes may have them")]
+    #[error("entries {0} to {1} are missing on this node; other nodes may have them")]
     Missing(u64, u64),
 }
 
@@ -191,7 +191,7 @@ mod tests {
             .unwrap()
             .write_all(b"{\"nu")
             .unwrap();
-        assert_eq!(read(&file.0).unwrap().len(), 5, "a power cut cuts lines off");
+        assert_eq!(read(&file.0).unwrap().len(), 5, "a torn line is ignored");
         assert_eq!(file.last_number().unwrap(), 5);
         file.append(&lines[..1]).unwrap();
         assert_eq!(read(&file.0).unwrap().len(), 6);

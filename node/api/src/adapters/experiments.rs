@@ -79,7 +79,7 @@ impl ExperimentRunner {
             let text = fs::read(entry.path().join(INDEX)).unwrap_or_default();
             if let Ok(mut run) = serde_json::from_slice::<ExperimentRun>(&text) {
                 if run.running {
-                    (run.running, run.abort_reason) = (false, Some("the node ended".into()));
+                    (run.running, run.abort_reason) = (false, Some("the node stopped".into()));
                 }
                 runs.insert(run.number, run);
             }
@@ -182,7 +182,7 @@ impl ExperimentRunner {
         let mut all = lock(&self.table);
         let active = all.active.as_mut().filter(|active| active.number == number);
         let active =
-            active.ok_or_else(|| Error::Unknown(format!("run {number} is not under way")))?;
+            active.ok_or_else(|| Error::Unknown(format!("run {number} is not running")))?;
         if let Some(stop) = active.stop.take() {
             // The process may have just exited.
             let _ended = stop.send(format!("stopped by {by}"));
@@ -199,8 +199,7 @@ impl ExperimentRunner {
     ) -> Result<(ExperimentRun, Vec<u8>), Error> {
         let run = lock(&self.table).runs.get(&number).cloned();
         let run = run.filter(|run| run.progress.reports.iter().any(|report| report.seed == seed));
-        let unknown =
-            || Error::Unknown(format!("there is no report of seed {seed} in run {number}"));
+        let unknown = || Error::Unknown(format!("run {number} has no report for seed {seed}"));
         let run = run.ok_or_else(unknown)?;
         let file = fs::read(self.path(&run, seed, kind)).map_err(host_error)?;
         Ok((run, file))
@@ -242,7 +241,7 @@ impl ExperimentRunner {
             run.running = false;
             let is_complete = run.progress.verdict.is_some();
             run.abort_reason =
-                cut.or_else(|| (!is_complete).then(|| format!("it failed: {error}")));
+                cut.or_else(|| (!is_complete).then(|| format!("run failed: {error}")));
             if run.abort_reason.is_some() && run.progress.verdict.as_deref() == Some("pass") {
                 // The seeds that did not run might have failed.
                 run.progress.verdict = Some("inconclusive".into());
@@ -263,7 +262,7 @@ impl ExperimentRunner {
         let mut all = lock(&self.table);
         all.active = None;
         if let Some(Err(error)) = all.runs.get(&number).map(|run| self.save(run)) {
-            tracing::warn!("run {number} of an experiment is not kept: {error}");
+            tracing::warn!(run = number, %error, "failed to save the experiment run");
         }
     }
 
@@ -371,7 +370,7 @@ mod tests {
             (runs.len(), runs[0].number, runs[0].running),
             (MAX_RETAINED_RUNS + 1, last, false)
         );
-        assert_eq!(runs[0].abort_reason.as_deref(), Some("the node ended"));
+        assert_eq!(runs[0].abort_reason.as_deref(), Some("the node stopped"));
         let (next, _stop) = all.reserve(None).unwrap();
         assert_eq!(next, last + 1);
         assert!(matches!(all.reserve(None), Err(Error::Busy(active)) if active == next));

@@ -18,7 +18,7 @@ const MAX_ERROR_CODE_CHARS: usize = 64;
 /// A failed request to an issuer.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
-    #[error("this machine has no trusted authorities: install ca-certificates")]
+    #[error("no trusted root certificates found; install ca-certificates")]
     NoRoots,
     #[error(transparent)]
     Secret(#[from] host::files::Error),
@@ -26,9 +26,9 @@ pub enum Error {
     #[error(transparent)]
     Http(#[from] ureq::Error),
     /// The issuer returned this status and, optionally, an error code.
-    #[error("it answered {0} {1}")]
+    #[error("the issuer returned HTTP {0} {1}")]
     Refused(u16, String),
-    #[error("it answered no JSON: {0}")]
+    #[error("the issuer returned invalid JSON: {0}")]
     Json(#[from] serde_json::Error),
 }
 

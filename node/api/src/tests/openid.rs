@@ -86,10 +86,10 @@ async fn oidc_user_has_stable_identity_distinct_from_local_users() {
     let response = fixture.complete(&fixture.authorize("1", &json!({})).await).await;
     assert_eq!((response.status, &response.body["role"]), (201, &json!("analyst")), "{response:?}");
     let name = response.body["name"].as_str().unwrap().to_owned();
-    assert!(name.starts_with("ann~"), "it is not the administrator ann: {name}");
+    assert!(name.starts_with("ann~"), "must differ from the local user ann: {name}");
     assert_eq!(fixture.current_user(&response).await.body["name"], name);
     let audit = fixture.server.api.state.control.read(|log| format!("{:?}", log.audit())).unwrap();
-    assert!(audit.contains(&name) && audit.contains("signed in by OpenID Connect"), "{audit}");
+    assert!(audit.contains(&name) && audit.contains("signed in with OpenID Connect"), "{audit}");
 
     // A renamed user keeps their identity. Group changes apply from the next sign-in.
     let overrides = json!({ "preferred_username": "bob", "groups": ["ops"] });
@@ -120,7 +120,7 @@ async fn authorization_code_is_single_use_and_bound_to_its_login() {
     let injected = override_claims(own.credentials.clone(), &json!({ "code": "1" }));
     let injected = Callback { cookie: own.cookie.clone(), credentials: injected };
     for (callback, expected) in
-        [(&elsewhere, "did not begin this"), (&injected, "did not take the code")]
+        [(&elsewhere, "began in another browser"), (&injected, "rejected the authorization code")]
     {
         let response = fixture.complete(callback).await;
         assert!(
@@ -129,7 +129,7 @@ async fn authorization_code_is_single_use_and_bound_to_its_login() {
     }
     assert_eq!(fixture.complete(&own).await.status, 201);
     let response = fixture.complete(&own).await;
-    assert_eq!(response.status, 401, "a code counts once: {response:?}");
+    assert_eq!(response.status, 401, "a code is single-use: {response:?}");
     for (overrides, status) in [
         (json!({ "nonce": "other" }), 401),
         (json!({ "nonce": null }), 401),

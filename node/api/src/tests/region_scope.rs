@@ -28,7 +28,7 @@ async fn region_scoped_caller_cannot_grant_access() {
     assert_eq!((&me.body["role"], &me.body["regions"]), (&json!("admin"), &json!(["eu"])));
     let response = create_key(&limited, "eu").await;
     let detail = response.body["detail"].as_str().unwrap();
-    assert!(response.status == 403 && detail.contains("people:write in eu alone"), "{detail}");
+    assert!(response.status == 403 && detail.contains("people:write only in eu"), "{detail}");
 
     let token = key.sign(json!({ "kid": "a" }), &issuer.claims());
     let header = format!("Authorization: Bearer {token}");

@@ -33,16 +33,16 @@ async fn token_requires_valid_signature_and_claims() {
     for (changed, status, expected) in [
         (json!({}), 200, ""),
         (json!({ "exp": now - 30 }), 200, ""),
-        (json!({ "exp": now - 90 }), 401, "has ended"),
-        (json!({ "nbf": now + 90 }), 401, "does not count yet"),
-        (json!({ "nbf": "soon" }), 401, "no token that can be read"),
-        (json!({ "aud": "other" }), 401, "its `aud` has to be watchfire"),
+        (json!({ "exp": now - 90 }), 401, "has expired"),
+        (json!({ "nbf": now + 90 }), 401, "not valid yet"),
+        (json!({ "nbf": "soon" }), 401, "is malformed"),
+        (json!({ "aud": "other" }), 401, "`aud` must be watchfire"),
         (json!({ "aud": null }), 401, "no `aud`"),
-        (json!({ "iss": "https://login.example.com" }), 401, "of another issuer"),
+        (json!({ "iss": "https://login.example.com" }), 401, "from another issuer"),
         (json!({ "exp": null }), 401, "no `exp`"),
         (json!({ "iat": null }), 401, "no `iat`"),
         (json!({ "sub": null }), 401, "no `sub`"),
-        (json!({ "cnf": { "jkt": "a" } }), 401, "proof of a key"),
+        (json!({ "cnf": { "jkt": "a" } }), 401, "proof-of-possession"),
         (json!({ "groups": ["all"] }), 403, "in no group"),
         (json!({ "groups": null }), 403, "in no group"),
     ] {
@@ -55,8 +55,11 @@ async fn token_requires_valid_signature_and_claims() {
     let claims = issuer.claims();
     let response = get_me(&server, &key.sign(header.clone(), &claims)).await;
     let name = response.body["name"].as_str().unwrap();
-    assert!(name.starts_with("ann~") && name.len() == 20, "it is no local ann: {name}");
-    assert_eq!(response.body["role"], "analyst", "the first group of the settings counts");
+    assert!(
+        name.starts_with("ann~") && name.len() == 20,
+        "must differ from the local user ann: {name}"
+    );
+    assert_eq!(response.body["role"], "analyst", "the first configured group applies");
 
     // Tokens that are unsigned, signed with the public key as an HMAC secret, or signed by another
     // key.
@@ -71,10 +74,10 @@ async fn token_requires_valid_signature_and_claims() {
         (unsigned, "EdDSA, ES256 or RS256"),
         (shared, "EdDSA, ES256 or RS256"),
         ("a.b".into(), "EdDSA, ES256 or RS256"),
-        (foreign.sign(own, &claims), "no key of the issuer made"),
-        (changed, "no key of the issuer made"),
-        (SigningKey::ec().sign(header, &claims), "no such key"),
-        (key.sign(json!({ "kid": "a", "typ": "logout+jwt" }), &claims), "no access token"),
+        (foreign.sign(own, &claims), "invalid token signature"),
+        (changed, "invalid token signature"),
+        (SigningKey::ec().sign(header, &claims), "unknown signing key"),
+        (key.sign(json!({ "kid": "a", "typ": "logout+jwt" }), &claims), "not an access token"),
     ] {
         let response = get_me(&server, &token).await;
         let detail = response.body["detail"].as_str().unwrap();
@@ -92,7 +95,7 @@ async fn key_cache_follows_rotation_and_survives_issuer_outage() {
     assert_eq!(get_me(&server, &by_first).await.status, 200);
     lock(&issuer.state).keys = vec![second.jwk("2")];
     assert_eq!(get_me(&server, &by_second).await.status, 200);
-    assert_eq!(get_me(&server, &by_first).await.status, 401, "the issuer took it back");
+    assert_eq!(get_me(&server, &by_first).await.status, 401, "the issuer revoked the key");
 
     lock(&issuer.state).is_down = true;
     let before = lock(&issuer.state).requests;
@@ -102,5 +105,5 @@ async fn key_cache_follows_rotation_and_survives_issuer_outage() {
         assert_eq!(get_me(&server, &by_second).await.status, 200);
     }
     let fetches = lock(&issuer.state).requests - before;
-    assert!(fetches <= 2, "strangers made it ask {fetches} times");
+    assert!(fetches <= 2, "unknown key IDs caused {fetches} fetches");
 }

@@ -18,9 +18,9 @@ const MAX_FAILURES: usize = 6;
 
 const fn describe_strategy(strategy: Strategy) -> &'static str {
     match strategy {
-        Strategy::OneForOne => "it alone is restarted",
-        Strategy::RestForOne => "those that rest on it are restarted, too",
-        Strategy::OneForAll => "all beside it are restarted, too",
+        Strategy::OneForOne => "Restarts automatically",
+        Strategy::RestForOne => "Restarts with its dependents",
+        Strategy::OneForAll => "Restarts with its siblings",
     }
 }
 
@@ -59,9 +59,9 @@ pub fn inspect(
                 dl.facts {
                     dt { "Status" } dd { (actor.status.name()) }
                     @if let Some(mailbox) = mailbox {
-                        dt { "Waiting" } dd { b { (number(mailbox.depth)) } ", at most "
+                        dt { "Queued" } dd { b { (number(mailbox.depth)) } ", peak "
                             (number(mailbox.max_depth)) }
-                        dt { "Handles" } dd { (format!("{:.1} a second, {:.2} ms each",
+                        dt { "Throughput" } dd { (format!("{:.1} per second, {:.2} ms each",
                             mailbox.per_second, mailbox.handling_ms)) }
                         dt { "Handled" } dd {
                             (number(mailbox.handled))
@@ -70,17 +70,17 @@ pub fn inspect(
                     }
                     dt { "Restarts" } dd { (number(actor.restarts)) }
                     @if let Some(policy) = policy {
-                        dt { "If it fails" } dd { (describe_strategy(policy.strategy)) @if
+                        dt { "On failure" } dd { (describe_strategy(policy.strategy)) @if
                             policy.intensity.restarts == 0 {
-                            "; it ends the node, which its service starts again" } @else {
-                            "; more than " (policy.intensity.restarts) " times in "
-                            (coarse_duration(policy.intensity.window)) " end what is above" } }
+                            "; the node exits and its service manager restarts it" } @else {
+                            "; escalates after " (policy.intensity.restarts) " restarts in "
+                            (coarse_duration(policy.intensity.window)) } }
                     }
                 }
                 (command_forms(request, at))
                 (render_state(actor.state.as_deref(), actor.state_age_ms))
                 @if !actor.failures.is_empty() {
-                    h3 { "Last failures" }
+                    h3 { "Recent failures" }
                     ul.failures { @for failure in actor.failures.iter().take(MAX_FAILURES) { li {
                         @let age = Duration::from_millis(failure.ms_ago / 10_000 * 10_000);
                         span.soft { (coarse_duration(age)) " ago" }
@@ -99,30 +99,30 @@ fn command_forms(request: &PageRequest, at: NodeActor<'_>) -> Markup {
     // Only these actors are driven by messages; the others are loops that pull their own work.
     let gets_messages = path.contains("/detection/") || path.contains("/response/");
     let is_detector = path.contains("/detectors/");
-    let suspended = "It takes no new messages. They wait, and nothing is lost.";
+    let suspended = "Pauses message handling. Messages are queued and none is lost.";
     let impact = match (is_detector, is_restartable(path)) {
-        (true, _) => "Verdicts come without its vote, some milliseconds later.",
-        (false, true) => "What depends on it waits until it goes on.",
-        (false, false) => "The node judges no event until it goes on; senders wait.",
+        (true, _) => "Events are scored without this detector, with a few milliseconds of delay.",
+        (false, true) => "Dependent components wait until it resumes.",
+        (false, false) => "The node analyzes no events until it resumes; senders wait.",
     };
     let mut all: Vec<(&str, &str, Vec<&str>)> = Vec::new();
     if at.actor.status == LifecycleStatus::Stopped {
-        all.push(("start", "Start", vec!["Its supervisor starts it, within a second."]));
+        all.push(("start", "Start", vec!["Starts the component within a second."]));
     } else if at.actor.status == LifecycleStatus::Suspended {
-        all.push(("resume", "Resume", vec!["It handles what waits, in its order."]));
+        all.push(("resume", "Resume", vec!["Handles the queued messages in order."]));
     } else if gets_messages && at.actor.mailbox.is_some() {
         all.push(("suspend", "Suspend", vec![suspended, impact]));
     }
     if is_restartable(path) && at.actor.status != LifecycleStatus::Stopped {
-        let effect = "It alone is ended and started again, within a second.";
-        all.push(("restart", "Restart", vec![effect, "A message that it works on is lost."]));
+        let effect = "Restarts only this component, within a second.";
+        all.push(("restart", "Restart", vec![effect, "The message in progress is lost."]));
     }
     if is_stoppable(path) && at.actor.status != LifecycleStatus::Stopped {
-        let until = "It ends, and stays so until somebody starts it or the node starts anew.";
+        let until = "Stops the component until you start it or the node restarts.";
         let without = if is_detector {
-            "Verdicts come without its vote; with fewer than two voters the rules decide."
+            "Events are scored without this detector; with fewer than two, only rules apply."
         } else {
-            "There are no new forecasts from this node."
+            "This node produces no new forecasts."
         };
         all.push(("stop", "Stop", vec![until, without]));
     }
@@ -138,14 +138,14 @@ fn command_forms(request: &PageRequest, at: NodeActor<'_>) -> Markup {
                     input type="hidden" name="act" value=(act);
                     input type="hidden" name="back" value=(at.url());
                     div.plan {
-                        h3 { "What will happen" } ul { @for step in plan { li { (step) } } }
+                        h3 { "Impact" } ul { @for step in plan { li { (step) } } }
                     }
-                    (reason_field("it hangs since noon"))
+                    (reason_field("unresponsive since noon"))
                     div.acts { button.btn.main disabled[!can_write] { (name) " on " (at.node) } }
                 }
             } }
             @if !can_write {
-                p.soft { "Your role " (request.role) " may look; a platform operator may act." }
+                p.soft { "Your role " (request.role) " lacks permission; ask a platform operator." }
             }
         } }
     }
@@ -173,13 +173,13 @@ fn render_state(state: Option<&str>, age_ms: u64) -> Markup {
         other => html! { (text(other)) },
     };
     html! {
-        h3 { "What it says" @if age_ms > 5_000 {
+        h3 { "State" @if age_ms > 5_000 {
             " " span.soft { (coarse_duration(Duration::from_millis(age_ms))) " ago" } } }
         dl.facts { @for (name, value) in fields.iter().take(MAX_FIELDS) {
             dt { (visible(&name.replace('_', " "))) } dd { (shown(value)) }
         } }
         @if fields.len() > MAX_FIELDS {
-            p.note { (plural((fields.len() - MAX_FIELDS) as u64, "field more", "fields more")) }
+            p.note { (plural((fields.len() - MAX_FIELDS) as u64, "more field", "more fields")) }
         }
     }
 }
