@@ -43,7 +43,7 @@ pub(crate) fn parse(pattern: &str) -> Result<Vec<Result<Vec<IndicatorValue>, Str
     let mut parser = Parser { tokens: &tokens, at: 0 };
     let alternatives = parser.observations(0)?;
     if parser.at < tokens.len() {
-        return Err(format!("{} after the pattern", parser.describe_token()));
+        return Err(format!("unexpected {} after the pattern", parser.describe_token()));
     }
     Ok(alternatives.into_iter().map(|alternative| alternative.and_then(values)).collect())
 }
@@ -60,7 +60,7 @@ fn values(terms: Vec<Term>) -> Result<Vec<IndicatorValue>, String> {
     }
     let files = values.iter().all(|value| matches!(value, IndicatorValue::File(_)));
     if values.is_empty() || (has_file_property && !files) {
-        return Err("nothing that events could be searched for".into());
+        return Err("no supported observable".into());
     }
     Ok(values)
 }
@@ -70,7 +70,7 @@ fn tokenize(pattern: &str) -> Result<Vec<Token<'_>>, String> {
     let mut rest = pattern.trim_start();
     while let Some(first) = rest.chars().next() {
         if let Some(text) = rest.strip_prefix('\'') {
-            let (text, after) = quoted(text).ok_or("a text without an end")?;
+            let (text, after) = quoted(text).ok_or("unterminated string")?;
             tokens.push(Token::Text(text));
             rest = after.trim_start();
             continue;
@@ -126,7 +126,7 @@ impl Parser<'_, '_> {
             Some(Token::Punct(mark)) => mark.to_string(),
             Some(Token::Word(word)) => (*word).to_owned(),
             Some(Token::Text(text)) => format!("'{text}'"),
-            None => "the end".into(),
+            None => "end of pattern".into(),
         }
     }
 
@@ -137,7 +137,7 @@ impl Parser<'_, '_> {
     }
 
     fn unexpected(&self, expected: impl std::fmt::Display) -> String {
-        format!("{} in the place of {expected}", self.describe_token())
+        format!("expected {expected}, found {}", self.describe_token())
     }
 
     fn expect(&mut self, mark: char) -> Result<(), String> {
@@ -151,7 +151,7 @@ impl Parser<'_, '_> {
         loop {
             let inner = self.eat(&Token::Punct('('));
             if depth > MAX_DEPTH {
-                return Err("too many parentheses".into());
+                return Err("parentheses are nested too deeply".into());
             }
             if inner {
                 alternatives.extend(self.observations(depth + 1)?);
@@ -173,7 +173,7 @@ impl Parser<'_, '_> {
             alternatives.extend(self.conjunction(depth)?);
         }
         if alternatives.len() > MAX_ALTERNATIVES {
-            return Err(format!("more than {MAX_ALTERNATIVES} ways"));
+            return Err(format!("more than {MAX_ALTERNATIVES} alternatives"));
         }
         Ok(alternatives)
     }
@@ -183,12 +183,12 @@ impl Parser<'_, '_> {
         while self.eat(&Token::Word("AND")) {
             let more = self.comparison(depth)?;
             if alternatives.len() * more.len() > MAX_ALTERNATIVES {
-                return Err(format!("more than {MAX_ALTERNATIVES} ways"));
+                return Err(format!("more than {MAX_ALTERNATIVES} alternatives"));
             }
             let both = |a: &Alternative, b: &Alternative| -> Alternative {
                 let all = [a.clone()?, b.clone()?].concat();
                 if all.len() > MAX_TERMS {
-                    return Err(format!("more than {MAX_TERMS} at once"));
+                    return Err(format!("more than {MAX_TERMS} AND terms"));
                 }
                 Ok(all)
             };
@@ -201,7 +201,7 @@ impl Parser<'_, '_> {
     fn comparison(&mut self, depth: usize) -> Result<Vec<Alternative>, String> {
         if self.eat(&Token::Punct('(')) {
             if depth > MAX_DEPTH {
-                return Err("too many parentheses".into());
+                return Err("parentheses are nested too deeply".into());
             }
             let alternatives = self.disjunction(depth + 1)?;
             self.expect(')')?;

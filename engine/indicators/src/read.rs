@@ -21,13 +21,13 @@ const COMMENT_PREFIXES: [&str; 4] = ["#", ";", "//", "!"];
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
     /// The feed starts like JSON but is malformed.
-    #[error("not JSON: {0}")]
+    #[error("invalid JSON: {0}")]
     Json(#[from] serde_json::Error),
     /// The feed is JSON, but neither STIX nor MISP.
-    #[error("JSON, but neither a STIX bundle (`objects`) nor a MISP event (`Event`, `Attribute`)")]
+    #[error("JSON is neither a STIX bundle (`objects`) nor a MISP event (`Event`, `Attribute`)")]
     Other,
     /// None of the `lines` non-comment lines contains an indicator.
-    #[error("no indicator in {lines} lines; the first one is: {first}")]
+    #[error("no indicators found in {lines} lines, starting at {first}")]
     None { lines: u64, first: String },
 }
 

@@ -99,16 +99,16 @@ impl SightingKind {
 
     const fn title(self) -> &'static str {
         match self {
-            Self::Executed => "Listed file run",
+            Self::Executed => "Execution of listed file",
             Self::Connected => "Connection to listed host",
-            Self::Requested => "Request of listed URL",
-            Self::File => "Listed file seen",
+            Self::Requested => "Request to listed URL",
+            Self::File => "Listed file observed",
             Self::Logon => "Logon from listed address",
-            Self::Attempted => "Attempt to reach listed host",
-            Self::Lookup => "Lookup of listed domain",
-            Self::Resolved => "Lookup led to listed host",
-            Self::Mentioned => "Mention of listed host",
-            Self::Inbound => "Contact from listed address",
+            Self::Attempted => "Connection attempt to listed host",
+            Self::Lookup => "DNS query for listed domain",
+            Self::Resolved => "DNS response with listed host",
+            Self::Mentioned => "Reference to listed host",
+            Self::Inbound => "Inbound connection from listed address",
         }
     }
 }

@@ -38,7 +38,7 @@ impl IndicatorKind {
             Self::Addresses => "addresses",
             Self::Domains => "domains",
             Self::Urls => "URLs",
-            Self::Files => "files",
+            Self::Files => "file hashes",
         }
     }
 }
@@ -277,7 +277,7 @@ impl Serialize for IndicatorValue {
 impl<'de> Deserialize<'de> for IndicatorValue {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         let text = Cow::<'de, str>::deserialize(deserializer)?;
-        Self::parse(&text).ok_or_else(|| D::Error::custom(format!("no indicator: {text}")))
+        Self::parse(&text).ok_or_else(|| D::Error::custom(format!("invalid indicator: {text}")))
     }
 }
 

@@ -30,7 +30,7 @@ pub const ORIGIN: &str = "learning cycle";
 /// An error that aborts a cycle.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
-    #[error("it was called off")]
+    #[error("the learning cycle was cancelled")]
     Cancelled,
     #[error(transparent)]
     Bundle(#[from] detection::bundle::Error),

@@ -48,7 +48,7 @@ impl CycleTrigger {
     pub const fn description(self) -> &'static str {
         match self {
             Self::Requested => "on request",
-            Self::Labels => "after labels",
+            Self::Labels => "after new labels",
             Self::Drift => "after drift",
             Self::Schedule => "on schedule",
         }

@@ -11,60 +11,57 @@ pub enum Error {
     #[error("invalid UTF-8 at byte {0} of the record")]
     Utf8(usize),
     /// The record is longer than `DecoderOptions::max_record_bytes`.
-    #[error("record of {0} bytes is over the limit")]
+    #[error("record of {0} bytes exceeds the size limit")]
     TooLong(u64),
-    #[error("no known format reads this record")]
+    #[error("no known format matches the record")]
     Unknown,
-    #[error("not JSON: {0}")]
+    #[error("invalid JSON: {0}")]
     Json(String),
-    #[error("not XML: {0}")]
+    #[error("invalid XML: {0}")]
     Xml(String),
-    #[error("nested deeper than {} levels", MAX_JSON_DEPTH)]
+    #[error("JSON nesting exceeds {} levels", MAX_JSON_DEPTH)]
     Depth,
-    #[error("more than {} members", MAX_JSON_MEMBERS)]
+    #[error("record has more than {} fields", MAX_JSON_MEMBERS)]
     Members,
-    #[error("names of members over {} bytes", MAX_JSON_NAME_BYTES)]
+    #[error("field names exceed {} bytes in total", MAX_JSON_NAME_BYTES)]
     Names,
     /// The record is within the size limit, but the parsed event is not.
-    #[error("as it is kept the record takes {0} bytes, which is over the limit")]
+    #[error("parsed event of {0} bytes exceeds the size limit")]
     TooHeavy(usize),
     /// The record does not belong to the expected format.
-    #[error("JSON record is not {0}")]
+    #[error("record is not {0}")]
     Foreign(&'static str),
-    #[error("no time in the record")]
+    #[error("record has no timestamp")]
     NoTime,
-    #[error("time `{0}` cannot be read")]
+    #[error("invalid timestamp `{0}`")]
     Time(String),
     /// The day and month of a date are ambiguous.
-    #[error(
-        "`{0}` may begin with its day or its month, and the order of dates is ambiguous in the \
-         whole table: specify it (dmy or mdy)"
-    )]
+    #[error("day and month of `{0}` are ambiguous; specify the date order (dmy or mdy)")]
     DateOrder(String),
     /// A numeric field is NaN, infinite or negative.
-    #[error("not a finite amount")]
+    #[error("number is negative or not finite")]
     NotFinite,
     #[error("`{0}` is not a number")]
     Number(String),
-    #[error("`{0}` is neither true nor false")]
+    #[error("`{0}` is not a boolean")]
     Flag(String),
-    #[error("port {0} is over 65535")]
+    #[error("port {0} exceeds 65535")]
     Port(String),
-    #[error("{found} columns where the header names {expected}")]
+    #[error("expected {expected} columns, found {found}")]
     Columns { found: usize, expected: usize },
-    #[error("no column {required:?}; the columns are {available}")]
+    #[error("column {required:?} not found; available columns: {available}")]
     Column { required: String, available: String },
     #[error(
-        "Zeek row of {0} columns without a #fields line; only classic conn rows can do without"
+        "Zeek row of {0} columns without a #fields line; only conn.log can be read without one"
     )]
     HeaderLost(usize),
-    #[error("unusable header: {0}")]
+    #[error("invalid header: {0}")]
     Header(&'static str),
-    #[error("quoted cell does not end on its line")]
+    #[error("unterminated quoted cell")]
     Quote,
-    #[error("not a syslog line: {0}")]
+    #[error("invalid syslog message: {0}")]
     Syslog(&'static str),
-    #[error("source broke off: {0}")]
+    #[error("source ended unexpectedly: {0}")]
     Aborted(String),
 }
 

@@ -43,7 +43,7 @@ pub(crate) fn parse(line: &str) -> Result<Fields<'_>, Error> {
     let line = line.trim();
     let line = line.strip_suffix(',').unwrap_or(line);
     if !line.starts_with('{') {
-        return Err(Error::Json("not an object".into()));
+        return Err(Error::Json("expected an object".into()));
     }
     let mut reader = serde_json::Deserializer::from_str(line);
     let (members, names) = (Cell::new(0), Cell::new(0));
@@ -51,7 +51,7 @@ pub(crate) fn parse(line: &str) -> Result<Fields<'_>, Error> {
     let parsed = visitor.deserialize(&mut reader).and_then(|v| reader.end().map(|()| v));
     match parsed {
         Ok(Json::Map(fields)) => Ok(fields),
-        Ok(_) => Err(Error::Json("not an object".into())),
+        Ok(_) => Err(Error::Json("expected an object".into())),
         Err(error) => Err(match error.to_string() {
             text if text.starts_with(DEPTH_MESSAGE) => Error::Depth,
             text if text.starts_with(WIDTH_MESSAGE) => Error::Members,
@@ -362,10 +362,10 @@ impl<'a> Json<'a> {
     fn kind(&self) -> &'static str {
         match self {
             Json::Null => "null",
-            Json::Bool(_) => "a flag",
+            Json::Bool(_) => "a boolean",
             Json::Int(_) | Json::Big(_) | Json::Float(_) => "a number",
-            Json::Text(_) => "a text",
-            Json::List(_) => "a list",
+            Json::Text(_) => "a string",
+            Json::List(_) => "an array",
             Json::Map(_) => "an object",
         }
     }

@@ -127,6 +127,6 @@ mod tests {
     fn overweight_event_is_quarantined() {
         let log = [b"Jan 10 10:00:00 gate app[1]: ".as_slice(), &[0xff; 900_000], b"\n"].concat();
         let (events, quarantined) = read(&log);
-        assert!(events.is_empty() && quarantined[0].contains("as it is kept"), "{quarantined:?}");
+        assert!(events.is_empty() && quarantined[0].contains("parsed event of"), "{quarantined:?}");
     }
 }

@@ -21,9 +21,9 @@ const ATTACKS: [(u32, &str); 2] = [(11, "scan"), (25, "exfiltration")];
 /// Describes the change or attack that starts on `day`, if any.
 pub fn describe_day(day: u32) -> Option<String> {
     match day {
-        SECOND_OFFICE_DAY => Some("a second office opens, behind a slow link".into()),
-        NEW_APPLICATION_DAY => Some("a new application comes into use".into()),
-        _ => ATTACKS.iter().find(|it| it.0 == day).map(|(_, kind)| format!("an attack: {kind}")),
+        SECOND_OFFICE_DAY => Some("second office opens behind a slow link".into()),
+        NEW_APPLICATION_DAY => Some("new application deployed".into()),
+        _ => ATTACKS.iter().find(|it| it.0 == day).map(|(_, kind)| format!("attack: {kind}")),
     }
 }
 

@@ -26,19 +26,19 @@ pub const MAX_CAMPAIGNS: usize = 256;
 #[derive(Clone, Debug, PartialEq, thiserror::Error)]
 pub enum Error {
     #[error(
-        "unknown setting `{0}`; known are seed, start, duration, hours, hosts, users, rate, \
+        "unknown setting `{0}`; valid settings: seed, start, duration, hours, hosts, users, rate, \
          campaign, scanner"
     )]
     Setting(String),
-    #[error("`{value}` is no {expected}")]
+    #[error("invalid value `{value}`: expected {expected}")]
     Value { expected: &'static str, value: String },
-    #[error("{name} must be from {min} to {max}, not {value}")]
+    #[error("{name} must be between {min} and {max}, got {value}")]
     Range { name: &'static str, min: f64, max: f64, value: f64 },
-    #[error("unknown campaign `{0}`; known are {known}", known = campaign::KINDS.join(", "))]
+    #[error("unknown campaign `{0}`; valid campaigns: {known}", known = campaign::KINDS.join(", "))]
     Campaign(String),
-    #[error("campaign {kind} has no option `{option}`; it has {known}")]
+    #[error("campaign {kind} has no option `{option}`; valid options: {known}")]
     Option { kind: &'static str, option: String, known: &'static str },
-    #[error("campaign {kind} starts {start} s in, but the scenario lasts {duration} s")]
+    #[error("campaign {kind} starts after {start} s, but the scenario lasts {duration} s")]
     Late { kind: &'static str, start: f64, duration: f64 },
 }
 
@@ -97,17 +97,17 @@ impl Scenario {
     /// `hosts`, `users`, `rate`, `campaign` (adds one) or `scanner` (`true`).
     pub fn set(&mut self, key: &str, value: &str) -> Result<(), Error> {
         match key {
-            "seed" => self.seed = parse_value(value, "whole number")?,
+            "seed" => self.seed = parse_value(value, "an integer")?,
             "start" => {
-                let expected = "time like 2026-03-02T09:00:00Z";
+                let expected = "a time such as 2026-03-02T09:00:00Z";
                 let start = CivilTime::parse(value).and_then(CivilTime::timestamp);
                 self.start = start.ok_or_else(|| Error::Value { expected, value: value.into() })?;
             }
             "duration" => self.duration = parse_seconds(value)?,
-            "hours" => self.duration = 3_600.0 * parse_value::<f64>(value, "number of hours")?,
-            "hosts" => self.hosts = parse_value(value, "whole number")?,
-            "users" => self.users = parse_value(value, "whole number")?,
-            "rate" => self.rate = parse_value(value, "number")?,
+            "hours" => self.duration = 3_600.0 * parse_value::<f64>(value, "a number of hours")?,
+            "hosts" => self.hosts = parse_value(value, "an integer")?,
+            "users" => self.users = parse_value(value, "an integer")?,
+            "rate" => self.rate = parse_value(value, "a number")?,
             "campaign" => self.campaigns.push(value.parse()?),
             "scanner" => self.scanner = parse_value(value, "true or false")?,
             _ => return Err(Error::Setting(key.into())),
@@ -154,7 +154,7 @@ pub(super) fn parse_seconds(text: &str) -> Result<f64, Error> {
         Some((at, 'd')) => (&text[..at], 86_400.0),
         _ => (text, 1.0),
     };
-    let expected = "length of time like 90s, 15m, 2h or 1d";
+    let expected = "a duration such as 90s, 15m, 2h or 1d";
     let number = digits.parse().ok().filter(|n: &f64| n.is_finite() && *n >= 0.0);
     number.map(|n| n * unit).ok_or_else(|| Error::Value { expected, value: text.into() })
 }
@@ -190,11 +190,11 @@ mod tests {
     fn invalid_settings_give_helpful_errors() {
         let message =
             |key: &str, value: &str| Scenario::parse([(key, value)]).unwrap_err().to_string();
-        assert!(message("hostz", "3").contains("known are seed"));
-        assert_eq!(message("hosts", "3"), "hosts must be from 20 to 20000, not 3");
-        assert_eq!(message("hosts", "-"), "`-` is no whole number");
+        assert!(message("hostz", "3").contains("valid settings: seed"));
+        assert_eq!(message("hosts", "3"), "hosts must be between 20 and 20000, got 3");
+        assert_eq!(message("hosts", "-"), "invalid value `-`: expected an integer");
         assert!(message("rate", "NaN").starts_with("rate must be"));
-        assert!(message("start", "yesterday").contains("no time like"));
+        assert!(message("start", "yesterday").contains("expected a time such as"));
         assert!(message("duration", "2 weeks").contains("15m"));
         assert!(message("campaign", "worm").contains("dns-tunnel"));
         assert!(message("campaign", "scan:quick").contains("vertical"));

@@ -218,7 +218,7 @@ fn records_of_a_connection_share_its_id() {
     let (records, _) = run(&scenario(8, 0.5, &EVERY_KIND));
     let mut ids: BTreeMap<record::Uid, ConnId> = BTreeMap::new();
     for (_, conn) in conns(&records) {
-        assert_eq!(ids.insert(conn.id.uid, conn.id), None, "an id twice");
+        assert_eq!(ids.insert(conn.id.uid, conn.id), None, "duplicate connection ID");
     }
     for record in &records {
         if let (Some(id), false) =
@@ -263,7 +263,10 @@ fn sizes_are_heavy_tailed_and_states_varied() {
     let (median, p99) = (down[down.len() / 2], down[down.len() * 99 / 100]);
     assert!(p99 > 50 * median, "{median} {p99}");
     let top: u64 = down[down.len() * 99 / 100..].iter().sum();
-    assert!(top * 3 > down.iter().sum::<u64>(), "the largest hundredth carries most bytes");
+    assert!(
+        top * 3 > down.iter().sum::<u64>(),
+        "the largest 1% of flows carry over a third of the bytes"
+    );
     let states: BTreeSet<ConnState> = conns(&records).map(|(_, c)| c.state).collect();
     assert!(states.len() >= 7, "{states:?}");
     let services: BTreeSet<_> = conns(&records).filter_map(|(_, c)| c.service).collect();

@@ -120,7 +120,7 @@ fn feed_without_indicators_returns_error() {
     let fails = |file: &str| read(file.as_bytes(), &mut |_| {}).unwrap_err().to_string();
     assert!(fails("hello world\nagain").contains("line 1: hello"), "{}", fails("hello world"));
     assert!(fails("{\"a\": 1}").contains("neither a STIX bundle"));
-    assert!(fails("{\"a\"").starts_with("not JSON"));
+    assert!(fails("{\"a\"").starts_with("invalid JSON"));
     // An empty list is valid.
     assert_eq!(parse_feed("# nothing today\n").1, Vec::<String>::new());
 }

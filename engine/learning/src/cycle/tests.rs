@@ -43,7 +43,7 @@ pub fn cycle(
 fn models_are_replaced_only_after_drift() {
     let (before, after) = (day(1, usize::MAX), day(2, 0));
     let old = cycle(&before, None, &[]).1.unwrap();
-    assert_eq!(cycle(&before, None, &[]).1.unwrap().hash, old.hash, "the same bytes again");
+    assert_eq!(cycle(&before, None, &[]).1.unwrap().hash, old.hash, "retraining is deterministic");
     let (same, bundle) = cycle(&before, Some(&old), &[]);
     assert!(same.ruling == TrialDecision::Undecided && bundle.is_none(), "{same:?}");
     let (outcome, new) = cycle(&after, Some(&old), &[]);

@@ -18,9 +18,9 @@ pub const CURVE_POINTS: usize = 512;
 /// An error from computing metrics.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub enum Error {
-    #[error("{scores} scores for {rows} rows")]
+    #[error("got {scores} scores for {rows} rows")]
     Length { scores: usize, rows: usize },
-    #[error("a ranking is measured on benign rows and attacks; the rows are all {0}")]
+    #[error("ranking metrics need both benign and attack rows, but all rows are {0}")]
     OneSided(&'static str),
 }
 

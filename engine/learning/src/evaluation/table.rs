@@ -52,15 +52,15 @@ pub struct ColumnOverrides<'a> {
 /// An error that makes a table unusable.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum Error {
-    #[error("line {line}: {found} cells, the header names {expected}")]
+    #[error("line {line}: expected {expected} columns, found {found}")]
     Cells { line: u64, found: usize, expected: usize },
-    #[error("line 1: the header names the column {0:?} twice or not at all")]
+    #[error("line 1: column name {0:?} is empty or duplicated")]
     Header(String),
-    #[error("no column {name:?}; the columns are {available}")]
+    #[error("column {name:?} not found; available columns: {available}")]
     Column { name: String, available: String },
-    #[error("no column is left that a model could read")]
+    #[error("the table has no usable feature columns")]
     NoFeatures,
-    #[error("line {0}: over {MAX_CELLS} cells")]
+    #[error("line {0}: the table exceeds {MAX_CELLS} cells")]
     TooLarge(u64),
 }
 
@@ -248,15 +248,15 @@ impl TableLayout {
 fn role(sheet: &Sheet, column: usize, label: &str, overrides: ColumnOverrides<'_>) -> Role {
     let name = &sheet.names[column];
     if name == label {
-        return Role::Excluded("the label");
+        return Role::Excluded("label");
     }
     if overrides.ignored.contains(name) {
-        return Role::Excluded("ignored as asked");
+        return Role::Excluded("ignored by request");
     }
     let forced = overrides.features.contains(name);
     match sheet.hints[column] {
-        ColumnHint::Time if !forced => return Role::Excluded("the time"),
-        ColumnHint::Entity if !forced => return Role::Excluded("an entity"),
+        ColumnHint::Time if !forced => return Role::Excluded("timestamp"),
+        ColumnHint::Entity if !forced => return Role::Excluded("entity"),
         ColumnHint::Excluded(reason) if !forced => return Role::Excluded(reason),
         _ => {}
     }
@@ -274,7 +274,7 @@ fn role(sheet: &Sheet, column: usize, label: &str, overrides: ColumnOverrides<'_
     let distinct: BTreeSet<&str> = present().collect();
     let identifier = distinct.len() as f64 > IDENTIFIER_SHARE * sheet.len() as f64;
     if identifier && sheet.len() > 2 && !forced {
-        Role::Excluded("an identifier")
+        Role::Excluded("identifier")
     } else {
         Role::Category
     }
@@ -288,7 +288,7 @@ mod tests {
         let with_hint = |name: &&'static str| match *name {
             "ts" => (*name, ColumnHint::Time),
             "user" => (*name, ColumnHint::Entity),
-            ROW => (*name, ColumnHint::Excluded("an identifier")),
+            ROW => (*name, ColumnHint::Excluded("identifier")),
             _ => (*name, ColumnHint::Candidate),
         };
         let mut sheet = Sheet::new(names.iter().map(with_hint)).unwrap();
@@ -354,7 +354,10 @@ mod tests {
         let (block, invalid_lines) = layout.block(&test).unwrap();
         assert_eq!((block.raw[(0, 0)], invalid_lines), (0.0, vec![2]));
         let error = layout.block(&sheet(&["a", "label"], &[])).unwrap_err();
-        assert!(error.to_string().contains("no column \"b\"; the columns are a, label"), "{error}");
+        assert!(
+            error.to_string().contains("\"b\" not found; available columns: a, label"),
+            "{error}"
+        );
     }
 
     #[test]

@@ -14,13 +14,13 @@ use std::sync::Arc;
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
     /// The detector is not in the catalogue, or it requires labels.
-    #[error("no detector {0} learns from benign rows alone")]
+    #[error("no unsupervised detector named {0}")]
     NoDetector(&'static str),
     #[error(transparent)]
     Detector(#[from] detection::detector::Error),
-    #[error("too little to calibrate on: {0}")]
+    #[error("not enough data for calibration: {0}")]
     Calibration(#[from] detection::calibration::Error),
-    #[error("{0} kinds of events are more than tokens can number")]
+    #[error("too many distinct event types: {0}")]
     Alphabet(usize),
 }
 

@@ -45,7 +45,7 @@ pub(crate) fn read(
             Err(error) => error,
         },
         None if is_preamble(&text) => return Ok(Parsed::Comment),
-        None => Error::Header("no column names a time"),
+        None => Error::Header("no timestamp column"),
     };
     // A header in the middle of the source starts a new table.
     if let Some(other) = Header::from_line(&text) {

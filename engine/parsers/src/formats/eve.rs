@@ -33,7 +33,7 @@ pub(crate) fn claims(fields: &Fields<'_>) -> bool {
 
 pub(crate) fn read(fields: Fields<'_>) -> Result<Parsed, Error> {
     if !claims(&fields) {
-        return Err(Error::Foreign("EVE"));
+        return Err(Error::Foreign("a Suricata EVE event"));
     }
     let mut t = FieldExtractor::new(fields);
     let event_type = t.text("event_type").unwrap_or_default();

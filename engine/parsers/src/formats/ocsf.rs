@@ -33,7 +33,7 @@ struct WatchfireExtension<'a> {
 
 pub(crate) fn read(mut fields: Fields<'_>) -> Result<Parsed, Error> {
     if !claims(&fields) {
-        return Err(Error::Foreign("OCSF"));
+        return Err(Error::Foreign("an OCSF event"));
     }
     let watchfire = take_extension(&mut fields);
     let foreign = watchfire.is_none();

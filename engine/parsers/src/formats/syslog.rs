@@ -67,7 +67,7 @@ pub(crate) fn read_wrapped(text: &str, ctx: &mut ParseContext<'_>) -> Result<Par
     }
     let envelope = ctx.envelope.clone();
     let (Some(_), Some(program)) = (envelope.time, &envelope.program) else {
-        return Err(Error::Syslog("no time"));
+        return Err(Error::Syslog("missing timestamp"));
     };
     let line = Line {
         time: envelope.time,
@@ -253,27 +253,27 @@ fn split_relayed<'a>(
         }
         Some(parsed) => parsed,
         None => {
-            let (word, after) = rest.split_once(' ').ok_or(Error::Syslog("no time"))?;
+            let (word, after) = rest.split_once(' ').ok_or(Error::Syslog("missing timestamp"))?;
             match time::iso(word, offset) {
                 Some(time) if word.len() > 10 => (Some(time), after),
                 // A relay may forward a message without a time and host.
-                _ => return Err(Error::Syslog("no time")),
+                _ => return Err(Error::Syslog("missing timestamp")),
             }
         }
     };
     let rest = rest.trim_start();
-    let (host, after) = rest.split_once(' ').ok_or(Error::Syslog("no host"))?;
+    let (host, after) = rest.split_once(' ').ok_or(Error::Syslog("missing hostname"))?;
     // Messages sent to the local daemon have no host.
     let (host, rest) = if is_tag_with_pid(host) { ("", rest) } else { (host, after) };
     if host.ends_with(':') || host.starts_with(['{', '[']) {
-        return Err(Error::Syslog("no host"));
+        return Err(Error::Syslog("missing hostname"));
     }
     if let ("stdout" | "stderr", Some((part, message))) = (host, rest.split_once(' ')) {
         // Kubernetes stores container output as `2026-12-14T09:00:00.1Z stdout F message`.
         match part {
             "F" => return Ok(Line { time, message, from_container: true, ..Line::default() }),
             "P" => {
-                return Err(Error::Syslog("a part of a line that the container's runtime split"));
+                return Err(Error::Syslog("partial line, split by the container runtime"));
             }
             _ => {}
         }
@@ -381,7 +381,7 @@ fn split_rfc5424<'a>(
     options: &DecoderOptions,
 ) -> Result<Line<'a>, Error> {
     let mut words = rest.splitn(6, ' ');
-    let mut word = || words.next().ok_or(Error::Syslog("fewer than the seven parts of RFC 5424"));
+    let mut word = || words.next().ok_or(Error::Syslog("incomplete RFC 5424 header"));
     let (timestamp, host, program, pid, id, rest) =
         (word()?, word()?, word()?, word()?, word()?, word()?);
     let set = |w: &'a str| (w != "-").then_some(w);
@@ -407,7 +407,7 @@ fn split_rfc5424<'a>(
 /// Parses structured data (`[id name="value" ..]..`) into fields named `id.name`. `\"`, `\\` and
 /// `\]` are escapes.
 fn structured_data(text: &str) -> Result<(Vec<(String, String)>, &str), Error> {
-    const BROKEN: Error = Error::Syslog("broken structured data");
+    const BROKEN: Error = Error::Syslog("malformed structured data");
     let mut found = Vec::new();
     let mut rest = text;
     if !rest.starts_with('[') {

@@ -226,7 +226,7 @@ fn classic_conn(text: &str) -> Option<&'static [(&'static str, &'static str)]> {
 /// Applies a header line. `#separator` starts a new header, and `#fields` replaces the columns.
 fn apply_directive(word: &[u8], text: &str, state: &mut Option<Arc<Header>>) -> Result<(), Error> {
     if text.len() > MAX_HEADER_BYTES {
-        return Err(Error::Header("it is longer than 64 KiB"));
+        return Err(Error::Header("line exceeds 64 KiB"));
     }
     let rest = &text[word.len()..];
     if word == b"#separator" {
@@ -234,7 +234,7 @@ fn apply_directive(word: &[u8], text: &str, state: &mut Option<Arc<Header>>) -> 
         let separator = match declared_text.as_ref() {
             "\\t" => b'\t',
             one if one.len() == 1 => one.as_bytes()[0],
-            _ => return Err(Error::Header("#separator is not one byte")),
+            _ => return Err(Error::Header("#separator must be a single byte")),
         };
         *state =
             Some(Arc::new(Header::from(Declarations { separator, ..Declarations::default() })));

@@ -118,7 +118,7 @@ impl Table {
                 nearest = Some((table.names.len(), error));
             }
         }
-        Err(nearest.map_or(Error::Header("no line has two columns"), |(_, error)| error))
+        Err(nearest.map_or(Error::Header("no line has at least two columns"), |(_, error)| error))
     }
 
     pub fn names(&self) -> &[Text] {

@@ -54,12 +54,12 @@ fn decode(bytes: &[u8]) -> (Decoder, Vec<Event>) {
 const MALFORMED: [(&str, u64, &str); 5] = [
     // Port 93145 occurs twice, the second time in a truncated line.
     ("truncated/conn_json.log", 1, "port 93145"),
-    ("truncated/conn_json.log", 1, "not JSON"),
+    ("truncated/conn_json.log", 1, "invalid JSON"),
     // Both are truncated in the last line, and one also lacks its header.
-    ("truncated/conn.log", 1, "9 columns where the header names 21"),
+    ("truncated/conn.log", 1, "expected 21 columns, found 9"),
     ("truncated/conn_top.log", 1, "Zeek row of 9 columns"),
     // A row lacks a value in a middle column.
-    ("has_unknown_field/http.log", 1, "29 columns where the header names 30"),
+    ("has_unknown_field/http.log", 1, "expected 30 columns, found 29"),
 ];
 
 #[test]

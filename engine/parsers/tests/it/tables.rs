@@ -125,7 +125,7 @@ fn flow_tool_exports_yield_flows() {
     );
     assert_eq!(seconds(&cic), [NINE_AM - 13 * 86_400]);
     assert_eq!((flow(&cic[0]).duration, flow(&cic[0]).resp_packets), (Some(2.5), Some(1)));
-    assert_eq!(cic[0].extra.len(), 2, "both columns of one name: {:?}", cic[0].extra);
+    assert_eq!(cic[0].extra.len(), 2, "both duplicate columns are retained: {:?}", cic[0].extra);
 }
 
 #[test]
@@ -156,7 +156,7 @@ fn date_order_is_inferred_configured_or_rejected() {
     let (none, decoder) = decode(ambiguous.as_bytes(), DecoderOptions::default());
     assert!(none.is_empty());
     let reason = &decoder.quarantine().records[0].reason;
-    assert!(reason.contains("the order of dates is ambiguous"), "{reason}");
+    assert!(reason.contains("are ambiguous; specify the date order"), "{reason}");
     let explicit =
         DecoderOptions { date_order: Some(DateOrder::MonthFirst), ..DecoderOptions::default() };
     assert_eq!(seconds(&decode(ambiguous.as_bytes(), explicit).0)[0], january);
@@ -196,7 +196,7 @@ fn wide_and_windows_1252_tables_are_parsed() {
 fn missing_time_and_bad_port_give_specific_reasons() {
     let no_time = "src_ip,dst_ip,dst_port\n192.0.2.1,192.0.2.2,443\n";
     let (_, decoder) = decode(no_time.as_bytes(), DecoderOptions::default());
-    assert_eq!(decoder.quarantine().records[0].reason, "unusable header: no column names a time");
+    assert_eq!(decoder.quarantine().records[0].reason, "invalid header: no timestamp column");
     let port = PLAIN.replace(",443,", ",https,");
     let (rows, decoder) = decode(port.as_bytes(), DecoderOptions::default());
     assert_eq!(

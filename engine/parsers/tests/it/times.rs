@@ -79,7 +79,7 @@ fn quiet_log_batches_respect_span_limit() {
         assert!(last.time.since(first.time).abs() <= MAX_BATCH_SPAN_SECS);
         assert!(batch.counts.is_balanced());
         let end = last.position.offset + u64::from(last.raw.len) + 1;
-        assert_eq!(batch.end_offset, end, "the position is behind the batch's own events");
+        assert_eq!(batch.end_offset, end, "the offset follows the batch's last event");
         assert!(batch.raw(last).starts_with(b"{\"ts\":"));
     }
     assert_eq!(decoder.counts().events, seconds.len() as u64);

@@ -269,7 +269,7 @@ fn line_without_timestamp_uses_envelope_time() {
     let line = "<38>1 - w1 sshd 7 - - Failed password for a from 192.0.2.9 port 5 ssh2";
     let relayed = format!("2026-12-14T09:00:00Z relay {line}\n");
     let (events, quarantined) = read(&format!("{line}\n{relayed}"));
-    assert_eq!(quarantined, ["no time in the record"]);
+    assert_eq!(quarantined, ["record has no timestamp"]);
     let Body::Authentication(logon) = &events[0].body else { panic!("{events:?}") };
     assert_eq!(logon.outcome, AuthOutcome::Failure);
 }

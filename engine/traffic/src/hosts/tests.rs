@@ -53,7 +53,7 @@ fn every_windows_record_is_complete() {
     let (mut kinds, mut hosts) = (BTreeSet::new(), BTreeMap::<String, u32>::new());
     for line in render(&morning(5, &[]), Format::Windows).lines() {
         let record: serde_json::Value = serde_json::from_str(line).unwrap();
-        assert!(!line.contains("{{"), "a gap was not filled: {line}");
+        assert!(!line.contains("{{"), "unexpanded placeholder: {line}");
         kinds.insert(record["EventID"].as_u64().unwrap());
         *hosts.entry(record["Hostname"].as_str().unwrap().to_owned()).or_default() += 1;
         if let Some(image) = record["Image"].as_str() {

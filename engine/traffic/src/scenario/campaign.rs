@@ -169,10 +169,12 @@ impl CampaignKind {
             (Self::BruteForce { sources, .. }, "distributed", None) => *sources = 24,
             (Self::BruteForce { success, .. }, "success", None) => *success = true,
             (Self::BruteForce { sources, .. }, "sources", Some(v)) => {
-                *sources = parse_value(v, "whole number")?;
+                *sources = parse_value(v, "an integer")?;
             }
             (Self::Beacon { period, .. }, "period", Some(v)) => *period = parse_seconds(v)?,
-            (Self::Beacon { jitter, .. }, "jitter", Some(v)) => *jitter = parse_value(v, "number")?,
+            (Self::Beacon { jitter, .. }, "jitter", Some(v)) => {
+                *jitter = parse_value(v, "a number")?;
+            }
             (Self::DnsTunnel(record), "txt", None) => *record = TunnelRecord::Txt,
             (Self::DnsTunnel(record), "null", None) => *record = TunnelRecord::Null,
             (Self::DnsTunnel(record), "cname", None) => *record = TunnelRecord::Cname,
@@ -226,7 +228,7 @@ impl std::str::FromStr for Campaign {
             match item.split_once('=') {
                 Some(("start", v)) => campaign.start = Some(parse_seconds(v)?),
                 Some(("duration", v)) => campaign.duration = Some(parse_seconds(v)?),
-                Some(("intensity", v)) => campaign.intensity = parse_value(v, "number")?,
+                Some(("intensity", v)) => campaign.intensity = parse_value(v, "a number")?,
                 Some((key, v)) => campaign.kind.set(key, Some(v))?,
                 None => campaign.kind.set(item, None)?,
             }

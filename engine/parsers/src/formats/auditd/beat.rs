@@ -47,7 +47,7 @@ pub(crate) fn claims(fields: &Fields<'_>) -> bool {
 
 pub(crate) fn read(fields: Fields<'_>, ctx: &ParseContext<'_>) -> Result<Parsed, Error> {
     if !claims(&fields) {
-        return Err(Error::Foreign("of Auditbeat"));
+        return Err(Error::Foreign("an Auditbeat event"));
     }
     let flat = json::flatten(fields);
     let text = |name: &str| json::get(&flat, name).and_then(Json::text);

@@ -36,7 +36,9 @@ fn endpoint() -> BoxedStrategy<Option<Endpoint>> {
     let host = prop_oneof![
         any::<[u8; 4]>().prop_map(|b| Host::Ip(b.into())),
         any::<[u8; 16]>().prop_map(|b| Host::Ip(b.into())),
-        text().prop_filter("says no host", |t| !is_placeholder(t)).prop_map(|t| Host::parse(&t)),
+        text()
+            .prop_filter("host is a placeholder", |t| !is_placeholder(t))
+            .prop_map(|t| Host::parse(&t)),
     ];
     optional((host, optional(any::<u16>())).prop_map(|(host, port)| Endpoint { host, port }))
 }
@@ -182,7 +184,7 @@ pub fn event() -> BoxedStrategy<Event> {
         fields
     });
     let time = prop_oneof![-1_000_000_000i64..2_000_000_000_000_000, any::<i64>()];
-    let label = text().prop_filter("says no label", |t| !is_placeholder(t));
+    let label = text().prop_filter("label is a placeholder", |t| !is_placeholder(t));
     let ids = (optional(text()), optional(text()), optional(label));
     (
         time,

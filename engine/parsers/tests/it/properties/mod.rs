@@ -189,7 +189,7 @@ fn aborted_source_is_quarantined_with_reason() {
     assert_eq!((batch.events.len(), batch.counts.quarantined), (1, 1));
     let q = &decoder.quarantine().records[0];
     assert_eq!((q.position.offset, q.position.line), (26, 2));
-    assert_eq!(q.reason, "source broke off: gzip stream ends early");
+    assert_eq!(q.reason, "source ended unexpectedly: gzip stream ends early");
     assert!(decoder.next_batch(true).is_none());
     let mut empty = new_decoder();
     empty.push(b"{\"time\":1767600000}\n");
@@ -272,7 +272,7 @@ fn record_with_too_many_members_is_quarantined() {
     let mut decoder = Decoder::new(SourceId(0), DecoderOptions::default());
     decoder.push(line.as_bytes());
     decoder.next_batch(true);
-    assert_eq!(decoder.quarantine().records[0].reason, "more than 4096 members");
+    assert_eq!(decoder.quarantine().records[0].reason, "record has more than 4096 fields");
 }
 
 #[test]
@@ -284,10 +284,13 @@ fn malformed_record_gets_reason_from_its_own_format() {
     };
     let login = "Jan  5 08:00:00 h p: m\n";
     let found = reasons(&format!("{login}{{\"ts\":1,\n{login}"));
-    assert!(found.len() == 1 && found[0].starts_with("not JSON"), "{found:?}");
+    assert!(found.len() == 1 && found[0].starts_with("invalid JSON"), "{found:?}");
     let port = "{\"ts\":1,\"id.orig_h\":\"10.1.0.5\",\"id.orig_p\":70000}\n";
-    assert_eq!(reasons(&format!("{login}{port}{login}")), ["port 70000 is over 65535"]);
-    assert_eq!(reasons(&format!("{login}what is this\n")), ["not a syslog line: no time"]);
+    assert_eq!(reasons(&format!("{login}{port}{login}")), ["port 70000 exceeds 65535"]);
+    assert_eq!(
+        reasons(&format!("{login}what is this\n")),
+        ["invalid syslog message: missing timestamp"]
+    );
 }
 
 #[test]
