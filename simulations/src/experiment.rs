@@ -245,18 +245,16 @@ impl Experiment {
     /// Validates the constraints that the schema cannot express.
     pub fn validate(&self) -> Result<(), Error> {
         if self.format != FORMAT_VERSION {
-            let reason = format!(
-                "{} is not known to this version, which reads {FORMAT_VERSION}",
-                self.format
-            );
+            let reason = format!("unsupported version {}; expected {FORMAT_VERSION}", self.format);
             return Err(Error::invalid("format", reason));
         }
         let plain = |c: char| c.is_ascii_alphanumeric() || c == '-';
         if self.name.is_empty() || !self.name.chars().all(plain) {
-            return Err(Error::invalid("name", "letters, digits and dashes: it names files"));
+            return Err(Error::invalid("name", "use only letters, digits and dashes"));
         }
         if self.duration.is_zero() || self.duration + self.heal > MAX_DURATION {
-            let reason = format!("with `heal` more than nothing and at most {MAX_DURATION:?}");
+            let reason =
+                format!("must be positive and, including `heal`, at most {MAX_DURATION:?}");
             return Err(Error::invalid("duration", reason));
         }
         self.topology.validate()?;
@@ -274,7 +272,7 @@ impl Experiment {
             if let Some(id) = &fault.id
                 && !ids.insert(id.clone())
             {
-                return Err(Error::invalid(format!("fault {id}"), "there is another of this id"));
+                return Err(Error::invalid(format!("fault {id}"), "duplicate fault ID"));
             }
         }
         Ok(())

@@ -346,6 +346,7 @@ impl InProcessWorld {
         let mut journal = std::mem::take(&mut lock(&self.env.observer).journal);
         // Hosts run one after another within a tick, so their entries may be out of time order.
         journal.entries.sort_by_key(|entry| entry.at);
+        // Messages are hashed too, so rewording one changes the trace hash of stored reports.
         for entry in &journal.entries {
             let event = serde_json::to_vec(entry).unwrap_or_default();
             let word = |part: &[u8]| part.iter().fold(0, |word, b| word << 8 | u64::from(*b));

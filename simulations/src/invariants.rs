@@ -338,7 +338,7 @@ mod tests {
     #[test]
     fn ids_are_unique_and_lists_use_known_ids() {
         let all: BTreeSet<&str> = CATALOGUE.iter().map(|i| i.id).collect();
-        assert_eq!(all.len(), CATALOGUE.len(), "two have one name");
+        assert_eq!(all.len(), CATALOGUE.len(), "duplicate invariant ID");
         for list in
             [PROCESS_INVARIANTS, DISK_INVARIANTS, REAL_COMPONENT_INVARIANTS, IN_PROCESS_INVARIANTS]
         {

@@ -46,33 +46,31 @@ use std::time::{Duration, Instant};
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
     /// The host lacks a required capability or resource.
-    #[error(
-        "{resource} cannot be had: {error}. `watchfire simulate probe` tells what this host can do"
-    )]
-    Host { resource: &'static str, error: std::io::Error },
+    #[error("failed to {action}: {error}; check the host with `watchfire simulate probe`")]
+    Host { action: &'static str, error: std::io::Error },
     #[error(transparent)]
     Config(#[from] admin::adapters::cluster_files::Error),
     #[error(transparent)]
     Files(#[from] host::files::Error),
-    #[error("a certificate cannot be made or read: {0}")]
+    #[error("failed to issue or read a certificate: {0}")]
     Certificate(String),
-    #[error("{name} ended before the run began: {last_line}")]
+    #[error("node {name} exited before the run started: {last_line}")]
     NodeExited { name: String, last_line: String },
     /// The cluster did not become ready in time.
     #[error(
-        "the cluster did not come up: {ready} of {count} nodes are ready, {acting} workloads have \
-         an owner that acts. With --keep the nodes' logs stay"
+        "the cluster did not become ready: {ready} of {count} nodes are ready and {acting} \
+         workloads have an active owner; use --keep to retain the node logs"
     )]
     NotReady { ready: usize, count: usize, acting: usize },
-    #[error("interrupted: all that was started has ended")]
+    #[error("interrupted; all nodes were stopped")]
     Interrupted,
-    #[error("a thread of the harness has ended")]
+    #[error("a harness thread exited unexpectedly")]
     ThreadExited,
 }
 
 impl Error {
-    const fn host(resource: &'static str, error: std::io::Error) -> Self {
-        Self::Host { resource, error }
+    const fn host(action: &'static str, error: std::io::Error) -> Self {
+        Self::Host { action, error }
     }
 
     fn certificate(error: impl Display) -> Self {

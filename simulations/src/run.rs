@@ -55,14 +55,14 @@ impl Run {
     pub fn execute(plan: &Plan, experiment: &Experiment) -> Self {
         let ran = catch_unwind(AssertUnwindSafe(|| match plan.world {
             WorldKind::InProcess => in_process::run(plan).unwrap_or_else(|error| RunOutcome {
-                skipped: vec![format!("there was no cluster: {error}")],
+                skipped: vec![format!("failed to form the cluster: {error}")],
                 ..RunOutcome::default()
             }),
             _ => VirtualWorld::new(plan).run(),
         }));
         let outcome = ran.unwrap_or_else(|panic| {
             let mut journal = Journal::default();
-            let message = format!("a panic: {}", panic_message(panic.as_ref()));
+            let message = format!("panic: {}", panic_message(panic.as_ref()));
             journal.record(plan.end(), None, JournalEvent::Broken { invariant: "X1", message });
             RunOutcome { journal, ..RunOutcome::default() }
         });
@@ -107,7 +107,7 @@ impl Run {
 fn panic_message(panic: &(dyn std::any::Any + Send)) -> String {
     let text = panic.downcast_ref::<&str>().map(|s| (*s).to_owned());
     let text = text.or_else(|| panic.downcast_ref::<String>().cloned());
-    text.unwrap_or_else(|| "without words".into())
+    text.unwrap_or_else(|| "no message".into())
 }
 
 /// Returns the coverage goals reached, whether recorded directly or derived from other entries.
@@ -140,7 +140,7 @@ fn goals(journal: &Journal) -> BTreeSet<&'static str> {
 fn inconclusive_reasons(plan: &Plan, journal: &Journal, experiment: &Experiment) -> Vec<String> {
     let mut reasons = Vec::new();
     if plan.has_workload(WorkloadKind::Responses) && plan.world != WorldKind::InProcess {
-        reasons.push("responses are run in the world in-process alone".to_owned());
+        reasons.push("the responses workload runs only in the in-process world".to_owned());
     }
     let mut started = BTreeSet::new();
     let mut first = plan.duration;
@@ -154,10 +154,10 @@ fn inconclusive_reasons(plan: &Plan, journal: &Journal, experiment: &Experiment)
             // A random fault may miss, but a fault listed in the file must be applied.
             JournalEvent::FaultMissed { fault } if *fault < experiment.faults.len() => {
                 let missed = &plan.faults[*fault];
-                let starved = matches!(missed.action, FaultAction::CpuLimit(..));
-                let wants =
-                    if starved && started.contains(fault) { "who wants more" } else { "to hit" };
-                reasons.push(format!("fault {} found nobody {wants}", missed.id));
+                let is_cpu_limit = matches!(missed.action, FaultAction::CpuLimit(..));
+                let is_idle = is_cpu_limit && started.contains(fault);
+                let problem = if is_idle { "throttled no node" } else { "had no target" };
+                reasons.push(format!("fault {} {problem}", missed.id));
             }
             _ => {}
         }
@@ -177,9 +177,9 @@ fn inconclusive_reasons(plan: &Plan, journal: &Journal, experiment: &Experiment)
             continue;
         }
         if !started.contains(&at) {
-            reasons.push(format!("fault {} never began", fault.id));
+            reasons.push(format!("fault {} never started", fault.id));
         } else if !took_effect {
-            reasons.push(format!("fault {} came to nothing", fault.id));
+            reasons.push(format!("fault {} had no effect", fault.id));
         }
     }
     for probe in &experiment.steady_state.probes {
@@ -187,7 +187,7 @@ fn inconclusive_reasons(plan: &Plan, journal: &Journal, experiment: &Experiment)
         let found = measure(journal, &probe.check.measure, until);
         if found >= probe.check.below {
             let id = &probe.id;
-            reasons.push(format!("steady state {id}: {} does not hold: {found:.0}", probe.check));
+            reasons.push(format!("steady state {id}: expected {}, got {found:.0}", probe.check));
         }
     }
     reasons
@@ -292,6 +292,6 @@ mod tests {
         journal.record(6_000_000, None, JournalEvent::FaultMissed { fault: 0 });
         let run =
             Run::evaluate(&plan, &experiment, RunOutcome { journal, ..RunOutcome::default() });
-        assert_eq!(run.inconclusive_reasons, ["fault starved found nobody who wants more"]);
+        assert_eq!(run.inconclusive_reasons, ["fault starved throttled no node"]);
     }
 }

@@ -30,7 +30,7 @@ impl ShrinkResult {
     pub fn regression(&self, original: &Experiment) -> Result<String, String> {
         let description = invariants::description(self.invariant);
         let file = to_experiment(&self.plan, original)?;
-        let about = format!("Broke {}: {description}.", self.invariant);
+        let about = format!("Violated {}: {description}.", self.invariant);
         Experiment { about, report: ReportConfig::default(), ..file }.to_toml()
     }
 }

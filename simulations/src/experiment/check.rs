@@ -12,24 +12,24 @@ pub const LIVENESS_INVARIANTS: &[&str] =
 
 /// Coverage goals: situations that some run should reach for the results to be meaningful.
 pub const SOMETIMES: [(&str, &str); 18] = [
-    ("leader-changed", "another node began to lead"),
+    ("leader-changed", "the leader changed"),
     ("split-vote", "an election ended without a leader"),
-    ("stale-owner-refused", "an effect of a former owner was refused"),
-    ("lease-lapsed", "an owner stopped since its lease had lapsed"),
-    ("renewal-refused", "a node asked for a lease of what it does not own"),
-    ("snapshot-installed", "a node was so far behind that it got a snapshot"),
-    ("shed", "events found no room and were shed"),
-    ("known-record-told-again", "a record was told that was known"),
-    ("difference-repaired", "a comparison repaired a difference"),
-    ("closed-threat-collected", "a closed threat was removed for good"),
-    ("removed-threat-closed-again", "a removed threat was told of again, and closed again"),
-    ("gossip-of-another-floor-refused", "nodes with different floors met"),
-    ("event-known-by-its-offset", "events came again and were not judged again"),
-    ("supervisor-escalated", "a supervisor gave up and its own one mended it"),
-    ("disk-error-ended-node", "a disk failed and its node ended"),
-    ("rules-decided", "the rules decided alone"),
-    ("outcome-unknown", "a person was asked whether an order was carried out"),
-    ("run-taken-over", "two nodes acted for one run of a playbook"),
+    ("stale-owner-refused", "an effect from a stale owner was rejected"),
+    ("lease-lapsed", "an owner stopped because its lease expired"),
+    ("renewal-refused", "a lease renewal from a non-owner was rejected"),
+    ("snapshot-installed", "a lagging node installed a snapshot"),
+    ("shed", "events were shed under overload"),
+    ("known-record-told-again", "gossip delivered a known record again"),
+    ("difference-repaired", "anti-entropy repaired a difference"),
+    ("closed-threat-collected", "a closed finding was garbage-collected"),
+    ("removed-threat-closed-again", "a collected finding reappeared and was closed again"),
+    ("gossip-of-another-floor-refused", "gossip with a different GC floor was rejected"),
+    ("event-known-by-its-offset", "redelivered events were deduplicated"),
+    ("supervisor-escalated", "a supervisor escalated and was restarted"),
+    ("disk-error-ended-node", "a node exited after a disk failure"),
+    ("rules-decided", "detection fell back to rules"),
+    ("outcome-unknown", "a user had to confirm an action's outcome"),
+    ("run-taken-over", "another node took over a playbook run"),
 ];
 
 /// The period over which a probe is evaluated.
@@ -73,17 +73,17 @@ impl FromStr for Threshold {
     fn from_str(text: &str) -> Result<Self, String> {
         let (measure, below) = text
             .split_once('<')
-            .ok_or_else(|| format!("`{text}` is no check such as verdict_gap_max < 2s"))?;
+            .ok_or_else(|| format!("invalid check `{text}`; example: verdict_gap_max < 2s"))?;
         let measure = measure.trim();
         if !Self::MEASURES.contains(&measure) {
             return Err(format!(
-                "`{measure}` is not measured; there are {}",
+                "unknown metric `{measure}`; expected one of {}",
                 Self::MEASURES.join(", ")
             ));
         }
         let below = below.trim();
         let below = match below.strip_suffix('%').map(str::parse) {
-            Some(percent) => percent.map_err(|_| format!("`{below}` is not a share"))?,
+            Some(percent) => percent.map_err(|_| format!("`{below}` is not a percentage"))?,
             None => units::parse(below)?.as_micros() as f64,
         };
         Ok(Self { measure: measure.into(), below })
@@ -134,7 +134,7 @@ impl InvariantConfig {
         for (id, bound) in &self.liveness {
             if !LIVENESS_INVARIANTS.contains(&id.as_str()) {
                 let all = LIVENESS_INVARIANTS.join(", ");
-                let reason = format!("`{id}` has no bound; {all} have one");
+                let reason = format!("`{id}` has no time bound; expected one of {all}");
                 return Err(Error::invalid("invariants.liveness", reason));
             }
             units::parse(bound)
@@ -143,7 +143,7 @@ impl InvariantConfig {
         for goal in &self.sometimes {
             if !SOMETIMES.iter().any(|(id, _)| id == goal) {
                 let all = SOMETIMES.map(|(id, _)| id).join(", ");
-                let reason = format!("`{goal}` is no goal; there are {all}");
+                let reason = format!("unknown goal `{goal}`; expected one of {all}");
                 return Err(Error::invalid("invariants.sometimes", reason));
             }
         }

@@ -107,16 +107,16 @@ impl FaultOptions {
         let invalid = |reason: String| Err(Error::invalid(field, reason));
         let triggers = [self.at.is_some(), self.after.is_some(), self.on.is_some()];
         if triggers.iter().filter(|w| **w).count() != 1 {
-            return invalid("one of `at`, `after` and `on` says when".into());
+            return invalid("set exactly one of `at`, `after` and `on`".into());
         }
         if let Some(after) = self.after.as_ref().filter(|id| !known.contains(*id)) {
-            return invalid(format!("no fault `{after}` is before it in the file"));
+            return invalid(format!("no fault `{after}` is defined earlier in the file"));
         }
         if self.on.is_some() != (self.target == Some(Target::Subject)) {
-            return invalid("`on` and `target = \"subject\"` go together".into());
+            return invalid("`on` and `target = \"subject\"` must be used together".into());
         }
         if self.kind.is_instant() == self.lasts.is_some() {
-            let needs = if self.lasts.is_some() { "has no" } else { "needs" };
+            let needs = if self.lasts.is_some() { "does not accept" } else { "needs" };
             return invalid(format!("{} {needs} `for`", self.kind.name()));
         }
         self.check_options().or_else(&invalid)?;
@@ -129,27 +129,27 @@ impl FaultOptions {
         };
         let has_percent = self.percent.is_some_and(|p| p > 0.0 && p <= 100.0);
         let actors = matches!(self.target, Some(Target::Actor(_)));
-        let need_nodes = || need(self.target.is_some() && !actors, "a `target` of nodes");
+        let need_nodes = || need(self.target.is_some() && !actors, "a node `target`");
         match self.kind {
             FaultKind::Partition => {
                 let (sides, shape) = (self.sides.len() > 1, self.shape.is_some());
                 let one = sides != shape || (!sides && self.target.is_some());
-                need(one, "two `sides` or more, or a `shape`, or a `target`")?;
+                need(one, "at least two `sides`, a `shape` or a `target`")?;
                 let isolate = self.shape == Some(PartitionShape::Isolate);
                 need(!isolate || self.target.is_some(), "a `target` to isolate")
             }
             FaultKind::Flap => need(self.period.is_some(), "a `period`"),
             FaultKind::Delay | FaultKind::DiskSlow => need(self.delay.is_some(), "a `delay`"),
             FaultKind::Loss | FaultKind::Duplicate | FaultKind::Reorder | FaultKind::Corrupt => {
-                need(has_percent, "`percent` over 0 and up to 100")
+                need(has_percent, "`percent` above 0 and at most 100")
             }
             FaultKind::CpuLimit => {
                 // The kernel's minimum CPU quota is 1%.
                 let valid = has_percent && self.percent >= Some(1.0);
                 need(valid, "`percent` of one core, from 1 to 100").and(need_nodes())
             }
-            FaultKind::Bandwidth => need(self.kbit > Some(0), "`kbit` over 0, per second"),
-            FaultKind::MemoryLimit => need(self.mib > Some(0), "`mib` over 0").and(need_nodes()),
+            FaultKind::Bandwidth => need(self.kbit > Some(0), "`kbit` (per second) above 0"),
+            FaultKind::MemoryLimit => need(self.mib > Some(0), "`mib` above 0").and(need_nodes()),
             FaultKind::ActorKill | FaultKind::ActorHang => {
                 need(actors, "a `target` such as \"actor:detection/**/sequence\"")
             }
@@ -157,11 +157,10 @@ impl FaultOptions {
                 let by = self.by.as_deref().ok_or("clock-step needs `by`")?;
                 super::units::parse_micros(by).map(drop)
             }
-            FaultKind::ClockDrift => need(
-                self.ppm.is_some_and(|p| p.abs() <= 50_000.0),
-                "`ppm` from -50000 to 50000: clocks that are further off do not tick at all",
-            ),
-            FaultKind::Burst => need(self.factor.is_some_and(|f| f > 1.0), "a `factor` over 1"),
+            FaultKind::ClockDrift => {
+                need(self.ppm.is_some_and(|p| p.abs() <= 50_000.0), "`ppm` from -50000 to 50000")
+            }
+            FaultKind::Burst => need(self.factor.is_some_and(|f| f > 1.0), "a `factor` above 1"),
             FaultKind::BadInput | FaultKind::Reset | FaultKind::HalfOpen => Ok(()),
             FaultKind::Drain | FaultKind::BrokenModel => {
                 need(matches!(self.target, Some(Target::Region(_))), "`target = \"region:..\"`")
@@ -194,7 +193,7 @@ impl FaultOptions {
         let sides = self.sides.iter().filter(|side| !side.is_empty());
         for name in sides.flat_map(|side| side.split('+')) {
             if !region(name) && !node(name) {
-                return Err(format!("there is no region or node `{name}`"));
+                return Err(format!("no region or node `{name}`"));
             }
         }
         match &self.target {

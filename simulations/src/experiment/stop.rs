@@ -52,7 +52,8 @@ impl FromStr for Limit {
     fn from_str(text: &str) -> Result<Self, String> {
         let invalid = || {
             format!(
-                "`{text}` is no limit such as wall > 10m, host_free_mem < 2GiB or rss_node > 1GiB"
+                "`{text}` is not a limit such as wall > 10m, host_free_mem < 2GiB or rss_node > \
+                 1GiB"
             )
         };
         let (name, value) = text.split_once(['<', '>']).ok_or_else(invalid)?;

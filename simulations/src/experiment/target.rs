@@ -39,8 +39,8 @@ impl FromStr for Target {
         let number = |n: &str| n.parse::<u32>().map_err(|_| format!("`{n}` is not a number"));
         let invalid = || {
             format!(
-                "`{text}` is no target: node:NAME, region:NAME, role:raft-leader|voter|learner|\
-                 owner:WORKLOAD, any:N, percent:P, actor:PATH, subject or all"
+                "invalid target `{text}`; expected node:NAME, region:NAME, any:N, percent:P, \
+                 role:raft-leader|voter|learner|owner:WORKLOAD, actor:PATH, subject or all"
             )
         };
         Ok(match text.split_once(':') {
@@ -58,7 +58,7 @@ impl FromStr for Target {
             Some(("any", n)) => Self::Any(number(n)?),
             Some(("percent", p)) => match number(p)? {
                 p @ 0..=100 => Self::Percent(p),
-                p => return Err(format!("{p} percent is more than all")),
+                p => return Err(format!("percentage {p} exceeds 100")),
             },
             Some(("actor", path)) => Self::Actor(path.into()),
             _ => return Err(invalid()),

@@ -18,7 +18,7 @@ fn library_experiments_parse_and_have_descriptions() {
     for (name, text) in library::EXPERIMENTS {
         let experiment = Experiment::parse(text).unwrap_or_else(|e| panic!("{name}: {e}"));
         assert_eq!(experiment.name, *name);
-        assert!(!experiment.about.is_empty(), "{name} says nothing about itself");
+        assert!(!experiment.about.is_empty(), "{name} has no description");
         let again = toml::from_str::<Experiment>(text).unwrap();
         assert_eq!(experiment, again);
     }
@@ -36,16 +36,16 @@ fn invalid_file_error_names_field_and_valid_values() {
     assert!(target.contains("no node `eu-4`"), "{target}");
     let time =
         parse_error("[[fault]]\nkind = \"pause\"\nat = \"1x\"\nfor = \"1s\"\ntarget = \"all\"");
-    assert!(time.contains("`1x` is not a time"), "{time}");
+    assert!(time.contains("`1x` is not a duration"), "{time}");
     let share = "kind = \"cpu-limit\"\nat = \"1s\"\nfor = \"1s\"\ntarget = \"all\"\npercent = 0.5";
     let share = parse_error(&format!("[[fault]]\n{share}"));
     assert!(share.contains("`percent` of one core"), "{share}");
     let after = parse_error("[[fault]]\nkind = \"kill\"\nafter = \"x\"\ntarget = \"all\"");
     assert!(after.contains("no fault `x`"), "{after}");
     let goal = parse_error("[invariants]\nsometimes = [\"rain\"]");
-    assert!(goal.contains("`rain` is no goal"), "{goal}");
+    assert!(goal.contains("unknown goal `rain`"), "{goal}");
     let bound = parse_error("[invariants]\nliveness = { R1 = \"2s\" }");
-    assert!(bound.contains("`R1` has no bound"), "{bound}");
+    assert!(bound.contains("`R1` has no time bound"), "{bound}");
 }
 
 #[test]

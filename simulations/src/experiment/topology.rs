@@ -47,26 +47,26 @@ impl Topology {
     pub(super) fn validate(&self) -> Result<(), Error> {
         let nodes = self.nodes();
         if nodes == 0 || nodes > MAX_NODES {
-            let reason = format!("1 to {MAX_NODES} nodes, not {nodes}");
+            let reason = format!("expected 1 to {MAX_NODES} nodes, found {nodes}");
             return Err(Error::invalid("topology.regions", reason));
         }
         let plain = |name: &String| {
             !name.is_empty() && name.chars().all(|c| c.is_ascii_alphanumeric() || c == '_')
         };
         if let Some(name) = self.regions.keys().find(|name| !plain(name)) {
-            let reason = format!("`{name}`: letters, digits and _");
+            let reason = format!("invalid name `{name}`; use only letters, digits and _");
             return Err(Error::invalid("topology.regions", reason));
         }
         for (region, votes) in &self.voters {
             let count = self.regions.get(region).copied().unwrap_or_default();
             if *votes > count {
-                let reason = format!("{votes} voters in {region}, which has {count} nodes");
+                let reason = format!("region {region} has {votes} voters but only {count} nodes");
                 return Err(Error::invalid("topology.voters", reason));
             }
         }
         let votes: u32 = self.voters_by_region().values().sum();
         if !matches!(votes, 1 | 3 | 5 | 7) {
-            let reason = format!("1, 3, 5 or 7 voters in all, not {votes}");
+            let reason = format!("expected 1, 3, 5 or 7 voters in total, found {votes}");
             return Err(Error::invalid("topology.voters", reason));
         }
         Ok(())
@@ -100,11 +100,11 @@ impl Link {
     pub(super) fn validate(&self, topology: &Topology) -> Result<(), Error> {
         for end in [&self.from, &self.to] {
             if !topology.regions.contains_key(end) {
-                return Err(Error::invalid("link", format!("there is no region `{end}`")));
+                return Err(Error::invalid("link", format!("no region `{end}`")));
             }
         }
         if !(0.0..=100.0).contains(&self.loss) {
-            return Err(Error::invalid("link.loss", "0 to 100 percent"));
+            return Err(Error::invalid("link.loss", "must be 0 to 100 percent"));
         }
         Ok(())
     }

@@ -22,7 +22,7 @@ pub fn parse_micros(text: &str) -> Result<i64, String> {
     let unsigned = text.trim_start_matches(['-', '+']);
     let digits = unsigned.find(|c: char| c.is_ascii_alphabetic()).unwrap_or(unsigned.len());
     let (number, unit) = unsigned.split_at(digits);
-    let invalid = || format!("`{text}` is not a time such as 40ms, 2s or 1m");
+    let invalid = || format!("`{text}` is not a duration such as 40ms, 2s or 1m");
     let (_, scale) = UNITS.iter().find(|(name, _)| *name == unit).ok_or_else(invalid)?;
     let value: f64 = number.parse().map_err(|_| invalid())?;
     if *scale == 0 && value != 0.0 || !value.is_finite() || value < 0.0 {
@@ -132,7 +132,7 @@ impl<T: RangeValue> FromStr for ValueRange<T> {
         let (from, to) = text.split_once("..").unwrap_or((text, text));
         let (from, to) = (T::read(from)?, T::read(to)?);
         if from > to {
-            Err(format!("`{text}` ends before it begins"))
+            Err(format!("range `{text}` ends before it starts"))
         } else {
             Ok(Self { from, to })
         }

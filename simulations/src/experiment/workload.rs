@@ -80,21 +80,21 @@ impl Workload {
 
     pub(super) fn validate(&self, field: &str) -> Result<(), Error> {
         if self.clients == 0 || self.clients > 256 {
-            return Err(Error::invalid(format!("{field}.clients"), "1 to 256"));
+            return Err(Error::invalid(format!("{field}.clients"), "must be 1 to 256"));
         }
         if self.batch == 0 || self.batch > 256 {
-            return Err(Error::invalid(format!("{field}.batch"), "1 to 256 events"));
+            return Err(Error::invalid(format!("{field}.batch"), "must be 1 to 256 events"));
         }
         if self.keys == 0 || self.keys > 65_536 {
-            return Err(Error::invalid(format!("{field}.keys"), "1 to 65536"));
+            return Err(Error::invalid(format!("{field}.keys"), "must be 1 to 65536"));
         }
         if self.rate.0 > 100_000.0 {
-            return Err(Error::invalid(format!("{field}.rate"), "at most 100000/s"));
+            return Err(Error::invalid(format!("{field}.rate"), "must be at most 100000/s"));
         }
         let OperationMix { benign, known_bad, unusual, read, write, cas } = self.mix;
         let weights = [benign, known_bad, unusual, read, write, cas];
         if weights.iter().any(|s| !(s.is_finite() && *s >= 0.0)) {
-            return Err(Error::invalid(format!("{field}.mix"), "shares are 0 or more"));
+            return Err(Error::invalid(format!("{field}.mix"), "weights must not be negative"));
         }
         let total: f64 = match self.kind {
             WorkloadKind::Ingest => benign + known_bad + unusual,
@@ -102,7 +102,7 @@ impl Workload {
             WorkloadKind::Threats | WorkloadKind::Responses => 1.0,
         };
         if total <= 0.0 {
-            return Err(Error::invalid(format!("{field}.mix"), "all shares of it are 0"));
+            return Err(Error::invalid(format!("{field}.mix"), "all weights are 0"));
         }
         Ok(())
     }

@@ -94,7 +94,7 @@ impl ResponseIo for Actuators {
     }
 
     fn perform(&self, request: IoRequest) -> BoxFuture<'_, IoReply> {
-        let unknown = || (IoReply::Unsent(format!("nobody takes {request}")), 0);
+        let unknown = || (IoReply::Unsent(format!("unsupported request: {request}")), 0);
         let (reply, micros) = self.handle(&request).unwrap_or_else(unknown);
         Box::pin(async move {
             tokio::time::sleep(Duration::from_micros(micros)).await;

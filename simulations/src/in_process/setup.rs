@@ -28,24 +28,24 @@ const MAX_FINDINGS: u32 = 256;
 impl InProcessWorld {
     pub(super) fn set_up(&mut self) -> Result<(), String> {
         self.boot(0);
-        self.wait_until("the first node founds a cluster", |world| world.active_workloads() > 0)?;
+        self.wait_until("the cluster to bootstrap", |world| world.active_workloads() > 0)?;
         // Nodes join one at a time, so that IDs follow plan order.
         for at in 1..self.hosts.len() {
             self.boot(at);
-            self.wait_until("a node gets its id", |world| world.hosts[at].id.is_some())?;
+            self.wait_until("a node to receive its ID", |world| world.hosts[at].id.is_some())?;
         }
-        self.wait_until("all take part", |world| world.is_formed())?;
+        self.wait_until("all nodes to join", |world| world.is_formed())?;
         self.register_bundles()?;
         if self.env.plan.has_workload(WorkloadKind::Responses) {
             for command in actuators::commands() {
                 self.propose(command);
                 let deadline = self.now + SECOND;
-                self.wait_until("a playbook is known", |world| world.now >= deadline)?;
+                self.wait_until("the playbook to be published", |world| world.now >= deadline)?;
             }
         }
         let findings = self.seed_findings();
         let settled = self.now + SECOND;
-        self.wait_until("threats are told", |world| world.now >= settled)?;
+        self.wait_until("findings to replicate", |world| world.now >= settled)?;
         lock(&self.env.observer).started = Some(lock(&self.env.net).now());
         self.now = 0;
         self.due.clear();
@@ -71,7 +71,8 @@ impl InProcessWorld {
                 return Ok(());
             }
             if self.now > until {
-                return Err(format!("not within {} s: {description}", SETUP_TIMEOUT / SECOND));
+                let seconds = SETUP_TIMEOUT / SECOND;
+                return Err(format!("timed out after {seconds} s waiting for {description}"));
             }
         }
     }
@@ -111,7 +112,7 @@ impl InProcessWorld {
             let ok = matches!(response, Ok(ControlResponse::Flags(..)));
             flag.store(ok, Ordering::Relaxed);
         });
-        self.wait_until("bundles are known", |_| done.load(Ordering::Relaxed))
+        self.wait_until("bundles to be registered", |_| done.load(Ordering::Relaxed))
     }
 
     /// Proposes a command in the background.

@@ -65,7 +65,7 @@ pub struct SimConnector {
 impl Connector for SimConnector {
     fn connect<'a>(&'a self, address: &'a str) -> BoxFuture<'a, Result<BoxStream>> {
         Box::pin(async move {
-            let unknown = || Error::new(ErrorKind::NotFound, format!("no host is {address}"));
+            let unknown = || Error::new(ErrorKind::NotFound, format!("unknown host {address}"));
             let to = *self.addresses.get(address).ok_or_else(unknown)?;
             let out = lock(&self.net).connect(self.host, to);
             // From here on, dropping the future closes the connection.

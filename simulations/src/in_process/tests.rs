@@ -53,7 +53,7 @@ fn fault_free_run_passes() {
 }
 
 #[test]
-#[cfg_attr(not(tokio_unstable), ignore = "what tokio draws is not seeded in this build")]
+#[cfg_attr(not(tokio_unstable), ignore = "tokio's RNG is not seeded in this build")]
 fn runs_are_deterministic() {
     let text = format!("{SMALL}{EVENTS}{FAULTS}{KILL}");
     let first = run_experiment(&text, 3);
@@ -154,7 +154,7 @@ fn rules_take_over_only_while_detectors_hang() {
         verdicts.filter(|e| matches!(e.event, JournalEvent::Verdict(v) if v.by == source)).count()
     };
     assert!(by(Decider::Ml, 0, 4 * SECOND) > 10 && by(Decider::Rules, 5 * SECOND, 9 * SECOND) > 10);
-    assert_eq!(by(Decider::Rules, 0, 4 * SECOND), 0, "all detectors answer");
+    assert_eq!(by(Decider::Rules, 0, 4 * SECOND), 0, "all detectors respond");
 }
 
 /// Closed findings are garbage-collected after three seconds.

@@ -6,7 +6,7 @@ use crate::journal::PlaybookEvent::{Applied, Approves};
 
 pub(super) const INVARIANT: Invariant = Invariant {
     id: "P1",
-    description: "no action of a playbook happens twice, or without its approval",
+    description: "no playbook action runs twice or without approval",
     bound: None,
     check,
 };
@@ -15,10 +15,10 @@ fn check(case: &CheckContext<'_>) -> CheckResult {
     case.check_playbook_runs(|history, _| {
         let mut unapproved = history.iter().take_while(|event| **event != Approves);
         if unapproved.any(|event| matches!(event, Applied(_))) {
-            return Some("acted without approval");
+            return Some("performed an action without approval");
         }
         let twice = |action| history.iter().filter(|event| **event == Applied(action)).count() > 1;
-        (twice(Block) || twice(Ticket)).then_some("acted twice")
+        (twice(Block) || twice(Ticket)).then_some("performed an action twice")
     })
 }
 

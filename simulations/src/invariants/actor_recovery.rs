@@ -7,7 +7,7 @@ use std::time::Duration;
 
 pub(super) const INVARIANT: Invariant = Invariant {
     id: "T1",
-    description: "an actor that failed is up again soon, and the tree is the declared one",
+    description: "failed actors restart promptly, and the supervision tree is as declared",
     bound: Some(Duration::from_secs(10)),
     check,
 };
@@ -33,7 +33,8 @@ fn check(case: &CheckContext<'_>) -> CheckResult {
             JournalEvent::ActorUp { path } => {
                 let since = down.remove(&(entry.subject, path));
                 if let Some(since) = since.filter(|since| late(*since, entry.at, &last_pause)) {
-                    return CheckResult::broken(entry.at, format!("{path} was late"), [since, pos]);
+                    let message = format!("{path} restarted too late");
+                    return CheckResult::broken(entry.at, message, [since, pos]);
                 }
                 checked += 1;
             }
@@ -49,7 +50,7 @@ fn check(case: &CheckContext<'_>) -> CheckResult {
     for ((node, path), since) in &down {
         let runs = node.and_then(|n| up.get(n as usize)).is_some_and(Option::is_some);
         if runs && late(*since, case.plan.end(), &last_pause) {
-            let message = format!("{path} did not come back");
+            let message = format!("{path} did not restart");
             return CheckResult::broken(case.plan.end(), message, [*since]);
         }
     }
@@ -66,14 +67,14 @@ mod tests {
         let path = "detection/0/forest";
         let mut bench = JournalBuilder::default();
         bench.record(0, JournalEvent::Up).record(0, JournalEvent::ActorDown { path });
-        assert!(!bench.check(&INVARIANT).is_held(), "it never came back");
+        assert!(!bench.check(&INVARIANT).is_held(), "the actor never restarted");
         bench.record(0, JournalEvent::ActorUp { path });
         assert_eq!(bench.check(&INVARIANT), CheckResult::Held(1));
         bench
             .record(0, JournalEvent::ActorDown { path })
             .at(30_000_000)
             .record(0, JournalEvent::ActorUp { path });
-        assert!(!bench.check(&INVARIANT).is_held(), "it was late");
+        assert!(!bench.check(&INVARIANT).is_held(), "the restart was late");
     }
 
     #[test]
@@ -83,7 +84,9 @@ mod tests {
             .record(0, JournalEvent::Up)
             .at(60_000_000)
             .record(None, JournalEvent::Heals { core: vec![0] });
-        bench.at(75_000_000).record(1, JournalEvent::TreeDiffers("it was down until now".into()));
+        bench
+            .at(75_000_000)
+            .record(1, JournalEvent::TreeDiffers("the node has just restarted".into()));
         assert!(bench.check(&INVARIANT).is_held());
         bench.record(0, JournalEvent::TreeDiffers("node/detection/threats is missing".into()));
         assert!(!bench.check(&INVARIANT).is_held());

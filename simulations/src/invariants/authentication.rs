@@ -5,7 +5,7 @@ use crate::journal::JournalEvent;
 
 pub(super) const INVARIANT: Invariant = Invariant {
     id: "A1",
-    description: "nobody without a good certificate of the cluster is answered",
+    description: "only peers with a valid cluster certificate are served",
     bound: None,
     check,
 };
@@ -13,7 +13,7 @@ pub(super) const INVARIANT: Invariant = Invariant {
 fn check(case: &CheckContext<'_>) -> CheckResult {
     case.check_entries(|entry| match entry.event {
         JournalEvent::Intrusion { credential, served: true } => {
-            Some(Err(format!("a stranger was let in with {credential}")))
+            Some(Err(format!("an unauthenticated peer was served ({credential})")))
         }
         JournalEvent::Intrusion { served: false, .. } => Some(Ok(())),
         _ => None,

@@ -9,7 +9,7 @@ use std::time::Duration;
 
 pub(super) const INVARIANT: Invariant = Invariant {
     id: "X2",
-    description: "with a healthy core every kind of operation succeeds again",
+    description: "every kind of operation succeeds again once a healthy core exists",
     bound: Some(Duration::from_secs(15)),
     check,
 };
@@ -22,8 +22,8 @@ const fn kind(operation: &Operation) -> &'static str {
     match operation {
         Operation::Write { .. } | Operation::Activate => "commands",
         Operation::Read { .. } => "reads",
-        Operation::Ingest { .. } => "events",
-        Operation::Triage { .. } => "words on threats",
+        Operation::Ingest { .. } => "ingest requests",
+        Operation::Triage { .. } => "triage updates",
     }
 }
 
@@ -58,7 +58,8 @@ fn check(case: &CheckContext<'_>) -> CheckResult {
     }
     for (kind, (count, first)) in &invoked {
         if !succeeded.contains_key(kind) {
-            let message = format!("{count} {kind} were asked for, and none succeeded at last");
+            let message =
+                format!("{count} {kind} were sent after healing; the last did not succeed");
             return CheckResult::broken(deadline, message, [*first]);
         }
     }

@@ -12,7 +12,7 @@ use std::collections::BTreeMap;
 
 pub(super) const INVARIANT: Invariant = Invariant {
     id: "R5",
-    description: "verdicts come from the bundle in use, or the one before for a lease at most",
+    description: "events are scored by the active bundle, or its predecessor for at most one lease",
     bound: None,
     check,
 };
@@ -28,7 +28,7 @@ fn check(case: &CheckContext<'_>) -> CheckResult {
             JournalEvent::Uses { region, version, epoch } => {
                 let before = current.insert(region, (version, epoch)).unwrap_or_default();
                 if epoch < before.1 {
-                    let message = format!("epoch {epoch} of bundles after {}", before.1);
+                    let message = format!("bundle epoch fell to {epoch} from {}", before.1);
                     return CheckResult::broken(entry.at, message, [pos]);
                 }
                 until.insert((region, before.0), entry.at);
@@ -42,7 +42,8 @@ fn check(case: &CheckContext<'_>) -> CheckResult {
                     || ended.is_some_and(|ended| ended + lease >= verdict.dispatched);
                 if !ok {
                     let message = format!(
-                        "bundle {} judged at {}, region {region} used {used} since {ended:?}",
+                        "bundle {} scored an event at {}, but region {region} has used {used} \
+                         since {ended:?}",
                         verdict.bundle, verdict.dispatched
                     );
                     return CheckResult::broken(entry.at, message, [pos]);

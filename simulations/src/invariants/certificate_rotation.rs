@@ -7,7 +7,7 @@ use std::time::Duration;
 
 pub(super) const INVARIANT: Invariant = Invariant {
     id: "A2",
-    description: "a node whose certificate was changed applies what is agreed on later",
+    description: "a node still applies control log entries after a certificate rotation",
     bound: Some(Duration::from_secs(10)),
     check,
 };
@@ -31,7 +31,7 @@ fn check(case: &CheckContext<'_>) -> CheckResult {
         // If nothing was committed since the rotation, there is nothing to apply.
         let ok = last <= *before || applied.get(node).is_some_and(|applied| applied > before);
         if settled.contains(node) && !ok {
-            let message = format!("node {node} applied nothing after its certificate was changed");
+            let message = format!("node {node} applied no entries after its certificate rotation");
             return CheckResult::broken(case.plan.end(), message, [*pos]);
         }
     }

@@ -7,7 +7,7 @@ use std::time::Duration;
 
 pub(super) const INVARIANT: Invariant = Invariant {
     id: "C3",
-    description: "nodes that can talk know the same threats",
+    description: "connected nodes converge on the same findings",
     bound: Some(Duration::from_secs(10)),
     check,
 };
@@ -36,7 +36,7 @@ fn check(case: &CheckContext<'_>) -> CheckResult {
         // floors.
         let (first, before) = *digests.entry(floor).or_insert((digest, pos));
         if first != digest {
-            let message = format!("two nodes know different threats, the second {findings}");
+            let message = format!("findings differ between two nodes; the second has {findings}");
             return CheckResult::broken(entry.at, message, [before, pos]);
         }
     }
@@ -55,18 +55,14 @@ mod tests {
         bench.record(0, JournalEvent::Up).record(1, JournalEvent::Up);
         bench.at(60_000_000).record(None, JournalEvent::Heals { core: vec![0, 1] });
         bench.at(75_000_000).record(0, knows(1)).record(1, knows(1)).record(2, knows(3));
-        assert_eq!(
-            bench.check(&INVARIANT),
-            CheckResult::Held(2),
-            "a node that is down is left out"
-        );
+        assert_eq!(bench.check(&INVARIANT), CheckResult::Held(2), "a node that is down is ignored");
         bench.record(1, knows(2));
         assert!(!bench.check(&INVARIANT).is_held());
         bench.plan.tuning.gossip_forgotten = 0.1;
-        assert!(bench.check(&INVARIANT).is_held(), "three comparisons each");
+        assert!(bench.check(&INVARIANT).is_held(), "three anti-entropy rounds per node");
         bench.plan.tuning.compare_every = 500_000;
-        assert!(!bench.check(&INVARIANT).is_held(), "thirty comparisons each");
+        assert!(!bench.check(&INVARIANT).is_held(), "thirty anti-entropy rounds per node");
         bench.record(2, JournalEvent::Up);
-        assert!(bench.check(&INVARIANT).is_held(), "a node came a moment ago");
+        assert!(bench.check(&INVARIANT).is_held(), "a node has just started");
     }
 }

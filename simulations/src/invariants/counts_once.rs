@@ -8,7 +8,7 @@ use std::time::Duration;
 
 pub(super) const INVARIANT: Invariant = Invariant {
     id: "C5",
-    description: "threats count no event twice, and each that was acknowledged",
+    description: "findings count each acknowledged event exactly once",
     bound: Some(Duration::from_secs(10)),
     check,
 };
@@ -34,7 +34,7 @@ fn check(case: &CheckContext<'_>) -> CheckResult {
             JournalEvent::Counted { host, known_bad, source, verdicts } => {
                 let events = scored.get(&(host, known_bad, source)).map_or(0, BTreeSet::len);
                 if verdicts > events as u64 + slack {
-                    let message = format!("{verdicts} verdicts are counted of {events} events");
+                    let message = format!("{verdicts} verdicts are counted for {events} events");
                     return CheckResult::broken(entry.at, message, [pos]);
                 }
                 *counted.entry((entry.subject, source)).or_default() += verdicts;
@@ -52,8 +52,7 @@ fn check(case: &CheckContext<'_>) -> CheckResult {
             let verdicts = counted.get(&(entry.subject, source)).copied().unwrap_or_default();
             if verdicts < min {
                 let message = format!(
-                    "{verdicts} verdicts on source {source} are counted, of {min} events that \
-                     were acknowledged"
+                    "source {source} has {min} acknowledged events, but only {verdicts} are counted"
                 );
                 return CheckResult::broken(entry.at, message, [pos]);
             }

@@ -6,7 +6,7 @@ use std::time::Duration;
 
 pub(super) const INVARIANT: Invariant = Invariant {
     id: "D2",
-    description: "the voters decide again soon after they are back",
+    description: "the ensemble resumes scoring soon after its detectors recover",
     bound: Some(Duration::from_secs(10)),
     check,
 };
@@ -20,9 +20,7 @@ fn check(case: &CheckContext<'_>) -> CheckResult {
             settled.contains(&entry.subject?) && verdict.dispatched >= healed + case.bound;
         has_recovered.then(|| match verdict.by {
             Decider::Ml => Ok(()),
-            Decider::Rules => {
-                Err("the rules decide alone although nothing is broken any more".into())
-            }
+            Decider::Rules => Err("detection still falls back to rules after healing".into()),
         })
     })
 }

@@ -6,7 +6,7 @@ use crate::journal::JournalEvent;
 
 pub(super) const INVARIANT: Invariant = Invariant {
     id: "R4",
-    description: "nothing is answered or applied that a power cut would take back",
+    description: "votes and log entries are durable before they are acknowledged or applied",
     bound: None,
     check,
 };

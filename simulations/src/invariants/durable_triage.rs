@@ -10,7 +10,7 @@ use std::time::Duration;
 
 pub(super) const INVARIANT: Invariant = Invariant {
     id: "C4",
-    description: "no acknowledged word of an analyst is lost",
+    description: "no acknowledged triage update is lost",
     bound: Some(Duration::from_secs(10)),
     check,
 };
@@ -32,7 +32,7 @@ fn check(case: &CheckContext<'_>) -> CheckResult {
                 result: OperationResult::Triaged { stamp, node, is_latest },
             } => {
                 if !is_latest {
-                    let message = "what was said is older than what was known: it did nothing";
+                    let message = "a triage update had no effect because its timestamp was stale";
                     return CheckResult::broken(entry.at, message, [at]);
                 }
                 if let Some((since, finding)) = requests.get(op) {
@@ -68,7 +68,7 @@ fn check(case: &CheckContext<'_>) -> CheckResult {
             // reintroduce it without the later ones.
             let latest = final_stamps.get(&(Some(*node), *finding)).max(collected.get(finding));
             if latest < Some(stamp) {
-                let message = format!("node {node} lacks what was said of threat {finding}");
+                let message = format!("node {node} lacks a triage update of finding {finding}");
                 return CheckResult::broken(case.plan.end(), message, [*at]);
             }
         }
@@ -102,13 +102,13 @@ mod tests {
         bench.record(1, JournalEvent::LatestTriage { finding, stamp: stamp(4) });
         assert!(!bench.check(&INVARIANT).is_held());
         bench.plan.tuning.gossip_forgotten = 0.2;
-        assert!(bench.check(&INVARIANT).is_held(), "whoever was told of it forgot it");
+        assert!(bench.check(&INVARIANT).is_held(), "the gossip was dropped");
         bench.plan.tuning.gossip_forgotten = 0.0;
         bench.plan.links[0][0].loss = 0.1;
-        assert!(!bench.check(&INVARIANT).is_held(), "it was said long ago");
+        assert!(!bench.check(&INVARIANT).is_held(), "the update had time to spread");
         bench.plan.links[0][0].loss = 0.0;
         bench.record(0, JournalEvent::Collected(finding, stamp(4)));
-        assert!(!bench.check(&INVARIANT).is_held(), "what was removed had not heard of it");
+        assert!(!bench.check(&INVARIANT).is_held(), "the collected finding predates the update");
         bench.record(0, JournalEvent::Collected(finding, stamp(5)));
         assert!(bench.check(&INVARIANT).is_held());
     }
@@ -131,7 +131,7 @@ mod tests {
             bench.check(&INVARIANT).is_held()
         };
         assert!(lost_at(50_002_000));
-        assert!(!lost_at(49_000_000), "it was written on the new one");
+        assert!(!lost_at(49_000_000), "the update was written to the new disk");
     }
 
     const TRIAGE: Operation = Operation::Triage { finding: FindingId(7), closes: false };

@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 
 pub(super) const INVARIANT: Invariant = Invariant {
     id: "E4",
-    description: "every acknowledged event has its verdict on a disk, once",
+    description: "every acknowledged event has exactly one verdict on disk",
     bound: None,
     check,
 };
@@ -40,8 +40,8 @@ fn check(case: &CheckContext<'_>) -> CheckResult {
             Ok(counts) => verdicts.entry(source).or_default().push(counts),
             Err(Range { start, end, events, at }) => {
                 let message = format!(
-                    "a disk has {events} verdicts on source {source} from {start} to {end}, others \
-                     say otherwise"
+                    "a disk has {events} verdicts for source {source} from {start} to {end}, \
+                     which conflicts with other disks"
                 );
                 return CheckResult::broken(case.plan.end(), message, [at]);
             }
@@ -56,8 +56,7 @@ fn check(case: &CheckContext<'_>) -> CheckResult {
         if min > end as i64 || (max < end as i64 && !may_lack) {
             let found = if max < end as i64 { max } else { min };
             let message = format!(
-                "{end} events of source {source} were acknowledged, disks have {found} verdicts \
-                 on them"
+                "source {source} has {end} acknowledged events, but {found} verdicts on disk"
             );
             return CheckResult::broken(case.plan.end(), message, [at]);
         }
@@ -155,7 +154,7 @@ mod tests {
         let mut bench = JournalBuilder::default();
         bench.op(1, operation, OperationResult::Ingested);
         bench.record(0, stored(3, 0, 8, 5));
-        assert!(!bench.check(&INVARIANT).is_held(), "three are lost");
+        assert!(!bench.check(&INVARIANT).is_held(), "three verdicts are lost");
         // Replicas count once, and unacknowledged events not at all.
         bench
             .record(1, stored(3, 0, 8, 5))
@@ -166,7 +165,7 @@ mod tests {
         bench.record(2, stored(4, 0, 4, 2)).record(0, stored(3, 0, 12, 5));
         assert_eq!(bench.check(&INVARIANT), CheckResult::Held(8));
         bench.record(2, stored(4, 4, 8, 3));
-        assert!(!bench.check(&INVARIANT).is_held(), "two are there twice");
+        assert!(!bench.check(&INVARIANT).is_held(), "two verdicts are duplicated");
     }
 
     #[test]
@@ -177,7 +176,7 @@ mod tests {
         bench.record(0, stored(3, 0, 6, 6)).record(1, stored(3, 4, 8, 4));
         assert!(bench.check(&INVARIANT).is_held());
         bench.record(1, stored(5, 0, 8, 3));
-        assert!(!bench.check(&INVARIANT).is_held(), "six and three are more than eight");
+        assert!(!bench.check(&INVARIANT).is_held(), "nine verdicts for eight events");
     }
 
     #[test]

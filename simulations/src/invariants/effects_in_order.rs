@@ -9,7 +9,7 @@ use std::collections::BTreeMap;
 
 pub(super) const INVARIANT: Invariant = Invariant {
     id: "O1",
-    description: "effects of a workload begin, and are let through, in the order of epochs",
+    description: "a workload's effects are started and accepted in epoch order",
     bound: None,
     check,
 };
@@ -20,9 +20,9 @@ fn check(case: &CheckContext<'_>) -> CheckResult {
     let mut checked = 0;
     for (pos, entry) in case.entries() {
         let (latest, workload, epoch, verb) = match entry.event {
-            JournalEvent::Effect { workload, epoch } => (&mut started, workload, epoch, "begun"),
+            JournalEvent::Effect { workload, epoch } => (&mut started, workload, epoch, "started"),
             JournalEvent::Received { workload, epoch, accepted: true } => {
-                (&mut accepted, workload, epoch, "let through")
+                (&mut accepted, workload, epoch, "accepted")
             }
             _ => continue,
         };
@@ -30,7 +30,7 @@ fn check(case: &CheckContext<'_>) -> CheckResult {
         let before = latest.insert(workload, (epoch, pos));
         if let Some((higher, first)) = before.filter(|(e, _)| *e > epoch) {
             let message = format!(
-                "an effect of workload {workload} was {verb} under epoch {epoch} after {higher}"
+                "an effect of workload {workload} was {verb} in epoch {epoch} after epoch {higher}"
             );
             return CheckResult::broken(entry.at, message, [first, pos]);
         }

@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 
 pub(super) const INVARIANT: Invariant = Invariant {
     id: "E3",
-    description: "the events of a source are judged in its order",
+    description: "each source's events are scored in order",
     bound: None,
     check,
 };
@@ -21,7 +21,7 @@ fn check(case: &CheckContext<'_>) -> CheckResult {
                 let key = (entry.subject, verdict.workload, verdict.source);
                 let before = last.insert(key, (verdict.offset, pos));
                 if let Some((offset, first)) = before.filter(|(o, _)| *o >= verdict.offset) {
-                    let message = format!("event {} was judged after {offset}", verdict.offset);
+                    let message = format!("event {} was scored after {offset}", verdict.offset);
                     return CheckResult::broken(entry.at, message, [first, pos]);
                 }
                 checked += 1;

@@ -50,7 +50,7 @@ fn check(case: &CheckContext<'_>) -> CheckResult {
         let ledger_end = ledger.get(&(workload, source)).copied().unwrap_or_default();
         if ledger_end < offset {
             let message = format!(
-                "event {offset} of source {source} was acknowledged, no disk knows of more than \
+                "event {offset} of source {source} was acknowledged, but all ledgers end by \
                  {ledger_end}"
             );
             return CheckResult::broken(case.plan.end(), message, [pos]);

@@ -7,7 +7,7 @@ use std::time::Duration;
 
 pub(super) const INVARIANT: Invariant = Invariant {
     id: "R7",
-    description: "models that take everything for an attack are soon taken back",
+    description: "a model bundle that flags every event is rolled back promptly",
     bound: Some(Duration::from_secs(30)),
     check,
 };
@@ -22,7 +22,7 @@ fn check(case: &CheckContext<'_>) -> CheckResult {
             JournalEvent::BadModelsGone(version) => {
                 let Some(since) = used.remove(&version) else { continue };
                 if entry.at - case.journal.entries[since].at > case.bound {
-                    let message = format!("bundle {version} was taken back late");
+                    let message = format!("bundle {version} was rolled back too late");
                     return CheckResult::broken(entry.at, message, [since, pos]);
                 }
                 rolled_back += 1;
@@ -49,11 +49,11 @@ mod tests {
     fn detects_missing_or_late_rollback() {
         let mut bench = JournalBuilder::default();
         bench.at(5_000_000).record(None, JournalEvent::BadModels(4));
-        assert!(!bench.check(&INVARIANT).is_held(), "they stay");
+        assert!(!bench.check(&INVARIANT).is_held(), "the bundle is still in use");
         bench.at(20_000_000).record(None, JournalEvent::BadModelsGone(4));
         assert_eq!(bench.check(&INVARIANT), CheckResult::Held(1));
         bench.record(None, JournalEvent::BadModels(5));
         bench.at(55_000_000).record(None, JournalEvent::BadModelsGone(5));
-        assert!(!bench.check(&INVARIANT).is_held(), "they went late");
+        assert!(!bench.check(&INVARIANT).is_held(), "the rollback was late");
     }
 }

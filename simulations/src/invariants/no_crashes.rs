@@ -5,7 +5,7 @@ use crate::journal::JournalEvent;
 
 pub(super) const INVARIANT: Invariant = Invariant {
     id: "X1",
-    description: "no panic, no storm, nothing that a node cannot read again",
+    description: "no panics, event storms or unreadable state",
     bound: None,
     check,
 };

@@ -36,7 +36,7 @@ fn check(case: &CheckContext<'_>) -> CheckResult {
     }
     let missing = acknowledged.iter().find(|(value, _)| !written.contains_key(value));
     if let Some((value, pos)) = missing {
-        let message = format!("the write of {value} was acknowledged and is nowhere");
+        let message = format!("the acknowledged write of {value} is missing from the log");
         return CheckResult::broken(case.journal.entries[*pos].at, message, [*pos]);
     }
     let last =
@@ -46,7 +46,7 @@ fn check(case: &CheckContext<'_>) -> CheckResult {
     for (node, (index, pos)) in &ends {
         if node.is_some_and(|w| settled.contains(&w)) && index < last {
             let message =
-                format!("node {node:?} has the log up to {index}, {last} was acknowledged");
+                format!("the log of node {node:?} ends at {index}, but {last} was acknowledged");
             return CheckResult::broken(case.plan.end(), message, [*acknowledged_at, *pos]);
         }
     }
@@ -67,12 +67,12 @@ mod tests {
             Operation::Write { key: 1, value: 7 },
             OperationResult::At { index: 5, value: None },
         );
-        assert!(!bench.check(&INVARIANT).is_held(), "nobody applied it");
+        assert!(!bench.check(&INVARIANT).is_held(), "no node applied the write");
         bench.record(None, JournalEvent::Set { index: 5, key: 1, value: 7 });
         bench.at(60_000_000).record(None, JournalEvent::Heals { core: vec![0] });
         bench.at(75_000_000).record(0, JournalEvent::State { index: 5, digest: 1 });
         assert!(bench.check(&INVARIANT).is_held());
         bench.record(0, JournalEvent::State { index: 4, digest: 1 });
-        assert!(!bench.check(&INVARIANT).is_held(), "a node has less");
+        assert!(!bench.check(&INVARIANT).is_held(), "a node's log is shorter");
     }
 }

@@ -6,7 +6,7 @@ use crate::journal::JournalEvent;
 
 pub(super) const INVARIANT: Invariant = Invariant {
     id: "C6",
-    description: "no threat is removed that others lack, and none comes back as it was",
+    description: "no finding is garbage-collected before peers have it, and none is resurrected",
     bound: None,
     check,
 };
@@ -31,7 +31,10 @@ mod tests {
         assert_eq!(bench.check(&INVARIANT), CheckResult::Held(1));
         bench.record(
             1,
-            JournalEvent::Broken { invariant: "C6", message: "threat 7 came back".into() },
+            JournalEvent::Broken {
+                invariant: "C6",
+                message: "collected finding 7 was resurrected".into(),
+            },
         );
         assert!(!bench.check(&INVARIANT).is_held());
     }

@@ -11,7 +11,7 @@ use std::collections::BTreeMap;
 
 pub(super) const INVARIANT: Invariant = Invariant {
     id: "R3",
-    description: "one leader a term, one history on all nodes, one state at one index",
+    description: "each term has one leader, and all nodes have the same log and state",
     bound: None,
     check,
 };
@@ -48,7 +48,7 @@ fn check(case: &CheckContext<'_>) -> CheckResult {
                 }
                 let expected = *chains[slot].get_or_insert((chain, pos));
                 if expected.0 != chain {
-                    let message = format!("entry {index} is not the same on two nodes");
+                    let message = format!("entry {index} differs between two nodes");
                     return CheckResult::broken(entry.at, message, [expected.1, pos]);
                 }
                 checked += 1;
@@ -56,7 +56,7 @@ fn check(case: &CheckContext<'_>) -> CheckResult {
             JournalEvent::State { index, digest } => {
                 let expected = *states.entry(index).or_insert((digest, pos));
                 if expected.0 != digest {
-                    let message = format!("the state at {index} is not the same on two nodes");
+                    let message = format!("the state at index {index} differs between two nodes");
                     return CheckResult::broken(entry.at, message, [expected.1, pos]);
                 }
             }
@@ -89,13 +89,13 @@ mod tests {
         bench.record(0, applied(1, 5)).record(1, applied(1, 5));
         assert_eq!(bench.check(&INVARIANT), CheckResult::Held(2));
         bench.record(2, applied(1, 6));
-        assert!(!bench.check(&INVARIANT).is_held(), "another entry");
+        assert!(!bench.check(&INVARIANT).is_held(), "the entries differ");
         let mut bench = JournalBuilder::default();
         bench.record(0, applied(1, 5)).record(0, applied(3, 5));
         assert!(!bench.check(&INVARIANT).is_held(), "a gap");
         let mut bench = JournalBuilder::default();
         bench.record(0, JournalEvent::State { index: 9, digest: 1 });
         bench.record(1, JournalEvent::State { index: 9, digest: 2 });
-        assert!(!bench.check(&INVARIANT).is_held(), "another state");
+        assert!(!bench.check(&INVARIANT).is_held(), "the states differ");
     }
 }

@@ -8,7 +8,7 @@ use std::time::Duration;
 
 pub(super) const INVARIANT: Invariant = Invariant {
     id: "O2",
-    description: "every workload has one owner that may act, soon after the links are mended",
+    description: "every workload has an owner with a valid lease soon after healing",
     bound: Some(Duration::from_secs(10)),
     check,
 };
@@ -56,13 +56,13 @@ fn check(case: &CheckContext<'_>) -> CheckResult {
     if let Some((since, now)) =
         shortfall.filter(|(since, _)| since + HANDOVER_TIMEOUT < case.plan.end())
     {
-        let message = format!("{now} of {all} workloads have an owner that acts, and no more come");
+        let message = format!("only {now} of {all} workloads still have an active owner");
         return CheckResult::broken(since, message, []);
     }
     if peak >= all {
         return CheckResult::Held(1);
     }
-    let message = format!("{peak} of {all} workloads have an owner that acts");
+    let message = format!("only {peak} of {all} workloads have an active owner");
     CheckResult::broken(deadline, message, [])
 }
 
@@ -138,7 +138,7 @@ mod tests {
         bench.record(0, JournalEvent::Acts { workloads: 32 }).record(1, JournalEvent::DiskReplaced);
         bench.at(60_000_000).record(None, heals).record(0, JournalEvent::Up);
         bench.at(71_000_000).record(1, JournalEvent::Acts { workloads: 32 });
-        assert!(!bench.check(&INVARIANT).is_held(), "it is not known to last");
+        assert!(!bench.check(&INVARIANT).is_held(), "durability is not confirmed");
         bench.record(1, JournalEvent::Acts { workloads: 32 });
         assert!(bench.check(&INVARIANT).is_held());
     }
@@ -152,7 +152,7 @@ mod tests {
             bench.record(None, JournalEvent::Heals { core: vec![0, 1] });
             bench.at(70_200_000).record(1, JournalEvent::Acts { workloads: 32 });
             bench.at(71_000_000).record(None, JournalEvent::Inconclusive(String::new()));
-            assert_eq!(bench.check(&INVARIANT).is_held(), held, "{owed} beats");
+            assert_eq!(bench.check(&INVARIANT).is_held(), held, "{owed} heartbeats");
         }
     }
 }

@@ -6,7 +6,7 @@ use crate::journal::JournalEvent;
 
 pub(super) const INVARIANT: Invariant = Invariant {
     id: "M3",
-    description: "whole records of a damaged log are judged, the others are set aside and counted",
+    description: "intact records of a corrupted log are scored, and the rest are quarantined",
     bound: None,
     check,
 };
@@ -21,7 +21,7 @@ fn check(case: &CheckContext<'_>) -> CheckResult {
             return Some(Ok(()));
         }
         Some(Err(format!(
-            "of {records} records {whole} were whole; {scored} judged, {quarantined} set aside"
+            "{whole} of {records} records were intact; {scored} scored, {quarantined} quarantined"
         )))
     })
 }
@@ -39,7 +39,7 @@ mod tests {
             bench.check(&INVARIANT).is_held()
         };
         assert!(log(7, 2));
-        assert!(!log(7, 1), "one is not counted");
-        assert!(!log(6, 3), "a whole one was set aside");
+        assert!(!log(7, 1), "one record is not counted");
+        assert!(!log(6, 3), "an intact record was quarantined");
     }
 }

@@ -4,12 +4,12 @@ use super::{CheckContext, CheckResult, Invariant};
 use crate::journal::JournalEvent;
 
 pub(super) const INVARIANT: Invariant =
-    Invariant { id: "M1", description: "no queue outgrows its limit", bound: None, check };
+    Invariant { id: "M1", description: "no queue exceeds its limit", bound: None, check };
 
 fn check(case: &CheckContext<'_>) -> CheckResult {
     case.check_entries(|entry| match entry.event {
         JournalEvent::Queue { name, peak, limit } if peak > limit => {
-            Some(Err(format!("{peak} were in the queue of {name}, its limit is {limit}")))
+            Some(Err(format!("{name} peaked at {peak}, above its limit of {limit}")))
         }
         JournalEvent::Queue { .. } => Some(Ok(())),
         _ => None,

@@ -19,7 +19,7 @@ fn check(case: &CheckContext<'_>) -> CheckResult {
         if let JournalEvent::Set { index, key, value } = entry.event {
             sets.entry(key).or_default().push((index, value));
             if written.insert(value, index).is_some() {
-                let message = format!("the write of {value} was done again, at {index}");
+                let message = format!("the write of {value} was applied again at index {index}");
                 return CheckResult::broken(entry.at, message, [pos]);
             }
         }
@@ -42,22 +42,18 @@ fn check(case: &CheckContext<'_>) -> CheckResult {
                 let index = match operation {
                     Operation::Write { value, .. } => match written.get(value) {
                         None => {
-                            return broken(format!(
-                                "the write of {value} was acknowledged, never done"
-                            ));
+                            return broken(format!("the acknowledged write of {value} was lost"));
                         }
                         Some(index) if *index <= floor_index => {
                             return broken(format!(
-                                "a write lies at {index}; {floor_index} was acknowledged before \
-                                 it began"
+                                "a write got index {index} after {floor_index} was acknowledged"
                             ));
                         }
                         Some(index) => *index,
                     },
                     Operation::Read { .. } if index < floor_index => {
                         return broken(format!(
-                            "a read saw the log up to {index}; {floor_index} was acknowledged \
-                             before"
+                            "a read saw index {index} after {floor_index} was acknowledged"
                         ));
                     }
                     Operation::Read { key } => {
@@ -65,7 +61,7 @@ fn check(case: &CheckContext<'_>) -> CheckResult {
                         let last = all.iter().rev().find(|(pos, _)| *pos <= index).map(|s| s.1);
                         if last != value {
                             return broken(format!(
-                                "key {key} was read as {value:?}, it was {last:?}"
+                                "key {key} was read as {value:?}, not {last:?}"
                             ));
                         }
                         index

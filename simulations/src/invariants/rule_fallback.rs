@@ -8,7 +8,7 @@ use std::time::Duration;
 
 pub(super) const INVARIANT: Invariant = Invariant {
     id: "D1",
-    description: "known bad events are found without voters, and no event waits for them",
+    description: "rules flag known-bad events without detectors, and no event waits for those",
     bound: Some(Duration::from_secs(2)),
     check,
 };
@@ -26,13 +26,13 @@ fn check(case: &CheckContext<'_>) -> CheckResult {
             JournalEvent::Verdict(verdict) => {
                 checked += 1;
                 if verdict.truth == GroundTruth::KnownBad && !verdict.flagged {
-                    return CheckResult::broken(entry.at, "a known bad event was let pass", [pos]);
+                    return CheckResult::broken(entry.at, "a known-bad event was missed", [pos]);
                 }
                 let was_paused = entry.subject.and_then(|w| paused.get(w as usize)).copied();
                 let was_paused = was_paused.unwrap_or_default() >= verdict.dispatched;
                 let waited = verdict.decided.saturating_sub(verdict.dispatched);
                 if waited > case.bound && !was_paused {
-                    let message = format!("an event waited {} ms for its voters", waited / 1_000);
+                    let message = format!("an event waited {} ms for detectors", waited / 1_000);
                     return CheckResult::broken(entry.at, message, [pos]);
                 }
             }

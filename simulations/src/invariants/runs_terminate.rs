@@ -8,7 +8,7 @@ use std::time::Duration;
 
 pub(super) const INVARIANT: Invariant = Invariant {
     id: "P2",
-    description: "no run of a playbook is lost, and no action of one that succeeded",
+    description: "every playbook run ends, and a successful one has performed all its actions",
     bound: Some(Duration::from_secs(30)),
     check,
 };

@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 
 pub(super) const INVARIANT: Invariant = Invariant {
     id: "E2",
-    description: "events are judged again only after a change of owners or a crash",
+    description: "events are rescored only after an ownership change or a crash",
     bound: None,
     check,
 };
@@ -22,7 +22,7 @@ fn check(case: &CheckContext<'_>) -> CheckResult {
                 let scorer = (entry.subject, incarnations.get(&entry.subject).copied());
                 if let Some(first) = seen.insert((scorer, verdict.source, verdict.offset), pos) {
                     let message = format!(
-                        "event {} of source {} was judged twice by one node",
+                        "event {} of source {} was scored twice by one node",
                         verdict.offset, verdict.source
                     );
                     return CheckResult::broken(entry.at, message, [first, pos]);

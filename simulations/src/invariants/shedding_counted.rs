@@ -6,8 +6,7 @@ use crate::journal::JournalEvent;
 
 pub(super) const INVARIANT: Invariant = Invariant {
     id: "M2",
-    description: "offered = accepted + shed as the node counts it, and room is held for what \
-                  is in hand",
+    description: "offered events are counted as accepted or shed, and no capacity leaks",
     bound: None,
     check,
 };
@@ -21,7 +20,7 @@ fn check(case: &CheckContext<'_>) -> CheckResult {
         Some(if offered != accepted + shed || counted != (offered, accepted, shed) {
             Err(format!("offered {offered}, accepted {accepted}, shed {shed}; counted {counted:?}"))
         } else if held != in_flight {
-            Err(format!("room is held for {held} batches, {in_flight} are in hand"))
+            Err(format!("capacity is reserved for {held} batches, but {in_flight} are in flight"))
         } else {
             Ok(())
         })
@@ -45,7 +44,7 @@ mod tests {
             bench.check(&INVARIANT).is_held()
         };
         assert!(held(admitted((9, 7, 2), (1, 1))));
-        assert!(!held(admitted((9, 7, 1), (1, 1))), "one was shed in silence");
-        assert!(!held(admitted((9, 7, 2), (1, 0))), "room for what is done");
+        assert!(!held(admitted((9, 7, 1), (1, 1))), "a shed event is not counted");
+        assert!(!held(admitted((9, 7, 2), (1, 0))), "capacity leaked");
     }
 }

@@ -5,16 +5,14 @@ use crate::journal::JournalEvent;
 
 pub(super) const INVARIANT: Invariant = Invariant {
     id: "T2",
-    description: "no verdict rests on the answer of an actor that was known to have ended",
+    description: "no verdict uses a reply from an actor that is known to have exited",
     bound: None,
     check,
 };
 
 fn check(case: &CheckContext<'_>) -> CheckResult {
     case.check_entries(|entry| match entry.event {
-        JournalEvent::StaleReply { used: true } => {
-            Some(Err("a former actor's answer was counted".into()))
-        }
+        JournalEvent::StaleReply { used: true } => Some(Err("a stale reply was used".into())),
         JournalEvent::StaleReply { used: false } => Some(Ok(())),
         _ => None,
     })

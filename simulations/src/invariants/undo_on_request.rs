@@ -7,7 +7,7 @@ use std::time::Duration;
 
 pub(super) const INVARIANT: Invariant = Invariant {
     id: "P3",
-    description: "each run of a playbook is undone as asked",
+    description: "playbook runs are undone fully, and only on request",
     // A stopped run waits a minute for action requests that may be in flight.
     bound: Some(Duration::from_secs(75)),
     check,
@@ -17,12 +17,12 @@ fn check(case: &CheckContext<'_>) -> CheckResult {
     case.check_playbook_runs(|history, last| {
         let mut before_request = history.iter().take_while(|event| **event != UndoRequested);
         if before_request.any(|event| matches!(event, Reverted(_))) {
-            return Some("was undone although nobody asked");
+            return Some("was undone without a request");
         }
         let latest = |event| history.iter().rposition(|one| *one == event);
         let remains = |action| latest(Applied(action)) > latest(Reverted(action));
         match history.contains(&Undone) {
-            true => (remains(Block) || remains(Ticket)).then_some("is undone, and an effect stays"),
+            true => (remains(Block) || remains(Ticket)).then_some("was only partly undone"),
             false => (history.contains(&UndoRequested) && case.is_overdue(last))
                 .then_some("was not undone"),
         }

@@ -47,7 +47,7 @@ fn difference(plan: &Plan, expanded: &Plan) -> String {
     ];
     let names = differs.iter().filter(|(_, differs)| *differs).map(|(name, _)| (*name).to_owned());
     let faults = faults.filter(|(one, other)| one != other).map(|(f, _)| format!("fault {f:?}"));
-    format!("a file cannot say what is in: {}", names.chain(faults).collect::<Vec<_>>().join(", "))
+    format!("cannot export plan: {}", names.chain(faults).collect::<Vec<_>>().join(", "))
 }
 
 const fn time(micros: Micros) -> Duration {
@@ -61,7 +61,7 @@ const fn span(micros: Micros) -> DurationRange {
 fn topology(plan: &Plan) -> Result<Topology, String> {
     let mut topology = Topology::default();
     for node in &plan.nodes {
-        let region = plan.regions.get(node.region).ok_or("a node is of no region")?;
+        let region = plan.regions.get(node.region).ok_or("a node has an unknown region")?;
         *topology.regions.entry(region.clone()).or_default() += 1;
         *topology.voters.entry(region.clone()).or_default() += u32::from(node.voter);
     }

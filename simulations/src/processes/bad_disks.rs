@@ -105,7 +105,7 @@ impl Harness<'_> {
         let restarts = self.restarts.clone();
         self.cluster.clients.spawn(async move {
             if let Err(reason) = remove_member(&transport, &addresses, &name).await {
-                let message = format!("{name}, which is lost, was not removed: {reason}");
+                let message = format!("failed to remove lost node {name}: {reason}");
                 shared.recorder.record(None, JournalEvent::Inconclusive(message));
                 return;
             }

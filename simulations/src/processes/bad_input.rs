@@ -53,7 +53,7 @@ impl Harness<'_> {
                 Ok(bytes) => {
                     let rollout = roll_out(&transport, &addresses, &bytes, region);
                     // A bundle that was rolled back in the shadow stage is never accepted.
-                    let late = |_| Err("no region was given them in time".into());
+                    let late = |_| Err("the rollout timed out".into());
                     timeout(ROLLOUT_TIMEOUT, rollout).await.unwrap_or_else(late)
                 }
                 Err(error) => Err(error),
@@ -65,7 +65,7 @@ impl Harness<'_> {
                     shared.recorder.record(None, JournalEvent::BadModelsGone(version));
                 }
                 Err(error) => {
-                    let message = format!("models are not used: {error}");
+                    let message = format!("failed to deploy the broken bundle: {error}");
                     shared.recorder.record(None, JournalEvent::Inconclusive(message));
                     shared.recorder.record(None, JournalEvent::FaultMissed { fault: at });
                 }
@@ -82,11 +82,11 @@ async fn roll_out(
     bytes: &[u8],
     region: Text,
 ) -> Result<u64, String> {
-    let first = addresses.first().ok_or("there are no nodes")?;
+    let first = addresses.first().ok_or("the cluster has no nodes")?;
     let version = register(transport, first, bytes, false).await.map_err(|e| e.to_string())?;
     let shadow = Command::ShadowBundle { version, evidence: evidence() };
     if !propose(transport, addresses, shadow).await {
-        return Err("the bundle may not be tried".into());
+        return Err("the shadow stage was rejected".into());
     }
     // Retry until the nodes have fetched and tested the bundle.
     let canary = Command::CanaryBundle { version, region, evidence: evidence() };

@@ -57,17 +57,17 @@ impl HostCapabilities {
                     Some("libfaketime is not installed (`apt-get install libfaketime`)".into())
                 }
                 FaultAction::Upgrade(..) if !has_older => {
-                    Some("name the program that nodes are at first with --upgrade-from".into())
+                    Some("specify the older binary with --upgrade-from".into())
                 }
                 FaultAction::ActorKill(..) | FaultAction::ActorHang(..) => {
-                    Some("actors in processes cannot be reached".into())
+                    Some("the process world does not support actor faults".into())
                 }
                 _ => None,
             };
             let unobservable =
                 matches!(fault.when, FaultStart::On(Trigger::Vote | Trigger::Snapshot, ..));
             let unobservable =
-                unobservable.then(|| "what it waits for cannot be seen from outside".into());
+                unobservable.then(|| "the process world cannot observe its trigger".into());
             capabilities.missing.extend(reason.or(unobservable).map(|reason| (at, reason)));
         }
         capabilities
@@ -128,7 +128,7 @@ mod tests {
             HostCapabilities::probe(&expand(&Experiment::parse(text).unwrap(), 1), false);
         let missing: Vec<usize> = capabilities.missing.iter().map(|(at, _)| *at).collect();
         assert_eq!(missing, [1, 2, 3], "{capabilities:?}");
-        assert!(capabilities.missing[1].1.contains("cannot be seen"));
+        assert!(capabilities.missing[1].1.contains("cannot observe its trigger"));
         assert!(!capabilities.disks && capabilities.environment(Path::new("."), "eu-1").is_empty());
     }
 }

@@ -29,7 +29,7 @@ impl CpuCgroup {
         let (parent, unified) = own_parent();
         let group = parent.join(format!("{DIR_PREFIX}{}-{name}", std::process::id()));
         let made = std::fs::create_dir(&group).map(|()| Self { group, unified });
-        let cores = made.map_err(|e| Error::host("a group of processes", e))?;
+        let cores = made.map_err(|e| Error::host("create a cgroup", e))?;
         cores.limit(None)?;
         Ok(cores)
     }
@@ -56,7 +56,7 @@ impl CpuCgroup {
 
     fn write(&self, file: &str, text: &str) -> Result<(), Error> {
         let written = std::fs::write(self.group.join(file), text);
-        written.map_err(|e| Error::host("a limit of a group's cores", e))
+        written.map_err(|e| Error::host("configure a cgroup", e))
     }
 }
 

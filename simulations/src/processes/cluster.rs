@@ -103,7 +103,7 @@ impl Cluster {
     ) -> Result<Self, Error> {
         sweep(&std::env::temp_dir(), |dir| std::fs::remove_dir_all(dir));
         cgroup::remove_stale();
-        let dir = RunDir::create(plan.seed).map_err(|e| Error::host("a folder of its own", e))?;
+        let dir = RunDir::create(plan.seed).map_err(|e| Error::host("create a directory", e))?;
         let key = authority::create(CLUSTER_NAME, now()).map_err(Error::certificate)?;
         let root = &dir.path;
         files::write(&root.join("ca.pem"), key.certificate.as_bytes(), false)?;
@@ -114,8 +114,8 @@ impl Cluster {
                 scope.spawn(move || {
                     let name = &plan.nodes[index].name;
                     let namespace = Arc::new(Namespace::open(name, capabilities.disks)?);
-                    let device =
-                        namespace.try_run("a TUN device", move || sys::tun(address(index)))?;
+                    let device = namespace
+                        .try_run("create a TUN device", move || sys::tun(address(index)))?;
                     let disk = Disk::create(&namespace, root.join(name), capabilities.disks)?;
                     configure(plan, index, root, key)?;
                     let syncs =
@@ -139,7 +139,8 @@ impl Cluster {
         files::write(&root.join("operator.toml"), operator_config(&addresses).as_bytes(), false)?;
         let link = |from, to| plan.link(from, to).unwrap_or(CLIENT_LINK);
         let queue = PacketQueue::new(devices.len(), plan.seed, link);
-        let emulator = Emulator::start(queue, devices).map_err(|e| Error::host("a thread", e))?;
+        let emulator =
+            Emulator::start(queue, devices).map_err(|e| Error::host("start a thread", e))?;
         let addresses = Arc::new(addresses);
         let mut cluster = Self { nodes, clients, emulator, addresses, authority: key, dir };
         let first = bootstrap_node(plan);
@@ -190,8 +191,7 @@ impl Cluster {
             }
             for node in &mut self.nodes {
                 if node.try_wait().is_some() {
-                    let last_line =
-                        node.read_log().lines().last().unwrap_or("it said nothing").into();
+                    let last_line = node.read_log().lines().last().unwrap_or("no output").into();
                     return Err(Error::NodeExited { name: node.name.clone(), last_line });
                 }
             }

@@ -41,7 +41,7 @@ impl Disk {
     /// Creates a node's disk. With `own_fs`, it gets a file system that is visible only in
     /// `namespace`.
     pub fn create(namespace: &Arc<Namespace>, dir: PathBuf, own_fs: bool) -> Result<Self, Error> {
-        std::fs::create_dir_all(&dir).map_err(|e| Error::host("a folder", e))?;
+        std::fs::create_dir_all(&dir).map_err(|e| Error::host("create a directory", e))?;
         let image = own_fs.then(|| dir.with_extension("img"));
         let disk = Self { dir, image, namespace: Arc::clone(namespace) };
         disk.format()?;
@@ -51,11 +51,11 @@ impl Disk {
     fn format(&self) -> Result<(), Error> {
         let Some(image) = &self.image else { return Ok(()) };
         let made = File::create(image).and_then(|file| file.set_len(SIZE));
-        made.map_err(|e| Error::host("the file of a disk", e))?;
+        made.map_err(|e| Error::host("create a disk image", e))?;
         let mut command = Command::new("mkfs.ext4");
         // Skip zeroing the inode tables and discarding blocks.
         command.args(["-q", "-F", "-E", "lazy_itable_init=1,nodiscard"]).arg(image);
-        run(&mut command).map_err(|e| Error::host("mkfs.ext4", e))?;
+        run(&mut command).map_err(|e| Error::host("run mkfs.ext4", e))?;
         self.mount()
     }
 
@@ -63,12 +63,12 @@ impl Disk {
         let Some(image) = self.image.clone() else { return Ok(()) };
         let dir = self.dir.clone();
         let mount = move || run(Command::new("mount").args(["-o", "loop"]).arg(image).arg(dir));
-        self.namespace.try_run("mount -o loop", mount)
+        self.namespace.try_run("mount a loop device", mount)
     }
 
     fn unmount(&self) -> Result<(), Error> {
         let dir = self.dir.clone();
-        self.namespace.try_run("umount", move || {
+        self.namespace.try_run("unmount a disk", move || {
             for _ in 1..MAX_UNMOUNT_ATTEMPTS {
                 if unmount(&dir, UnmountFlags::empty()).is_ok() {
                     return Ok(());
@@ -83,7 +83,7 @@ impl Disk {
     pub fn fail(&self) -> Result<(), Error> {
         let dir = self.dir.clone();
         let cut = move || File::open(dir).and_then(sys::shut_down);
-        self.namespace.try_run("the end of a file system", cut)
+        self.namespace.try_run("shut down a file system", cut)
     }
 
     /// Remounts the disk after [`Disk::fail`]. No process may be using it.
@@ -109,13 +109,13 @@ impl Disk {
             }
             file.sync_all()
         };
-        self.namespace.try_run("a file that fills a disk", fill)
+        self.namespace.try_run("fill a disk", fill)
     }
 
     /// Frees the space taken by [`Disk::fill`].
     pub fn free_space(&self) -> Result<(), Error> {
         let file = self.dir.join(FILL_FILE);
-        self.namespace.try_run("a file that fills a disk", move || {
+        self.namespace.try_run("free disk space", move || {
             match std::fs::remove_file(file) {
                 // The disk may have been replaced in the meantime.
                 Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(()),
@@ -135,7 +135,7 @@ impl Disk {
             all.retain(|path| extensions.contains(&path.extension().and_then(|e| e.to_str())));
             all.sort();
             let path = all.get(seed as usize % all.len().max(1));
-            let path = path.ok_or_else(|| io::Error::other("there is no file of a node"))?;
+            let path = path.ok_or_else(|| io::Error::other("the node has no data files"))?;
             let mut bytes = std::fs::read(path)?;
             let mut drawn = seed;
             for _ in 0..CORRUPT_BITS.min(bytes.len()) {
@@ -145,7 +145,7 @@ impl Disk {
             }
             std::fs::write(path, bytes)
         };
-        self.namespace.try_run("wrong bits on a disk", rot)
+        self.namespace.try_run("corrupt a disk", rot)
     }
 
     /// Erases the disk. No process may be using it.
@@ -156,7 +156,7 @@ impl Disk {
         }
         let empty =
             std::fs::remove_dir_all(&self.dir).and_then(|()| std::fs::create_dir(&self.dir));
-        empty.map_err(|e| Error::host("an empty folder", e))
+        empty.map_err(|e| Error::host("empty the data directory", e))
     }
 }
 

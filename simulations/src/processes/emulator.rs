@@ -136,8 +136,8 @@ mod tests {
         packet[16..].copy_from_slice(&address(300).octets());
         assert_eq!(destination(&packet), Some(300));
         packet[16] = 11;
-        assert_eq!(destination(&packet), None, "another net");
-        assert_eq!(destination(&packet[..19]), None, "cut off");
+        assert_eq!(destination(&packet), None, "another subnet");
+        assert_eq!(destination(&packet[..19]), None, "truncated");
         packet[0] = 0x65;
         assert_eq!(destination(&packet), None, "IPv6");
     }

@@ -274,7 +274,7 @@ impl Harness<'_> {
         self.cluster.clients.spawn(async move {
             let commit = propose(&transport, &addresses, directives::command(&region, directive));
             if timeout(Duration::from_micros(2 * OPERATION_TIMEOUT), commit).await != Ok(true) {
-                let message = format!("the order for region {region} was not taken");
+                let message = format!("failed to drain or resume region {region}");
                 shared.recorder.record(None, JournalEvent::Inconclusive(message));
             }
         });

@@ -62,11 +62,11 @@ pub fn query_nodes(
     }
     for (index, reason) in silent {
         let event = if is_hung(cluster, &transport, index, &answered)? {
-            let message = format!("it answers nothing while all others do at once: {reason}");
+            let message = format!("the node is unresponsive while all others respond: {reason}");
             JournalEvent::Broken { invariant: "X1", message }
         } else {
             let name = &cluster.nodes[index].name;
-            JournalEvent::Inconclusive(format!("{name} did not answer at the end: {reason}"))
+            JournalEvent::Inconclusive(format!("{name} did not report its final state: {reason}"))
         };
         shared.recorder.record_at(end, index, event);
     }
@@ -105,7 +105,7 @@ async fn query_node(
     let request = ControlRequest::Status { digest: true };
     let status = match call_with_retry(transport, address, &request).await? {
         ControlResponse::Status(status) => status,
-        other => return Err(format!("it told no status but {other:?}")),
+        other => return Err(format!("expected a status, got {other:?}")),
     };
     if let Some(digest) = status.digest.as_deref().and_then(digest_prefix) {
         emit(JournalEvent::State { index: status.applied, digest });
@@ -120,7 +120,7 @@ async fn query_node(
         let request = ControlRequest::Threats(Box::new(query.clone()));
         let page = match call_with_retry(transport, address, &request).await? {
             ControlResponse::Threats(page) => page,
-            other => return Err(format!("it told no threats but {other:?}")),
+            other => return Err(format!("expected findings, got {other:?}")),
         };
         for record in &page.records {
             if let Some(stamp) = record.triage().and_then(TriageState::last_stamp) {
@@ -139,7 +139,7 @@ async fn call_with_retry(
     address: &str,
     request: &ControlRequest,
 ) -> Result<ControlResponse, String> {
-    let mut response = Err("it was not asked".into());
+    let mut response = Err("no request was sent".into());
     for _ in 0..MAX_ATTEMPTS {
         response =
             call(transport, address, request, REQUEST_TIMEOUT).await.map_err(|e| e.to_string());
@@ -169,7 +169,7 @@ pub fn inspect_disks(
         let broken =
             |invariant, message| emit(Some(index), JournalEvent::Broken { invariant, message });
         if node.is_alive() && !node.wait_for_exit() {
-            broken("X1", "it did not end within 15 s of being told to".into());
+            broken("X1", "the node did not exit within 15 s of SIGTERM".into());
         }
         let markers = ["panicked at", "the old certificates stay"];
         let is_failure = |line: &&str| markers.iter().any(|marker| line.contains(marker));
@@ -186,7 +186,7 @@ pub fn inspect_disks(
                 stored.into_iter().for_each(|event| emit(Some(index), event));
             }
             Err(_) if corrupted.contains(&index) => emit(Some(index), JournalEvent::DiskReplaced),
-            Err(error) => broken("X3", format!("what is on its disk cannot be read: {error}")),
+            Err(error) => broken("X3", format!("failed to read the node's disk: {error}")),
         }
     }
     record_histories(&histories, emit, shared);
@@ -224,7 +224,7 @@ fn record_histories(
     let first = merged.keys().next().copied().unwrap_or_default();
     let gap = merged.keys().zip(first..).find(|(is, should)| **is != *should);
     if merged.is_empty() || first > 1 || gap.is_some() {
-        let event = "the log was cut before it could be read: the run is too long for its rate";
+        let event = "the control log was compacted; shorten the run or lower its rate";
         return emit(None, JournalEvent::Inconclusive(event.into()));
     }
     let mut chains = BTreeMap::new();

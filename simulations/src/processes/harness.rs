@@ -319,7 +319,7 @@ impl<'a> Harness<'a> {
         self.cluster.emulator.queue().firewall.reset_half_open();
         for &node in &core {
             if self.failing.contains_key(&node) && self.cluster.nodes[node].is_alive() {
-                let message = "it went on for seconds with a disk that fails every write".into();
+                let message = "the node did not exit although all its disk writes fail".into();
                 self.record(node, JournalEvent::Broken { invariant: "X3", message });
                 self.kill(node);
             }

@@ -105,6 +105,6 @@ impl Harness<'_> {
         // Replace the file atomically, because the node may be reading it.
         let new = file.with_extension("next");
         let written = std::fs::write(&new, text).and_then(|()| std::fs::rename(&new, &file));
-        written.map_err(|e| Error::host("the file of a clock", e))
+        written.map_err(|e| Error::host("write a clock offset file", e))
     }
 }

@@ -30,10 +30,10 @@ impl Namespace {
     pub fn open(name: &str, mounts: bool) -> Result<Self, Error> {
         let (jobs, todo) = mpsc::channel::<Job>();
         let work = move || todo.into_iter().for_each(|job| job());
-        let host = |error| Error::host("a thread of its own", error);
+        let host = |error| Error::host("start a thread", error);
         let thread = std::thread::Builder::new().name(name.into()).spawn(work).map_err(host)?;
         let namespace = Self { jobs: Some(jobs), thread: Some(thread) };
-        namespace.try_run("a network namespace", move || {
+        namespace.try_run("create a network namespace", move || {
             sys::unshare(mounts)?;
             if mounts {
                 // Keep mounts from propagating to the host.
@@ -56,13 +56,13 @@ impl Namespace {
         JobHandle(rx)
     }
 
-    /// Runs `job` and waits for it. A failure is reported as a lack of `resource`.
+    /// Runs `job` and waits for it. `action` completes the message "failed to …".
     pub fn try_run<T: Send + 'static>(
         &self,
-        resource: &'static str,
+        action: &'static str,
         job: impl FnOnce() -> std::io::Result<T> + Send + 'static,
     ) -> Result<T, Error> {
-        self.run(job).get()?.map_err(|error| Error::host(resource, error))
+        self.run(job).get()?.map_err(|error| Error::host(action, error))
     }
 }
 

@@ -67,8 +67,8 @@ impl NodeProcess {
 
     fn spawn(&self, bootstrap: bool, log: &Path) -> Result<Child, Error> {
         let log = File::options().create(true).append(true).open(log);
-        let log = log.map_err(|e| Error::host("a node's log", e))?;
-        let errors = log.try_clone().map_err(|e| Error::host("a node's log", e))?;
+        let log = log.map_err(|e| Error::host("open a node's log", e))?;
+        let errors = log.try_clone().map_err(|e| Error::host("open a node's log", e))?;
         let mut command = Command::new(&self.executable);
         command.arg("node").arg("--config").arg(self.dir.join(format!("{}.toml", self.name)));
         if bootstrap {
@@ -79,7 +79,7 @@ impl NodeProcess {
         // Ctrl-C must reach only the harness, which then stops its nodes.
         command.process_group(0);
         sys::kill_with_parent(&mut command);
-        self.namespace.try_run("a node's process", move || command.spawn())
+        self.namespace.try_run("start a node", move || command.spawn())
     }
 
     fn log_path(&self) -> PathBuf {

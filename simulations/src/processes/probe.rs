@@ -54,51 +54,46 @@ pub fn all() -> Vec<Capability> {
         serves,
         help,
     };
-    let every = "the whole world of processes";
+    let every = "all process world runs";
     let network = "partition, flap, delay, loss, duplicate, reorder, bandwidth, corrupt, clog";
-    let kernel = "a kernel that has it, or a container with CAP_SYS_ADMIN and /dev/net/tun";
+    let kernel = "kernel support; containers need CAP_SYS_ADMIN and /dev/net/tun";
     vec![
-        capability("root", root(), every, "run it with sudo"),
+        capability("root", root(), every, "run with sudo"),
         capability("network namespaces", namespaces(), every, kernel),
         capability("TUN devices", devices(), network, kernel),
         capability(
-            "processes stop and go on",
+            "process suspension",
             pauses(),
             "kill, pause, upgrade, double-start",
-            "procps or a usual /proc",
+            "mount /proc",
         ),
         capability(
             "power cuts on ext4",
-            disks().map(|()| "what was synced stayed, the rest was gone".into()),
+            disks().map(|()| "only synced data survived".into()),
             "power-cut, disk-error, disk-full",
-            "loop devices in the kernel, `apt-get install e2fsprogs mount`",
+            "loop device support and `apt-get install e2fsprogs mount`",
         ),
         capability(
-            "syncs that wait",
-            syncs().map(|()| "one took as long as it should".into()),
+            "fsync delays",
+            syncs().map(|()| "an fsync was delayed".into()),
             "disk-slow",
             "Linux 5.9 with CONFIG_SECCOMP_FILTER; containers need CAP_SYS_ADMIN",
         ),
         capability(
-            "clocks that jump",
+            "clock offsets",
             clocks(),
             "clock-step, clock-drift",
             "`apt-get install libfaketime`",
         ),
         capability(
-            "shares of a core",
-            cores().map(|()| "a process wanted more than it got".into()),
+            "CPU limits",
+            cores().map(|()| "a process was throttled".into()),
             "cpu-limit",
-            "a writable /sys/fs/cgroup whose groups have the controller `cpu`",
+            "a writable /sys/fs/cgroup with the `cpu` controller",
         ),
-        capability("tracing system calls", traces(), "no kind yet", "`apt-get install strace`"),
+        capability("system call tracing", traces(), "no faults yet", "`apt-get install strace`"),
         capability("free memory", memory(), every, "2 GiB for nine nodes"),
-        capability(
-            "free disk",
-            disk_space(),
-            every,
-            "2 GiB in the folder for temporary files (TMPDIR)",
-        ),
+        capability("free disk", disk_space(), every, "2 GiB in TMPDIR"),
     ]
 }
 
@@ -108,19 +103,19 @@ fn root() -> Result<String, String> {
 }
 
 fn namespaces() -> Result<String, String> {
-    Namespace::open("probe", true).map(|_| "made one".into()).map_err(describe)
+    Namespace::open("probe", true).map(|_| "created".into()).map_err(describe)
 }
 
 fn devices() -> Result<String, String> {
     let namespace = Namespace::open("probe", false).map_err(describe)?;
     let device = namespace.run(|| sys::tun(address(0))).get().map_err(describe)?;
-    device.map(|_| format!("made one at {}", address(0))).map_err(|e| e.to_string())
+    device.map(|_| format!("created at {}", address(0))).map_err(|e| e.to_string())
 }
 
 /// Formats an error without its hint to run this very command.
 fn describe(error: super::Error) -> String {
     match error {
-        super::Error::Host { resource, error } => format!("{resource}: {error}"),
+        super::Error::Host { action, error } => format!("failed to {action}: {error}"),
         other => other.to_string(),
     }
 }
@@ -130,7 +125,7 @@ fn pauses() -> Result<String, String> {
     sys::kill_with_parent(&mut child);
     let child = child.arg("10").stdin(Stdio::null()).spawn().map_err(|e| format!("sleep: {e}"))?;
     let process = Pid::from_raw(child.id() as i32);
-    let mut seen = Err("it did not stop".into());
+    let mut seen = Err("SIGSTOP had no effect".into());
     if let Some(process) = process
         && kill_process(process, Signal::STOP).is_ok()
     {
@@ -163,7 +158,7 @@ pub fn disks() -> Result<(), String> {
             File::open(&dir)?.sync_all()?;
             File::create(dir.join("gone"))?.write_all(b"gone")
         };
-        namespace.try_run("a file on it", write)?;
+        namespace.try_run("write a test file", write)?;
         disk.fail()?;
         disk.remount()?;
         let dir = disk.dir.clone();
@@ -172,8 +167,8 @@ pub fn disks() -> Result<(), String> {
     };
     match tried().map_err(describe)? {
         (true, false) => Ok(()),
-        (false, _) => Err("what was synced was lost with the power".into()),
-        (true, true) => Err("what was not synced outlived the power".into()),
+        (false, _) => Err("synced data was lost in the power cut".into()),
+        (true, true) => Err("unsynced data survived the power cut".into()),
     }
 }
 
@@ -191,7 +186,7 @@ pub fn syncs() -> Result<(), String> {
         file.sync_all().map(|()| since.elapsed())
     };
     let took = namespace.run(sync).get().map_err(describe)?.map_err(|e| e.to_string())?;
-    if took >= time { Ok(()) } else { Err(format!("a sync took {took:?}")) }
+    if took >= time { Ok(()) } else { Err(format!("fsync took only {took:?}")) }
 }
 
 /// Returns the path of a working libfaketime, if there is one.
@@ -202,7 +197,7 @@ pub fn clock_library() -> Option<PathBuf> {
 
 fn clocks() -> Result<String, String> {
     let found = clock_library().map(|path| path.display().to_string());
-    found.ok_or_else(|| "libfaketime is not there".into())
+    found.ok_or_else(|| "libfaketime not found".into())
 }
 
 /// Checks that `library` shifts a child process's clock.
@@ -216,7 +211,7 @@ fn check_faketime(library: &Path) -> Result<(), String> {
     let reported: u64 = String::from_utf8_lossy(&output.stdout).trim().parse().unwrap_or_default();
     let now = SystemTime::now().duration_since(UNIX_EPOCH).map_or(0, |d| d.as_secs());
     let off = reported.saturating_sub(now).abs_diff(SHIFT);
-    if off < 60 { Ok(()) } else { Err(format!("a clock was off by {off} s")) }
+    if off < 60 { Ok(()) } else { Err(format!("the clock was off by {off} s")) }
 }
 
 /// Checks that a busy process can be throttled.
@@ -231,7 +226,7 @@ pub fn cores() -> Result<(), String> {
     let since = Instant::now();
     while seen.is_ok() && cores.throttled_periods() == 0 {
         if since.elapsed() > Duration::from_secs(2) {
-            seen = Err("a process got more than its share".into());
+            seen = Err("a process exceeded its CPU limit".into());
         }
         std::thread::sleep(Duration::from_millis(10));
     }
@@ -242,11 +237,11 @@ pub fn cores() -> Result<(), String> {
 fn traces() -> Result<String, String> {
     let mut trace = Command::new("strace");
     trace.args(["-o", "/dev/null", "-e", "trace=fsync", "true"]);
-    run(&mut trace).map(|()| "strace of a child".into()).map_err(|e| e.to_string())
+    run(&mut trace).map(|()| "traced a child process".into()).map_err(|e| e.to_string())
 }
 
 fn memory() -> Result<String, String> {
-    let free = host_available_memory().ok_or("/proc/meminfo does not say")?;
+    let free = host_available_memory().ok_or("no MemAvailable in /proc/meminfo")?;
     enough(free >> 20, REQUIRED_MIB.0)
 }
 

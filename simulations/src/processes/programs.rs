@@ -18,7 +18,7 @@ impl Harness<'_> {
         let last = log.lines().next_back().unwrap_or_default().trim().to_owned();
         let is_limited = self.has_fault(node, |a| matches!(a, FaultAction::MemoryLimit(..)));
         let invariant = if is_limited { "M1" } else { "X1" };
-        let message = format!("the node ended by itself ({status}): {last}");
+        let message = format!("the node exited unexpectedly ({status}): {last}");
         self.record(node, JournalEvent::Broken { invariant, message });
     }
 
@@ -50,7 +50,7 @@ impl Harness<'_> {
         if self.has_fault(node, hindered) {
             return self.set_exit_deadline(node);
         }
-        let message = format!("the node did not end within {SHUTDOWN_TIMEOUT:?} of being told to");
+        let message = format!("the node did not exit within {SHUTDOWN_TIMEOUT:?} of SIGTERM");
         self.record(node, JournalEvent::Broken { invariant: "X1", message });
         self.kill(node);
         let restart = self.upgrading.remove(&node).flatten();
@@ -77,7 +77,7 @@ impl Harness<'_> {
             return;
         }
         if self.cluster.nodes[node].is_running_as(incarnation) {
-            let message = "a second process went on with what a node has that runs".into();
+            let message = "a second process started on a running node's data".into();
             self.record(node, JournalEvent::Broken { invariant: "X3", message });
         } else {
             // The first process may have exited in the meantime, so the result proves nothing.

@@ -236,7 +236,7 @@ mod tests {
         let twice = run(7, LINK, LinkFaults { duplicate: 0.5, ..LinkFaults::default() });
         assert!((270..330).contains(&twice.len()), "{}", twice.len());
         let order: Vec<u8> = twice.iter().map(|a| a.2).collect();
-        assert!(!order.is_sorted(), "a second one is late");
+        assert!(!order.is_sorted(), "duplicates arrive late");
     }
 
     #[test]

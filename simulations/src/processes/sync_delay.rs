@@ -18,7 +18,7 @@ impl SyncDelay {
     /// Installs the filter on the namespace's thread, initially with no delay. Processes started
     /// earlier are not affected.
     pub fn install(namespace: &Namespace) -> Result<Self, Error> {
-        let host = |error| Error::host("a filter of system calls", error);
+        let host = |error| Error::host("install a seccomp filter", error);
         let syncs = namespace.run(sys::hold_syncs).get()?.map_err(host)?;
         let delay = Arc::new(AtomicU64::new(0));
         let own = Arc::clone(&delay);

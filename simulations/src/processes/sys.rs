@@ -6,7 +6,7 @@
 
 #![allow(
     unsafe_code,
-    reason = "ioctl, unshare, seccomp and pre_exec; the proof stands at each call"
+    reason = "ioctl, unshare, seccomp and pre_exec; each call has a SAFETY comment"
 )]
 
 use libc::sock_filter;

@@ -34,7 +34,7 @@ pub fn page(run: &Run, file: &RunReport) -> String {
             body {
                 (head(file))
                 main {
-                    h2 { "What happened" }
+                    h2 { "Timeline" }
                     div.scroll { (svg::timeline(run)) }
                     (legend())
                     (invariants(file))
@@ -73,20 +73,20 @@ fn head(file: &RunReport) -> Markup {
             p.soft { (file.experiment.about) }
             @for found in file.invariants.iter().filter(|f| f.message.is_some()) {
                 p.broken {
-                    (found.id) " broken at " (seconds(found.at.unwrap_or_default())) ": "
+                    (found.id) " violated at " (seconds(found.at.unwrap_or_default())) ": "
                     (found.message.as_deref().unwrap_or_default())
                 }
             }
-            @for doubt in &file.inconclusive_reasons { p { "Says nothing: " (doubt) } }
+            @for doubt in &file.inconclusive_reasons { p { "Inconclusive: " (doubt) } }
             p {
                 code { (replay) }
-                button type="button" data-copy=(replay) { "copy" }
+                button type="button" data-copy=(replay) { "Copy" }
             }
             p.soft {
                 (pluralize(file.plan.nodes.len(), "node")) " in "
                 (pluralize(file.plan.regions.len(), "region")) ", "
                 (seconds(file.plan.duration)) " with faults and " (seconds(file.plan.heal))
-                " to heal; " (file.events) " events, "
+                " of healing; " (file.events) " events, "
                 // Runs on real processes are not deterministic, so they have no trace hash.
                 @if file.plan.world != WorldKind::Processes { "trace " (file.trace_hash) ", " }
                 "version " (file.version)
@@ -98,19 +98,19 @@ fn head(file: &RunReport) -> Markup {
 fn legend() -> Markup {
     html! {
         p.soft {
-            "Lanes: a node that is up is green, paused amber, down grey. The blue stripe is the \
-             leader of consensus; the green one under it shows for how much of all workloads the \
-             node may act. Bands are faults, the dashed line is where healing begins, red pins are \
-             violations. Point at anything to see what it is."
+            "Each lane is a node: green is up, amber paused, grey down. The blue stripe marks the \
+             Raft leader, and the green stripe shows the node's share of leased workloads. Bands \
+             are faults, the dashed line is the start of healing, and red pins are violations. \
+             Hover for details."
         }
     }
 }
 
 fn invariants(file: &RunReport) -> Markup {
     html! {
-        h2 { "What had to hold" }
+        h2 { "Invariants" }
         table {
-            tr { th { "" } th { "invariant" } th { "" } th.n { "cases" } }
+            tr { th { "" } th { "Invariant" } th { "" } th.n { "Cases" } }
             @for found in &file.invariants {
                 tr {
                     td { (found.id) }
@@ -119,9 +119,9 @@ fn invariants(file: &RunReport) -> Markup {
                         @if let Some(message) = &found.message { br; span.broken { (message) } }
                     }
                     td {
-                        @if found.not_checked { span.soft { "not judged in this world" } }
-                        @else if !found.held { span.broken { "broken" } }
-                        @else if found.checked == 0 { span.soft { "no case" } }
+                        @if found.not_checked { span.soft { "not checked in this world" } }
+                        @else if !found.held { span.broken { "violated" } }
+                        @else if found.checked == 0 { span.soft { "not exercised" } }
                         @else { "held" }
                     }
                     td.n { (found.checked) }
@@ -137,11 +137,11 @@ fn invariants(file: &RunReport) -> Markup {
 
 fn faults(file: &RunReport) -> Markup {
     html! {
-        h2 { "What broke" }
-        @if file.recovery.is_empty() { p.soft { "Nothing did." } }
+        h2 { "Faults" }
+        @if file.recovery.is_empty() { p.soft { "No faults were injected." } }
         @else {
             table {
-                tr { th { "fault" } th.n { "began" } th.n { "until all workloads had owners" } }
+                tr { th { "Fault" } th.n { "Start" } th.n { "Ownership recovery time" } }
                 @for fault in &file.recovery {
                     tr {
                         td { (fault.fault) }
@@ -149,7 +149,7 @@ fn faults(file: &RunReport) -> Markup {
                         td.n {
                             @match fault.disturbed_ms {
                                 Some(ms) => { (ms) " ms" }
-                                None => { span.soft { "not disturbed, or not mended" } }
+                                None => { span.soft { "unaffected or not recovered" } }
                             }
                         }
                     }
@@ -163,19 +163,19 @@ fn numbers(file: &RunReport) -> Markup {
     let operations = &file.operations;
     let control = file.control.as_ref();
     let rows = [
-        ("operations done", operations.ok, control.map(|c| c.operations.ok)),
-        ("refused", operations.refused, control.map(|c| c.operations.refused)),
-        ("failed", operations.failed, control.map(|c| c.operations.failed)),
-        ("unknown", operations.unknown, control.map(|c| c.operations.unknown)),
+        ("Successful operations", operations.ok, control.map(|c| c.operations.ok)),
+        ("Refused", operations.refused, control.map(|c| c.operations.refused)),
+        ("Failed", operations.failed, control.map(|c| c.operations.failed)),
+        ("Unknown", operations.unknown, control.map(|c| c.operations.unknown)),
     ];
     let measure = |name: &str, value: f64| match name {
         "failed_share" => format!("{value:.2} %"),
         _ => format!("{:.1} ms", value / 1e3),
     };
     html! {
-        h2 { "Beside the same seed without faults" }
+        h2 { "Comparison with the fault-free run" }
         table {
-            tr { th { "" } th.n { "this run" } th.n { "without faults" } }
+            tr { th { "" } th.n { "This run" } th.n { "Without faults" } }
             @for (label, here, there) in rows {
                 tr {
                     td { (label) }
@@ -195,7 +195,7 @@ fn numbers(file: &RunReport) -> Markup {
                 }
             }
         }
-        h2 { "Goals that were reached" }
+        h2 { "Coverage goals reached" }
         p { (file.sometimes.join(", ")) }
     }
 }
@@ -206,7 +206,7 @@ fn violation_context(run: &Run, file: &RunReport) -> Markup {
     }
     let from = file.timeline.len().saturating_sub(super::CONTEXT_ENTRIES);
     html! {
-        h2 { "The last events before the violation" }
+        h2 { "Events before the violation" }
         (log(&file.timeline[from..]))
     }
 }

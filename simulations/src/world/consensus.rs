@@ -134,7 +134,7 @@ impl VirtualWorld<'_> {
             self.record(me, JournalEvent::Sometimes("snapshot-installed"));
             match ControlLog::decode(&snapshot.state) {
                 Ok(log) => run.log = log,
-                Err(error) => self.record_violation("X3", me, format!("a snapshot: {error}")),
+                Err(error) => self.record_violation("X3", me, format!("invalid snapshot: {error}")),
             }
             (run.applied, run.chain) = (snapshot.last.0, self.committed.chain_at(snapshot.last.0));
             self.record(me, JournalEvent::Installed { index: run.applied, chain: run.chain });
@@ -202,7 +202,7 @@ impl VirtualWorld<'_> {
                     run.raft.compact(run.applied, state, &mut self.nodes[run.index].disk);
                 }
                 Err(error) => {
-                    self.record_violation("X3", run.index, format!("a snapshot: {error}"))
+                    self.record_violation("X3", run.index, format!("invalid snapshot: {error}"))
                 }
             }
         }
@@ -213,7 +213,7 @@ impl VirtualWorld<'_> {
         let state = Rc::new(state);
         match ControlLog::decode(&state) {
             Ok(log) if log == run.log => self.snapshot = Some((log, Rc::clone(&state))),
-            _ => self.record_violation("X3", run.index, "a snapshot is not what it is of".into()),
+            _ => self.record_violation("X3", run.index, "snapshot state mismatch".into()),
         }
         state
     }

@@ -318,7 +318,7 @@ impl VirtualWorld<'_> {
     ) {
         for record in &replica.findings {
             if let Err(error) = run.findings.merge_local(record.clone()) {
-                self.record_violation("X1", run.index, format!("a copy is refused: {error}"));
+                self.record_violation("X1", run.index, format!("invalid replica: {error}"));
             }
         }
         let at = self.commit(run);

@@ -325,7 +325,7 @@ impl VirtualWorld<'_> {
         // Replicate only the detection result, without triage state.
         let detected = record.clone();
         if let Err(error) = run.findings.merge_local(record) {
-            self.record_violation("X1", run.index, format!("an own record is refused: {error}"));
+            self.record_violation("X1", run.index, format!("invalid finding: {error}"));
             return None;
         }
         if !self.findings.contains(&id) && self.findings.len() < 4_096 {

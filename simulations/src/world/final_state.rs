@@ -31,7 +31,7 @@ impl VirtualWorld<'_> {
                     let digest = u64::from_le_bytes(std::array::from_fn(|at| digest[at]));
                     self.record(node, JournalEvent::State { index: run.applied, digest });
                 }
-                Err(error) => self.record_violation("X3", node, format!("no digest: {error}")),
+                Err(error) => self.record_violation("X3", node, format!("digest failed: {error}")),
             }
             self.record_findings(node, &run);
         }

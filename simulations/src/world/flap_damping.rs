@@ -152,7 +152,7 @@ mod tests {
         assert_eq!(beats(&mut history, 20), (0, 4));
         assert_eq!(beats(&mut history, 20), (0, 8));
         assert_eq!(beats(&mut history, 20), (0, 16));
-        assert_eq!(beats(&mut history, 10), (7, 16), "it was not believed yet");
+        assert_eq!(beats(&mut history, 10), (7, 16), "the node was not trusted yet");
         assert_eq!(beats(&mut history, 20), (0, 32));
     }
 
@@ -175,7 +175,7 @@ mod tests {
         let mut history = HeartbeatHistory::new(0);
         history.record_pause(SECOND, 3 * SECOND / 2);
         history.record_heartbeat(5 * SECOND / 2);
-        assert_eq!(history.heartbeats_owed(5 * SECOND / 2), 4, "so short a while is not noticed");
+        assert_eq!(history.heartbeats_owed(5 * SECOND / 2), 4, "a short pause goes unnoticed");
     }
 
     #[test]

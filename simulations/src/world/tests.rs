@@ -18,7 +18,7 @@ fn runs_are_deterministic_per_seed() {
     let run = |seed| Run::execute(&expand(&experiment, seed), &experiment);
     for seed in 1..=3 {
         let (first, again) = (run(seed), run(seed));
-        assert_eq!(first.trace, again.trace, "seed {seed} gave two runs");
+        assert_eq!(first.trace, again.trace, "seed {seed} is not deterministic");
         assert_eq!(first.journal, again.journal);
     }
     assert_ne!(run(1).trace, run(2).trace);

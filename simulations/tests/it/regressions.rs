@@ -13,7 +13,7 @@ use std::path::Path;
 fn check_invariant(plan: &Plan, experiment: &Experiment, invariant: &str) -> CheckResult {
     let run = Run::execute(plan, experiment);
     let found = run.results.into_iter().find(|(id, _)| *id == invariant);
-    found.unwrap_or_else(|| panic!("there is no invariant {invariant}")).1
+    found.unwrap_or_else(|| panic!("unknown invariant {invariant}")).1
 }
 
 #[test]
@@ -31,7 +31,7 @@ fn past_failures_stay_fixed() {
         let plan = expand(&experiment, experiment.seeds.from);
         if plan.mutant.is_some() {
             let found = check_invariant(&plan, &experiment, &invariant);
-            assert!(found.is_broken(), "{name}: the planted bug is not found: {found:?}");
+            assert!(found.is_broken(), "{name}: the mutant was not detected: {found:?}");
         }
         let unmutated = Plan { mutant: None, ..plan };
         let found = check_invariant(&unmutated, &experiment, &invariant);

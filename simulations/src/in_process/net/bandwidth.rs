@@ -95,7 +95,7 @@ mod tests {
         net.set_faults(&BTreeMap::new());
         net.release();
         let all = arrived(&mut net, 320 * MILLI);
-        assert_eq!(all.len(), 20_000, "the rest is there at once");
+        assert_eq!(all.len(), 20_000, "the rest arrives at once");
         assert!(all.is_sorted());
         net.send(2, Segment::Bytes(vec![20; 1_000]));
         assert_eq!(arrived(&mut net, SECOND).len(), 21_000);

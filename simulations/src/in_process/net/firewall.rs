@@ -80,10 +80,10 @@ mod tests {
         for reset in [true, false] {
             let mut net = SimNetwork::new(Arc::new(expand(&Experiment::parse(TEXT).unwrap(), 1)));
             (0..2).for_each(|host| net.listen(host));
-            assert!(!net.forget_connections(&pairs, reset), "there is none");
+            assert!(!net.forget_connections(&pairs, reset), "no connections exist");
             let (forward, back) = connect(&mut net, 0);
             assert!(net.forget_connections(&pairs, reset));
-            assert!(!net.forget_connections(&pairs, false), "nobody knows them");
+            assert!(!net.forget_connections(&pairs, false), "the connections are already dropped");
             assert_eq!(net.write(forward, b"lost", Waker::noop()), Some(4));
             advance_to(&mut net, 3 * SECOND);
             let expected = reset.then_some(Err(()));

@@ -60,14 +60,14 @@ pub fn timeline(run: &Run) -> Markup {
         svg viewBox=(view) role="img" aria-label=(label) {
             (nodes(run, &scale, &lanes))
             (bands(run, &scale, bottom))
-            (strip(&scale, strips, "operations", "a second, red: failed or unknown", &seconds,
+            (strip(&scale, strips, "operations", "per second; red: failed or unknown", &seconds,
                 |s| [("ok", s.done as f64), ("lost", s.failed as f64)]))
-            (curve(&scale, strips + STRIP + 18.0, "slowest", "ms, of those that ended",
+            (curve(&scale, strips + STRIP + 18.0, "max latency", "ms, completed operations",
                 &seconds, |s| s.max_latency as f64 / 1e3))
             (strip(&scale, strips + 2.0 * (STRIP + 18.0), "verdicts",
-                "a second, purple: by rules alone", &seconds,
+                "per second; purple: rules only", &seconds,
                 |s| [("ok", s.by_voters as f64), ("rules", s.by_rules as f64)]))
-            (curve(&scale, strips + 3.0 * (STRIP + 18.0), "under way", "operations", &seconds,
+            (curve(&scale, strips + 3.0 * (STRIP + 18.0), "in flight", "operations", &seconds,
                 |s| s.open as f64))
             (axis(&scale, height - 8.0))
             (pins(run, &scale, height - 22.0))
@@ -100,14 +100,14 @@ fn nodes(run: &Run, scale: &Scale, lanes: &[f64]) -> Markup {
                 @let tall = (f64::from(acts) / all * 16.0).clamp(1.5, 8.0);
                 rect.acts x=(scale.x(from)) y=(y + LANE - 2.0 - tall)
                     width=(scale.width(from, to)) height=(tall) {
-                    title { "acts for " (acts) " workloads from " (from as f64 / 1e6) " s" }
+                    title { "owns " (acts) " workloads from " (from as f64 / 1e6) " s" }
                 }
             }
         }
         @for (node, from, to) in timeline::leaders(run) {
             @if let Some(y) = lanes.get(node) {
                 rect.lead x=(scale.x(from)) y=(y) width=(scale.width(from, to)) height="3" {
-                    title { "leads from " (from as f64 / 1e6) " s" }
+                    title { "leader from " (from as f64 / 1e6) " s" }
                 }
             }
         }
