@@ -171,7 +171,8 @@ pub fn inspect_disks(
         if node.is_alive() && !node.wait_for_exit() {
             broken("X1", "the node did not exit within 15 s of SIGTERM".into());
         }
-        let markers = ["panicked at", "the old certificates stay"];
+        // Older and newer binaries both log the second marker when a certificate reload fails.
+        let markers = ["panicked at", "the old certificates"];
         let is_failure = |line: &&str| markers.iter().any(|marker| line.contains(marker));
         if let Some(line) = node.read_log().lines().find(is_failure) {
             broken("X1", line.trim().to_owned());
