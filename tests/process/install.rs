@@ -9,7 +9,7 @@ fn root() -> &'static Path {
 }
 
 /// Returns the shell code blocks of a Markdown page.
-fn commands(page: &str) -> Vec<String> {
+pub fn commands(page: &str) -> Vec<String> {
     let text = fs::read_to_string(root().join(page)).unwrap();
     let blocks = text.split("\n```sh\n").skip(1);
     blocks.map(|rest| rest.split_once("```").unwrap().0.to_owned()).collect()

@@ -46,6 +46,7 @@ mod prometheus;
 mod quality;
 #[cfg(feature = "simulate")]
 mod real_nodes;
+mod reference;
 mod regions;
 mod respond;
 mod restores;
@@ -58,6 +59,7 @@ mod streams;
 mod suppression;
 mod takeovers;
 mod traces;
+mod tutorial;
 mod unanalyzed;
 mod up;
 mod upgrades;

@@ -1,0 +1,64 @@
+//! The reference page of the built-in rules.
+
+use super::{cell, check_page};
+use detection::rules::pack::PACK;
+use domain::technique;
+use serde::Deserialize;
+use std::collections::BTreeMap;
+use std::fmt::Write as _;
+
+#[derive(Deserialize)]
+struct Rule {
+    title: String,
+    description: String,
+    level: String,
+    tags: Vec<String>,
+    falsepositives: Vec<String>,
+}
+
+impl Rule {
+    fn technique(&self) -> Option<String> {
+        let mut ids = self.tags.iter().filter_map(|tag| tag.strip_prefix("attack.t"));
+        ids.find(|id| id.starts_with('1')).map(|id| format!("T{id}"))
+    }
+
+    fn row(&self) -> String {
+        let (description, benign) = (cell(&self.description), cell(&self.falsepositives.join("; ")));
+        format!("| {} | {} | {description} | {benign} |\n", cell(&self.title), self.level)
+    }
+}
+
+#[test]
+fn rules_page_is_current() {
+    let mut by_technique: BTreeMap<Option<String>, Vec<Rule>> = BTreeMap::new();
+    let mut coverage: BTreeMap<String, [usize; 3]> = BTreeMap::new();
+    for (file, yaml) in PACK {
+        let column = ["windows/", "linux/"].iter().position(|dir| file.starts_with(dir));
+        for document in yaml_serde::Deserializer::from_str(yaml) {
+            let rule = Rule::deserialize(document).unwrap();
+            if let Some(id) = rule.technique() {
+                coverage.entry(id[..5].to_owned()).or_default()[column.unwrap_or(2)] += 1;
+            }
+            by_technique.entry(rule.technique()).or_default().push(rule);
+        }
+    }
+    let mut page = format!(
+        "# Built-in rules\n\nWatchfire ships {} Sigma rules for {} MITRE ATT&CK techniques. A rule \
+         covers only some variants of its\ntechnique. `watchfire rules list` shows the rule IDs; \
+         see also [Rules](../guides/rules.md).\n\n## ATT&CK coverage\n\n\
+         | Technique | Windows | Linux | Network and logons |\n|---|---|---|---|\n",
+        by_technique.values().map(Vec::len).sum::<usize>(),
+        coverage.len(),
+    );
+    for (id, [windows, linux, network]) in coverage {
+        writeln!(page, "| {} | {windows} | {linux} | {network} |", technique::label(&id)).unwrap();
+    }
+    page += "\n## Rules by technique\n";
+    for (id, rules) in by_technique {
+        let heading = id.map_or("Alerts from other products".into(), |id| technique::label(&id));
+        let columns = "| Rule | Level | Description | Benign causes |\n|---|---|---|---|";
+        writeln!(page, "\n### {heading}\n\n{columns}").unwrap();
+        page.extend(rules.iter().map(Rule::row));
+    }
+    check_page("rules", &page);
+}
