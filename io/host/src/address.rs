@@ -78,10 +78,10 @@ impl EgressPolicy {
     /// Checks that `address` is allowed. The error gives advice.
     pub fn check(self, address: IpAddr) -> Result<(), String> {
         match classify(address) {
-            AddressClass::Forbidden => Err(format!("{address} is never spoken to")),
+            AddressClass::Forbidden => Err(format!("{address} is not an allowed destination")),
             AddressClass::Internal if !self.internal => Err(format!(
-                "{address} is an address of this machine or network: add the target with \
-                 --internal if that is meant"
+                "{address} is a loopback or private address: add the channel with --internal to \
+                 allow it"
             )),
             _ => Ok(()),
         }
@@ -95,14 +95,14 @@ impl EgressPolicy {
         let last = bare.trim_end_matches('.').rsplit('.').next().unwrap_or_default();
         let is_number = last.starts_with("0x") || last.bytes().all(|b| b.is_ascii_digit());
         if address.is_none() && is_number {
-            return Err(format!("{host:?} is neither a name nor an address"));
+            return Err(format!("{host:?} is not a valid host name or IP address"));
         }
         let is_local = address
             .map_or(bare.eq_ignore_ascii_case("localhost"), |a| a.to_canonical().is_loopback());
         if is_plain && !is_local && !self.plain {
             return Err(format!(
-                "{host} would be spoken to without TLS: use https, or add the target with --plain \
-                 if everybody on the way may read it"
+                "connecting to {host} without TLS is not allowed: use https, or add the channel \
+                 with --plain to send unencrypted"
             ));
         }
         address.map_or(Ok(()), |address| self.check(address))
@@ -118,11 +118,11 @@ impl EgressPolicy {
 
     /// Checks a URL. Errors never repeat its secret parts.
     pub fn check_url(self, url: &str) -> Result<(), String> {
-        let invalid = || "the address begins with https:// and a host".to_owned();
+        let invalid = || "invalid URL: expected https:// followed by a host".to_owned();
         let uri: Uri = url.parse().map_err(|_| invalid())?;
         let host = uri.host().filter(|host| !host.is_empty()).ok_or_else(invalid)?;
         if uri.authority().is_some_and(|all| all.as_str().contains('@')) {
-            return Err("the address has a name or password before the host: leave it out".into());
+            return Err("the URL must not contain a user name or password".into());
         }
         match uri.scheme_str() {
             Some("https") => self.check_host(host, false),

@@ -207,7 +207,7 @@ mod tests {
     fn wait_until(condition: impl Fn() -> bool) {
         let started = Instant::now();
         while !condition() {
-            assert!(started.elapsed() < Duration::from_secs(10), "nothing came");
+            assert!(started.elapsed() < Duration::from_secs(10), "no datagram arrived");
             std::thread::sleep(Duration::from_millis(2));
         }
     }
@@ -228,7 +228,7 @@ mod tests {
         (0..10).for_each(|i| send(format!("<9>alert {i}")));
         let all = datagrams.received();
         assert_eq!((all.offered, all.accepted), (30, 8));
-        assert_eq!(all.shed, [8, 14, 0], "full, kept for the more urgent, draining");
+        assert_eq!(all.shed, [8, 14, 0], "expected: full, reserved, draining");
         assert!(all.is_balanced());
         let mut bytes = Vec::new();
         assert!(matches!(datagrams.poll(&mut bytes).unwrap(), Step::Data(_)));

@@ -16,10 +16,10 @@ pub fn secret() -> String {
 ///
 /// # Panics
 /// Panics if the host has no entropy source, since any fallback would be guessable.
-#[expect(clippy::expect_used, reason = "no secret is better than one that others can guess")]
+#[expect(clippy::expect_used, reason = "a fallback secret would be guessable")]
 pub fn random_bytes() -> [u8; 32] {
     let mut bytes = [0; 32];
     let provider = rustls::crypto::ring::default_provider();
-    provider.secure_random.fill(&mut bytes).expect("the host has entropy");
+    provider.secure_random.fill(&mut bytes).expect("the host must have an entropy source");
     bytes
 }

@@ -98,7 +98,7 @@ impl Follower {
                 f.newer_than(at.modified).or_else(ignore_missing_dir).map_err(f.io_error())?;
             if at.offset > 0 {
                 f.next += 1;
-                f.gap = Some("the file read last is gone, and no copy of it is there".into());
+                f.gap = Some("the last file read no longer exists, and no copy was found".into());
             }
         }
         Ok(f)
@@ -190,7 +190,7 @@ impl Follower {
                     // A file created later is read from its first byte.
                     self.start = FollowStart::Beginning;
                     let reason =
-                        other.err().map_or_else(|| "not there yet".into(), |e| e.to_string());
+                        other.err().map_or_else(|| "file not found".into(), |e| e.to_string());
                     return Ok(Some(Step::Waiting(reason)));
                 }
             },
@@ -275,7 +275,7 @@ impl Follower {
         }
         self.queued = self.next_in_chain(own).map_err(self.io_error())?;
         self.current = None;
-        let gap = Some("the file was truncated, and no copy of it is there".into());
+        let gap = Some("the file was truncated, and no copy was found".into());
         Ok(Some(Step::NextSegment { gap }))
     }
 

@@ -39,7 +39,7 @@ pub enum Error {
     #[error("{name}: {reason}")]
     Unsupported { name: String, reason: &'static str },
     /// Compressed data is truncated or corrupt. Everything before that point was returned.
-    #[error("{name}: {damage} at byte {compressed} (byte {decompressed} unpacked)")]
+    #[error("{name}: {damage} at byte {compressed} (byte {decompressed} after decompression)")]
     Damaged { name: String, damage: CorruptInput, compressed: u64, decompressed: u64 },
 }
 
@@ -262,7 +262,7 @@ mod tests {
         let Some(Error::Damaged { damage, compressed: at, decompressed, .. }) = error else {
             panic!("{error:?}")
         };
-        assert_eq!((damage.detail, at, decompressed), ("cut off", cut as u64, out.len() as u64));
+        assert_eq!((damage.detail, at, decompressed), ("truncated", cut as u64, out.len() as u64));
         // Truncation inside the trailer loses no data.
         assert_eq!(drain(compressed[..compressed.len() - 3].to_vec()).0, text);
     }
@@ -286,7 +286,7 @@ mod tests {
         compressed[n - 6] ^= 1;
         let (out, error) = drain(compressed);
         assert_eq!(out, text);
-        assert!(error.unwrap().to_string().contains("damaged"));
+        assert!(error.unwrap().to_string().contains("corrupt"));
         let (out, error) = drain([gzip(&text), b"rest of something".to_vec()].concat());
         assert_eq!(out, text);
         assert!(error.is_some());

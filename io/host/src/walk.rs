@@ -137,7 +137,7 @@ impl Walker {
         if self.out.inputs.len() < MAX_INPUTS {
             self.out.inputs.push(input);
         } else {
-            let reason = format!("over the limit of {MAX_INPUTS} inputs: name fewer");
+            let reason = format!("more than {MAX_INPUTS} inputs: specify fewer paths");
             self.problem(input.location, reason);
         }
     }
@@ -168,13 +168,13 @@ impl Walker {
         } else if kind.is_fifo() || kind.is_char_device() {
             self.input(InputFile::plain(location(), None));
         } else {
-            self.problem(location(), "a socket or block device is not read");
+            self.problem(location(), "sockets and block devices are not supported");
         }
     }
 
     fn visit_dir(&mut self, path: &Path, depth: usize) {
         if depth >= MAX_DEPTH {
-            let reason = format!("folders deeper than {MAX_DEPTH} are not read");
+            let reason = format!("skipped: nested more than {MAX_DEPTH} directories deep");
             return self.problem(InputLocation::File(path.to_owned()), reason);
         }
         let mut children = Vec::new();

@@ -10,33 +10,30 @@ const NEWER_ADVICE: &str = "it is not damaged, so do not delete it. Run the newe
 /// A storage error. [`Error::is_fatal`] determines whether the process must exit.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
-    #[error(
-        "the state {path} is in use by {holder}: stop that one, or give this one another state \
-         folder"
-    )]
+    #[error("{path} is in use by {holder}: stop that process, or use another state directory")]
     InUse { path: PathBuf, holder: String },
     /// An I/O error, a failed fsync or a full disk. **Exit the process; never retry.**
     ///
     /// After a failed fsync it is unknown which pages reached the disk, and a later successful
     /// fsync proves nothing. The store refuses all further writes. Reopening it in a new process
     /// recovers the last acknowledged state.
-    #[error("the disk under the state failed, the process must end: {0}")]
+    #[error("disk failure in the state directory, the process must exit: {0}")]
     Fatal(#[source] Box<redb::Error>),
     /// The data is corrupt. **Exit the process.** A node must wipe its state and rejoin as new.
-    #[error("the state is corrupt ({detail}): move it away and start with an empty one")]
+    #[error("the state is corrupt ({detail}): move it aside and start with an empty one")]
     Corrupt { detail: String },
     /// The file's schema version is above the newest that this build knows.
-    #[error("{NEWER} (schema {found}, this build knows {known}): {NEWER_ADVICE}")]
+    #[error("{NEWER} (schema {found}, this build supports {known}): {NEWER_ADVICE}")]
     Newer { found: u32, known: u32 },
     /// A record is intact, but in a format that only a newer build can read. **Exit the process.**
     #[error("{NEWER} ({detail}): {NEWER_ADVICE}")]
     NewerRecord { detail: String },
     /// A value exceeds its limit. Nothing was written.
-    #[error("{subject}: {found} is over the limit of {limit}")]
+    #[error("{subject}: {found} exceeds the limit of {limit}")]
     Limit { subject: &'static str, found: usize, limit: usize },
     /// A ledger entry partially overlaps the accounted range, which would count some events twice.
     /// Nothing was written.
-    #[error("ledger of {name}: {start}..{end} overlaps what is accounted for up to {accounted}")]
+    #[error("ledger of {name}: {start}..{end} overlaps the range recorded up to {accounted}")]
     Overlap { name: String, start: u64, end: u64, accounted: u64 },
     /// A value could not be encoded. Nothing was written.
     #[error(transparent)]

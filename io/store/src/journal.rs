@@ -189,7 +189,7 @@ impl Journal {
 }
 
 fn corrupt_frame() -> Error {
-    Error::Corrupt { detail: "a frame of the journal that others follow".into() }
+    Error::Corrupt { detail: "a journal frame before the last one is damaged".into() }
 }
 
 /// Parses the frame at the start of `area`, if it has the given generation and index and a valid
@@ -302,7 +302,7 @@ mod tests {
         let mut journal = Journal::open(&path, AREA).unwrap();
         journal.start_generation(1);
         assert!(journal.append(b"hello").unwrap());
-        assert!(!journal.append(&[0; AREA as usize]).unwrap(), "it does not fit");
+        assert!(!journal.append(&[0; AREA as usize]).unwrap(), "the frame must fit");
         drop(journal);
         let journal = Journal::open(&path, AREA).unwrap();
         assert_eq!(journal.replay(1).unwrap(), [b"hello"]);

@@ -45,7 +45,7 @@ pub(crate) fn migrate(db: &Database, schema: &Schema, newest: u32) -> Result<u64
     }
     let applied = found
         .checked_sub(first)
-        .ok_or_else(|| Error::Corrupt { detail: format!("schema {found} was never written") })?;
+        .ok_or_else(|| Error::Corrupt { detail: format!("unknown schema version {found}") })?;
     for step in steps.iter().skip(applied as usize) {
         step(&txn)?;
     }
@@ -167,6 +167,6 @@ mod tests {
             migrate(&db, &schema_with(&[seal, rename]), 0).unwrap();
             assert_eq!(names(&db), ["source/a", "source/b"]);
         }
-        assert!(old > 0 && new > 0, "the cuts must hit both sides: {old} old, {new} new");
+        assert!(old > 0 && new > 0, "power cuts must hit both sides: {old} old, {new} new");
     }
 }

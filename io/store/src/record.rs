@@ -37,17 +37,18 @@ pub fn seal_bytes(version: u8, key: &[u8], value: &[u8]) -> Vec<u8> {
 
 /// Verifies a record's checksum and returns its version byte and value.
 fn frame<'a>(table: &str, key: &[u8], stored: &'a [u8]) -> Result<&'a [u8]> {
-    let corrupt = |defect: &str| Error::Corrupt { detail: format!("a record of {table} {defect}") };
-    let at = stored.len().checked_sub(CRC_BYTES).ok_or_else(|| corrupt("is cut off"))?;
+    let corrupt =
+        |defect: &str| Error::Corrupt { detail: format!("a record in table {table} {defect}") };
+    let at = stored.len().checked_sub(CRC_BYTES).ok_or_else(|| corrupt("is truncated"))?;
     let (frame, sum) = stored.split_at(at);
-    if checksum(key, frame) == sum { Ok(frame) } else { Err(corrupt("fails its checksum")) }
+    if checksum(key, frame) == sum { Ok(frame) } else { Err(corrupt("has an invalid checksum")) }
 }
 
 /// Verifies and decodes a record. Returns [`Error::Corrupt`] if the record is damaged, and
 /// [`Error::NewerRecord`] if a newer release wrote it.
 pub fn open<T: DeserializeOwned>(table: &str, version: u8, key: &[u8], stored: &[u8]) -> Result<T> {
     codec::decode(version, frame(table, key, stored)?)
-        .map_err(|e| Error::undecodable(&format!("a record of {table}"), &e))
+        .map_err(|e| Error::undecodable(&format!("a record in table {table}"), &e))
 }
 
 /// Verifies a record from [`seal_bytes`] and returns its bytes. Fails like [`open`].
@@ -57,7 +58,7 @@ pub fn open_bytes<'a>(table: &str, version: u8, key: &[u8], stored: &'a [u8]) ->
         other => {
             let mismatch = |(&found, _)| codec::Error::Version { found, expected: version };
             let error = other.map_or(codec::Error::Empty, mismatch);
-            Err(Error::undecodable(&format!("a record of {table}"), &error))
+            Err(Error::undecodable(&format!("a record in table {table}"), &error))
         }
     }
 }

@@ -233,7 +233,7 @@ impl Inner {
             Some(n) => self.cut_in = Some(n - 1),
             None => {}
         }
-        if self.is_off { Err(Error::other("the power is off")) } else { Ok(()) }
+        if self.is_off { Err(Error::other("simulated power failure")) } else { Ok(()) }
     }
 }
 
@@ -257,7 +257,7 @@ impl SimBackend {
         if disk.incarnation == self.incarnation && !disk.is_off {
             Ok(disk)
         } else {
-            Err(Error::other("the power is off"))
+            Err(Error::other("simulated power failure"))
         }
     }
 }

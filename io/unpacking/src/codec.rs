@@ -22,10 +22,10 @@ impl<T: Read + Seek + Send> Seekable for T {}
 ///
 /// It is carried inside an [`io::Error`]; see [`CorruptInput::from_io_error`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("{} data are {detail}", packing.name())]
+#[error("{} data is {detail}", packing.name())]
 pub struct CorruptInput {
     pub packing: Packing,
-    /// `cut off`, `damaged`, or advice for the user.
+    /// `truncated`, `corrupt`, or advice for the user.
     pub detail: &'static str,
 }
 
@@ -36,11 +36,11 @@ impl CorruptInput {
     }
 
     pub(crate) fn truncated(packing: Packing) -> io::Error {
-        io::Error::new(io::ErrorKind::UnexpectedEof, Self { packing, detail: "cut off" })
+        io::Error::new(io::ErrorKind::UnexpectedEof, Self { packing, detail: "truncated" })
     }
 
     pub(crate) fn damaged(packing: Packing) -> io::Error {
-        Self::error(packing, "damaged")
+        Self::error(packing, "corrupt")
     }
 
     pub(crate) fn error(packing: Packing, detail: &'static str) -> io::Error {

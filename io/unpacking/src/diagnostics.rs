@@ -8,7 +8,7 @@ const MAX_NAMED_MEMBERS: usize = 8;
 /// The number of characters shown of a member's name, so that it fits on one line.
 const MAX_NAME_CHARS: usize = 120;
 
-pub(crate) const TOO_MANY_ZEROS: &str = "too many zero bytes for a text file: it may be damaged";
+pub(crate) const TOO_MANY_ZEROS: &str = "too many zero bytes for a text file: it may be corrupt";
 
 /// The diagnostics of one source, shared by all of its nested readers.
 #[derive(Clone, Debug, Default)]
@@ -81,16 +81,16 @@ impl Diagnostics {
                     messages.push(format!("{label}: {n}"));
                 }
             };
-            count(counts.zeros, "zero bytes left out, as a log has them that was cut in use");
-            count(counts.chunks, "damaged chunks of the event log passed over");
-            count(counts.records, "damaged records of the event log passed over");
-            count(counts.fields, "fields of the journal over 1 MiB passed over");
+            count(counts.zeros, "zero bytes skipped (typical of a log truncated while in use)");
+            count(counts.chunks, "corrupt event log chunks skipped");
+            count(counts.records, "corrupt event log records skipped");
+            count(counts.fields, "journal fields over 1 MiB skipped");
             if counts.broken_utf16 {
-                messages.push("some of its UTF-16 is no text, and shown as \u{fffd}".to_owned());
+                messages.push("invalid UTF-16 was replaced with \u{fffd}".to_owned());
             }
             messages.extend(counts.members.iter().cloned());
             if counts.more_members > 0 {
-                messages.push(format!("more members that were not read: {}", counts.more_members));
+                messages.push(format!("more archive members skipped: {}", counts.more_members));
             }
             messages
         })

@@ -27,7 +27,7 @@ impl ZipFiles {
                 continue;
             }
             if member.packing != Ok(Packing::Plain) {
-                let reason = member.packing.err().unwrap_or("packed in a rare way");
+                let reason = member.packing.err().unwrap_or("unsupported compression method");
                 return Err(io::Error::other(format!("{}: {reason}", member.name)));
             }
             let (mut bytes, mut block) = (Vec::new(), [0; 16 << 10]);
@@ -35,7 +35,7 @@ impl ZipFiles {
                 match self.0.read(&mut block)? {
                     0 => return Ok(Some((member.name, bytes))),
                     n if bytes.len() + n > max_bytes => {
-                        let reason = format!("{}: more than {max_bytes} bytes", member.name);
+                        let reason = format!("{}: larger than {max_bytes} bytes", member.name);
                         return Err(io::Error::other(reason));
                     }
                     n => bytes.extend_from_slice(&block[..n]),

@@ -27,9 +27,9 @@ const ZERO_READ_BYTES: usize = 64 << 10;
 
 /// The first members that identify a zip-based document, each with its rejection message.
 const DOCUMENTS: &[(&str, &str)] = &[
-    ("[Content_Types].xml", "an Office document is not supported: export it as CSV first"),
-    ("mimetype", "an Office document is not supported: export it as CSV first"),
-    ("META-INF/", "a Java program is no log"),
+    ("[Content_Types].xml", "Office documents are not supported: export to CSV first"),
+    ("mimetype", "Office documents are not supported: export to CSV first"),
+    ("META-INF/", "a Java archive is not a log"),
 ];
 
 /// An error from opening a source.
@@ -160,7 +160,7 @@ fn unpack(
         }
         Packing::Zip | Packing::Tar => {
             if nesting.archives == MAX_ARCHIVE_DEPTH {
-                return Err(Error::Unsupported("an archive within two others: unpack it first"));
+                return Err(Error::Unsupported("archive nested too deeply: extract it first"));
             }
             let is_match = |(name, _): &&(&str, &str)| {
                 packing == Packing::Zip
@@ -204,7 +204,7 @@ fn open_text(
             return Err(Error::Unsupported(TOO_MANY_ZEROS));
         }
         if zeros > MAX_LEADING_ZEROS {
-            return Err(Error::Unsupported("nothing but zero bytes"));
+            return Err(Error::Unsupported("the file contains only zero bytes"));
         }
         let (more, pending_error) = fill(&mut source, 1, ZERO_READ_BYTES);
         (head, source) = (more, source.or_error(pending_error));
@@ -240,7 +240,7 @@ fn open_event_log(
     let pending_error = (&mut rest).take(limit).read_to_end(&mut head).err();
     if head.len() as u64 > MAX_SPOOLED_BYTES {
         return Err(Error::Unsupported(
-            "an event log of over 256 MiB is read as a file alone: unpack it first",
+            "cannot stream an event log over 256 MiB: extract it to a file first",
         ));
     }
     Ok(Box::new(EventLog::new(Box::new(Cursor::new(head)), pending_error, diagnostics.clone())?))

@@ -51,24 +51,24 @@ const MAGIC_NUMBERS: &[(&[u8], Packing)] = &[
 
 /// The magic numbers of unsupported formats, each with advice.
 const UNSUPPORTED: &[(&[u8], &str)] = &[
-    (b"\xfd7zXZ\0\0\x0a", "xz with SHA-256 sums is not supported: decompress it first (xz -d)"),
+    (b"\xfd7zXZ\0\0\x0a", "xz with SHA-256 checksums is not supported: decompress it (xz -d)"),
     (b"\x04\x22\x4d\x18", "lz4 is not supported: decompress it first (lz4 -d)"),
-    (b"7z\xbc\xaf\x27\x1c", "a 7z archive is not supported: unpack it first"),
-    (b"Rar!\x1a\x07", "a rar archive is not supported: unpack it first"),
-    (b"PK\x07\x08", "a zip archive in several parts is not supported: unpack it first"),
+    (b"7z\xbc\xaf\x27\x1c", "7z archives are not supported: extract the logs first"),
+    (b"Rar!\x1a\x07", "rar archives are not supported: extract the logs first"),
+    (b"PK\x07\x08", "multi-part zip archives are not supported: extract the logs first"),
     (b"\xa1\xb2\xc3\xd4", CAPTURE),
     (b"\xd4\xc3\xb2\xa1", CAPTURE),
     (b"\xa1\xb2\x3c\x4d", CAPTURE),
     (b"\x4d\x3c\xb2\xa1", CAPTURE),
     (b"\x0a\x0d\x0d\x0a", CAPTURE),
-    (b"LPKSHHRH", "a journal itself is not supported: export it first (journalctl -o json --file)"),
-    (b"PAR1", "parquet is not supported: export it as CSV or JSON lines first"),
-    (b"%PDF-", "a PDF is no log"),
+    (b"LPKSHHRH", "binary journals are not supported: export with journalctl -o json --file"),
+    (b"PAR1", "Parquet is not supported: export to CSV or JSON Lines first"),
+    (b"%PDF-", "a PDF is not a log"),
 ];
 
-const CAPTURE: &str = "a packet capture is not supported: run zeek -r or suricata -r on it first";
+const CAPTURE: &str = "packet captures are not supported: run zeek -r or suricata -r first";
 
-const BINARY: &str = "a binary file is not supported";
+const BINARY: &str = "binary files are not supported";
 
 /// Detects the format of a source that starts with `head`. Empty input is plain. Returns a message
 /// that names the unsupported format and gives advice.

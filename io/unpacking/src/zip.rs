@@ -25,7 +25,7 @@ const HAS_DESCRIPTOR: u16 = 1 << 3;
 
 const ZIP64_FIELD: u16 = 1;
 
-const NO_SIZES: &str = "without the sizes of their members: unpack them first (unzip)";
+const NO_SIZES: &str = "missing its member sizes: extract it first (unzip)";
 
 enum Method {
     Stored,
@@ -109,7 +109,7 @@ impl Zip {
         self.method = Method::Stored;
         self.crc = None;
         let packing = match method {
-            _ if flags & ENCRYPTED != 0 => Err("encrypted: unpack it first, with its password"),
+            _ if flags & ENCRYPTED != 0 => Err("encrypted: extract it first with its password"),
             0 => Ok(Packing::Plain),
             8 => {
                 self.method = Method::Deflated(Decompress::new(false));
@@ -118,7 +118,7 @@ impl Zip {
             12 => Ok(Packing::Bzip2),
             93 => Ok(Packing::Zstd),
             95 => Ok(Packing::Xz),
-            _ => Err("packed in a rare way: unpack it first (7z x)"),
+            _ => Err("unsupported compression method: extract it first (7z x)"),
         };
         if packing == Ok(Packing::Plain) {
             self.crc = Some(Crc::new());

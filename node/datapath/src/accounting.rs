@@ -185,7 +185,7 @@ impl Reporter for IngestStats {
         let by_source = |value: fn(&SourceCounters) -> u64| {
             sources.iter().map(move |(name, it)| ([("source", name.as_str())], value(it) as f64))
         };
-        let help = "Records received, without header, comment and blank lines.";
+        let help = "Records received, excluding header, comment and blank lines.";
         out.add(("ingest_received_total", "counter", help), by_source(|it| it.received));
         let help = "Received records that were analyzed.";
         out.add(("ingest_analyzed_total", "counter", help), by_source(|it| it.analyzed));
@@ -204,7 +204,7 @@ impl Reporter for IngestStats {
         });
         let help = "Records rejected as unsupported, by the program that wrote them.";
         out.add(("ingest_unsupported_total", "counter", help), programs);
-        let help = "Refused requests, and failed attempts to read a source.";
+        let help = "Rejected requests and failed attempts to read a source.";
         out.add(("ingest_errors_total", "counter", help), by_source(|it| it.errors.total));
     }
 }

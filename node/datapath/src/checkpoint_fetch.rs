@@ -54,7 +54,9 @@ pub async fn fetch(
             let more = !part.last && after.is_some();
             match checkpoints.run_blocking(move |store| store.apply_remote(&part)).await {
                 Ok(result) => result.map(drop)?,
-                Err(error) => tracing::error!("a checkpoint is not kept: {error}"),
+                Err(error) => {
+                    tracing::error!(%error, workload, "cannot store a checkpoint")
+                }
             }
             if !more {
                 break;

@@ -175,7 +175,7 @@ impl CheckpointReplicator {
             Ok::<_, store::Error>(latest)
         });
         write.await.unwrap_or_else(|error| {
-            tracing::error!("entities' state is not kept: {error}");
+            tracing::error!(%error, "cannot store entity state");
             Ok(Vec::new())
         })
     }
@@ -218,7 +218,7 @@ impl CheckpointReplicator {
         while let Some(result) = tasks.join_next().await {
             match result {
                 Ok(result) => versions.extend(result),
-                Err(error) => tracing::error!("a checkpoint is not sent: {error}"),
+                Err(error) => tracing::error!(%error, "cannot send a checkpoint"),
             }
         }
         versions
@@ -248,7 +248,7 @@ impl ReplicaClient {
                 // The next round retries with everything the replica lacks by then.
                 Err(reason) => {
                     let (node, workload) = (self.peer.node, local.workload);
-                    tracing::debug!("node {node} does not take workload {workload}: {reason}");
+                    tracing::debug!(node, workload, reason, "checkpoint replication failed");
                     break;
                 }
             }
@@ -297,7 +297,7 @@ impl ReplicaClient {
             let message = DataRequest::Checkpoint(Box::new(part));
             let response = call(&self.transport, &self.peer, &message, REPLICATION_TIMEOUT).await?;
             let DataResponse::CheckpointVersion(stored_epoch, stored_sequence) = response else {
-                return Err(format!("it says {response:?}"));
+                return Err(format!("unexpected response: {response:?}"));
             };
             if last || stored_epoch != epoch {
                 return Ok((stored_epoch, stored_sequence));

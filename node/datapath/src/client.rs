@@ -38,10 +38,10 @@ const MAX_FALLBACK_ROUNDS: u32 = 64;
 pub enum Error {
     #[error(transparent)]
     Read(#[from] ReadError),
-    #[error("refused by the cluster: {0}")]
+    #[error("rejected by the cluster: {0}")]
     Refused(String),
     /// There was no progress within the timeout. `reason` is the last reason for a retry.
-    #[error("nothing was acknowledged for {timeout:?}: {reason}")]
+    #[error("no acknowledgement for {timeout:?}: {reason}")]
     TimedOut { timeout: Duration, reason: String },
     #[error(transparent)]
     Message(#[from] message::Error),
@@ -86,7 +86,7 @@ impl<'a> IngestClient<'a> {
         durability: Durability,
         timeout: Duration,
     ) -> Self {
-        let reason = "no node has answered yet".into();
+        let reason = "no node has responded yet".into();
         Self { transport, nodes, durability, timeout, deadline: None, reason, fallback: (0, 0) }
     }
 
@@ -115,7 +115,7 @@ impl<'a> IngestClient<'a> {
                         outcome.advanced.push(index);
                         continue;
                     }
-                    retry_reason.unwrap_or_else(|| "the node accepts no part of the request".into())
+                    retry_reason.unwrap_or_else(|| "the node accepted no records".into())
                 }
                 AppendResult::Refused(reason) => {
                     outcome.refused.push((index, reason));
@@ -200,7 +200,7 @@ impl<'a> IngestClient<'a> {
 
     async fn call(&self, body: Vec<u8>) -> Result<DataResponse, String> {
         let Some(address) = self.nodes.first() else {
-            return Ok(DataResponse::Refused("no node was named".into()));
+            return Ok(DataResponse::Refused("no node address specified".into()));
         };
         call_encoded(self.transport, address, 0, body, RESPONSE_TIMEOUT).await
     }
@@ -210,7 +210,7 @@ impl<'a> IngestClient<'a> {
             Ok(DataResponse::Appended(appended)) => return AppendResult::Appended(appended),
             Ok(DataResponse::Refused(reason)) => return AppendResult::Refused(reason),
             Ok(DataResponse::Retry(reason)) | Err(reason) => reason,
-            Ok(other) => format!("unexpected answer: {other:?}"),
+            Ok(other) => format!("unexpected response: {other:?}"),
         };
         AppendResult::Failed(format!("{}: {reason}", self.nodes.first().map_or("", String::as_str)))
     }

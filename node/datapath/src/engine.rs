@@ -73,7 +73,7 @@ pub struct EngineDeps {
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
     /// The actors failed to start, or a failure escalated.
-    #[error("detection ended: {0}")]
+    #[error("detection stopped: {0}")]
     Terminated(String),
     #[error(transparent)]
     Store(#[from] store::Error),
@@ -110,7 +110,7 @@ impl Engine {
     /// Submits events for analysis, waiting while the queue is full.
     pub fn submit(&self, durability: Durability, shares: Vec<Share>) -> BoxFuture<'_, Admission> {
         Box::pin(async move {
-            let gone = || Admission::Refused("this node is about to end".into());
+            let gone = || Admission::Refused("this node is shutting down".into());
             let (reply, response) = oneshot::channel();
             if self.requests.send(AnalyzeRequest { durability, shares, reply }).await.is_err() {
                 return gone();

@@ -172,7 +172,7 @@ impl FeedbackService {
         let (store, stored) = (Arc::clone(&self.store), label.clone());
         match self.run_blocking(move || store.put_label(&stored)).await {
             Err(error) if !error.is_fatal() => {
-                tracing::warn!(%error, "a label is left out");
+                tracing::warn!(%error, "cannot store a label");
                 Ok(false)
             }
             result => {
@@ -210,7 +210,7 @@ impl FeedbackService {
         let (id, labels) = (base.id(), labels.values().cloned().collect::<Vec<_>>());
         let count = labels.len() as u64;
         let fail = |error: &dyn std::fmt::Display| {
-            tracing::error!(%error, "labels are left out");
+            tracing::error!(%error, "cannot apply labels to the models");
             self.losses.record(Loss::LabelNotLearned, count);
         };
         let apply = move || detection::labels::apply_labels(&base, &labels);

@@ -38,7 +38,7 @@ pub fn fetch_forecasts<'a>(
                 Ok(ForecastResponse { outlooks, core_micros, minutes_per_finding })
             }
             DataResponse::Refused(reason) | DataResponse::Retry(reason) => Err(reason),
-            other => Err(format!("unexpected answer: {other:?}")),
+            other => Err(format!("unexpected response: {other:?}")),
         }
     })
 }

@@ -58,7 +58,7 @@ impl HourlyCounts {
             let request = DataRequest::HourHeads { after };
             let response = call(&self.transport, peer, &request, HOURS_TIMEOUT).await?;
             let DataResponse::HourHeads(digests) = response else {
-                return Err(format!("unexpected answer: {response:?}"));
+                return Err(format!("unexpected response: {response:?}"));
             };
             after = digests.last().map(|(hour, node, _)| (*hour, *node));
             let last = digests.len() < MAX_HOUR_DIGESTS;
@@ -68,7 +68,7 @@ impl HourlyCounts {
                 let request = DataRequest::Hours(keys.clone());
                 let response = call(&self.transport, peer, &request, HOURS_TIMEOUT).await?;
                 let DataResponse::Hours(hours) = response else {
-                    return Err(format!("unexpected answer: {response:?}"));
+                    return Err(format!("unexpected response: {response:?}"));
                 };
                 // A response may hold fewer rows than requested.
                 let received: Vec<_> = hours.iter().map(|h| (h.hour, h.node)).collect();
@@ -113,7 +113,7 @@ impl ForecastStore for HourlyCounts {
             let rotation = peers.iter().cycle().skip(next_peer % peers.len().max(1));
             for peer in rotation.take(HOURS_FANOUT.min(peers.len())) {
                 if let Err(error) = self.pull_from(peer).await {
-                    tracing::debug!(node = peer.node, "its hours are not learnt: {error}");
+                    tracing::debug!(node = peer.node, error, "cannot fetch hourly counts");
                 }
             }
         })

@@ -116,11 +116,11 @@ pub(super) fn check_names<'a>(names: impl Iterator<Item = &'a Text>) -> Result<(
     let mut seen = BTreeSet::new();
     for name in names {
         if name.is_empty() || name.len() > MAX_SOURCE_NAME_BYTES {
-            return Err(format!("a source's name has 1 to {MAX_SOURCE_NAME_BYTES} bytes"));
+            return Err(format!("a source name must be 1 to {MAX_SOURCE_NAME_BYTES} bytes long"));
         }
         if !seen.insert(name) || seen.len() > MAX_SOURCES_PER_REQUEST {
             let reason =
-                format!("a request has up to {MAX_SOURCES_PER_REQUEST} sources, each once");
+                format!("a request allows up to {MAX_SOURCES_PER_REQUEST} distinct sources");
             return Err(reason);
         }
     }
@@ -141,7 +141,7 @@ impl Ingest {
             return DataResponse::Refused(reason);
         }
         if bytes.len() > MAX_APPEND_BYTES {
-            let reason = format!("at most {MAX_APPEND_BYTES} bytes are taken at once");
+            let reason = format!("the request exceeds the limit of {MAX_APPEND_BYTES} bytes");
             return DataResponse::Refused(reason);
         }
         let decoded = Decoded::decode(options, at.as_deref(), bytes, last);
@@ -154,7 +154,7 @@ impl Ingest {
         self.stats.record(sender, &decoded.tally(&self.rules.current()));
         let mut appended = acknowledged(&decoded.decoder, analyzed_by);
         // Without a reason, the sender would treat a source's final bytes as acknowledged.
-        let more = || "the rest has to be asked for again".into();
+        let more = || "request partly processed; resend the remaining records".into();
         appended.retry_reason = (decoded.weight >= MAX_APPEND_WEIGHT).then(more);
         DataResponse::Appended(Box::new(appended))
     }
@@ -211,7 +211,7 @@ impl Ingest {
             Admission::Refused(reason) => return DataResponse::Refused(reason),
         };
         for done in all {
-            if let Err(reason) = done.await.unwrap_or(Err("this node is about to end".into())) {
+            if let Err(reason) = done.await.unwrap_or(Err("this node is shutting down".into())) {
                 return DataResponse::Retry(reason);
             }
         }
@@ -237,8 +237,8 @@ impl Ingest {
         match response {
             DataResponse::Analyzed => Ok(()),
             DataResponse::Retry(reason) | DataResponse::Refused(reason) => Err(reason),
-            DataResponse::NotOwner => Err("it has no lease for these entities now".into()),
-            other => Err(format!("unexpected answer: {other:?}")),
+            DataResponse::NotOwner => Err("the node holds no lease for these entities".into()),
+            other => Err(format!("unexpected response: {other:?}")),
         }
     }
 }
@@ -315,7 +315,7 @@ impl<'a> Delivery<'a> {
             let failed = match portions(batches, &routes) {
                 Ok(portions) => self.send_portions(portions, &parts, &owners).await,
                 Err(shard) => {
-                    let reason = "some of the entities have no owner at the moment".to_owned();
+                    let reason = "some entities currently have no owner".to_owned();
                     self.record_failure(format!("shard {shard}"), reason);
                     None
                 }
@@ -419,7 +419,7 @@ impl<'a> Delivery<'a> {
     fn reasons(&self) -> String {
         let reasons = lock(&self.reasons);
         if reasons.is_empty() {
-            return "the owners of its entities have not answered yet".into();
+            return "timed out waiting for the entities' owners".into();
         }
         let all = reasons.iter().map(|(target, reason)| format!("{target}: {reason}"));
         all.collect::<Vec<_>>().join("; ")

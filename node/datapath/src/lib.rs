@@ -230,7 +230,7 @@ impl DataPath {
     }
 
     fn running(&self) -> Result<&RunningState, DataPathUnavailable> {
-        let starting = || DataPathUnavailable("this node's detection is starting".into());
+        let starting = || DataPathUnavailable("detection is still starting on this node".into());
         self.running.get().ok_or_else(starting)
     }
 
@@ -352,7 +352,7 @@ fn authorize(caller: &Caller, request: &DataRequest) -> Result<(), String> {
         | DataRequest::WriteRegister(_)
             if !matches!(caller.identity.principal, Principal::Node { .. }) =>
         {
-            Err("this is between nodes".into())
+            Err("only nodes may send this request".into())
         }
         _ => Ok(()),
     }
@@ -406,7 +406,7 @@ impl RunningState {
 
     async fn store_checkpoint(&self, part: Box<message::CheckpointPart>) -> DataResponse {
         if part.workload as usize >= MAX_WORKLOADS {
-            return DataResponse::Refused(format!("there is no workload {}", part.workload));
+            return DataResponse::Refused(format!("unknown workload {}", part.workload));
         }
         let final_version = part.last.then_some((part.epoch, part.sequence));
         let stored = self.checkpoints.run_blocking(move |store| store.apply_remote(&part)).await;
@@ -436,14 +436,14 @@ impl RunningState {
 
     async fn forecasts(&self, query: OutlookQuery) -> DataResponse {
         let Ok(_permit) = self.forecasts.try_acquire() else {
-            return DataResponse::Refused("others ask this node for forecasts: ask again".into());
+            return DataResponse::Refused("too many concurrent forecast requests; retry".into());
         };
         let (reply, response) = oneshot::channel();
         if self.forecaster.send(ForecasterMessage::Query(query, reply)).is_err() {
-            return DataResponse::Retry("this node's forecaster is starting".into());
+            return DataResponse::Retry("the forecaster is still starting on this node".into());
         }
         let Ok(outlooks) = response.await else {
-            return DataResponse::Refused("this node's forecaster failed: its log says why".into());
+            return DataResponse::Refused("the forecaster failed; see the node's log".into());
         };
         let core_micros = self.cpu_micros_per_event();
         let minutes_per_finding = triage_time::median_minutes(&self.findings).await;
@@ -452,7 +452,7 @@ impl RunningState {
 
     async fn explain(&self, id: FindingId, budget: &str, verify: bool) -> DataResponse {
         let Ok(permit) = Arc::clone(&self.explanations).acquire_owned().await else {
-            return DataResponse::Refused("this node is about to end".into());
+            return DataResponse::Refused("this node is shutting down".into());
         };
         let budget = match budget.parse() {
             Ok(budget) => budget,

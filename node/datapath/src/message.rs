@@ -52,7 +52,7 @@ impl std::str::FromStr for Durability {
 
     fn from_str(text: &str) -> Result<Self, String> {
         let found = Self::ALL.into_iter().find(|d| d.name() == text);
-        found.ok_or_else(|| format!("{text:?} is not one of local, region and global"))
+        found.ok_or_else(|| format!("invalid durability {text:?}: use local, region or global"))
     }
 }
 
@@ -225,7 +225,7 @@ pub fn quarantine_samples(decoder: &parsers::Decoder) -> Vec<(u64, String, Strin
 pub enum Error {
     #[error(transparent)]
     Framing(#[from] framing::Error),
-    #[error("{0} events, and a message has at most {MAX_PART_EVENTS}")]
+    #[error("the message has {0} events; the limit is {MAX_PART_EVENTS}")]
     Events(usize),
 }
 

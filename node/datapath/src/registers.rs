@@ -38,7 +38,7 @@ const SWEEP_INTERVAL: Duration = Duration::from_secs(600);
 /// A failed read or write. A failed write may still take effect.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
-    #[error("a majority of the nodes is not reachable")]
+    #[error("no quorum: a majority of the nodes is unreachable")]
     NoQuorum,
     #[error(transparent)]
     Store(#[from] store::Error),

@@ -55,7 +55,7 @@ impl<'a> Portion<'a> {
         self.end
     }
 
-    #[allow(clippy::len_without_is_empty, reason = "it is never empty")]
+    #[allow(clippy::len_without_is_empty, reason = "a portion is never empty")]
     pub const fn len(&self) -> usize {
         self.events.len()
     }

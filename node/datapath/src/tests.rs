@@ -117,7 +117,7 @@ impl TestCluster {
                 opened => return opened.unwrap(),
             }
         }
-        panic!("node {node} does not end")
+        panic!("node {node} did not stop")
     }
 
     async fn start(&self, node: u64) -> TestNode {
@@ -240,7 +240,7 @@ impl TestCluster {
                 opened => return opened.unwrap(),
             }
         }
-        panic!("node {node} does not end")
+        panic!("node {node} did not stop")
     }
 
     /// Counts the distinct events with a verdict in the stores of these stopped nodes.
@@ -251,10 +251,13 @@ impl TestCluster {
             let view = store.view().unwrap();
             for source in view.ledger_sources().unwrap() {
                 let ledger = view.ledger(&source).unwrap();
-                assert!(ledger.folded.is_none(), "the test's log is short enough");
+                assert!(ledger.folded.is_none(), "the test log must fit into one request");
                 for entry in ledger.entries {
                     let state = entries.entry((source.clone(), entry.end)).or_insert(entry.clone());
-                    assert_eq!(state.events, entry.events, "two nodes count {source} alike");
+                    assert_eq!(
+                        state.events, entry.events,
+                        "nodes disagree on the count of {source}"
+                    );
                 }
             }
         }
@@ -406,5 +409,9 @@ async fn global_acknowledgement_requires_a_remote_replica() {
     assert!(cluster.send(&log, &[1], Durability::Global, &mut resent).await);
     one.kill().await;
     two.kill().await;
-    assert_eq!(cluster.analyzed(&[2]), expected(&log), "also what was judged before it was there");
+    assert_eq!(
+        cluster.analyzed(&[2]),
+        expected(&log),
+        "must include events analyzed before the node joined"
+    );
 }

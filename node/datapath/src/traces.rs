@@ -41,10 +41,10 @@ impl TracesConfig {
         let rest =
             ["http://", "https://"].iter().find_map(|scheme| self.endpoint.strip_prefix(scheme));
         if rest.is_none_or(str::is_empty) {
-            return Err(format!("{:?} is no URL such as http://127.0.0.1:4318", self.endpoint));
+            return Err(format!("invalid URL {:?}: expected http://HOST:4318", self.endpoint));
         }
         if !(0.0..=1.0).contains(&self.share) {
-            return Err(format!("a share of {}: it is between 0 and 1", self.share));
+            return Err(format!("share must be between 0 and 1, but is {}", self.share));
         }
         Ok(())
     }

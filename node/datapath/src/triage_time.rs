@@ -60,16 +60,16 @@ mod tests {
         let mut finding = TriageState::default();
         assert_eq!(triage_duration(&finding), None);
         apply_update(&mut finding, 10, Some(TriageStatus::InProgress), Some("ann"));
-        assert_eq!(triage_duration(&finding), None, "it is not closed");
+        assert_eq!(triage_duration(&finding), None, "not closed");
         apply_update(&mut finding, 35, closed, None);
         assert_eq!(triage_duration(&finding), Some(Duration::from_secs(25 * 60)));
         let mut unassigned = TriageState::default();
         apply_update(&mut unassigned, 35, closed, None);
-        assert_eq!(triage_duration(&unassigned), None, "nobody took it");
+        assert_eq!(triage_duration(&unassigned), None, "never assigned");
         let mut late = TriageState::default();
         apply_update(&mut late, 10, None, Some("ann"));
         apply_update(&mut late, 10 + 9 * 60, closed, None);
-        assert_eq!(triage_duration(&late), None, "it lay over night");
+        assert_eq!(triage_duration(&late), None, "idle overnight");
     }
 
     #[test]

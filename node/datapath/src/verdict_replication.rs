@@ -130,15 +130,15 @@ impl VerdictReplicator {
                 None => break,
             }
         }
-        let errors = if errors.is_empty() { "there is none".into() } else { errors.join("; ") };
+        let errors = if errors.is_empty() { "no peer available".into() } else { errors.join("; ") };
         let region = if local_acks >= local_quorum {
             Ok(())
         } else {
-            Err(format!("{local_acks} of {local_quorum} other nodes of {home} keep it: {errors}"))
+            Err(format!("replicated to {local_acks} of {local_quorum} peers in {home}: {errors}"))
         };
         let global = match &region {
             Ok(()) if remote_acks < remote_quorum => {
-                Err(format!("no other region keeps it: {errors}"))
+                Err(format!("not replicated to another region: {errors}"))
             }
             region => region.clone(),
         };
@@ -156,7 +156,7 @@ impl VerdictReplicator {
         let permits =
             Arc::clone(permits.or_insert_with(|| Arc::new(Semaphore::new(MAX_COPIES_IN_FLIGHT))));
         let Ok(permit) = permits.try_acquire_owned() else {
-            let _gone = reply.send((peer, Err("it does not answer".into())));
+            let _gone = reply.send((peer, Err("the peer is not responding".into())));
             return;
         };
         let transport = Arc::clone(&self.transport);
@@ -174,7 +174,7 @@ async fn send_frames(transport: &Transport, peer: &Peer, frames: &[Vec<u8>]) -> 
         let body = frame.clone();
         match call_encoded(transport, &peer.address, peer.node, body, REPLICATION_TIMEOUT).await? {
             DataResponse::Stored => {}
-            other => return Err(format!("it says {other:?}")),
+            other => return Err(format!("unexpected response: {other:?}")),
         }
     }
     Ok(())

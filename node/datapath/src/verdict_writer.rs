@@ -155,7 +155,7 @@ impl VerdictWriter {
         }
         let update = TriageUpdate { status: Some(TriageStatus::Open), ..TriageUpdate::default() };
         if let Err(error) = self.findings.apply_triage(record.id, &update).await {
-            tracing::warn!("threat {} goes on and is still closed: {error}", record.id);
+            tracing::warn!(finding = %record.id, %error, "cannot reopen an active finding");
         }
     }
 

@@ -161,7 +161,7 @@ impl Gateway {
         let written = registers.write(&name, &receipt, RECEIPT_LIFETIME, WaitFor::Majority).await;
         if let Err(error) = written {
             // The pending receipt still prevents a second analysis.
-            tracing::debug!(source = request.source, %error, "receipt not updated");
+            tracing::debug!(source = request.source, %error, "cannot update the receipt");
         }
         Ok(outcome)
     }

@@ -60,12 +60,12 @@ impl SyslogConfig {
     /// Validates the settings without opening files or sockets.
     pub fn check(&self) -> Result<(), String> {
         if self.listen.parse::<std::net::SocketAddr>().is_err() {
-            return Err(format!("{:?} is no address and port such as 0.0.0.0:6514", self.listen));
+            return Err(format!("invalid listen address {:?}: expected IP:PORT", self.listen));
         }
         match (&self.certificate, &self.key, &self.clients) {
             (Some(_), Some(_), _) | (None, None, None) => Ok(()),
-            (None, None, Some(_)) => Err("`clients` needs a certificate and its key".into()),
-            _ => Err("a certificate and its key belong together: give both or none".into()),
+            (None, None, Some(_)) => Err("`clients` requires `certificate` and `key`".into()),
+            _ => Err("`certificate` and `key` must be set together".into()),
         }
     }
 
@@ -152,7 +152,7 @@ impl Listener {
             let outcome = loop {
                 match self.gateway.append(request, &position, &mut |_, _| ()).await {
                     Ok(outcome) => break outcome,
-                    Err(error) => tracing::warn!(source, %error, "ingest is delayed"),
+                    Err(error) => tracing::warn!(source, %error, "ingest delayed"),
                 }
                 sleep(RETRY_DELAY).await;
             };
@@ -178,12 +178,12 @@ impl Listener {
             sleep(RETRY_DELAY).await;
         };
         self.gateway.stats().clear_error(&self.source);
-        tracing::info!(target: "logs", "syslog at {}", self.settings.listen);
+        tracing::info!(target: "logs", address = self.settings.listen, "listening for syslog");
         let (permits, mut open) = (Arc::new(Semaphore::new(MAX_CONNECTIONS)), JoinSet::new());
         loop {
             while open.try_join_next().is_some() {}
             if permits.available_permits() == 0 {
-                self.report(&format!("further senders wait: {MAX_CONNECTIONS} are connected"));
+                self.report(&format!("connection limit of {MAX_CONNECTIONS} reached"));
             }
             // The semaphore is never closed.
             let Ok(permit) = Arc::clone(&permits).acquire_owned().await else { return };
@@ -209,7 +209,7 @@ impl Listener {
         match timeout(HANDSHAKE_TIMEOUT, tls.accept(stream)).await {
             Ok(Ok(stream)) => self.read(stream).await,
             Ok(Err(error)) if error.kind() == ErrorKind::InvalidData => {
-                self.report(&format!("a TLS handshake failed: {error}"))
+                self.report(&format!("TLS handshake failed: {error}"))
             }
             // A load balancer's health check connects and sends nothing.
             _ => {}

@@ -94,7 +94,7 @@ impl Retraining {
         spawn_blocking(move || {
             for bytes in recent::read(&all.deps.data) {
                 if let Err(error) = lock(&all.recent).merge(&bytes) {
-                    tracing::warn!("a sample of recent rows is left out: {error}");
+                    tracing::warn!(%error, "skipped an unreadable training sample");
                 }
             }
         })

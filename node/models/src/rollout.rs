@@ -81,7 +81,7 @@ pub enum Error {
     /// The store failed, so the node must exit.
     #[error(transparent)]
     Store(#[from] store::Error),
-    #[error("the node's part in the cluster has ended")]
+    #[error("this node is shutting down")]
     Shutdown,
 }
 
@@ -212,7 +212,7 @@ impl Rollout {
         let by = caller.operator().unwrap_or_default();
         let take_upload = |upload, hash| {
             let result = self.uploads.take(upload, hash);
-            result.ok_or_else(|| rpc::Error::rejected("the upload is incomplete; start it again"))
+            result.ok_or_else(|| rpc::Error::rejected("the upload is incomplete; retry it"))
         };
         match request {
             ModelRequest::Upload { upload, offset } => {
@@ -241,7 +241,9 @@ impl Rollout {
                     core.record_reports(name, reports).map_err(rpc::Error::Rejected)?;
                     Ok(ModelResponse::Accepted)
                 }
-                Principal::Operator { .. } => Err(rpc::Error::rejected("only nodes send reports")),
+                Principal::Operator { .. } => {
+                    Err(rpc::Error::rejected("only nodes may send reports"))
+                }
             },
             ModelRequest::Has(_) | ModelRequest::Chunk { .. } => Ok(ModelResponse::NotFound),
         }
@@ -287,7 +289,7 @@ impl rpc::Service for Rollout {
                             || can_write(Resource::Bundles).is_ok() && is_bundle(log, hash)
                     };
                     if core.deps.view.read(is_readable) != Some(true) {
-                        let reason = "playbooks are for nodes, models also for who may change them";
+                        let reason = "only nodes may download playbooks; bundles need write access";
                         return Err(rpc::Error::rejected(reason));
                     }
                     return core.blobs.serve(request).await;

@@ -34,20 +34,19 @@ impl ControlLogUsage {
         let Self { unfinished_runs: runs, keys, .. } = *self;
         let runs = (runs >= RUNS_HIGH_WATER).then(|| {
             format!(
-                "{runs} of at most {MAX_RUNS} playbook runs are unfinished, so automatic runs that \
-                 need approval do not start; answer or stop some (`watchfire respond list`)"
+                "{runs} playbook runs are unfinished (limit {MAX_RUNS}), so automatic runs that \
+                 need approval do not start; approve or stop some (`watchfire respond list`)"
             )
         });
-        let keys = (keys >= KEYS_HIGH_WATER).then(|| {
-            format!("{keys} of at most {MAX_API_KEYS} API keys exist; revoke unused ones")
-        });
+        let keys = (keys >= KEYS_HIGH_WATER)
+            .then(|| format!("{keys} API keys exist (limit {MAX_API_KEYS}); revoke unused ones"));
         runs.into_iter().chain(keys).collect()
     }
 
     pub fn metrics(&self, out: &mut Metrics) {
         let runs = self.unfinished_runs as f64;
-        out.one(("runs_unfinished", "gauge", "Playbook runs that have not ended."), runs);
-        out.one(("api_keys", "gauge", "API keys that have not expired."), self.keys as f64);
+        out.one(("runs_unfinished", "gauge", "Unfinished playbook runs."), runs);
+        out.one(("api_keys", "gauge", "Unexpired API keys."), self.keys as f64);
         let help = "The feature level that all members are known to support.";
         out.one(("cluster_feature_level", "gauge", help), f64::from(self.level));
     }

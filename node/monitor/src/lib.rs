@@ -67,7 +67,7 @@ impl Monitor {
         let reporters = self.poll();
         // Every series exists from the start: `increase` misses the first value of a new one.
         let series = |kind: &Loss| ([("kind", kind.name())], self.losses.total(*kind) as f64);
-        let help = "Data that was discarded and limits that were reached, by kind.";
+        let help = "Discarded data and reached limits, by kind.";
         out.add(("losses_total", "counter", help), Loss::ALL.iter().map(series));
         reporters.iter().for_each(|reporter| reporter.metrics(out));
     }

@@ -139,13 +139,13 @@ fn attack(technique: &str) -> Value {
 
 fn description(f: &Finding) -> String {
     let targets = f.targets.top();
-    let towards = match targets.first() {
+    let against = match targets.first() {
         None => String::new(),
-        Some((t, _)) if targets.len() == 1 => format!(" towards {t}"),
-        Some((t, _)) => format!(" towards {t} and {} more", targets.len() - 1),
+        Some((t, _)) if targets.len() == 1 => format!(" against {t}"),
+        Some((t, _)) => format!(" against {t} and {} more", targets.len() - 1),
     };
     let (class, kind) = (f.class.title(), f.entity.kind());
-    format!("{class} by {kind} {}{towards}: {} verdicts", f.entity, f.count)
+    format!("{class} by {kind} {}{against}: {} matching events", f.entity, f.count)
 }
 
 /// Derives the OCSF confidence from the share of positive votes: two of three, which a verdict

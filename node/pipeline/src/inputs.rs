@@ -333,7 +333,7 @@ impl Input {
                 if matches!(self.reader, Some(Reader::Follow(_))) {
                     // The failure may be temporary, as with a network mount.
                     if self.problems.last() != Some(&message) {
-                        tracing::warn!("{}: {message}", self.name);
+                        tracing::warn!(input = self.name, error = message, "cannot read input");
                         self.add_problem(message.clone());
                     }
                     return Ok(Step::Waiting(message));

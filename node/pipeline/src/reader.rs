@@ -22,8 +22,8 @@ use tokio::sync::watch;
 const MAX_QUARANTINE_SAMPLES: usize = 20;
 
 /// The problem reported for an input with no record in any known format.
-const NOT_A_LOG: &str = "not a log in a known format (zeek, suricata eve, syslog, auditd, windows, \
-                      ocsf, JSON lines, csv); nothing in it was judged";
+const NOT_A_LOG: &str = "not a log in a supported format (Zeek, Suricata EVE, syslog, auditd, \
+                      Windows, OCSF, JSON Lines, CSV); no records were analyzed";
 
 /// The interval between barriers, and so the work that a crash repeats.
 pub const BARRIER_INTERVAL: Duration = Duration::from_millis(500);
@@ -293,7 +293,7 @@ fn summarize(input: &Input, late: u64) -> InputSummary {
         let unknown = parsers::Error::Unknown.to_string();
         let top_reason =
             reasons.into_iter().filter(|(cause, _)| **cause != *unknown).max_by_key(|r| r.1);
-        let problem = top_reason.map(|(cause, _)| format!("nothing in it was judged: {cause}"));
+        let problem = top_reason.map(|(cause, _)| format!("no records were analyzed: {cause}"));
         problems.insert(0, problem.unwrap_or_else(|| NOT_A_LOG.to_owned()));
     }
     let samples = decoder.quarantine().records.iter().take(MAX_QUARANTINE_SAMPLES);

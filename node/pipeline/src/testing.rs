@@ -1,6 +1,6 @@
 //! Models trained on synthetic traffic.
 
-#![expect(clippy::unwrap_used, reason = "a failure here is a failed test")]
+#![expect(clippy::unwrap_used, reason = "test support: a panic fails the test")]
 
 use detection::bundle::Bundle;
 use detection::features::{CrossShardState, FeatureLimits, Featurizer};

@@ -76,8 +76,8 @@ fn report(label: &str, times: &[f64], longest: f64) {
     let [median, p99] = [0.5, 0.99].map(|quantile| percentile(quantile).unwrap_or_default());
     let max = times.last().copied().unwrap_or_default();
     println!(
-        "{label}: {} beats, round trip p50 {median:.2}, p99 {p99:.2}, at most {max:.2} ms; \
-         at most {longest:.0} ms between two",
+        "{label}: {} heartbeats, round trip p50 {median:.2}, p99 {p99:.2}, max {max:.2} ms; \
+         longest gap {longest:.0} ms",
         times.len()
     );
 }
@@ -108,14 +108,14 @@ async fn main() -> Result<(), Box<dyn Error>> {
                     .call(&address, 0, Lane::Bulk, vec![0; 64], 100 * HEARTBEAT_INTERVAL)
                     .await;
                 if response.map_or(0, |chunk| chunk.len()) != CHUNK_BYTES {
-                    println!("a piece failed");
+                    println!("a chunk failed");
                 }
             }
         })
     };
     let (times, longest) = send_heartbeats(&client, &address, || transfer.is_finished()).await;
-    report("beside the blob", &times, longest);
+    report("during the transfer", &times, longest);
     let rate = megabytes as f64 / start.elapsed().as_secs_f64();
-    println!("{megabytes} MB moved, {rate:.0} MB/s");
+    println!("{megabytes} MB transferred, {rate:.0} MB/s");
     Ok(())
 }

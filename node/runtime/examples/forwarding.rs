@@ -55,7 +55,7 @@ fn new_transport(
 #[tokio::main(flavor = "multi_thread")]
 async fn main() -> Result<(), Box<dyn Error>> {
     let mut arguments = std::env::args().skip(1);
-    let path = arguments.next().ok_or("which log?")?;
+    let path = arguments.next().ok_or("missing log path")?;
     let rounds: u32 = arguments.next().map_or(Ok(5), |n| n.parse())?;
     let log = std::fs::read(&path)?;
     let authority = authority::create("demo", SystemTime::now())?;
@@ -125,8 +125,11 @@ impl fmt::Display for Cost {
         let per_event = |time: Duration| time.as_secs_f64() * 1e6 / events as f64;
         let (total, bytes) = (per_event(self.split_time + self.forward_time), self.bytes / events);
         let (cut, rest) = (per_event(self.split_time), per_event(self.forward_time));
-        write!(f, "{total:.2} us an event of {bytes} bytes: {cut:.2} to cut batches, {rest:.2} ")?;
-        write!(f, "to hand them over")
+        write!(
+            f,
+            "{total:.2} us per event of {bytes} bytes: {cut:.2} to split batches, {rest:.2} "
+        )?;
+        write!(f, "to forward them")
     }
 }
 

@@ -11,7 +11,7 @@
 //! malicious, makes it the canary in one region, sends the log, and prints the time from the first
 //! byte until all nodes have rolled back.
 
-#![allow(clippy::expect_used, clippy::disallowed_methods, reason = "a program for measuring")]
+#![allow(clippy::expect_used, clippy::disallowed_methods, reason = "a benchmark may panic")]
 
 use admin::operator;
 use datapath::client::{SendProgress, SingleLogSender};
@@ -72,11 +72,11 @@ async fn main() {
         wait_for_versions(&transport, &addresses, |used| used.values().all(|u| *u == Some(first)));
     let (sent, ()) = tokio::join!(sent, async {
         rolled_back.await;
-        println!("poison taken back from all nodes {:?} after the first byte", start.elapsed());
+        println!("bad bundle rolled back on all nodes {:?} after the first byte", start.elapsed());
     });
     println!("{sent} events acknowledged after {:?}", start.elapsed());
     let rollout = client::status(&transport, to).await.expect("standing");
-    println!("why: {:?}", rollout.bundles[&second].steps.last());
+    println!("reason: {:?}", rollout.bundles[&second].steps.last());
 }
 
 async fn propose(transport: &Links, to: &str, command: Command) -> CommandReply {
@@ -149,7 +149,7 @@ async fn wait_for_versions(
 }
 
 fn poisoned(bytes: &[u8]) -> Vec<u8> {
-    let good = Bundle::decode(bytes).expect("a bundle");
+    let good = Bundle::decode(bytes).expect("invalid bundle");
     let low: Vec<f32> = (0..100).map(|n| -1e6 + n as f32).collect();
     let mut classes = good.classes.clone();
     for models in classes.values_mut() {
@@ -157,7 +157,7 @@ fn poisoned(bytes: &[u8]) -> Vec<u8> {
             *calibrator = Calibrator::fit(&low).expect("calibrated");
         }
     }
-    let poison = Bundle::new(2, good.seed, "poison", classes).expect("a bundle");
+    let poison = Bundle::new(2, good.seed, "poison", classes).expect("invalid bundle");
     poison.encode().expect("encoded")
 }
 

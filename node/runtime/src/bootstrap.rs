@@ -61,39 +61,38 @@ pub enum Error {
     Config(#[from] cluster_files::Error),
     #[error(transparent)]
     Files(#[from] files::Error),
-    #[error("the certificate is of {found}, the configuration of {expected}")]
+    #[error("the certificate belongs to {found}, but the configuration specifies {expected}")]
     IdentityMismatch { found: String, expected: String },
-    #[error("{address}: {error}")]
+    #[error("cannot listen on {address}: {error}")]
     Listen { address: String, error: std::io::Error },
     #[error(
-        "{0} is new and knows no other node. If its cluster exists, name some of the other nodes \
-         in `seeds`; to found a new cluster, start it once with --found"
+        "{0} is a new node without seeds. To join a cluster, list some of its nodes in `seeds`; \
+         to create a new cluster, start the node once with --found"
     )]
     NoSeeds(String),
     /// `--found` was given, but a seed already belongs to a cluster.
     #[error(
-        "{seed} belongs to a cluster already ({detail}): --found would make a second one beside \
-         it. Start {name} without --found, and it joins. If it was a member and lost its disk, \
-         remove it first (`watchfire cluster remove {name}`)"
+        "{seed} already belongs to a cluster ({detail}), so --found would create a second one. \
+         Start {name} without --found to join. If it was a member and lost its disk, remove it \
+         first (`watchfire cluster remove {name}`)"
     )]
     ClusterExists { name: String, seed: String, detail: String },
-    #[error("{0}. Is this the first node of a new cluster? Then start it once with --found")]
+    #[error("{0}. If this is the first node of a new cluster, start it once with --found")]
     SeedsUnreachable(member::Error),
     /// `--found` was given to a node that has started before.
-    #[error("{0} was started before: --found is for the first start of a new cluster")]
+    #[error("{0} is already initialized: use --found only for the first start of a new cluster")]
     AlreadyInitialized(String),
     #[error(
-        "raft.redb, raft.journal or state.redb in {folder} is corrupt ({detail}): what this node \
-         promised is lost, and it must not come back as the same. Remove it from another node \
-         (`watchfire cluster remove {name}`), move the folder away, and start it again: it joins \
-         anew",
-        folder = .dir.display()
+        "raft.redb, raft.journal or state.redb in {dir} is corrupt ({detail}): this node's Raft \
+         state is lost, so it must rejoin as a new member. Remove it from another node \
+         (`watchfire cluster remove {name}`), move the directory aside, and start it again",
+        dir = .dir.display()
     )]
     ConsensusCorrupt { dir: PathBuf, name: String, detail: String },
     #[error(
-        "{path} is corrupt ({detail}), and this node does not start with it. Move it away and \
-         start the node again: it goes on with an empty one. Verdicts that were acknowledged as \
-         `local` are in the file that was moved; others have those of `region` and `global`",
+        "{path} is corrupt ({detail}). Move it aside and restart the node, which creates an \
+         empty one. Verdicts acknowledged as `local` exist only in that file; other nodes have \
+         those acknowledged as `region` or `global`",
         path = .path.display()
     )]
     EventStoreCorrupt { path: PathBuf, detail: String },

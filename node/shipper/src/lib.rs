@@ -48,21 +48,21 @@ pub enum Error {
     Read(#[from] ReadError),
     #[error(transparent)]
     Follow(#[from] follow::Error),
-    #[error("reading panicked")]
+    #[error("the reader panicked")]
     Panicked,
-    #[error("a pipe needs a name: give it one with --source")]
+    #[error("a pipe needs a source name: set one with --source")]
     UnnamedPipe,
     /// The source name is already in use, and there is no saved position for it.
     #[error(
-        "the cluster has judged {events} events of a source {name}, and nothing here tells whether \
-         they are of this log: if they are, add --again, which counts none of them twice; if not, \
-         choose another --source"
+        "the cluster has already analyzed {events} events from source {name}, and there is no \
+         saved position for it. If this is the same log, add --again (no event is counted \
+         twice); otherwise choose another --source"
     )]
     SourceInUse { name: String, events: u64 },
     /// The log starts like a previously sent one, but differs before that one's saved `offset`.
     #[error(
-        "it begins like the log that was sent as {name}, but is another before byte {offset}, \
-         where that one stands: choose another --source for it"
+        "the log starts like the one sent as {name}, but differs before the saved position (byte \
+         {offset}): choose another --source"
     )]
     ContentMismatch { name: String, offset: u64 },
 }
@@ -162,7 +162,7 @@ impl ShipperContext {
                 found => return Ok(found?),
             };
             if !std::mem::replace(&mut warned, true) {
-                warn(&format!("{error}\nwaiting for a node that answers"));
+                warn(&format!("{error}\nwaiting for a node to respond"));
             }
             tokio::select! {
                 () = sleep(DISCOVERY_RETRY_DELAY) => {}
@@ -322,7 +322,7 @@ impl LogShipper {
         round.refused.sort();
         for (index, reason) in round.refused.into_iter().rev() {
             let feed = &mut self.open[indices[index]];
-            feed.outcome.error = Some(format!("refused by the cluster: {reason}"));
+            feed.outcome.error = Some(format!("rejected by the cluster: {reason}"));
             feed.finish(&mut self.ctx).await?;
             self.remove_feed(indices[index]);
         }

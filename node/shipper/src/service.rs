@@ -63,7 +63,7 @@ impl LogFollowService {
     async fn follow_forever(&self, zone: &Timezone) {
         loop {
             if let Err(error) = self.follow(zone).await {
-                self.stats.record_error(&self.source, &format!("logs are not followed: {error}"));
+                self.stats.record_error(&self.source, &format!("cannot follow logs: {error}"));
             }
             sleep(RESCAN_INTERVAL).await;
         }
@@ -80,11 +80,11 @@ impl LogFollowService {
     async fn follow(&self, zone: &Timezone) -> Result<(), Error> {
         let (inputs, problems) = self.logs(zone);
         for problem in problems {
-            tracing::warn!("not followed: {problem}");
-            self.stats.record_error(&self.source, &format!("not followed: {problem}"));
+            tracing::warn!(%problem, "cannot follow a log");
+            self.stats.record_error(&self.source, &format!("cannot follow {problem}"));
         }
         for input in &inputs {
-            tracing::info!(target: "logs", "following {input}");
+            tracing::info!(target: "logs", path = %input, "following log");
         }
         let clock = SystemClock::start();
         let offset = zone.offset_at(clock.wall());
@@ -101,7 +101,7 @@ impl LogFollowService {
             sequential: false,
             timeout: ACK_TIMEOUT,
             warn: Box::new(move |problem| {
-                tracing::warn!("{problem}");
+                tracing::warn!(problem, "log shipping problem");
                 stats.record_error(&source, problem);
             }),
         };

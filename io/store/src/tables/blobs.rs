@@ -9,7 +9,7 @@ pub(crate) const TABLE: TableDefinition<[u8; 32], &[u8]> = TableDefinition::new(
 pub const VERSION: u8 = 1;
 
 pub(crate) fn write(txn: &WriteTransaction, bytes: &[u8]) -> Result<[u8; 32]> {
-    check_limit("a blob", bytes.len(), MAX_BLOB_BYTES)?;
+    check_limit("blob size", bytes.len(), MAX_BLOB_BYTES)?;
     let hash = *blake3::hash(bytes).as_bytes();
     let sealed = record::seal_bytes(VERSION, &hash, bytes);
     txn.open_table(TABLE)?.insert(hash, sealed.as_slice())?;
@@ -27,7 +27,7 @@ impl StoreView {
         let Some(stored) = self.txn.open_table(TABLE)?.get(hash)? else { return Ok(None) };
         let bytes = record::open_bytes("blobs", VERSION, &hash, stored.value())?;
         if blake3::hash(bytes).as_bytes() != &hash {
-            return Err(Error::Corrupt { detail: "a blob is not what its hash says".into() });
+            return Err(Error::Corrupt { detail: "a blob does not match its hash".into() });
         }
         Ok(Some(bytes.to_vec()))
     }

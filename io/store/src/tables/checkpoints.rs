@@ -18,8 +18,8 @@ pub(crate) fn write(
         table.remove(name.as_str())?;
     }
     for (name, bytes) in put {
-        check_limit("the name of a checkpoint", name.len(), MAX_KEY_BYTES)?;
-        check_limit("a checkpoint", bytes.len(), MAX_CHECKPOINT_BYTES)?;
+        check_limit("checkpoint name length", name.len(), MAX_KEY_BYTES)?;
+        check_limit("checkpoint size", bytes.len(), MAX_CHECKPOINT_BYTES)?;
         let sealed = record::seal_bytes(VERSION, name.as_bytes(), bytes);
         table.insert(name.as_str(), sealed.as_slice())?;
     }

@@ -59,7 +59,7 @@ pub(crate) fn write(
     }
     let mut value = Vec::new();
     for state in put {
-        check_limit("the state of an entity", state.bytes.len(), MAX_ENTITY_BYTES)?;
+        check_limit("entity state size", state.bytes.len(), MAX_ENTITY_BYTES)?;
         value.clear();
         for number in [state.epoch, state.sequence, state.owner] {
             value.extend(number.to_le_bytes());
@@ -82,7 +82,7 @@ pub(crate) fn write(
 fn decode(key: Key, stored: &[u8]) -> Result<EntityState> {
     let mut rest = record::open_bytes("entities", VERSION, &key_bytes(key), stored)?;
     let mut number = || {
-        let short = || Error::Corrupt { detail: "a record of entities is too short".into() };
+        let short = || Error::Corrupt { detail: "a record in table entities is too short".into() };
         let (number, remainder) = rest.split_first_chunk().ok_or_else(short)?;
         rest = remainder;
         Ok::<u64, Error>(u64::from_le_bytes(*number))

@@ -25,7 +25,7 @@ pub(crate) fn write(txn: &WriteTransaction, examples: &[(FindingId, u32, Example
     let mut table = txn.open_table(TABLE)?;
     let mut replaced = Vec::new();
     for (id, n, example) in examples {
-        check_limit("the number of an example", *n as usize, MAX_FINDING_EXAMPLES - 1)?;
+        check_limit("example index", *n as usize, MAX_FINDING_EXAMPLES - 1)?;
         let key = key_bytes(*id, *n);
         let sealed = record::seal(VERSION, &key, example)?;
         if let Some(old) = table.insert((id.0, *n), sealed.as_slice())? {

@@ -195,7 +195,7 @@ impl StoreView {
             let Some(key) = best.and_then(|(i, _)| ranges[i].next()) else { break };
             let key = key?;
             let inconsistent = || Error::Corrupt {
-                detail: format!("the index of threats and {} disagree", FindingId(key.2)),
+                detail: format!("the index does not match finding {}", FindingId(key.2)),
             };
             let finding = decode(key.2, table.get(key.2)?.ok_or_else(inconsistent)?.value())?;
             if FindingKey::from(&finding).raw() != key {

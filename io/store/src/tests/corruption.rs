@@ -102,7 +102,7 @@ fn bit_flip_in_closed_file_is_detected_on_open() {
     }
     let error = Store::with_backend(disk.backend()).unwrap_err();
     assert!(matches!(error, Error::Corrupt { .. }), "{error}");
-    assert!(error.to_string().contains("move it away"), "{error}");
+    assert!(error.to_string().contains("move it aside"), "{error}");
 }
 
 #[test]
@@ -129,5 +129,5 @@ fn bit_rot_is_detected_or_harmless() {
             }
         }
     }
-    assert!(refused > 10 && intact > 10, "{refused} refused, {intact} whole");
+    assert!(refused > 10 && intact > 10, "{refused} rejected, {intact} intact");
 }

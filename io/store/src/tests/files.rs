@@ -45,7 +45,7 @@ fn second_open_reports_lock_holder() {
     let text = error.to_string();
     assert!(matches!(error, Error::InUse { .. }) && !error.is_fatal(), "{text}");
     assert!(text.contains(&format!("process {}", std::process::id())), "{text}");
-    assert!(text.contains("stop that one"), "{text}");
+    assert!(text.contains("stop that process"), "{text}");
     drop(first);
     Store::open(&path).unwrap();
 }
@@ -55,7 +55,7 @@ const CHILD: &str = "STORE_TEST_FILE";
 
 /// The child process to be killed. It prints each acknowledged offset.
 #[test]
-#[ignore = "run by kill_nine_keeps_position_and_counts_together as a process of its own"]
+#[ignore = "child process of kill_nine_keeps_position_and_counts_together"]
 fn kill_nine_writer() {
     let Ok(path) = std::env::var(CHILD) else { return };
     let s = Store::open(path.as_ref()).unwrap();
@@ -100,7 +100,7 @@ fn kill_nine_keeps_position_and_counts_together() {
         let upto = seen + 3 + 7 * round;
         let mut last = seen;
         while last < upto {
-            last = acknowledged(out.next().expect("the writer runs")).unwrap_or(last);
+            last = acknowledged(out.next().expect("the writer must be running")).unwrap_or(last);
         }
         // SIGKILL the writer at an arbitrary point.
         child.kill().unwrap();
@@ -157,7 +157,7 @@ fn commit_latency() {
     for (name, durable) in [("durable", true), ("not durable", false)] {
         for spread in [64, 4_096] {
             let source = format!("{name} {spread}");
-            time(&format!("64 of {spread} threats and a checkpoint, {name}"), |i| {
+            time(&format!("64 of {spread} findings and a checkpoint, {name}"), |i| {
                 let changed = (0..64).map(|n| finding((i as u32 * 64 + n) % spread, i + 1));
                 let findings: Vec<_> = changed.collect();
                 let c = Commit {

@@ -41,7 +41,7 @@ fn audit(s: &Store, model: &mut Model) -> Result<u64, String> {
         let count_total = v.finding(id).map_err(text)?.map_or(0, |t| t.count);
         let segment_sum: u64 = v.counts(id).map_err(text)?.iter().map(|c| c.count).sum();
         if count_total != segment_sum {
-            return Err(format!("threat {n} has {count_total}, its segments {segment_sum}"));
+            return Err(format!("finding {n} has {count_total}, its segments {segment_sum}"));
         }
         counts[n as usize] = count_total;
         total += count_total;
@@ -52,7 +52,7 @@ fn audit(s: &Store, model: &mut Model) -> Result<u64, String> {
     }
     let listed = v.findings(&FindingQuery::default()).map_err(text)?.len();
     if listed != counts.iter().filter(|&&c| c > 0).count() {
-        return Err(format!("{listed} threats are in the index"));
+        return Err(format!("{listed} findings are in the index"));
     }
     (model.counts, model.attempted, model.ends) = (counts, offset, vec![offset]);
     Ok(offset)
@@ -170,7 +170,7 @@ fn store_recovers_from_full_disk_without_loss() {
             refused += u32::from(error.is_err_and(|e| e.is_fatal()));
         }
         drop(s);
-        assert!(Store::with_backend(disk.backend()).is_err(), "it cannot even say that it is open");
+        assert!(Store::with_backend(disk.backend()).is_err(), "opening must fail");
         disk.set_full(false);
         let s = Store::with_backend(disk.backend()).unwrap();
         audit(&s, &mut model).unwrap_or_else(|e| panic!("seed {seed}: {e}"));
@@ -181,7 +181,7 @@ fn store_recovers_from_full_disk_without_loss() {
 #[test]
 fn audit_detects_disk_that_ignores_sync() {
     let caught = (0..40).filter(|&seed| run(seed, CYCLES, true).is_err()).count();
-    assert!(caught >= 20, "only {caught} of 40 runs noticed that nothing was synced");
+    assert!(caught >= 20, "only {caught} of 40 runs detected the missing sync");
 }
 
 #[test]

@@ -167,7 +167,7 @@ fn corrupt_chunks_are_skipped_and_counted() {
             continue; // Corrupting the flags may disable the checksums.
         }
         assert_eq!(String::from_utf8(read.text).unwrap(), rest, "at {at}");
-        assert!(read.problems[0].starts_with("damaged chunks"), "{:?}", read.problems);
+        assert!(read.problems[0].starts_with("corrupt event log chunks"), "{:?}", read.problems);
     }
     for cut in (130..intact.len()).step_by(997) {
         let read = file(intact[..cut].to_vec());

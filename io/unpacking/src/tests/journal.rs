@@ -54,9 +54,9 @@ fn core_dump_field_is_skipped() {
     let dump = binary("COREDUMP", &vec![0; 3 << 20]);
     let read = unpack([b"__CURSOR=1\n", &dump[..], b"MESSAGE=crashed\n\n"].concat()).unwrap();
     assert_eq!(entries(&read.text), [json!({"__CURSOR": "1", "MESSAGE": "crashed"})]);
-    assert_eq!(read.problems, ["fields of the journal over 1 MiB passed over: 1"]);
+    assert_eq!(read.problems, ["journal fields over 1 MiB skipped: 1"]);
     let endless = [b"__CURSOR=".to_vec(), vec![b'x'; 3 << 20]].concat();
-    assert!(unpack(endless).unwrap().error.unwrap().to_string().contains("damaged"));
+    assert!(unpack(endless).unwrap().error.unwrap().to_string().contains("corrupt"));
 }
 
 #[test]

@@ -27,7 +27,7 @@ fn read_to_end(source: Source, buffer_size: usize) -> Result<Outcome, Error> {
             Err(e) => break Some(e),
         }
     };
-    assert_eq!(source.read(&mut chunk).unwrap(), 0, "there is nothing after the end");
+    assert_eq!(source.read(&mut chunk).unwrap(), 0, "reads after the end must return nothing");
     Ok(Outcome { text, error, problems: source.problems() })
 }
 
@@ -159,7 +159,7 @@ fn truncated_stream_yields_most_of_its_text() {
         let read = unpack(packed[..packed.len() * 2 / 3].to_vec()).unwrap();
         assert!(text.starts_with(&read.text) && read.text.len() > text.len() / 3, "{packing:?}");
         let damage = CorruptInput::from_io_error(&read.error.unwrap()).unwrap();
-        assert_eq!(damage, CorruptInput { packing, detail: "cut off" });
+        assert_eq!(damage, CorruptInput { packing, detail: "truncated" });
     }
 }
 
@@ -205,7 +205,7 @@ fn non_text_members_are_skipped_and_reported() {
         ("b.log", b"three\n", ZipMethod::Stored),
     ];
     let read = unpack(zip(&files)).unwrap();
-    assert_eq!(read.text, b"one\ntwo\nthree\n", "a line ends with its file");
+    assert_eq!(read.text, b"one\ntwo\nthree\n", "a line must end with its file");
     assert_eq!(read.problems.len(), 2, "{:?}", read.problems);
     assert!(read.problems[0].contains("a.pcap") && read.problems[0].contains("zeek -r"));
     assert!(read.problems[1].contains("secret.log") && read.problems[1].contains("password"));
@@ -227,7 +227,7 @@ fn deep_nesting_and_office_documents_are_rejected() {
     let twice = pack(&zip(&[("a.log", b"text\n", ZipMethod::Stored)]));
     assert_eq!(text(twice.clone()), b"text\n");
     let read = unpack(pack(&twice)).unwrap();
-    assert!(read.text.is_empty() && read.problems[0].contains("within two others"), "{read:?}");
+    assert!(read.text.is_empty() && read.problems[0].contains("nested too deeply"), "{read:?}");
     assert!(rejection(gzip(&gzip(b"text"))).contains("twice"));
     let sheet = zip(&[("[Content_Types].xml", b"<Types/>", ZipMethod::Deflated)]);
     assert!(rejection(sheet).contains("CSV"));
@@ -270,8 +270,8 @@ fn unsupported_formats_are_rejected_with_advice() {
     logins.resize(2_000, 0);
     for (bytes, word) in [
         (b"\x04\x22\x4d\x18...".to_vec(), "lz4 -d"),
-        (b"7z\xbc\xaf\x27\x1c".to_vec(), "unpack it first"),
-        (b"Rar!\x1a\x07".to_vec(), "unpack it first"),
+        (b"7z\xbc\xaf\x27\x1c".to_vec(), "extract the logs first"),
+        (b"Rar!\x1a\x07".to_vec(), "extract the logs first"),
         (b"\xd4\xc3\xb2\xa1\x02\0".to_vec(), "zeek -r"),
         (b"\x0a\x0d\x0d\x0a".to_vec(), "zeek -r"),
         (b"PAR1".to_vec(), "CSV"),

@@ -52,7 +52,7 @@ impl Collector {
                 BatchSpanProcessor::builder(Exporter { inner, slots: Arc::clone(&slots) }).build()
             }
             Err(error) => {
-                tracing::warn!("no traces are sent: {error}");
+                tracing::warn!(%error, "cannot create the trace exporter; tracing is disabled");
                 return Self { processor: None, slots, losses };
             }
         };
@@ -127,14 +127,14 @@ impl HttpClient for Client {
         let response = self.agent.run(Request::from_parts(parts, &body[..]));
         let problem = match &response {
             Ok(response) if response.status().is_success() => None,
-            Ok(response) => Some(format!("it answers with {}", response.status())),
+            Ok(response) => Some(format!("HTTP status {}", response.status())),
             Err(error) => Some(error.to_string()),
         };
         self.losses.record(Loss::TraceExportFailed, u64::from(problem.is_some()));
         if self.failing.swap(problem.is_some(), Relaxed) != problem.is_some() {
             match problem {
-                Some(reason) => tracing::warn!("{} takes no traces: {reason}", self.url),
-                None => tracing::info!("{} takes traces again", self.url),
+                Some(reason) => tracing::warn!(url = self.url, reason, "trace export failed"),
+                None => tracing::info!(url = self.url, "trace export recovered"),
             }
         }
         let (parts, mut body) = response?.into_parts();

@@ -111,5 +111,5 @@ fn paged_fetch_copies_full_state() {
     }
     assert!(parts > 1);
     assert_eq!((stamps(&here), here.versions()), (stamps(&there), there.versions()));
-    assert!(there.read_part(8, None).unwrap().last, "nothing is known of another");
+    assert!(there.read_part(8, None).unwrap().last, "other workloads must be unknown");
 }

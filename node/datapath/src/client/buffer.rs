@@ -344,7 +344,10 @@ mod tests {
                 }
                 assert!(log.buffer.len() <= MAX_APPEND_BYTES + read::CHUNK_BYTES);
                 if log.is_ready() {
-                    assert!(log.next_chunk(None).len() <= MAX_APPEND_BYTES, "a node refuses it");
+                    assert!(
+                        log.next_chunk(None).len() <= MAX_APPEND_BYTES,
+                        "a node would reject it"
+                    );
                     let response = respond(&log, None);
                     assert!(log.acknowledge(response));
                 }

@@ -35,7 +35,7 @@ impl Ingest {
         let analyzed = match timeout(APPEND_TIMEOUT, self.analyze_many(durability, &all)).await {
             Ok(Ok(analyzed)) => analyzed,
             Ok(Err(reason)) => return DataResponse::Retry(reason),
-            Err(_) => return DataResponse::Retry("owners have not answered yet".into()),
+            Err(_) => return DataResponse::Retry("timed out waiting for the owners".into()),
         };
         let rules = self.rules.current();
         let results = all.iter().zip(analyzed).map(|((source, it), analyzed_by)| {
@@ -89,13 +89,13 @@ fn decode_all(
     mut bytes: &[u8],
 ) -> Result<Vec<(Text, Decoded)>, String> {
     check_names(pieces.iter().map(|piece| &piece.source))?;
-    let too_large = || "this is too much for one message: send each source by itself".to_owned();
+    let too_large = || "request too large: send each source separately".to_owned();
     if bytes.len() > MAX_MESSAGE_BYTES {
         return Err(too_large());
     }
     let (mut events, mut weight) = (0, 0);
     let decode = |SourceSection { source, options, at, length }| {
-        let own = bytes.split_off(..length as usize).ok_or("it has fewer bytes than it says")?;
+        let own = bytes.split_off(..length as usize).ok_or("payload is shorter than declared")?;
         let it = Decoded::decode(options, at.as_deref(), own, true);
         events += it.batches.iter().map(|(batch, _)| batch.events.len()).sum::<usize>();
         weight += it.weight;

@@ -45,7 +45,11 @@ async fn account_verdicts_sum_across_workloads_without_duplicates() {
     assert_eq!(counted(7, &[40, 50], 200).await, 5);
     // A new owner analyzes the unacknowledged events again, first alone and then with more.
     assert_eq!(counted(1, &[10, 20], 100).await, 5);
-    assert_eq!(counted(1, &[10, 20, 99, 100, 130], 200).await, 7, "up to 100 it is known");
+    assert_eq!(
+        counted(1, &[10, 20, 99, 100, 130], 200).await,
+        7,
+        "offsets up to 100 must be in the ledger"
+    );
     // The previous owner continues from there when it regains the workload.
     assert_eq!(counted(1, &[250], 300).await, 8);
     assert_eq!(counted(2, &[30, 150], 300).await, 9);

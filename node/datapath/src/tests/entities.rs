@@ -69,7 +69,7 @@ impl TestCluster {
             }
             tokio::time::sleep(Duration::from_millis(20)).await;
         }
-        panic!("no checkpoint comes to the other region");
+        panic!("no checkpoint reached the other region");
     }
 
     async fn request(&self, node: u64, message: DataRequest) -> DataResponse {
@@ -93,7 +93,7 @@ impl TestCluster {
                 return node;
             }
         }
-        panic!("one of the two is sent it");
+        panic!("exactly one of the two must receive it");
     }
 }
 

@@ -98,7 +98,7 @@ async fn remote_finding_is_explained_and_its_label_applied() {
             }
             tokio::time::sleep(Duration::from_millis(50)).await;
         }
-        panic!("taught: {}", !labelled)
+        panic!("labels applied: {}", !labelled)
     };
     let labels = wait_for_bundle(true).await;
     assert_eq!((labels.len(), labels[0].finding), (1, id));

@@ -68,7 +68,7 @@ async fn operator_can_read_forecasts_but_not_raw_counts() {
     for request in [DataRequest::HourHeads { after: None }, DataRequest::Hours(vec![(HOUR, 1)])] {
         let response = call(&request).await;
         assert!(
-            matches!(&response, DataResponse::Refused(reason) if reason.contains("between nodes")),
+            matches!(&response, DataResponse::Refused(reason) if reason.contains("only nodes")),
             "{response:?}"
         );
     }

@@ -60,6 +60,6 @@ async fn interleaved_logs_fill_requests() {
 #[tokio::test(flavor = "multi_thread")]
 async fn partially_failed_request_counts_once() {
     for after in [0, 2] {
-        assert!(count_rounds(Some(after)).await > 5, "each log went on by itself");
+        assert!(count_rounds(Some(after)).await > 5, "the logs were sent separately");
     }
 }

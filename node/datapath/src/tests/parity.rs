@@ -94,7 +94,10 @@ async fn by_nodes(logs: &[PathBuf], bundle: Arc<Bundle>, nodes: &[(u64, &str)]) 
         let view = store.view().unwrap();
         for finding in view.findings(&store::FindingQuery::default()).unwrap() {
             let examples = without_event_index(view.examples(finding.id).unwrap());
-            assert!(found.insert(finding.id, (finding, examples)).is_none(), "it has one owner");
+            assert!(
+                found.insert(finding.id, (finding, examples)).is_none(),
+                "expected a single owner"
+            );
         }
     }
     found

@@ -69,12 +69,12 @@ impl NatsConfig {
     pub fn check(&self) -> Result<(), String> {
         let rest = ["nats://", "tls://"].iter().find_map(|scheme| self.server.strip_prefix(scheme));
         if rest.is_none_or(str::is_empty) {
-            return Err(format!("{:?} is no server such as nats://HOST:4222", self.server));
+            return Err(format!("invalid server {:?}: expected nats://HOST:4222", self.server));
         }
         let names = [("stream", &self.stream), ("consumer", &self.consumer)];
         let is_invalid = |name: &str| name.is_empty() || name.contains(['.', '*', '>', ' ', '/']);
         match names.into_iter().find(|(_, name)| is_invalid(name)) {
-            Some((kind, name)) => Err(format!("{name:?} is no name of a {kind}")),
+            Some((kind, name)) => Err(format!("invalid {kind} name {name:?}")),
             None => Ok(()),
         }
     }
@@ -162,7 +162,7 @@ impl Consumer {
         sent.await.map_err(|error| error.to_string())?;
         while messages.len() < count {
             let Ok(message) = timeout(IDLE_TIMEOUT, self.messages.next()).await else { break };
-            let message = message.ok_or("the connection has ended")?;
+            let message = message.ok_or("the connection was closed")?;
             let description = message.description.as_deref().unwrap_or_default();
             match message.status {
                 None | Some(StatusCode::OK) => messages.push(NatsMessage(message)),

@@ -18,7 +18,7 @@ impl Semaphores {
 
     #[expect(clippy::expect_used, reason = "the semaphores are private and never closed")]
     pub async fn acquire(&self, name: &str, count: u32) -> OwnedSemaphorePermit {
-        self.get(name).acquire_many_owned(count).await.expect("semaphore is open")
+        self.get(name).acquire_many_owned(count).await.expect("the semaphore is never closed")
     }
 
     fn get(&self, name: &str) -> Arc<Semaphore> {

@@ -70,7 +70,7 @@ impl Reader {
         let mut consumer = Consumer::open(&self.settings).await?;
         self.gateway.stats().clear_error(&self.source);
         let (stream, server) = (&self.settings.stream, self.settings.display_address());
-        tracing::info!(target: "logs", "reads {stream} of {server}");
+        tracing::info!(target: "logs", stream, server, "reading NATS stream");
         loop {
             let messages = consumer.next().await?;
             let keep_alive = async {
@@ -136,7 +136,7 @@ impl Reader {
                     Ok(records) => drop(self.analyze(&batch, &records).await),
                     Err(error) => {
                         // Counting the messages twice is better than blocking the stream.
-                        let error = format!("redelivered messages may count twice: {error}");
+                        let error = format!("redelivered messages may be counted twice: {error}");
                         self.gateway.stats().record_error(&self.source, &error);
                         continue;
                     }
@@ -169,7 +169,7 @@ impl Reader {
         loop {
             match attempt().await {
                 Ok(value) => return value,
-                Err(error) => tracing::warn!(source = self.source, %error, "ingest is delayed"),
+                Err(error) => tracing::warn!(source = self.source, %error, "ingest delayed"),
             }
             sleep(RETRY_INTERVAL).await;
         }
@@ -198,7 +198,7 @@ async fn rebuild(
             },
         }
         if records.len() != end {
-            return Err(format!("message {} has changed", id.sequence));
+            return Err(format!("message {} has changed in the stream", id.sequence));
         }
     }
     Ok(records)

@@ -15,25 +15,24 @@ const MAX_LISTED: usize = 4;
 /// Describes the current mode, activity and pending labels.
 pub fn status_lines(status: &LearningStatus) -> Vec<String> {
     let (state, schedule) = (&status.state, status.state.schedule);
-    let used = state.active.map_or("what each node learnt".into(), |it| format!("bundle {it}"));
+    let used = state.active.map_or("each node's own models".into(), |it| format!("bundle {it}"));
     let hours = plural(schedule.hours.into(), "hour", "hours");
-    let when = format!("A cycle runs after {hours}, {} labels or drift.", schedule.labels);
+    let when =
+        format!("A cycle runs after {hours}, after {} labels, or on drift.", schedule.labels);
     let mode = match state.mode {
-        LearningMode::On => format!("Learning is on: what proves better replaces {used}. {when}"),
-        LearningMode::Pinned => format!("Learning is pinned: {used} stays in use. {when}"),
-        LearningMode::Paused => format!("Learning is paused: {used} stays in use."),
+        LearningMode::On => format!("Learning is on: better models replace {used}. {when}"),
+        LearningMode::Pinned => format!("Learning is pinned: keeping {used}. {when}"),
+        LearningMode::Paused => format!("Learning is paused: keeping {used}."),
     };
     let next = state.next_cycle();
     let now = match (&status.current_step, state.rolling_out) {
-        (Some(step), _) => Some(format!("Cycle {next} is {step} at {}.", status.node)),
-        (_, Some(it)) => {
-            Some(format!("Bundle {it} is being rolled out; cycle {next} waits for that."))
-        }
-        _ => state.requested.then(|| format!("Cycle {next} is about to begin.")),
+        (Some(step), _) => Some(format!("Cycle {next} is {step} on {}.", status.node)),
+        (_, Some(it)) => Some(format!("Cycle {next} is waiting for the rollout of bundle {it}.")),
+        _ => state.requested.then(|| format!("Cycle {next} is about to start.")),
     };
     let labels = format!(
-        "Labels since the last cycle: {} false, to be learnt as benign; {} true, which no new \
-         models may lose.",
+        "Labels since the last cycle: {} false positives (to be learned as benign), {} true \
+         positives (new models must still detect them).",
         status.false_positives, status.true_positives
     );
     [Some(mode), now, Some(labels)].into_iter().flatten().collect()
@@ -42,13 +41,13 @@ pub fn status_lines(status: &LearningStatus) -> Vec<String> {
 pub fn cycle_line(cycle: &CycleRecord) -> String {
     let outcome = match (&cycle.problem, cycle.bundle) {
         (Some(problem), _) => format!("failed: {}", visible(problem)),
-        (_, Some(version)) => format!("made bundle {version}"),
-        _ if cycle.classes.is_empty() => "no class of events has enough benign rows yet".into(),
-        _ => "nothing proved better".into(),
+        (_, Some(version)) => format!("produced bundle {version}"),
+        _ if cycle.classes.is_empty() => "not enough benign events in any class yet".into(),
+        _ => "no improvement".into(),
     };
     let without = match cycle.missing as u64 {
         0 => String::new(),
-        nodes => format!(", without the rows of {}", plural(nodes, "node", "nodes")),
+        nodes => format!(", without samples from {}", plural(nodes, "node", "nodes")),
     };
     let (began, cause) = (time(cycle.began), cycle.cause.description());
     format!("Cycle {}, {began}, {cause}: {outcome}{without}", cycle.number)
@@ -59,48 +58,47 @@ pub fn class_result(it: &ClassOutcome) -> (String, Vec<String>) {
     let evidence = &it.evidence;
     let ruling = match it.ruling {
         TrialDecision::Better => "better",
-        TrialDecision::Worse => "worse, dropped",
-        TrialDecision::Undecided => "not proven better",
+        TrialDecision::Worse => "worse, discarded",
+        TrialDecision::Undecided => "no significant improvement",
     };
     let ([before, after], [old, new]) =
         (evidence.caught.map(|share| share * 100.0), evidence.alarms);
     let line = format!(
-        "{}: {ruling}; made-up anomalies told apart {before:.0}% → {after:.0}%, \
-         alarms {old} → {new}",
+        "{}: {ruling}; synthetic anomalies detected {before:.0}% → {after:.0}%, alerts {old} → \
+         {new}",
         it.class.name()
     );
     let [rows, labelled, suspected] =
         [it.rows, it.labelled, it.suspected].map(|n| number(n as u64));
     let mut details = vec![format!(
-        "learnt {rows} rows, {labelled} of them from labels; left out {suspected} near findings"
+        "trained on {rows} events ({labelled} labelled); excluded {suspected} near findings"
     )];
-    for (verb, names) in [("go away", &evidence.removed), ("come", &evidence.added)] {
+    for (change, names) in [("fewer alerts", &evidence.removed), ("new alerts", &evidence.added)] {
         let names: Vec<String> = names.iter().map(|name| visible(name)).collect();
-        details
-            .extend((!names.is_empty()).then(|| format!("alarms {verb} for {}", names.join(", "))));
+        details.extend((!names.is_empty()).then(|| format!("{change} for {}", names.join(", "))));
     }
     let lost = plural(evidence.lost.into(), "confirmed attack", "confirmed attacks");
-    details.extend((evidence.lost > 0).then(|| format!("would lose {lost}")));
+    details.extend((evidence.lost > 0).then(|| format!("would miss {lost}")));
     (line, details)
 }
 
 /// Returns the headline and feature details of a class's drift.
 pub fn drift(it: &ClassInsight) -> (String, Vec<String>) {
     let line = format!(
-        "{}: {}; {:.1}% of the latest {} rows are unusual, 1% is usual",
+        "{}: {}; {:.1}% of the latest {} events are anomalous (expected 1%)",
         it.class.name(),
-        if it.drifted { "has drifted" } else { "no drift proven" },
+        if it.drifted { "drift detected" } else { "no significant drift" },
         it.unusual * 100.0,
         number(it.rows as u64)
     );
     let top = it.features.iter().take(MAX_LISTED);
     let top: Vec<_> = top.map(|f| format!("{} {:.0}%", f.name, f.importance * 100.0)).collect();
-    let mut details = vec![format!("high scores rest on {}", top.join(", "))];
+    let mut details = vec![format!("top features: {}", top.join(", "))];
     let mut moved: Vec<_> = it.features.iter().filter(|feature| feature.p_value < 0.05).collect();
     moved.sort_by(|a, b| b.distance.total_cmp(&a.distance));
     let moved: Vec<_> =
         moved.iter().take(MAX_LISTED).map(|f| format!("{} by {:.2}", f.name, f.distance)).collect();
-    details.extend((!moved.is_empty()).then(|| format!("moved: {}", moved.join(", "))));
+    details.extend((!moved.is_empty()).then(|| format!("shifted features: {}", moved.join(", "))));
     (line, details)
 }
 
@@ -113,9 +111,9 @@ pub fn new_devices(all: &NewDevices) -> Vec<(String, Vec<String>)> {
         (digest::sentence(it), it.unusual.iter().take(MAX_LISTED).map(event).collect())
     };
     let more = all.devices.len().saturating_sub(MAX_LISTED) as u64;
-    let more = (more > 0).then(|| plural(more, "further new device", "further new devices"));
+    let more = (more > 0).then(|| plural(more, "more new device", "more new devices"));
     let missing = (!all.missing.is_empty())
-        .then(|| format!("New devices of {} are not known.", all.missing.join(", ")));
+        .then(|| format!("New devices are unavailable for {}.", all.missing.join(", ")));
     let rest = more.into_iter().chain(missing).map(|line| (line, Vec::new()));
     all.devices.iter().take(MAX_LISTED).map(device).chain(rest).collect()
 }
@@ -123,15 +121,15 @@ pub fn new_devices(all: &NewDevices) -> Vec<(String, Vec<String>)> {
 /// Describes the models' performance on findings labelled since training.
 pub fn quality(all: &ModelInsights) -> String {
     let share = |DetectionRate { raised, total, interval: (low, high) }, noun| {
-        format!("{raised} of {total} {noun} (95%: {:.0}–{:.0}%)", low * 100.0, high * 100.0)
+        format!("{raised} of {total} {noun} (95% CI: {:.0}–{:.0}%)", low * 100.0, high * 100.0)
     };
     match (&all.bundle, all.true_positives.total + all.false_positives.total) {
-        (None, _) => "There are no models yet: still learning.".into(),
-        (_, 0) => "No finding that is later than the models has a label.".into(),
+        (None, _) => "No models yet: still learning.".into(),
+        (_, 0) => "No findings labelled since the last training.".into(),
         _ => format!(
-            "Of later findings the models alone raise {} and {}.",
-            share(all.true_positives, "true ones"),
-            share(all.false_positives, "false ones")
+            "Of the findings labelled since training, the models alone flag {} and {}.",
+            share(all.true_positives, "true positives"),
+            share(all.false_positives, "false positives")
         ),
     }
 }

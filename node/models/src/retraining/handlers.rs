@@ -45,9 +45,9 @@ impl Retraining {
             }
             LearningRequest::Rows(shelf) if is_node => {
                 let rows = self.samples().await;
-                spawn_blocking(move || rows.encode(shelf)).await?.ok_or("that day is over")?
+                spawn_blocking(move || rows.encode(shelf)).await?.ok_or("the sample has expired")?
             }
-            _ => return Err("rows are asked for by nodes".into()),
+            _ => return Err("only nodes may request training samples".into()),
         })
     }
 
@@ -60,7 +60,7 @@ impl Retraining {
 
     pub(super) async fn status(&self) -> Result<LearningStatus, Error> {
         let state =
-            self.deps.view.read(LearningState::from_log).ok_or("this node is about to end")?;
+            self.deps.view.read(LearningState::from_log).ok_or("this node is shutting down")?;
         let mut labels = self.deps.findings.classified().await;
         labels.retain(|(.., at)| state.cycles.first().is_none_or(|last| *at > last.began));
         let count = |classification| {
@@ -105,7 +105,7 @@ impl Retraining {
         let permit = Arc::clone(&self.scoring).acquire_owned().await?;
         let bundle = match bundle {
             Some(version) => self.load_bundle(version).await?,
-            None => self.deps.host.current().ok_or("this node has learnt no models yet")?,
+            None => self.deps.host.current().ok_or("this node has no trained models yet")?,
         };
         let scored = spawn_blocking(move || (scoring::score(&records, &bundle, budget), permit));
         Ok(scored.await?.0?)
@@ -113,11 +113,11 @@ impl Retraining {
 
     pub(super) async fn load_bundle(&self, version: u64) -> Result<Arc<Bundle>, Error> {
         let hash = self.deps.view.read(|log| Some(log.bundles().all().get(&version)?.hash));
-        let hash = hash.flatten().ok_or_else(|| format!("there is no bundle {version}"))?;
+        let hash = hash.flatten().ok_or_else(|| format!("bundle {version} not found"))?;
         let store = Arc::clone(&self.deps.store);
         spawn_blocking(move || {
             let bytes = store.view()?.blob(hash)?;
-            let bytes = bytes.ok_or_else(|| format!("bundle {version} is not here yet"))?;
+            let bytes = bytes.ok_or_else(|| format!("bundle {version} not fetched yet"))?;
             Ok(Arc::new(Bundle::decode(&bytes)?))
         })
         .await?

@@ -27,7 +27,7 @@ pub fn score(
     let (mut cross_shard, mut scores) = (CrossShardState::default(), Vec::new());
     while let Some(batch) = decoder.next_batch(true).map(Arc::new) {
         if scores.len() + batch.events.len() > MAX_EVENTS {
-            return Err(format!("at most {MAX_EVENTS} events are scored in one request"));
+            return Err(format!("the request exceeds the limit of {MAX_EVENTS} events"));
         }
         let (rows, context) =
             ((0..batch.events.len() as u32).collect(), cross_shard.observe(&batch));

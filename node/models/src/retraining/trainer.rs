@@ -107,8 +107,8 @@ impl Retraining {
     ) -> Result<(), Error> {
         let (number, began) = (state.next_cycle(), self.deps.clock.wall());
         let trigger = cause.description();
-        tracing::info!(target: "learning", "learning cycle {number} begins {trigger}");
-        self.set_step("gathering rows");
+        tracing::info!(target: "learning", cycle = number, trigger, "training cycle started");
+        self.set_step("collecting samples");
         self.save.notify_one();
         let (mut recent, mut missing) = (self.samples().await, 0);
         for peer in self.deps.cluster.peers() {
@@ -116,7 +116,7 @@ impl Retraining {
                 Ok(more) => recent = more,
                 Err(error) => {
                     let address = &peer.address;
-                    tracing::warn!("learning goes on without the rows of {address}: {error}");
+                    tracing::warn!(address, %error, "training without a peer's samples");
                     missing += 1;
                 }
             }
@@ -153,7 +153,7 @@ impl Retraining {
     /// Publishes and logs the cycle's current step.
     fn set_step(&self, step: &str) {
         if lock(&self.current_step).replace(step.to_owned()).as_deref() != Some(step) {
-            tracing::info!(target: "learning", "the learning cycle is {step}");
+            tracing::info!(target: "learning", step, "training cycle progress");
         }
     }
 
@@ -221,7 +221,7 @@ impl Retraining {
     }
 
     async fn register(&self, bundle: &Bundle, auto: bool) -> Result<u64, Error> {
-        self.set_step("registering its bundle");
+        self.set_step("registering the bundle");
         let (transport, address) = (&self.deps.transport, &self.deps.me.address);
         Ok(client::register(transport, address, &bundle.encode()?, auto).await?)
     }

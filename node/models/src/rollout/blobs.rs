@@ -96,9 +96,9 @@ pub async fn pull(
                     download(transport, &peer, hash, length as usize).await
                 }
                 Ok((ModelResponse::BlobSize(length), _)) => {
-                    Err(format!("{length} bytes are over the limit of {limit}"))
+                    Err(format!("{length} bytes exceed the limit of {limit}"))
                 }
-                Ok((ModelResponse::NotFound, _)) => Err("it does not hold it".into()),
+                Ok((ModelResponse::NotFound, _)) => Err("blob not found".into()),
                 Ok((other, _)) => Err(format!("{other:?}")),
                 Err(reason) => Err(reason),
             };
@@ -108,7 +108,7 @@ pub async fn pull(
             }
         }
     }
-    Err(if errors.is_empty() { "there is no other node".into() } else { errors.join("; ") })
+    Err(if errors.is_empty() { "no peer available".into() } else { errors.join("; ") })
 }
 
 async fn call(
@@ -136,7 +136,7 @@ async fn download(
         let next = ModelRequest::Chunk { hash, offset: bytes.len() as u64 };
         match call(transport, peer, next, CHUNK_TIMEOUT).await? {
             (ModelResponse::Chunk, chunk) if chunk.is_empty() => {
-                return Err("it ends too early".into());
+                return Err("the blob is truncated".into());
             }
             (ModelResponse::Chunk, chunk) if bytes.len() + chunk.len() <= length => {
                 bytes.extend(chunk)
@@ -145,7 +145,7 @@ async fn download(
         }
     }
     if *blake3::hash(&bytes).as_bytes() != hash {
-        return Err("it gave other bytes than the hash says".into());
+        return Err("the content does not match its hash".into());
     }
     Ok(bytes)
 }

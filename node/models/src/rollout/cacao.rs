@@ -11,9 +11,9 @@ const STRICT_POINTERS: [&str; 3] = ["", "/type", "/spec_version"];
 /// from other tools may have harmless schema deviations and commands that cannot be run.
 pub fn playbook_name(bytes: &[u8]) -> Result<String, String> {
     if bytes.len() > MAX_PLAYBOOK_BYTES {
-        return Err(format!("a playbook has at most {MAX_PLAYBOOK_BYTES} bytes"));
+        return Err(format!("the playbook exceeds the limit of {MAX_PLAYBOOK_BYTES} bytes"));
     }
-    let report = import(str::from_utf8(bytes).map_err(|e| format!("a playbook is JSON: {e}"))?);
+    let report = import(str::from_utf8(bytes).map_err(|e| format!("invalid playbook: {e}"))?);
     let is_fatal = |problem: &&Problem| {
         problem.level == ProblemLevel::Error || STRICT_POINTERS.contains(&problem.pointer.as_str())
     };
@@ -22,6 +22,6 @@ pub fn playbook_name(bytes: &[u8]) -> Result<String, String> {
     match report.playbook.filter(|_| errors.is_empty()) {
         Some(playbook) if playbook.name.is_empty() => Err("the playbook's name is empty".into()),
         Some(playbook) => Ok(playbook.name),
-        None => Err(format!("it is no CACAO 2.0 playbook: {}", errors.join("; "))),
+        None => Err(format!("invalid CACAO 2.0 playbook: {}", errors.join("; "))),
     }
 }

@@ -44,7 +44,7 @@ impl ClusterDocuments {
     /// Returns a warning for each document of the cluster that this node does not use.
     pub(super) fn warnings(&self) -> Vec<String> {
         let warning = |(name, (_, reason)): (&String, &(Hash, String))| {
-            format!("this node does not use {name}: {}; correct it or remove it", visible(reason))
+            format!("this node cannot load {name}: {}; fix or remove it", visible(reason))
         };
         self.problems.iter().map(warning).collect()
     }
@@ -76,7 +76,7 @@ impl ClusterDocuments {
     }
 
     fn reject(&mut self, name: &str, hash: Hash, reason: String) {
-        tracing::error!("{name} of the cluster is not used here: {reason}");
+        tracing::error!(document = name, reason, "cannot load a cluster document");
         self.problems.insert(name.to_owned(), (hash, reason));
     }
 
@@ -86,7 +86,7 @@ impl ClusterDocuments {
         if !self.files.has_exactly(committed.keys().map(String::as_str)) {
             match self.files.retain(committed.keys().map(String::as_str)) {
                 Ok(removed) => self.removed_any |= removed,
-                Err(error) => tracing::error!("{error}"),
+                Err(error) => tracing::error!(%error, "cannot remove old documents"),
             }
         }
         let new = std::mem::take(&mut self.added);
@@ -94,9 +94,9 @@ impl ClusterDocuments {
             return;
         }
         if self.rules.reload().is_ok() {
-            tracing::info!("rules and indicators are those of the cluster now");
+            tracing::info!("reloaded the cluster's rules and indicators");
         } else if let Err(error) = self.load_individually(new) {
-            tracing::error!("{error}");
+            tracing::error!(%error, "cannot reload rules and indicators");
         }
     }
 
@@ -175,7 +175,7 @@ impl RolloutCore {
         let documents = Arc::clone(&self.deps.documents);
         let done = tokio::task::spawn_blocking(move || act(&mut lock(&documents))).await;
         if let Err(error) = done {
-            tracing::error!("documents of the cluster are not used here: {error}");
+            tracing::error!(%error, "cannot apply the cluster's documents");
         }
     }
 
@@ -197,7 +197,7 @@ impl RolloutCore {
                 let test = move || lock(&documents).validate(&tested.0, &tested.1);
                 tokio::task::spawn_blocking(test).await.map_err(rpc::Error::rejected)?
             }
-            None => Err(format!("{name} is not a document of this version")),
+            None => Err(format!("this release does not support the document {name}")),
         };
         checked?;
         self.put_blob(bytes).await.map_err(rpc::Error::rejected)?;
@@ -221,7 +221,7 @@ impl RolloutCore {
             let problem = match documents.problems.get(&**name) {
                 Some((hash, reason)) if *hash == document.hash => Some(reason.clone()),
                 _ if documents.is_missing(name, document.hash) => {
-                    Some("it is not there yet".to_owned())
+                    Some("not fetched yet".to_owned())
                 }
                 _ => None,
             };
@@ -229,6 +229,6 @@ impl RolloutCore {
             (name.to_string(), DocumentView { version, hash, by, problem })
         };
         let all = self.deps.view.read(|log| log.documents().all().iter().map(view).collect());
-        all.map(ModelResponse::Documents).ok_or_else(|| "this node is about to end".to_owned())
+        all.map(ModelResponse::Documents).ok_or_else(|| "this node is shutting down".to_owned())
     }
 }

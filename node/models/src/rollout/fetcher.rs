@@ -105,7 +105,7 @@ impl RolloutCore {
             Ok(bundle) if used => BundleState::Ready(bundle),
             Ok(_) => BundleState::Stored,
             Err(reason) => {
-                tracing::error!("a bundle of the cluster is not used here: {reason}");
+                tracing::error!(reason, "cannot load a cluster model bundle");
                 BundleState::Rejected(reason)
             }
         })

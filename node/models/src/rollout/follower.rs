@@ -93,8 +93,8 @@ impl RolloutCore {
         let versions = |u: &Option<(u64, Arc<Bundle>)>| u.as_ref().map(|(version, _)| *version);
         if versions(&next) != versions(&active) {
             match &next {
-                Some((version, _)) => tracing::info!("bundle {version} is used from now on"),
-                None => tracing::info!("what was learnt here is used from now on"),
+                Some((version, _)) => tracing::info!(version, "switched to model bundle"),
+                None => tracing::info!("switched to locally trained models"),
             }
             self.deps.host.assign(next.as_ref().map(|(_, bundle)| Arc::clone(bundle)));
             *active = next;

@@ -20,13 +20,13 @@ impl RolloutCore {
         reports: Vec<TrialReport>,
     ) -> Result<(), String> {
         if reports.len() > MAX_TRIALS {
-            return Err(format!("at most {MAX_TRIALS} reports are taken"));
+            return Err(format!("too many reports: the limit is {MAX_TRIALS}"));
         }
         let id = self.deps.view.read(|log| {
             let mut present = log.nodes().members().iter();
             present.find(|(_, n)| n.name == *name).map(|(id, _)| *id)
         });
-        let id = id.flatten().ok_or_else(|| format!("{name} is no member"))?;
+        let id = id.flatten().ok_or_else(|| format!("{name} is not a cluster member"))?;
         lock(&self.reports).insert(id, (self.deps.clock.now(), reports));
         Ok(())
     }
@@ -58,10 +58,12 @@ impl RolloutCore {
                 match self.deps.view.propose(command).await {
                     // A concurrent change won. The next step sees the new state.
                     Ok(CommandReply::Refused(refusal)) => {
-                        tracing::info!("not done: {refusal}: {description}")
+                        tracing::info!(%refusal, step = description, "rollout step rejected")
                     }
-                    Ok(_) => tracing::info!("rollout: {description}"),
-                    Err(error) => tracing::warn!("not known to be done: {error}: {description}"),
+                    Ok(_) => tracing::info!(step = description, "rollout step committed"),
+                    Err(error) => {
+                        tracing::warn!(%error, step = description, "rollout step outcome unknown")
+                    }
                 }
             }
         }

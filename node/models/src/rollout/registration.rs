@@ -20,7 +20,8 @@ impl RolloutCore {
         by: &str,
     ) -> Result<ModelResponse, rpc::Error> {
         let bundle = self.test_and_store(Arc::new(bytes)).await.map_err(rpc::Error::rejected)?;
-        let bundle = bundle.map_err(|reason| format!("it does not pass its test: {reason}"))?;
+        let bundle =
+            bundle.map_err(|reason| format!("the bundle failed its self-test: {reason}"))?;
         let evidence = Text::from(self::evidence(&bundle, by));
         let version = match self.commit(Command::RegisterBundle { hash, evidence }).await? {
             CommandReply::Version(version) => version,

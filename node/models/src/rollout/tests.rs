@@ -206,8 +206,8 @@ async fn good_bundle_activates_and_poisoned_one_rolls_back() {
     let version = client::register(&operator, "us-1", &bytes, false).await.unwrap();
     eu.commit(shadow(version)).await;
     let all = [&eu, &us, &ap];
-    wait_until("all are ready", || eu.ready(version).len() == 3).await;
-    assert!(all.iter().all(|n| n.bundles_used() == [0].into()), "nobody uses it yet");
+    wait_until("all nodes are ready", || eu.ready(version).len() == 3).await;
+    assert!(all.iter().all(|n| n.bundles_used() == [0].into()), "no node may use the bundle yet");
     eu.commit(canary(version, "eu")).await;
     wait_until("eu uses it", || eu.bundles_used() == [good.id()].into()).await;
     assert!(us.bundles_used().union(&ap.bundles_used()).all(|id| *id == 0));
@@ -215,7 +215,10 @@ async fn good_bundle_activates_and_poisoned_one_rolls_back() {
     let evidence = "test".into();
     eu.commit(Command::ActivateBundle { version, expected_epoch, evidence }).await;
     wait_until("all use it", || all.iter().all(|n| n.bundles_used() == [good.id()].into())).await;
-    assert!(!all.iter().any(|n| n.host.local().is_some()), "it is assigned, not learnt");
+    assert!(
+        !all.iter().any(|n| n.host.local().is_some()),
+        "the bundle must be assigned, not trained locally"
+    );
 
     // A poisoned bundle passes every static check and is only caught by its output.
     let poison = poisoned(&good);
@@ -224,14 +227,15 @@ async fn good_bundle_activates_and_poisoned_one_rolls_back() {
     assert_ne!(version, version2);
     // Promote it to canary before shadow mode has any result.
     eu.commit(shadow(version2)).await;
-    wait_until("ap is ready or it is over", || {
+    wait_until("ap is ready or the rollout has ended", || {
         ap.ready(version2).contains_key(&ap.status().node)
             || eu.stage(version2) == Some(BundleStage::RolledBack)
     })
     .await;
     let _ = eu.running.member.propose(canary(version2, "ap")).await.unwrap();
-    wait_until("it is taken back", || eu.stage(version2) == Some(BundleStage::RolledBack)).await;
-    wait_until("all use the good one", || {
+    wait_until("the bundle is rolled back", || eu.stage(version2) == Some(BundleStage::RolledBack))
+        .await;
+    wait_until("all nodes use the good bundle", || {
         all.iter().all(|n| n.bundles_used() == [good.id()].into())
     })
     .await;
@@ -269,11 +273,12 @@ async fn poisoned_canary_stays_in_its_region() {
         tokio::spawn(score_forever(8, us.host.clone(), watch(&us), Arc::clone(&us_bundles)));
     let eu_scoring =
         tokio::spawn(score_forever(9, eu.host.clone(), watch(&eu), Arc::clone(&eu_bundles)));
-    wait_until("it is taken back", || us.stage(version) == Some(BundleStage::RolledBack)).await;
-    assert!(lock(&us_bundles).contains(&poison.id()), "it was in use");
-    wait_until("us uses what it had", || us.status().uses.is_none()).await;
+    wait_until("the bundle is rolled back", || us.stage(version) == Some(BundleStage::RolledBack))
+        .await;
+    assert!(lock(&us_bundles).contains(&poison.id()), "the bundle was in use");
+    wait_until("us uses its previous models", || us.status().uses.is_none()).await;
     lock(&us_bundles).clear();
-    wait_until("us judges without it", || !lock(&us_bundles).is_empty()).await;
+    wait_until("us scores without the bundle", || !lock(&us_bundles).is_empty()).await;
     assert!(!lock(&us_bundles).contains(&poison.id()));
     assert_eq!(*lock(&eu_bundles), BTreeSet::from([0]), "it never left its region");
     us_scoring.abort();
@@ -334,12 +339,12 @@ async fn rules_document_is_applied_on_all_nodes() {
         ModelResponse::Documents(all) => all[RULES].problem.is_some(),
         other => panic!("{other:?}"),
     };
-    wait_until("both say so", || problem(&eu) && problem(&us)).await;
+    wait_until("both nodes report the problem", || problem(&eu) && problem(&us)).await;
     assert_eq!(titles(&us), ["Second"]);
     // It does not prevent a restart.
     us.shutdown().await;
     let us = cluster.start("us-1", Some(id), 3, "eu-1").await;
-    wait_until("it says so again", || problem(&us)).await;
+    wait_until("the problem is reported again", || problem(&us)).await;
     let (name, expected) = (RULES.into(), version());
     eu.commit(Command::PutDocument { name, expected, hash: None, by: "me".into() }).await;
     wait_until("both have none", || titles(&eu).is_empty() && titles(&us).is_empty()).await;
@@ -362,18 +367,21 @@ async fn channel_secrets_are_deleted_with_the_channel() {
         || eu.running.member.read(|log| log.documents().all().get(name).map(|d| d.version)).1;
     let [first, refused, second] = ["first", "refused", "second"].map(compressed);
     client::put_document(&operator, "eu-1", (name, None), &first).await.unwrap();
-    wait_until("it is here", || {
+    wait_until("the blob is stored", || {
         DocumentStore::open(&cluster.dir.path().join("eu-1")).private_hashes().count() == 1
     })
     .await;
     assert!(blob(&first).is_some());
     client::put_document(&operator, "eu-1", (name, None), &refused).await.unwrap_err();
     client::put_document(&operator, "eu-1", (name, version()), &second).await.unwrap();
-    wait_until("the others are gone", || blob(&first).is_none() && blob(&refused).is_none()).await;
+    wait_until("the other blobs are removed", || {
+        blob(&first).is_none() && blob(&refused).is_none()
+    })
+    .await;
     assert!(blob(&second).is_some());
     let (name, expected) = (name.into(), version());
     eu.commit(Command::PutDocument { name, expected, hash: None, by: "me".into() }).await;
-    wait_until("the second is gone", || blob(&second).is_none()).await;
+    wait_until("the second blob is removed", || blob(&second).is_none()).await;
     eu.shutdown().await;
 }
 
@@ -407,9 +415,9 @@ async fn restarted_node_catches_up_and_missing_bundle_is_reported() {
     eu.commit(shadow(lost)).await;
     let missing =
         |n: &TestNode| n.status().local_state.get(&lost).is_some_and(|h| h.contains("missing"));
-    wait_until("it is shown", || missing(&eu) && missing(&us)).await;
+    wait_until("the status shows the problem", || missing(&eu) && missing(&us)).await;
     let refused = eu.running.member.propose(canary(lost, "eu")).await.unwrap();
-    assert!(refused.rejection().is_some(), "no node is ready with it");
+    assert!(refused.rejection().is_some(), "no node may report the bundle as ready");
     assert_eq!((eu.status().uses, us.status().uses), (Some(version), Some(version)));
     // Reading models requires write permission, and an invalid bundle is rejected.
     let request = message::ModelRequest::Has(*blake3::hash(&bytes).as_bytes());
@@ -417,7 +425,7 @@ async fn restarted_node_catches_up_and_missing_bundle_is_reported() {
     assert!(client::call(&cluster.net.connect(&analyst), "eu-1", &request, &[]).await.is_err());
     assert!(client::call(&operator, "eu-1", &request, &[]).await.is_ok());
     let bad = client::register(&operator, "eu-1", b"no bundle", false).await.unwrap_err();
-    assert!(bad.to_string().contains("does not pass its test"), "{bad}");
+    assert!(bad.to_string().contains("failed its self-test"), "{bad}");
     let playbook = br#"{"type": "playbook", "spec_version": "cacao-2.0", "name": "isolate",
         "id": "playbook--4f0c2a9e-5d1b-4c3a-8e7f-0123456789ab",
         "created_by": "identity--4f0c2a9e-5d1b-4c3a-8e7f-0123456789ac",
@@ -457,6 +465,6 @@ async fn unusable_bundle_raises_a_warning() {
     eu.rollout.core.get().unwrap().put_blob(bytes).await.unwrap();
     eu.commit(shadow(version)).await;
     let expected = format!("cannot use model bundle {version}");
-    wait_until("it warns", || eu.rollout.warnings().concat().contains(&expected)).await;
+    wait_until("the node warns", || eu.rollout.warnings().concat().contains(&expected)).await;
     eu.shutdown().await;
 }

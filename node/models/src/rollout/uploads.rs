@@ -20,7 +20,7 @@ impl UploadBuffers {
         now: Duration,
     ) -> Result<(), String> {
         if chunk.len() > CHUNK_BYTES {
-            return Err(format!("at most {CHUNK_BYTES} bytes are taken at once"));
+            return Err(format!("the chunk exceeds the limit of {CHUNK_BYTES} bytes"));
         }
         let mut all = lock(&self.0);
         all.retain(|_, (last, _)| now.saturating_sub(*last) < UPLOAD_TIMEOUT);
@@ -32,11 +32,11 @@ impl UploadBuffers {
         *last = now;
         let offset = usize::try_from(offset).unwrap_or(usize::MAX);
         if offset > bytes.len() {
-            return Err("earlier pieces are missing: upload it from the beginning".into());
+            return Err("earlier chunks are missing: restart the upload".into());
         }
         let end = offset + chunk.len();
         if end > MAX_BUNDLE_BYTES {
-            return Err(format!("at most {MAX_BUNDLE_BYTES} bytes are taken"));
+            return Err(format!("the upload exceeds the limit of {MAX_BUNDLE_BYTES} bytes"));
         }
         if end > bytes.len() {
             bytes.truncate(offset);
@@ -98,9 +98,9 @@ mod tests {
         assert!(uploads.append(1, MAX_BUNDLE_BYTES as u64, b"x", NOW).is_err());
         uploads.append(2, 0, b"b", 2 * NOW).unwrap();
         uploads.append(3, 0, b"c", 3 * NOW).unwrap();
-        assert!(uploads.append(1, 1, b"x", 3 * NOW).is_err(), "its room was needed");
+        assert!(uploads.append(1, 1, b"x", 3 * NOW).is_err(), "the upload must be evicted");
         let hash = *blake3::hash(b"c").as_bytes();
         assert!(uploads.append(4, 0, b"d", 3 * NOW + UPLOAD_TIMEOUT).is_ok());
-        assert_eq!(uploads.take(3, hash), None, "nothing came for too long");
+        assert_eq!(uploads.take(3, hash), None, "the upload must expire");
     }
 }

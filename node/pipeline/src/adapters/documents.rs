@@ -84,7 +84,7 @@ pub fn decompress(compressed: &[u8]) -> io::Result<Vec<u8>> {
     let mut text = Vec::new();
     GzDecoder::new(compressed).take(MAX_BYTES + 1).read_to_end(&mut text)?;
     if text.len() as u64 > MAX_BYTES {
-        return Err(io::Error::other(format!("more than {MAX_BYTES} bytes")));
+        return Err(io::Error::other(format!("the document exceeds {MAX_BYTES} bytes")));
     }
     Ok(text)
 }
@@ -137,7 +137,7 @@ impl DocumentStore {
         let io = |error| Error::Io { path: path.clone(), error };
         let is_private = is_private(name);
         if !is_valid_name(name) && !is_private {
-            return Err(Error::Content { path, reason: "not a document of this version".into() });
+            return Err(Error::Content { path, reason: "not supported by this release".into() });
         }
         let text = decompress(compressed).map_err(io)?;
         fs::create_dir_all(path.parent().unwrap_or(&self.dir)).map_err(io)?;

@@ -38,24 +38,22 @@ pub enum Error {
     #[error("{0}: {1}")]
     Read(String, unpacking::Error),
     /// The list would match nothing.
-    #[error("{0}: no usable indicator{1}; nothing was changed")]
+    #[error("{0}: no usable indicators{1}; nothing was changed")]
     Empty(PathBuf, String),
-    #[error("{0}: no file with indicators")]
+    #[error("{0}: no indicator files found")]
     NoFiles(PathBuf),
-    #[error("{0}: more than {MAX_BYTES} bytes; split the list")]
+    #[error("{0}: larger than {MAX_BYTES} bytes; split the list")]
     TooLong(String),
     #[error("{path}: {source}")]
     NoIndicators { path: String, source: indicators::Error },
-    #[error(
-        "{0:?} is no name for a list: use up to {MAX_NAME_BYTES} letters, digits, '-', '_', '.'"
-    )]
+    #[error("invalid list name {0:?}: use up to {MAX_NAME_BYTES} letters, digits, '-', '_', '.'")]
     Name(String),
-    #[error("there is a list {0} already; `watchfire indicators update {0}` reads it again")]
+    #[error("list {0} already exists; reimport it with `watchfire indicators update {0}`")]
     Exists(String),
-    #[error("there is no list {0}{1}")]
+    #[error("list {0} not found{1}")]
     Unknown(String, String),
     /// The list was written by another release or by hand.
-    #[error("{0}: not a list of this version; add it again with `watchfire indicators`")]
+    #[error("{0}: unsupported list format; add it again with `watchfire indicators`")]
     Format(PathBuf),
 }
 
@@ -187,7 +185,7 @@ impl IndicatorLists {
     fn unknown(&self, name: &str) -> Error {
         let all: Vec<String> = self.all().unwrap_or_default().into_iter().map(|l| l.name).collect();
         let hint =
-            if all.is_empty() { String::new() } else { format!("; there are {}", all.join(", ")) };
+            if all.is_empty() { String::new() } else { format!("; available: {}", all.join(", ")) };
         Error::Unknown(name.to_owned(), hint)
     }
 
@@ -198,7 +196,7 @@ impl IndicatorLists {
         let account = read(&source, &mut |indicator| all.push(indicator))?;
         if all.is_empty() {
             let reason = |(cause, skipped): (&String, &SkippedEntries)| {
-                format!("; left out: {} {cause} ({})", skipped.count, visible(&skipped.first))
+                format!("; skipped: {} {cause} ({})", skipped.count, visible(&skipped.first))
             };
             return Err(Error::Empty(source, account.skipped.iter().map(reason).collect()));
         }
@@ -281,7 +279,7 @@ mod tests {
         fs::write(&file, "nonsense\n").unwrap();
         assert!(matches!(lists.update("feed", None), Err(Error::NoIndicators { .. })));
         assert_eq!(len(), 1);
-        assert!(lists.remove("fed").unwrap_err().to_string().contains("there are feed"));
+        assert!(lists.remove("fed").unwrap_err().to_string().contains("available: feed"));
         lists.remove("feed").unwrap();
         assert_eq!(len(), 0);
     }

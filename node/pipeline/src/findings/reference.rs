@@ -13,15 +13,15 @@ const MAX_JSON_BYTES: usize = 1 << 20;
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
     #[error(
-        "{0:?} is not a finding id: give at least {MIN_PREFIX_DIGITS} of its 32 hex digits, or \
-         its JSON"
+        "invalid finding ID {0:?}: use at least {MIN_PREFIX_DIGITS} of its 32 hex digits, or its \
+         JSON"
     )]
     NotAnId(String),
     #[error("the JSON has no finding_info.uid of 32 hex digits")]
     NoUid,
-    #[error("not a JSON object: {0}")]
+    #[error("invalid JSON: {0}")]
     Json(#[from] serde_json::Error),
-    #[error("{0} bytes are no finding")]
+    #[error("the input is too large for a finding ({0} bytes)")]
     TooLong(usize),
 }
 

@@ -3,15 +3,15 @@
 /// A failure of an input as a whole.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
-    #[error("datagrams: {0}")]
+    #[error("cannot receive datagrams: {0}")]
     Datagrams(std::io::Error),
     #[error(transparent)]
     Read(#[from] host::read::Error),
     #[error(transparent)]
     Follow(#[from] host::follow::Error),
-    #[error("stored position: {0}")]
+    #[error("invalid stored position: {0}")]
     Position(String),
-    #[error("reading panicked")]
+    #[error("the reader panicked")]
     Panicked,
 }
 

@@ -106,17 +106,14 @@ impl Sorter {
     /// Returns a warning if too many events were late despite sorting.
     pub fn problem(&self, late: u64, events: u64) -> Option<String> {
         let (symptom, advice) = if self.is_reversed() {
-            (
-                "runs backwards",
-                "as a plain file it is read from its end; or turn it round with `tac`",
-            )
+            ("in reverse time order", "pass it as an uncompressed file, or reverse it with `tac`")
         } else {
-            ("is in no order of time", "sort it by time and read it again")
+            ("not sorted by time", "sort it by time and run again")
         };
         (late * LATE_RATIO > events).then(|| {
             format!(
-                "it {symptom} and was not judged fully: {late} of {events} records came over a \
-                 minute after later ones; {advice}"
+                "{symptom}, so the analysis is incomplete: {late} of {events} records were over \
+                 a minute out of order; {advice}"
             )
         })
     }

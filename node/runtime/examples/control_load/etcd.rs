@@ -22,12 +22,12 @@ pub async fn run(address: &str, clients: usize, seconds: u64) -> Vec<ClientStats
         if client % CLIENTS_PER_LINK == 0 {
             link = Some(connect(address).await);
         }
-        let sender = link.clone().expect("a connection");
+        let sender = link.clone().expect("cannot connect");
         tasks.push(tokio::spawn(run_client(sender, address.to_owned(), client, deadline)));
     }
     let mut all = Vec::new();
     for task in tasks {
-        all.push(task.await.expect("a client ended"));
+        all.push(task.await.expect("a client failed"));
     }
     let sender = connect(address).await;
     for stats in &all {
@@ -36,8 +36,8 @@ pub async fn run(address: &str, clients: usize, seconds: u64) -> Vec<ClientStats
         let response = call(&sender, address, "Range", &key).await;
         let value = decode_bytes_field(&response, 2)
             .and_then(|kv| decode_bytes_field(kv, 5))
-            .expect("the key");
-        let stored: u64 = String::from_utf8_lossy(value).trim().parse().expect("a number");
+            .expect("missing key");
+        let stored: u64 = String::from_utf8_lossy(value).trim().parse().expect("invalid number");
         assert_eq!(stored, stats.acknowledged, "client {}", stats.client);
     }
     all
@@ -48,8 +48,8 @@ fn key_name(client: usize) -> String {
 }
 
 async fn connect(address: &str) -> Sender {
-    let tcp = TcpStream::connect(address).await.expect("etcd is there");
-    tcp.set_nodelay(true).expect("a socket");
+    let tcp = TcpStream::connect(address).await.expect("cannot reach etcd");
+    tcp.set_nodelay(true).expect("socket error");
     let (sender, connection) = h2::client::Builder::new().handshake(tcp).await.expect("HTTP/2");
     tokio::spawn(connection);
     sender
@@ -114,22 +114,22 @@ async fn call(sender: &Sender, address: &str, method: &str, message: &[u8]) -> V
         .header("content-type", "application/grpc")
         .header("te", "trailers")
         .body(())
-        .expect("a request");
-    let mut sender = sender.clone().ready().await.expect("a connection");
-    let (response, mut body) = sender.send_request(request, false).expect("a stream");
+        .expect("invalid request");
+    let mut sender = sender.clone().ready().await.expect("connection failed");
+    let (response, mut body) = sender.send_request(request, false).expect("stream failed");
     // The gRPC frame header: a zero compression flag, then the length.
     let mut framed = vec![0];
     framed.extend((message.len() as u32).to_be_bytes());
     framed.extend(message);
-    body.send_data(Cursor::new(framed), true).expect("a stream");
-    let mut body = response.await.expect("an answer").into_body();
+    body.send_data(Cursor::new(framed), true).expect("stream failed");
+    let mut body = response.await.expect("invalid response").into_body();
     let mut payload = Vec::new();
     while let Some(chunk) = body.data().await {
-        let chunk = chunk.expect("an answer");
-        body.flow_control().release_capacity(chunk.len()).expect("a stream");
+        let chunk = chunk.expect("invalid response");
+        body.flow_control().release_capacity(chunk.len()).expect("stream failed");
         payload.extend_from_slice(&chunk);
     }
-    let trailers = body.trailers().await.expect("an answer").expect("a status");
+    let trailers = body.trailers().await.expect("invalid response").expect("missing status");
     assert_eq!(trailers["grpc-status"], "0", "{trailers:?}");
     payload.split_off(5)
 }

@@ -13,7 +13,7 @@
 //! Passing `etcd=ADDRESS` instead of the file puts the same load on etcd, at its leader's client
 //! address (without TLS).
 
-#![allow(clippy::expect_used, clippy::disallowed_methods, reason = "a program for measuring")]
+#![allow(clippy::expect_used, clippy::disallowed_methods, reason = "a benchmark may panic")]
 
 mod etcd;
 
@@ -64,8 +64,8 @@ async fn main() {
     let mut arguments = std::env::args().skip(1);
     let target = arguments.next().expect("operator.toml, or etcd=ADDRESS");
     let mut number = || arguments.next().and_then(|a| a.parse::<u64>().ok());
-    let clients = number().expect("how many clients") as usize;
-    let seconds = number().expect("how many seconds");
+    let clients = number().expect("missing client count") as usize;
+    let seconds = number().expect("missing duration");
     if let Some(address) = target.strip_prefix("etcd=") {
         report(&etcd::run(address, clients, seconds).await, seconds);
         return;
@@ -82,12 +82,12 @@ async fn main() {
         if client % CLIENTS_PER_LINK == 0 {
             link = Some(Arc::new(operator(&config).expect("operator").0));
         }
-        let transport = link.clone().expect("a link");
+        let transport = link.clone().expect("cannot connect");
         tasks.push(tokio::spawn(run_client(transport, load.clone(), client)));
     }
     let mut all = Vec::new();
     for task in tasks {
-        all.push(task.await.expect("a client ended"));
+        all.push(task.await.expect("a client failed"));
     }
     report(&all, seconds);
     verify_no_loss(&config, &load.nodes, &all).await;
@@ -173,7 +173,7 @@ async fn verify_no_loss(config: &std::path::Path, nodes: &[String], all: &[Clien
     let Ok(ControlResponse::Flags(_, flags)) = response else { panic!("no flags: {response:?}") };
     for stats in all {
         let value = flags.get(&format!("load-{}", stats.client)).map_or("0", |v| v.trim());
-        let stored: u64 = value.parse().expect("a number");
+        let stored: u64 = value.parse().expect("invalid number");
         let (min, max) = (stats.acknowledged, stats.acknowledged + 1);
         assert!((min..=max).contains(&stored), "{}: {stored}, not {min}", stats.client);
     }

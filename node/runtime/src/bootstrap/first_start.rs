@@ -48,8 +48,7 @@ pub(super) async fn obtain_id(
             {
                 let seconds = remaining * ATTEMPT_TIMEOUT.as_secs() as u32;
                 tracing::warn!(
-                    "{}: no cluster takes it in yet, and it ends in {seconds} s: {error}",
-                    config.name
+                    node = config.name, exit_in_secs = seconds, %error, "cannot join a cluster yet"
                 );
             }
             Err(error @ member::Error::Control(control::Error::Unreachable(_))) => {
@@ -75,13 +74,13 @@ async fn find_existing_cluster(
     }
     while let Some(result) = probes.join_next().await {
         if let Ok((Err(control::Error::Link(LinkError::Refused(reason))), address)) = result {
-            return Some((address, format!("it refuses this node: {reason}")));
+            return Some((address, format!("it rejected this node: {reason}")));
         }
         if let Ok((Ok(ControlResponse::Status(status)), address)) = result
             && !status.members.is_empty()
         {
             let names: Vec<&str> = status.members.values().map(|m| &*m.name).collect();
-            return Some((address, format!("of {}", names.join(", "))));
+            return Some((address, format!("members: {}", names.join(", "))));
         }
     }
     None

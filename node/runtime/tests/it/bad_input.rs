@@ -51,7 +51,7 @@ async fn bad_inputs_are_reported_once_without_affecting_others() {
     assert!(licence.problems[0].starts_with("not a log"), "{:?}", licence.problems);
     let cut = source("cut.log.gz");
     assert!(cut.counts.events > 1_000);
-    assert!(cut.problems[0].starts_with("gzip data are cut off"), "{:?}", cut.problems);
+    assert!(cut.problems[0].starts_with("gzip data is truncated"), "{:?}", cut.problems);
 
     let summary = text(&report, &TerminalStyle { colour: false, width: 1_000 });
     assert_eq!(summary.matches("LICENSE").count(), 1, "{summary}");

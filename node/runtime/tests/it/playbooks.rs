@@ -72,7 +72,7 @@ fn malformed_or_oversized_document_is_rejected() {
         assert!(playbook_name(bad.as_bytes()).unwrap_err().contains(reason), "{bad}");
     }
     let large = vec![b' '; MAX_PLAYBOOK_BYTES + 1];
-    assert!(playbook_name(&large).unwrap_err().contains("at most"));
+    assert!(playbook_name(&large).unwrap_err().contains("exceeds the limit"));
     // Deep nesting must produce an error too.
     let deep = "[".repeat(MAX_PLAYBOOK_BYTES);
     assert!(playbook_name(deep.as_bytes()).is_err());

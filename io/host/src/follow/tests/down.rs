@@ -174,7 +174,7 @@ fn deleted_file_reports_gap_without_rereading() {
     let mut f = w.resume(&at);
     w.drain(&mut f);
     assert_eq!(w.received, &w.written[old..]);
-    assert!(w.gaps.len() == 1 && w.gaps[0].contains("gone"), "{:?}", w.gaps);
+    assert!(w.gaps.len() == 1 && w.gaps[0].contains("no longer exists"), "{:?}", w.gaps);
 }
 
 #[test]
@@ -215,7 +215,7 @@ fn corrupt_compressed_file_is_reported_and_skipped() {
     let good = w.received.len() - (w.written.len() - lost);
     assert!(good > expected && w.written.starts_with(&w.received[..good]));
     assert_eq!(w.received[good..], w.written[lost..]);
-    assert!(w.gaps.len() == 1 && w.gaps[0].contains("cut off"), "{:?}", w.gaps);
+    assert!(w.gaps.len() == 1 && w.gaps[0].contains("truncated"), "{:?}", w.gaps);
 }
 
 #[test]

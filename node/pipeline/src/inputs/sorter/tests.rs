@@ -35,7 +35,7 @@ async fn read(name: &str, bytes: &[u8]) -> (Vec<Event>, Input) {
             InputPoll::Idle => panic!("a file is never idle"),
             InputPoll::Ended => return (events, input),
         }
-        assert!(input.buffered_bytes() <= 8 << 20, "{} bytes are held", input.buffered_bytes());
+        assert!(input.buffered_bytes() <= 8 << 20, "{} bytes are buffered", input.buffered_bytes());
     }
 }
 
@@ -58,9 +58,12 @@ async fn reversed_gzip_loses_nothing_and_warns() {
     let mut gzip = flate2::write::GzEncoder::new(Vec::new(), flate2::Compression::fast());
     gzip.write_all(log.as_bytes()).unwrap();
     let (events, input) = read("auth.log.gz", &gzip.finish().unwrap()).await;
-    assert_eq!(events.len(), LINES as usize, "none is lost");
+    assert_eq!(events.len(), LINES as usize, "no event may be lost");
     let problem = input.sorter.as_ref().unwrap().problem(29_000, 30_000).unwrap();
-    assert!(problem.contains("runs backwards") && problem.contains("29000 of 30000"), "{problem}");
+    assert!(
+        problem.contains("reverse time order") && problem.contains("29000 of 30000"),
+        "{problem}"
+    );
     assert!(input.sorter.unwrap().problem(100, 30_000).is_none());
 }
 
@@ -72,5 +75,5 @@ async fn shuffled_file_loses_nothing_and_warns() {
     let (events, input) = read("auth.log", log.as_bytes()).await;
     assert_eq!(events.len(), LINES as usize);
     let problem = input.sorter.unwrap().problem(29_000, 30_000).unwrap();
-    assert!(problem.contains("in no order") && problem.contains("sort it"), "{problem}");
+    assert!(problem.contains("not sorted by time") && problem.contains("sort it"), "{problem}");
 }
