@@ -37,13 +37,13 @@ impl DateArgs {
 }
 
 fn parse_date_order(text: &str) -> Result<DateOrder, String> {
-    DateOrder::parse(text).ok_or_else(|| "dmy (the day first) or mdy (the month first)".to_owned())
+    DateOrder::parse(text).ok_or_else(|| "expected dmy (day first) or mdy (month first)".to_owned())
 }
 
 fn parse_offset(text: &str) -> Result<i32, &'static str> {
     host::timezone::parse_offset(text).ok_or(
-        "an offset such as +02:00 or -0500; if daylight saving time begins or ends within the \
-         logs, read each part with its own",
+        "expected an offset such as +02:00 or -0500; if the logs span a daylight saving change, \
+         read each part with its own offset",
     )
 }
 

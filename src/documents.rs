@@ -71,7 +71,7 @@ impl Checkout {
             if previous.is_none_or(|(_, before)| before != text) {
                 let version = previous.map(|(version, _)| *version);
                 let uploaded = cluster.put_document(name, version, text).await;
-                uploaded.with_context(|| format!("{name} of the cluster stays as it is"))?;
+                uploaded.with_context(|| format!("cannot update {name} in the cluster"))?;
                 changed = true;
             }
         }
@@ -108,9 +108,9 @@ fn read_documents(dir: &Path, prefix: &str) -> Result<BTreeMap<String, Vec<u8>>>
 async fn print_adoption(cluster: &ClusterClient) -> Result<()> {
     let (nodes, missing) = cluster.wait_for_documents().await?;
     let using = nodes - missing.len();
-    eprintln!("{using} of {} use it now", plural(nodes as u64, "node", "nodes"));
+    eprintln!("active on {using} of {}", plural(nodes as u64, "node", "nodes"));
     for (name, reason) in missing {
-        eprintln!("  {name} not yet: {}", visible(&reason));
+        eprintln!("  pending on {name}: {}", visible(&reason));
     }
     Ok(())
 }

@@ -68,15 +68,15 @@ struct Cli {
 
 const AFTER_HELP: &str = "\
 Examples:
-  watchfire generate --out sample --campaign scan        a day's logs with a labelled attack
+  watchfire generate --out sample --campaign scan        generate logs with a labelled attack
   watchfire detect sample                                report the attack
-  watchfire detect --baseline good/ --report r.html new/ learn from known-good logs first
+  watchfire detect --baseline good/ --report r.html new/ train on known-good logs first
   watchfire detect --follow /var/log/zeek/conn.log --output findings.ndjson
-  watchfire explain 3f2a9c                               why a finding was reported
-  watchfire label 3f2a9c fp                              a false positive: learn from it
-  watchfire forecast --input hourly.csv --horizon 72     the next three days, with intervals
+  watchfire explain 3f2a9c                               explain a finding
+  watchfire label 3f2a9c fp                              mark it as a false positive
+  watchfire forecast --input hourly.csv --horizon 72     forecast the next three days
 
-Exit codes: 0 completed, 1 failed, 2 wrong usage, 3 --fail-on met, 4 not verified,
+Exit codes: 0 completed, 1 failed, 2 usage error, 3 --fail-on met, 4 not verified,
   130 interrupted.";
 
 const COMPLETIONS_HELP: &str = "\
@@ -122,7 +122,7 @@ enum Command {
     Node(node::Arguments),
     /// Join a cluster with a token and run the new node
     Join(join::Arguments),
-    /// Send logs to a cluster, which acknowledges them once their verdicts are stored
+    /// Send logs to a cluster, which acknowledges them once their results are stored
     Send(send::Arguments),
     /// Show cluster health, and manage members and flags
     #[command(subcommand)]

@@ -50,7 +50,7 @@ fn followed(paths: &[PathBuf]) -> Result<ExpandedInputs> {
             0 => String::new(),
             more => format!(" and {more} more"),
         };
-        eprintln!("watchfire: {first}{more}: not followed, because it is a rotated log");
+        eprintln!("watchfire: {first}{more}: not following rotated logs");
     }
     Ok(expand(walked))
 }
@@ -75,12 +75,12 @@ fn explain_no_input(paths: &[PathBuf]) -> String {
         reasons.push(format!("hidden files, which are read only when named: {}", walked.hidden));
     }
     if walked.special > 0 {
-        reasons.push(format!("sockets, devices and pipes in folders: {}", walked.special));
+        reasons.push(format!("sockets, devices and pipes in directories: {}", walked.special));
     }
     match (reasons.is_empty(), walked.problems.is_empty()) {
         (false, _) => reasons.join("; "),
         (true, false) => "none of the files can be read as a log".to_owned(),
-        (true, true) => "there are no files here".to_owned(),
+        (true, true) => "no files found".to_owned(),
     }
 }
 
@@ -99,7 +99,7 @@ pub fn yaml_files(paths: &[PathBuf]) -> Result<Vec<(String, String)>> {
     let mut files = Vec::new();
     for path in paths {
         if !path.exists() {
-            bail!("{}: no such file or folder of rules", path.display());
+            bail!("{}: no such rule file or directory", path.display());
         }
         collect(path, &mut files)?;
     }
@@ -139,7 +139,7 @@ pub fn read_text(path: &Path) -> Result<String> {
 pub fn read_bundle(path: &Path) -> Result<Bundle> {
     let bytes = std::fs::read(path).with_context(|| path.display().to_string())?;
     Bundle::decode(&bytes).with_context(|| {
-        format!("{}: not a usable bundle; `watchfire train` makes one", path.display())
+        format!("{}: not a usable bundle; create one with `watchfire train`", path.display())
     })
 }
 

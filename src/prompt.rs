@@ -118,5 +118,5 @@ pub fn print_json(value: &Value) -> Result<()> {
 
 pub fn parse_severity(text: &str) -> Result<Severity, String> {
     let levels = Severity::ALL.map(text::severity_key).join(", ");
-    Severity::parse(text).ok_or_else(|| format!("one of {levels}"))
+    Severity::parse(text).ok_or_else(|| format!("expected one of {levels}"))
 }

@@ -22,18 +22,18 @@ const POLL_INTERVAL: Duration = Duration::from_millis(50);
 
 const AFTER_HELP: &str = "\
 Keys:
-  1 to 6, Tab    overview, threats, actors, cluster, models, audit log
+  1 to 6, Tab    overview, findings, actors, cluster, models, audit log
   j k, arrows    move; PageUp, PageDown, g and G move further
-  Enter, Esc     open an incident with its reasons, and leave it
-  /              show only lines with a text
-  a t f c u      on an incident: work on it, true positive, false positive, close, take back
-  z              hold what is shown
-  ?  q           all keys; leave
+  Enter, Esc     open or close an incident's explanation
+  /              filter rows
+  a t f c u      on an incident: in progress, true positive, false positive, close, undo
+  z              pause updates
+  ?  q           help; quit
 
 Examples:
   watchfire console
-  watchfire console --record night.jsonl     keep all that was shown
-  watchfire console --replay night.jsonl     look back: arrows go through time, space plays";
+  watchfire console --record night.jsonl     record all snapshots
+  watchfire console --replay night.jsonl     replay: arrows seek, space plays";
 
 #[derive(Args)]
 #[command(after_help = AFTER_HELP)]
@@ -62,8 +62,8 @@ enum SnapshotSource {
 pub fn run(args: &Arguments) -> Result<()> {
     if !std::io::stdout().is_terminal() {
         bail!(
-            "this needs a terminal; `watchfire cluster status` and `watchfire threats incidents` \
-             print the same"
+            "the console requires a terminal; use `watchfire cluster status` or `watchfire \
+             findings incidents` instead"
         );
     }
     let mut source = match &args.replay {

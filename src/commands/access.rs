@@ -14,18 +14,18 @@ use std::fmt::Write as _;
 use text::{time, visible};
 
 const AFTER_HELP: &str = "\
-People sign in to the API with a link that counts once, and then with the password that they set.
-Programs send a key. All nodes of the cluster know both. A role says what somebody may change:
-viewer, auditor, analyst, responder, detection-engineer, ml-engineer, platform-operator,
-chaos-operator or admin. The role shipper may send logs and nothing else, not even read.
+Users sign in with a single-use link and then set a password. Programs use API keys. Both work on
+every node. A role determines the permissions: viewer, auditor, analyst, responder,
+detection-engineer, ml-engineer, platform-operator, chaos-operator or admin. The shipper role can
+only send logs.
 
 Examples:
-  watchfire access invite ann --role analyst      a link that signs ann in, within a day
+  watchfire access invite ann --role analyst      create a sign-in link, valid for one day
   watchfire access key nightly-report --role viewer --days 365
   watchfire access key failover --role chaos-operator --region eu --region us
   watchfire access list
-  watchfire access revoke 5d0c31                  end a key, or a link that nobody used
-  watchfire access lock ann                       keep ann out at once
+  watchfire access revoke 5d0c31                  revoke an API key or an unused link
+  watchfire access lock ann                       disable the user immediately
   watchfire access unlock ann";
 
 #[derive(Subcommand)]
@@ -103,7 +103,7 @@ pub async fn run(command: &AccessCommand) -> Result<()> {
         AccessCommand::Revoke(args) => {
             let (id, token) = args.common.open()?.revoke(&args.id).await?;
             let (id, name) = (id.to_string(), visible(&token.name));
-            let text = || format!("{id} ({name}) counts no more");
+            let text = || format!("revoked {id} ({name})");
             emit(args.common.output, &json!({ "revoked": id, "name": &*token.name }), text)
         }
         AccessCommand::Lock(args) => lock(args, true).await,
@@ -123,7 +123,7 @@ async fn invite(args: &InviteArgs) -> Result<()> {
     let link = format!("{url}{}", sign_in_path(&issued.secret));
     let (id, until) = (issued.id.to_string(), time(issued.until));
     emit(args.common.output, &json!({ "link": link, "id": id, "until": until }), || {
-        format!("{link}\nsigns {} in once, until {until}", visible(&args.name))
+        format!("{link}\nSingle-use sign-in link for {}, valid until {until}", visible(&args.name))
     })
 }
 
@@ -141,8 +141,8 @@ async fn create_key(args: &KeyArgs) -> Result<()> {
     let (key, id, until) = (issued.secret, issued.id.to_string(), time(issued.until));
     emit(args.common.output, &json!({ "key": key, "id": id, "until": until }), || {
         format!(
-            "{key}\nis shown this once; send it as `Authorization: Bearer KEY`. Its id is {id}, it \
-             holds until {until}"
+            "{key}\nThis key is shown only once. Send it as `Authorization: Bearer KEY`. ID {id}, \
+             valid until {until}"
         )
     })
 }
@@ -181,7 +181,7 @@ async fn list(common: &ClusterArgs) -> Result<()> {
         for (name, user) in access.users() {
             let locked = if user.locked { ", locked" } else { "" };
             let regions = region_suffix(&scopes.for_user(name));
-            _ = writeln!(text, "person  {:24} {}{regions}{locked}", visible(name), user.role);
+            _ = writeln!(text, "user    {:24} {}{regions}{locked}", visible(name), user.role);
         }
         for (id, token) in tokens() {
             let kind = if token.kind == TokenKind::Key { "key" } else { "link" };
@@ -190,7 +190,7 @@ async fn list(common: &ClusterArgs) -> Result<()> {
             _ = writeln!(text, "{kind:7} {name:24} {role}{regions}, id {id}, until {until}");
         }
         if text.is_empty() {
-            text = "nobody may sign in yet: `watchfire access invite NAME --role admin`".into();
+            text = "no users yet; run `watchfire access invite NAME --role admin`".into();
         }
         text.trim_end().to_owned()
     })
@@ -204,7 +204,7 @@ fn region_suffix(regions: &BTreeSet<Text>) -> String {
 
 async fn lock(args: &UserArgs, locked: bool) -> Result<()> {
     args.common.open()?.set_user_locked(&args.name, locked).await?;
-    let (name, state) = (visible(&args.name), if locked { "locked out" } else { "let in again" });
+    let (name, state) = (visible(&args.name), if locked { "locked" } else { "unlocked" });
     let value = json!({ "name": args.name, "locked": locked });
     emit(args.common.output, &value, || format!("{name} is {state}"))
 }

@@ -13,17 +13,17 @@ use std::process::ExitCode;
 const TOP_COUNT: usize = 20;
 
 const AFTER_HELP: &str = "\
-A node is a tree of actors. What fails is started again by its supervisor, which gives up, and ends
-the node, when that does not help. Any node is asked, and asks the others.
+Each node runs a tree of actors. A supervisor restarts failed actors, and stops the node if they
+keep failing. The contacted node collects the status of the others.
 
 Examples:
-  watchfire actors                          the trees of all nodes
-  watchfire actors --node eu-1              that of one
-  watchfire actors --top mailbox            where most waits, over all nodes
-  watchfire actors --output json            with what each actor says of itself
+  watchfire actors                          show the trees of all nodes
+  watchfire actors --node eu-1              show the tree of one node
+  watchfire actors --top mailbox            list the longest queues in the cluster
+  watchfire actors --output json            include each actor's state
   watchfire actors --output dot | dot -Tsvg > actors.svg
 
-Exit codes: 0 all are up, 1 a node does not answer or an actor is not up.";
+Exit codes: 0 all are up, 1 a node is unreachable or an actor is not up.";
 
 #[derive(Args)]
 #[command(after_help = AFTER_HELP)]
@@ -32,7 +32,7 @@ pub struct Arguments {
     #[arg(long, value_name = "NAME")]
     node: Option<String>,
     /// List the top actors by this metric instead of showing trees
-    #[arg(long, value_enum, value_name = "WHAT", conflicts_with = "output")]
+    #[arg(long, value_enum, value_name = "METRIC", conflicts_with = "output")]
     top: Option<TopMetric>,
     /// Operator configuration with node addresses and a certificate
     #[arg(long, value_name = "FILE", default_value = "watchfire-cluster/operator.toml")]
@@ -94,7 +94,7 @@ pub fn columns(actor: &ActorView) -> String {
 }
 
 /// The header line for [`columns`].
-pub const HEADER: &str = "status     restarts  waiting  a second   ms each  last failure";
+pub const HEADER: &str = "status     restarts   queued     msg/s    ms/msg  last failure";
 
 /// Returns the last segment of an actor's path, indented by its depth in the tree.
 pub fn indented_name(actor: &ActorView) -> String {
@@ -108,7 +108,7 @@ fn tree(node: &NodeActors) -> String {
         Ok(actors) => actors.iter().for_each(|actor| {
             let _ = writeln!(text, "{:36} {}", indented_name(actor), columns(actor));
         }),
-        Err(reason) => _ = writeln!(text, "  does not tell: {reason}"),
+        Err(reason) => _ = writeln!(text, "  unavailable: {reason}"),
     }
     text
 }
@@ -132,7 +132,7 @@ fn top(nodes: &[NodeActors], metric: TopMetric) -> String {
     }
     for node in nodes.iter() {
         if let Err(reason) = &node.actors {
-            let _ = writeln!(text, "{} does not tell: {reason}", node.node);
+            let _ = writeln!(text, "{} unavailable: {reason}", node.node);
         }
     }
     text

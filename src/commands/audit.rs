@@ -12,16 +12,16 @@ use std::process::ExitCode;
 use text::visible;
 
 const AFTER_HELP: &str = "\
-Each change that somebody makes through the API is noted before it is made: who, what and with which
-content; what operators change with certificates, once it is done. Each entry has a hash of itself
-and of all before it, so that no entry can be changed or left out unseen. The cluster agrees on the
-latest thousand; every node keeps all that it hears of in audit.jsonl in its folder.
+API changes are logged before they are applied, with the user, action and content. Changes made with
+an operator certificate are logged afterwards. Entries form a hash chain, so that modified or
+missing entries are detected. The control log holds the latest 1,000 entries, and each node appends
+all entries that it receives to audit.jsonl in its data directory.
 
 Examples:
-  watchfire audit                                    the latest entries
-  watchfire audit --after 120 --output json          those after number 120
-  watchfire audit verify                             check the latest
-  watchfire audit verify --file data/audit.jsonl     check a node's file, and compare both
+  watchfire audit                                    show the latest entries
+  watchfire audit --after 120 --output json          show the entries after number 120
+  watchfire audit verify                             verify the latest entries
+  watchfire audit verify --file data/audit.jsonl     also verify and compare a node's file
 
 Exit codes: 0 done, 1 failed, 4 not verified.";
 
@@ -72,7 +72,7 @@ async fn list(args: &Arguments) -> Result<()> {
         format!("{:>6}  {}  {principal}  {action}  {detail}\n", line.number, line.time)
     };
     let text: String = lines.iter().map(line).collect();
-    crate::prompt::print(if text.is_empty() { "nothing was changed\n" } else { &text })
+    crate::prompt::print(if text.is_empty() { "no audit entries\n" } else { &text })
 }
 
 async fn verify(args: &VerifyArgs) -> Result<ExitCode> {
@@ -94,13 +94,15 @@ async fn verify(args: &VerifyArgs) -> Result<ExitCode> {
         let differs = |line: &&AuditLine| {
             committed.get(&line.number).is_some_and(|expected| expected != line)
         };
-        problems.extend(file_lines.iter().filter(differs).map(|line| {
-            format!("{name}: entry {} is not the one that the cluster has", line.number)
-        }));
+        problems.extend(
+            file_lines.iter().filter(differs).map(|line| {
+                format!("{name}: entry {} differs from the cluster's entry", line.number)
+            }),
+        );
     }
     emit(args.common.output, &json!({ "checked": checked, "broken": problems }), || {
         if problems.is_empty() {
-            format!("{checked} entries follow from each other")
+            format!("{checked} entries verified")
         } else {
             problems.join("\n")
         }

@@ -8,11 +8,11 @@ use serde_json::json;
 use std::path::PathBuf;
 
 const AFTER_HELP: &str = "\
-A cluster keeps what it knows on several nodes, and a node that lost its disk joins anew. A backup
-is for the day on which too many are lost at once, and for clusters of one node.
+A cluster replicates its state, so a node that loses its disk can simply rejoin. Backups protect
+against the loss of many nodes at once, and protect single-node clusters.
 
-The node has to be stopped; the others go on meanwhile. A node that was restored has no vote until
-the others have told it what it missed.
+Stop the node first; the other nodes keep running. A restored node does not vote until it has caught
+up with the others.
 
 Examples:
   watchfire backup create --config eu-1.toml --to /backup/eu-1

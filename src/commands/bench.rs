@@ -30,6 +30,7 @@ pub struct Arguments {
     /// Events per second at which latency is measured [default: half the measured throughput]
     #[arg(long)]
     rate: Option<f64>,
+    /// Random seed for the traffic and for training
     #[arg(long, default_value_t = 1)]
     seed: u64,
     /// Run a soak test instead: overload the pipeline for this many minutes, with some malformed
@@ -56,9 +57,9 @@ pub struct Arguments {
 }
 
 fn parse_minutes(text: &str) -> Result<Duration, String> {
-    let minutes: f64 = text.parse().map_err(|_| "a number of minutes".to_owned())?;
+    let minutes: f64 = text.parse().map_err(|_| "expected a number of minutes".to_owned())?;
     if !(0.1..=10_000.0).contains(&minutes) {
-        return Err("from 0.1 to 10000".to_owned());
+        return Err("must be between 0.1 and 10000".to_owned());
     }
     Ok(Duration::from_secs_f64(minutes * 60.0))
 }
@@ -94,7 +95,7 @@ fn run_soak(arguments: &Arguments, duration: Duration) -> Result<ExitCode> {
             let SoakSample { events, backpressure_stalls: stalls, memory, .. } = sample;
             let at = sample.at.as_secs_f64();
             eprintln!(
-                "{at:5.0} s  {events:12} events  held back {stalls:9} times  {memory:6.0} MiB"
+                "{at:5.0} s  {events:12} events  {stalls:9} backpressure stalls  {memory:6.0} MiB"
             );
         }
     }))?;

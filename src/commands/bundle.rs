@@ -15,23 +15,23 @@ use std::path::PathBuf;
 use std::process::ExitCode;
 
 const AFTER_HELP: &str = "\
-`watchfire train` makes a bundle. The cluster agrees on each step of its rollout:
-  register   a node tests it; all nodes fetch it by its hash and test it, too
-  shadow     nodes judge a sample of their events with it, without effect, and report when ready
+`watchfire train` creates a bundle. Each rollout stage is committed to the control log:
+  register   one node validates the bundle; all nodes then fetch it by hash and validate it
+  shadow     nodes score a sample of events with it, without effect, and report when ready
   canary     the nodes of one region use it; the leader compares it with the bundle it replaces
-  activate   all nodes use it from their next batch on
-A bundle that clearly does worse (new alarms, missing votes, late verdicts) is rolled back
-automatically at any step. An operator takes it forward, or --auto does.
+  activate   all nodes use it from their next batch
+A bundle that clearly performs worse (new false positives, missing votes, latency) is rolled back
+automatically at any stage. Advance the rollout manually or with --auto.
 
 Examples:
   watchfire train --output office.model last-month/
-  watchfire bundle register office.model --auto   and roll it out as far as the evidence allows
-  watchfire bundle list                           stages, evidence, and which node uses what
-  watchfire bundle compare 2 3 --on yesterday/    which incidents go away, and which come
+  watchfire bundle register office.model --auto   roll out as far as the evidence allows
+  watchfire bundle list                           show stages, evidence and each node's bundle
+  watchfire bundle compare 2 3 --on yesterday/    compare the incidents of two bundles
   watchfire bundle canary 3 --region eu
-  watchfire bundle activate 3 --plan              show the effect, change nothing
+  watchfire bundle activate 3 --plan              preview the change
   watchfire bundle rollback 3
-  watchfire bundle retire 3                       make room: a cluster keeps 32";
+  watchfire bundle retire 3                       free a slot; a cluster stores 32 bundles";
 
 #[derive(Subcommand)]
 #[command(after_help = AFTER_HELP)]
@@ -120,7 +120,7 @@ async fn register(args: &RegisterArgs) -> Result<()> {
     let file = || args.file.display().to_string();
     let bytes = std::fs::read(&args.file).with_context(file)?;
     if bytes.len() > MAX_BUNDLE_BYTES {
-        bail!("{}: over {MAX_BUNDLE_BYTES} bytes, the limit of a bundle", file());
+        bail!("{}: bundle exceeds the limit of {MAX_BUNDLE_BYTES} bytes", file());
     }
     let (cluster, output) = (args.common.open()?, args.common.output);
     if args.plan {
@@ -141,7 +141,7 @@ async fn retire(args: &RetireArgs) -> Result<()> {
     let version = args.version;
     match args.common.open()?.retire_bundle(version).await {
         Err(Error::Refused(refusal)) => {
-            bail!("refused: {refusal}; a bundle in use, or that a rollback returns to, is kept")
+            bail!("refused: {refusal}; bundles in use and rollback targets cannot be retired")
         }
         result => drop(result?),
     }
@@ -160,7 +160,7 @@ async fn step(args: &StepArgs, step: BundleStep) -> Result<()> {
     match cluster.step_bundle(version, step, &args.why, &rollouts.latest).await {
         Err(Error::Refused(refusal)) => bail!("refused: {refusal}{}", hint(stage)),
         Ok(CommitOutcome::Unchanged) => emit(output, &json!({ "unchanged": plan }), || {
-            format!("unchanged: bundle {version} is {stage} already")
+            format!("unchanged: bundle {version} is already {stage}")
         }),
         Ok(CommitOutcome::Applied) => emit_field(output, "done", &plan),
         Err(error) => Err(error.into()),
@@ -170,9 +170,13 @@ async fn step(args: &StepArgs, step: BundleStep) -> Result<()> {
 fn hint(stage: &str) -> &'static str {
     match stage {
         "registered" => "\nnext: `watchfire bundle shadow`",
-        "shadow" => "\nnext: `watchfire bundle canary --region`, once a node of it is ready",
+        "shadow" => {
+            "\nnext: `watchfire bundle canary --region`, once a node in that region is ready"
+        }
         "canary" => "\nnext: `watchfire bundle activate`, or `rollback`",
-        "rolled back" => "\nit was rolled back; `watchfire bundle shadow` starts again",
+        "rolled back" => {
+            "\nthe bundle was rolled back; restart its rollout with `watchfire bundle shadow`"
+        }
         _ => "",
     }
 }
@@ -182,13 +186,13 @@ fn describe_node(status: &RolloutStatus) -> String {
     let uses = match status.uses {
         Some(version) => format!("uses bundle {version}"),
         None if status.bundle.is_empty() => "is learning".into(),
-        None => format!("uses models that it learned itself ({})", status.bundle),
+        None => format!("uses self-trained models ({})", status.bundle),
     };
     match status.assigned {
         Some(target) if status.uses != Some(target) => {
             let availability =
                 status.local_state.get(&target).map_or("not fetched", String::as_str);
-            format!("{uses}  LAGGING: it should use bundle {target}, which is {availability}")
+            format!("{uses}  LAGGING: assigned bundle {target} is {availability}")
         }
         _ => uses,
     }

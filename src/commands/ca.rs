@@ -16,16 +16,16 @@ mod invite;
 mod serve;
 
 const AFTER_HELP: &str = "\
-Whoever has ca.key can add nodes to the cluster: keep this folder on one machine that is not a node.
-Add nodes with `ca invite`, or copy ca.pem, the node's certificate and its key to each node.
+ca.key grants the right to add nodes: store this directory on one machine outside the cluster. Add
+nodes with `ca invite`, or copy ca.pem and the node's certificate and key to each node.
 
 Examples:
-  watchfire ca init prod                         ca/ca.pem and ca/ca.key
-  watchfire ca issue eu-1 --region eu            ca/eu-1.pem and ca/eu-1.key
-  watchfire ca invite eu-4 --region eu           a token for `watchfire join`; no key travels
-  watchfire ca issue me --operator               for `watchfire cluster`
-  watchfire ca serve                             renew certificates of nodes
-  watchfire ca rotate                            replace the authority: the first of two steps";
+  watchfire ca init prod                         create ca/ca.pem and ca/ca.key
+  watchfire ca issue eu-1 --region eu            create ca/eu-1.pem and ca/eu-1.key
+  watchfire ca invite eu-4 --region eu           create a token for `watchfire join`
+  watchfire ca issue me --operator               create an operator certificate
+  watchfire ca serve                             renew node certificates
+  watchfire ca rotate                            start replacing the authority";
 
 #[derive(Subcommand)]
 #[command(after_help = AFTER_HELP)]
@@ -59,13 +59,12 @@ pub enum CaCommand {
 }
 
 const ROTATE_HELP: &str = "\
-1. `watchfire ca rotate` makes a new ca.key, and a ca.pem with both authorities. Copy ca.pem to all
-   nodes and send each SIGHUP: it reloads its certificates and keeps its connections.
+1. `watchfire ca rotate` writes a new ca.key and a ca.pem with both authorities. Copy ca.pem to all
+   nodes and send them SIGHUP, which reloads certificates without closing connections.
 2. Issue a new certificate for each node, copy it there and send SIGHUP.
 3. `watchfire ca rotate --finish` leaves only the new authority in ca.pem. Copy it, send SIGHUP.";
 
-const NO_AUTHORITY: &str =
-    "not the folder of a certificate authority? `watchfire ca init` creates one";
+const NO_AUTHORITY: &str = "no certificate authority found; create one with `watchfire ca init`";
 
 #[derive(Args)]
 pub struct CaDirArgs {
@@ -122,7 +121,7 @@ fn run_init(dir: &Path, cluster: &str, local: &LocalChangeArgs) -> Result<()> {
     let (certificate, key) = (display_path(dir, "ca.pem"), display_path(dir, "ca.key"));
     let plan = format!("new certificate authority for {cluster}: {certificate} and {key}");
     local.report(&plan, json!({ "authorities": certificate, "key": key }), || {
-        format!("{certificate}: the certificate that all nodes trust\n{key}: keep this key secret")
+        format!("{certificate}: CA certificate for all nodes\n{key}: private key; keep it secret")
     })
 }
 
@@ -224,8 +223,7 @@ fn rotate(dir: &Path, finish: bool, local: &LocalChangeArgs) -> Result<()> {
         write(&path, format!("{}{trusted}", issued.certificate).as_bytes(), false)?;
         write(&dir.join("ca.key"), issued.key.as_bytes(), true)?;
     }
-    let plan =
-        format!("{file} has the new authority beside the old one, and ca.key is the new key");
+    let plan = format!("{file} has both the new and the old authority, and ca.key is the new key");
     local.report(&plan, json!({ "authorities": file, "next": ROTATE_HELP }), || {
         format!("{ROTATE_HELP}\nStep 1 is done in {}.", dir.display())
     })

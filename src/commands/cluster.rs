@@ -14,8 +14,7 @@ use std::process::ExitCode;
 mod bar;
 
 const AFTER_HELP: &str = "\
-The file of --cluster has the addresses of some nodes and the operator's certificate; `watchfire up`
-writes one:
+The --cluster file lists node addresses and the operator's certificate. `watchfire up` writes one:
   nodes = [\"eu-1.example.net:7800\", \"us-1.example.net:7800\"]
   [tls]
   authorities = \"ca.pem\"
@@ -50,13 +49,13 @@ pub enum ClusterCommand {
 }
 
 const FLAG_HELP: &str = "\
-Reads are linearizable: the leader confirms with a majority that it still leads. With --local any
-node answers at once with its own, possibly older state.
+Reads are linearizable: the leader first confirms its leadership with a quorum. With --local, any
+node responds immediately with its own, possibly stale state.
 
 Examples:
-  watchfire cluster flag                        all flags
-  watchfire cluster flag maintenance eu         set one; committed when the command returns
-  watchfire cluster flag maintenance --unset    clear it";
+  watchfire cluster flag                        list all flags
+  watchfire cluster flag maintenance eu         set a flag and wait for the commit
+  watchfire cluster flag maintenance --unset    clear a flag";
 
 #[derive(Args)]
 pub struct FlagArgs {
@@ -147,7 +146,7 @@ async fn status(common: &ClusterArgs) -> Result<ExitCode> {
 
 pub fn print(statuses: &NodeResults<NodeStatus>) {
     println!(
-        "node         region     id role      votes  serving  durable   applied   term  address"
+        "node         region     id role      voter  serving  durable   applied   term  address"
     );
     for (name, result) in statuses {
         let s = match result {
@@ -183,9 +182,9 @@ fn release_table(statuses: &NodeResults<MemberStatus>) -> String {
         let is_older = member.feature_level.is_some() && member.feature_level < newest;
         let advice = match (member.status.serving, is_older) {
             (true, false) => "",
-            (true, true) => "  newer features wait for its upgrade",
-            (false, true) => "  does not apply the control log: upgrade it",
-            (false, false) => "  does not apply the control log: see its own log",
+            (true, true) => "  upgrade required for newer features",
+            (false, true) => "  not applying the control log: upgrade this node",
+            (false, false) => "  not applying the control log: check this node's log",
         };
         lines.push(format!("{name:12} {release:8} {level}{advice}"));
     }
@@ -220,7 +219,7 @@ async fn members(common: &ClusterArgs) -> Result<()> {
         return print_json(&json!(s.members));
     }
     for (id, m) in &s.members {
-        let votes = if s.voters.contains(id) { "votes" } else { "learns" };
+        let votes = if s.voters.contains(id) { "voter" } else { "learner" };
         let admitted = if m.admitted { "" } else { ", not admitted yet" };
         println!("{:12} {:8} {id:>4} {votes:7} {}{admitted}", m.name, m.region, m.address);
     }

@@ -14,9 +14,9 @@ use std::process::ExitCode;
 
 const AFTER_HELP: &str = "\
 Examples:
-  watchfire config template 3-region --out etc    three nodes in three regions, to be edited
-  watchfire config check etc/eu-1.toml            what keeps the node from starting, and what to do
-  watchfire config print etc/eu-1.toml            the effective configuration, with all defaults";
+  watchfire config template 3-region --out etc    create templates for three regions
+  watchfire config check etc/eu-1.toml            find problems that prevent a start
+  watchfire config print etc/eu-1.toml            print the effective configuration";
 
 /// The operator name in the certificate of the cluster's creator.
 const OPERATOR: &str = "me";
@@ -34,8 +34,8 @@ pub enum ConfigCommand {
 }
 
 const CHECK_HELP: &str = "\
-Run it on the node, as the user that runs the node: that one has to read the key and to write the
-data folder.
+Run this on the node, as the node's user, to check that the key is readable and the data directory
+is writable.
 
 Exit codes: 0 the node can start, 1 it cannot.";
 
@@ -144,7 +144,7 @@ fn template(args: &TemplateArgs) -> Result<()> {
     let addresses: Vec<String> = nodes.iter().map(|(_, name)| address(name)).collect();
     files.push((args.out.join("operator.toml"), OperatorConfig::text(&addresses, OPERATOR)));
     if let Some((path, _)) = files.iter().find(|(path, _)| path.exists()) {
-        bail!("{} already exists, and nothing was written", path.display());
+        bail!("{} already exists; no files were written", path.display());
     }
     for (path, text) in files.iter().filter(|_| !args.local.plan) {
         write(path, text.as_bytes(), false)?;
@@ -157,25 +157,24 @@ fn template(args: &TemplateArgs) -> Result<()> {
 fn next_steps(args: &TemplateArgs) -> String {
     let (cluster, dir, nodes) = (&args.cluster, args.out.display(), args.regions.nodes());
     let mut text = format!(
-        "\nEdit the addresses. Then make the authority and the certificates:\n  \
-         watchfire ca init {cluster} --folder {dir}\n"
+        "\nEdit the addresses, then create the authority and the certificates:\n  watchfire ca \
+         init {cluster} --folder {dir}\n"
     );
     for (region, name) in nodes {
         text += &format!("  watchfire ca issue {name} --region {region} --folder {dir}\n");
     }
     text += &format!(
-        "  watchfire ca issue {OPERATOR} --operator --folder {dir}\n\
-         Start each node where it is to run, with ca.pem and its own .toml, .pem and .key:\n"
+        "  watchfire ca issue {OPERATOR} --operator --folder {dir}\nCopy ca.pem and each node's \
+         .toml, .pem and .key to its machine, and start it:\n"
     );
     for (index, (_, name)) in nodes.iter().enumerate() {
-        let bootstrap_flag =
-            if index == 0 { " --found    # only at the very first start" } else { "" };
+        let bootstrap_flag = if index == 0 { " --found    # first start only" } else { "" };
         let file = args.out.join(format!("{name}.toml"));
         text += &format!("  watchfire node --config {}{bootstrap_flag}\n", file.display());
     }
     let operator = args.out.join("operator.toml");
     text + &format!(
-        "See how they are:\n  watchfire cluster status --cluster {}",
+        "Check the cluster:\n  watchfire cluster status --cluster {}",
         operator.display()
     )
 }

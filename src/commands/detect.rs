@@ -29,14 +29,14 @@ const PROGRESS_INTERVAL: Duration = Duration::from_millis(100);
 
 const AFTER_HELP: &str = "\
 Reads Zeek (TSV and JSON), Suricata EVE, syslog with sshd, sudo and su, Windows events, OCSF, JSON
-lines and CSV, also mixed. Malformed records are set aside, counted and reported. Sigma rules apply
-from the first event on; the models vote once they have learned from 2,000 benign rows, or at once
-with --baseline or --model.
+Lines and CSV, in any combination. Malformed records are quarantined, counted and reported. Sigma
+rules apply from the first event. The models apply after training on 2,000 benign rows, or
+immediately with --baseline or --model.
 
 Examples:
-  watchfire detect /var/log/zeek --report report.html    one page with every reason
-  watchfire detect --baseline last-month/ today.log.gz   learn from known-good logs first
-  zcat old/*.gz | watchfire detect --json -              a summary for scripts
+  watchfire detect /var/log/zeek --report report.html    write a detailed HTML report
+  watchfire detect --baseline last-month/ today.log.gz   train on known-good logs first
+  zcat old/*.gz | watchfire detect --json -              print a summary for scripts
   watchfire detect --listen 127.0.0.1:5514 --output found.jsonl
   watchfire detect --follow eve.json --output found.jsonl --fail-on high";
 
@@ -116,7 +116,7 @@ pub struct Arguments {
 fn parse_loopback_address(text: &str) -> Result<SocketAddr, String> {
     let address: Option<SocketAddr> = text.parse().ok();
     let loopback = address.filter(|address| address.ip().is_loopback());
-    loopback.ok_or_else(|| "an address of this machine, such as 127.0.0.1:8300".to_owned())
+    loopback.ok_or_else(|| "expected a loopback address such as 127.0.0.1:8300".to_owned())
 }
 
 pub fn run(arguments: Arguments) -> Result<ExitCode> {
@@ -183,7 +183,7 @@ fn serve(state: &Path, address: SocketAddr) -> Result<()> {
             if let (Some(url), Some(link)) =
                 (api.address().await, api.create_bootstrap_link().await)
             {
-                println!("\nConsole, signed in once: {url}{link}\nCtrl-C ends it.");
+                println!("\nConsole (single-use sign-in link): {url}{link}\nPress Ctrl-C to stop.");
             }
             std::future::pending::<()>().await;
         };
@@ -254,10 +254,7 @@ async fn update_progress(progress: RunHandles, bar: ProgressBar) {
         let scored = progress.analyzed().unwrap_or_default();
         let state = if progress.models.current().is_some() { "" } else { " (learning)" };
         bar.set_position(reading.consumed);
-        bar.set_message(format!(
-            "{} events, {} threat verdicts{state}",
-            scored.events, scored.flagged
-        ));
+        bar.set_message(format!("{} events, {} flagged{state}", scored.events, scored.flagged));
         tokio::time::sleep(PROGRESS_INTERVAL).await;
     }
 }
@@ -267,7 +264,7 @@ fn finish(arguments: &Arguments, mut report: RunReport, interrupted: bool) -> Re
     if let Some(path) = &arguments.report {
         report.outputs.report = Some(path.display().to_string());
         write_result = std::fs::write(path, page(&report))
-            .map_err(|e| anyhow::anyhow!("the report was not written: {}: {e}", path.display()));
+            .map_err(|e| anyhow::anyhow!("cannot write the report {}: {e}", path.display()));
         if write_result.is_err() {
             report.outputs.report = None;
         }
@@ -304,7 +301,7 @@ fn finish(arguments: &Arguments, mut report: RunReport, interrupted: bool) -> Re
     let follow = arguments.follow || !arguments.listen.is_empty();
     let is_analyzed = worst.is_some() || report.sources.iter().any(SourceReport::is_understood);
     if !follow && !interrupted && !is_analyzed {
-        eprintln!("watchfire: nothing was judged: see the sources above");
+        eprintln!("watchfire: no events were analyzed: see the sources above");
         return Ok(ExitCode::from(exit::FAILED));
     }
     Ok(if interrupted { ExitCode::from(exit::INTERRUPTED) } else { ExitCode::SUCCESS })

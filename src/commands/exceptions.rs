@@ -15,19 +15,18 @@ use std::path::PathBuf;
 use text::{number, plural, time, visible};
 
 const AFTER_HELP: &str = "\
-An exception hides findings about a host, an account, an address or a rule, or about what all of the
-given ones hold for. What it does not name is still reported, and what it hides is counted: see the
-summary of `detect` and `exceptions list`. It ends after 30 days unless told otherwise. Models do
-not learn from what is hidden.
+An exception suppresses findings by host, account, address or rule. All given conditions must match.
+Suppressed events are counted in the `detect` summary and in `exceptions list`, and are not used for
+training. Exceptions expire after 30 days by default.
 
 Examples:
-  watchfire exceptions add --finding 3f2a9c          propose the narrowest one for a finding
+  watchfire exceptions add --finding 3f2a9c          propose the narrowest exception
   watchfire exceptions add --finding 3f2a9c --reason \"backup server\"    add it
   watchfire exceptions add --host 10.0.0.5 --rule \"Port range of one host swept\" --reason scanner
   watchfire exceptions add --address 198.51.100.0/24 --reason pentest --for 8w
   watchfire exceptions list
   watchfire exceptions remove 5d0c
-  watchfire exceptions list --cluster watchfire-cluster/operator.toml    those of a cluster";
+  watchfire exceptions list --cluster watchfire-cluster/operator.toml    list a cluster's";
 
 /// Default lifetime of an exception. Exceptions expire so that they get reviewed.
 const DEFAULT_LIFETIME: &str = "30d";
@@ -65,7 +64,7 @@ impl ExceptionStoreArgs {
             Some(_) => open_findings(self.cluster.as_deref(), None).await,
             // Exceptions may be added before the first run, so the state need not exist yet.
             None => FindingSource::open_local(&paths::state_file(self.state.clone()))
-                .context("exceptions are read and changed while no `detect` uses the state"),
+                .context("cannot open the exceptions; stop any `detect` that uses this state"),
         }
     }
 }
@@ -113,7 +112,7 @@ pub struct RemoveArgs {
 }
 
 fn parse_lifetime(text: &str) -> Result<f64, String> {
-    let invalid = || "a number of hours, days or weeks such as 12h, 30d or 8w".to_owned();
+    let invalid = || "expected hours, days or weeks, such as 12h, 30d or 8w".to_owned();
     let (count, unit) = text.split_at_checked(text.len().saturating_sub(1)).ok_or_else(invalid)?;
     let count: u32 = count.parse().map_err(|_| invalid())?;
     let hours = match unit {
@@ -129,7 +128,8 @@ fn parse_lifetime(text: &str) -> Result<f64, String> {
 fn parse_expiry(text: &str) -> Result<Timestamp, String> {
     let day = text.len() == "2026-03-01".len();
     let time = indicators::time::parse(text);
-    let time = time.ok_or("a day such as 2026-03-01, or a time such as 2026-03-01T12:00:00Z")?;
+    let time =
+        time.ok_or("expected a date such as 2026-03-01, or a time such as 2026-03-01T12:00:00Z")?;
     Ok(if day { time.plus_secs(24.0 * 3_600.0) } else { time })
 }
 
@@ -140,7 +140,7 @@ pub async fn run(command: &ExceptionsCommand) -> Result<()> {
         ExceptionsCommand::Remove(args) => {
             let removed = args.place.open().await?.remove_exception(&args.id).await?;
             let (id, scope) = (removed.id().to_string(), removed.scope());
-            let text = || format!("exception {id} ({}) is removed", visible(&scope));
+            let text = || format!("removed exception {id} ({})", visible(&scope));
             emit(args.place.printed.output, &json!({ "removed": id, "scope": scope }), text)
         }
     }
@@ -214,7 +214,8 @@ async fn add(args: &AddArgs) -> Result<()> {
 
 fn describe_effect(effect: &ExceptionPreview) -> String {
     let (hidden, total) = (effect.hidden.len(), plural(effect.scanned, "finding", "findings"));
-    let mut text = format!("  would have hidden {} of the last {total}\n", number(hidden as u64));
+    let mut text =
+        format!("  would have suppressed {} of the last {total}\n", number(hidden as u64));
     for finding in effect.hidden.iter().take(MAX_PREVIEW_FINDINGS) {
         let (id, at) = (finding.id.to_string(), time(finding.last_seen));
         let entity = visible(&finding.entity.to_string());
@@ -253,7 +254,8 @@ async fn warn_unknown_rules(findings: &FindingSource, exception: &Exception) -> 
         }
         if !known {
             eprintln!(
-                "watchfire: no shipped rule and no finding has a rule {rule:?}: check its name"
+                "watchfire: rule {rule:?} is not built in and appears in no finding; check its \
+                 name"
             );
         }
     }
@@ -263,7 +265,7 @@ async fn warn_unknown_rules(findings: &FindingSource, exception: &Exception) -> 
 async fn list(args: &ExceptionStoreArgs) -> Result<()> {
     let (all, missing) = args.open().await?.exceptions().await?;
     for (node, reason) in &missing {
-        eprintln!("watchfire: what {node} hid is not counted: {reason}");
+        eprintln!("watchfire: suppression counts from {node} are missing: {reason}");
     }
     if args.printed.output == Output::Json {
         return crate::prompt::print_json(&json!({ "exceptions": all, "missing": missing }));
@@ -277,12 +279,12 @@ async fn list(args: &ExceptionStoreArgs) -> Result<()> {
 fn format_exception(one: &ExceptionStatus) -> String {
     let ExceptionStatus { id, scope, exception, is_over, hidden } = one;
     let SuppressionCounts { verdicts, partly, last } = *hidden;
-    let ends = if *is_over { "ended" } else { "until" };
-    let all = plural(verdicts, "verdict", "verdicts");
+    let ends = if *is_over { "expired" } else { "until" };
+    let all = plural(verdicts, "event", "events");
     let summary = match (verdicts, partly) {
-        (0, 0) => "has hidden nothing yet".to_owned(),
-        (_, 0) => format!("has hidden {all}"),
-        _ => format!("has hidden {all} and part of {}", number(partly)),
+        (0, 0) => "nothing suppressed yet".to_owned(),
+        (_, 0) => format!("suppressed {all}"),
+        _ => format!("suppressed {all}, and {} partially", number(partly)),
     };
     let last =
         if verdicts + partly > 0 { format!(", last at {}", time(last)) } else { String::new() };

@@ -18,9 +18,9 @@ use std::process::ExitCode;
 
 const AFTER_HELP: &str = "\
 Examples:
-  watchfire explain 3f2a9c            votes, rules, contributing features and a counterfactual
+  watchfire explain 3f2a9c            show votes, rules, features and a counterfactual
   watchfire explain --verify 3f2a9c   also reproduce the scores with the stored models
-  watchfire explain 3f2a9c --cluster watchfire-cluster/operator.toml   a threat of a cluster";
+  watchfire explain 3f2a9c --cluster watchfire-cluster/operator.toml   a cluster's finding";
 
 #[derive(Args)]
 #[command(after_help = AFTER_HELP)]
@@ -52,14 +52,15 @@ pub async fn run(args: &Arguments) -> Result<ExitCode> {
     let depth = ExplainOptions { budget: args.budget, verify: args.verify };
     let (explained, missing) = findings.explain(record.id, &depth).await?;
     for (node, reason) in &missing {
-        eprintln!("watchfire: {node} did not answer, its verdicts are missing: {reason}");
+        eprintln!("watchfire: {node} is unreachable, so its verdicts are missing: {reason}");
     }
     if explained.is_empty() && !missing.is_empty() {
         bail!("none of the reachable nodes has verdicts for {}", record.id);
     }
     if explained.is_empty() {
         eprintln!(
-            "watchfire: no verdict of it is stored any more: its node was removed, or it made room"
+            "watchfire: no stored verdicts for this finding: they were evicted, or their node was \
+             removed"
         );
     }
     let incident = findings.incident_of(record.id).await?;
@@ -83,7 +84,7 @@ pub async fn run(args: &Arguments) -> Result<ExitCode> {
             incident.filter(|(incident, _)| incident.findings.len() > 1)
         {
             let timeline = with_timeline(&incident, &examples, &style(true));
-            print(&format!("\nIt is part of this incident:\n{timeline}"))?;
+            print(&format!("\nPart of this incident:\n{timeline}"))?;
         }
     }
     let verified = !args.verify || explained.iter().all(ExplainedVerdict::is_verified);

@@ -25,13 +25,12 @@ use std::path::{Path, PathBuf};
 use text::visible;
 
 const AFTER_HELP: &str = "\
-The table has a header with the columns series, t and value, and optionally origin, if a series is
-to be forecast from several points. t is a UTC time or a number of steps. The forecast starts after
-the last row of each series (and origin). It needs at least two days of history; with two weeks it
-is fully validated.
+The table needs a header with the columns series, t and value. An optional origin column forecasts a
+series from several points. t is a UTC time or a step number. The forecast starts after the last row
+of each series and origin. It requires two days of history, and two weeks for full validation.
 
-By default rows are counts of events: steps without a row are 0, rows of the same step are added,
-and negative or missing values are refused with their line.
+By default, rows are event counts: missing steps are 0, rows of the same step are summed, and
+negative or missing values are errors.
 
 The output has a line for each step: series,origin,t,mean,lo80,hi80,lo95,hi95. A step is critical
 when the upper bound of its 80% interval exceeds --above, or --times the median of that hour over
@@ -39,13 +38,12 @@ the last four weeks. Critical steps close to one another are reported as one win
 probability that any of them exceeds the threshold. A backtest also measures how accurate these
 windows were, compared with repeating the same hours of the week before.
 
-With --threats there is no table: the nodes of a cluster count what they judge by hour, and forecast
-events, attacks (events judged to be threats) and new threats for three days, for all regions
-together and for each, by class and by source. Any node answers with what it knows; --state uses the
-counts of `watchfire detect` instead.
+--threats forecasts three days of events, attacks (flagged events) and new findings from a cluster's
+hourly counts: in total and by region, class and source. Any node can respond. With --state, it uses
+the counts of `watchfire detect` instead.
 
 Examples:
-  watchfire forecast --threats                           threats of a cluster, and capacity needs
+  watchfire forecast --threats                           forecast findings and capacity
   watchfire forecast --threats --region eu --class brute_force
   watchfire forecast --input hourly.csv --horizon 72
   watchfire forecast --input hourly.csv --horizon 48 --output next.csv --report next.html
@@ -143,7 +141,7 @@ impl Arguments {
         let levels = self.levels.iter().map(|level| level / 100.0).collect();
         let threshold = self.above.map_or(Threshold::TimesUsual(self.times), Threshold::Value);
         if !(self.times.is_finite() && self.times > 0.0) {
-            bail!("--times {}: it must be above 0", self.times);
+            bail!("--times {}: must be greater than 0", self.times);
         }
         Ok(ForecastRequest {
             grid: Grid::from_step(parse_step(&self.step)?)
@@ -222,12 +220,12 @@ pub fn run(arguments: &Arguments) -> Result<()> {
     if to_terminal {
         return output::print_forecasts(&results, all);
     }
-    eprintln!("{all} series forecast, {critical} critical windows, {weak} weak");
+    eprintln!("{all} series forecast, {critical} critical windows, {weak} with low confidence");
     Ok(())
 }
 
 fn parse_step(text: &str) -> Result<u32> {
-    let invalid = || format!("--step {text}: a number and s, m, h or d, such as 15m");
+    let invalid = || format!("--step {text}: expected a number with s, m, h or d, such as 15m");
     let (number, unit) = text.split_at(text.len() - text.chars().last().map_or(0, char::len_utf8));
     let unit = match unit {
         "s" => 1,
@@ -284,13 +282,13 @@ fn run_backtest(
     }
     bar.finish_and_clear();
     let mut out = std::io::stdout().lock();
-    writeln!(out, "{} forecasts of {} series, a day apart", all.windows, all.series)?;
+    writeln!(out, "{} forecasts of {} series, one day apart", all.windows, all.series)?;
     if !all.short.is_empty() {
         let names = all.short.iter().take(5).map(|n| visible(n)).collect::<Vec<_>>().join(", ");
         writeln!(out, "too short: {} ({names})", all.short.len())?;
     }
     if all.series == 0 {
-        bail!("no series is long enough: {} steps and two days are needed", arguments.horizon);
+        bail!("no series is long enough: the minimum is two days plus {} steps", arguments.horizon);
     }
     write!(out, "{:>8} {:<16} {:>10} {:>7} {:>7}", "steps", "method", "MAE", "MASE", "sMAPE")?;
     for level in &request.settings.levels {
@@ -307,7 +305,7 @@ fn run_backtest(
 }
 
 fn print_critical(out: &mut impl Write, scores: &WindowScores, grid: Grid) -> Result<()> {
-    writeln!(out, "\ncritical      right/said   found/all     F1     lead steps P / R / F1")?;
+    writeln!(out, "\ncritical     correct/all   found/all     F1     lead steps P / R / F1")?;
     let share = |value: Option<f64>| value.map_or("-".into(), |v| format!("{v:.2}"));
     for (name, tally) in [("forecast", &scores.forecast), ("last season", &scores.last_season)] {
         let hours = f64::from(grid.step_secs()) / 3_600.0;

@@ -142,7 +142,7 @@ pub fn write(arguments: &Arguments) -> Result<(u64, Vec<String>)> {
 fn parse_format(name: &str) -> Result<Format> {
     Format::parse(name).ok_or_else(|| {
         let known: Vec<&str> = Format::ALL.iter().map(|(n, _)| *n).collect();
-        anyhow!("no format `{name}`; there are {}", known.join(", "))
+        anyhow!("unknown format `{name}`; expected one of {}", known.join(", "))
     })
 }
 

@@ -12,16 +12,16 @@ use std::path::PathBuf;
 use text::{list, number, time, visible};
 
 const AFTER_HELP: &str = "\
-Reads plain text (one a line, with comments), CSV (finds the column), STIX 2.1 bundles and MISP
-events, also compressed and defanged (hxxp://, 1.2.3[.]4). A path may be a folder. Later runs of
-`detect` with this state report what the lists name; nodes take lists from their data folder
-(`--state`) or from `indicators` in their configuration, when they start; with `--cluster` a list is
-given to all nodes, which use it at once. Private addresses, public
-resolvers, expired indicators and those that are not for detection (`to_ids: false`) are left out.
+Reads plain text (one indicator per line, with comments), CSV (the column is detected), STIX 2.1
+bundles and MISP events, from files or directories. Input may be compressed or defanged (hxxp://,
+1.2.3[.]4). Private addresses, public resolvers, expired indicators and those with `to_ids: false`
+are skipped. Lists in a cluster apply to all nodes immediately. Local lists apply to later runs of
+`detect`. At startup, a node also loads the lists in its data directory (`--state`) and those under
+`indicators` in its configuration.
 
 Examples:
   watchfire indicators add feodo ipblocklist.csv
-  watchfire indicators update feodo                read the same file again
+  watchfire indicators update feodo                reload the same file
   watchfire indicators update feodo new.csv
   watchfire indicators list
   watchfire indicators remove feodo
@@ -89,7 +89,7 @@ pub fn run(command: &IndicatorsCommand) -> Result<()> {
         }
         IndicatorsCommand::Remove { name, place } => {
             place.edit(|lists| Ok(lists.remove(name)?))?;
-            emit(place.printed.output, &json!({ "removed": name }), || format!("{name} is removed"))
+            emit(place.printed.output, &json!({ "removed": name }), || format!("removed {name}"))
         }
         IndicatorsCommand::List(place) => {
             let all = place.edit(|lists| Ok(lists.all()?))?;
@@ -119,7 +119,7 @@ fn describe_counts(stats: &ImportReport) -> String {
 /// Describes the skipped entries, with the first example for each reason.
 fn describe_skipped(stats: &ImportReport) -> String {
     let line = |(reason, skipped): (&String, &indicators::SkippedEntries)| {
-        format!("  left out: {} {reason} ({})\n", number(skipped.count), visible(&skipped.first))
+        format!("  skipped: {} {reason} ({})\n", number(skipped.count), visible(&skipped.first))
     };
     stats.skipped.iter().map(line).collect()
 }
@@ -135,11 +135,11 @@ pub fn load_set(files: &[PathBuf], states: &[PathBuf]) -> Result<IndicatorSet> {
         let stats = read(path, &mut |indicator| builder.add(indicator))?;
         // Only a warning: a feed that happens to be empty must not prevent a node from starting.
         if stats.total() == 0 {
-            eprintln!("watchfire: {} has no usable indicator", path.display());
+            eprintln!("watchfire: {} has no usable indicators", path.display());
         }
         let skipped = describe_skipped(&stats);
         if !skipped.is_empty() {
-            eprint!("watchfire: indicators of {}:\n{skipped}", path.display());
+            eprint!("watchfire: indicators in {}:\n{skipped}", path.display());
         }
     }
     for state in states {

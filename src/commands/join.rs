@@ -9,17 +9,17 @@ use std::path::PathBuf;
 use std::process::ExitCode;
 
 const AFTER_HELP: &str = "\
-`watchfire ca invite NAME --region REGION`, run where the cluster's certificate authority is, prints
-the token. This command makes a private key, gets a certificate for it, writes the node's folder
-(ca.pem, NAME.pem, NAME.key, node.toml) and runs the node. Later, start the node with
-`watchfire node --config DIR/node.toml`; you can edit that file.
+Get a token by running `watchfire ca invite NAME --region REGION` on the CA machine. This command
+generates a private key, obtains a certificate, writes the node's directory (ca.pem, NAME.pem,
+NAME.key, node.toml) and runs the node. For later starts, use `watchfire node --config
+DIR/node.toml`; you can edit that file.
 
 If the token or the inviting machine cannot be verified, nothing is written.
 
 Examples:
   watchfire join TOKEN                                          listen on port 7800
   watchfire join TOKEN --folder /etc/watchfire --data /var/lib/watchfire --prepare
-                                                                for a service that runs the node
+                                                                prepare for a service manager
   watchfire join TOKEN --advertise eu-4.example.net:7800
 
 Exit codes: as `watchfire node`; also 1 if the token was not accepted.";
@@ -68,7 +68,7 @@ pub fn run(args: &Arguments) -> Result<ExitCode> {
     });
     emit(args.printed.output, &value, || {
         let next = next.map(|next| format!("\nnext: {next}")).unwrap_or_default();
-        format!("{file}: {identity}, reached at {}{next}", joined.address)
+        format!("{file}: {identity}, reachable at {}{next}", joined.address)
     })?;
     if args.prepare {
         return Ok(ExitCode::SUCCESS);

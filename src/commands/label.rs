@@ -16,18 +16,17 @@ use text::{number, time, visible};
 
 const AFTER_HELP: &str = "\
 The events of a false positive become benign training data for the Bayes detector, and the threshold
-of their class rises a little, so that events just above it are no longer reported. A true positive
-protects its score: no false positive that scores as high raises the threshold. Every later run with
-this state applies all labels; in a cluster all nodes do within seconds. Findings far above the
-threshold, or reported by rules alone, are reported again.
+of their class rises slightly. A true positive prevents the threshold from rising above its score.
+Labels apply to all later runs with the same state, or to all nodes of a cluster within seconds.
+Findings far above the threshold, and those from rules alone, are still reported.
 
 Examples:
-  watchfire label 3f2a9c fp     a false positive
-  watchfire label 3f2a9c tp     a true positive
-  watchfire label 3f2a9c expected   right, but harmless: an exception hides the like
-  watchfire label 3f2a9c none   remove the label
-  watchfire label --list        list all labels
-  watchfire label 3f2a9c fp --cluster watchfire-cluster/operator.toml   a threat of a cluster";
+  watchfire label 3f2a9c fp         mark as a false positive
+  watchfire label 3f2a9c tp         mark as a true positive
+  watchfire label 3f2a9c expected   correct but benign: add an exception
+  watchfire label 3f2a9c none       remove the label
+  watchfire label --list            list all labels
+  watchfire label 3f2a9c fp --cluster watchfire-cluster/operator.toml   a cluster's finding";
 
 /// The label of a finding.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
@@ -112,7 +111,7 @@ async fn apply_label(
     let update = TriageUpdate { classification: Some(new), ..TriageUpdate::default() };
     let record = findings.triage(record, &update).await?.record;
     if new.is_none() {
-        return print(&format!("the label of {id} is removed; models no longer use it\n"));
+        return print(&format!("removed the label of {id}; models no longer use it\n"));
     }
     let (class, entity) = (record.class.title(), visible(&record.entity.to_string()));
     println!("{:.8}: {class} by {entity} is a {}", id.to_string(), classification_name(new));
@@ -120,7 +119,7 @@ async fn apply_label(
         let changes = findings.label_effects(id, &args.budget)?;
         changes.iter().for_each(print_change);
         if changes.is_empty() {
-            println!("  no models judged it yet: the label is kept for later models");
+            println!("  not scored by any model yet: the label is stored for later models");
         }
     }
     let all = findings.labelled().await?;
@@ -141,12 +140,12 @@ async fn apply_label(
 fn print_change(change: &LabelEffect) {
     println!("  {}", visible(&change.summary));
     let describe = |j: Option<(f32, bool)>| match j {
-        Some((score, true)) => format!("a threat ({score:.2})"),
+        Some((score, true)) => format!("anomalous ({score:.2})"),
         Some((score, false)) => format!("benign ({score:.2})"),
-        None => "left to the rules".to_owned(),
+        None => "decided by rules".to_owned(),
     };
     println!(
-        "    verdict of the voters on this event alone: {}, with labels {}",
+        "    model verdict on this event alone: {}, with labels {}",
         describe(change.ensemble[0]),
         describe(change.ensemble[1])
     );
@@ -155,7 +154,7 @@ fn print_change(change: &LabelEffect) {
     }
     let [before, after] = change.threshold;
     println!(
-        "    threshold of two voters for {} events: {before:.2}, with labels {after:.2}",
+        "    detector threshold for {} events: {before:.2}, with labels {after:.2}",
         change.class.name()
     );
 }

@@ -13,17 +13,17 @@ use serde_json::json;
 use std::time::Duration;
 
 const AFTER_HELP: &str = "\
-Each day, after drift and after enough labels, one node trains new models on the last week of all
-nodes and tries them beside those in use, on later events. What proves better goes through shadow
-and canary to all nodes; `watchfire bundle list` shows how far it is.
+Daily, after drift and after enough new labels, one node trains new models on the last week of data
+from all nodes, and compares them with the active models on later events. Better models are rolled
+out through the shadow and canary stages; `watchfire bundle list` shows the progress.
 
 Examples:
-  watchfire learning status             labels that wait, and what the last cycles found
-  watchfire learning run                a cycle now
-  watchfire learning inspect            drift, the features that matter, quality on later labels
-  watchfire learning pin                keep the bundle in use; resume ends that
-  watchfire learning set --hours 168    once a week
-  watchfire learning month              watch it on a made-up month; needs no cluster";
+  watchfire learning status             show pending labels and recent cycles
+  watchfire learning run                start a cycle now
+  watchfire learning inspect            show drift, feature importance and accuracy
+  watchfire learning pin                pin the active bundle until `resume`
+  watchfire learning set --hours 168    retrain once a week
+  watchfire learning month              simulate a month, without a cluster";
 
 /// Interval between status requests while waiting for a cycle.
 const POLL_INTERVAL: Duration = Duration::from_millis(500);
@@ -131,7 +131,7 @@ async fn cycle(common: &ClusterArgs) -> Result<()> {
         // Treat only a true-to-false transition as a cancellation: the responding node may not have
         // applied the request yet.
         if std::mem::replace(&mut was_requested, status.state.requested) && !was_requested {
-            bail!("cycle {number} was called off");
+            bail!("cycle {number} was cancelled");
         }
         let waiting =
             status.state.rolling_out.map(|it| format!("waiting for the rollout of bundle {it}"));

@@ -33,7 +33,7 @@ pub fn run(arguments: Arguments) -> Result<()> {
             }
         }
         if all.is_empty() && !arguments.json {
-            println!("no bundles in {}; `watchfire train` makes one", path.display());
+            println!("no bundles in {}; create one with `watchfire train`", path.display());
         }
     }
     if arguments.json {
@@ -48,7 +48,7 @@ pub fn run(arguments: Arguments) -> Result<()> {
 pub fn show(bundle: &Value) {
     let text = |key: &str| bundle[key].as_str().unwrap_or("?").to_owned();
     println!("bundle {} version {} seed {}", text("id"), bundle["version"], bundle["seed"]);
-    let labels = if bundle["labelled"] == true { ", and the labels of analysts" } else { "" };
+    let labels = if bundle["labelled"] == true { ", with analyst labels" } else { "" };
     println!("  from {}{labels}", text("origin"));
     for (class, models) in bundle["classes"].as_object().into_iter().flatten() {
         let kinds: Vec<&str> =

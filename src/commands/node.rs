@@ -21,21 +21,21 @@ use std::sync::Arc;
 use tokio::signal::unix::{Signal, SignalKind, signal};
 
 const AFTER_HELP: &str = "\
-The node takes part in the cluster's consensus on members, active bundles and playbooks, and the
-owners of workloads. It judges the events of the entities that it owns and shares its threats with
-the other nodes. SIGTERM and Ctrl-C shut it down cleanly; SIGHUP reloads its certificates.
+The node replicates the control log (members, active bundles, playbooks and workload owners),
+analyzes the events of the entities that it owns, and replicates its findings to the other nodes.
+SIGTERM and Ctrl-C shut it down cleanly; SIGHUP reloads its certificates.
 
-A failed write or sync ends the process at once with exit code 1, because it is unknown what reached
-the disk. Start the node again once the disk works: it catches up from the other nodes.
+If a write or sync fails, the process exits immediately with code 1, because the state of the disk
+is unknown. Restart the node once the disk works: it catches up from the other nodes.
 
 Examples:
-  watchfire node --config eu-1.toml --found    the first start of the first node
-  watchfire node --config eu-1.toml --found --end-when-ready    the same, before its service starts
+  watchfire node --config eu-1.toml --found    bootstrap a new cluster
+  watchfire node --config eu-1.toml --found --end-when-ready    bootstrap, then exit
   watchfire node --config us-1.toml            join through the seeds, or rejoin";
 
 /// The hint that is printed while no user can sign in.
-const INVITE_HINT: &str = "nobody may sign in yet: `watchfire access invite NAME --role admin` \
-                      makes a link for the first administrator";
+const INVITE_HINT: &str = "no users yet; invite the first administrator with `watchfire access \
+     invite NAME --role admin`";
 
 #[derive(Args, Default)]
 #[command(after_help = AFTER_HELP)]
@@ -70,7 +70,7 @@ pub async fn run(arguments: &Arguments) -> Result<ExitCode> {
     // Install the handler before reading the certificates, because SIGHUP may arrive at any time.
     let sighup = signal(SignalKind::hangup())?;
     let fatal = FatalHandler::new(|error| {
-        eprintln!("watchfire: the disk failed, this node ends: {error}");
+        eprintln!("watchfire: the disk failed, stopping this node: {error}");
         std::process::exit(i32::from(crate::exit::FAILED));
     });
     let rules = Arc::new(reloadable_rules(&config)?);
@@ -88,7 +88,7 @@ pub async fn run(arguments: &Arguments) -> Result<ExitCode> {
     let detecting = prepare_pipeline(&config, &running, rules).await?;
     let status = running.member.status();
     println!("{} ({}) is node {} at {}", status.name, status.region, status.id, status.address);
-    let was_ready = Cell::new(false);
+    let (was_ready, while_stdin) = (Cell::new(false), arguments.while_stdin);
     let ready = async {
         running.wait_admitted(&config).await?;
         println!("ready: {} is a member", status.name);
@@ -99,12 +99,14 @@ pub async fn run(arguments: &Arguments) -> Result<ExitCode> {
                 // With `--while-stdin`, the parent process issues the first invitation. An
                 // existing cluster gets none either, since its nodes may run an older release
                 // that cannot read invitations.
-                let link = match arguments.found && !arguments.while_stdin {
+                let link = match arguments.found && !while_stdin {
                     true => running.api.create_bootstrap_link().await,
                     false => None,
                 };
                 match link {
-                    Some(link) => println!("sign in once, as administrator: {address}{link}"),
+                    Some(link) => {
+                        println!("single-use admin link:  {address}{link}")
+                    }
                     None if running.api.has_no_users() => println!("{INVITE_HINT}"),
                     None => {}
                 }
@@ -116,13 +118,12 @@ pub async fn run(arguments: &Arguments) -> Result<ExitCode> {
     let ended = tokio::select! {
         ready = ready => ready,
         ended = async {
-            let member = &running.member;
-            let ended = until_stopped(&config, member, sighup, arguments.while_stdin).await;
+            let ended = until_stopped(&config, &running.member, sighup, while_stdin).await;
             running.api.shutdown().await;
             ended
         } => ended,
         ended = detecting => {
-            Err(ended.map_or_else(Into::into, |()| anyhow!("detection has ended")))
+            Err(ended.map_or_else(Into::into, |()| anyhow!("detection stopped unexpectedly")))
         }
     };
     let RunningNode { member, data, rollout, .. } = running;
@@ -132,9 +133,8 @@ pub async fn run(arguments: &Arguments) -> Result<ExitCode> {
     }
     drop((data, rollout));
     ended?;
-    println!("{} has ended", status.name);
-    let interrupted = ExitCode::from(crate::exit::INTERRUPTED);
-    Ok(if was_ready.get() { ExitCode::SUCCESS } else { interrupted })
+    println!("{} has stopped", status.name);
+    Ok(if was_ready.get() { ExitCode::SUCCESS } else { crate::exit::INTERRUPTED.into() })
 }
 
 /// Returns the node's rules, which are reloaded when the cluster's rules change.
@@ -145,7 +145,7 @@ fn reloadable_rules(config: &NodeConfig) -> Result<ReloadableRules> {
         // Cluster-wide documents must not prevent a node from starting. Set them aside; they are
         // then validated again one by one.
         Err(reason) if DocumentStore::open(&config.data).quarantine_all()? > 0 => {
-            tracing::error!("rules and indicators of the cluster are put aside: {reason}");
+            tracing::error!(%reason, "quarantined the cluster's rules and indicators");
             ReloadableRules::new(Box::new(load))
         }
         read => read,
@@ -188,7 +188,9 @@ async fn until_stopped(
             _ = &mut eof_rx, if while_stdin => return Ok(()),
             _ = sighup.recv() => match reload_credentials(config, member) {
                 Ok(()) => println!("certificates reloaded"),
-                Err(error) => eprintln!("watchfire: the old certificates stay: {error}"),
+                Err(error) => {
+                    eprintln!("watchfire: reload failed, still using the old certificates: {error}")
+                }
             },
         }
     }

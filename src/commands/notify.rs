@@ -27,8 +27,8 @@ use std::fmt::Write as _;
 use text::visible;
 
 const AFTER_HELP: &str = "\
-All nodes of the cluster know the targets; one of them sends to each. A target that is away gets
-what it has missed. What begins with @ is read from a file; what is secret is never shown again.
+Channels are shared by all nodes, and one node delivers to each channel. Failed deliveries are
+retried. Values that start with @ are read from a file. Secrets are never shown again.
 
 Examples:
   watchfire notify add soc slack @slack-url.txt --severity high
@@ -36,9 +36,9 @@ Examples:
   watchfire notify add team mail soc@example.com --from w@example.com --server smtp.example.com:465
   watchfire notify add siem syslog siem.example.com:6514 --format cef
   watchfire notify add soar webhook https://soar.example.com/findings
-  watchfire notify test soar                  does a message arrive?
-  watchfire notify list                       how it is with each target
-  watchfire notify log                        what was sent, and why not
+  watchfire notify test soar                  send a test message
+  watchfire notify list                       show the status of each channel
+  watchfire notify log                        show deliveries and failures
   watchfire notify remove soar";
 
 #[derive(Subcommand)]
@@ -239,7 +239,7 @@ impl From<FormatArg> for OutputFormat {
 fn parse_class(text: &str) -> Result<FindingClass, String> {
     let all = || FindingClass::ALL.map(FindingClass::name).join(", ");
     let named = FindingClass::ALL.into_iter().find(|class| class.name() == text);
-    named.ok_or_else(|| format!("one of {}", all()))
+    named.ok_or_else(|| format!("expected one of {}", all()))
 }
 
 /// Returns `text` as a secret, or the contents of the file if `text` is `@FILE`.
@@ -258,12 +258,12 @@ pub async fn run(command: &NotifyCommand) -> Result<()> {
         NotifyCommand::Log(args) => log(args).await,
         NotifyCommand::Test(args) => {
             args.common.open()?.test_channel(&args.name).await?;
-            let text = || format!("{} took a test message", args.name);
+            let text = || format!("{} accepted a test message", args.name);
             emit(args.common.output, &json!({ "tested": args.name }), text)
         }
         NotifyCommand::Remove(args) => {
             args.common.open()?.remove_channel(&args.name).await?;
-            let text = || format!("{} is told of nothing any more", args.name);
+            let text = || format!("removed channel {}", args.name);
             emit(args.common.output, &json!({ "removed": args.name }), text)
         }
     }
@@ -324,12 +324,13 @@ async fn add(args: &AddArgs) -> Result<()> {
     let name = &args.name;
     emit(args.common.output, &json!({ "added": name, "secret": generated }), || {
         let generated = generated.as_ref().map(|generated| {
-            format!("{generated}\nis shown this once: the target checks signatures with it\n")
+            format!(
+                "{generated}\nThis secret is shown only once. Use it to verify webhook \
+                 signatures.\n"
+            )
         });
         let generated = generated.unwrap_or_default();
-        format!(
-            "{generated}{name} is told of findings from now on; try: watchfire notify test {name}"
-        )
+        format!("{generated}saved channel {name}; test it with: watchfire notify test {name}")
     })
 }
 
@@ -338,7 +339,7 @@ async fn list(common: &ClusterArgs) -> Result<()> {
     warn_unreachable(&missing);
     emit(common.output, &json!({ "targets": all, "missing": missing }), || {
         if all.is_empty() {
-            return "nobody is told of findings; `watchfire notify add --help` shows how".into();
+            return "no notification channels; see `watchfire notify add --help`".into();
         }
         all.iter().map(format_channel).collect::<String>().trim_end().to_owned()
     })
@@ -346,25 +347,29 @@ async fn list(common: &ClusterArgs) -> Result<()> {
 
 fn warn_unreachable(missing: &std::collections::BTreeMap<String, String>) {
     for (node, reason) in missing {
-        eprintln!("watchfire: {node} does not answer: {}", visible(reason));
+        eprintln!("watchfire: {node} is unreachable: {}", visible(reason));
     }
 }
 
 /// Describes a channel in two or three lines.
 fn format_channel(view: &ChannelView) -> String {
     let (name, kind, destination) = (&view.name, &view.kind, visible(&view.destination));
-    let severity = view.filter.severity.map_or_else(|| "any severity".into(), severity_name);
-    let mut text = format!("{name:16} {kind} at {destination}, from {severity} on");
+    let severity = view.filter.severity.map_or_else(|| "any".into(), severity_name);
+    let mut text = format!("{name:16} {kind} at {destination}, minimum severity: {severity}");
     if let Some(hours) = view.filter.hours {
         _ = write!(text, ", {hours}");
     }
     text.push('\n');
-    let Some(status) = &view.status else { return text + "  no node sends to it now\n" };
-    let last =
-        status.last.as_deref().map_or("nothing sent yet".into(), |at| format!("last at {at}"));
+    let Some(status) = &view.status else {
+        return text + "  no node is delivering to this channel\n";
+    };
+    let last = status
+        .last
+        .as_deref()
+        .map_or("no deliveries yet".into(), |at| format!("last delivery at {at}"));
     _ = write!(text, "  {last}, by {}", status.node);
     if status.waiting > 0 {
-        _ = write!(text, "; {} wait", status.waiting);
+        _ = write!(text, "; {} pending", status.waiting);
     }
     text.push('\n');
     if let Some(problem) = &status.problem {
@@ -390,7 +395,7 @@ async fn log(args: &LogArgs) -> Result<()> {
             format!("{}  {channel:12} {outcome:7} {subject}{reason}\n", entry.at)
         };
         match all.is_empty() {
-            true => "nothing was sent yet".into(),
+            true => "no deliveries yet".into(),
             false => all.iter().map(line).collect::<String>().trim_end().to_owned(),
         }
     })

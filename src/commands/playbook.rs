@@ -14,16 +14,16 @@ use std::process::ExitCode;
 use text::visible;
 
 const AFTER_HELP: &str = "\
-A playbook is a CACAO 2.0 document: JSON with type, spec_version, id, name, created_by, created,
-modified, workflow and workflow_start as its schema requires. Versions are immutable, identified by
-their hash and stored on every node; the cluster agrees on the active one. `watchfire respond` runs
-them.
+A playbook is a CACAO 2.0 JSON document with the required fields type, spec_version, id, name,
+created_by, created, modified, workflow and workflow_start. Versions are immutable, identified by
+their hash and stored on every node. The control log records the active version. Run playbooks with
+`watchfire respond`.
 
 Examples:
-  watchfire playbook sample block-address        prints a playbook to begin with
-  watchfire playbook check isolate-host.json     what is wrong with it, by line
-  watchfire playbook replay isolate-host.json    what it would have done in the last 30 days
-  watchfire playbook publish isolate-host.json   a new version of the name in the document
+  watchfire playbook sample block-address        print a sample playbook
+  watchfire playbook check isolate-host.json     list problems by line
+  watchfire playbook replay isolate-host.json    dry-run on the last 30 days of findings
+  watchfire playbook publish isolate-host.json   publish a new version
   watchfire playbook activate \"isolate host\" 2
   watchfire playbook list";
 
@@ -59,7 +59,7 @@ pub enum PlaybookCommand {
 }
 
 #[derive(Args)]
-#[command(after_help = "Exit codes: 0 it can be run, 1 it cannot.")]
+#[command(after_help = "Exit codes: 0 the playbook can be run, 1 it cannot.")]
 pub struct CheckArgs {
     /// Playbook file in JSON
     #[arg(value_name = "FILE")]
@@ -164,7 +164,7 @@ fn check(args: &CheckArgs) -> Result<ExitCode> {
             let (line, column, text) = (problem.line, problem.column, visible(&problem.text));
             format!("{file}:{line}:{column}: {}: {text}\n", grade_name(problem.level))
         });
-        let end = if can_run { "it can be run" } else { "it cannot be run" };
+        let end = if can_run { "the playbook can be run" } else { "the playbook cannot be run" };
         lines.collect::<String>() + end
     })?;
     Ok(crate::exit::success_if(can_run))
@@ -188,18 +188,18 @@ async fn replay(args: &ReplayArgs) -> Result<()> {
     emit(args.common.output, &json!(all), || {
         let describe = |matched: &ReplayMatch| {
             let ReplayMatch { time, finding, class, .. } = matched;
-            let trigger = if matched.automatic { ", by itself" } else { "" };
+            let trigger = if matched.automatic { ", automatic" } else { "" };
             let label = if matched.false_positive { ", a FALSE POSITIVE" } else { "" };
             let (entity, plan) = (visible(&matched.entity), format_plan(&matched.plan, "  "));
             format!("{time}  {finding}  {class} of {entity}{trigger}{label}\n{plan}")
         };
         let mut text: String = all.latest.iter().map(describe).collect();
         if all.matched > all.latest.len() as u64 {
-            text += &format!("these are the latest {}\n", all.latest.len());
+            text += &format!("showing the latest {}\n", all.latest.len());
         }
         format!(
-            "{text}it meets {} of {} findings of the last {days} days; analysts called {} of those \
-             false. Nothing was done",
+            "{text}matched {} of {} findings in the last {days} days, {} labelled as false \
+             positives. No actions were run",
             all.matched, all.findings, all.false_positives
         )
     })
@@ -230,7 +230,7 @@ async fn publish(args: &PublishArgs) -> Result<()> {
     let has_errors = report.problems.iter().any(|problem| problem.level != ProblemLevel::Warning);
     emit(output, &json!(result), || {
         let next = match has_errors {
-            true => format!("it cannot be run: watchfire playbook check {}", file()),
+            true => format!("the playbook cannot be run; see: watchfire playbook check {}", file()),
             false => format!("next: watchfire playbook activate {name:?} {version}"),
         };
         format!("{}, version {version}, is published\n{next}", visible(name))
@@ -266,7 +266,7 @@ async fn list(common: &ClusterArgs) -> Result<()> {
     for (name, playbook) in &all {
         println!("{}", visible(name));
         for (version, hash) in &playbook.versions {
-            let marker = if playbook.active == Some(*version) { "  holds" } else { "" };
+            let marker = if playbook.active == Some(*version) { "  active" } else { "" };
             println!("  version {version:4} {hash}{marker}");
         }
     }

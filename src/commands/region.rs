@@ -10,21 +10,22 @@ use std::collections::BTreeMap;
 use std::process::ExitCode;
 
 const AFTER_HELP: &str = "\
-Each workload (a part of all entities) has a home region and a failover region. When a majority of
-the voters takes a node or region for failed, others take over automatically; once it is back, its
-workloads return. Use orders for what the nodes cannot know, such as planned maintenance. Orders are
-stored in the control log and stay in effect until `failback`, also when the leader changes.
+Each workload (a partition of the entities) has a home region and a failover region. When a quorum
+of voters considers a node or region failed, its workloads fail over automatically, and return when
+it recovers. Use these commands for events that the nodes cannot detect, such as planned
+maintenance. A directive is stored in the control log and applies until `failback`, even if the
+leader changes.
 
-A node that takes over continues from the owner's last checkpoint, usually up to ten seconds old.
-`status --output json` shows the age of the copies on other nodes as `checkpoint_sent_ms` of each
-node; it is null while a workload of the node has no copy.
+A new owner resumes from the previous owner's last checkpoint, usually at most ten seconds old.
+`status --output json` shows the age of each node's replicated checkpoints as `checkpoint_sent_ms`,
+which is null while one of the node's workloads has no replica.
 
 Examples:
-  watchfire region status                  health of each region
-  watchfire region drain us --plan         show each move, change nothing
+  watchfire region status                  show the health of each region
+  watchfire region drain us --plan         preview the moves
   watchfire region drain us                empty the region before maintenance
-  watchfire region failback us             end the order: its workloads return
-  watchfire region isolate us              treat it as cut off: its nodes get no leases
+  watchfire region failback us             resume the region; its workloads return
+  watchfire region isolate us              fail over, and grant its nodes no leases
 
 Exit codes: 0 done, 1 failed or not complete, or a region is unhealthy.";
 
@@ -93,12 +94,12 @@ async fn status(common: &ClusterArgs) -> Result<ExitCode> {
 
 fn text(status: &RegionsStatus) -> String {
     let mut text =
-        "region     serving  durable   home  owns  unserved     heard  order\n".to_owned();
+        "region     serving  durable   home owned  unserved last seen  directive\n".to_owned();
     text.extend(status.regions.iter().map(|(name, region)| format_region(name, region)));
     let leads = if status.leads { "the leader" } else { "which is not the leader" };
     text += &format!("balance {}; as seen by {}, {leads}\n", status.balance, status.seen_by);
     for subject in &status.failed_names {
-        text += &format!("{subject} has failed, as a majority agrees\n");
+        text += &format!("{subject} has failed (confirmed by a quorum)\n");
     }
     for (workload, reason) in &status.unplaced {
         text += &format!("workload {workload} cannot be placed: {reason}\n");
@@ -120,9 +121,9 @@ async fn apply_order(args: &RegionArgs, order: Option<RegionDirective>) -> Resul
     let code = show_moved(args.common.output, &moved)?;
     if args.common.output == Output::Text {
         let (done, count) = (moved.done.len(), moved.count());
-        print(&format!("the order is in effect; {done} of {count} workloads have moved\n"))?;
+        print(&format!("the directive is in effect; {done} of {count} workloads have moved\n"))?;
         if !moved.is_complete() {
-            print("the leader continues; `watchfire region status` shows the progress\n")?;
+            print("the remaining moves continue; `watchfire region status` shows the progress\n")?;
         }
     }
     Ok(code)

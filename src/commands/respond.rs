@@ -14,20 +14,20 @@ use std::path::PathBuf;
 use text::visible;
 
 const AFTER_HELP: &str = "\
-What responses act with, and what none may do, is in a file that `setup` gives to all nodes. Nothing
-is done before. `watchfire respond setup --example` prints one to begin with.
+Integrations and guardrails are defined in a file that `setup` distributes to all nodes. No actions
+run until then. `watchfire respond setup --example` prints a sample.
 
 Examples:
   watchfire respond setup response.toml
   watchfire playbook sample block-address > block.json
   watchfire playbook publish block.json && watchfire playbook activate \"block address\" 1
-  watchfire respond propose ID                            which playbook for a finding, and why
-  watchfire respond plan \"block address\" --finding ID   what it would do; changes nothing
+  watchfire respond propose ID                            recommend playbooks for a finding
+  watchfire respond plan \"block address\" --finding ID   preview the actions
   watchfire respond run \"block address\" --finding ID
-  watchfire respond list                 runs, and what they wait for
-  watchfire respond approve RUN          or reject, done, again: as the run asks
-  watchfire respond undo RUN             stop it and take back what it did
-  watchfire respond stop-all             nothing more is done, anywhere; resume lets it go on";
+  watchfire respond list                 list runs and pending approvals
+  watchfire respond approve RUN          answer a prompt; also reject, done or again
+  watchfire respond undo RUN             stop a run and undo its actions
+  watchfire respond stop-all             stop all responses until `resume`";
 
 const EXAMPLE: &str = include_str!("../../deploy/playbooks/response.toml");
 
@@ -88,7 +88,7 @@ pub struct RunArgs {
     #[arg(long, value_name = "ID")]
     finding: Option<String>,
     /// Value of an external variable (repeatable)
-    #[arg(long = "set", value_name = "NAME=VALUE", value_parser = parse_variable)]
+    #[arg(long = "set", value_name = "expected NAME=VALUE", value_parser = parse_variable)]
     values: Vec<(String, String)>,
     /// Require approval before each action
     #[arg(long)]
@@ -116,7 +116,7 @@ pub struct ReplyArgs {
     #[arg(long, default_value = "")]
     reason: String,
     /// Value that the question requires (repeatable)
-    #[arg(long = "set", value_name = "NAME=VALUE", value_parser = parse_variable)]
+    #[arg(long = "set", value_name = "expected NAME=VALUE", value_parser = parse_variable)]
     values: Vec<(String, String)>,
     #[command(flatten)]
     common: ClusterArgs,
@@ -124,7 +124,7 @@ pub struct ReplyArgs {
 
 /// Parses `address=192.0.2.7` or `__address__=192.0.2.7` into a CACAO variable name and a value.
 pub fn parse_variable(text: &str) -> Result<(String, String), String> {
-    let (name, value) = text.split_once('=').ok_or("NAME=VALUE")?;
+    let (name, value) = text.split_once('=').ok_or("expected NAME=VALUE")?;
     let name = if name.starts_with("__") { name.to_owned() } else { format!("__{name}__") };
     Ok((name, value.to_owned()))
 }
@@ -146,7 +146,7 @@ pub async fn run(command: &RespondCommand) -> Result<()> {
         RespondCommand::Again(args) => send_reply(args, AnswerKind::Again).await,
         RespondCommand::Undo(RunIdArgs { run, common }) => {
             common.open()?.stop_run(run, "").await?;
-            let text = || format!("what it did is being undone; see: watchfire respond show {run}");
+            let text = || format!("undoing the run's actions; see: watchfire respond show {run}");
             emit(common.output, &json!({ "stopped": run }), text)
         }
         RespondCommand::StopAll(common) => set_stopped(common, true).await,
@@ -162,7 +162,9 @@ async fn setup(args: &SetupArgs) -> Result<()> {
     let name = || file.display().to_string();
     let text = std::fs::read(file).with_context(name)?;
     args.common.open()?.configure_responses(&text).await.with_context(name)?;
-    emit(args.common.output, &json!({ "set": file }), || "all nodes know it".to_owned())
+    emit(args.common.output, &json!({ "set": file }), || {
+        "response configuration saved for all nodes".to_owned()
+    })
 }
 
 fn start_request(args: &RunArgs) -> StartRunRequest {
@@ -180,7 +182,7 @@ async fn propose(finding: &str, common: &ClusterArgs) -> Result<()> {
     emit(common.output, &json!({ "proposals": all }), || {
         let one = |proposal: &PlaybookProposal| {
             let duration = proposal.minutes.map_or_else(String::new, |m| format!(", {m} minutes"));
-            let mark = if proposal.is_eligible { "" } else { "not for this: " };
+            let mark = if proposal.is_eligible { "" } else { "not applicable: " };
             let (name, reason) = (visible(&proposal.playbook), visible(&proposal.rationale));
             format!("{name}: {mark}{reason}{duration}\n{}", format_plan(&proposal.plan, "  "))
         };
@@ -189,7 +191,7 @@ async fn propose(finding: &str, common: &ClusterArgs) -> Result<()> {
             format!("next: watchfire respond run {:?} --finding {finding}", proposal.playbook)
         });
         match all.is_empty() {
-            true => "no playbook is active; `watchfire playbook sample --help` has some".into(),
+            true => "no active playbooks; see `watchfire playbook sample --help`".into(),
             false => all.iter().map(one).collect::<String>() + &next.unwrap_or_default(),
         }
     })
@@ -199,14 +201,14 @@ async fn plan(args: &RunArgs) -> Result<()> {
     let plan = args.common.open()?.plan_run(start_request(args)).await?;
     emit(args.common.output, &json!(plan), || {
         let text = format_plan(&plan, "");
-        if text.is_empty() { "it does nothing".into() } else { text.trim_end().to_owned() }
+        if text.is_empty() { "no actions planned".into() } else { text.trim_end().to_owned() }
     })
 }
 
 async fn start(args: &RunArgs) -> Result<()> {
     let id = args.common.open()?.start_run(start_request(args), "").await?;
     emit(args.common.output, &json!({ "run": id }), || {
-        format!("run {id} has begun; see: watchfire respond show {id}")
+        format!("run {id} started; see: watchfire respond show {id}")
     })
 }
 
@@ -215,12 +217,12 @@ async fn list(common: &ClusterArgs) -> Result<()> {
     let (all, stopped) = (cluster.runs().await?, cluster.are_responses_stopped().await?);
     emit(common.output, &json!({ "runs": all, "stopped": stopped }), || {
         let stopped = match stopped {
-            true => "all responses are stopped; `watchfire respond resume` lets them go on\n",
+            true => "all responses are stopped; resume them with `watchfire respond resume`\n",
             false => "",
         };
         stopped.to_owned()
             + &match all.is_empty() {
-                true => "no playbook was run yet; `watchfire respond --help` shows how".into(),
+                true => "no playbook runs yet; see `watchfire respond --help`".into(),
                 false => all.iter().map(format_run).collect::<Vec<_>>().join("\n"),
             }
     })
@@ -239,7 +241,7 @@ fn format_run(run: &RunSummary) -> String {
 
 fn format_run_details(run: &RunDetail) -> String {
     let mut text = format_run(&run.summary);
-    _ = write!(text, "\nbegun by {}", visible(&run.summary.by));
+    _ = write!(text, "\nstarted by {}", visible(&run.summary.by));
     for step in &run.steps {
         let (status, indent) = (&step.status, "  ".repeat(step.depth));
         _ = write!(text, "\n  {status:8} {indent}{}", visible(&step.name));
@@ -249,7 +251,7 @@ fn format_run_details(run: &RunDetail) -> String {
     }
     for effect in &run.effects {
         let until = effect.until.as_ref().map_or_else(String::new, |at| format!(", until {at}"));
-        _ = write!(text, "\ndid: {}{until}", visible(&effect.description));
+        _ = write!(text, "\neffect: {}{until}", visible(&effect.description));
     }
     for question in &run.questions {
         _ = write!(text, "\n{}", visible(&question.text));
@@ -289,16 +291,18 @@ async fn send_reply(args: &ReplyArgs, answer: AnswerKind) -> Result<()> {
     args.common.open()?.answer_run(&args.run, reply, "").await?;
     let run = &args.run;
     emit(args.common.output, &json!({ "answered": run }), || {
-        format!("it was told; see: watchfire respond show {run}")
+        format!("answer recorded; see: watchfire respond show {run}")
     })
 }
 
 async fn set_stopped(common: &ClusterArgs, stopped: bool) -> Result<()> {
     let outcome = common.open()?.stop_responses(stopped).await?;
     emit(common.output, &json!({ "stopped": stopped }), || match (outcome, stopped) {
-        (CommitOutcome::Unchanged, true) => "all responses are stopped already".into(),
-        (CommitOutcome::Unchanged, false) => "they are not stopped".into(),
-        (_, true) => "all responses are stopped; `watchfire respond resume` lets them go on".into(),
-        (_, false) => "responses go on".into(),
+        (CommitOutcome::Unchanged, true) => "all responses are already stopped".into(),
+        (CommitOutcome::Unchanged, false) => "responses are not stopped".into(),
+        (_, true) => {
+            "all responses are stopped; resume them with `watchfire respond resume`".into()
+        }
+        (_, false) => "responses resumed".into(),
     })
 }

@@ -21,11 +21,11 @@ use std::process::ExitCode;
 
 const AFTER_HELP: &str = "\
 Examples:
-  watchfire rules list --level high                    what is watched for
+  watchfire rules list --level high                    list high and critical rules
   watchfire rules explain 'Service installed' System.evtx
-  watchfire rules off 'Service installed'              not reported any more
+  watchfire rules off 'Service installed'              disable a rule
   watchfire rules add sigma_all_rules.zip --name sigma
-  watchfire rules test my-rules/                       run the cases beside the rules";
+  watchfire rules test my-rules/                       run the rules' test cases";
 
 #[derive(Subcommand)]
 #[command(after_help = AFTER_HELP)]

@@ -21,23 +21,23 @@ use std::time::Duration;
 use tokio::sync::watch;
 
 const AFTER_HELP: &str = "\
-Events go to the nodes that own their entities. An acknowledged event has a stored verdict; the
-durability class says where:
-  local    on the disk of the node that judged it
-  region   on a majority of the disks of that node's region
-  global   in another region, too
+Events are routed to the nodes that own their entities. An acknowledged event has a stored verdict;
+the durability class determines where it is stored:
+  local    on the disk of the node that analyzed it
+  region   on a majority of the nodes in that region
+  global   also in another region
 
-After an interruption, run the same command again: it resumes, and events that are sent twice are
-counted once. During a failover it waits and shows the reason. Several logs are sent in the order of
-their records' time, so that what two sensors saw of one host is judged together.
+After an interruption, run the same command again to resume; resent events are counted once. During
+a failover, the command waits and shows the reason. Multiple logs are merged by event time, so that
+events about one host from different sensors are analyzed together.
 
 Examples:
-  watchfire send conn.log                                 to the first node that answers
-  watchfire send --follow /var/log/zeek                   until it is stopped, across rotations
+  watchfire send conn.log                                 send to the first reachable node
+  watchfire send --follow /var/log/zeek                   follow files across rotations
   watchfire send /var/log/zeek --to us-1 --durability global
-  zcat old.gz | watchfire send - --source old-firewall    a pipe needs a name
+  zcat old.gz | watchfire send - --source old-firewall    a pipe requires --source
 
-Exit codes: 0 everything was acknowledged, 1 not everything.";
+Exit codes: 0 all events were acknowledged, 1 some were not.";
 
 #[derive(Args)]
 #[command(after_help = AFTER_HELP)]
@@ -125,7 +125,7 @@ pub fn run(arguments: &Arguments) -> Result<ExitCode> {
     let (inputs, problems) =
         paths::require_logs(&arguments.paths, arguments.follow, false, "send")?;
     if arguments.source.is_some() && inputs.len() > 1 {
-        bail!("--source names one log, and there are {}", inputs.len());
+        bail!("--source requires a single log, but {} were given", inputs.len());
     }
     let runtime = crate::runtime()?;
     let result: Result<ExitCode> = runtime.block_on(async {
@@ -226,13 +226,16 @@ impl LogReport {
             (scored, _) => scored.to_string(),
         };
         let (name, events, durability) = (&log.name, log.counts.events, durability.name());
-        println!("{name}: {events} events acknowledged ({durability}); judged now: {now}");
+        println!("{name}: {events} events acknowledged ({durability}); analyzed now: {now}");
         if log.duplicates > 0 {
-            println!("  {} events were left out: the cluster had judged them", log.duplicates);
+            println!(
+                "  {} events were skipped: the cluster had already analyzed them",
+                log.duplicates
+            );
         }
         if log.counts.quarantined > 0 {
             let quarantined = log.counts.quarantined;
-            println!("  {quarantined} records were set aside as malformed, for example:");
+            println!("  {quarantined} records were quarantined as malformed, for example:");
             for (line, reason, excerpt) in &log.quarantined {
                 println!("  line {line}: {reason}: {excerpt}");
             }

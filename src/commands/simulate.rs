@@ -21,15 +21,15 @@ use std::process::ExitCode;
 
 const AFTER_HELP: &str = "\
 Examples:
-  watchfire simulate list                                   experiments that come with the program
-  watchfire simulate run explore --seeds 1..200             faults of every kind by seed
-  watchfire simulate run my.toml --out reports              your own, with reports
-  watchfire simulate probe                                  faults that this host supports
+  watchfire simulate list                                   list the built-in experiments
+  watchfire simulate run explore --seeds 1..200             inject random faults of every kind
+  watchfire simulate run my.toml --out reports              run your own experiment
+  watchfire simulate probe                                  list the faults this host supports
   watchfire simulate run leader-loss --world processes --seeds 1..3     real nodes, as root
-  watchfire simulate replay reports/explore-17.json         the same run again, up to the violation
-  watchfire simulate shrink reports/explore-17.json         the smallest plan that still fails
+  watchfire simulate replay reports/explore-17.json         replay up to the violation
+  watchfire simulate shrink reports/explore-17.json         find the smallest failing plan
 
-Exit codes: 0 pass, 1 fail, 2 inconclusive, 3 wrong usage.";
+Exit codes: 0 pass, 1 fail, 2 inconclusive, 3 usage error.";
 
 #[derive(Subcommand)]
 #[command(after_help = AFTER_HELP)]
@@ -96,7 +96,7 @@ pub struct ExploreArgs {
 #[derive(Args, Clone)]
 pub struct Output {
     /// Directory for reports, created if it does not exist
-    #[arg(long, value_name = "FOLDER", default_value = "simulate-reports")]
+    #[arg(long, value_name = "DIR", default_value = "simulate-reports")]
     out: PathBuf,
     /// Print the result as JSON
     #[arg(long)]

@@ -18,21 +18,21 @@ use std::path::{Path, PathBuf};
 use text::number;
 
 const AFTER_HELP: &str = "\
-A threat is the record of one kind of attack about one entity in one hour; its OCSF form is a
-finding. Threats are replicated to all nodes, so any node can answer, even one that is cut off.
-Closed threats are removed 30 days after their last change (`retention_days` under `[threats]` in
-node.toml); `cluster status --output json` counts them.
+A finding records one kind of attack by or on one entity in one hour. Findings are replicated to all
+nodes, so any node can respond, even during a partition. Closed findings are deleted 30 days after
+their last change (`retention_days` under `[threats]` in node.toml); `cluster status --output json`
+counts them.
 
 Examples:
-  watchfire threats list --severity high --open    open threats, the most severe first
-  watchfire threats show 3f2a9c                    all details of one
-  watchfire threats set 3f2a9c --status in-progress --assignee ann
-  watchfire threats set 3f2a9c --status closed --classification fp
-  watchfire threats incidents                      open threats as incidents, with advice
-  watchfire threats list --state                   findings of `watchfire detect` on this machine
+  watchfire findings list --severity high --open    list open findings by severity
+  watchfire findings show 3f2a9c                    show the details of a finding
+  watchfire findings set 3f2a9c --status in-progress --assignee ann
+  watchfire findings set 3f2a9c --status closed --classification fp
+  watchfire findings incidents                      group open findings into incidents
+  watchfire findings list --state                   list the findings of `watchfire detect`
 
-The file of --cluster is that of `watchfire cluster`.
-Exit codes: 0 done, 1 failed, or no node answers.";
+See `watchfire cluster --help` for the format of the --cluster file.
+Exit codes: 0 done, 1 failed, or no node is reachable.";
 
 #[derive(Subcommand)]
 #[command(after_help = AFTER_HELP)]
@@ -49,12 +49,12 @@ pub enum FindingsCommand {
 }
 
 const SET_HELP: &str = "\
-Only the given fields change. When the command returns, one node has the change on disk; the others
-get it soon after. Of two changes to one field the later one wins, on all nodes.
+Only the given fields change. When the command returns, the change is on one node's disk, and
+replicates to the others shortly afterwards. If two changes to a field conflict, the later one wins.
 
 Examples:
-  watchfire threats set 3f2a9c --status closed --classification fp   close a false positive
-  watchfire threats set 3f2a9c --unassign --severity none            undo both changes";
+  watchfire findings set 3f2a9c --status closed --classification fp   close a false positive
+  watchfire findings set 3f2a9c --unassign --severity none            undo both changes";
 
 #[derive(Args)]
 pub struct CommonArgs {
@@ -107,7 +107,7 @@ fn open_state(dir: Option<PathBuf>) -> Result<FindingSource> {
     if !path.exists() {
         bail!("no state at {}: run `watchfire detect` first, or use --state DIR", path.display());
     }
-    let help = "findings are read and labelled while no `detect` uses the state";
+    let help = "cannot open the findings; stop any `detect` that uses this state";
     FindingSource::open_local(&path).context(help)
 }
 
@@ -176,7 +176,7 @@ enum ClassificationArg {
 }
 
 #[derive(Args)]
-#[command(group = ArgGroup::new("said").required(true).multiple(true)
+#[command(group = ArgGroup::new("changes").required(true).multiple(true)
     .args(["status", "assignee", "unassign", "classification", "severity"]))]
 pub struct SetArgs {
     /// Finding ID, or a prefix of at least six digits
@@ -269,7 +269,7 @@ async fn list(args: &ListArgs) -> Result<()> {
     text.extend(listing.records.iter().map(|record| output::line(record) + "\n"));
     let (shown, all) = (number(listing.records.len() as u64), number(listing.matching));
     let known = number(listing.total);
-    print(&format!("{text}{shown} of {all}; {} knows {known} threats\n", listing.node))
+    print(&format!("{text}{shown} of {all}; {} has {known} findings\n", listing.node))
 }
 
 async fn show(args: &ShowArgs) -> Result<()> {
@@ -277,7 +277,7 @@ async fn show(args: &ShowArgs) -> Result<()> {
     let (node, record) = findings.get(&parse_finding_id(&args.id)?).await?;
     let (examples, missing) = findings.examples(record.id).await?;
     for name in missing {
-        eprintln!("watchfire: {name} did not answer; examples that it stores are missing");
+        eprintln!("watchfire: {name} is unreachable, so its examples are missing");
     }
     if args.common.output == Output::Json {
         let mut view = json!(FindingView::from(&record));
@@ -290,7 +290,7 @@ async fn show(args: &ShowArgs) -> Result<()> {
 async fn show_incidents(args: &IncidentsArgs) -> Result<()> {
     let (all, omitted) = args.common.place.open().await?.incidents().await?;
     if omitted > 0 {
-        eprintln!("watchfire: {} threats of the least severity are left out", number(omitted));
+        eprintln!("watchfire: omitted the {} least severe findings", number(omitted));
     }
     let is_json = args.common.output == Output::Json;
     let limit = args.limit.unwrap_or(if is_json { usize::MAX } else { PAGE_SIZE });
@@ -300,7 +300,7 @@ async fn show_incidents(args: &IncidentsArgs) -> Result<()> {
         return print_json(&all[from..to].iter().map(incident_json).collect());
     }
     if all.is_empty() {
-        return print("no open threats\n");
+        return print("no open findings\n");
     }
     let mut text = incidents(&all[from..to], &style(true));
     if to - from < all.len() {
@@ -321,7 +321,7 @@ async fn set(args: &SetArgs) -> Result<()> {
         return print_result(args, "plan", &summary, &record);
     }
     let changed = findings.triage(record, &update).await?;
-    let text = format!("{} ({node} has it on disk)", changed.descriptions.join("; "));
+    let text = format!("{} (stored on {node})", changed.descriptions.join("; "));
     print_result(args, "done", &text, &changed.record)
 }
 

@@ -32,9 +32,9 @@ const MAX_NODES: usize = 64;
 const CERTIFICATE_VALIDITY: Duration = Duration::from_secs(365 * 24 * 3600);
 
 const AFTER_HELP: &str = "\
-Creates a folder with a certificate authority, certificates, configurations and state, and runs a
-process for each node on loopback addresses until Ctrl-C. With the same folder, the next run resumes
-the same cluster, with your edits to its configurations. The first node of each region votes, in up
+Creates a directory with a certificate authority, certificates, configurations and state, and runs
+one process per node on loopback addresses until Ctrl-C. A later run with the same directory resumes
+the cluster and preserves your configuration edits. The first node of each region is a voter, in up
 to five regions.
 
 Examples:
@@ -42,7 +42,7 @@ Examples:
   watchfire up --nodes 3 --wan 80ms           nine nodes, 80 ms between regions
   watchfire up --feed generate                with a generated day of logs that contains attacks
   watchfire up --feed /var/log/zeek           with your own logs
-  watchfire cluster status                    in another terminal: the health of each node";
+  watchfire cluster status                    check the nodes from another terminal";
 
 #[derive(Args)]
 #[command(after_help = AFTER_HELP)]
@@ -78,7 +78,7 @@ pub struct Arguments {
 fn parse_millis(text: &str) -> Result<u64, String> {
     let number = text.strip_suffix("ms").unwrap_or(text);
     let ms: u64 = number.parse().map_err(|_| format!("{text:?} is not a time such as 80ms"))?;
-    if ms > 1_000 { Err("at most 1000ms".into()) } else { Ok(ms) }
+    if ms > 1_000 { Err("must be at most 1000ms".into()) } else { Ok(ms) }
 }
 
 /// The configuration and state of a node to start.
@@ -117,7 +117,7 @@ pub fn run(arguments: &Arguments) -> Result<()> {
                     && let Err(error) = print_sign_in(arguments, &nodes).await
                 {
                     let error = crate::format_error(&error);
-                    eprintln!("watchfire: nobody is invited to the API: {error}");
+                    eprintln!("watchfire: cannot create the administrator invitation: {error}");
                 }
                 tokio::select! {
                     stopped = watch(dir, &nodes, &mut children, stop) => stopped,
@@ -137,10 +137,10 @@ fn plan_nodes(arguments: &Arguments) -> Result<Vec<PlannedNode>> {
     let (regions, per_region) = (&arguments.regions, arguments.nodes as usize);
     let count = regions.len() * per_region;
     if count > MAX_NODES {
-        bail!("{count} nodes are too many: the limit is {MAX_NODES}");
+        bail!("{count} nodes exceed the limit of {MAX_NODES}");
     }
     if usize::from(arguments.port) + count > usize::from(u16::MAX) {
-        bail!("there are fewer than {count} ports from {} on", arguments.port);
+        bail!("not enough ports for {count} nodes starting at {}", arguments.port);
     }
     // Use an odd number of voters, in different regions where possible.
     let voters = [1, 3, 5].into_iter().rfind(|v| *v <= count.min(regions.len().max(3)));
@@ -162,8 +162,7 @@ fn lock_dir(dir: &Path) -> Result<FileLock> {
     std::fs::create_dir_all(dir).with_context(|| dir.display().to_string())?;
     FileLock::acquire(&dir.join("up")).map_err(|error| match error {
         store::Error::InUse { holder, .. } => anyhow!(
-            "{} already runs as {holder}: stop it first, or run another cluster with another \
-             --folder and --port",
+            "{} is already running as {holder}: stop it, or use a different --folder and --port",
             dir.display()
         ),
         other => other.into(),
@@ -224,7 +223,7 @@ fn log_path(dir: &Path, node: &PlannedNode) -> PathBuf {
 
 fn last_line(log: &Path) -> String {
     let text = std::fs::read_to_string(log).unwrap_or_default();
-    text.lines().next_back().unwrap_or("its log is empty").to_owned()
+    text.lines().next_back().unwrap_or("the log is empty").to_owned()
 }
 
 /// Starts a node process. The node exits when its standard input closes, so it ends with this
@@ -307,7 +306,7 @@ fn print_next_steps(arguments: &Arguments) {
     if arguments.feed.is_empty() {
         println!("  watchfire send PATH{cluster}");
     }
-    println!("  watchfire threats list{cluster}");
+    println!("  watchfire findings list{cluster}");
     println!("Logs and state are in {}. Ctrl-C stops all nodes.", dir.display());
 }
 
@@ -320,7 +319,7 @@ async fn print_sign_in(arguments: &Arguments, nodes: &[PlannedNode]) -> Result<(
     if cluster.access().await?.users().is_empty() {
         let (name, secs) = (api::FIRST_ADMIN, api::limits::LINK_TTL_SECS);
         let issued = cluster.create_token(TokenKind::Link, name, Role::Admin, secs, &[]).await?;
-        println!("Console, signed in once as administrator: {url}{}", sign_in_path(&issued.secret));
+        println!("Console (single-use administrator link): {url}{}", sign_in_path(&issued.secret));
     } else {
         println!("Console and API: {url}");
     }
@@ -344,7 +343,7 @@ async fn watch(
         for ((child, node), exited) in children.iter_mut().zip(nodes).zip(&mut exited) {
             if !*exited && let Some(status) = child.try_wait()? {
                 *exited = true;
-                println!("{} ended ({status}); the others keep running", node.name);
+                println!("{} exited ({status}); the other nodes keep running", node.name);
                 println!("  {}", last_line(&log_path(dir, node)));
             }
         }

@@ -8,14 +8,13 @@ use serde_json::json;
 use std::process::ExitCode;
 
 const AFTER_HELP: &str = "\
-A workload is a part of all entities; one node owns it and judges their events. The owner is active
-while it holds a lease. Each change of owner raises the epoch, by which nodes refuse messages of
-former owners.
+A workload is a partition of the entities. One node owns it and analyzes its events while holding a
+lease. Each change of owner increments the epoch, which fences off former owners.
 
 Examples:
-  watchfire workload list                       all workloads, with home, owner and epoch
-  watchfire workload move 17 --to us-2 --plan   show each step, change nothing
-  watchfire workload move 17 --to us-2          also makes the region of us-2 its home
+  watchfire workload list                       list workloads with home, owner and epoch
+  watchfire workload move 17 --to us-2 --plan   preview the move
+  watchfire workload move 17 --to us-2          move it, and make that region its home
 
 Exit codes: 0 done, 1 failed, or a workload has no active owner.";
 
@@ -55,9 +54,10 @@ async fn list(common: &ClusterArgs) -> Result<ExitCode> {
     if common.output == Output::Json {
         print_json(&json!({ "workloads": all, "unreachable": status.unreachable }))?;
     } else {
-        let mut text = "workload shards home     failover owner           epoch acts\n".to_owned();
+        let mut text =
+            "workload shards home     failover owner           epoch active\n".to_owned();
         for (number, w) in all {
-            let (owner, acts) = (w.owner.as_deref().unwrap_or("nobody"), yes_no(w.served));
+            let (owner, acts) = (w.owner.as_deref().unwrap_or("none"), yes_no(w.served));
             text += &format!(
                 "{number:>8} {:>6} {:8} {:8} {owner:12} {:>8} {acts}\n",
                 w.shards, w.home, w.failover, w.epoch

@@ -54,7 +54,7 @@ pub struct App {
 
 impl App {
     pub fn new(is_replay: bool) -> Self {
-        let headline = (Urgency::Normal, "Looking at the cluster…".into());
+        let headline = (Urgency::Normal, "Connecting to the cluster…".into());
         Self { headline, is_replay, ..Self::default() }
     }
 
@@ -130,8 +130,8 @@ impl App {
         let (first, id) = (*incident.findings.first()?, incident.id.to_string());
         let mut lines = heading(Some(incident));
         lines.push(match self.is_replay {
-            true => "Reasons are not recorded: `watchfire explain` has them.".into(),
-            false => "Looking for the reasons…".into(),
+            true => "Recordings have no explanations; use `watchfire explain`.".into(),
+            false => "Loading the explanation…".into(),
         });
         self.open = Some(IncidentDetail { id, lines, scroll: 0 });
         Some(UiCommand::Request(ConsoleRequest::Explain(first)))
@@ -139,7 +139,7 @@ impl App {
 
     fn triage(&mut self, update: TriageUpdate, description: &'static str) -> Option<UiCommand> {
         if self.is_replay {
-            self.message = "this is a recording: nothing can be changed".into();
+            self.message = "recordings are read-only".into();
             return None;
         }
         (self.last_changed, self.added_exceptions) = (self.incident()?.findings.clone(), false);
@@ -155,7 +155,7 @@ impl App {
             classification: Some(None),
             ..TriageUpdate::default()
         };
-        let mut request = ConsoleRequest::Triage(last.clone(), open, "open again, without a label");
+        let mut request = ConsoleRequest::Triage(last.clone(), open, "reopened, label removed");
         if self.added_exceptions {
             request = ConsoleRequest::SetExceptions(last.clone(), false, request.into());
         }
@@ -217,11 +217,11 @@ impl App {
             }
             KeyCode::Char('c') => return self.triage(status(TriageStatus::Closed), "closed"),
             KeyCode::Char('t') => {
-                return self.triage(label(Classification::TruePositive), "a true positive, closed");
+                return self.triage(label(Classification::TruePositive), "closed as true positive");
             }
             KeyCode::Char('f') => {
                 return self
-                    .triage(label(Classification::FalsePositive), "a false positive, closed");
+                    .triage(label(Classification::FalsePositive), "closed as false positive");
             }
             KeyCode::Char('e') => return self.mark_expected(),
             KeyCode::Char('u') => return self.undo(),
@@ -252,8 +252,8 @@ fn heading(incident: Option<&Incident>) -> Vec<String> {
     let time = text::span(it.first_seen, it.last_seen);
     vec![
         visible(&it.title),
-        format!("{} severity, {} verdicts, {time}", it.severity.name(), it.count),
-        format!("what to do: {}", visible(&it.advice)),
+        format!("{} severity, {} matching events, {time}", it.severity.name(), it.count),
+        format!("Recommended action: {}", visible(&it.advice)),
         String::new(),
     ]
 }

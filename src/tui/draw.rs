@@ -12,21 +12,21 @@ use ratatui::widgets::{Paragraph, Wrap};
 const STALE_AFTER_SECS: u64 = 3;
 
 const KEY_HELP: &str = "\
-1 to 6, Tab     overview, threats, actors, cluster, models, audit log
-j k, arrows     one line; PageUp and PageDown ten; g and G to the ends
-Enter           open the incident with its reasons; Esc leaves it
-/               show only lines with a text; Esc shows all again
-z               hold what is shown, or go on
+1 to 6, Tab     overview, findings, actors, cluster, models, audit log
+j k, arrows     move one row; PageUp, PageDown: ten rows; g, G: first, last
+Enter           open the incident's explanation; Esc closes it
+/               filter rows; Esc clears the filter
+z               pause or resume updates
 
-on an incident, open or chosen:
-a               somebody works on it
-t, f            a true positive, a false positive: models learn from it
-e               expected: an exception hides the like for 30 days
-c               closed
-u               take the last of these back: open again, without a label
+on the open or selected incident:
+a               mark as in progress
+t, f            close as a true or false positive; models learn from it
+e               close as expected, and add an exception for 30 days
+c               close
+u               undo the last change: reopen and remove the label
 
-in a recording: left and right go through time, space plays
-q, Ctrl-C       leave";
+in a recording: left and right seek, space plays
+q, Ctrl-C       quit";
 
 const fn colour(level: Urgency) -> Color {
     match level {
@@ -82,21 +82,21 @@ fn list(frame: &mut Frame<'_>, app: &App, area: Rect) {
     };
     let lines: Vec<Line<'_>> =
         app.rows.iter().skip(from).take(height).enumerate().map(line).collect();
-    let lines = if lines.is_empty() { vec![Line::from("nothing here").dim()] } else { lines };
+    let lines = if lines.is_empty() { vec![Line::from("no entries").dim()] } else { lines };
     frame.render_widget(Text::from(lines), area);
 }
 
 fn status(app: &App) -> String {
     if app.editing_filter || !app.filter.is_empty() {
-        return format!("/{}   {} lines", app.filter, app.rows.len());
+        return format!("/{}   {} rows", app.filter, app.rows.len());
     }
     let age = match app.updated_at.map(|since| since.elapsed().as_secs()) {
-        _ if app.paused => format!("held at {}", app.snapshot.at),
+        _ if app.paused => format!("paused at {}", app.snapshot.at),
         _ if app.is_replay => format!("recorded at {}", app.snapshot.at),
         Some(age) if age >= STALE_AFTER_SECS => format!("{age} s old"),
         _ => app.snapshot.at.clone(),
     };
-    format!("{age}   ? all keys   {}", app.message)
+    format!("{age}   ? help   {}", app.message)
 }
 
 #[cfg(test)]
@@ -136,7 +136,7 @@ mod tests {
         };
         let unreachable = NodeSummary {
             name: "us-1".into(),
-            problems: vec!["does not answer".into()],
+            problems: vec!["unreachable".into()],
             ..NodeSummary::default()
         };
         Snapshot {
@@ -158,8 +158,8 @@ mod tests {
         let press = |app: &mut App, key| app.handle_key(KeyEvent::from(key));
         app.update(snapshot());
         let overview = render(&mut app);
-        assert!(overview.contains("2 things need you now."), "{overview}");
-        assert!(overview.contains("node us-1: does not answer"), "{overview}");
+        assert!(overview.contains("2 urgent items"), "{overview}");
+        assert!(overview.contains("node us-1: unreachable"), "{overview}");
         assert!(!overview.contains("10.0.0.2") && !overview.contains('\u{1b}'), "{overview}");
         press(&mut app, KeyCode::Char('2'));
         assert!(
@@ -177,13 +177,13 @@ mod tests {
         assert!(press(&mut app, KeyCode::Enter).is_some());
         let open = render(&mut app);
         assert!(
-            open.contains("Host 10.0.0.2") && open.contains("what to do: Isolate it"),
+            open.contains("Host 10.0.0.2") && open.contains("Recommended action: Isolate it"),
             "{open}"
         );
         let Some(super::super::app::UiCommand::Request(_)) = press(&mut app, KeyCode::Char('f'))
         else {
-            panic!("it is not labelled")
+            panic!("the key sent no triage request")
         };
-        assert!(render(&mut app).contains("a false positive, closed…"));
+        assert!(render(&mut app).contains("closed as false positive…"));
     }
 }

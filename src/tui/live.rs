@@ -101,7 +101,7 @@ async fn poll_cluster(
             Err(error) => Err(error),
         };
         let response =
-            response.unwrap_or_else(|error| ConsoleResponse::Outcome(format!("not done: {error}")));
+            response.unwrap_or_else(|error| ConsoleResponse::Outcome(format!("failed: {error}")));
         if response_tx.send(response).is_err() {
             return;
         }
@@ -119,7 +119,7 @@ async fn execute(
             let (explained, missing) = findings.explain(id, &depth).await?;
             let mut text = explanation::text(&record.to_finding(), &explained).unwrap_or_default();
             for (node, error) in missing {
-                text += &format!("\n{node} may know more, and does not answer: {error}\n");
+                text += &format!("\n{node} is unreachable, so its verdicts are missing: {error}\n");
             }
             Ok(ConsoleResponse::Explanation(id, text))
         }
@@ -133,7 +133,7 @@ async fn execute(
             Ok(ConsoleResponse::Outcome(match failed.first() {
                 None => format!("{description}: done"),
                 Some((_, error)) => {
-                    format!("{description}: {} of {count} not done, {error}", failed.len())
+                    format!("{description}: {} of {count} failed: {error}", failed.len())
                 }
             }))
         }

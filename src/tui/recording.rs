@@ -60,12 +60,12 @@ impl Recording {
                 Err(_) if lines.peek().is_none() => {}
                 Err(error) => {
                     return Err(error).with_context(|| {
-                        format!("{}, line {number}: no recording of this console", name())
+                        format!("{}, line {number}: not a console recording", name())
                     });
                 }
             }
         }
-        ensure!(!snapshots.is_empty(), "{}: nothing was recorded", name());
+        ensure!(!snapshots.is_empty(), "{}: the recording is empty", name());
         Ok(Self { snapshots, position: 0, shown: None, last_advance: None })
     }
 
@@ -108,7 +108,7 @@ mod tests {
             recorder.append(&Snapshot { at: at.into(), ..Snapshot::default() }).unwrap();
         }
         recorder.file.write_all(b"{\"at\":").unwrap();
-        assert!(Recorder::create(&path).is_err(), "it is not written over");
+        assert!(Recorder::create(&path).is_err(), "an existing recording must not be overwritten");
         let mut recording = Recording::read(&path).unwrap();
         let mut shown = |step| {
             recording.seek(PlaybackCommand::By(step));

@@ -7,7 +7,7 @@ use domain::{Incident, Severity, Timestamp};
 use text::{plural, time, visible};
 
 /// Page titles, in the order of their number keys.
-pub const PAGES: [&str; 6] = ["Overview", "Threats", "Actors", "Cluster", "Models", "Audit"];
+pub const PAGES: [&str; 6] = ["Overview", "Findings", "Actors", "Cluster", "Models", "Audit"];
 
 /// The urgency of a row. It sets the color, but the row's text conveys it too.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
@@ -38,7 +38,7 @@ impl Row {
 /// Returns the column header and the rows of a page.
 pub fn rows(snapshot: &Snapshot, page: usize) -> (String, Vec<Row>) {
     match page {
-        0 => ("what needs a person, the most urgent first".into(), attention_queue(snapshot)),
+        0 => ("Needs attention, most urgent first".into(), attention_queue(snapshot)),
         1 => {
             let header = format!("{:14} {:12} {:12} incident", "severity", "status", "last seen");
             (header, snapshot.incidents.iter().map(|one| incident(snapshot, one)).collect())
@@ -49,7 +49,7 @@ pub fn rows(snapshot: &Snapshot, page: usize) -> (String, Vec<Row>) {
             (header.into(), cluster(snapshot))
         }
         4 => (" bundle stage         used by  last step".into(), bundles(snapshot)),
-        _ => (format!("{:>6}  {:20}  who, what", "entry", "time"), audit(snapshot)),
+        _ => (format!("{:>6}  {:20}  user, action", "entry", "time"), audit(snapshot)),
     }
 }
 
@@ -57,18 +57,14 @@ pub fn rows(snapshot: &Snapshot, page: usize) -> (String, Vec<Row>) {
 pub fn headline(snapshot: &Snapshot) -> (Urgency, String) {
     let all = attention_queue(snapshot);
     let count = |urgency| all.iter().filter(|row| row.urgency == urgency).count() as u64;
-    match (count(Urgency::Critical), count(Urgency::Warning)) {
-        (0, 0) => (Urgency::Normal, "Nothing needs you now.".into()),
-        (0, warnings) => {
-            (Urgency::Warning, format!("{} can wait.", plural(warnings, "thing", "things")))
-        }
-        (now, 0) => {
-            (Urgency::Critical, format!("{} you now.", plural(now, "thing needs", "things need")))
-        }
-        (now, warnings) => {
-            let now = plural(now, "thing needs", "things need");
-            (Urgency::Critical, format!("{now} you now, {warnings} more can wait."))
-        }
+    let (now, later) = (count(Urgency::Critical), count(Urgency::Warning));
+    let urgent = plural(now, "urgent item", "urgent items");
+    let warnings = plural(later, "warning", "warnings");
+    match (now, later) {
+        (0, 0) => (Urgency::Normal, "Nothing needs attention".into()),
+        (0, _) => (Urgency::Warning, warnings),
+        (_, 0) => (Urgency::Critical, urgent),
+        _ => (Urgency::Critical, format!("{urgent}, {warnings}")),
     }
 }
 
@@ -82,7 +78,8 @@ fn attention_queue(snapshot: &Snapshot) -> Vec<Row> {
         all.extend(node.problems.iter().map(trouble));
     }
     for region in snapshot.regions.iter().filter(|region| region.unserved > 0) {
-        let text = format!("region {}: nobody acts for {} workloads", region.name, region.unserved);
+        let text =
+            format!("region {}: {} workloads have no active owner", region.name, region.unserved);
         all.push(Row::new(Urgency::Critical, text));
     }
     let down = actors(snapshot).into_iter().filter(|row| row.urgency > Urgency::Normal);
@@ -129,7 +126,7 @@ fn actors(snapshot: &Snapshot) -> Vec<Row> {
                 let is_unreachable =
                     snapshot.nodes.iter().any(|it| it.name == node.node && it.role.is_empty());
                 let urgency = if is_unreachable { Urgency::Normal } else { Urgency::Critical };
-                problems.push(Row::new(urgency, format!("{} does not tell: {reason}", node.node)));
+                problems.push(Row::new(urgency, format!("{} unavailable: {reason}", node.node)));
                 continue;
             }
         };
@@ -151,7 +148,7 @@ fn cluster(snapshot: &Snapshot) -> Vec<Row> {
     let mut all = Vec::new();
     for it in &snapshot.nodes {
         let role = match (&*it.role, it.votes) {
-            ("", _) => "silent",
+            ("", _) => "unknown",
             (role, true) => role,
             (_, false) => "learner",
         };
@@ -163,9 +160,10 @@ fn cluster(snapshot: &Snapshot) -> Vec<Row> {
         all.push(Row::new(urgency, text));
     }
     for it in &snapshot.regions {
-        let order = it.order.as_ref().map_or_else(String::new, |order| format!(", order: {order}"));
+        let order =
+            it.order.as_ref().map_or_else(String::new, |order| format!(", directive: {order}"));
         let text = format!(
-            "region {}: {}, {} workloads at home, owns {}, {} without an owner that acts{order}",
+            "region {}: {}, {} home workloads, {} owned, {} without an active owner{order}",
             it.name,
             plural(it.nodes as u64, "node", "nodes"),
             it.home,

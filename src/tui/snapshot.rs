@@ -106,7 +106,7 @@ impl Snapshot {
             nodes: unwrap_or_record("nodes", nodes, &mut missing),
             regions: unwrap_or_record("regions", regions, &mut missing),
             incidents: unwrap_or_record("incidents", incidents, &mut missing).0,
-            handled: unwrap_or_record("threats", handled, &mut missing),
+            handled: unwrap_or_record("findings", handled, &mut missing),
             actors: unwrap_or_record("actors", actors, &mut missing),
             bundles: unwrap_or_record("bundles", bundles, &mut missing),
             audit: unwrap_or_record("audit log", audit, &mut missing),
@@ -144,7 +144,7 @@ fn node(
             problems: node_health.map_or_else(Vec::new, |health| health.warnings.clone()),
         },
         Err(error) => {
-            let problems = vec![format!("does not answer: {error}")];
+            let problems = vec![format!("unreachable: {error}")];
             NodeSummary { name, problems, ..NodeSummary::default() }
         }
     }

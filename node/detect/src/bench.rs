@@ -81,26 +81,23 @@ impl fmt::Display for BenchReport {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         writeln!(f, "{} connections", self.events)?;
         for (stage, nanos) in &self.stages {
-            writeln!(f, "  {stage:28} {nanos:8.0} ns an event on one thread")?;
+            writeln!(f, "  {stage:28} {nanos:8.0} ns/event on one thread")?;
         }
         let (wall, cpu) = self.direct;
-        writeln!(
-            f,
-            "engine called straight         {wall:8.0} events/s, {cpu:8.0} a processor second"
-        )?;
+        writeln!(f, "engine only     {wall:8.0} events/s, {cpu:8.0} per CPU second")?;
         let (wall, cpu) = self.actors;
+        writeln!(f, "actor pipeline  {wall:8.0} events/s, {cpu:8.0} per CPU second")?;
+        let share = 100.0 * self.actors.1 / self.direct.1;
         writeln!(
             f,
-            "whole path through the actors  {wall:8.0} events/s, {cpu:8.0} a processor second"
+            "the actor pipeline reaches {share:.0}% of the engine's throughput per CPU second"
         )?;
-        let share = 100.0 * self.actors.1 / self.direct.1;
-        writeln!(f, "the actor path keeps {share:.0}% of the straight path, by processor time")?;
         writeln!(f, "peak memory {:.0} MiB", self.memory)?;
         let (rate, Latency { p50, p95, p99, max }) = self.latency;
         write!(
             f,
-            "read to verdict at {rate:.0} events/s: p50 {p50:.1}, p95 {p95:.1}, p99 {p99:.1}, \
-             at most {max:.1} ms"
+            "latency at {rate:.0} events/s: p50 {p50:.1}, p95 {p95:.1}, p99 {p99:.1}, max \
+             {max:.1} ms"
         )
     }
 }
@@ -185,7 +182,7 @@ impl StageTimer {
 fn time_stages(log: &[u8], rules: &RuleSet, bundle: &Arc<Bundle>, report: &mut BenchReport) {
     let clock = SystemClock::start();
     let mut decode = StageTimer::new("decode");
-    let mut around = StageTimer::new("surroundings");
+    let mut around = StageTimer::new("cross-shard state");
     let mut features = StageTimer::new("features and encoding");
     let mut rule = StageTimer::new("rules");
     let mut voters =

@@ -50,19 +50,17 @@ pub const FILE_STALL_TIMEOUT: Duration = Duration::from_secs(2);
 pub enum Error {
     #[error(transparent)]
     Store(#[from] store::Error),
-    #[error("cannot learn from the baseline: {0}")]
+    #[error("cannot train on the baseline: {0}")]
     Baseline(#[from] training::Error),
     /// The output cannot be written.
     #[error("{path}: {source}")]
     Output { path: PathBuf, source: std::io::Error },
     #[error(transparent)]
     Input(#[from] pipeline::inputs::Error),
-    #[error("the node did not start: {0}")]
+    #[error("cannot start the pipeline: {0}")]
     Start(String),
     /// A failure escalated to the root of the supervision tree.
-    #[error(
-        "detection stopped: {0}; what was committed is kept, and --follow continues from there"
-    )]
+    #[error("detection stopped: {0}; committed results are saved, and --follow resumes from them")]
     Terminated(String),
 }
 

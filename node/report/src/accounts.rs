@@ -7,18 +7,10 @@ use text::{list, plural};
 pub fn factors(a: &AccountRisk) -> String {
     let factor = |n: u32, one: &str, many: &str| (n > 0).then(|| plural(u64::from(n), one, many));
     let phrases: Vec<String> = [
-        factor(
-            a.new_hosts,
-            "logon to a host it had never used",
-            "logons to hosts it had never used",
-        ),
-        factor(
-            a.new_sources,
-            "logon from a source it had never used",
-            "logons from sources it had never used",
-        ),
-        factor(a.odd_hours, "logon at an hour it hardly uses", "logons at hours it hardly uses"),
-        factor(a.journeys, "impossible journey", "impossible journeys"),
+        factor(a.new_hosts, "logon to a new host", "logons to new hosts"),
+        factor(a.new_sources, "logon from a new source", "logons from new sources"),
+        factor(a.odd_hours, "logon at an unusual hour", "logons at unusual hours"),
+        factor(a.journeys, "impossible travel event", "impossible travel events"),
     ]
     .into_iter()
     .flatten()
@@ -28,7 +20,7 @@ pub fn factors(a: &AccountRisk) -> String {
         // are still rare in this environment.
         [] => {
             plural(u64::from(a.logons), "logon", "logons")
-                + " to new hosts or from new sources, by an account with little past"
+                + " to new hosts or from new sources, by an account with little history"
         }
         _ => list(&phrases),
     }
@@ -37,12 +29,12 @@ pub fn factors(a: &AccountRisk) -> String {
 /// Returns the recommended action for the account's most severe risk factor.
 pub const fn advice(a: &AccountRisk) -> &'static str {
     if a.journeys > 0 {
-        return "End its sessions, then ask its owner which of the two places was theirs.";
+        return "Revoke the account's sessions, then confirm both locations with its owner.";
     }
     if a.new_hosts > 1 {
-        return "Ask its owner about the hosts, and review what it did on them.";
+        return "Confirm the hosts with the account owner, and review the activity on them.";
     }
-    "Ask its owner whether it was them."
+    "Confirm the logons with the account owner."
 }
 
 #[cfg(test)]
@@ -67,14 +59,14 @@ mod tests {
         };
         assert_eq!(
             factors(&a),
-            "3 logons to new hosts or from new sources, by an account with little past"
+            "3 logons to new hosts or from new sources, by an account with little history"
         );
-        assert!(advice(&a).starts_with("Ask its owner whether"));
+        assert!(advice(&a).starts_with("Confirm the logons"));
         (a.new_hosts, a.odd_hours) = (2, 1);
-        let expected = "2 logons to hosts it had never used and 1 logon at an hour it hardly uses";
+        let expected = "2 logons to new hosts and 1 logon at an unusual hour";
         assert_eq!(factors(&a), expected);
         assert!(advice(&a).contains("hosts"));
         a.journeys = 1;
-        assert!(advice(&a).starts_with("End its sessions"));
+        assert!(advice(&a).starts_with("Revoke the account's sessions"));
     }
 }

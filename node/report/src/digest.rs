@@ -8,7 +8,7 @@ pub fn sentence(new: &NewDevice) -> String {
     let (device, events) = (visible(&new.device), plural(new.events, "event", "events"));
     let suffix = match new.unusual.is_empty() {
         true => "",
-        false => " Its most unusual events, within your budget; not confirmed:",
+        false => " Most unusual events (not confirmed):",
     };
     format!("{device} ({events}): this device is new: still learning.{suffix}")
 }
@@ -16,6 +16,5 @@ pub fn sentence(new: &NewDevice) -> String {
 /// Describes the number of devices beyond the first `shown`, if there are any.
 pub fn overflow_note(all: &[NewDevice], shown: usize) -> Option<String> {
     let more = all.len().saturating_sub(shown) as u64;
-    (more > 0)
-        .then(|| plural(more, "further new device", "further new devices") + " (--json lists them)")
+    (more > 0).then(|| plural(more, "more new device", "more new devices") + " (--json lists them)")
 }

@@ -46,15 +46,15 @@ pub fn evaluation(e: &Evaluation, inputs: &EvaluationInputs) -> String {
             (head(&title, &policy, nonce, PAGE_STYLE))
             body {
                 header { div.hero {
-                    h1 { "Detection of attacks in labelled data" }
+                    h1 { "Evaluation on labelled data" }
                     p.lede { "Trained on " (visible(&inputs.train)) ", tested on "
                         (visible(&inputs.test)) ": " (number(e.rows.0 as u64)) " benign rows, "
-                        (number(e.rows.1 as u64)) " attacks. Budget of false verdicts: "
+                        (number(e.rows.1 as u64)) " attacks. False positive budget: "
                         (e.budget.to_string()) "."
                         @if e.repeats != (0, 0) {
                             " Of these, " (number(e.repeats.0 as u64)) " and "
-                            (number(e.repeats.1 as u64)) " repeat earlier events of their source \
-                            so often that they get no verdict of their own."
+                            (number(e.repeats.1 as u64)) " are frequent repeats from the same \
+                                 source and are not scored separately."
                         } }
                 } }
                 main {
@@ -71,14 +71,14 @@ pub fn evaluation(e: &Evaluation, inputs: &EvaluationInputs) -> String {
 fn metrics_section(e: &Evaluation) -> Markup {
     html! {
         section aria-labelledby="measures-h" {
-            h2 #measures-h { "Measures" }
-            p.sub { "AUC and TPR at 1% FPR rank by score, whatever the threshold. Own FPR and TPR "
-                "use the system's own threshold. Intervals are 95% confidence intervals." }
+            h2 #measures-h { "Metrics" }
+            p.sub { "AUC and TPR at 1% FPR are independent of the threshold. FPR and TPR "
+                "use the calibrated threshold. Intervals are 95% confidence intervals." }
             div.scroll { table {
                 thead { tr {
                     th { "" } th.r { "ROC-AUC" } th.r { "interval" } th.r { "PR-AUC" }
-                    th.r { "TPR at 1% FPR" } th.r { "interval" } th.r { "own FPR" }
-                    th.r { "interval" } th.r { "own TPR" }
+                    th.r { "TPR at 1% FPR" } th.r { "interval" } th.r { "FPR" }
+                    th.r { "interval" } th.r { "TPR" }
                 } }
                 tbody { @for s in &e.scorers { (row(s)) } }
             } }
@@ -99,7 +99,7 @@ fn row(s: &ScorerMetrics) -> Markup {
                 td.r { (format!("{:.4}", at.hits_at_one_percent)) }
                 td.r.soft { (interval(low.hits_at_one_percent, high.hits_at_one_percent)) }
             } @else {
-                td.r.soft colspan="5" { "needs benign rows and attacks" }
+                td.r.soft colspan="5" { "requires benign rows and attacks" }
             }
             td.r { (format!("{:.4}", s.confusion.false_rate())) }
             td.r.soft { (interval(low, high)) }
@@ -131,11 +131,11 @@ fn plots(e: &Evaluation) -> Markup {
                 li { span class=(format!("swatch s{i}")) {} (s.name) }
             } }
             div.plots {
-                (plot("ROC", "false alarms (logarithmic)", "attacks found", e, (decades, shares),
+                (plot("ROC", "false positive rate (log scale)", "recall", e, (decades, shares),
                     false, roc))
-                (plot("Precision and recall", "attacks found", "precision", e, (shares, shares),
+                (plot("Precision and recall", "recall", "precision", e, (shares, shares),
                     false, precision))
-                (plot("Calibration", "stated share of benign rows", "observed share", e,
+                (plot("Calibration", "predicted share of benign rows", "observed share", e,
                     (decades, decades), true, calibration))
             }
         }
@@ -189,11 +189,11 @@ fn detections_by_label(e: &Evaluation) -> Markup {
     html! {
         @if !e.detections.is_empty() {
             section aria-labelledby="found-h" {
-                h2 #found-h { "Found by label" }
-                p.sub { "With the ensemble's own threshold." }
+                h2 #found-h { "Detections by label" }
+                p.sub { "At the ensemble's calibrated threshold." }
                 div.scroll { table {
                     thead { tr {
-                        th { "label" } th.r { "found" } th.r { "rows" } th.r { "share" }
+                        th { "label" } th.r { "detected" } th.r { "rows" } th.r { "share" }
                     } }
                     tbody { @for (label, hits, rows) in e.detections.iter().take(MAX_LABELS) {
                         tr {

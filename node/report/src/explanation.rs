@@ -28,7 +28,7 @@ pub fn text(finding: &Finding, explained: &[ExplainedVerdict]) -> Result<String,
         match &item.models {
             ModelExplanation::Learning => writeln!(out, "  no models voted: still learning")?,
             ModelExplanation::Gone => {
-                writeln!(out, "  bundle {:016x} is no longer kept", item.example.verdict.bundle)?;
+                writeln!(out, "  bundle {:016x} is no longer stored", item.example.verdict.bundle)?;
             }
             ModelExplanation::OtherClass => {
                 let class = item.example.class.name();
@@ -53,7 +53,7 @@ fn write_heading(
     writeln!(out, "{class} by {entity} ({technique})")?;
     let (severity, count) = (finding.severity.name(), number(finding.count));
     let (first, last) = (time(finding.first_seen), time(finding.last_seen));
-    writeln!(out, "  {severity} severity, {count} verdicts, {first} to {last}")?;
+    writeln!(out, "  {severity} severity, {count} matching events, {first} to {last}")?;
     let matched = matched_rules(explained.iter().map(|item| &item.example));
     let named = matched.iter().map(|rule| (&rule.hit.title, rule_name(rule)));
     // Findings stored by older releases lack examples for some rules.
@@ -69,24 +69,24 @@ fn write_heading(
 }
 
 fn write_example(out: &mut String, example: &Example) -> fmt::Result {
-    writeln!(out, "  read at {} line {}", visible(&example.source), example.position.line)?;
+    writeln!(out, "  source: {} line {}", visible(&example.source), example.position.line)?;
     writeln!(out, "  {}", visible(&example.raw))?;
     let verdict = &example.verdict;
     let is_positive = |v: &&Vote| matches!(v.ballot, Ballot::Voted { flagged: true, .. });
     let by = match verdict.source {
-        VerdictSource::Rules => "its rules alone",
-        VerdictSource::Ml if verdict.votes.iter().filter(is_positive).count() < 2 => "its rules",
-        VerdictSource::Ml => "the voters",
+        VerdictSource::Rules => "rules alone",
+        VerdictSource::Ml if verdict.votes.iter().filter(is_positive).count() < 2 => "rules",
+        VerdictSource::Ml => "the detectors",
     };
     writeln!(out, "  decided by {by}, score {:.2}, bundle {:016x}", verdict.score, verdict.bundle)?;
     for vote in &verdict.votes {
         let outcome = match vote.ballot {
             Ballot::Voted { score, tail, flagged } => {
                 let p = 10f64.powf(-f64::from(tail));
-                let side = if flagged { "threat" } else { "benign" };
-                format!("{side}: score {score:.3}, as rare as {p:.1e} of benign events")
+                let side = if flagged { "anomalous" } else { "benign" };
+                format!("{side}: score {score:.3}, reached by {p:.1e} of benign events")
             }
-            Ballot::Abstained(reason) => format!("abstains: {}", abstention(reason)),
+            Ballot::Abstained(reason) => format!("abstained: {}", abstention(reason)),
             Ballot::Missing(reason) => format!("missing: {}", absence(reason)),
         };
         writeln!(out, "    {:10} {outcome}", vote.detector.name())?;
@@ -103,7 +103,7 @@ fn write_contribution(out: &mut String, c: &Contribution) -> fmt::Result {
     let observed = c.value.map_or_else(|| visible(&c.observed), value);
     let usual = match c.baseline {
         Some([low, middle, high]) => {
-            format!("usually {} to {}, mostly {}", value(low), value(high), value(middle))
+            format!("baseline {} to {}, median {}", value(low), value(high), value(middle))
         }
         None => visible(&c.describe_frequency().unwrap_or_default()),
     };
@@ -125,26 +125,26 @@ fn write_wrapped(out: &mut String, text: &str) -> fmt::Result {
 
 fn write_dossier(out: &mut String, dossier: &Dossier) -> fmt::Result {
     for path in &dossier.paths {
-        writeln!(out, "  how {} decided:", path.detector.name())?;
+        writeln!(out, "  decision path of {}:", path.detector.name())?;
         for step in path.steps.iter().take(MAX_STEPS) {
             write_wrapped(out, &visible(step))?;
         }
     }
     for neighbor in &dossier.nearest {
         let difference = |(name, observed, benign): &(String, f32, f32)| {
-            format!("{} {} (here {})", feature_label(name), value(*benign), value(*observed))
+            format!("{} {} (observed {})", feature_label(name), value(*benign), value(*observed))
         };
         let all: Vec<String> = neighbor.differences.iter().map(difference).collect();
-        writeln!(out, "  a benign event at distance {:.2}:", neighbor.distance)?;
+        writeln!(out, "  similar benign event at distance {:.2}:", neighbor.distance)?;
         write_wrapped(out, &all.join(", "))?;
     }
     match &dossier.counterfactual {
-        None => writeln!(out, "  no small change was found that makes it benign"),
+        None => writeln!(out, "  no small change makes the event benign"),
         Some(changes) if changes.is_empty() => {
-            writeln!(out, "  the voters alone judge it benign")
+            writeln!(out, "  the detectors alone score the event as benign")
         }
         Some(changes) => {
-            writeln!(out, "  it would be benign with:")?;
+            writeln!(out, "  the event would be benign with:")?;
             let mut lines = changes.iter().map(|c| describe_change(c, &dossier.columns));
             lines.try_for_each(|line| writeln!(out, "    {line}"))
         }
@@ -164,7 +164,7 @@ pub fn describe_change(change: &FeatureChange, columns: &[String]) -> String {
 
 fn write_verification(out: &mut String, verified: &Verification) -> fmt::Result {
     for (detector, stored, now, same) in &verified.scores {
-        let now = now.map_or("nothing".to_owned(), |s| s.to_string());
+        let now = now.map_or("none".to_owned(), |s| s.to_string());
         let word = if *same { "identical" } else { "DIFFERENT" };
         writeln!(out, "  verify {:10} stored {stored}, now {now}: {word}", detector.name())?;
     }

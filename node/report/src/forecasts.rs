@@ -36,7 +36,7 @@ pub fn page(
 ) -> String {
     let body = html! {
         header { div.hero {
-            h1 { "What comes next" }
+            h1 { "Forecast" }
             p.lede { (visible(subject)) ": " (number(total as u64)) " series"
                 @if results.len() < total {
                     ", of which " (number(results.len() as u64)) " are shown"
@@ -82,9 +82,9 @@ pub(super) fn section(outlooks: &[Outlook]) -> Markup {
     html! {
         @if !results.is_empty() {
             section #next aria-labelledby="next-h" {
-                h2 #next-h { "What comes next" }
+                h2 #next-h { "Forecast" }
                 p.sub {
-                    "A forecast of the three days after the last whole hour: "
+                    "Three-day forecast from the last full hour: "
                     @for (n, result) in results.iter().enumerate() {
                         @if n > 0 { "; " }
                         (first_day_summary(result))
@@ -114,10 +114,10 @@ fn first_day_summary(result: &SeriesForecast) -> String {
 fn capacity_table(days: &[DailyCapacity]) -> Markup {
     html! {
         section.series {
-            h2 { "What it will need" }
+            h2 { "Required capacity" }
             table {
-                thead { tr { th { "day" } th { "analyst minutes" } th { "cores, busiest hour" }
-                    th { "events a second, busiest" } } }
+                thead { tr { th { "day" } th { "analyst minutes" } th { "peak cores" }
+                    th { "peak events/s" } } }
                 tbody { @for day in days { tr {
                     td { (day.day) } td { (day.analyst_minutes) }
                     td { (day.scoring_cores) } td { (day.events_per_sec) }
@@ -133,14 +133,14 @@ fn series(result: &SeriesForecast) -> Markup {
     html! {
         section.series {
             h2 { (visible(&result.window.name())) }
-            p { "Next " (forecast.mean.len()) " steps: " (format_compact(total)) " in all. Made of "
-                (result.methods()) "." }
+            p { "Next " (forecast.mean.len()) " steps: " (format_compact(total)) " in total. "
+                "Methods: " (result.methods()) "." }
             @for note in notes(result) { p.note { (note) } }
             (plot(result))
             @if !result.critical.is_empty() {
                 table {
-                    thead { tr { th { "critical from" } th { "to" } th { "chance" }
-                        th { "expected" } th { "be prepared for" } } }
+                    thead { tr { th { "critical from" } th { "to" } th { "probability" }
+                        th { "expected" } th { "upper bound" } } }
                     tbody { @for window in &result.critical { tr {
                         td { (time(window.start)) } td { (time(window.end)) }
                         td { (format!("{:.0}%", window.probability * 100.0)) }

@@ -39,7 +39,7 @@ pub fn page(report: &RunReport) -> String {
         html lang="en" {
             (head(&report.headline(), &policy, &nonce, forecasts::style(&report.forecasts)))
             body {
-                a.skip href="#incidents" { "Skip to the incidents" }
+                a.skip href="#incidents" { "Skip to incidents" }
                 (header(report))
                 main {
                     (incidents::section(report))
@@ -170,11 +170,11 @@ fn tiles(r: &RunReport) -> Markup {
             (tile("Flagged", &number(v.flagged), &format!("{} of events", percent(v.flagged,
                 v.total))))
             (tile("Findings", &number(r.findings.len() as u64), "by entity, class, hour"))
-            (tile("Decided by rules", &number(v.by_rules), &format!("{} by voters",
+            (tile("Decided by rules", &number(v.by_rules), &format!("{} by detectors",
                 number(v.by_voters))))
-            (tile("Voters missing", &number(missing), if missing == 0 { "all answered" } else {
-                "answers, see Run" }))
-            (tile("Set aside", &number(counts.quarantined), "malformed records"))
+            (tile("Missing model scores", &number(missing), if missing == 0 { "none" } else {
+                "see Run" }))
+            (tile("Quarantined", &number(counts.quarantined), "malformed records"))
         }
     }
 }
@@ -186,7 +186,7 @@ fn banner(r: &RunReport) -> Markup {
         div.banner role="status" {
             strong { "Still learning. " }
             "The models have seen " (number(rows)) " of the " (number(needed))
-            " benign rows they need; until then the rules decide alone, and attacks without a rule "
+            " benign rows they need. Until then only rules apply, and attacks without a rule "
             "are missed."
             svg.progress viewBox="0 0 100 4" preserveAspectRatio="none" aria-hidden="true" {
                 rect.track width="100" height="4" {}
@@ -206,15 +206,15 @@ fn footer(r: &RunReport) -> Markup {
                     " shows why a finding was reported; with --verify it also reproduces the "
                     "score." }
                 @if let Some(path) = &r.outputs.findings {
-                    li { code { (t(path)) } " holds every finding as OCSF, one JSON object a line."
-                        }
+                    li { code { (t(path)) }
+                        " contains all findings as OCSF, one JSON object per line." }
                 } @else {
                     li { code { "--output FILE.jsonl" }
-                        " writes every finding as OCSF, one JSON object a line." }
+                        " writes all findings as OCSF, one JSON object per line." }
                 }
             }
             p.soft { "Watchfire " (r.version)
-                ". Scores are tails: 3 means that one benign event in 1,000 "
+                ". A score of 3 means that one benign event in 1,000 "
                 "scores as high." }
         }
     }

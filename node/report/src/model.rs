@@ -339,7 +339,7 @@ impl RunReport {
         use text::{list, number, plural};
         let events = plural(self.verdicts.total, "event", "events");
         if self.verdicts.total == 0 {
-            return "No events were read, so nothing was judged".to_owned();
+            return "No events to analyze".to_owned();
         }
         if self.incidents.is_empty() {
             let partial = self.sources.iter().filter(|source| source.has_unanalyzed());

@@ -86,9 +86,8 @@ fn state(page: &mut TextPage, r: &RunReport) {
     match r.state {
         RunState::Learning { rows, needed } => {
             let (rows, needed) = (number(rows), number(needed));
-            let text = format!(
-                "learning: {rows} of {needed} rows seen; until then the rules decide alone"
-            );
+            let text =
+                format!("learning: {rows} of {needed} rows seen; only rules apply until then");
             page.note("State", &text);
         }
         RunState::Ready => {
@@ -124,7 +123,7 @@ fn unanalyzed(page: &mut TextPage, r: &RunReport) {
     kinds.sort_by_key(|(_, count)| Reverse(*count));
     let events = sources.iter().map(|s| s.counts.events).sum();
     let description = words::unanalyzed(&kinds, events);
-    page.note("Source", &format!("in {} logs {description}", sources.len()));
+    page.note("Source", &format!("{} logs: {description}", sources.len()));
 }
 
 fn sources(page: &mut TextPage, r: &RunReport) {
@@ -139,7 +138,7 @@ fn sources(page: &mut TextPage, r: &RunReport) {
             let (count, total) = (number(c.quarantined), plural(c.read, "record", "records"));
             page.note(
                 "Source",
-                &format!("{name}: {count} of {total} set aside as malformed{first}"),
+                &format!("{name}: {count} of {total} quarantined as malformed{first}"),
             );
         }
         if !c.is_balanced() {
@@ -149,12 +148,12 @@ fn sources(page: &mut TextPage, r: &RunReport) {
             page.note("Source", &format!("{name}: {}", visible(p)));
         }
         for note in s.quality.iter().take(MAX_QUALITY_CHANGES) {
-            page.note("Change", &format!("{name}: {}", words::quality(note)));
+            page.note("Quality", &format!("{name}: {}", words::quality(note)));
         }
         let more = s.quality.len().saturating_sub(MAX_QUALITY_CHANGES) as u64 + s.quality_dropped;
         if more > 0 {
-            let n = plural(more, "further change", "further changes");
-            page.note("Change", &format!("{name}: {n} (--report lists them)"));
+            let n = plural(more, "more change", "more changes");
+            page.note("Quality", &format!("{name}: {n} (--report lists them)"));
         }
     }
 }
@@ -178,8 +177,8 @@ fn missing_detectors(page: &mut TextPage, r: &RunReport) {
         let same = voters.iter().all(|m| m.verdicts == max);
         let upto = if same { "" } else { "up to " };
         let names: Vec<String> = voters.iter().map(|m| m.detector.name().to_owned()).collect();
-        let (names, n) = (text::list(&names), plural(max, "verdict", "verdicts"));
-        page.note("Voters", &format!("{names} missing in {upto}{n} ({})", absence(reason)));
+        let (names, n) = (text::list(&names), plural(max, "event", "events"));
+        page.note("Models", &format!("no score from {names} for {upto}{n} ({})", absence(reason)));
     }
 }
 
@@ -187,20 +186,23 @@ fn missing_detectors(page: &mut TextPage, r: &RunReport) {
 fn suppressed(page: &mut TextPage, r: &RunReport) {
     for by in r.hidden.by.iter().take(MAX_EXCEPTIONS) {
         let verdicts = match (by.verdicts, by.partly) {
-            (0, partly) => format!("part of {}", plural(partly, "verdict", "verdicts")),
-            (all, 0) => plural(all, "verdict", "verdicts"),
+            (0, partly) => format!("part of {}", plural(partly, "event", "events")),
+            (all, 0) => plural(all, "event", "events"),
             (all, partly) => {
-                format!("{} and part of {}", plural(all, "verdict", "verdicts"), number(partly))
+                format!("{} and part of {}", plural(all, "event", "events"), number(partly))
             }
         };
         let (id, scope, reason) = (&by.exception, visible(&by.scope), visible(&by.reason));
-        page.note("Hidden", &format!("{verdicts} by exception {id} ({scope}): {reason}"));
+        page.note(
+            "Hidden",
+            &format!("{verdicts} suppressed by exception {id} ({scope}): {reason}"),
+        );
     }
     let more = r.hidden.by.len().saturating_sub(MAX_EXCEPTIONS) as u64;
     if more > 0 {
-        let more = plural(more, "further exception", "further exceptions");
-        let all = plural(r.hidden.verdicts, "verdict", "verdicts");
-        page.note("Hidden", &format!("{all} in all, also by {more}"));
+        let more = plural(more, "more exception", "more exceptions");
+        let all = plural(r.hidden.verdicts, "event", "events");
+        page.note("Hidden", &format!("{all} in total, including {more}"));
     }
 }
 
@@ -216,7 +218,7 @@ fn accounts(page: &mut TextPage, r: &RunReport) {
     }
     let more = high.len().saturating_sub(MAX_ACCOUNTS) as u64;
     if more > 0 {
-        let more = plural(more, "further account", "further accounts");
+        let more = plural(more, "more account", "more accounts");
         page.note("Account", &format!("{more} at high risk (--report lists them)"));
     }
 }
@@ -288,18 +290,19 @@ fn recall(page: &mut TextPage, r: &RunReport) {
 
 fn next_steps(page: &mut TextPage, r: &RunReport) {
     if let Some(t) = r.ranked().first() {
-        page.note("Why", &format!("watchfire explain {}", &t.id.to_string()[..12]));
+        page.note("Explain", &format!("watchfire explain {}", &t.id.to_string()[..12]));
     }
     match &r.outputs.report {
         Some(path) => page.note("Report", &format!("{} (open it in a browser)", visible(path))),
-        None => page.note("Report", "add --report FILE.html for a page with every reason"),
+        None => page.note("Report", "add --report FILE.html for a detailed HTML report"),
     }
     match &r.outputs.findings {
-        Some(path) => page
-            .note("Output", &format!("{} (OCSF findings, one JSON object a line)", visible(path))),
-        None => {
-            page.note("Output", "add --output FILE.jsonl for OCSF findings, one JSON object a line")
-        }
+        Some(path) => page.note(
+            "Output",
+            &format!("{} (OCSF findings, one JSON object per line)", visible(path)),
+        ),
+        None => page
+            .note("Output", "add --output FILE.jsonl for OCSF findings, one JSON object per line"),
     }
 }
 

@@ -11,7 +11,7 @@ pub const fn absence(a: Absence) -> &'static str {
     match a {
         Absence::Learning => "still learning",
         Absence::Down => "down",
-        Absence::Late => "too late",
+        Absence::Late => "timed out",
         Absence::Failed => "failed",
         Absence::NotANumber => "not a number",
         Absence::BreakerOpen => "circuit breaker open",
@@ -66,8 +66,8 @@ pub fn unanalyzed(unrecognised: &[(String, u64)], events: u64) -> String {
         count => format!(" ({count} more in the JSON output)"),
     };
     format!(
-        "{n} of {all} were not recognised as logons, flows or alerts, and no rule is specific to \
-         them: {}{more}",
+        "{n} of {all} were not recognised as logons, flows or alerts, and no rule covers them: \
+         {}{more}",
         list(&kinds)
     )
 }

@@ -17,13 +17,10 @@ const SHUTDOWN_TIMEOUT: Duration = Duration::from_secs(20);
 
 /// The title and command line of each job. `MODEL` stands for a bundle trained by the same binary.
 const JOBS: [(&str, &str); 4] = [
-    ("first file: mixed logs, learnt while read", "detect mixed --no-state --quiet"),
-    ("the same logs with a trained bundle", "detect mixed --no-state --quiet --model MODEL"),
+    ("mixed logs, training while reading", "detect mixed --no-state --quiet"),
+    ("mixed logs with a trained bundle", "detect mixed --no-state --quiet --model MODEL"),
     ("three new nodes: mixed logs", "send ../mixed --durability region --quiet"),
-    (
-        "three new nodes: one log of connections",
-        "send ../busy/conn.log --durability region --quiet",
-    ),
+    ("three new nodes: one connection log", "send ../busy/conn.log --durability region --quiet"),
 ];
 
 /// A `watchfire` binary and its working directory.
@@ -51,7 +48,7 @@ pub fn run(args: &Arguments) -> Result<()> {
         program.run(dir, "train good --output MODEL")?;
     }
     for ((title, line), events) in JOBS.into_iter().zip([mixed, mixed, mixed, busy]) {
-        println!("{title}; {} events, medians of {}", number(events), args.rounds);
+        println!("{title}; {} events, median of {} runs", number(events), args.rounds);
         let mut all = vec![Vec::new(); programs.len()];
         for _ in 0..args.rounds.get() {
             for (program, all) in programs.iter().zip(&mut all) {
@@ -62,7 +59,7 @@ pub fn run(args: &Arguments) -> Result<()> {
             let [wall, cpu] = medians(timing);
             let (rate, micros) = (events as f64 / wall, cpu * 1e6 / events as f64);
             print!(
-                "  {:6} {wall:6.2} s {:>8} events/s {cpu:6.2} CPU s {micros:6.1} µs an event",
+                "  {:6} {wall:6.2} s {:>8} events/s {cpu:6.2} CPU s {micros:6.1} µs/event",
                 program.name,
                 number(rate as u64)
             );
@@ -74,7 +71,7 @@ pub fn run(args: &Arguments) -> Result<()> {
         if let [this, beside] = &all[..] {
             let ratio = |(a, b): (&Timing, &Timing)| [a[0] / b[0], a[1] / b[1]];
             let [wall, cpu] = medians(&this.iter().zip(beside).map(ratio).collect::<Vec<_>>());
-            println!("  this takes {wall:.2} of the time, and {cpu:.2} of the CPU time");
+            println!("  ratio of this to beside: {wall:.2} wall time, {cpu:.2} CPU time");
         }
     }
     Ok(())
@@ -146,11 +143,12 @@ impl Program<'_> {
         valgrind.args(["--tool=cachegrind", "--cache-sim=no", "--cachegrind-out-file=counted"]);
         valgrind.arg(&self.path);
         let output = self.prepare(valgrind, self.dir, line).output();
-        let output = output.context("instructions are counted by valgrind: install it")?;
+        let output = output.context("cannot run valgrind; install it to count instructions")?;
         ensure!(output.status.success(), "valgrind: {}", String::from_utf8_lossy(&output.stderr));
         let counted = std::fs::read_to_string(self.dir.join("counted"))?;
         let sum = counted.lines().find_map(|line| line.strip_prefix("summary: "));
-        sum.and_then(|sum| sum.trim().parse().ok()).context("valgrind has told no sum")
+        sum.and_then(|sum| sum.trim().parse().ok())
+            .context("no instruction count in valgrind's output")
     }
 }
 
@@ -165,7 +163,10 @@ impl LocalCluster {
     fn start(program: &Program<'_>, cwd: &Path) -> Result<Self> {
         let free = |port: u16| TcpListener::bind(("127.0.0.1", port)).is_ok();
         let all_free = |first: &u16| (*first..first + 3).all(free);
-        let port = (3_100..3_400).step_by(3).find(all_free).context("no ports are free")?;
+        let port = (3_100..3_400)
+            .step_by(3)
+            .find(all_free)
+            .context("no free ports between 3100 and 3400")?;
         let (log, line) = (cwd.join("up.log"), format!("up --port {port}"));
         let file = std::fs::File::create(&log)?;
         let mut command = program.prepare(Command::new(&program.path), cwd, &line);
@@ -175,7 +176,7 @@ impl LocalCluster {
             let has_ended = up.child.try_wait()?.is_some();
             let output = std::fs::read_to_string(&log)?;
             if has_ended {
-                bail!("`{} {line}` ended: {output}", program.path.display());
+                bail!("`{} {line}` exited: {output}", program.path.display());
             }
             if output.contains("\nready.") {
                 up.nodes = usage::children(up.child.id());

@@ -44,9 +44,7 @@ pub async fn run(it: &CompareArgs) -> Result<()> {
     let (events, a) = it.analyze(a, it.budget).await?;
     let (events_b, b) = it.analyze(b, it.budget_b.unwrap_or(it.budget)).await?;
     if events != events_b {
-        bail!(
-            "the logs had {events} events and then {events_b}: compare on files that do not change"
-        );
+        bail!("the logs changed between runs ({events} events, then {events_b}); use static files");
     }
     // Group the findings of both runs together, so that both sides refer to the same incidents.
     let all: Vec<Finding> =
@@ -56,8 +54,8 @@ pub async fn run(it: &CompareArgs) -> Result<()> {
             incident.findings.iter().filter_map(|id| side.get(id)).map(|it| it.count).sum::<u64>()
         });
         let found_by = match counts {
-            [_, 0] => "A alone",
-            [0, _] => "B alone",
+            [_, 0] => "A only",
+            [0, _] => "B only",
             _ => "both",
         };
         (found_by, counts, incident)
@@ -68,17 +66,17 @@ pub async fn run(it: &CompareArgs) -> Result<()> {
     let incidents = all.iter().map(|(_, [a, b], it)| json!({ "a": a, "b": b, "incident": it }));
     let value = json!({ "events": events, "incidents": incidents.collect::<Vec<_>>() });
     emit(it.common.output, &value, || {
-        let mut text = "found by  verdicts A       B  incident\n".to_owned();
+        let mut text = "found by    events A       B  incident\n".to_owned();
         for (found_by, [a, b], it) in &all {
             let (severity, title) = (it.severity.name(), visible(&it.title));
             text += &format!("{found_by:8} {a:11} {b:7}  {severity}: {title}\n");
         }
-        let [both, gone, new] = ["both", "A alone", "B alone"]
+        let [both, gone, new] = ["both", "A only", "B only"]
             .map(|found_by| all.iter().filter(|it| it.0 == found_by).count());
         let events = number(events);
         format!(
-            "{text}{events} events; from A to B, {both} incidents stay, {gone} go away and \
-             {new} come"
+            "{text}{events} events; from A to B: {both} incidents in both, {gone} removed, {new} \
+             added"
         )
     })
 }
@@ -111,7 +109,7 @@ impl CompareArgs {
         }
         let events = report.verdicts.total;
         if report.verdicts.by_voters == 0 {
-            bail!("a bundle has models for none of the {events} events in these logs");
+            bail!("the bundle has no models for any of the {events} events in these logs");
         }
         Ok((events, report.findings.into_iter().map(|it| (it.id, it)).collect()))
     }

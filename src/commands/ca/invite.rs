@@ -17,16 +17,16 @@ use tokio::time::timeout;
 const MAX_TOKEN_VALIDITY: Duration = Duration::from_secs(24 * 3600);
 
 pub const AFTER_HELP: &str = "\
-Prints a token and waits until the new node has used it. The token works once and expires. Whoever
-has it becomes that node: hand it over like a password. It holds this machine's address and the hash
-of the authority's certificate, so that the new node trusts no other. The new node makes its own
-key, which never leaves it, and gets a certificate for the name and region given here.
+Prints a single-use token and waits until the new node uses it or it expires. The token grants the
+node's identity, so treat it like a password. It contains this machine's address and the hash of the
+CA certificate, which the new node verifies. The node generates its private key locally and receives
+a certificate for the given name and region.
 
 Examples:
   watchfire ca invite eu-4 --region eu --seeds eu-1.example.net:7800,us-1.example.net:7800
-  watchfire ca invite eu-4 --region eu --folder watchfire-cluster    to a cluster of `watchfire up`
+  watchfire ca invite eu-4 --region eu --folder watchfire-cluster    for a `watchfire up` cluster
 
-Exit codes: 0 the node has its certificate, 1 the token expired or somebody tried wrong tokens.";
+Exit codes: 0 certificate issued, 1 the token expired or too many invalid tokens were presented.";
 
 #[derive(Args)]
 #[command(after_help = AFTER_HELP)]
@@ -78,7 +78,7 @@ fn parse_duration(text: &str) -> Result<Duration, String> {
     };
     let time =
         seconds.map(Duration::from_secs).filter(|t| !t.is_zero() && *t <= MAX_TOKEN_VALIDITY);
-    time.ok_or_else(|| "it must be more than 0 and at most a day".to_owned())
+    time.ok_or_else(|| "must be greater than 0 and at most one day".to_owned())
 }
 
 pub async fn run(args: &Arguments) -> Result<()> {
@@ -89,7 +89,7 @@ pub async fn run(args: &Arguments) -> Result<()> {
     }
     let seeds = if args.seeds.is_empty() {
         let config = operator_config(&dir.join("operator.toml"));
-        config.context("give the addresses of some nodes with --seeds")?.nodes
+        config.context("specify node addresses with --seeds")?.nodes
     } else {
         args.seeds.clone()
     };
@@ -111,9 +111,9 @@ pub async fn run(args: &Arguments) -> Result<()> {
     let value = json!({ "token": token, "address": address, "seconds": seconds });
     emit(args.printed.output, &value, || {
         format!(
-            "Run this once on the new machine, within {seconds} seconds:\n\n  \
-                 watchfire join {token}\n\nIt has to reach {address}. Waiting for {}; Ctrl-C \
-                 cancels the invitation.",
+            "Run this once on the new machine, within {seconds} seconds:\n\n  watchfire join \
+             {token}\n\nThe machine must be able to reach {address}. Waiting for {}; Ctrl-C \
+             cancels the invitation.",
             args.name
         )
     })?;
@@ -124,9 +124,9 @@ pub async fn run(args: &Arguments) -> Result<()> {
             bail!("interrupted; the token is no longer valid");
         }
     };
-    used.with_context(|| format!("the token expired: {} did not come in time", args.name))??;
+    used.with_context(|| format!("the token expired before {} used it", args.name))??;
     let done = format!("{} has its certificate", args.name);
     emit(args.printed.output, &json!({ "done": done }), || {
-        format!("{done}. It joins when it starts.")
+        format!("{done}. The node joins when it starts.")
     })
 }

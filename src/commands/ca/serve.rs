@@ -13,10 +13,10 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 pub const AFTER_HELP: &str = "\
-Runs until it is stopped. A node with `renew = \"HOST:PORT\"` under [tls] in its configuration asks
-here for a new certificate in the last third of the life of the one that it has. It makes a new key,
-which never leaves it. Only members of the cluster get a certificate, for the name and region that
-they have; the cluster is asked each time, so that who was removed or barred gets none.
+Runs until stopped. A node with `renew = \"HOST:PORT\"` under [tls] requests a new certificate in
+the last third of its certificate's validity, for a new key that it generates locally. Certificates
+are issued only to current members, for their existing name and region. Membership is checked on
+every request, so removed and barred nodes are rejected.
 
 Example:
   watchfire ca serve --folder etc --listen 0.0.0.0:7790 --cluster operator.toml";
@@ -47,14 +47,16 @@ pub async fn run(args: &Arguments) -> Result<()> {
     let authority = RenewalServer {
         dir: dir.clone(),
         cluster: cluster.trim().to_owned(),
-        nodes: operator_config(&config).context("name a file with --cluster")?.nodes,
+        nodes: operator_config(&config)
+            .context("specify an operator configuration with --cluster")?
+            .nodes,
         lifetime: Duration::from_secs(args.days * 24 * 3_600),
     };
     let listener = PeerListener::bind(&args.listen).await.with_context(|| args.listen.clone())?;
     let address = listener.address()?.to_string();
     let serving = authority.open(listener).with_context(|| dir.display().to_string())?;
     emit(args.printed.output, &json!({ "address": address }), || {
-        format!("{address}: renews the certificates of nodes until Ctrl-C")
+        format!("{address}: serving certificate renewals; press Ctrl-C to stop")
     })?;
     tokio::select! {
         never = serving => match never {},

@@ -8,15 +8,14 @@ use clap::Args;
 use serde_json::json;
 
 pub const AFTER_HELP: &str = "\
-A certificate is valid until it expires. Bar its name to revoke access earlier: every node that has
-learned of the bar ignores the name, on open connections too, and no node can join under it. A
-barred node stays a member; `watchfire cluster remove NAME --bar` removes it as well. To restore a
-node, issue a new certificate and key, unbar the name, delete the node's state folder and start it:
-it joins as a new node.
+Barring a name revokes its certificate before it expires. Nodes reject the name as soon as they
+receive the update, even on open connections, and no node can join under it. A barred node remains a
+member; `watchfire cluster remove NAME --bar` also removes it. To restore a node, issue a new
+certificate and key, unbar the name, delete the node's data directory and start it as a new node.
 
 Examples:
-  watchfire cluster remove us-2 --bar    a stolen machine
-  watchfire cluster bar ann --operator   an operator whose certificate is still valid
+  watchfire cluster remove us-2 --bar    remove a stolen machine
+  watchfire cluster bar ann --operator   revoke an operator's certificate
   watchfire cluster bar                  list the barred names
   watchfire cluster unbar us-2           restore access";
 

@@ -39,19 +39,19 @@ fn check_certificate(config: &NodeConfig) -> Result<()> {
     let (tls, name, region) = (&config.tls, &config.name, &config.region);
     if !tls.authorities.exists() {
         bail!(
-            "{} is not there: copy it from the folder of the cluster's authority; for a new \
-             cluster `watchfire ca init {} --folder DIR` makes it",
+            "{} not found: copy it from the cluster's CA directory, or create it for a new \
+             cluster with `watchfire ca init {} --folder DIR`",
             tls.authorities.display(),
             config.cluster
         );
     }
     let hint = format!(
-        "`watchfire ca issue {name} --region {region} --folder DIR` makes a certificate, where DIR \
-         has the authority"
+        "issue a certificate with `watchfire ca issue {name} --region {region} --folder DIR`, \
+         where DIR is the CA directory"
     );
     for path in [&tls.certificate, &tls.key] {
         if !path.exists() {
-            bail!("{} is not there: {hint}", path.display());
+            bail!("{} not found: {hint}", path.display());
         }
     }
     // A certificate that the node has renewed itself is sufficient.
@@ -60,7 +60,7 @@ fn check_certificate(config: &NodeConfig) -> Result<()> {
     }
     let loaded = credentials(tls).map_err(|error| match error {
         Error::File(files::Error::Io { .. }) => {
-            anyhow!("{error}: this user has to be able to read it")
+            anyhow!("{error}: grant this user read access")
         }
         // This error already suggests a fix.
         Error::Expired { .. } => error.into(),
@@ -70,7 +70,7 @@ fn check_certificate(config: &NodeConfig) -> Result<()> {
     let path = tls.certificate.display();
     let expected = Identity::node(&config.cluster, region, name)?;
     if *actual != expected {
-        bail!("{path} is of {actual}, and this is {expected}: {hint}");
+        bail!("{path} is issued to {actual}, expected {expected}: {hint}");
     }
     if let Err(error) =
         verify_certificate(&read(&tls.authorities)?, &read(&tls.certificate)?, now())
@@ -86,7 +86,7 @@ fn check_data_dir(dir: &Path) -> Result<()> {
     let existing = dir.ancestors().find(|f| f.exists()).unwrap_or(Path::new("."));
     tempfile::tempfile_in(existing).map_err(|error| {
         let (dir, reason) = (dir.display(), error.kind());
-        anyhow!("the data folder {dir} cannot be written ({reason}): give it to this user")
+        anyhow!("cannot write to the data directory {dir} ({reason}): grant this user access")
     })?;
     if existing != dir {
         return Ok(());
@@ -97,7 +97,7 @@ fn check_data_dir(dir: &Path) -> Result<()> {
         if path.is_file() {
             let opened = OpenOptions::new().append(true).open(&path);
             opened.with_context(|| {
-                format!("{} cannot be written: give it to this user", path.display())
+                format!("cannot write to {}: grant this user access", path.display())
             })?;
         }
     }

@@ -10,9 +10,9 @@ use std::path::{Path, PathBuf};
 use std::time::Instant;
 
 const AFTER_HELP: &str = "\
-A session is a line of event numbers or names, separated by blanks. Rows are numbered from 0
-through the normal file and on through the abnormal one. `score` is the surprise of the session's
-most surprising event; `sequence` its calibrated tail.";
+Each line is a session: event numbers or names, separated by spaces. Rows are numbered from 0,
+first the normal file and then the abnormal one. `score` is the surprisal of the session's least
+likely event, and `sequence` is its calibrated tail.";
 
 #[derive(clap::Args)]
 #[command(after_help = AFTER_HELP)]
@@ -63,6 +63,6 @@ pub fn run(arguments: &Args) -> Result<()> {
         scored,
     };
     outcome.write(&arguments.scores)?;
-    println!("trained on {} sessions, judged {} in {elapsed:.2?}", training.len(), sessions.len());
+    println!("trained on {} sessions, scored {} in {elapsed:.2?}", training.len(), sessions.len());
     outcome.print(arguments.seed)
 }

@@ -25,18 +25,16 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 const AFTER_HELP: &str = "\
-Both files are tables with a header (comma, semicolon, tab or |). The training file decides which
-columns are numeric and which are text. Hosts, accounts, client ports, times, row numbers and ids
-are not features unless --feature names them; the label never is. The command prints the columns
-that it uses. A table with Zeek's conn columns is read as a flow log, with windows and history as in
-`detect`.
+Both files are tables with a header, separated by comma, semicolon, tab or |. Column types are
+inferred from the training file. Hosts, accounts, client ports, times, row numbers and IDs are
+excluded unless named with --feature; the label is always excluded. The selected columns are
+printed. A table with Zeek's conn columns is read as a flow log, with the features of `detect`.
 
-The detectors train only on the rows labelled benign. If there are other labels, one more detector
-trains on them, too; it counts as far as labels generalise to attacks that were held out of the
-training file by entity, name or row. Threats then get the most similar label as a name, or
-`unknown`, with a confidence. The output has a line for each test row: row,label,score,verdict and
-each detector's calibrated tail. Higher scores are more anomalous, and the verdict keeps to the
-budget on benign rows held out of the training file.
+The detectors train only on benign rows. If there are other labels, an additional detector trains on
+them, weighted by how well it generalizes to attacks held out by entity, name or row. Flagged rows
+are then classified with the most similar label, or `unknown`, and a confidence. The output has one
+line per test row: row,label,score,verdict and each detector's calibrated tail. Higher scores are
+more anomalous. The threshold meets the false positive budget on held-out benign rows.
 
 Examples:
   watchfire evaluate tabular --train train.csv --test test.csv --label label --benign benign \\
@@ -96,11 +94,11 @@ pub fn run(arguments: &Args) -> Result<()> {
     let column = test.sheet.column(&arguments.label);
     let column = column.with_context(|| arguments.test.display().to_string())?;
     if test.sheet.is_empty() {
-        bail!("{}: no rows to judge", arguments.test.display());
+        bail!("{}: no rows to score", arguments.test.display());
     }
     let rows = rows(arguments, &trained, &test)?;
     let scored = score_rows(arguments, &trained, &rows, &bar);
-    bar.set_message("measuring");
+    bar.set_message("computing metrics");
     let names = classify(arguments, &trained, &rows, &scored)?;
     write_scores(arguments, &test.sheet, &scored, names.as_deref())?;
     let benign = BenignLabel::new(&test.sheet, column, arguments);
@@ -167,11 +165,11 @@ fn train_models(arguments: &Args, train: &TableFile, bar: &ProgressBar) -> Resul
         None => {
             let batches = files::events(train, &arguments.train)?;
             let block =
-                flows::block(&batches).with_context(|| format!("{}: no flow", train_path()))?;
+                flows::block(&batches).with_context(|| format!("{}: no flows", train_path()))?;
             (EventClass::Flow, block)
         }
     };
-    bar.set_message(format!("learning from {} rows", block.len()));
+    bar.set_message(format!("training on {} rows", block.len()));
     let settings = TrainingConfig {
         seed: arguments.seed,
         version: 1,
@@ -204,7 +202,7 @@ fn train_classifier(
     let trained =
         AttackClassifier::train(&scorer.encode(class, rows.block.select(&attacks)), &labels);
     if let Err(error) = &trained {
-        eprintln!("watchfire: attacks are not named: {error}");
+        eprintln!("watchfire: cannot classify attacks: {error}");
     }
     Ok(trained.ok())
 }
@@ -268,8 +266,8 @@ fn labels(sheet: &Sheet, arguments: &Args) -> Result<Vec<u16>> {
 fn warn_non_numeric(path: &Path, lines: &[u64]) {
     if let Some(first) = lines.first() {
         eprintln!(
-            "watchfire: {}: text where a number was expected on {} lines (first: line {first}); \
-             it counts as absent",
+            "watchfire: {}: non-numeric values on {} lines (first: line {first}) are treated as \
+             missing",
             path.display(),
             lines.len()
         );
@@ -309,7 +307,7 @@ fn score_rows(
     bar: &ProgressBar,
 ) -> Vec<ScoredRow> {
     let mut scorer = Evaluator::new(Arc::clone(&trained.bundle), arguments.budget);
-    let on_progress = |n: usize| bar.set_message(format!("judged {n} rows"));
+    let on_progress = |n: usize| bar.set_message(format!("scored {n} rows"));
     match rows {
         TestRows::Table(block) => scorer.score_block(trained.class, block, on_progress),
         TestRows::Flows(batches) => flows::score(&mut scorer, batches, on_progress),

@@ -13,12 +13,11 @@ use std::time::Instant;
 const BLOCK_SIZE: usize = 100;
 
 const AFTER_HELP: &str = "\
-The folder holds a NAME.txt for each account, one command a line, in blocks of 100. The labels are
-CSV: `user,block,masquerader`. The first 50 blocks of each account are clean and used for training;
-later ones with a label are judged. A later block that scores like its owner's is learned at once,
-whatever its label. Rows are `user:block`.
-`score` is the mean evidence that somebody else typed a block's commands; `users` is its calibrated
-tail.";
+The directory contains one NAME.txt per account, with one command per line, in blocks of 100. The
+labels are CSV: `user,block,masquerader`. The first 50 blocks of each account are clean and used
+for training; later blocks with a label are scored. A later block that resembles its owner's is
+learned immediately, regardless of its label. Rows are named `user:block`. `score` is the mean
+evidence that another user typed the block, and `users` is its calibrated tail.";
 
 #[derive(clap::Args)]
 #[command(after_help = AFTER_HELP)]
@@ -53,7 +52,7 @@ fn read_labels(path: &Path, clean: usize) -> Result<Labels> {
         let location = || format!("{}:{}", path.display(), number + 1);
         let fields: Vec<&str> = line.trim().split(',').collect();
         let [user, block, masquerader] = fields[..] else {
-            bail!("{}: not `user,block,masquerader`", location());
+            bail!("{}: expected `user,block,masquerader`", location());
         };
         let block: usize = block.parse().with_context(location)?;
         if block >= clean {
@@ -96,7 +95,7 @@ pub fn run(arguments: &Args) -> Result<()> {
     let keys: Vec<(String, usize)> =
         accounts.iter().flat_map(|a| a.test_blocks.iter().map(|b| (a.name.clone(), *b))).collect();
     if keys.len() < labels.len() {
-        bail!("{} labelled blocks are not in the folder", labels.len() - keys.len());
+        bail!("{} labelled blocks are missing from the directory", labels.len() - keys.len());
     }
     let outcome = EvaluationOutcome {
         rows: keys.iter().map(|(user, block)| format!("{user}:{block}")).collect(),
@@ -107,6 +106,6 @@ pub fn run(arguments: &Args) -> Result<()> {
     };
     outcome.write(&arguments.scores)?;
     let (accounts, blocks) = (accounts.len(), keys.len());
-    println!("trained on {accounts} accounts, judged {blocks} blocks in {elapsed:.2?}");
+    println!("trained on {accounts} accounts, scored {blocks} blocks in {elapsed:.2?}");
     outcome.print(arguments.seed)
 }

@@ -48,7 +48,7 @@ pub struct FindingForecastArgs {
     node: Option<String>,
     /// Use the counts of `watchfire detect` instead of a cluster's, from this state directory or
     /// the default one
-    #[arg(long, value_name = "FOLDER", requires = "threats", conflicts_with = "cluster")]
+    #[arg(long, value_name = "DIR", requires = "threats", conflicts_with = "cluster")]
     state: Option<Option<PathBuf>>,
     /// Forecast as of this time, such as 2026-03-01T14:00:00Z
     #[arg(long, value_name = "TIME", requires = "threats")]
@@ -70,7 +70,8 @@ pub struct FindingForecastArgs {
 impl FindingForecastArgs {
     fn query(&self) -> Result<OutlookQuery> {
         let until = self.until.as_deref().map(|text| {
-            let invalid = || format!("--until {text}: a time such as 2026-03-01T14:00:00Z");
+            let invalid =
+                || format!("--until {text}: expected a time such as 2026-03-01T14:00:00Z");
             table::parse_timestamp(text).map(|time| time.hour()).with_context(invalid)
         });
         let (region, source) = (self.region.clone(), self.source.clone());
@@ -146,15 +147,15 @@ pub fn run(arguments: &Arguments, rule: &WindowRule) -> Result<()> {
     }
     if let Some(path) = &arguments.report {
         let shown = &results[..results.len().min(MAX_SERIES)];
-        let text = page(shown, results.len(), &format!("what {origin} has seen"), &capacity);
+        let text = page(shown, results.len(), &format!("counts from {origin}"), &capacity);
         std::fs::write(path, text).with_context(|| path.display().to_string())?;
     }
     if arguments.output.is_none() {
-        println!("What {} has seen before {}:", visible(&origin), time(end));
+        println!("Forecast from the counts of {} before {}:", visible(&origin), time(end));
         if !results.is_empty() {
             print_forecasts(&results, results.len())?;
         }
-        skipped.iter().for_each(|reason| println!("no forecast of {reason}"));
+        skipped.iter().for_each(|reason| println!("no forecast for {reason}"));
         if !capacity.is_empty() {
             print_capacity(&capacity)?;
             println!("{}", describe_costs(args, &costs, measured));
@@ -200,10 +201,11 @@ fn no_data_message(query: &OutlookQuery, origin: &str) -> String {
     let named = |kind, name: &Option<String>| name.as_ref().map(|name| format!("{kind} {name}"));
     let named = [named("region", region), named("source", source), named("class", class)];
     let named: Vec<String> = named.into_iter().flatten().collect();
-    let filter = if named.is_empty() { String::new() } else { format!(" of {}", named.join(", ")) };
+    let filter =
+        if named.is_empty() { String::new() } else { format!(" for {}", named.join(", ")) };
     format!(
-        "{origin} has counted nothing{filter} in the last thirteen weeks. An hour is available a \
-         quarter of an hour after its end; --until TIME forecasts from older counts"
+        "{origin} has no counts{filter} in the last 13 weeks. Each hour becomes available 15 \
+         minutes after it ends; use --until TIME to forecast from older counts"
     )
 }
 
@@ -214,23 +216,20 @@ fn describe_costs(
     measured: (Option<f64>, Option<f64>),
 ) -> String {
     let source = |given: Option<f64>, measured: Option<f64>, method: &'static str| match given {
-        Some(_) => "given",
+        Some(_) => "specified",
         None if measured.is_some() => method,
         None => "assumed",
     };
     let minutes = source(
         args.minutes_per_threat,
         measured.0,
-        "measured: the median from assignment to closing",
+        "measured: median time from assignment to closing",
     );
-    let micros = source(
-        args.core_micros,
-        measured.1,
-        "measured: the node's processor time by the events that it judged",
-    );
+    let micros =
+        source(args.core_micros, measured.1, "measured: the node's CPU time per analyzed event");
     format!(
-        "calculated with {} min for a new threat ({minutes}), {} us of a core for an event \
-         ({micros}), {}% utilisation of a core, and peaks of {} times the mean",
+        "based on {} min per new finding ({minutes}), {} µs of CPU time per event ({micros}), {}% \
+         CPU utilization, and peaks of {} times the mean",
         format_compact(costs.minutes_per_finding),
         number(costs.core_micros.round() as u64),
         args.busy,

@@ -19,7 +19,7 @@ pub fn print_forecasts(results: &[SeriesForecast], series_count: usize) -> Resul
     let shown = &results[..results.len().min(MAX_SERIES)];
     let names = shown.iter().map(|result| visible(&result.window.name()).chars().count());
     let width = names.max().unwrap_or_default().clamp(8, MAX_NAME_WIDTH);
-    writeln!(out, "{:<width$}     in all peak up to at                   made of", "series")?;
+    writeln!(out, "{:<width$}      total       peak at                   methods", "series")?;
     for result in shown {
         let forecast = &result.forecast;
         let total = forecast.sum(0..forecast.mean.len(), 0.0).expected;
@@ -36,7 +36,7 @@ pub fn print_forecasts(results: &[SeriesForecast], series_count: usize) -> Resul
         }
     }
     if series_count > shown.len() {
-        writeln!(out, "... {} more; --output has all", series_count - shown.len())?;
+        writeln!(out, "... {} more; use --output for all", series_count - shown.len())?;
     }
     let windows =
         results.iter().flat_map(|result| result.critical.iter().map(move |w| (result, w)));
@@ -47,7 +47,7 @@ pub fn print_forecasts(results: &[SeriesForecast], series_count: usize) -> Resul
     writeln!(
         out,
         "\n{:<width$} {:<20} {:<20} {:>6} {:>9} {:>9}",
-        "critical", "from", "to", "chance", "expected", "up to"
+        "critical", "from", "to", "prob.", "expected", "up to"
     )?;
     for (result, window) in windows.iter().take(MAX_WINDOWS) {
         let (name, from, to) =
@@ -60,7 +60,7 @@ pub fn print_forecasts(results: &[SeriesForecast], series_count: usize) -> Resul
         )?;
     }
     if windows.len() > MAX_WINDOWS {
-        writeln!(out, "... {} more; --report has all", windows.len() - MAX_WINDOWS)?;
+        writeln!(out, "... {} more; use --report for all", windows.len() - MAX_WINDOWS)?;
     }
     Ok(())
 }
@@ -68,7 +68,11 @@ pub fn print_forecasts(results: &[SeriesForecast], series_count: usize) -> Resul
 /// Prints the analyst time and compute needed on each day.
 pub fn print_capacity(days: &[DailyCapacity]) -> Result<()> {
     let mut out = std::io::stdout().lock();
-    writeln!(out, "\n{:<8} {:>20} {:>20} {:>20}", "needs", "analyst minutes", "cores", "events/s")?;
+    writeln!(
+        out,
+        "\n{:<8} {:>20} {:>20} {:>20}",
+        "capacity", "analyst minutes", "cores", "events/s"
+    )?;
     for day in days {
         let estimates = [day.analyst_minutes, day.scoring_cores, day.events_per_sec];
         let [minutes, cores, rate] = estimates.map(|estimate| estimate.to_string());

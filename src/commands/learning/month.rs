@@ -50,11 +50,11 @@ pub fn run(it: &MonthArgs) -> Result<()> {
 
 fn show(day: &DayReport) {
     let weekday = ["Sun", "Mon", "Tue", "Wed", "Thu", "Fri", "Sat"][day.day as usize % 7];
-    let false_positives = plural(day.false_findings as u64, "false finding", "false findings");
+    let false_positives = plural(day.false_findings as u64, "false positive", "false positives");
     let news = day.news.as_ref().map_or_else(String::new, |news| format!("  [{news}]"));
     println!("day {:2} {weekday}  {} events, {false_positives}{news}", day.day, number(day.events));
     for attack in &day.attacks {
-        println!("  FOUND {attack}");
+        println!("  DETECTED {attack}");
     }
     for (cause, classes) in &day.cycles {
         classes.iter().for_each(|class| {

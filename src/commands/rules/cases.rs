@@ -106,8 +106,8 @@ fn expand_item(item: &Value) -> Result<String> {
     for record in item.as_array().map_or(single, Vec::as_slice) {
         let (times, record) = match record.as_object() {
             Some(map) if map.len() == 2 && map.contains_key("times") => {
-                let times = map["times"].as_u64().context("`times` is a number")?;
-                (times, map.get("record").context("beside `times` there is `record`")?)
+                let times = map["times"].as_u64().context("`times` must be a number")?;
+                (times, map.get("record").context("`times` requires `record`")?)
             }
             _ => (1, record),
         };
@@ -128,7 +128,7 @@ fn expand_item(item: &Value) -> Result<String> {
                     text += &format!("{}\n", Value::from(map.clone()));
                 }
             }
-            _ => bail!("a record is a mapping or a text"),
+            _ => bail!("a record must be a mapping or a string"),
         }
         count += times;
     }
@@ -180,7 +180,7 @@ fn parse_regression_tests(file: &str, text: &str) -> Result<Vec<TestCase>> {
     for test in &info.regression_tests_info {
         // The path is relative to SigmaHQ's repository root, but the log is next to this file. A
         // text-only checkout has just the JSON version.
-        let named = dir.join(Path::new(&test.path).file_name().context("`path` names a file")?);
+        let named = dir.join(Path::new(&test.path).file_name().context("`path` must name a file")?);
         let log = [named.clone(), named.with_extension("json")].into_iter().find(|p| p.is_file());
         let log = log.with_context(|| format!("{} is missing", named.display()))?;
         cases.extend(info.rule_metadata.iter().map(|rule| TestCase {
@@ -233,8 +233,8 @@ mod tests {
     fn invalid_case_error_names_its_location() {
         for (yaml, expected) in [
             ("- rule: a\n  fire: []\n", "unknown field `fire`"),
-            ("- rule: a\n  quiet: [{EventID: 1}, 7]\n", "a: quiet 2: a record is a mapping"),
-            ("- rule: a\n  fires: [{times: 2, records: {}}]\n", "there is `record`"),
+            ("- rule: a\n  quiet: [{EventID: 1}, 7]\n", "a: quiet 2: a record must be a mapping"),
+            ("- rule: a\n  fires: [{times: 2, records: {}}]\n", "requires `record`"),
             ("- rule: a\n  fires: [{times: 900000, record: x}]\n", "more than 100000 records"),
         ] {
             let error = format!("{:#}", read("a.cases.yml", yaml).unwrap_err());

@@ -22,8 +22,8 @@ use std::path::PathBuf;
 use text::time;
 
 const AFTER_HELP: &str = "\
-Tells which records match; else takes the record that comes closest and tells what of it is
-otherwise than the rule asks: its log source, each field with its value, and the condition.
+Lists the matching records. If there are none, shows the closest record and how it differs from the
+rule: its log source, each field with its value, and the condition.
 
 Examples:
   watchfire rules explain 'Service installed from a temporary folder' System.evtx
@@ -109,7 +109,7 @@ pub fn run(arguments: &Arguments) -> Result<()> {
         let quarantine = replay.finish(on_event);
         if let Some(first) = quarantine.records.first() {
             let count = quarantine.records.len() as u64 + quarantine.overflow;
-            eprintln!("watchfire: {input}: {count} records cannot be read: {}", first.reason);
+            eprintln!("watchfire: {input}: {count} malformed records: {}", first.reason);
         }
     }
     let explanation =
@@ -148,10 +148,10 @@ fn print_matches(summary: &MatchSummary, counted: &[(String, String)]) {
         println!("  and {} more", summary.matches - summary.first.len() as u64);
     }
     for (id, title) in counted {
-        println!("  it counts: {title}: {} match", summary.counted.get(id).unwrap_or(&0));
+        println!("  correlated rule {title}: {} match", summary.counted.get(id).unwrap_or(&0));
     }
     if !counted.is_empty() && summary.matches == 0 {
-        println!("Explain a rule that it counts to see why too few match.");
+        println!("Explain a correlated rule to see why too few records match.");
     }
 }
 
@@ -232,15 +232,15 @@ fn print_mismatch(
     fields: &[String],
 ) {
     let mark = |holds| if holds { "ok" } else { "NO" };
-    println!("{} are of the log source {}", summary.of_source, explanation.source);
-    println!("\nThe closest is line {} of {}, {}:", record.line, record.log, record.time);
+    println!("{} belong to the log source {}", summary.of_source, explanation.source);
+    println!("\nClosest record: line {} of {}, {}:", record.line, record.log, record.time);
     println!("  {}\n", record.text);
     println!("{}  log source: {}", mark(explanation.source_holds), explanation.source);
     if !explanation.source_holds {
-        println!("      the record is of {}", explanation.record_source);
+        println!("      the record belongs to {}", explanation.record_source);
     }
     for selection in &explanation.selections {
-        let result = if selection.holds { "holds" } else { "does not hold" };
+        let result = if selection.holds { "matches" } else { "does not match" };
         println!("    {}: {result}", selection.name);
         for item in &selection.items {
             println!("{}    {}", mark(item.holds), item.expected);
@@ -271,6 +271,6 @@ fn describe_actual(item: &ItemResult, fields: &[String]) -> Option<String> {
     similar.truncate(3);
     Some(match similar.is_empty() {
         true => "the record has no such field".to_owned(),
-        false => format!("the record has no such field, but {}", similar.join(", ")),
+        false => format!("the record has no such field; similar fields: {}", similar.join(", ")),
     })
 }

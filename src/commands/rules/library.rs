@@ -99,12 +99,12 @@ impl RuleLibrary {
         let found: Vec<RuleInfo<'_>> =
             self.rules.rules().filter(|r| r.title.to_lowercase().contains(&part)).collect();
         match &found[..] {
-            [] => bail!("no rule has the id or title `{query}`; `watchfire rules list` has them"),
+            [] => bail!("no rule has the ID or title `{query}`; see `watchfire rules list`"),
             [one] => Ok(one.clone()),
             several => {
                 let titles: Vec<&str> = several.iter().take(MAX_TITLES).map(|r| r.title).collect();
                 let more = if several.len() > MAX_TITLES { ", ..." } else { "" };
-                bail!("`{query}` is in {} titles: {}{more}", several.len(), titles.join(", "))
+                bail!("`{query}` matches {} titles: {}{more}", several.len(), titles.join(", "))
             }
         }
     }
@@ -126,8 +126,8 @@ pub fn load_rules(
         let first: Vec<&str> = unread.iter().take(10).map(|(source, _)| source.as_str()).collect();
         let more = if unread.len() > 10 { ", ..." } else { "" };
         eprintln!(
-            "watchfire: {rules} rules can never fire, because no supported log has their log \
-             source: {}{more}",
+            "watchfire: {rules} rules can never fire, because their log source is not supported: \
+             {}{more}",
             first.join(", ")
         );
     }

@@ -14,10 +14,10 @@ use text::severity_key;
 
 const AFTER_HELP: &str = "\
 Examples:
-  watchfire rules list --level high          those of level high and critical
-  watchfire rules list --technique T1003     also its sub-techniques
-  watchfire rules list --off                 those that are turned off
-  watchfire rules list powershell --json     those with that in their title, for scripts";
+  watchfire rules list --level high          list high and critical rules
+  watchfire rules list --technique T1003     filter by technique, including sub-techniques
+  watchfire rules list --off                 list disabled rules
+  watchfire rules list powershell --json     filter by title, and print JSON";
 
 #[derive(Args)]
 #[command(after_help = AFTER_HELP)]

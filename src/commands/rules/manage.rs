@@ -59,10 +59,10 @@ pub fn add(args: &AddArgs, state: Option<PathBuf>) -> Result<()> {
     let mut store = RuleStore::open(state)?;
     let name = match &args.name {
         Some(name) => name.clone(),
-        None => default_name(&args.source).context("give it a name with --name")?,
+        None => default_name(&args.source).context("specify a name with --name")?,
     };
     if store.sources.contains_key(&name) {
-        bail!("{name} was added before: `watchfire rules update {name}` reads it again");
+        bail!("source {name} already exists; reload it with `watchfire rules update {name}`");
     }
     // Store an absolute path, so that `update` works from any directory.
     let from = match args.source.contains("://") {
@@ -93,12 +93,12 @@ fn check_source(name: &str, source: &RuleSource) -> Result<()> {
     crate::paths::report_problems(&problems);
     let rules = set.rules().count();
     if rules == 0 {
-        bail!("{}: none of its rules can be used", source.from);
+        bail!("{}: no usable rules", source.from);
     }
     let unread: usize = set.unsupported_sources().iter().map(|(_, rules)| rules).sum();
     println!("{name}: {rules} rules from {}", source.from);
     if unread > 0 {
-        println!("  {unread} of them are about logs that Watchfire does not read");
+        println!("  {unread} of them use unsupported log sources");
     }
     Ok(())
 }
@@ -123,15 +123,15 @@ fn rule_texts(source: &RuleSource) -> RuleTexts<'_> {
 pub fn update(args: &UpdateArgs, state: Option<PathBuf>) -> Result<()> {
     let mut store = RuleStore::open(state)?;
     if let Some(unknown) = args.names.iter().find(|name| !store.sources.contains_key(*name)) {
-        bail!("{unknown} was not added; `watchfire rules add` adds a source");
+        bail!("unknown source {unknown}; add it with `watchfire rules add`");
     }
     if store.sources.is_empty() {
-        println!("no rules were added; `watchfire rules add` adds a source");
+        println!("no rule sources; add one with `watchfire rules add`");
     }
     let all: Vec<String> = store.sources.keys().cloned().collect();
     for name in all.iter().filter(|name| args.names.is_empty() || args.names.contains(name)) {
         let old = &store.sources[name];
-        let unchanged = || format!("{name} stays as it was");
+        let unchanged = || format!("{name} was not updated");
         let new = RuleSource::read(&old.from, &old.license).with_context(unchanged)?;
         check_source(name, &new).with_context(unchanged)?;
         print_changes(&rule_texts(old), &rule_texts(&new));
@@ -150,8 +150,8 @@ fn print_changes(before: &RuleTexts<'_>, after: &RuleTexts<'_>) {
     let added = titles(after, &|id, _| !before.contains_key(id));
     let changed = titles(after, &|id, text| before.get(id).is_some_and(|b| b.1 != text));
     let removed = titles(before, &|id, _| !after.contains_key(id));
-    println!("  {} new, {} changed, {} gone", added.len(), changed.len(), removed.len());
-    for (change, titles) in [("new", added), ("changed", changed), ("gone", removed)] {
+    println!("  {} new, {} changed, {} removed", added.len(), changed.len(), removed.len());
+    for (change, titles) in [("new", added), ("changed", changed), ("removed", removed)] {
         titles.iter().take(MAX_TITLES).for_each(|title| println!("  {change:8} {title}"));
         if titles.len() > MAX_TITLES {
             println!("  {change:8} and {} more", titles.len() - MAX_TITLES);
@@ -164,12 +164,12 @@ pub fn remove(args: &RemoveArgs, state: Option<PathBuf>) -> Result<()> {
     if store.sources.remove(&args.name).is_none() {
         let known: Vec<&str> = store.sources.keys().map(String::as_str).collect();
         match known.is_empty() {
-            true => bail!("no rules were added"),
-            false => bail!("{} was not added; added are: {}", args.name, known.join(", ")),
+            true => bail!("no rule sources have been added"),
+            false => bail!("unknown source {}; available sources: {}", args.name, known.join(", ")),
         }
     }
     store.save()?;
-    println!("{} is removed", args.name);
+    println!("removed {}", args.name);
     Ok(())
 }
 
@@ -182,7 +182,7 @@ pub fn switch(args: &SwitchArgs, on: bool, state: Option<PathBuf>) -> Result<()>
     let (state, already) = (if on { "on" } else { "off" }, if changed { "" } else { " already" });
     println!("{} is {state}{already}", rule.title);
     if !on && library.is_counted(rule.id) {
-        println!("Correlations that count it go on; each can be turned off by itself.");
+        println!("Correlations that use this rule remain active; disable them separately.");
     }
     Ok(())
 }

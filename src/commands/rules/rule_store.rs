@@ -73,7 +73,7 @@ impl RuleStore {
             read => read.with_context(|| path.display().to_string())?,
         };
         let stored: Self = serde_json::from_slice(&bytes).with_context(|| {
-            format!("{} is damaged: remove it, and add rules anew", path.display())
+            format!("{} is corrupt: delete it and add the rules again", path.display())
         })?;
         if stored.format > FORMAT_VERSION {
             bail!("{} was written by a newer version of Watchfire", path.display());

@@ -33,13 +33,15 @@ const MAX_REDIRECTS: u32 = 5;
 pub fn read(from: &str) -> Result<BTreeMap<String, String>> {
     let files = if let Some((scheme, _)) = from.split_once("://") {
         if scheme != "https" {
-            bail!("{from}: rules are fetched over https only");
+            bail!("{from}: only https URLs are supported");
         }
         let bytes = fetch(from).with_context(|| from.to_owned())?;
         match bytes.starts_with(b"PK") {
             true => read_archive(Cursor::new(bytes)).with_context(|| from.to_owned())?,
             false => {
-                let text = String::from_utf8(bytes).ok().context("neither an archive nor text")?;
+                let text = String::from_utf8(bytes)
+                    .ok()
+                    .context("the download is neither a zip archive nor text")?;
                 let name = from.rsplit('/').next().unwrap_or(from);
                 BTreeMap::from([(name.to_owned(), text)])
             }
@@ -62,7 +64,7 @@ pub fn read(from: &str) -> Result<BTreeMap<String, String>> {
     let rules: BTreeMap<String, String> =
         files.into_iter().filter(|(_, text)| has_active_rules(text)).collect();
     if rules.is_empty() {
-        bail!("{from}: there are no Sigma rules (.yml) in it");
+        bail!("{from}: no Sigma rules (.yml) found");
     }
     Ok(rules)
 }
@@ -85,7 +87,8 @@ fn read_archive(archive: impl Read + Send + 'static) -> Result<BTreeMap<String, 
         }
         // Paths are displayed to users, so replace control characters.
         let path = path.replace(|c: char| c.is_control(), "\u{fffd}");
-        let text = String::from_utf8(content).ok().with_context(|| format!("{path}: not text"))?;
+        let text =
+            String::from_utf8(content).ok().with_context(|| format!("{path}: not valid UTF-8"))?;
         found.insert(path, text);
     }
     Ok(found)
@@ -95,7 +98,7 @@ fn read_archive(archive: impl Read + Send + 'static) -> Result<BTreeMap<String, 
 fn fetch(url: &str) -> Result<Vec<u8>> {
     let roots = http::roots();
     if roots.is_empty() {
-        bail!("this machine has no trusted authorities: install ca-certificates");
+        bail!("no trusted root certificates found: install ca-certificates");
     }
     let agent = http::client(DOWNLOAD_TIMEOUT)
         .https_only(true)

@@ -19,7 +19,7 @@ use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
 const AFTER_HELP: &str = "\
-Beside a rule file NAME.yml, NAME.cases.yml lists for each rule the records that must match it and
+For each rule in NAME.yml, the adjacent NAME.cases.yml lists the records that must match and
 those that must not:
   - rule: Service installed from a temporary folder      # title or id
     fires:
@@ -27,15 +27,15 @@ those that must not:
     quiet:
       - {Channel: System, EventID: 7045, ImagePath: 'C:\\Program Files\\Backup\\agent.exe'}
 An item is a record as a mapping, lines of a log as text, or a list of either for a correlation,
-where {times: 20, record: ...} stands for 20 of them. Records without a time come a second apart.
+where {times: 20, record: ...} repeats a record. Records without a time are one second apart.
 SigmaHQ's regression tests (info.yml beside .json or .evtx) are run as well.
 
 Examples:
-  watchfire rules test                                   the rules that come with the program
-  watchfire rules test my-rules/ --junit results.xml     for a build server
+  watchfire rules test                                   test the built-in rules
+  watchfire rules test my-rules/ --junit results.xml     write results for CI
   watchfire rules test sigma/regression_data --rules sigma/rules
 
-Exit codes: 0 all as expected, 1 a case failed or could not be run.";
+Exit codes: 0 all cases passed, 1 a case failed or could not be run.";
 
 #[derive(Args)]
 #[command(after_help = AFTER_HELP)]
@@ -74,7 +74,7 @@ pub fn run(arguments: &Arguments) -> Result<ExitCode> {
         None => Suite::shipped()?,
     };
     if suite.cases.is_empty() {
-        bail!("there are no cases; they belong into NAME{CASES_SUFFIX} beside each NAME.yml");
+        bail!("no test cases found; add NAME{CASES_SUFFIX} next to each NAME.yml");
     }
     let outcomes: Vec<CaseOutcome> =
         suite.cases.into_iter().map(|c| run_case(&suite.rules, c)).collect();
@@ -139,7 +139,7 @@ fn find<'r>(rules: &'r RuleSet, case: &TestCase) -> Option<RuleInfo<'r>> {
 
 fn run_case(rules: &RuleSet, case: TestCase) -> CaseOutcome {
     let Some(rule) = find(rules, &case) else {
-        let missing = (!case.is_external).then(|| "no rule has this title or id".to_owned());
+        let missing = (!case.is_external).then(|| "no rule has this title or ID".to_owned());
         return CaseOutcome { case, rule: None, failure: missing };
     };
     let (id, title) = (rule.id.to_owned(), rule.title.to_owned());
@@ -164,7 +164,7 @@ fn replay_records(rules: &RuleSet, records: &CaseRecords) -> Result<(usize, Vec<
     }
     let Quarantine { records, .. } = replay.finish(on_event);
     if let Some(record) = records.first() {
-        bail!("a record cannot be read: {}: {}", record.reason, record.excerpt);
+        bail!("malformed record: {}: {}", record.reason, record.excerpt);
     }
     Ok((events, hits))
 }
@@ -178,7 +178,7 @@ fn check_expectation(
 ) -> Option<String> {
     let (own, others): (Vec<_>, Vec<_>) = hits.iter().partition(|hit| hit.id == id);
     let problem = match expected {
-        Expectation::Fires if own.is_empty() => "stayed quiet".to_owned(),
+        Expectation::Fires if own.is_empty() => "did not fire".to_owned(),
         Expectation::Counted(count) if own.len() != count => {
             format!("fired {} times instead of {count}", own.len())
         }
@@ -190,10 +190,10 @@ fn check_expectation(
     };
     let others: BTreeSet<&str> = others.iter().map(|hit| hit.title.as_str()).collect();
     let instead = match others.is_empty() {
-        true => "nothing".to_owned(),
+        true => "none".to_owned(),
         false => others.into_iter().collect::<Vec<_>>().join(", "),
     };
-    Some(format!("{problem}; {instead} matched instead, of {events} records"))
+    Some(format!("{problem} on {events} records; other matches: {instead}"))
 }
 
 /// Returns the rules that have a case file but lack a positive or a negative case.
@@ -234,9 +234,9 @@ fn print_results(outcomes: &[CaseOutcome], untested: &[(&str, &str)]) {
     let passed = outcomes.len() - failed - skipped;
     let missing = match skipped {
         0 => String::new(),
-        n => format!(", {n} left out because their rules are not here"),
+        n => format!(", {n} skipped because their rules are not loaded"),
     };
-    println!("{} rules: {passed} cases as expected, {failed} failed{missing}", rules.len());
+    println!("{} rules: {passed} cases passed, {failed} failed{missing}", rules.len());
 }
 
 fn results_json(outcomes: &[CaseOutcome], untested: &[(&str, &str)]) -> Value {

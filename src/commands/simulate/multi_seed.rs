@@ -84,7 +84,7 @@ fn exploration(world: WorldKind) -> Result<Experiment> {
     match world {
         WorldKind::Virtual => load_experiment("explore"),
         WorldKind::InProcess => load_experiment("explore-in-process"),
-        _ => bail!("faults are drawn by seed in the worlds virtual and in-process"),
+        _ => bail!("exploration requires --world virtual or in-process"),
     }
 }
 
@@ -96,7 +96,7 @@ fn run_campaign(
     stop: &AtomicBool,
 ) -> Result<RunVerdict> {
     std::fs::create_dir_all(&output.out)
-        .with_context(|| format!("{} cannot be created", output.out.display()))?;
+        .with_context(|| format!("cannot create {}", output.out.display()))?;
     let bar = match seeds.count {
         count if count > u64::MAX / 2 => progress_bar(None, "{pos} seeds, {per_sec}  {msg}"),
         count => {
@@ -208,7 +208,7 @@ pub fn write_one(
 
 /// Writes a file, naming its path in the error.
 pub fn write_file(path: &Path, text: &str) -> Result<()> {
-    std::fs::write(path, text).with_context(|| format!("{} cannot be written", path.display()))
+    std::fs::write(path, text).with_context(|| format!("cannot write {}", path.display()))
 }
 
 pub fn verdict_name(verdict: RunVerdict) -> &'static str {
@@ -292,7 +292,7 @@ pub fn print_summary(
     );
     for (id, count) in &campaign.broken {
         let description = CATALOGUE.iter().find(|i| i.id == *id).map_or("", |i| i.description);
-        println!("  {id} broken in {count} seeds: {description}");
+        println!("  {id} violated in {count} seeds: {description}");
         for (seed, run) in campaign.failures.get(id).into_iter().flatten() {
             if let Some((_, CheckResult::Broken { at, message: detail, .. })) =
                 run.first_violation()
@@ -308,7 +308,7 @@ pub fn print_summary(
         println!("  stopped early: {limit}");
     }
     if experiment.world != WorldKind::Virtual {
-        println!("  not judged in this world: {}", unchecked(experiment.world).join(", "));
+        println!("  not checked in this world: {}", unchecked(experiment.world).join(", "));
     }
     let goals: Vec<_> =
         SOMETIMES.iter().filter(|(id, _)| is_observable(id, experiment.world)).collect();
@@ -332,14 +332,14 @@ const MAX_SHRINK_RUNS: u64 = 300;
 
 pub fn mutants(arguments: &MutantsArgs) -> Result<RunVerdict> {
     if !mutants::COMPILED {
-        bail!("this program has no planted bugs: build it with `--features mutants`");
+        bail!("this build has no mutants: build it with `--features mutants`");
     }
     let (explore, in_process) =
         (exploration(WorldKind::Virtual)?, exploration(WorldKind::InProcess)?);
     let fits = |m: &&Mutant| m.name().to_lowercase().contains(&arguments.name.to_lowercase());
     let threads = std::thread::available_parallelism().map_or(1, usize::from);
     let (mut caught, mut all) = (0, 0);
-    println!("planted bug              class     seed of  most  by    what is wrong");
+    println!("mutant                   class     seed of   max  by    description");
     for mutant in Mutant::ALL.iter().filter(fits) {
         let max_seeds = arguments.seeds.unwrap_or_else(|| mutant.seeds());
         let experiment = match mutant.world() {

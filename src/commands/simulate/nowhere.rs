@@ -7,7 +7,7 @@ use simulations::plan::Plan;
 use simulations::run::{Run as One, Verdict};
 use std::path::PathBuf;
 
-const NEEDS: &str = "real nodes are run in network namespaces, which Linux alone has";
+const NEEDS: &str = "real nodes require Linux network namespaces";
 
 pub fn run(_: &Experiment, _: SeedRange, _: &super::Run, _: &Output) -> Result<Verdict> {
     bail!(NEEDS)

@@ -55,7 +55,7 @@ pub fn run(
 ) -> Result<RunVerdict> {
     let older = arguments.upgrade_from.as_deref().map(resolve_program).transpose()?;
     std::fs::create_dir_all(&output.out)
-        .with_context(|| format!("{} cannot be created", output.out.display()))?;
+        .with_context(|| format!("cannot create {}", output.out.display()))?;
     let started = Instant::now();
     let (mut campaign, mut stats) = (Campaign::default(), HarnessStats::default());
     let mut written = Vec::new();
@@ -98,8 +98,7 @@ pub fn run(
     multi_seed::print_summary(experiment, &campaign, verdict, &written, started.elapsed());
     let hours = started.elapsed().as_secs_f64() / 3_600.0;
     println!(
-        "  {:.0} runs an hour; {:.2} s to set up, {:.1} s more until all were ready, {:.2} s to \
-         tear down",
+        "  {:.0} runs per hour; setup {:.2} s, ready after another {:.1} s, teardown {:.2} s",
         campaign.seeds as f64 / hours,
         mean(&stats.set_up),
         mean(&stats.ready),
@@ -107,10 +106,10 @@ pub fn run(
     );
     if stats.power_cuts > 0 {
         let cuts = stats.power_cuts;
-        println!("  {cuts} power cuts of a node, {:.0} an hour", cuts as f64 / hours);
+        println!("  {cuts} node power cuts, {:.0} per hour", cuts as f64 / hours);
     }
     for dir in &stats.retained_dirs {
-        println!("  kept: {}", dir.display());
+        println!("  retained: {}", dir.display());
     }
     Ok(verdict)
 }
@@ -199,7 +198,7 @@ fn check_run(
 fn retain_unless_passed(dir: PathBuf, verdict: RunVerdict, stats: &mut HarnessStats) -> Result<()> {
     if verdict == RunVerdict::Pass {
         std::fs::remove_dir_all(&dir)
-            .with_context(|| format!("{} cannot be removed", dir.display()))?;
+            .with_context(|| format!("cannot remove {}", dir.display()))?;
     } else {
         stats.retained_dirs.push(dir);
     }
@@ -208,10 +207,10 @@ fn retain_unless_passed(dir: PathBuf, verdict: RunVerdict, stats: &mut HarnessSt
 
 fn print_run(run: &One, stats: &HarnessStats) {
     let last = |all: &[Duration]| all.last().map_or(0.0, Duration::as_secs_f64);
-    let broken = run.first_violation().map_or(String::new(), |(id, _)| format!(", {id} is broken"));
+    let broken = run.first_violation().map_or(String::new(), |(id, _)| format!(", {id} violated"));
     println!(
-        "seed {}: {}{broken}; {} ok, {} failed or unknown; up in {:.2} s, ready {:.1} s later, \
-         gone in {:.2} s",
+        "seed {}: {}{broken}; {} ok, {} failed or unknown; setup {:.2} s, ready {:.1} s later, \
+         teardown {:.2} s",
         run.plan.seed,
         multi_seed::verdict_name(run.verdict()),
         run.tally.ok,
@@ -233,12 +232,12 @@ pub fn probe(json: bool) -> Result<RunVerdict> {
         println!("{}", serde_json::to_string_pretty(&all)?);
         return Ok(RunVerdict::Pass);
     }
-    println!("{:28} {:4} {:44} serves", "ability", "can", "seen");
+    println!("{:28} {:4} {:44} needed for", "capability", "ok", "observed");
     for ability in &all {
         let can = crate::prompt::yes_no(ability.can);
         println!("{:28} {can:4} {:44} {}", ability.ability, ability.seen, ability.serves);
         if !ability.can {
-            println!("{:33} to have it: {}", "", ability.help);
+            println!("{:33} to enable: {}", "", ability.help);
         }
     }
     Ok(RunVerdict::Pass)
@@ -246,7 +245,7 @@ pub fn probe(json: bool) -> Result<RunVerdict> {
 
 pub fn no_shrinking() -> Result<RunVerdict> {
     bail!(
-        "runs of real nodes are not shrunk, because they cannot be replayed exactly. Run the \
-         report's seed with `--world virtual`; a failure that shows there, too, can be shrunk"
+        "runs with real nodes are not deterministic and cannot be shrunk. Run the report's seed \
+         with `--world virtual`, and shrink the failure if it occurs there too"
     )
 }

@@ -16,12 +16,16 @@ use std::path::Path;
 use std::time::Instant;
 
 fn read(path: &Path) -> Result<RunReport> {
-    let text = std::fs::read_to_string(path)
-        .with_context(|| format!("{} cannot be read", path.display()))?;
+    let text =
+        std::fs::read_to_string(path).with_context(|| format!("cannot read {}", path.display()))?;
     let file: RunReport = serde_json::from_str(&text)
-        .with_context(|| format!("{} is no report of a run", path.display()))?;
+        .with_context(|| format!("{} is not a run report", path.display()))?;
     if file.format != FORMAT_VERSION {
-        bail!("{}: format {} is not {FORMAT_VERSION}", path.display(), file.format);
+        bail!(
+            "{}: unsupported report format {}, expected {FORMAT_VERSION}",
+            path.display(),
+            file.format
+        );
     }
     Ok(file)
 }
@@ -40,11 +44,11 @@ pub fn replay(arguments: &ReplayArgs) -> Result<RunVerdict> {
         println!("seed {}: the same {} events again, trace {trace}", file.seed, run.steps);
     } else {
         if file.plan.world == WorldKind::InProcess && !in_process::IS_DETERMINISTIC {
-            println!("this build cannot repeat runs of nodes in one process exactly");
+            println!("this build cannot replay in-process runs deterministically");
         }
         println!(
-            "seed {}: not the same run: trace {trace}, the report has {}. Other versions of the \
-             program run a plan differently",
+            "seed {}: the replay differs: trace {trace}, but the report has {}. Other versions of \
+             Watchfire may run a plan differently",
             file.seed, file.trace_hash
         );
         print_first_difference(&file, &run);
@@ -69,7 +73,7 @@ pub fn replay(arguments: &ReplayArgs) -> Result<RunVerdict> {
     show(&file.plan, &run.journal.entries[..before], until, arguments);
     show_states(&states);
     if let Some((id, CheckResult::Broken { at, message: detail, .. })) = broken {
-        println!("\n{id} is broken at {:.6} s: {detail}", *at as f64 / 1e6);
+        println!("\n{id} violated at {:.6} s: {detail}", *at as f64 / 1e6);
     }
     Ok(run.verdict())
 }
@@ -77,8 +81,8 @@ pub fn replay(arguments: &ReplayArgs) -> Result<RunVerdict> {
 /// Runs the same plan with real nodes again. The replay is not deterministic.
 fn replay_real(file: &RunReport, arguments: &ReplayArgs) -> Result<RunVerdict> {
     println!(
-        "seed {}: running the same plan with real nodes again. This is no exact replay, because \
-         processors, disks and timers vary",
+        "seed {}: running the same plan with real nodes again. The replay is not exact, because \
+         CPUs, disks and timers vary",
         file.seed
     );
     let run = real::again(&file.plan, &file.experiment, arguments.upgrade_from.clone())?;
@@ -97,7 +101,7 @@ fn replay_real(file: &RunReport, arguments: &ReplayArgs) -> Result<RunVerdict> {
     let [before, now] = [file.verdict, verdict].map(multi_seed::verdict_name);
     println!("\nbefore: {before}, now: {now}");
     if let Some((id, CheckResult::Broken { at, message: detail, .. })) = broken {
-        println!("{id} is broken at {:.6} s: {detail}", *at as f64 / 1e6);
+        println!("{id} violated at {:.6} s: {detail}", *at as f64 / 1e6);
     }
     for doubt in &run.inconclusive_reasons {
         println!("inconclusive: {doubt}");
@@ -117,7 +121,7 @@ fn print_first_difference(file: &RunReport, run: &Run) {
             let at = line.at as f64 / 1e6;
             println!("  first difference, event {}: {at:.6} s {}", line.index, line.event);
             if let Some(entry) = now {
-                println!("  is now:         {}", format_entry(&file.plan, entry));
+                println!("  replayed as:    {}", format_entry(&file.plan, entry));
             }
             return;
         }
@@ -147,9 +151,9 @@ fn show(plan: &Plan, entries: &[JournalEntry], until: u64, arguments: &ReplayArg
 }
 
 fn show_states(states: &[NodeState]) {
-    println!("\nnode         is        term  applied    acts  threats");
+    println!("\nnode         state     term  applied  active findings");
     for NodeState { name, lifecycle, term, applied, acting, findings, leads, .. } in states {
-        let leader = if *leads { "  leads" } else { "" };
+        let leader = if *leads { "  leader" } else { "" };
         println!(
             "{name:12} {lifecycle:7} {term:>6} {applied:>8} {acting:>7} {findings:>8}{leader}"
         );
@@ -163,12 +167,12 @@ pub fn shrink(arguments: &ShrinkArgs) -> Result<RunVerdict> {
     }
     let started = Instant::now();
     let Some(shrunk) = shrink::shrink(&file.plan, &file.experiment, arguments.runs) else {
-        println!("seed {} breaks no invariant: there is nothing to shrink", file.seed);
+        println!("seed {} violates no invariant: nothing to shrink", file.seed);
         return Ok(RunVerdict::Pass);
     };
     let run = Run::execute(&shrunk.plan, &file.experiment);
     println!(
-        "{} is still broken with {} of {} faults and {} operations; {} runs in {:.1} s",
+        "{} is still violated with {} of {} faults and {} operations; {} runs in {:.1} s",
         shrunk.invariant,
         shrunk.plan.faults.len(),
         file.plan.faults.len(),
@@ -191,6 +195,6 @@ pub fn shrink(arguments: &ShrinkArgs) -> Result<RunVerdict> {
     let out = out.with_extension("toml");
     let regression = shrunk.regression(&file.experiment).map_err(anyhow::Error::msg)?;
     multi_seed::write_file(&out, &regression)?;
-    println!("  {}: the experiment, for `run`, also with other versions", out.display());
+    println!("  {}: the experiment, for `run` with any version", out.display());
     Ok(RunVerdict::Fail)
 }

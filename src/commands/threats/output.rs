@@ -13,8 +13,8 @@ const MAX_EXAMPLE_CHARS: usize = 200;
 
 const MAX_ENTITY_CHARS: usize = 28;
 
-pub const HEADING: &str = "id            severity       status       verdicts  last seen  \
-     \x20          entity                        class";
+pub const HEADING: &str = "id            severity       status         events  last \
+     seen             entity                        class";
 
 pub fn line(r: &ReplicatedFinding) -> String {
     let label = r.triage().and_then(|h| h.classification.get()).copied().flatten();
@@ -35,20 +35,20 @@ pub fn details(r: &ReplicatedFinding, examples: &[Example]) -> String {
     let mut out = String::new();
     let mut row = |key: &str, text: String| _ = writeln!(out, "{key:15} {text}");
     let list = |texts: &mut dyn Iterator<Item = String>| texts.collect::<Vec<_>>().join(", ");
-    row("threat", r.id.to_string());
+    row("finding", r.id.to_string());
     row(r.entity.kind(), visible(&r.entity.to_string()));
     let technique = r.technique.as_ref().map(|t| format!(" ({})", visible(t)));
     row("class", format!("{}{}", r.class.name(), technique.unwrap_or_default()));
     let (effective, detected) = (severity_name(r.effective_severity()), severity_name(r.severity));
-    let overridden = format!("{effective}, set by an analyst; verdicts: {detected}");
+    let overridden = format!("{effective}, set by an analyst; detected as {detected}");
     row("severity", if effective == detected { detected } else { overridden });
     row("score", value(r.score));
     row("seen", span(r.first_seen, r.last_seen));
     let logs = r.counts().len();
-    row("verdicts", format!("{} from {logs} logs", number(r.verdicts())));
-    row("voters", list(&mut voters(r).iter().map(|v| (*v).to_owned())));
+    row("events", format!("{} from {logs} logs", number(r.verdicts())));
+    row("detectors", list(&mut voters(r).iter().map(|v| (*v).to_owned())));
     let targets = list(&mut r.targets.iter().map(|t| visible(t)));
-    row("targets", format!("{targets} ({} in all)", number(r.targets.distinct())));
+    row("targets", format!("{targets} ({} in total)", number(r.targets.distinct())));
     let matched = matched_rules(examples);
     let titles: BTreeSet<_> = r.rules.iter().chain(matched.iter().map(|m| &m.hit.title)).collect();
     row("rules", list(&mut titles.into_iter().map(|t| visible(t))));
@@ -66,7 +66,7 @@ pub fn details(r: &ReplicatedFinding, examples: &[Example]) -> String {
     let triage = r.triage().cloned().unwrap_or_default();
     row("status", format!("{}{}", status_name(r.status()), by(triage.status.stamp())));
     if let Some(assignee) = triage.assignee.get() {
-        let name = assignee.as_ref().map_or_else(|| "nobody".into(), |n| visible(n));
+        let name = assignee.as_ref().map_or_else(|| "unassigned".into(), |n| visible(n));
         row("assignee", format!("{name}{}", by(triage.assignee.stamp())));
     }
     if let Some(label) = triage.classification.get() {

@@ -64,7 +64,10 @@ pub async fn wait(
                     stop_removed(node, &mut children[index]).await?;
                 } else if is_late {
                     let reason = last_line(&log_path(directory, node));
-                    println!("{} is not ready; the others keep running\n  {reason}", node.name);
+                    println!(
+                        "{} is not ready; the other nodes keep running\n  {reason}",
+                        node.name
+                    );
                 }
             }
             if waiting.is_empty() || is_late {
@@ -107,7 +110,7 @@ fn mark_exited(
     let is_fatal = is_fresh || ended == nodes.len();
     for (child, node) in children.iter_mut().zip(nodes.iter()).filter(|_| is_fatal) {
         if let Some(status) = child.try_wait()? {
-            bail!("{} ended ({status}): {}", node.name, last_line(&log_path(directory, node)));
+            bail!("{} exited ({status}): {}", node.name, last_line(&log_path(directory, node)));
         }
     }
     Ok(())

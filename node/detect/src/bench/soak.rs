@@ -91,17 +91,18 @@ impl SoakReport {
         let mut problems = Vec::new();
         let counts = &self.counts;
         if !counts.is_balanced() {
-            problems.push(format!("read is not the sum of its parts: {counts:?}"));
+            problems.push(format!("record counts do not add up: {counts:?}"));
         }
         if counts.read != self.lines || counts.quarantined != self.malformed {
             let (lines, malformed) = (self.lines, self.malformed);
-            problems.push(format!("{lines} lines, {malformed} broken, but read: {counts:?}"));
+            problems
+                .push(format!("wrote {lines} lines ({malformed} malformed), but read {counts:?}"));
         }
         if self.verdicts != counts.events {
             problems.push(format!("{} verdicts for {} events", self.verdicts, counts.events));
         }
         if self.samples.last().is_none_or(|l| l.backpressure_stalls == 0) {
-            problems.push("reading was never held back: the source was too slow".into());
+            problems.push("backpressure never applied: the source was too slow".into());
         }
         let (early, late) = self.growth();
         // A soak that is too short for the comparison proves nothing, so it fails too.
@@ -119,7 +120,7 @@ impl fmt::Display for SoakReport {
         let counts = &self.counts;
         writeln!(
             f,
-            "{} lines in {:.0} s, {rate:.0} events/s, reading held back {} times",
+            "{} lines in {:.0} s, {rate:.0} events/s, {} backpressure stalls",
             self.lines,
             last.at.as_secs_f64(),
             last.backpressure_stalls
@@ -133,8 +134,8 @@ impl fmt::Display for SoakReport {
         let peak = self.samples.iter().map(|l| l.memory).fold(0.0, f64::max);
         write!(
             f,
-            "resident memory {early:.0} MiB in the second fifth, {late:.0} MiB in the last, \
-             {peak:.0} MiB at most"
+            "resident memory {early:.0} MiB in the second fifth, {late:.0} MiB in the last, peak \
+             {peak:.0} MiB"
         )
     }
 }

@@ -14,7 +14,7 @@ pub fn notes(result: &SeriesForecast) -> Vec<String> {
     let mut notes = Vec::new();
     if result.forecast.weak {
         notes.push(format!(
-            "Weak: {} steps are too few to validate it in full.",
+            "Low confidence: {} steps are too few for full validation.",
             number(result.series.len() as u64)
         ));
     }
@@ -24,8 +24,8 @@ pub fn notes(result: &SeriesForecast) -> Vec<String> {
     let earlier = result.shifts.iter().filter(|shift| result.forecast.shift != Some(**shift));
     let earlier: Vec<String> = earlier.map(describe_shift).collect();
     if let [.., _] = &*earlier {
-        let recent = earlier[earlier.len().saturating_sub(MAX_SHIFTS)..].join("; it ");
-        notes.push(format!("Changes of level: it {recent}."));
+        let recent = earlier[earlier.len().saturating_sub(MAX_SHIFTS)..].join("; ");
+        notes.push(format!("Level shifts: {recent}."));
     }
     notes.extend(
         result.strength.map(|s| describe_strength(s, result.series.grid().seasons().short)),
@@ -42,7 +42,7 @@ pub fn notes(result: &SeriesForecast) -> Vec<String> {
             .collect();
         let seen = online.coverage().first().filter(|c| c.seen > 0)?.seen;
         let fallback = online.fallback().map_or_else(String::new, |kind| {
-            format!("; {} is more accurate lately and is used", kind.name())
+            format!("; using {}, which was more accurate recently", kind.name())
         });
         let (day, coverage) = (accuracy.day, shares.join(", "));
         Some(format!("Forecasts {day} d ahead, checked on {seen} hours: {coverage}{fallback}."))
@@ -53,7 +53,7 @@ pub fn notes(result: &SeriesForecast) -> Vec<String> {
 
 fn describe_shift(shift: &Shift) -> String {
     let [before, after] = [shift.before, shift.after].map(format_compact);
-    format!("went from {before} to {after} at {}", time(shift.at))
+    format!("changed from {before} to {after} at {}", time(shift.at))
 }
 
 fn describe_strength(strength: Strength, day: usize) -> String {
@@ -62,20 +62,20 @@ fn describe_strength(strength: Strength, day: usize) -> String {
         s if s >= WEAK / 2.0 => "weak",
         _ => "none",
     };
-    let season = if day == 7 { "week" } else { "day" };
-    let mut parts = vec![format!("of the {season} {}", word(strength.short))];
-    if season == "day" {
-        parts.push(format!("of the week {}", word(strength.long)));
+    let short = if day == 7 { "weekly" } else { "daily" };
+    let mut parts = vec![format!("{short} {}", word(strength.short))];
+    if day != 7 {
+        parts.push(format!("weekly {}", word(strength.long)));
     }
-    format!("Seasons: {}. Trend: {}.", parts.join(", "), word(strength.trend))
+    format!("Seasonality: {}. Trend: {}.", parts.join(", "), word(strength.trend))
 }
 
 fn describe_irregular_rows(treated: &RowStats) -> Option<String> {
     let RowStats { gaps, duplicates, negatives, not_a_number } = *treated;
     let irregular = [
         (gaps, "steps without a row"),
-        (duplicates, "rows beyond the first of their step"),
-        (negatives, "negative values, taken as 0"),
+        (duplicates, "duplicate rows"),
+        (negatives, "negative values treated as 0"),
         (not_a_number, "rows without a value"),
     ];
     let irregular: Vec<String> = irregular
@@ -83,5 +83,5 @@ fn describe_irregular_rows(treated: &RowStats) -> Option<String> {
         .filter(|(count, _)| *count > 0)
         .map(|(count, label)| format!("{} {label}", number(*count as u64)))
         .collect();
-    (!irregular.is_empty()).then(|| format!("Its rows: {}.", irregular.join(", ")))
+    (!irregular.is_empty()).then(|| format!("Irregular input: {}.", irregular.join(", ")))
 }

@@ -28,7 +28,7 @@ const MIN_NUMERIC_DATE: f64 = 10_000_000.0;
 pub enum Error {
     #[error(transparent)]
     Io(#[from] std::io::Error),
-    #[error("{0}; the header has to name series, t and value")]
+    #[error("{0}; the header must include series, t and value")]
     Header(parsers::Error),
     #[error("line {line}: {reason}")]
     Line {
@@ -45,7 +45,7 @@ pub enum Error {
         line: Option<u64>,
         reason: String,
     },
-    #[error("there is no row below the header")]
+    #[error("the table has no data rows")]
     Empty,
 }
 
@@ -93,7 +93,7 @@ impl SeriesWindow {
                 name: self.name(),
                 line: self.lines.get(row).map(|line| u64::from(*line)),
                 reason: match value.is_nan() {
-                    true => "there is no value (--missing gaps treats it as not observed)".into(),
+                    true => "missing value (use --missing gaps to treat it as not observed)".into(),
                     false => format!("{value} {problem}"),
                 },
             },
@@ -156,15 +156,13 @@ pub fn read(
         number += 1;
         let line_error = |reason: String| Error::Line { line: number, reason };
         if bytes.len() > MAX_ROW_BYTES {
-            return Err(line_error(format!("a row has at most {MAX_ROW_BYTES} bytes")));
+            return Err(line_error(format!("row exceeds {MAX_ROW_BYTES} bytes")));
         }
         let text = line(&bytes);
         let Some(row) = table.row(&text).map_err(|e| line_error(e.to_string()))? else { continue };
         count += 1;
         if count > MAX_ROWS {
-            return Err(line_error(format!(
-                "a table has at most {MAX_ROWS} rows; split it by series"
-            )));
+            return Err(line_error(format!("table exceeds {MAX_ROWS} rows; split it by series")));
         }
         if count.is_multiple_of(100_000) {
             on_progress(count);
@@ -186,7 +184,7 @@ pub fn read(
         }
         let window = &mut windows[last];
         if window.time_format != time_format {
-            let reason = "a time among numbers, or the other way round: one table has one of both";
+            let reason = "t: timestamps and step numbers cannot be mixed in one series";
             return Err(line_error(reason.into()));
         }
         window.rows.push((time, value));
@@ -200,12 +198,12 @@ fn parse_time(text: &str, table: &Table, grid: Grid) -> Result<(Timestamp, TimeF
     if let Some(step) = table.number(text).ok().flatten().filter(|n| n.abs() < MIN_NUMERIC_DATE) {
         return match step.fract() == 0.0 {
             true => Ok((grid.time_of(step as i64), TimeFormat::Steps)),
-            false => Err(format!("t: `{text}` is no whole number of steps")),
+            false => Err(format!("t: `{text}` is not a whole number of steps")),
         };
     }
     let read = table.time(text, 0).or_else(|error| parse_timestamp(text).ok_or(error));
     let time = read.map_err(|error| {
-        format!("t: {error}; it is a number of steps, or a time such as 2026-03-01T14:00:00Z")
+        format!("t: {error}; expected a step number or a time such as 2026-03-01T14:00:00Z")
     })?;
     Ok((time, TimeFormat::Utc))
 }
@@ -272,8 +270,8 @@ mod tests {
     fn errors_include_line_number() {
         let error_for = |text: &str| windows(text).unwrap_err();
         assert!(error_for("series,time,value\n").contains("no column \"t\""));
-        assert_eq!(error_for("series,t,value\n"), "there is no row below the header");
-        assert_eq!(error_for(""), "there is no row below the header");
+        assert_eq!(error_for("series,t,value\n"), "the table has no data rows");
+        assert_eq!(error_for(""), "the table has no data rows");
         assert!(error_for("series,t,value\na,1,2\na,x,2\n").starts_with("line 3: t: time `x`"));
         assert!(error_for("series,t,value\na,1,two\n").starts_with("line 2: value: `two`"));
         assert!(error_for("series,t,value\na,1\n").starts_with("line 2: 2 columns"));
@@ -287,6 +285,6 @@ mod tests {
         assert_eq!(error.to_string(), "series a, line 4: -3 is negative");
         let all = windows("series,t,value\na,1,1\na,2,\n").unwrap();
         let error = all[0].series(Grid::HOURLY, RowPolicy::default()).unwrap_err().to_string();
-        assert!(error.starts_with("series a, line 3: there is no value"), "{error}");
+        assert!(error.starts_with("series a, line 3: missing value"), "{error}");
     }
 }

@@ -47,8 +47,8 @@ pub(super) fn timeline(r: &RunReport) -> Markup {
             @if bars.is_empty() {
                 p.empty { "No events." }
             } @else {
-                p.sub { "Bars: flagged events by severity, at most " (number(peak))
-                    ". Line: all events, at most "
+                p.sub { "Bars: flagged events by severity, peak " (number(peak))
+                    ". Line: all events, peak "
                     (number(busiest)) " in " (duration(bars[0].seconds)) "." }
                 (legend(&bars))
                 figure { (timeline_svg(&bars, peak, busiest)) }
@@ -82,7 +82,7 @@ fn timeline_svg(bars: &[TimelineBucket], peak: u64, busiest: u64) -> Markup {
         })
         .collect();
     let label =
-        format!("{} bars from {}; at most {peak} flagged events", bars.len(), time(bars[0].start));
+        format!("{} bars from {}; peak of {peak} flagged events", bars.len(), time(bars[0].start));
     let ticks = 5.min(bars.len());
     html! {
         svg.timeline viewBox=(format!("0 0 {W} {H}")) role="img" aria-label=(label) {
@@ -137,14 +137,14 @@ pub(super) fn scores(r: &RunReport) -> Markup {
         section #scores aria-labelledby="scores-h" {
             h2 #scores-h { "Scores" }
             @if r.histograms.is_empty() {
-                p.empty { "No voter scored an event." }
+                p.empty { "No events were scored by the models." }
             } @else {
-                p.sub { "How the calibrated tails spread: 3 means that one benign event in 1,000 "
+                p.sub { "Distribution of calibrated scores: 3 means that one benign event in 1,000 "
                     "scores as high. "
                     "Counts are on a logarithmic scale; the dashed line is the threshold." }
                 ul.legend {
-                    li { span.swatch.benign {} "Benign verdict" }
-                    li { span.swatch.threat {} "Threat verdict" }
+                    li { span.swatch.benign {} "Benign" }
+                    li { span.swatch.threat {} "Flagged" }
                 }
                 div.multiples { @for h in &r.histograms { (histogram(h)) } }
             }
@@ -170,8 +170,7 @@ fn histogram(h: &Histogram) -> Markup {
     let width = f64::from(h.width).max(1e-6);
     let threshold = (f64::from(h.threshold) / width * step).clamp(0.0, HW);
     let axis_max = bins as f64 * width;
-    let name =
-        format!("{} {scorer}: {benign} benign and {flagged} threat verdicts", h.class.name());
+    let name = format!("{} {scorer}: {benign} benign and {flagged} flagged events", h.class.name());
     html! {
         figure.histogram {
             figcaption { strong { (h.class.name()) } " " (scorer)

@@ -34,13 +34,13 @@ pub(super) fn section(r: &RunReport) -> Markup {
             @if shown.is_empty() {
                 p.empty { "None." }
             } @else {
-                p.sub { "One kind of attack by one entity within an hour, with the reasons. The "
-                    "most severe first." }
+                p.sub { "Each finding covers one kind of attack by or on one entity in one hour. "
+                    "Sorted by severity." }
                 (controls(r))
                 @for (n, item) in shown.iter().enumerate() {
                     (finding(r, item, n == 0))
                 }
-                p #no-match.empty hidden { "No finding matches." }
+                p #no-match.empty hidden { "No matching findings." }
                 @if !rest.is_empty() { (compact(&rest)) }
             }
         }
@@ -93,13 +93,13 @@ fn finding(r: &RunReport, f: &Finding, open: bool) -> Markup {
                 (badge(f.severity))
                 span.what { (f.class.title()) }
                 span.who { (t(&f.entity.to_string())) }
-                span.count { (plural(f.count, "verdict", "verdicts")) }
+                span.count { (plural(f.count, "event", "events")) }
                 span.score { @if f.score > 0.0 { (format!("{:.2}", f.score)) } @else { "rules" } }
             }
             div.body {
                 (overview(f))
                 @for (n, e) in examples.iter().enumerate() { (example(r, e, n, examples.len())) }
-                @if examples.is_empty() { p.soft { "No example was kept." } }
+                @if examples.is_empty() { p.soft { "No example events stored." } }
                 p.go { code { "watchfire explain " (&f.id.to_string()[..12]) } span.id { (f.id) } }
             }
         }
@@ -121,7 +121,7 @@ fn indicators(label: &str, set: &Indicators) -> Markup {
                     span.soft { "and " (number(more)) " more" @if set.overflow > 0 { ", " } }
                 }
                 @if set.overflow > 0 {
-                    span.soft { (plural(set.overflow, "sighting", "sightings")) " of others" }
+                    span.soft { (plural(set.overflow, "event", "events")) " with other values" }
                 }
             }
         }
@@ -131,7 +131,7 @@ fn indicators(label: &str, set: &Indicators) -> Markup {
 fn overview(f: &Finding) -> Markup {
     html! {
         dl.facts {
-            dt { "When" } dd { (span(f.first_seen, f.last_seen)) }
+            dt { "Time" } dd { (span(f.first_seen, f.last_seen)) }
             @if let Some(id) = &f.technique { dt { "Technique" } dd { (technique(id)) } }
             (indicators("Targets", &f.targets))
             (indicators("Rules", &f.rules))
@@ -192,9 +192,9 @@ fn decided_by(verdict: &Verdict) -> &'static str {
     match verdict.source {
         VerdictSource::Rules => "rules",
         VerdictSource::Ml if positive_votes < 2 && !verdict.rules.is_empty() => {
-            "rules, beside the voters"
+            "rules, without a detector majority"
         }
-        VerdictSource::Ml => "voters",
+        VerdictSource::Ml => "detectors",
     }
 }
 
@@ -207,8 +207,8 @@ fn votes(r: &RunReport, e: &Example) -> Markup {
     html! {
         table.votes {
             caption { "Votes" }
-            (table_head(&[Left("Voter"), Right("Score"), Right("Tail"), Right("Threshold"),
-                Left("Tail against threshold"), Left("Answer")]))
+            (table_head(&[Left("Detector"), Right("Score"), Right("Tail"), Right("Threshold"),
+                Left("Tail vs. threshold"), Left("Vote")]))
             tbody {
                 @for v in &e.verdict.votes {
                     tr {
@@ -219,7 +219,8 @@ fn votes(r: &RunReport, e: &Example) -> Markup {
                                 td.r { (format!("{tail:.2}")) }
                                 td.r { (threshold.map_or("–".to_owned(), |x| format!("{x:.2}"))) }
                                 td { (plots::tail(tail, threshold, top, flagged)) }
-                                td { @if flagged { strong.threat { "threat" } } @else { "benign" } }
+                                td { @if flagged { strong.threat { "anomalous" } }
+                                    @else { "benign" } }
                             }
                             Ballot::Abstained(reason) => {
                                 td.r { "–" } td.r { "–" } td.r { "–" } td {}
@@ -241,8 +242,8 @@ fn rules(hits: &[RuleHit]) -> Markup {
     html! {
         @if !hits.is_empty() {
             table.rules {
-                caption { "Rules that matched" }
-                (table_head(&[Left("Rule"), Left("Level"), Left("Because")]))
+                caption { "Matched rules" }
+                (table_head(&[Left("Rule"), Left("Level"), Left("Matched fields")]))
                 tbody {
                     @for h in hits {
                         tr {
@@ -267,9 +268,9 @@ fn contributions(all: &[Contribution]) -> Markup {
     html! {
         @if !all.is_empty() {
             table.reasons {
-                caption { "What set it apart" }
+                caption { "Contributing features" }
                 (table_head(&[Left("Feature"), Right("Share"), Left(""), Right("Observed"),
-                    Left("Against what is usual"), Left("Usual")]))
+                    Left("Observed vs. baseline"), Left("Baseline")]))
                 tbody {
                     @for c in all.iter().take(MAX_CONTRIBUTIONS) {
                         tr {
@@ -294,8 +295,8 @@ fn compact(rest: &[&Finding]) -> Markup {
     let listed = rest.len().min(COMPACT_FINDINGS);
     html! {
         details.more-findings {
-            summary { (plural(rest.len() as u64, "further finding", "further findings"))
-                ", in short" }
+            summary { (plural(rest.len() as u64, "more finding", "more findings"))
+                " (summary)" }
             @if listed < rest.len() {
                 p.soft { "The first " (number(listed as u64))
                     " are listed; all are in the findings output." }
@@ -306,10 +307,10 @@ fn compact(rest: &[&Finding]) -> Markup {
                         th scope="col" aria-sort="none" { button type="button" { "Severity" } }
                         th scope="col" aria-sort="none" { button type="button" { "Class" } }
                         th scope="col" aria-sort="none" { button type="button" { "Entity" } }
-                        th.r scope="col" aria-sort="none" { button type="button" { "Verdicts" } }
+                        th.r scope="col" aria-sort="none" { button type="button" { "Events" } }
                         th.r scope="col" aria-sort="none" { button type="button" { "Score" } }
                         th scope="col" aria-sort="none" { button type="button" { "First seen" } }
-                        th scope="col" { "Id" }
+                        th scope="col" { "ID" }
                     } }
                     tbody {
                         @for f in rest.iter().take(COMPACT_FINDINGS) {

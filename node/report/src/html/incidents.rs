@@ -71,9 +71,9 @@ pub(super) fn section(r: &RunReport) -> Markup {
 
 fn empty_message(r: &RunReport) -> &'static str {
     match r.state {
-        RunState::Ready => "None. No event was flagged by two voters or by a rule.",
+        RunState::Ready => "None. No event was flagged by the models or by a rule.",
         RunState::Learning { .. } => {
-            "None so far. No rule matched, and the models cannot vote yet."
+            "None so far. No rule matched, and the models are still learning."
         }
     }
 }
@@ -113,7 +113,7 @@ fn steps(timeline: &[TimelineStep<'_>]) -> Markup {
     html! {
         @if !timeline.is_empty() {
             details.story open[timeline.len() <= MAX_EXPANDED_STEPS] {
-                summary { "Story: " (plural(timeline.len() as u64, "step", "steps")) }
+                summary { "Timeline: " (plural(timeline.len() as u64, "step", "steps")) }
                 ol {
                     @for step in timeline {
                         li {
@@ -140,28 +140,28 @@ fn card(r: &RunReport, i: &Incident, findings: &BTreeMap<FindingId, &Finding>) -
                 (badge(i.severity))
                 h3 { (t(&i.title)) }
             }
-            p.advice { strong { "Next: " } (i.advice) }
+            p.advice { strong { "Recommended action: " } (i.advice) }
             div.cols {
-                div { h4 { "Who" } (name_list(&i.actors, i.actor_count)) }
+                div { h4 { "Entities" } (name_list(&i.actors, i.actor_count)) }
                 div {
                     h4 { "Targets" }
-                    @if targets.is_empty() { p.soft { "none named" } }
+                    @if targets.is_empty() { p.soft { "none" } }
                     @else { (name_list(&targets, targets.len() as u64)) }
                     @if omitted > 0 {
-                        p.soft { (plural(omitted, "sighting", "sightings")) " of others" }
+                        p.soft { (plural(omitted, "event", "events")) " with other targets" }
                     }
                 }
                 div {
-                    h4 { "When" }
+                    h4 { "Time" }
                     p.n.ink { (time(i.first_seen)) }
                     @if i.last_seen > i.first_seen { p.n.ink { (time(i.last_seen)) } }
                     @if length >= 1.0 { p.soft { "over " (duration(length)) } }
                 }
                 div {
-                    h4 { "How much" }
-                    p { (plural(i.count, "verdict", "verdicts")) ", "
+                    h4 { "Volume" }
+                    p { (plural(i.count, "matching event", "matching events")) ", "
                         (plural(i.findings.len() as u64, "finding", "findings")) }
-                    @if i.score > 0.0 { p.soft { "greatest score " (format!("{:.1}", i.score)) } }
+                    @if i.score > 0.0 { p.soft { "max score " (format!("{:.1}", i.score)) } }
                     @else { p.soft { "decided by rules" } }
                 }
             }

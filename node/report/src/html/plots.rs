@@ -84,7 +84,7 @@ fn range(observed: f32, base: [f32; 3], usual: &str) -> Markup {
     let pad = ((to - from) * 0.08).max(0.05);
     let x = |v: f32| MARGIN + (v - from + pad) / (to - from + 2.0 * pad) * (WIDTH - 2.0 * MARGIN);
     let outside = observed < base[0] || observed > base[2];
-    let label = format!("observed {}; usual {usual}", value(observed));
+    let label = format!("observed {}; baseline {usual}", value(observed));
     html! {
         svg.baseline viewBox="0 0 180 18" width="180" height="18" role="img" aria-label=(label) {
             line.axis x1="7" x2="173" y1="9" y2="9" {}

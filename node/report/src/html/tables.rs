@@ -29,7 +29,7 @@ pub(super) fn entities(r: &RunReport) -> Markup {
             } @else {
                 div.scroll { table.entities {
                     (table_head(&[Left("Entity"), Left("Kind"), Right("Events"), Right("Flagged"),
-                        Left(""), Right("Share"), Right("Greatest score")]))
+                        Left(""), Right("Share"), Right("Max score")]))
                     tbody { @for e in shown { tr {
                         th scope="row" { code { (t(&e.entity)) } }
                         td { (t(&e.kind)) }
@@ -57,12 +57,12 @@ pub(super) fn accounts(r: &RunReport) -> Markup {
     html! {
         section #accounts aria-labelledby="accounts-h" {
             h2 #accounts-h { "Accounts at risk" }
-            p.sub { "How unusual an account's logons are, compared with its own past, as evidence "
-                "in nats; the risk halves every day. From 3 it is medium, from 6 high, from 12 "
+            p.sub { "Risk measures how far an account's logons deviate from its own history, "
+                "in nats, and halves every day. Thresholds: 3 medium, 6 high, 12 "
                 "critical." }
             div.scroll { table {
-                (table_head(&[Left("Account"), Left("Level"), Right("Risk"), Left("When"),
-                    Left("Why"), Left("Next")]))
+                (table_head(&[Left("Account"), Left("Level"), Right("Risk"), Left("Time"),
+                    Left("Risk factors"), Left("Recommended action")]))
                 tbody { @for a in shown { tr {
                     th.n scope="row" { code { (t(&a.account)) } }
                     td { span class=(format!("badge {}", a.level.name())) { (a.level.name()) } }
@@ -84,12 +84,12 @@ pub(super) fn new_devices(r: &RunReport) -> Markup {
     html! {
         section #new-devices aria-labelledby="new-devices-h" {
             h2 #new-devices-h { "New devices" }
-            p.sub { "The models learned nothing from these devices, so their thresholds may not "
+            p.sub { "These devices are absent from the training data, so the thresholds may not "
                 "fit them. These events are not findings." }
             @for new in r.new_devices.iter().take(MAX_ENTITIES) {
                 p { (digest::sentence(new)) }
                 @if !new.unusual.is_empty() { div.scroll { table {
-                    (table_head(&[Left("When"), Right("Score"), Left("Event")]))
+                    (table_head(&[Left("Time"), Right("Score"), Left("Event")]))
                     tbody { @for event in &new.unusual { tr {
                         td.n { (time(event.time)) }
                         td.r { (format!("{:.2}", event.score)) }
@@ -111,12 +111,12 @@ pub(super) fn suppressed(r: &RunReport) -> Markup {
     }
     html! {
         section #hidden aria-labelledby="hidden-h" {
-            h2 #hidden-h { "Hidden by exceptions" }
-            p.sub { (plural(r.hidden.verdicts, "verdict", "verdicts")) " would have been reported. "
-                "Partly: reported for other reasons." }
+            h2 #hidden-h { "Suppressed by exceptions" }
+            p.sub { (plural(r.hidden.verdicts, "event", "events")) " would have been reported. "
+                "Partial: still reported for other reasons." }
             div.scroll { table {
-                (table_head(&[Left("Exception"), Left("For"), Left("Reason"), Left("Added by"),
-                    Left("Until"), Right("Verdicts"), Right("Partly")]))
+                (table_head(&[Left("Exception"), Left("Scope"), Left("Reason"), Left("Added by"),
+                    Left("Expires"), Right("Events"), Right("Partial")]))
                 tbody { @for entry in &r.hidden.by { tr {
                     th.n scope="row" { code { (t(&entry.exception)) } }
                     td { (t(&entry.scope)) }
@@ -136,8 +136,8 @@ pub(super) fn labelled(r: &RunReport) -> Markup {
     html! {
         section #labels aria-labelledby="labels-h" {
             h2 #labels-h { "Ground truth" }
-            p.sub { "The records carry ground-truth labels, which the voters do not see. The table "
-                "shows how many rows of each label were flagged." }
+            p.sub { "The records carry ground-truth labels, which the detectors do not see. "
+                "The table shows how many rows of each label were flagged." }
             div.scroll { table {
                 (table_head(&[Left("Label"), Right("Rows"), Right("Flagged"), Left(""),
                     Right("Share")]))
@@ -157,10 +157,10 @@ pub(super) fn sources(r: &RunReport) -> Markup {
     html! {
         section #sources aria-labelledby="sources-h" {
             h2 #sources-h { "Sources" }
-            p.sub { "Every record is accounted for: read = events + set aside + comments." }
+            p.sub { "Every record is accounted for: read = events + quarantined + comments." }
             div.scroll { table {
                 (table_head(&[Left("Source"), Left("Format"), Right("Size"), Right("Read"),
-                    Right("Events"), Right("Set aside"), Right("Comments")]))
+                    Right("Events"), Right("Quarantined"), Right("Comments")]))
                 tbody { @for s in &r.sources { tr {
                     th scope="row" { code { (t(&s.name)) } }
                     td { (t(&s.format)) }
@@ -180,11 +180,11 @@ pub(super) fn sources(r: &RunReport) -> Markup {
 fn quality_changes(s: &SourceReport) -> Markup {
     html! {
         @if !s.quality.is_empty() {
-            h3 { "Changed in " code { (t(&s.name)) } }
+            h3 { "Data quality changes in " code { (t(&s.name)) } }
             ul.troubles {
                 @for note in &s.quality { li { (quality(note)) } }
                 @if s.quality_dropped > 0 {
-                    li.soft { (plural(s.quality_dropped, "further change", "further changes"))
+                    li.soft { (plural(s.quality_dropped, "more change", "more changes"))
                         " over the limit" }
                 }
             }
@@ -207,11 +207,11 @@ fn problems(s: &SourceReport) -> Markup {
                 @for p in &s.problems { li { (t(p)) } }
                 @for q in s.quarantined.iter().take(shown) {
                     li { "Line " (number(q.line)) ": " (t(&q.reason))
-                        pre.raw tabindex="0" aria-label="Record set aside" {
+                        pre.raw tabindex="0" aria-label="Quarantined record" {
                             (visible_record(&truncate(&q.excerpt, 200))) } }
                 }
                 @if s.counts.quarantined > shown as u64 {
-                    li.soft { (number(s.counts.quarantined)) " records were set aside in all." }
+                    li.soft { (number(s.counts.quarantined)) " records were quarantined in total." }
                 }
             }
         }
@@ -227,15 +227,15 @@ pub(super) fn run(r: &RunReport) -> Markup {
                 dt { "Version" } dd { "Watchfire " (t(&r.version)) }
                 dt { "Started" } dd { (time(r.started)) }
                 dt { "Finished" } dd { (time(r.finished)) ", after " (duration(r.elapsed_secs)) }
-                dt { "Budget" } dd { (t(&r.budget)) }
+                dt { "False positive budget" } dd { (t(&r.budget)) }
                 @if let Some(b) = &r.bundle {
                     dt { "Bundle" }
                     dd { (t(&b.version)) " " code { (t(&b.id)) } ", trained on "
                         (plural(b.rows, "benign row", "benign rows")) }
                 }
                 @for m in &r.verdicts.missing {
-                    dt { "Missing voter" }
-                    dd { (m.detector.name()) " in " (plural(m.verdicts, "verdict", "verdicts"))
+                    dt { "Missing detector" }
+                    dd { (m.detector.name()) " in " (plural(m.verdicts, "event", "events"))
                         ": " (absence(m.reason)) }
                 }
                 @for d in &r.drift {
@@ -258,11 +258,11 @@ fn overload(r: &RunReport) -> Markup {
             dt { "Limit" } dd { (kind.description()) ": " (number(count)) "; " (kind.advice()) }
         }
         @if o.backpressure_stalls > 0 {
-            dt { "Held back" } dd { (plural(o.backpressure_stalls, "time", "times"))
-                " a source waited for the shards" }
+            dt { "Backpressure" } dd { (plural(o.backpressure_stalls, "pause", "pauses"))
+                " while the shards were busy" }
         }
         @if o.evicted > 0 {
-            dt { "Forgotten" } dd { "state of " (plural(o.evicted, "entity", "entities"))
+            dt { "Evicted" } dd { "state of " (plural(o.evicted, "entity", "entities"))
                 " over the limit" }
         }
     }
@@ -272,8 +272,9 @@ fn bundle(r: &RunReport) -> Markup {
     let Some(b) = &r.bundle else { return html! {} };
     html! {
         div.scroll { table {
-            caption { "Voters by class of events" }
-            (table_head(&[Left("Class"), Left("Voters"), Right("Benign rows"), Right("Threshold")]))
+            caption { "Detectors by event class" }
+            (table_head(&[Left("Class"), Left("Detectors"), Right("Benign rows"),
+                Right("Threshold")]))
             tbody { @for (class, c) in &b.classes { tr {
                 th scope="row" { (class.name()) }
                 td { (c.voters.iter().map(|v| v.name()).collect::<Vec<_>>().join(", ")) }

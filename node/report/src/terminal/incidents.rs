@@ -56,7 +56,7 @@ pub fn incidents(all: &[Incident], style: &TerminalStyle) -> String {
         show_incident(&mut page, incident);
         let id = |id: &domain::FindingId| id.to_string()[..12].to_owned();
         let ids: Vec<String> = incident.findings.iter().take(MAX_FINDING_IDS).map(id).collect();
-        page.field("finds", &ids.join(", "));
+        page.field("findings", &ids.join(", "));
     }
     page.finish()
 }
@@ -69,14 +69,14 @@ fn show_incident(page: &mut TextPage, i: &Incident) {
     if others > 0 {
         attackers.push(plural(others, "other", "others"));
     }
-    page.field("who", &text::list(&attackers));
+    page.field("entities", &text::list(&attackers));
     let length = i.last_seen.since(i.first_seen);
     let when = span(i.first_seen, i.last_seen);
     let when = if length >= 1.0 { format!("{when} ({})", text::duration(length)) } else { when };
-    page.field("when", &when);
+    page.field("time", &when);
     let mut details = vec![
         i.class.title().to_owned(),
-        plural(i.count, "verdict", "verdicts"),
+        plural(i.count, "matching event", "matching events"),
         plural(i.findings.len() as u64, "finding", "findings"),
     ];
     if i.score > 0.0 {
@@ -85,8 +85,8 @@ fn show_incident(page: &mut TextPage, i: &Incident) {
     if !i.techniques.is_empty() {
         details.push(i.techniques.iter().map(|t| visible(t)).collect::<Vec<_>>().join(", "));
     }
-    page.field("what", &details.join(" · "));
-    page.field("next", &i.advice);
+    page.field("details", &details.join(" · "));
+    page.field("action", &i.advice);
 }
 
 /// Shows the most severe steps in order of time, then every other rule that matched.
@@ -99,7 +99,7 @@ fn show_timeline(page: &mut TextPage, examples: &[&Example]) {
     for (n, step) in most_severe.iter().enumerate() {
         let summary: String = visible(step.summary).chars().take(MAX_STEP_CHARS).collect();
         let rule = step.rule.map_or(String::new(), |rule| format!("{}: ", visible(rule)));
-        let name = if n == 0 { "story" } else { "" };
+        let name = if n == 0 { "timeline" } else { "" };
         page.field(name, &format!("{} {rule}{summary}", text::time(step.time)));
     }
     let mut rules = matched_rules(examples.iter().copied());

@@ -6,8 +6,11 @@ use domain::Severity;
 /// Indent of an incident's text: the longest severity name plus two spaces.
 const INDENT: usize = 15;
 
-/// Width of a field or note label.
-const LABEL_WIDTH: usize = 6;
+/// Width of the label of an incident's field.
+const LABEL_WIDTH: usize = 10;
+
+/// Width of the label of a note.
+const NOTE_WIDTH: usize = 8;
 
 /// A buffer that builds the summary line by line.
 pub(super) struct TextPage {
@@ -87,8 +90,8 @@ impl TextPage {
 
     /// Writes a labelled line in the section after the incidents.
     pub(super) fn note(&mut self, name: &str, text: &str) {
-        let first = self.paint("2", &format!("{name:<w$}", w = LABEL_WIDTH + 2));
-        self.write_wrapped(&first, LABEL_WIDTH + 2, text, "");
+        let first = self.paint("2", &format!("{name:<NOTE_WIDTH$}"));
+        self.write_wrapped(&first, NOTE_WIDTH, text, "");
     }
 }
 

@@ -59,8 +59,8 @@ pub fn quality(note: &QualityIssue) -> String {
                 _ => "not finite".to_owned(),
             };
             format!(
-                "{field} far outside of everything seen before in {now} of {records} that have it \
-                 {during} (before: {} to {}; these: {found})",
+                "{field} far outside its baseline range in {now} of {records} that have it \
+                 {during} (before: {} to {}; now: {found})",
                 amount(*low),
                 amount(*high)
             )
@@ -129,7 +129,7 @@ fn describe_record_change(
                 "event time of {now} of {records} is ahead of all others by up to {by} {during}"
             )
         }
-        QualityChange::Stuck => format!("event time of {records} stands still {during}"),
+        QualityChange::Stuck => format!("event time of {records} has not advanced {during}"),
         QualityChange::Malformed { before } => {
             format!("{now} of records are malformed {during} (before: {})", share(*before))
         }
@@ -182,8 +182,8 @@ mod tests {
                         now_high: Some(4e12),
                     },
                 ),
-                "`duration` far outside of everything seen before in 41.0% of flow records that \
-                 have it since 2026-01-05T08:03:00Z (before: 0 to 3,600; these: 50,000 to 4.0e12)",
+                "`duration` far outside its baseline range in 41.0% of flow records that have it \
+                 since 2026-01-05T08:03:00Z (before: 0 to 3,600; now: 50,000 to 4.0e12)",
             ),
             (
                 note(Some("proto"), QualityChange::Constant { before: 3 }),

@@ -54,7 +54,10 @@ pub fn read(path: &Path, label: &str, known: &[String]) -> Result<TableFile> {
             Ok(Some(cells)) => cells,
             Ok(None) => continue,
             Err(parsers::Error::Columns { found, expected }) => {
-                bail!("{}: line {number}: {found} cells, the header names {expected}", file_name())
+                bail!(
+                    "{}: line {number}: {found} cells, but the header has {expected}",
+                    file_name()
+                )
             }
             Err(error) => bail!("{}: line {number}: {error}", file_name()),
         };
@@ -77,7 +80,10 @@ pub fn read(path: &Path, label: &str, known: &[String]) -> Result<TableFile> {
         sheet.push(number, cells.iter().map(AsRef::as_ref)).with_context(file_name)?;
     }
     if let Some((line, error)) = time_error {
-        eprintln!("watchfire: {}: line {line}: {error}; such rows keep their order", file_name());
+        eprintln!(
+            "watchfire: {}: line {line}: {error}; such rows remain in file order",
+            file_name()
+        );
     }
     let is_flow_log = FLOW_COLUMNS.iter().all(|c| table.column(c).is_some());
     Ok(TableFile { bytes, sheet, is_flow_log })
@@ -134,10 +140,10 @@ pub fn events(table: &TableFile, path: &Path) -> Result<Vec<Arc<EventBatch>>> {
     let lines = batches.iter().flat_map(|b| &b.events).map(|e| e.position.line);
     let rows = (0..table.sheet.len()).map(|r| table.sheet.line(r));
     if let Some((_, row)) = lines.clone().zip(rows).find(|(event, row)| event != row) {
-        bail!("{}: line {row} is no flow", path.display());
+        bail!("{}: line {row} is not a flow", path.display());
     }
     if lines.count() != table.sheet.len() {
-        bail!("{}: some rows are no flows", path.display());
+        bail!("{}: some rows are not flows", path.display());
     }
     Ok(batches)
 }

@@ -17,7 +17,7 @@ const MAX_COLUMNS: usize = 12;
 /// flow log.
 pub fn columns(layout: Option<&TableLayout>) -> String {
     let Some(layout) = layout else {
-        return "watchfire: a flow log: its features are those of `detect`\n".into();
+        return "watchfire: flow log: using the features of `detect`\n".into();
     };
     let list = |names: Vec<String>| {
         let more = names.len().saturating_sub(MAX_COLUMNS);
@@ -27,7 +27,7 @@ pub fn columns(layout: Option<&TableLayout>) -> String {
     let used = (0..layout.schema.width()).map(|i| visible(layout.schema.column(i)));
     let out = layout.excluded.iter().map(|(name, reason)| format!("{} ({reason})", visible(name)));
     let (used, out) = (list(used.collect()), list(out.collect()));
-    format!("watchfire: features: {used}\nwatchfire: left out: {out}\n")
+    format!("watchfire: features: {used}\nwatchfire: excluded: {out}\n")
 }
 
 /// Formats a table of metrics for the ensemble and each detector.
@@ -68,13 +68,13 @@ pub fn summary(e: &Evaluation) -> Result<String, std::fmt::Error> {
         let entries = e.detections.iter().take(MAX_LABELS).map(entry);
         let more = e.detections.len().saturating_sub(MAX_LABELS);
         let more = if more > 0 { format!(", and {more} more labels") } else { String::new() };
-        writeln!(out, "found: {}{more}", entries.collect::<Vec<_>>().join(", "))?;
+        writeln!(out, "detected: {}{more}", entries.collect::<Vec<_>>().join(", "))?;
     }
     if e.repeats != (0, 0) {
         writeln!(
             out,
-            "repeats: {} benign rows and {} attacks make no verdict of their own, since their \
-             source did the same {REPEAT_LIMIT} times before",
+            "repeats: {} benign rows and {} attacks were not scored separately, because their \
+             source had already repeated them {REPEAT_LIMIT} times",
             e.repeats.0, e.repeats.1
         )?;
     }
@@ -84,15 +84,19 @@ pub fn summary(e: &Evaluation) -> Result<String, std::fmt::Error> {
 /// Formats the results of checking the explanations of flagged rows.
 pub fn reasons(r: &Faithfulness) -> Result<String, std::fmt::Error> {
     let mut out = String::new();
-    writeln!(out, "reasons of {} threat verdicts:", r.rows)?;
-    writeln!(out, "  no feature explains {:.2}% of the scores", 100.0 * r.unattributed)?;
+    writeln!(out, "explanations of {} flagged rows:", r.rows)?;
     writeln!(
         out,
-        "  score falls by {:.2} without the three features named, {:.2} without random ones",
+        "  {:.2}% of the scores is not attributed to any feature",
+        100.0 * r.unattributed
+    )?;
+    writeln!(
+        out,
+        "  score falls by {:.2} without the top three features, {:.2} without random ones",
         r.named, r.random
     )?;
     let (stated, flipped) = (r.stated, r.flipped);
-    writeln!(out, "  counterfactuals: {stated} stated, {flipped} of them flip the verdict")?;
+    writeln!(out, "  counterfactuals: {stated} found, {flipped} flip the verdict")?;
     Ok(out)
 }
 
@@ -111,7 +115,8 @@ pub fn classification_summary(
     let correct = detected.iter().filter(|(name, label)| name == label).count();
     let unknown = detected.iter().filter(|(name, _)| *name == UNKNOWN).count();
     format!(
-        "named: {correct} of {} attacks found got their label as name, {unknown} are {UNKNOWN}\n",
+        "classified: {correct} of {} detected attacks got their true label, {unknown} are \
+         {UNKNOWN}\n",
         detected.len()
     )
 }
