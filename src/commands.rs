@@ -13,6 +13,7 @@ pub mod detect;
 pub mod evaluate;
 pub mod exceptions;
 pub mod explain;
+pub mod findings;
 pub mod forecast;
 pub mod generate;
 pub mod indicators;
@@ -29,7 +30,6 @@ pub mod rules;
 pub mod send;
 #[cfg(feature = "simulate")]
 pub mod simulate;
-pub mod threats;
 pub mod train;
 pub mod up;
 pub mod workload;

@@ -9,8 +9,8 @@ use clap::{CommandFactory, Parser, Subcommand};
 use commands::simulate;
 use commands::{
     access, actors, audit, backup, bench, bundle, ca, cluster, config, detect, evaluate,
-    exceptions, explain, forecast, generate, indicators, join, label, learning, models, node,
-    notify, playbook, region, respond, rules, send, threats, train, up, workload,
+    exceptions, explain, findings, forecast, generate, indicators, join, label, learning, models,
+    node, notify, playbook, region, respond, rules, send, train, up, workload,
 };
 use std::io::stdout;
 use std::process::ExitCode;
@@ -128,8 +128,8 @@ enum Command {
     #[command(subcommand)]
     Cluster(cluster::ClusterCommand),
     /// List and triage a cluster's findings
-    #[command(subcommand)]
-    Threats(Box<threats::FindingsCommand>),
+    #[command(subcommand, alias = "threats")]
+    Findings(Box<findings::FindingsCommand>),
     /// Roll out a model bundle to a cluster in stages, or roll it back
     #[command(subcommand)]
     Bundle(bundle::BundleCommand),
@@ -232,7 +232,7 @@ fn run(command: Command) -> Result<ExitCode> {
         Command::Forecast(arguments) => forecast::run(&arguments)?,
         Command::Generate(arguments) => generate::run(&arguments)?,
         Command::Up(arguments) => up::run(&arguments)?,
-        Command::Threats(command) => block_on(threats::run(&command))?,
+        Command::Findings(command) => block_on(findings::run(&command))?,
         Command::Learning(command) => block_on(learning::run(&command))?,
         Command::Respond(command) => block_on(respond::run(&command))?,
         Command::Console(arguments) => tui::run(&arguments)?,

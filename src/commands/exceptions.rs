@@ -1,6 +1,6 @@
 //! `watchfire exceptions`: manages the exceptions that suppress known benign findings.
 
-use crate::commands::threats::open_findings;
+use crate::commands::findings::open_findings;
 use crate::paths;
 use crate::prompt::{Output, OutputArgs, emit, print};
 use admin::{ExceptionPreview, ExceptionStatus, FindingSource, now};

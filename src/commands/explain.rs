@@ -1,6 +1,6 @@
 //! `watchfire explain`: explains a finding from its stored verdicts.
 
-use crate::commands::threats::open_findings;
+use crate::commands::findings::open_findings;
 use crate::exit;
 use crate::prompt::{Output, print, print_json, style};
 use anyhow::{Result, bail};

@@ -1,6 +1,6 @@
 //! `watchfire label`: labels a finding and shows the effect on models and thresholds.
 
-use crate::commands::threats::open_findings;
+use crate::commands::findings::open_findings;
 use crate::prompt::print;
 use admin::FindingSource;
 use anyhow::{Result, bail};

@@ -63,3 +63,4 @@ mod tutorial;
 mod unanalyzed;
 mod up;
 mod upgrades;
+mod usability;

@@ -1,4 +1,4 @@
-//! `watchfire threats`: lists and triages the findings of a cluster or of `detect`.
+//! `watchfire findings`: lists and triages the findings of a cluster or of `detect`.
 
 mod output;
 
