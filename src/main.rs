@@ -21,6 +21,7 @@ mod print;
 mod commands;
 mod dates;
 mod documents;
+mod help;
 mod log;
 mod paths;
 mod prompt;
@@ -54,6 +55,7 @@ mod exit {
 /// Detects attacks in security logs and explains which hosts and accounts are involved.
 #[derive(Parser)]
 #[command(name = "watchfire", version, about, max_term_width = 100, after_help = AFTER_HELP)]
+#[command(help_template = help::template(&Command::augment_subcommands(clap::Command::default())))]
 struct Cli {
     #[command(subcommand)]
     command: Command,

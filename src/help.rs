@@ -1,0 +1,48 @@
+//! The top-level help, with the commands grouped by task. clap supports only one heading for them.
+
+const GROUPS: [(&str, &[&str]); 7] = [
+    ("Detect and investigate", &["detect", "findings", "explain", "label", "console", "forecast"]),
+    (
+        "Tune detection",
+        &["rules", "exceptions", "indicators", "train", "models", "bundle", "learning"],
+    ),
+    ("Notify and respond", &["notify", "playbook", "respond"]),
+    ("Set up a cluster", &["up", "config", "ca", "node", "join", "send"]),
+    (
+        "Operate a cluster",
+        &["cluster", "region", "workload", "actors", "access", "audit", "backup"],
+    ),
+    ("Test and measure", &["generate", "evaluate", "bench", "simulate"]),
+    ("Shell integration", &["completions", "man"]),
+];
+
+/// Returns a clap help template that lists the subcommands of `cli` by group.
+pub fn template(cli: &clap::Command) -> String {
+    let (header, literal) = (cli.get_styles().get_header(), cli.get_styles().get_literal());
+    let mut text = String::from("{about-with-newline}\n{usage-heading} {usage}\n");
+    for (title, names) in GROUPS {
+        text += &format!("\n{header}{title}:{header:#}\n");
+        for command in names.iter().filter_map(|name| cli.find_subcommand(name)) {
+            let (name, about) = (command.get_name(), command.get_about().cloned());
+            text += &format!("  {literal}{name:12}{literal:#} {}\n", about.unwrap_or_default());
+        }
+    }
+    text + &format!("\n{header}Options:{header:#}\n{{options}}{{after-help}}")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::GROUPS;
+    use clap::CommandFactory;
+
+    #[test]
+    fn every_command_is_in_exactly_one_group() {
+        let cli = crate::Cli::command();
+        let mut commands: Vec<&str> = cli.get_subcommands().map(|it| it.get_name()).collect();
+        let mut grouped: Vec<&str> = GROUPS.iter().flat_map(|group| group.1).copied().collect();
+        grouped.retain(|name| cfg!(feature = "simulate") || *name != "simulate");
+        commands.sort_unstable();
+        grouped.sort_unstable();
+        assert_eq!(grouped, commands);
+    }
+}
