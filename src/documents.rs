@@ -1,9 +1,10 @@
 //! Editing of cluster-wide rules and indicators. The documents are checked out into a temporary
 //! directory laid out like a state directory, and any changes are uploaded afterwards.
 
+use crate::backend::{Backend, BackendArgs};
 use admin::ClusterClient;
 use anyhow::{Context, Result};
-use clap::Args;
+
 use pipeline::adapters::documents::is_valid_name;
 use std::collections::BTreeMap;
 use std::fs;
@@ -11,34 +12,41 @@ use std::path::{Path, PathBuf};
 use tempfile::TempDir;
 use text::{plural, visible};
 
-/// Selects local or cluster-wide rules and indicators.
-#[derive(Args)]
-pub struct DocumentStoreArgs {
-    /// State directory of `detect`, or data directory of a node [default: $XDG_STATE_HOME/watchfire
-    /// or ~/.local/state/watchfire]
-    #[arg(long = "state", value_name = "DIR")]
-    pub folder: Option<PathBuf>,
-    /// Apply to all nodes of the cluster in this operator configuration
-    #[arg(long, value_name = "FILE", conflicts_with = "folder")]
-    pub cluster: Option<PathBuf>,
-}
+impl BackendArgs {
+    /// Calls `read` with a state directory that contains the documents under `prefix`.
+    pub fn read<T>(
+        &self,
+        prefix: &str,
+        read: impl FnOnce(Option<PathBuf>) -> Result<T>,
+    ) -> Result<T> {
+        with_documents(&crate::runtime()?.block_on(self.select(None)), prefix, read)
+    }
 
-impl DocumentStoreArgs {
-    /// Calls `edit` with the selected state directory. For a cluster, changes to documents under
-    /// `prefix` are then distributed to all nodes.
+    /// Like [`Self::read`], for a change. In a cluster, it is distributed to all nodes.
     pub fn edit<T>(
         &self,
         prefix: &str,
         edit: impl FnOnce(Option<PathBuf>) -> Result<T>,
     ) -> Result<T> {
-        let Some(config) = &self.cluster else { return edit(self.folder.clone()) };
-        let runtime = crate::runtime()?;
-        let cluster = ClusterClient::open(config)?;
-        let checkout = runtime.block_on(Checkout::fetch(&cluster, prefix))?;
-        let result = edit(Some(checkout.dir.path().to_owned()))?;
-        runtime.block_on(checkout.upload_changes(&cluster, prefix))?;
-        Ok(result)
+        let backend = crate::runtime()?.block_on(self.select(None));
+        with_documents(&backend, prefix, edit).inspect(|_| backend.report_change())
     }
+}
+
+fn with_documents<T>(
+    backend: &Backend,
+    prefix: &str,
+    edit: impl FnOnce(Option<PathBuf>) -> Result<T>,
+) -> Result<T> {
+    let cluster = match backend {
+        Backend::Local(dir) => return edit(dir.clone()),
+        Backend::Cluster(config) => ClusterClient::open(config)?,
+    };
+    let runtime = crate::runtime()?;
+    let checkout = runtime.block_on(Checkout::fetch(&cluster, prefix))?;
+    let result = edit(Some(checkout.dir.path().to_owned()))?;
+    runtime.block_on(checkout.upload_changes(&cluster, prefix))?;
+    Ok(result)
 }
 
 /// A temporary working copy of a cluster's documents.

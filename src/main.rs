@@ -18,6 +18,7 @@ use std::process::ExitCode;
 #[macro_use]
 mod print;
 
+mod backend;
 mod commands;
 mod dates;
 mod documents;
@@ -129,7 +130,7 @@ enum Command {
     /// Show cluster health, and manage members and flags
     #[command(subcommand)]
     Cluster(cluster::ClusterCommand),
-    /// List and triage a cluster's findings
+    /// List and triage findings
     #[command(subcommand, alias = "threats")]
     Findings(Box<findings::FindingsCommand>),
     /// Roll out a model bundle to a cluster in stages, or roll it back

@@ -13,7 +13,7 @@ use std::path::PathBuf;
 #[derive(Args)]
 pub struct ClusterArgs {
     /// Operator configuration with node addresses and a certificate
-    #[arg(long, value_name = "FILE", default_value = "watchfire-cluster/operator.toml")]
+    #[arg(long, value_name = "FILE", default_value = crate::backend::LOCAL_CLUSTER)]
     #[arg(global = true)]
     pub cluster: PathBuf,
     /// Output format

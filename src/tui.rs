@@ -39,7 +39,7 @@ Examples:
 #[command(after_help = AFTER_HELP)]
 pub struct Arguments {
     /// Operator configuration with node addresses and a certificate
-    #[arg(long, value_name = "FILE", default_value = "watchfire-cluster/operator.toml")]
+    #[arg(long, value_name = "FILE", default_value = crate::backend::LOCAL_CLUSTER)]
     cluster: PathBuf,
     /// Refresh interval in seconds
     #[arg(long, value_name = "SECONDS", default_value_t = 1)]

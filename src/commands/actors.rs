@@ -35,7 +35,7 @@ pub struct Arguments {
     #[arg(long, value_enum, value_name = "METRIC", conflicts_with = "output")]
     top: Option<TopMetric>,
     /// Operator configuration with node addresses and a certificate
-    #[arg(long, value_name = "FILE", default_value = "watchfire-cluster/operator.toml")]
+    #[arg(long, value_name = "FILE", default_value = crate::backend::LOCAL_CLUSTER)]
     cluster: PathBuf,
     /// Output format
     #[arg(long, value_enum, default_value_t = OutputFormat::Text)]

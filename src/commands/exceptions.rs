@@ -1,6 +1,6 @@
 //! `watchfire exceptions`: manages the exceptions that suppress known benign findings.
 
-use crate::commands::findings::open_findings;
+use crate::backend::{Backend, BackendArgs};
 use crate::paths;
 use crate::prompt::{Output, OutputArgs, emit, print};
 use admin::{ExceptionPreview, ExceptionStatus, FindingSource, now};
@@ -11,7 +11,7 @@ use domain::exception::{Exception, MODELS, SuppressionCounts};
 use domain::{Text, Timestamp};
 use pipeline::findings::parse_finding_id;
 use serde_json::json;
-use std::path::PathBuf;
+
 use text::{number, plural, time, visible};
 
 const AFTER_HELP: &str = "\
@@ -48,24 +48,22 @@ pub enum ExceptionsCommand {
 /// Selects the exceptions of `detect` or those of a cluster.
 #[derive(Args)]
 pub struct ExceptionStoreArgs {
-    /// State directory of `detect` [default: $XDG_STATE_HOME/watchfire or ~/.local/state/watchfire]
-    #[arg(long, value_name = "DIR")]
-    state: Option<PathBuf>,
-    /// Use the cluster in this operator configuration; all nodes apply its exceptions
-    #[arg(long, value_name = "FILE", conflicts_with = "state")]
-    cluster: Option<PathBuf>,
+    #[command(flatten)]
+    backend: BackendArgs,
     #[command(flatten)]
     printed: OutputArgs,
 }
 
 impl ExceptionStoreArgs {
-    async fn open(&self) -> Result<FindingSource> {
-        match &self.cluster {
-            Some(_) => open_findings(self.cluster.as_deref(), None).await,
+    async fn open(&self, finding: Option<&str>) -> Result<(FindingSource, Backend)> {
+        let backend = self.backend.select(finding).await;
+        let findings = match &backend {
+            Backend::Cluster(_) => backend.findings(None).await?,
             // Exceptions may be added before the first run, so the state need not exist yet.
-            None => FindingSource::open_local(&paths::state_file(self.state.clone()))
-                .context("cannot open the exceptions; stop any `detect` that uses this state"),
-        }
+            Backend::Local(dir) => FindingSource::open_local(&paths::state_file(dir.clone()))
+                .context("cannot open the exceptions; stop any `detect` that uses this state")?,
+        };
+        Ok((findings, backend))
     }
 }
 
@@ -138,7 +136,9 @@ pub async fn run(command: &ExceptionsCommand) -> Result<()> {
         ExceptionsCommand::Add(args) => add(args).await,
         ExceptionsCommand::List(place) => list(place).await,
         ExceptionsCommand::Remove(args) => {
-            let removed = args.place.open().await?.remove_exception(&args.id).await?;
+            let (findings, backend) = args.place.open(None).await?;
+            let removed = findings.remove_exception(&args.id).await?;
+            backend.report_change();
             let (id, scope) = (removed.id().to_string(), removed.scope());
             let text = || format!("removed exception {id} ({})", visible(&scope));
             emit(args.place.printed.output, &json!({ "removed": id, "scope": scope }), text)
@@ -147,12 +147,8 @@ pub async fn run(command: &ExceptionsCommand) -> Result<()> {
 }
 
 /// Adds the narrowest exception for a finding that is correct but benign.
-pub async fn add_for_finding(
-    finding: &str,
-    state: Option<PathBuf>,
-    cluster: Option<PathBuf>,
-) -> Result<()> {
-    let place = ExceptionStoreArgs { state, cluster, printed: OutputArgs { output: Output::Text } };
+pub async fn add_for_finding(finding: &str, backend: BackendArgs) -> Result<()> {
+    let place = ExceptionStoreArgs { backend, printed: OutputArgs { output: Output::Text } };
     let (finding, reason) = (Some(finding.into()), Some(admin::EXPECTED_REASON.into()));
     let length = parse_lifetime(DEFAULT_LIFETIME).map_err(anyhow::Error::msg)?;
     let (host, account, address, rule, until) = Default::default();
@@ -160,7 +156,7 @@ pub async fn add_for_finding(
 }
 
 async fn add(args: &AddArgs) -> Result<()> {
-    let findings = args.place.open().await?;
+    let (findings, backend) = args.place.open(args.finding.as_deref()).await?;
     let found = match &args.finding {
         Some(id) => Some(findings.get(&parse_finding_id(id)?).await?.1),
         None => None,
@@ -188,6 +184,7 @@ async fn add(args: &AddArgs) -> Result<()> {
     let proposal = args.reason.is_none();
     if !proposal {
         findings.add_exception(exception.clone()).await?;
+        backend.report_change();
         warn_unknown_rules(&findings, &exception).await?;
     }
     let outcome = if proposal { "proposed" } else { "added" };
@@ -202,8 +199,11 @@ async fn add(args: &AddArgs) -> Result<()> {
         let mut text = format!("{outcome}: {}\n  until {until}, id {id}\n", visible(&scope));
         text += &describe_effect(&effect);
         if let (true, Some(finding)) = (proposal, &args.finding) {
-            let place = args.place.cluster.as_ref().map(|c| format!(" --cluster {}", c.display()));
-            let place = place.unwrap_or_default();
+            let place = match &backend {
+                Backend::Cluster(config) => format!(" --cluster {}", config.display()),
+                Backend::Local(Some(dir)) => format!(" --state {}", dir.display()),
+                Backend::Local(None) => " --state".to_owned(),
+            };
             text += &format!(
                 "to add it: watchfire exceptions add --finding {finding} --reason TEXT{place}\n"
             );
@@ -263,7 +263,7 @@ async fn warn_unknown_rules(findings: &FindingSource, exception: &Exception) -> 
 }
 
 async fn list(args: &ExceptionStoreArgs) -> Result<()> {
-    let (all, missing) = args.open().await?.exceptions().await?;
+    let (all, missing) = args.open(None).await?.0.exceptions().await?;
     for (node, reason) in &missing {
         eprintln!("watchfire: suppression counts from {node} are missing: {reason}");
     }

@@ -1,6 +1,6 @@
 //! `watchfire explain`: explains a finding from its stored verdicts.
 
-use crate::commands::findings::open_findings;
+use crate::backend::BackendArgs;
 use crate::exit;
 use crate::prompt::{Output, print, print_json, style};
 use anyhow::{Result, bail};
@@ -13,7 +13,7 @@ use report::evidence::rules_json;
 use report::explanation::text;
 use report::terminal::{with_timeline, with_timeline_json};
 use serde_json::json;
-use std::path::PathBuf;
+
 use std::process::ExitCode;
 
 const AFTER_HELP: &str = "\
@@ -34,12 +34,8 @@ pub struct Arguments {
     /// False positive budget under which the counterfactual must be benign
     #[arg(long, default_value = "10/million", value_name = "RATE")]
     budget: Budget,
-    /// State directory of `detect` [default: $XDG_STATE_HOME/watchfire or ~/.local/state/watchfire]
-    #[arg(long, value_name = "DIR")]
-    state: Option<PathBuf>,
-    /// Explain a finding of the cluster in this operator configuration
-    #[arg(long, value_name = "FILE", conflicts_with = "state")]
-    cluster: Option<PathBuf>,
+    #[command(flatten)]
+    backend: BackendArgs,
     /// Output format
     #[arg(long, value_enum, default_value_t = Output::Text)]
     output: Output,
@@ -47,7 +43,7 @@ pub struct Arguments {
 
 pub async fn run(args: &Arguments) -> Result<ExitCode> {
     let reference = parse_finding_id(&args.finding)?;
-    let findings = open_findings(args.cluster.as_deref(), args.state.clone()).await?;
+    let findings = args.backend.select(Some(&args.finding)).await.findings(None).await?;
     let (_, record) = findings.get(&reference).await?;
     let depth = ExplainOptions { budget: args.budget, verify: args.verify };
     let (explained, missing) = findings.explain(record.id, &depth).await?;

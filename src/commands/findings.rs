@@ -2,10 +2,10 @@
 
 mod output;
 
-use crate::paths;
+use crate::backend::{Backend, BackendArgs, LOCAL_CLUSTER};
 use crate::prompt::{Output, emit, print, print_json, style};
 use admin::FindingSource;
-use anyhow::{Context, Result, bail};
+use anyhow::Result;
 use clap::{ArgGroup, Args, Subcommand, ValueEnum};
 use domain::{Classification, Severity};
 use node::bootstrap::{FindingQuery, ReplicatedFinding, TriageStatus, TriageUpdate};
@@ -14,7 +14,7 @@ use pipeline::findings::view::FindingView;
 use report::evidence::rules_json;
 use report::terminal::{incident_json, incidents};
 use serde_json::json;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use text::number;
 
 const AFTER_HELP: &str = "\
@@ -68,9 +68,10 @@ pub struct CommonArgs {
 /// Selects the findings of a cluster or those in a state directory of `detect`.
 #[derive(Args)]
 pub struct FindingStoreArgs {
-    /// Operator configuration with node addresses and a certificate
-    #[arg(long, value_name = "FILE", default_value = "watchfire-cluster/operator.toml")]
-    cluster: PathBuf,
+    /// Use the cluster in this operator configuration [default: ./watchfire-cluster if it is
+    /// running, otherwise the local state]
+    #[arg(long, value_name = "FILE")]
+    cluster: Option<PathBuf>,
     /// Query this node [default: the first that responds]
     #[arg(long, value_name = "NAME")]
     node: Option<String>,
@@ -82,33 +83,11 @@ pub struct FindingStoreArgs {
 }
 
 impl FindingStoreArgs {
-    async fn open(&self) -> Result<FindingSource> {
-        match &self.state {
-            Some(dir) => open_state(dir.clone()),
-            None => Ok(FindingSource::connect(&self.cluster, self.node.as_deref()).await?),
-        }
+    async fn open(&self, finding: Option<&str>) -> Result<(FindingSource, Backend)> {
+        let cluster = self.cluster.clone().or(self.node.as_ref().map(|_| LOCAL_CLUSTER.into()));
+        let backend = BackendArgs { state: self.state.clone(), cluster }.select(finding).await;
+        Ok((backend.findings(self.node.as_deref()).await?, backend))
     }
-}
-
-/// Opens the findings of `cluster`, or those in the state directory of `detect` if no cluster is
-/// given.
-pub async fn open_findings(
-    cluster: Option<&Path>,
-    state: Option<PathBuf>,
-) -> Result<FindingSource> {
-    match cluster {
-        Some(config) => Ok(FindingSource::connect(config, None).await?),
-        None => open_state(state),
-    }
-}
-
-fn open_state(dir: Option<PathBuf>) -> Result<FindingSource> {
-    let path = paths::state_file(dir);
-    if !path.exists() {
-        bail!("no state at {}: run `watchfire detect` first, or use --state DIR", path.display());
-    }
-    let help = "cannot open the findings; stop any `detect` that uses this state";
-    FindingSource::open_local(&path).context(help)
 }
 
 #[derive(Args)]
@@ -254,7 +233,7 @@ async fn list(args: &ListArgs) -> Result<()> {
         limit: args.limit,
         ..FindingQuery::default()
     };
-    let listing = args.common.place.open().await?.list(query).await?;
+    let listing = args.common.place.open(None).await?.0.list(query).await?;
     if args.common.output == Output::Json {
         let all: Vec<FindingView> = listing.records.iter().map(FindingView::from).collect();
         return print_json(&json!({
@@ -273,7 +252,7 @@ async fn list(args: &ListArgs) -> Result<()> {
 }
 
 async fn show(args: &ShowArgs) -> Result<()> {
-    let findings = args.common.place.open().await?;
+    let (findings, _) = args.common.place.open(Some(&args.id)).await?;
     let (node, record) = findings.get(&parse_finding_id(&args.id)?).await?;
     let (examples, missing) = findings.examples(record.id).await?;
     for name in missing {
@@ -288,7 +267,7 @@ async fn show(args: &ShowArgs) -> Result<()> {
 }
 
 async fn show_incidents(args: &IncidentsArgs) -> Result<()> {
-    let (all, omitted) = args.common.place.open().await?.incidents().await?;
+    let (all, omitted) = args.common.place.open(None).await?.0.incidents().await?;
     if omitted > 0 {
         eprintln!("watchfire: omitted the {} least severe findings", number(omitted));
     }
@@ -312,7 +291,7 @@ async fn show_incidents(args: &IncidentsArgs) -> Result<()> {
 }
 
 async fn set(args: &SetArgs) -> Result<()> {
-    let findings = args.common.place.open().await?;
+    let (findings, backend) = args.common.place.open(Some(&args.id)).await?;
     let (node, record) = findings.get(&parse_finding_id(&args.id)?).await?;
     let update = args.triage_update();
     let changes = admin::describe_changes(&record, &update);
@@ -321,6 +300,7 @@ async fn set(args: &SetArgs) -> Result<()> {
         return print_result(args, "plan", &summary, &record);
     }
     let changed = findings.triage(record, &update).await?;
+    backend.report_change();
     let text = format!("{} (stored on {node})", changed.descriptions.join("; "));
     print_result(args, "done", &text, &changed.record)
 }

@@ -1,9 +1,10 @@
 //! `watchfire indicators`: manages lists of malicious addresses, domains, URLs and files.
 
-use crate::documents::DocumentStoreArgs;
+use crate::backend::BackendArgs;
 use crate::prompt::{Output, OutputArgs, emit, print, print_json};
 use anyhow::Result;
 use clap::{Args, Subcommand};
+use host::paths::state_dir;
 use indicators::{ImportReport, IndicatorSet, IndicatorSetBuilder};
 use pipeline::adapters::documents::LISTS;
 use pipeline::adapters::indicators::{IndicatorListInfo, IndicatorLists, read};
@@ -63,7 +64,7 @@ pub enum IndicatorsCommand {
 #[derive(Args)]
 pub struct ListStoreArgs {
     #[command(flatten)]
-    store: DocumentStoreArgs,
+    store: BackendArgs,
     #[command(flatten)]
     printed: OutputArgs,
 }
@@ -71,7 +72,7 @@ pub struct ListStoreArgs {
 impl ListStoreArgs {
     /// Calls `edit` with the selected indicator lists.
     fn edit<T>(&self, edit: impl FnOnce(&IndicatorLists) -> Result<T>) -> Result<T> {
-        self.store.edit(LISTS, |state| edit(&IndicatorLists::new(&host::paths::state_dir(state))))
+        self.store.edit(LISTS, |state| edit(&IndicatorLists::new(&state_dir(state))))
     }
 
     fn print_list(&self, list: &IndicatorListInfo) -> Result<()> {
@@ -92,7 +93,9 @@ pub fn run(command: &IndicatorsCommand) -> Result<()> {
             emit(place.printed.output, &json!({ "removed": name }), || format!("removed {name}"))
         }
         IndicatorsCommand::List(place) => {
-            let all = place.edit(|lists| Ok(lists.all()?))?;
+            let all = place
+                .store
+                .read(LISTS, |state| Ok(IndicatorLists::new(&state_dir(state)).all()?))?;
             if place.printed.output == Output::Json {
                 print_json(&json!(all))
             } else if all.is_empty() {

@@ -1,6 +1,6 @@
 //! `watchfire label`: labels a finding and shows the effect on models and thresholds.
 
-use crate::commands::findings::open_findings;
+use crate::backend::BackendArgs;
 use crate::prompt::print;
 use admin::FindingSource;
 use anyhow::{Result, bail};
@@ -11,7 +11,7 @@ use node::bootstrap::TriageUpdate;
 use pipeline::findings::parse_finding_id;
 use pipeline::findings::view::classification_name;
 use pipeline::labels::LabelEffect;
-use std::path::PathBuf;
+
 use text::{number, time, visible};
 
 const AFTER_HELP: &str = "\
@@ -56,20 +56,20 @@ pub struct Arguments {
     /// False positive budget for which the effect is shown
     #[arg(long, default_value = "10/million", value_name = "RATE")]
     budget: Budget,
-    /// State directory of `detect` [default: $XDG_STATE_HOME/watchfire or ~/.local/state/watchfire]
-    #[arg(long, value_name = "DIR")]
-    state: Option<PathBuf>,
-    /// Label a finding of the cluster in this operator configuration
-    #[arg(long, value_name = "FILE", conflicts_with = "state")]
-    cluster: Option<PathBuf>,
+    #[command(flatten)]
+    backend: BackendArgs,
 }
 
-pub async fn run(arguments: &Arguments) -> Result<()> {
-    let findings = open_findings(arguments.cluster.as_deref(), arguments.state.clone()).await?;
-    match (&arguments.finding, arguments.label) {
-        (Some(finding), Some(label)) => apply_label(findings, finding, label, arguments).await,
-        _ => list(&findings).await,
+pub async fn run(args: &Arguments) -> Result<()> {
+    if let (Some(finding), Some(LabelArg::Expected)) = (&args.finding, args.label) {
+        return super::exceptions::add_for_finding(finding, args.backend.clone()).await;
     }
+    let backend = args.backend.select(args.finding.as_deref()).await;
+    let findings = backend.findings(None).await?;
+    let (Some(finding), Some(label)) = (&args.finding, args.label) else {
+        return list(&findings).await;
+    };
+    apply_label(findings, finding, label, args).await.inspect(|()| backend.report_change())
 }
 
 async fn list(findings: &FindingSource) -> Result<()> {
@@ -99,14 +99,8 @@ async fn apply_label(
     let new = match label {
         LabelArg::Tp => Some(Classification::TruePositive),
         LabelArg::Fp => Some(Classification::FalsePositive),
-        LabelArg::Expected => {
-            // The state file can be opened only once at a time.
-            drop(findings);
-            let (state, cluster) = (args.state.clone(), args.cluster.clone());
-            return super::exceptions::add_for_finding(finding, state, cluster).await;
-        }
-        LabelArg::None if before.is_none() => bail!("finding {id} has no label"),
-        LabelArg::None => None,
+        _ if before.is_none() => bail!("finding {id} has no label"),
+        _ => None,
     };
     let update = TriageUpdate { classification: Some(new), ..TriageUpdate::default() };
     let record = findings.triage(record, &update).await?.record;

@@ -75,7 +75,7 @@ pub struct Arguments {
     #[arg(long, value_name = "DIR")]
     state: Option<PathBuf>,
     /// Operator configuration with node addresses and a certificate
-    #[arg(long, value_name = "FILE", default_value = "watchfire-cluster/operator.toml")]
+    #[arg(long, value_name = "FILE", default_value = crate::backend::LOCAL_CLUSTER)]
     cluster: PathBuf,
     /// Output format
     #[arg(long, value_enum, default_value_t = Output::Text)]

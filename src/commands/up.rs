@@ -294,7 +294,7 @@ fn generate_day(dir: &Path) -> Result<()> {
 fn print_next_steps(arguments: &Arguments) {
     let dir = &arguments.folder;
     let file = dir.join("operator.toml");
-    let cluster = if file == Path::new("watchfire-cluster/operator.toml") {
+    let cluster = if file == Path::new(crate::backend::LOCAL_CLUSTER) {
         String::new()
     } else {
         format!(" --cluster {}", file.display())

@@ -2,6 +2,7 @@
 
 use super::Arguments;
 use super::output::{print_capacity, print_forecasts};
+use crate::backend::{Backend, BackendArgs, LOCAL_CLUSTER};
 use ::forecast::windows::WindowRule;
 use ::forecast::{Grid, Measure, Outlook, Series};
 use admin::ClusterClient;
@@ -39,10 +40,10 @@ pub struct FindingForecastArgs {
     #[arg(long, value_name = "N", requires = "threats", default_value_t = 72,
         value_parser = clap::value_parser!(u8).range(1..=72))]
     hours: u8,
-    /// Operator configuration with node addresses and a certificate
+    /// Use the cluster in this operator configuration [default: ./watchfire-cluster if it is
+    /// running, otherwise the local state]
     #[arg(long, value_name = "FILE", requires = "threats")]
-    #[arg(default_value = "watchfire-cluster/operator.toml")]
-    cluster: PathBuf,
+    cluster: Option<PathBuf>,
     /// Query this node [default: the first that responds]
     #[arg(long, value_name = "NAME", requires = "threats", conflicts_with = "state")]
     node: Option<String>,
@@ -79,20 +80,22 @@ impl FindingForecastArgs {
     }
 
     /// Fetches the forecasts. Also returns the name of the node or state file that they came from.
-    fn fetch(&self, query: &OutlookQuery) -> Result<(ForecastResponse, String)> {
-        if let Some(dir) = &self.state {
-            let path = crate::paths::state_file(dir.clone());
-            // Opening the store would create it, so check that it exists first.
-            std::fs::metadata(&path).with_context(|| path.display().to_string())?;
-            let response =
-                from_state_file(&path, query).with_context(|| path.display().to_string())?;
-            return Ok((response, path.display().to_string()));
+    async fn fetch(&self, query: &OutlookQuery) -> Result<(ForecastResponse, String)> {
+        let cluster = self.cluster.clone().or(self.node.as_ref().map(|_| LOCAL_CLUSTER.into()));
+        let args = BackendArgs { state: self.state.clone(), cluster };
+        match args.select(None).await {
+            Backend::Local(dir) => {
+                let path = crate::paths::state_file(dir);
+                let name = || path.display().to_string();
+                // Opening the store would create it, so check that it exists first.
+                std::fs::metadata(&path).with_context(name)?;
+                Ok((from_state_file(&path, query).with_context(name)?, name()))
+            }
+            Backend::Cluster(config) => {
+                let node = ClusterClient::open(&config)?.node(self.node.as_deref()).await?;
+                Ok((node.forecasts(query).await?, self.node.clone().unwrap_or(node.address)))
+            }
         }
-        crate::block_on(async {
-            let node = ClusterClient::open(&self.cluster)?.node(self.node.as_deref()).await?;
-            let response = node.forecasts(query).await?;
-            Ok((response, self.node.clone().unwrap_or(node.address)))
-        })
     }
 
     fn costs(&self, measured: (Option<f64>, Option<f64>)) -> UnitCosts {
@@ -110,7 +113,7 @@ pub fn run(arguments: &Arguments, rule: &WindowRule) -> Result<()> {
     let args = &arguments.seen;
     let query = args.query()?;
     let (ForecastResponse { outlooks, core_micros, minutes_per_finding }, origin) =
-        args.fetch(&query)?;
+        crate::block_on(args.fetch(&query))?;
     let measured = (minutes_per_finding, core_micros);
     let outlooks = remove_duplicates(outlooks);
     let Some(first) = outlooks.first() else { bail!("{}", no_data_message(&query, &origin)) };

@@ -3,8 +3,8 @@
 
 use super::library::RuleLibrary;
 use super::replay::RuleReplay;
+use crate::backend::BackendArgs;
 use crate::dates::DateArgs;
-use crate::documents::DocumentStoreArgs;
 use crate::paths;
 use crate::prompt::print_json;
 use anyhow::Result;
@@ -51,7 +51,7 @@ pub struct Arguments {
     #[arg(long, value_name = "PATH")]
     rules: Vec<PathBuf>,
     #[command(flatten)]
-    store: DocumentStoreArgs,
+    store: BackendArgs,
     #[command(flatten)]
     dates: DateArgs,
     /// Print as JSON
@@ -92,7 +92,7 @@ struct MatchSummary {
 
 pub fn run(arguments: &Arguments) -> Result<()> {
     let load = |state| RuleLibrary::load(&arguments.rules, true, state);
-    let library = arguments.store.edit(RULES, load)?.report_all_hits();
+    let library = arguments.store.read(RULES, load)?.report_all_hits();
     let rule = library.find(&arguments.rule)?;
     let (id, title) = (rule.id.to_owned(), rule.title.to_owned());
     let counted = library.rules.correlated_rules(&id);

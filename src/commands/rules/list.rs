@@ -1,7 +1,7 @@
 //! `watchfire rules list`: lists the available rules.
 
 use super::library::RuleLibrary;
-use crate::documents::DocumentStoreArgs;
+use crate::backend::BackendArgs;
 use crate::prompt::print_json;
 use anyhow::Result;
 use clap::Args;
@@ -41,14 +41,14 @@ pub struct Arguments {
     #[arg(long, value_name = "PATH")]
     rules: Vec<PathBuf>,
     #[command(flatten)]
-    store: DocumentStoreArgs,
+    store: BackendArgs,
     /// Print as JSON
     #[arg(long)]
     json: bool,
 }
 
 pub fn run(args: &Arguments) -> Result<()> {
-    let library = args.store.edit(RULES, |state| RuleLibrary::load(&args.rules, true, state))?;
+    let library = args.store.read(RULES, |state| RuleLibrary::load(&args.rules, true, state))?;
     let text = args.text.as_ref().map(|text| text.to_lowercase());
     let is_selected = |rule: &RuleInfo<'_>| {
         text.as_ref().is_none_or(|text| rule.title.to_lowercase().contains(text))

@@ -3,7 +3,7 @@
 
 use super::library::RuleLibrary;
 use super::rule_store::{RuleSource, RuleStore};
-use crate::documents::DocumentStoreArgs;
+use crate::backend::BackendArgs;
 use anyhow::{Context, Result, bail};
 use clap::Args;
 use detection::rules::RuleSet;
@@ -25,7 +25,7 @@ pub struct AddArgs {
     #[arg(long, value_name = "TEXT")]
     license: Option<String>,
     #[command(flatten)]
-    pub store: DocumentStoreArgs,
+    pub store: BackendArgs,
 }
 
 #[derive(Args)]
@@ -34,7 +34,7 @@ pub struct UpdateArgs {
     #[arg(value_name = "NAME")]
     names: Vec<String>,
     #[command(flatten)]
-    pub store: DocumentStoreArgs,
+    pub store: BackendArgs,
 }
 
 #[derive(Args)]
@@ -43,7 +43,7 @@ pub struct RemoveArgs {
     #[arg(value_name = "NAME")]
     name: String,
     #[command(flatten)]
-    pub store: DocumentStoreArgs,
+    pub store: BackendArgs,
 }
 
 #[derive(Args)]
@@ -52,7 +52,7 @@ pub struct SwitchArgs {
     #[arg(value_name = "RULE")]
     rule: String,
     #[command(flatten)]
-    pub store: DocumentStoreArgs,
+    pub store: BackendArgs,
 }
 
 pub fn add(args: &AddArgs, state: Option<PathBuf>) -> Result<()> {

@@ -1,0 +1,83 @@
+//! Chooses between a cluster and the local state, in the same way for every command.
+
+use crate::paths::state_file;
+use admin::{Error, FindingSource};
+use anyhow::{Context, Result, bail};
+use clap::Args;
+use pipeline::findings::parse_finding_id;
+use std::path::{Path, PathBuf};
+
+/// The operator configuration that `watchfire up` writes by default.
+pub const LOCAL_CLUSTER: &str = "watchfire-cluster/operator.toml";
+
+/// The options of a command that works on either a cluster or the local state.
+#[derive(Args, Clone)]
+pub struct BackendArgs {
+    /// Use the local state in this directory, or in $XDG_STATE_HOME/watchfire or
+    /// ~/.local/state/watchfire if DIR is omitted
+    #[arg(long, value_name = "DIR")]
+    pub state: Option<Option<PathBuf>>,
+    /// Use the cluster in this operator configuration [default: ./watchfire-cluster if it is
+    /// running, otherwise the local state]
+    #[arg(long, value_name = "FILE", conflicts_with = "state")]
+    pub cluster: Option<PathBuf>,
+}
+
+/// The data that a command reads or changes.
+pub enum Backend {
+    /// The cluster in this operator configuration.
+    Cluster(PathBuf),
+    /// A state directory, or the default one.
+    Local(Option<PathBuf>),
+}
+
+impl BackendArgs {
+    /// Returns the backend that the options name. Without any, returns the local cluster if a node
+    /// responds, and otherwise the local state. A `finding` that the cluster lacks also selects the
+    /// local state, so that the IDs printed by `detect` work next to a running cluster.
+    pub async fn select(&self, finding: Option<&str>) -> Backend {
+        match (&self.cluster, &self.state) {
+            (Some(config), _) => return Backend::Cluster(config.clone()),
+            (_, Some(dir)) => return Backend::Local(dir.clone()),
+            _ if !Path::new(LOCAL_CLUSTER).exists() => return Backend::Local(None),
+            _ => {}
+        }
+        let Ok(cluster) = FindingSource::connect(Path::new(LOCAL_CLUSTER), None).await else {
+            eprintln!("watchfire: cannot reach ./watchfire-cluster; using the local state");
+            return Backend::Local(None);
+        };
+        if let Some(Ok(id)) = finding.map(parse_finding_id)
+            && state_file(None).exists()
+            && let Err(Error::FindingNotFound { .. }) = cluster.get(&id).await
+        {
+            eprintln!("watchfire: no such finding in ./watchfire-cluster; using the local state");
+            return Backend::Local(None);
+        }
+        Backend::Cluster(LOCAL_CLUSTER.into())
+    }
+}
+
+impl Backend {
+    /// Opens the findings. Fails if the local state does not exist.
+    pub async fn findings(&self, node: Option<&str>) -> Result<FindingSource> {
+        let path = match self {
+            Self::Cluster(config) => return Ok(FindingSource::connect(config, node).await?),
+            Self::Local(dir) => state_file(dir.clone()),
+        };
+        if !path.exists() {
+            let path = path.display();
+            bail!("no state at {path}: run `watchfire detect` first, or use --state or --cluster");
+        }
+        FindingSource::open_local(&path)
+            .context("cannot open the findings; stop any `detect` that uses this state")
+    }
+
+    /// Reports where a change was applied. Uses standard error, so that JSON output stays valid.
+    pub fn report_change(&self) {
+        let (kind, path) = match self {
+            Self::Cluster(config) => ("cluster", config.clone()),
+            Self::Local(dir) => ("local state", host::paths::state_dir(dir.clone())),
+        };
+        eprintln!("watchfire: applied to the {kind} ({})", path.display());
+    }
+}
