@@ -60,7 +60,7 @@ mod exit {
 struct Cli {
     #[command(subcommand)]
     command: Command,
-    /// Increase logging on standard error: -v for training progress, -vv for every actor
+    /// Show more detail: -v for model diagnostics and training progress, -vv for every actor
     #[arg(short, long, action = clap::ArgAction::Count, global = true)]
     verbose: u8,
     /// Format of the log on standard error
@@ -194,7 +194,7 @@ fn main() -> ExitCode {
         std::process::exit(code.into())
     });
     log::init(default_log_filter(&cli), cli.log_format);
-    run(cli.command).unwrap_or_else(|error| {
+    run(cli.command, cli.verbose > 0).unwrap_or_else(|error| {
         // A closed pipe (`watchfire … | head`) is not an error.
         let pipe = error.downcast_ref::<std::io::Error>();
         if pipe.is_some_and(|e| e.kind() == std::io::ErrorKind::BrokenPipe) {
@@ -206,9 +206,9 @@ fn main() -> ExitCode {
 }
 
 /// Runs a command. Those that choose their own exit code return early.
-fn run(command: Command) -> Result<ExitCode> {
+fn run(command: Command, verbose: bool) -> Result<ExitCode> {
     match command {
-        Command::Detect(arguments) => return detect::run(*arguments),
+        Command::Detect(arguments) => return detect::run(*arguments, verbose),
         Command::Explain(arguments) => return block_on(explain::run(&arguments)),
         Command::Rules(command) => return rules::run(&command),
         Command::Node(arguments) => return block_on(node::run(&arguments)),

@@ -119,7 +119,7 @@ fn parse_loopback_address(text: &str) -> Result<SocketAddr, String> {
     loopback.ok_or_else(|| "expected a loopback address such as 127.0.0.1:8300".to_owned())
 }
 
-pub fn run(arguments: Arguments) -> Result<ExitCode> {
+pub fn run(arguments: Arguments, verbose: bool) -> Result<ExitCode> {
     let listens = !arguments.listen.is_empty();
     let follow = arguments.follow || listens;
     let (inputs, problems) = paths::require_logs(&arguments.paths, follow, listens, "read")?;
@@ -164,7 +164,7 @@ pub fn run(arguments: Arguments) -> Result<ExitCode> {
     // A blocking read on an idle pipe cannot be cancelled, so do not wait for its thread.
     runtime.shutdown_background();
     let (report, interrupted) = result?;
-    let exit_code = finish(&arguments, report, interrupted && !follow)?;
+    let exit_code = finish(&arguments, report, interrupted && !follow, verbose)?;
     if let Some(address) = arguments.serve.filter(|_| follow || !interrupted) {
         serve(&paths::state_file(arguments.state.clone()), address)?;
     }
@@ -259,7 +259,12 @@ async fn update_progress(progress: RunHandles, bar: ProgressBar) {
     }
 }
 
-fn finish(arguments: &Arguments, mut report: RunReport, interrupted: bool) -> Result<ExitCode> {
+fn finish(
+    arguments: &Arguments,
+    mut report: RunReport,
+    interrupted: bool,
+    verbose: bool,
+) -> Result<ExitCode> {
     let mut write_result = Ok(());
     if let Some(path) = &arguments.report {
         report.outputs.report = Some(path.display().to_string());
@@ -273,6 +278,11 @@ fn finish(arguments: &Arguments, mut report: RunReport, interrupted: bool) -> Re
     let text = if arguments.json {
         format!("{:#}\n", terminal::json(&report))
     } else {
+        if !verbose {
+            report.hide_routine_diagnostics(
+                arguments.model.is_some() || !arguments.baseline.is_empty(),
+            );
+        }
         terminal::text(&report, &style(!to_stdout))
     };
     if to_stdout {

@@ -65,3 +65,20 @@ fn commands_use_the_local_cluster_only_while_it_runs() {
     let explicit = ["exceptions", "list", "--cluster", "watchfire-cluster/operator.toml"];
     assert!(!watchfire(dir).args(explicit).output().unwrap().status.success());
 }
+
+#[test]
+fn routine_diagnostics_need_verbose_but_input_warnings_do_not() {
+    let temp = tempfile::tempdir().unwrap();
+    let dir = temp.path();
+    run(dir, "generate --out sample --campaign scan --campaign beacon");
+    std::fs::write(dir.join("cut.log"), Conn::log(8, 0.2, false, 40) + "truncated\n").unwrap();
+    let summary = run(dir, "detect --no-state sample");
+    let verbose = run(dir, "detect --no-state sample -v");
+    assert!(summary.contains("\nCRITICAL ") && summary.contains("watchfire explain "), "{summary}");
+    for diagnostic in ["\nDrift ", "\nNew ", "(still learning)"] {
+        assert!(!summary.contains(diagnostic), "{summary}");
+    }
+    assert!(verbose.contains("\nDrift ") && verbose.contains("\nModels "), "{verbose}");
+    let malformed = run(dir, "detect --no-state cut.log");
+    assert!(malformed.contains("quarantined as malformed"), "{malformed}");
+}

@@ -14,6 +14,7 @@ use forecast::Outlook;
 use host::DatagramStats;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
+use std::net::IpAddr;
 
 /// Statistics and problems of one source.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
@@ -332,6 +333,24 @@ impl RunReport {
         let mut all: Vec<&Finding> = self.findings.iter().collect();
         rank(&mut all);
         all
+    }
+
+    /// Removes the model diagnostics that call for no action. `is_pretrained` is set if the user
+    /// supplied the models or their training data.
+    pub fn hide_routine_diagnostics(&mut self, is_pretrained: bool) {
+        // Every run that trains on its input starts without models.
+        self.verdicts.missing.retain(|missing| missing.reason != Absence::Learning);
+        // Retraining helps only if the user's models, rather than rules, caused a finding.
+        if !(is_pretrained && self.findings.iter().any(|it| it.rules.counts.is_empty())) {
+            self.drift.clear();
+        }
+        // A link-local address is usually a second address of a known host.
+        let is_link_local = |device: &str| match device.parse() {
+            Ok(IpAddr::V4(address)) => address.is_link_local(),
+            Ok(IpAddr::V6(address)) => address.is_unicast_link_local(),
+            Err(_) => false,
+        };
+        self.new_devices.retain(|new| !new.unusual.is_empty() && !is_link_local(&new.device));
     }
 
     /// Returns a one-sentence summary of the run.
