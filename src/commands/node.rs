@@ -105,7 +105,7 @@ pub async fn run(arguments: &Arguments) -> Result<ExitCode> {
                 };
                 match link {
                     Some(link) => {
-                        println!("single-use admin link:  {address}{link}")
+                        println!("single-use admin link: {address}{link}")
                     }
                     None if running.api.has_no_users() => println!("{INVITE_HINT}"),
                     None => {}
