@@ -80,7 +80,7 @@ pub enum CallOutcome {
 /// Permission for one call, to be returned with its outcome. A state transition invalidates it, so
 /// a late response can neither open nor close the breaker.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[must_use = "a call that was let through must be recorded"]
+#[must_use = "the outcome of a permitted call must be recorded"]
 pub struct Permit(u64);
 
 /// A state transition of a breaker.

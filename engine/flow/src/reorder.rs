@@ -249,7 +249,10 @@ mod tests {
                 assert_eq!(batch.raw(event), event.time.micros().to_string().as_bytes());
             }
             assert!(batch.events.len() <= MAX_BATCH_EVENTS);
-            assert!(batch.counts.read >= times.len() as u64, "it is read what is given out");
+            assert!(
+                batch.counts.read >= times.len() as u64,
+                "emitted records must match the input"
+            );
         }
         assert_eq!(buffer.buffered_bytes(), 0);
         (times, peak)

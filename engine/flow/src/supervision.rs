@@ -237,8 +237,7 @@ impl Supervision {
             let RestartIntensity { restarts, window } = self.policy.intensity;
             out.push(SupervisionAction::Escalate {
                 reason: format!(
-                    "more than {restarts} restarts in {window:?}; the last was of `{name}`, \
-                     which {reason}"
+                    "more than {restarts} restarts in {window:?}; last exit: `{name}` {reason}"
                 ),
             });
             return;

@@ -131,11 +131,11 @@ pub enum TreeDifference {
 impl fmt::Display for TreeDifference {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Self::Missing(path) => write!(f, "{path} is declared and missing"),
-            Self::Undeclared(path) => write!(f, "{path} is live and not declared"),
-            Self::OtherKind(path) => write!(f, "{path} is of another kind than declared"),
+            Self::Missing(path) => write!(f, "{path} is declared but missing"),
+            Self::Undeclared(path) => write!(f, "{path} is running but not declared"),
+            Self::OtherKind(path) => write!(f, "{path} is not of the declared kind"),
             Self::NotUp { path, status } => write!(f, "{path} is {}", status.name()),
-            Self::OtherOrder(path) => write!(f, "{path} has its children in another order"),
+            Self::OtherOrder(path) => write!(f, "{path} has children out of the declared order"),
         }
     }
 }
@@ -277,8 +277,8 @@ mod tests {
         assert_eq!(
             got,
             [
-                "node/store is of another kind than declared",
-                "node/detection/shard is live and not declared",
+                "node/store is not of the declared kind",
+                "node/detection/shard is running but not declared",
                 "node/detection/shard[1] is restarting",
             ]
         );

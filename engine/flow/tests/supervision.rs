@@ -75,7 +75,7 @@ fn transient_and_temporary_children_follow_restart_rule() {
     assert_eq!(exit(&mut s, MS, 1, ExitReason::Normal), []);
     assert_eq!(s.child_state(1), Some(ChildState::Down));
     assert_eq!(exit(&mut s, MS, 2, ExitReason::Killed), []);
-    assert_eq!(s.failures().len(), 1, "a normal end is no failure");
+    assert_eq!(s.failures().len(), 1, "a normal exit is not a failure");
     // The other two are permanently down, so only the first restarts.
     let actions = exit(&mut s, MS, 0, ExitReason::Killed);
     assert_eq!((stopped(&actions), restarted(&actions).0), (vec![], vec![0]));
@@ -90,7 +90,7 @@ fn second_exit_widens_pending_restart_without_advancing_it() {
     let mut s = supervision(Strategy::RestForOne, &[Restart::Permanent; 3]);
     let (_, first) = restarted(&exit(&mut s, MS, 2, ExitReason::Killed));
     let actions = exit(&mut s, 2 * MS, 0, ExitReason::Killed);
-    assert_eq!(stopped(&actions), [1], "the third is down already");
+    assert_eq!(stopped(&actions), [1], "the third child is already down");
     let (children, second) = restarted(&actions);
     assert_eq!(children, [0, 1, 2]);
     assert!(2 * MS + second >= MS + first);
@@ -115,7 +115,7 @@ fn exceeding_intensity_escalates_once() {
         s.step(i * MS, SupervisionInput::ChildStarted(0), &mut Vec::new());
     }
     let last = exit(&mut s, 6 * MS, 1, ExitReason::Failed("boom".into()));
-    let reason = "more than 5 restarts in 10s; the last was of `c1`, which failed: boom";
+    let reason = "more than 5 restarts in 10s; last exit: `c1` failed: boom";
     assert_eq!(last, [SupervisionAction::Escalate { reason: reason.into() }]);
     assert!(s.has_escalated());
     assert_eq!(exit(&mut s, 7 * MS, 0, ExitReason::Killed), []);
@@ -177,12 +177,16 @@ impl Model {
         for action in exit(&mut self.s, now, child, reason) {
             match action {
                 SupervisionAction::Stop { children } => {
-                    children.iter().for_each(|&c| assert!(self.up[c], "stops what is up"));
+                    children
+                        .iter()
+                        .for_each(|&c| assert!(self.up[c], "only running children are stopped"));
                     children.iter().for_each(|&c| self.up[c] = false);
                 }
                 SupervisionAction::Restart { children, after } => {
                     assert!(children.is_sorted());
-                    children.iter().for_each(|&c| assert!(!self.up[c], "starts what is down"));
+                    children
+                        .iter()
+                        .for_each(|&c| assert!(!self.up[c], "only stopped children are started"));
                     children.iter().for_each(|&c| self.due[c] = Some(now + after));
                 }
                 SupervisionAction::Escalate { .. } => self.up.fill(false),

@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 /// An error from estimating capacity.
 #[derive(Debug, Clone, PartialEq, thiserror::Error)]
 pub enum Error {
-    #[error("{name} of {value}: it must be finite and {must}")]
+    #[error("invalid {name} {value}: must be finite and {must}")]
     Cost { name: &'static str, value: f64, must: &'static str },
 }
 
@@ -75,11 +75,11 @@ pub fn estimate(forecast: &Forecast, costs: &Costs) -> Result<CapacityEstimate, 
     let incidents = non_negative("incidents per event", costs.incidents_per_event)?;
     let minutes = non_negative("minutes per incident", costs.minutes_per_incident)?;
     let core_secs = non_negative("core seconds per event", costs.core_secs_per_event)?;
-    let peak = validate("a peak to mean", costs.peak_to_mean, 1.0, "at least 1")?;
+    let peak = validate("peak-to-mean ratio", costs.peak_to_mean, 1.0, "at least 1")?;
     let busy = costs.utilisation;
     if !(busy > 0.0 && busy <= 1.0) {
         let must = "above 0 and at most 1";
-        return Err(Error::Cost { name: "a utilisation", value: busy, must });
+        return Err(Error::Cost { name: "utilisation", value: busy, must });
     }
     let step = f64::from(forecast.step_secs.max(1));
     Ok(CapacityEstimate {

@@ -110,7 +110,7 @@ impl SubjectState {
             (Some(error), _) => Err(error.to_string()),
             (None, Err(error)) => Err(error.to_string()),
             (None, Ok(Some(forecast))) => Ok(forecast),
-            (None, Ok(None)) => Err("nothing is fitted yet".into()),
+            (None, Ok(None)) => Err("no model has been fitted yet".into()),
         };
         Outlook {
             subject,
@@ -177,7 +177,7 @@ mod tests {
         let mut all = Forecasters::default();
         all.step(&history(30), START + 30, &mut Vec::new());
         let outlook = all.outlooks(|s| *s == Subject::all(Measure::Events(None)), 1).remove(0);
-        assert!(outlook.forecast.unwrap_err().contains("30 steps are too few"));
+        assert!(outlook.forecast.unwrap_err().contains("not enough data: 30 steps"));
         assert_eq!(outlook.series.len(), 30);
         // The outlooks of many subjects must fit into one frame between nodes.
         let mut all = Forecasters::default();

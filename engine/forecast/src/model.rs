@@ -22,19 +22,19 @@ use serde::{Deserialize, Serialize};
 /// An error from fitting or forecasting.
 #[derive(Debug, Clone, PartialEq, thiserror::Error)]
 pub enum Error {
-    #[error("{found} steps are too few: {min} are needed, two short seasons")]
+    #[error("not enough data: {found} steps, but at least {min} are required")]
     Short { found: usize, min: usize },
-    #[error("a horizon of {requested} steps; 1 to {max} can be forecast")]
+    #[error("invalid horizon of {requested} steps: use 1 to {max}")]
     Horizon { requested: usize, max: usize },
-    #[error("an interval at level {0}; levels lie between 0 and 1")]
+    #[error("invalid interval level {0}: must be between 0 and 1")]
     Level(f64),
-    #[error("{0} levels; at most {MAX_LEVELS}")]
+    #[error("too many interval levels: {0}; the limit is {MAX_LEVELS}")]
     Levels(usize),
     /// A value is outside the domain of the model's scale: the first 0 in a positive series, or the
     /// first negative value.
-    #[error("a value has come that the model's scale has no place for: fit anew")]
+    #[error("a new value is outside the domain of the model's scale: refit the model")]
     Scale,
-    #[error("the series has another grid than the one that the model was fitted to")]
+    #[error("the series and the model have different time grids")]
     Grid,
 }
 

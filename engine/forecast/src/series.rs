@@ -12,19 +12,16 @@ use serde::{Deserialize, Serialize};
 /// An error from building a grid or series.
 #[derive(Debug, Clone, PartialEq, thiserror::Error)]
 pub enum Error {
-    #[error(
-        "steps of {step_secs} s do not divide a day into 4 to 288 parts, nor are they days; \
-         give the lengths of the seasons"
-    )]
+    #[error("invalid step of {step_secs} s: use one day, or divide a day into 4 to 288 steps")]
     Step { step_secs: u32 },
     #[error(
-        "a season of {long} steps with one of {short} in it: each must be 2 to {MAX_LONG_SEASON} \
-         steps, and the short one divide the long one"
+        "invalid seasons of {short} and {long} steps: each must be 2 to {MAX_LONG_SEASON} steps, \
+         and the short one must divide the long one"
     )]
     Seasons { short: usize, long: usize },
-    #[error("there is no row with a value")]
+    #[error("no row has a value")]
     Empty,
-    #[error("{found} {unit}; at most {max} make a series")]
+    #[error("too many {unit}: found {found}, but a series has at most {max}")]
     TooMany {
         /// `"rows"` or `"steps"`.
         unit: &'static str,

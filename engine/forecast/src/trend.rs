@@ -68,7 +68,7 @@ mod tests {
         assert!((-0.7..-0.3).contains(&falls.per_step) && falls.chance < 0.001, "{falls:?}");
         let alarms = (0..1_000).filter(|_| Trend::estimate(&days(&mut rng, 0.0), 7).chance < 0.05);
         let alarms = alarms.count();
-        assert!((20..80).contains(&alarms), "{alarms} of 1,000, where 50 are meant");
+        assert!((20..80).contains(&alarms), "{alarms} of 1,000, expected 50");
     }
 
     #[test]

@@ -109,12 +109,12 @@ fn validate(text: &str, schema_level: ProblemLevel) -> CheckReport {
     }
     let value: Value = match serde_json::from_str(text) {
         Ok(value) => value,
-        Err(e) => return document_error(e.line(), e.column(), format!("this is not JSON: {e}")),
+        Err(e) => return document_error(e.line(), e.column(), format!("invalid JSON: {e}")),
     };
     let positions = Positions::new(text);
     let mut diagnostics = Diagnostics { schema_level, all: Vec::new(), fatal: Vec::new() };
     for duplicate in positions.duplicates() {
-        let text = "this is here twice, and only the last would count: rename or remove one";
+        let text = "duplicate key: rename or remove one occurrence";
         diagnostics.error(duplicate.clone(), text);
     }
     schema::check(&value, &mut diagnostics);
@@ -133,7 +133,7 @@ fn validate(text: &str, schema_level: ProblemLevel) -> CheckReport {
                 diagnostics.all[fatal].level = ProblemLevel::Error;
             }
             if !diagnostics.all.iter().any(|problem| problem.level == ProblemLevel::Error) {
-                diagnostics.error(String::new(), format!("this cannot be read: {e}"));
+                diagnostics.error(String::new(), format!("cannot parse the playbook: {e}"));
             }
             None
         }
@@ -160,13 +160,13 @@ pub fn unrunnable(playbook: &Playbook) -> Vec<(Id, String)> {
             let name = if step.name.is_empty() { id } else { &step.name };
             let kind = &other.kind;
             let hint = match kind.as_str() {
-                "powershell" => "use ssh, or a manual command for a person at that machine",
+                "powershell" => "use an ssh or manual command",
                 "sigma" | "yara" | "elastic" | "kestrel" => {
-                    "searching logs and files is the work of detection rules, not of a response"
+                    "use detection rules to search logs and files"
                 }
-                "jupyter" => "it needs a notebook server; use a manual command for a person",
-                "caldera-cmd" => "it imitates attacks, which a response never does",
-                _ => "its type is unknown; use http-api, openc2-http, ssh or manual",
+                "jupyter" => "notebook servers are not supported; use a manual command",
+                "caldera-cmd" => "attack emulation is not supported",
+                _ => "unknown command type; use http-api, openc2-http, ssh or manual",
             };
             all.push((id.clone(), format!("step {name} uses {kind}, which cannot be run: {hint}")));
         }

@@ -29,16 +29,16 @@ pub enum Error {
         at: usize,
         expected: &'static str,
     },
-    #[error("it is longer than {MAX_CONDITION_BYTES} bytes")]
+    #[error("the condition is longer than {MAX_CONDITION_BYTES} bytes")]
     TooLong,
-    #[error("it has more than {MAX_DEPTH} parentheses within each other")]
+    #[error("the condition is nested more than {MAX_DEPTH} levels deep")]
     TooDeep,
     #[error(transparent)]
     Value(#[from] values::Error),
-    #[error("{0:?} is no expression that can be matched in bounded time")]
+    #[error("pattern {0:?} is invalid or too complex")]
     Expression(String),
     /// An operand of `ISSUBSET` or `ISSUPERSET` is not a network.
-    #[error("{0:?} is no network such as 10.0.0.0/8")]
+    #[error("invalid network {0:?}: use a form such as 10.0.0.0/8")]
     Network(String),
 }
 

@@ -134,23 +134,21 @@ impl Default for SafetyPolicy {
 /// The reason that the safety policy forbids an action.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum PolicyViolation {
-    #[error("{resource} is protected: `{list}` of the safety policy has {entry}")]
+    #[error("{resource} is protected: the safety policy lists {entry} in `{list}`")]
     Protected { resource: String, list: String, entry: String },
     /// The resource is reserved or essential to every system.
-    #[error("{resource} is never touched: {entry} is {description}")]
+    #[error("{resource} is always protected: {entry} is {description}")]
     Never {
         resource: String,
         /// The matching built-in network or name.
         entry: String,
         description: String,
     },
-    #[error("{network} is too large: `{field}` of the safety policy allows /{prefix} and smaller")]
+    #[error("{network} is too large: the safety policy's `{field}` allows at most a /{prefix}")]
     TooLarge { network: IpNet, field: String, prefix: u8 },
-    #[error("{0} is neither a name nor an address, so it cannot be told what would be reached")]
+    #[error("cannot check {0} against the safety policy: not a valid name or address")]
     Unclear(String),
-    #[error(
-        "{effects} effects in the last hour are all that `{field}` of the safety policy allows"
-    )]
+    #[error("the safety policy's `{field}` limit is reached: {effects} actions in the last hour")]
     Spent { effects: u32, field: String },
 }
 
@@ -246,7 +244,7 @@ impl SafetyPolicy {
             return Err(PolicyViolation::Unclear(resource.to_string()));
         }
         if entry::is_same_host(name, "localhost") {
-            return Err(resource.reserved_as("localhost", "the machine itself"));
+            return Err(resource.reserved_as("localhost", "the local host"));
         }
         self.check_lists(resource, |entry| entry.is_host(name))
     }
@@ -272,7 +270,7 @@ impl SafetyPolicy {
             return Ok(());
         }
         if SYSTEM_ACCOUNTS.contains(&bare.as_str()) || is_system_sid(&bare) {
-            return Err(resource.reserved_as(bare, "an account that every system needs"));
+            return Err(resource.reserved_as(bare, "a built-in system account"));
         }
         // Locking a domain machine account would cut off that machine.
         bare.strip_suffix('$')

@@ -106,7 +106,7 @@ pub struct PlaybookEstimate {
     pub value: f64,
 }
 
-/// Formats the rationale, such as `0.86 ± 0.05, 41 runs in such cases`.
+/// Formats the rationale, such as `Estimated success rate 86% ± 5% (41 runs in similar cases)`.
 impl fmt::Display for RankedPlaybook {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match &self.odds {

@@ -43,13 +43,13 @@ pub enum Error {
     Unset(String),
     #[error("variable {0} has the unknown type {1}")]
     UnknownType(String, String),
-    #[error("the value of {0} is no {1}")]
+    #[error("the value of {0} is not a valid {1}")]
     TypeMismatch(String, String),
     #[error("the value of {0} is longer than {MAX_VALUE_BYTES} bytes")]
     TooLong(String),
-    #[error("the value of {0} cannot stand in this command: {1}")]
+    #[error("the value of {0} is unsafe in this command: {1}")]
     Unsafe(String, &'static str),
-    #[error("{0} is not base64")]
+    #[error("{0} is not valid base64")]
     Base64(&'static str),
 }
 

@@ -79,8 +79,8 @@ impl ChannelConfig {
     ) -> Result<Self, String> {
         if !is_channel_name(name) {
             return Err(format!(
-                "{name:?}: names have up to {MAX_CHANNEL_NAME_BYTES} lower-case letters, digits, \
-                 - and _"
+                "invalid channel name {name:?}: use up to {MAX_CHANNEL_NAME_BYTES} lowercase \
+                 letters, digits, - and _"
             ));
         }
         spec.check()?;
@@ -104,14 +104,14 @@ impl ChannelConfig {
     /// Returns a description that contains no secrets.
     pub fn read(name: &str, text: &[u8]) -> Result<Self, String> {
         let DocumentHeader { format } =
-            serde_json::from_slice(text).map_err(|_| "it is no target")?;
+            serde_json::from_slice(text).map_err(|_| "invalid channel configuration")?;
         if format > FORMAT {
-            return Err(format!("a later release made it (format {format}): upgrade this node"));
+            return Err(format!("format {format} is from a later release: upgrade this node"));
         }
         let config: Self =
             serde_json::from_slice(text).map_err(|error| describe_parse_error(&error))?;
         if config.name != name {
-            return Err("it is of a target with another name".into());
+            return Err("the configuration belongs to another channel".into());
         }
         config.spec.check()?;
         Ok(config)
@@ -125,7 +125,7 @@ pub fn describe_parse_error(error: &serde_json::Error) -> String {
     let (line, column) = (error.line(), error.column());
     match field {
         Some(field) => format!("`{field}` is missing"),
-        None => format!("it is no description of a target (line {line}, column {column})"),
+        None => format!("invalid channel configuration (line {line}, column {column})"),
     }
 }
 

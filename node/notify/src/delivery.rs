@@ -122,7 +122,7 @@ impl DeliveryLoop {
         self.replicate();
         let (config, notifier) = (Arc::clone(&self.config), Arc::clone(&self.notifier));
         if self.state.gone() == Some(config.added) {
-            let problem = "it said that it wants nothing any more (410): add it again to resume";
+            let problem = "the endpoint returned 410 Gone: add the channel again to resume";
             notifier.update_status(&config.name, |status| status.problem = Some(problem.into()));
             return MAX_BACKOFF;
         }
@@ -379,10 +379,10 @@ impl DeliveryLoop {
             SendOutcome::Gone => {
                 let gone = DeliveryUpdate { findings: Vec::new(), gone: Some(self.config.added) };
                 self.apply(gone);
-                ("it wants nothing any more (410)".into(), None)
+                ("the endpoint returned 410 Gone".into(), None)
             }
             SendOutcome::Retry(reason, retry_after) => (reason, retry_after),
-            _ => ("it was not taken".into(), None),
+            _ => ("the message was not accepted".into(), None),
         };
         self.total_failures += 1;
         self.notifier.count(&self.config.name, DeliveryOutcome::Failed);
@@ -445,7 +445,7 @@ impl DeliveryLoop {
     fn apply(&mut self, update: DeliveryUpdate) {
         self.state.merge(&update);
         if let Err(error) = self.notifier.store.append(&self.config.name, &update) {
-            tracing::warn!("what {} was told is not noted: {error}", self.config.name);
+            tracing::warn!(channel = %self.config.name, %error, "cannot save delivery state");
         }
         self.unreplicated.findings.extend(update.findings);
         self.unreplicated.gone = self.unreplicated.gone.max(update.gone);
@@ -515,7 +515,7 @@ pub async fn send_test(notifier: &Notifier, config: &ChannelConfig) -> Result<()
             Err(rejected.into_iter().map(|(_, reason)| reason).next().unwrap_or_default())
         }
         SendOutcome::Refused(reason) | SendOutcome::Retry(reason, _) => Err(reason),
-        SendOutcome::Gone => Err("it wants nothing any more (410)".into()),
+        SendOutcome::Gone => Err("the endpoint returned 410 Gone".into()),
     }
 }
 

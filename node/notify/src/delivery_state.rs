@@ -93,9 +93,9 @@ pub struct DeliveryUpdate {
 /// A failure to parse a state file.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
-    #[error("it was written by a later release (format {0}; this one reads {FORMAT})")]
+    #[error("format {0} is from a later release; this node supports format {FORMAT}")]
     NewerFormat(u32),
-    #[error("it does not say what was told")]
+    #[error("not a delivery state file")]
     InvalidHeader,
 }
 

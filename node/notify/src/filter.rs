@@ -61,7 +61,7 @@ impl ChannelFilter {
         let invalid =
             |one: &&Text| one.trim().is_empty() || (one.contains('/') && net(one).is_none());
         match self.about.iter().find(invalid) {
-            Some(one) => Err(format!("about: {one:?} is no name, address or network")),
+            Some(one) => Err(format!("about: invalid name, address or network {one:?}")),
             None => Ok(()),
         }
     }
@@ -144,7 +144,7 @@ impl FromStr for ActiveHours {
         };
         read().ok_or_else(|| {
             format!(
-                "{text:?}: hours of duty are days, times and the distance from UTC, such as \
+                "invalid active hours {text:?}: expected days, times and a UTC offset, such as \
                      \"Mon-Fri 08:00-18:00 +01:00\""
             )
         })

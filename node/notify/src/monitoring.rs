@@ -53,7 +53,7 @@ impl Reporter for Notifier {
         let gauge = |value: fn(&ChannelStatus) -> f64| {
             channels.iter().map(move |(name, status)| ([("channel", name.as_str())], value(status)))
         };
-        let help = "Notifications that wait for delivery by this node, at least.";
+        let help = "Lower bound on the notifications pending delivery by this node.";
         out.add(("notifications_pending", "gauge", help), gauge(|status| status.waiting as f64));
         let help = "Whether this node cannot deliver to a notification channel.";
         let failing = gauge(|status| f64::from(u8::from(status.problem.is_some())));

@@ -69,29 +69,29 @@ impl IncidentNotice {
         match self.reason {
             NoticeReason::New => format!("{severity}: {title}"),
             NoticeReason::Escalated(before) => {
-                format!("{severity}, was {}: {title}", before.name().to_lowercase())
+                format!("{severity} (was {}): {title}", before.name().to_lowercase())
             }
             NoticeReason::Closed => format!("Closed: {title}"),
-            NoticeReason::Overflow(more) => format!("And {more} more attacks, up to {severity}"),
+            NoticeReason::Overflow(more) => format!("{more} more incidents, up to {severity}"),
         }
     }
 
     pub fn facts(&self) -> Vec<(&'static str, String)> {
         let incident = &self.incident;
         if let NoticeReason::Overflow(_) = self.reason {
-            return vec![("See them", "watchfire threats list --open".into())];
+            return vec![("Details", "watchfire findings list --open".into())];
         }
-        let mut facts = vec![("What", incident.class.title().to_owned())];
+        let mut facts = vec![("Type", incident.class.title().to_owned())];
         let techniques: Vec<&str> = incident.techniques.iter().map(|text| &**text).collect();
         if !techniques.is_empty() {
             facts.push(("ATT&CK", visible(&techniques.join(", "))));
         }
-        facts.push(("When", span(incident.first_seen, incident.last_seen)));
+        facts.push(("Time", span(incident.first_seen, incident.last_seen)));
         facts.push(("Events", number(incident.count)));
         if self.reason != NoticeReason::Closed {
-            facts.push(("What to do", visible(&incident.advice)));
+            facts.push(("Recommended action", visible(&incident.advice)));
         }
-        facts.push(("See more", format!("watchfire threats show {:.12}", self.lead.to_string())));
+        facts.push(("Details", format!("watchfire findings show {:.12}", self.lead.to_string())));
         facts
     }
 }

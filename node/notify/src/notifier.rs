@@ -105,7 +105,7 @@ impl Notifier {
 
     pub(super) fn log(&self, entries: &[DeliveryLogEntry]) {
         if let Err(error) = self.store.log(entries) {
-            tracing::warn!("what became of messages is not noted: {error}");
+            tracing::warn!(%error, "cannot write the delivery log");
         }
     }
 

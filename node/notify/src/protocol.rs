@@ -179,11 +179,11 @@ pub fn classify_response(response: &ChannelResponse) -> SendOutcome {
     let retry = |reason| SendOutcome::Retry(reason, None);
     match status {
         200..300 => SendOutcome::Accepted,
-        300..400 => retry(format!("it sends elsewhere ({status}), which is not followed")),
+        300..400 => retry(format!("HTTP {status} redirect not followed: check the URL")),
         410 => SendOutcome::Gone,
         400 | 409 | 413 | 422 => SendOutcome::Refused(response.error_text()),
         401 | 403 | 404 => {
-            retry(format!("check the address and the secret: {}", response.error_text()))
+            retry(format!("check the URL and the secret: {}", response.error_text()))
         }
         _ => SendOutcome::Retry(response.error_text(), response.retry_after),
     }

@@ -77,7 +77,9 @@ impl Notifier {
         let known = channels.get(name).map(|(hash, _)| self.config(name, hash));
         if known.is_none() && channels.len() >= MAX_CHANNELS {
             self.deps.losses.record(Loss::CommandOverLimit, 1);
-            return Err(format!("a cluster has up to {MAX_CHANNELS} targets: remove one first"));
+            return Err(format!(
+                "the limit of {MAX_CHANNELS} channels is reached: remove one first"
+            ));
         }
         let old = match known {
             None => None,
@@ -123,7 +125,7 @@ impl Notifier {
                 stored.await.map_or_else(failed, |()| NotifyResponse::Done)
             }
             NotifyRequest::GetState(..) | NotifyRequest::UpdateState(..) => {
-                NotifyResponse::Failed("nodes ask that each other".into())
+                NotifyResponse::Failed("only cluster nodes may send this request".into())
             }
         }
     }
@@ -166,9 +168,9 @@ impl Notifier {
         match timeout(TEST_TIMEOUT, testing).await {
             Ok(Ok(Ok(()))) => NotifyResponse::Done,
             Ok(Ok(Err(reason))) => NotifyResponse::Failed(reason),
-            Ok(Err(_)) => NotifyResponse::Failed("the test failed in this node".into()),
+            Ok(Err(_)) => NotifyResponse::Failed("the test task failed".into()),
             Err(_) => NotifyResponse::Failed(
-                "it is slow: `watchfire notify log` will say more soon".into(),
+                "no response yet: check `watchfire notify log` for the result".into(),
             ),
         }
     }

@@ -8,7 +8,7 @@ use domain::findings::Indicators;
 use domain::{Finding, FindingClass, FindingId, Incident, Severity, Text, Timestamp};
 use std::collections::BTreeMap;
 
-const TITLE: &str = "Test: Watchfire can tell its findings here";
+const TITLE: &str = "Test notification from Watchfire";
 
 pub fn record(now: Timestamp) -> ReplicatedFinding {
     let (entity, class) = (Entity::Source("watchfire-test".into()), FindingClass::Signature);
@@ -49,7 +49,7 @@ pub fn notice(now: Timestamp) -> IncidentNotice {
         findings: vec![lead],
         actors: Vec::new(),
         actor_count: 0,
-        advice: "Nothing is to be done.".into(),
+        advice: "No action is required.".into(),
     };
     let (reason, since) = (NoticeReason::New, now.millis());
     IncidentNotice { reason, incident, lead, since, marks: Vec::new() }

@@ -108,7 +108,7 @@ pub fn golden(name: &str, actual: &str) {
         std::fs::write(&path, actual).unwrap();
     }
     let golden = std::fs::read_to_string(&path).unwrap_or_default();
-    assert_eq!(actual, golden, "UPDATE_GOLDEN=1 writes {path} anew");
+    assert_eq!(actual, golden, "run with UPDATE_GOLDEN=1 to rewrite {path}");
 }
 
 /// The notification service of a single-node cluster.

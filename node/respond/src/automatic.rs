@@ -69,7 +69,7 @@ impl ResponseService {
         for automatic in config.automatic.iter().filter(|rule| rule.applies_to(record)) {
             let name = automatic.arm(record.entity.id());
             let Some(active) = playbooks.iter().find(|candidate| *candidate.name == *name) else {
-                tracing::warn!("playbook {name:?} has no active version");
+                tracing::warn!(playbook = name, "automatic playbook has no active version");
                 self.deps.losses.record(Loss::AutomaticResponseFailed, 1);
                 continue;
             };
@@ -103,7 +103,7 @@ impl ResponseService {
             ..StartRunRequest::default()
         };
         if let Err(reason) = self.start_run(request, AUTOMATIC_INITIATOR).await {
-            tracing::warn!("{} is not run for finding {finding}: {reason}", active.name);
+            tracing::warn!(playbook = %active.name, %finding, %reason, "automatic response failed");
             self.deps.losses.record(Loss::AutomaticResponseFailed, 1);
             sleep(RETRY_DELAY).await;
         }

@@ -51,12 +51,12 @@ impl ResponseConfig {
     /// # Errors
     /// Returns a description of the problem, with the line number for syntax errors.
     pub fn parse(text: &[u8]) -> Result<Self, String> {
-        let text = std::str::from_utf8(text).map_err(|_| "it is not UTF-8".to_owned())?;
+        let text = std::str::from_utf8(text).map_err(|_| "the file is not valid UTF-8")?;
         let config: Self = toml::from_str(text).map_err(|error| error.to_string())?;
         config.site.check()?;
         let is_url = |url: &String| url.starts_with("https://") || url.starts_with("http://");
         if !config.console.iter().all(is_url) {
-            return Err("console is an address such as https://watchfire.example.net".into());
+            return Err("`console` must be a URL such as https://watchfire.example.net".into());
         }
         for automatic in &config.automatic {
             automatic.severity()?;
@@ -64,7 +64,7 @@ impl ResponseConfig {
             if let Some(name) =
                 automatic.classes.iter().find(|name| !known.contains(&name.as_str()))
             {
-                return Err(format!("{name:?} is no class of findings: {}", known.join(", ")));
+                return Err(format!("unknown finding class {name:?}: use {}", known.join(", ")));
             }
         }
         Ok(config)
@@ -85,7 +85,9 @@ impl AutomaticRule {
     fn severity(&self) -> Result<Severity, String> {
         let known = [Severity::Medium, Severity::High, Severity::Critical];
         let found = Severity::parse(&self.severity).filter(|severity| known.contains(severity));
-        found.ok_or_else(|| format!("{:?} is none of medium, high and critical", self.severity))
+        found.ok_or_else(|| {
+            format!("invalid severity {:?}: use medium, high or critical", self.severity)
+        })
     }
 
     /// Returns the playbook for an entity. The assignment is stable, so that neither playbook

@@ -61,7 +61,7 @@ impl ResponseService {
             let mut stored = match self.load(id) {
                 Some((_, Ok(stored))) => stored,
                 Some((_, Err(reason))) => {
-                    tracing::error!("run {id} cannot be read: {reason}");
+                    tracing::error!(run = id, %reason, "cannot decode playbook run");
                     return sleep(RETRY_DELAY).await;
                 }
                 None => return,
@@ -101,7 +101,7 @@ impl ResponseService {
                             output.clear();
                         }
                         (Error::Unavailable(reason) | Error::Refused(reason), _) => {
-                            tracing::warn!("run {id} waits: {reason}");
+                            tracing::warn!(run = id, %reason, "cannot save playbook run; retrying");
                             sleep(RETRY_DELAY).await;
                         }
                     }
@@ -137,7 +137,7 @@ impl ResponseService {
                 }
                 Err(error) => {
                     // The failed action is unknown, so reissue all unanswered ones.
-                    tracing::error!("an order stopped: {error}");
+                    tracing::error!(%error, "response action task failed");
                     in_flight.tasks.shutdown().await;
                     in_flight.keys.clear();
                     Some(RunInput::Restarted.into())

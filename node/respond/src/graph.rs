@@ -59,7 +59,7 @@ impl<'a> Walk<'a> {
             edges.push(((&called.id, &called.workflow_start), called.name.clone()));
         }
         if let (StepKind::Start, Some(to)) = (&step.kind, &playbook.workflow_exception) {
-            edges.push(((name.0, to), "if anything fails".into()));
+            edges.push(((name.0, to), "on any failure".into()));
         }
         // The first edge walked ends up last, and owns the steps at which branches rejoin.
         edges.sort_by_key(|(_, when)| when.is_empty());
@@ -76,9 +76,9 @@ impl<'a> Walk<'a> {
 
 fn edge_label(property: &[&str]) -> String {
     match property {
-        ["on_failure"] => "if it fails".into(),
-        ["on_true"] => "if so".into(),
-        ["on_false"] => "if not".into(),
+        ["on_failure"] => "on failure".into(),
+        ["on_true"] => "yes".into(),
+        ["on_false"] => "no".into(),
         ["next_steps"] => "in parallel".into(),
         ["cases", case] => format!("case {case}"),
         _ => String::new(),
@@ -131,9 +131,9 @@ mod tests {
         };
         let expected = [
             "0 /start done [1]",
-            "0 /of version 6? running [2, 3, 4]",
-            "1 if so/block it waiting []",
-            "1 if not/block it running []",
+            "0 /IPv6 address? running [2, 3, 4]",
+            "1 yes/Block IPv6 address waiting []",
+            "1 no/Block IPv4 address running []",
             "0 /end waiting []",
         ];
         assert_eq!(rows.iter().map(row).collect::<Vec<_>>(), expected);

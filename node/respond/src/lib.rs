@@ -122,7 +122,7 @@ impl ResponseService {
                 let service = Arc::clone(&self);
                 tasks.spawn(async move {
                     if AssertUnwindSafe(service.drive(&id)).catch_unwind().await.is_err() {
-                        tracing::error!("run {id} stopped here, and is taken up again");
+                        tracing::error!(run = %id, "playbook run panicked; restarting");
                         sleep(RETRY_DELAY).await;
                     }
                     id

@@ -219,8 +219,8 @@ pub struct PlaybookProposal {
     /// Description of the playbook.
     #[serde(rename = "says")]
     pub description: String,
-    /// The estimated success rate, such as `0.86 ± 0.05, 41 runs in such cases`, or the reason that
-    /// the playbook is ineligible.
+    /// The estimated success rate and the number of runs behind it, or the reason that the playbook
+    /// is ineligible.
     #[serde(rename = "why")]
     pub rationale: String,
     /// Whether the playbook can run for this finding.
@@ -253,7 +253,7 @@ pub struct RunGraphNode {
     /// The step's latest execution.
     #[serde(flatten)]
     pub step: RunStep,
-    /// The condition that leads to the step, such as `if it fails`. Empty if unconditional.
+    /// The condition that leads to the step, such as `on failure`. Empty if unconditional.
     pub when: String,
     /// Indices of the successor steps in the graph.
     pub next: Vec<usize>,

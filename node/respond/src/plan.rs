@@ -49,13 +49,13 @@ impl ResponseService {
                                 effects.extend(run.step(now, input));
                             }
                             let approvers = match people {
-                                1 => "a person".into(),
-                                people => format!("{people} people"),
+                                1 => "1 user".into(),
+                                people => format!("{people} users"),
                             };
-                            (format!("asks {approvers} to agree"), UserAnswer::Agreed)
+                            (format!("Request approval from {approvers}"), UserAnswer::Agreed)
                         }
                         Prompt::Manual { action, .. } => (
-                            format!("asks a person: {}", command_text(&action.command)),
+                            format!("Manual step: {}", command_text(&action.command)),
                             UserAnswer::Done { values: BTreeMap::new() },
                         ),
                         _ => continue,

@@ -40,7 +40,7 @@ pub fn parse_answer(question: &Question, reply: &AnswerRequest) -> Result<UserAn
     let AnswerRequest { answer, reason, values, .. } = reply.clone();
     if !valid_answers(question).contains(&answer) {
         let all: Vec<&str> = valid_answers(question).iter().map(|choice| choice.name()).collect();
-        return Err(format!("that is no answer to what it asks: {}", all.join(" or ")));
+        return Err(format!("invalid answer for this question: use {}", all.join(" or ")));
     }
     Ok(match (answer, &question.prompt) {
         (AnswerKind::Approve, _) => UserAnswer::Agreed,
@@ -49,6 +49,16 @@ pub fn parse_answer(question: &Question, reply: &AnswerRequest) -> Result<UserAn
         (AnswerKind::Done, _) => UserAnswer::Done { values },
         (AnswerKind::Again, _) => UserAnswer::Again,
     })
+}
+
+/// Phrases an approval as a question that names the first planned action and its object.
+fn approval_text(plan: &[String], missing_approvals: usize) -> String {
+    let action = plan.first().map_or("Run this step", |action| action.trim_end_matches('.'));
+    let more = if plan.len() > 1 { format!(" (and {} more)", plan.len() - 1) } else { "".into() };
+    match missing_approvals {
+        0 | 1 => format!("{action}{more}?"),
+        missing => format!("{action}{more}? {missing} more approvals are required"),
+    }
 }
 
 impl ResponseService {
@@ -60,21 +70,18 @@ impl ResponseService {
                 for action in actions {
                     match tasks(action, &site, now) {
                         Ok(all) => plan.extend(all.iter().map(ToString::to_string)),
-                        Err(_) => plan.push(command_text(&action.command).to_owned()),
+                        Err(_) => plan.push(format!("Run step: {}", command_text(&action.command))),
                     }
                 }
-                match usize::from(*people).saturating_sub(agreed.len()) {
-                    1 => "may it go on?".into(),
-                    left => format!("may it go on? {left} more people have to agree"),
-                }
+                approval_text(&plan, usize::from(*people).saturating_sub(agreed.len()))
             }
             run::Prompt::Manual { action, .. } => {
-                format!("please do: {}", command_text(&action.command))
+                format!("Manual step: {}", command_text(&action.command))
             }
             run::Prompt::Outcome { reason, .. } => {
-                format!("was it done? {}", response::actions::redact_urls(reason))
+                format!("Did the action take effect? {}", response::actions::redact_urls(reason))
             }
-            run::Prompt::Undo { command, .. } => format!("please undo: {}", command_text(command)),
+            run::Prompt::Undo { command, .. } => format!("Manual undo: {}", command_text(command)),
         };
         let note = question.note.as_ref().map_or_else(String::new, |note| format!(" ({note})"));
         RunQuestion {

@@ -22,7 +22,9 @@ impl ResponseService {
         let playbook = match &replay.document {
             Some(text) => {
                 let read = response::check::import(text).playbook;
-                Arc::new(read.ok_or("it is no playbook: `watchfire playbook check` says why")?)
+                Arc::new(
+                    read.ok_or("invalid playbook: run `watchfire playbook check` for details")?,
+                )
             }
             None => Arc::clone(&find_active(&others, &replay.playbook)?.playbook),
         };

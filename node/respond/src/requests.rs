@@ -65,11 +65,13 @@ impl ResponseService {
             Some(name) => {
                 questions.iter().find(|question| questions::question_id(stored, question) == *name)
             }
-            None if questions.len() > 1 => return Err("it asks several things: name one".into()),
+            None if questions.len() > 1 => {
+                return Err("several questions are pending: specify one".into());
+            }
             None => questions.first(),
         };
         let question = question
-            .ok_or_else(|| format!("run {} does not ask that any more", stored.run.id()))?;
+            .ok_or_else(|| format!("run {} has no such pending question", stored.run.id()))?;
         let (key, answer) = (question.key.clone(), questions::parse_answer(question, reply)?);
         Ok(RunInput::Answered { key, by: by.into(), answer })
     }
@@ -111,7 +113,7 @@ impl ResponseService {
             if stored == before {
                 return match input {
                     RunInput::Answered { .. } => {
-                        Err("that was said already, or changes nothing".into())
+                        Err("the answer is a duplicate or has no effect".into())
                     }
                     _ => Ok(()),
                 };
@@ -126,7 +128,7 @@ impl ResponseService {
                 }
             }
         }
-        Err("the cluster does not agree on it at the moment: try again".into())
+        Err("cannot commit the change to the control log: try again".into())
     }
 
     pub(super) fn list(&self) -> Vec<RunSummary> {
@@ -150,7 +152,8 @@ impl ResponseService {
             (Some(RunOutcome::Succeeded), _) => ("succeeded", String::new()),
             (Some(RunOutcome::Failed { reason }), _) => ("failed", redact_urls(reason)),
             (Some(RunOutcome::Stopped { by, .. }), _) => {
-                let note = if has_remaining_effects { ", and not all could be undone" } else { "" };
+                let note =
+                    if has_remaining_effects { "; some actions were not undone" } else { "" };
                 ("stopped", format!("by {by}{note}"))
             }
             (None, Some(question_text)) => ("waiting", question_text),
@@ -208,7 +211,7 @@ fn questions_in(effects: Vec<run::RunEffect>) -> impl Iterator<Item = Question> 
 }
 
 fn unknown_run(id: &str) -> String {
-    format!("there is no run {id}: `watchfire respond list` lists them")
+    format!("run {id} not found: see `watchfire respond list`")
 }
 
 impl rpc::Service for ResponseService {

@@ -22,8 +22,8 @@ use std::net::IpAddr;
 const MIN_ID_PREFIX_LEN: usize = 6;
 
 /// The error returned until the site has configured responses.
-pub const NOT_CONFIGURED: &str = "nothing may respond yet: `watchfire respond setup --example` \
-                              prints a configuration to begin with";
+pub const NOT_CONFIGURED: &str = "responses are not configured: run `watchfire respond setup \
+    --example` for a sample configuration";
 
 /// Returns how many runs may be unfinished when one of this kind starts. Approvals wait for up to a
 /// day, so each more urgent kind has room that the others cannot take.
@@ -68,9 +68,9 @@ impl ResponseService {
             Some(unfinished) if unfinished >= max_unfinished(is_automatic, awaits_person) => {
                 self.deps.losses.record(Loss::CommandOverLimit, 1);
                 Err(format!(
-                    "{unfinished} runs are unfinished, and the remaining room is reserved for more \
-                     urgent ones, such as runs that a person starts without approval. Answer or \
-                     stop some; `watchfire respond list` shows them"
+                    "{unfinished} runs are unfinished, and the remaining capacity is reserved for \
+                     more urgent ones, such as manual runs without approval: answer or stop some \
+                     runs (see `watchfire respond list`)"
                 ))
             }
             _ => Ok(()),
@@ -86,7 +86,7 @@ impl ResponseService {
         self.config().ok_or(NOT_CONFIGURED)?;
         let is_id = |c: char| c.is_ascii_lowercase() || c.is_ascii_digit() || c == '-';
         if request.id.as_ref().is_some_and(|id| id.is_empty() || !id.chars().all(is_id)) {
-            return Err("the id of a run has lower-case letters, digits and -".into());
+            return Err("invalid run ID: use lowercase letters, digits and hyphens".into());
         }
         let playbooks = self.active_playbooks().await;
         let active = find_active(&playbooks, &request.playbook)?;
@@ -155,8 +155,8 @@ impl ResponseService {
         self.deps.findings.for_each(visit).await;
         match (found.pop(), found.is_empty()) {
             (Some(record), true) => Ok(record),
-            (Some(_), false) => Err(format!("several findings begin with {id}: give more digits")),
-            (None, _) => Err(format!("there is no finding {id}")),
+            (Some(_), false) => Err(format!("ambiguous finding ID {id}: use more digits")),
+            (None, _) => Err(format!("finding {id} not found")),
         }
     }
 }
@@ -167,8 +167,8 @@ pub fn find_active<'a>(
 ) -> Result<&'a ActivePlaybook, String> {
     playbooks.iter().find(|entry| *entry.name == *name).ok_or_else(|| {
         let all: Vec<&str> = playbooks.iter().map(|entry| &*entry.name).collect();
-        let known = if all.is_empty() { "none has".into() } else { all.join(", ") };
-        format!("no playbook {name:?} has an active version; {known}")
+        let known = if all.is_empty() { "none".into() } else { all.join(", ") };
+        format!("playbook {name:?} has no active version; active playbooks: {known}")
     })
 }
 

@@ -76,7 +76,8 @@ impl StoredRun {
         let keys = actions.map(|issued| issued.action.key.clone());
         let unsent: Vec<ActionKey> = keys.filter(|key| !self.attempts.contains_key(key)).collect();
         for key in unsent {
-            self.run.step(now, RunInput::Failed { key, reason: "it was never sent".into() });
+            self.run
+                .step(now, RunInput::Failed { key, reason: "the action was never sent".into() });
         }
     }
 
@@ -98,7 +99,7 @@ impl StoredRun {
         let stored: Self = serde_json::from_slice(&text).map_err(|error| error.to_string())?;
         match stored.format {
             FORMAT => Ok(stored),
-            other => Err(format!("it is of format {other}, which this version does not know")),
+            other => Err(format!("unsupported run format {other}: upgrade this node")),
         }
     }
 }

@@ -24,7 +24,7 @@ fn opens_at_failure_rate_and_closes_after_probes() {
     for i in 0..9 {
         assert!(call(&mut b, i * MS, CallOutcome::Failure, MS));
     }
-    assert_eq!(b.state(), BreakerState::Closed, "nine calls prove nothing");
+    assert_eq!(b.state(), BreakerState::Closed, "nine calls are below the minimum");
     assert!(call(&mut b, 9 * MS, CallOutcome::Failure, MS));
     assert_eq!(b.state(), BreakerState::Open);
     assert!(!call(&mut b, 900 * MS, CallOutcome::Success, MS));
@@ -38,7 +38,7 @@ fn opens_at_failure_rate_and_closes_after_probes() {
         (BreakerState::Closed, 3, 1)
     );
     assert_eq!(metrics.last_failure, Some(9 * MS));
-    assert_eq!(metrics.calls, 0, "starts afresh");
+    assert_eq!(metrics.calls, 0, "the window is reset");
 }
 
 #[test]
@@ -102,13 +102,13 @@ fn each_probe_gets_full_timeout() {
     }
     let (first, second) = (b.allow(1_300 * MS).unwrap(), b.allow(2_200 * MS).unwrap());
     b.record(2_250 * MS, first, CallOutcome::Success, MS);
-    assert!(b.allow(2_900 * MS).is_some(), "the second has half a second left");
+    assert!(b.allow(2_900 * MS).is_some(), "the second probe has half a second left");
     b.record(2_950 * MS, second, CallOutcome::Success, MS);
     assert_eq!(
         (b.metrics(3_940 * MS).state, b.state()),
         (BreakerState::HalfOpen, BreakerState::HalfOpen)
     );
-    assert_eq!(b.metrics(3_950 * MS).state, BreakerState::Open, "the third never answered");
+    assert_eq!(b.metrics(3_950 * MS).state, BreakerState::Open, "the third probe timed out");
 }
 
 #[test]
@@ -174,7 +174,7 @@ proptest! {
                     }
                     (true, BreakerState::HalfOpen, is) =>
                         prop_assert_eq!(is == BreakerState::Open, !good),
-                    (true, BreakerState::Open, _) => prop_assert!(false, "a call while open"),
+                    (true, BreakerState::Open, _) => prop_assert!(false, "allowed while open"),
                 }
             }
             let recent = b.metrics(now).recent;

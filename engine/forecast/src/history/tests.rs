@@ -48,7 +48,7 @@ fn hours_outside_fit_window_are_ignored() {
     let events = Subject::all(Measure::Events(None));
     assert_eq!(history.series(&events, now).unwrap().values(), [7.0, 0.0, 0.0]);
     assert!(history.subjects(now).iter().all(|s| matches!(s.measure, Measure::Events(_))));
-    assert!(history.series(&events, old).is_none(), "nothing was seen by then");
+    assert!(history.series(&events, old).is_none(), "no events precede that hour");
 }
 
 #[test]

@@ -35,7 +35,7 @@ impl Daily {
 
 impl Member for Daily {
     const NAME: &'static str = "daily";
-    const SUMMARY: &'static str = "autoregression of the differences from the day before";
+    const SUMMARY: &'static str = "autoregression on day-over-day differences";
 
     fn min_len(seasons: Seasons) -> usize {
         4 * seasons.short

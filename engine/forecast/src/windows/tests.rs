@@ -81,7 +81,7 @@ fn rare_events_do_not_make_every_step_critical() {
     let values = (0..28 * 24).map(rare).collect();
     let series = Series::new(grid, grid.time_of(0), values).unwrap();
     let usual = typical_values(&series, 24);
-    assert_eq!(usual[12], 0.5, "a median of none says nothing");
+    assert_eq!(usual[12], 0.5, "a zero median falls back to the mean");
     assert!((usual[3] - 1.0 / 48.0).abs() < 1e-9, "the mean of all hours");
     let model = crate::Model::fit(&series, &crate::ForecastConfig::default()).unwrap();
     let forecast = model.forecast(&series).unwrap();

@@ -47,7 +47,7 @@ impl ActuatorDriver for Accounts {
             (OpenC2Action::Deny, OpenC2Target::Account(account)) => {
                 Ok(Arc::new(LockAccount { accounts: self.clone(), account: account.clone() }))
             }
-            _ => Err("do anything but deny accounts"),
+            _ => Err("run this command: it can only deny accounts"),
         }
     }
 }
@@ -73,7 +73,7 @@ impl Operation for LockAccount {
     }
 
     fn describe(&self, actuator: &str) -> String {
-        format!("{actuator}: lock account {:?}", self.account)
+        format!("Lock account {:?} on {actuator}", self.account)
     }
 }
 
@@ -105,7 +105,7 @@ impl Accounts {
 
 fn parse_state(reply: &IoReply) -> Result<LockState, String> {
     let [owner, state] = reply.output()?.split_whitespace().collect::<Vec<_>>()[..] else {
-        return Err("the machine did not say how the account is".to_owned());
+        return Err("unexpected output from the account lock script".to_owned());
     };
     Ok(LockState { is_owner: owner == "owner", is_locked: state == "locked" })
 }

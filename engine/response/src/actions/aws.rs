@@ -76,17 +76,17 @@ impl ActuatorDriver for Aws {
         let fits = |kind, id: &Option<String>| id.as_ref().is_none_or(|id| is_id(kind, id));
         let [first, last] = self.rules;
         if self.program.is_empty() {
-            Err("has no program")
+            Err("has an empty `program`")
         } else if self.region.is_empty() {
             Err("has no `region`")
         } else if self.quarantine_group.is_none() && self.network_acl.is_none() {
             Err("has neither `quarantine_group` nor `network_acl`")
         } else if !fits("sg-", &self.quarantine_group) {
-            Err("has a `quarantine_group` that is no id such as sg-0123abcd")
+            Err("has an invalid `quarantine_group`: expected an ID such as sg-0123abcd")
         } else if !fits("acl-", &self.network_acl) {
-            Err("has a `network_acl` that is no id such as acl-0123abcd")
+            Err("has an invalid `network_acl`: expected an ID such as acl-0123abcd")
         } else if first == 0 || first > last || last > MAX_RULE_NUMBER {
-            Err("has `rules` that are not a first and a last number from 1 to 32766")
+            Err("has invalid `rules`: expected [first, last] between 1 and 32766")
         } else {
             Ok(())
         }
@@ -99,7 +99,7 @@ impl ActuatorDriver for Aws {
     fn plan(&self, command: &OpenC2Command, _: u32) -> PlanResult {
         if command.seconds.is_some() {
             return Err(
-                "let anything lapse: leave out `duration` and `stop_time`, and undo the run",
+                "expire changes: remove `duration` and `stop_time`, and undo the run instead",
             );
         }
         let quarantine = |host: &str| {
@@ -115,7 +115,7 @@ impl ActuatorDriver for Aws {
                 let acl = self.network_acl.clone().ok_or("deny without `network_acl`")?;
                 VpcChange::Deny { network: *network, acl }
             }
-            _ => return Err("do anything but contain instances and deny networks"),
+            _ => return Err("run this command: it can only contain instances and deny networks"),
         };
         Ok(Arc::new(VpcOperation { aws: self.clone(), change }))
     }
@@ -138,7 +138,7 @@ impl Operation for VpcOperation {
         self.aws.apply(attempt, &self.change, replies).map(|id| {
             let name = attempt.actuator();
             let description = match self.change {
-                VpcChange::Quarantine { .. } => format!("{name}: {id} in quarantine"),
+                VpcChange::Quarantine { .. } => format!("{name}: {id} quarantined"),
                 VpcChange::Deny { network, .. } => format!("{name}: deny {}", format_net(network)),
             };
             AppliedEffect { output: id, ..attempt.effect(description, UndoToken::Keyed) }
@@ -152,11 +152,11 @@ impl Operation for VpcOperation {
     fn describe(&self, actuator: &str) -> String {
         match &self.change {
             VpcChange::Quarantine { host, .. } => format!(
-                "{actuator}: quarantine instance {host:?} until it is undone; \
-                 open connections go on"
+                "Quarantine instance {host:?} on {actuator} until undone (established connections \
+                 stay open)"
             ),
             VpcChange::Deny { network, acl } => {
-                format!("{actuator}: deny {} in {acl} until it is undone", format_net(*network))
+                format!("Block {} in {acl} on {actuator} until undone", format_net(*network))
             }
         }
     }
@@ -186,7 +186,7 @@ impl Aws {
                     Progress::Request(request) => Progress::Request(request),
                     Progress::Done(()) => Progress::Failed(reason),
                     Progress::Failed(undo_error) | Progress::Unknown(undo_error) => {
-                        Progress::Unknown(format!("{reason}; a part may be done: {undo_error}"))
+                        Progress::Unknown(format!("{reason}; rollback failed: {undo_error}"))
                     }
                 }
             }

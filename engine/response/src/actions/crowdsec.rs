@@ -40,12 +40,12 @@ impl ActuatorDriver for Crowdsec {
 
     fn plan(&self, command: &OpenC2Command, seconds: u32) -> PlanResult {
         let OpenC2Target::Traffic(Traffic::Network(network)) = command.subject else {
-            return Err("act on anything but networks");
+            return Err("use this target: it supports only networks");
         };
         match command.action {
             OpenC2Action::Deny => Ok(Arc::new(Ban { server: self.clone(), network, seconds })),
             OpenC2Action::Delete => Ok(Arc::new(Unban { server: self.clone(), network })),
-            _ => Err("do anything but deny and delete"),
+            _ => Err("run this action: it supports only deny and delete"),
         }
     }
 }
@@ -79,7 +79,7 @@ impl Operation for Ban {
 
     fn describe(&self, actuator: &str) -> String {
         let (network, minutes) = (format_net(self.network), self.seconds.div_ceil(60));
-        format!("{actuator}: deny {network} for {minutes} minutes")
+        format!("Block {network} for {minutes} minutes on {actuator}")
     }
 }
 
@@ -101,7 +101,7 @@ impl Operation for Unban {
     }
 
     fn describe(&self, actuator: &str) -> String {
-        format!("{actuator}: no longer deny {}", format_net(self.network))
+        format!("Unblock {} on {actuator}", format_net(self.network))
     }
 }
 
@@ -155,12 +155,12 @@ impl Crowdsec {
         };
         if let Some(reason) = first.error() {
             let machine = &self.machine;
-            return Progress::Failed(format!("CrowdSec does not let {machine} in: {reason}"));
+            return Progress::Failed(format!("CrowdSec login as {machine} failed: {reason}"));
         }
         let body: Value = serde_json::from_str(first.text()).unwrap_or_default();
         match body["token"].as_str() {
             Some(token) => then(token, rest),
-            None => Progress::Failed("CrowdSec gave no token".to_owned()),
+            None => Progress::Failed("the CrowdSec login response has no token".to_owned()),
         }
     }
 
@@ -210,7 +210,7 @@ fn escape(text: &str) -> String {
 impl Decisions {
     fn read(reply: &IoReply) -> Result<Self, String> {
         let alerts: Option<Vec<Value>> = serde_json::from_str(reply.output()?)
-            .map_err(|error| format!("the answer of CrowdSec is no list of alerts: {error}"))?;
+            .map_err(|error| format!("cannot parse the CrowdSec alert list: {error}"))?;
         let alerts = alerts.unwrap_or_default();
         let decisions = alerts.iter().filter_map(|alert| alert["decisions"].as_array()).flatten();
         let own = decisions.filter(|decision| decision["origin"] == ORIGIN);

@@ -167,7 +167,7 @@ impl ActionExecution {
             }
             Progress::Failed(reason) | Progress::Unknown(reason) => reason,
         };
-        let undo_error = format!("{} has not undone it: {reason}", task.actuator());
+        let undo_error = format!("undo failed on {}: {reason}", task.actuator());
         Some(ExecutionStep::Unknown(match self.undoing.take().flatten() {
             Some(first) => format!("{first}; {undo_error}"),
             None => undo_error,

@@ -50,12 +50,12 @@ impl HttpCall {
     ) -> Result<Self, String> {
         let (method, path) = http
             .request_line()
-            .ok_or("the command is not the first line of a request, such as GET /path HTTP/1.1")?;
+            .ok_or("invalid HTTP request line: expected a line such as GET /path HTTP/1.1")?;
         let body = match (&http.content, &http.content_b64) {
             (Some(text), _) => text.clone().into_bytes(),
-            (None, Some(encoded)) => {
-                STANDARD.decode(encoded).map_err(|_| "the content is not base64".to_owned())?
-            }
+            (None, Some(encoded)) => STANDARD
+                .decode(encoded)
+                .map_err(|_| "content_b64 is not valid base64".to_owned())?,
             (None, None) => Vec::new(),
         };
         let mut call =
@@ -74,7 +74,7 @@ impl HttpCall {
         }
         let has_control = |text: &str| text.contains(char::is_control);
         if call.headers.iter().any(|(name, value)| has_control(name) || has_control(value)) {
-            return Err("a header has a line end or another control character".to_owned());
+            return Err("a header contains a line break or control character".to_owned());
         }
         Ok(call)
     }
@@ -113,7 +113,7 @@ impl HttpCall {
             !self.is_mutating() || IDEMPOTENT_METHODS.contains(&self.method.as_str());
         match replies.first() {
             None if is_retry && !is_idempotent => Progress::Unknown(
-                "it may have been sent before, and cannot be asked about".to_owned(),
+                "the request may already have been sent; check the target system".to_owned(),
             ),
             None => Progress::Request(self.request()),
             Some(reply) => match (reply, reply.error().map(|reason| self.redact(&reason))) {
@@ -148,7 +148,7 @@ impl Operation for HttpCall {
     }
 
     fn describe(&self, _: &str) -> String {
-        self.to_string()
+        format!("Send {self}")
     }
 }
 
@@ -159,7 +159,7 @@ fn url(server: &Target, path: &str) -> Result<String, String> {
         None => match origin(server)? {
             Some(origin) => origin,
             None if path.contains("://") => return validate_url(path.to_owned()),
-            None => return Err("neither agent nor target has an address".to_owned()),
+            None => return Err("neither the agent nor the target has an address".to_owned()),
         },
     };
     let scheme = base.find("://").map(|at| at + 3).ok_or("the server's URL has no scheme")?;
@@ -171,7 +171,7 @@ fn url(server: &Target, path: &str) -> Result<String, String> {
             path.strip_prefix(origin).filter(|rest| rest.is_empty() || rest.starts_with('/'));
         return rest
             .map(|_| path.to_owned())
-            .ok_or_else(|| redact_urls(&format!("{path} is not at {origin}")));
+            .ok_or_else(|| redact_urls(&format!("URL {path} is not on the server {origin}")));
     }
     let prefix = prefix.trim_end_matches('/');
     validate_url(match path {
@@ -209,13 +209,13 @@ pub(super) fn host(server: &Target) -> Result<Option<String>, String> {
     };
     match host.parse::<std::net::IpAddr>().is_ok() || is_host_name(host) {
         true => Ok(Some(host.to_owned())),
-        false => Err(format!("{host:?} is neither a name nor an address")),
+        false => Err(format!("invalid host name or IP address {host:?}")),
     }
 }
 
 pub(super) fn port(server: &Target) -> Result<Option<u16>, String> {
     let port = server.port.as_deref().filter(|port| !port.is_empty());
-    port.map(|port| port.parse().map_err(|_| format!("{port:?} is no port"))).transpose()
+    port.map(|port| port.parse().map_err(|_| format!("invalid port {port:?}"))).transpose()
 }
 
 fn authorization(server: &Target) -> Result<Option<String>, String> {
@@ -225,7 +225,7 @@ fn authorization(server: &Target) -> Result<Option<String>, String> {
         (None, Some(name), Some(password)) => {
             format!("Basic {}", STANDARD.encode(format!("{name}:{}", password.0)))
         }
-        _ => return Err(format!("{} has neither a token nor a password", auth.kind)),
+        _ => return Err(format!("{} credentials need a token or a password", auth.kind)),
     };
     Ok(Some(value))
 }

@@ -40,7 +40,7 @@ impl Default for Nftables {
 
 impl ActuatorDriver for Nftables {
     fn check(&self) -> Result<(), &'static str> {
-        if self.program.is_empty() { Err("has no program") } else { Ok(()) }
+        if self.program.is_empty() { Err("has an empty `program`") } else { Ok(()) }
     }
 
     fn endpoint(&self) -> Option<Endpoint<'_>> {
@@ -49,7 +49,7 @@ impl ActuatorDriver for Nftables {
 
     fn plan(&self, command: &OpenC2Command, seconds: u32) -> PlanResult {
         let OpenC2Target::Traffic(traffic) = &command.subject else {
-            return Err("act on anything but networks and connections");
+            return Err("use this target: it supports only networks and connections");
         };
         let rule = |verdict| FirewallRule { verdict, traffic: traffic.clone() };
         let add = |verdict| AddRule { firewall: self.clone(), rule: rule(verdict), seconds };
@@ -58,7 +58,7 @@ impl ActuatorDriver for Nftables {
             OpenC2Action::Deny => Ok(Arc::new(add(FirewallVerdict::Deny))),
             OpenC2Action::Allow => Ok(Arc::new(add(FirewallVerdict::Allow))),
             OpenC2Action::Delete => Ok(Arc::new(remove(FirewallVerdict::Deny))),
-            _ => Err("do anything but deny, allow and delete"),
+            _ => Err("run this action: it supports only deny, allow and delete"),
         }
     }
 }
@@ -91,7 +91,9 @@ impl Operation for AddRule {
     }
 
     fn describe(&self, actuator: &str) -> String {
-        format!("{actuator}: {} for {} minutes", self.rule, self.seconds.div_ceil(60))
+        let verb = if self.rule.verdict == FirewallVerdict::Deny { "Block" } else { "Allow" };
+        let minutes = self.seconds.div_ceil(60);
+        format!("{verb} {} for {minutes} minutes on {actuator}", self.rule.traffic)
     }
 }
 
@@ -113,7 +115,7 @@ impl Operation for RemoveRule {
     }
 
     fn describe(&self, actuator: &str) -> String {
-        format!("{actuator}: no longer {}", self.rule)
+        format!("Unblock {} on {actuator}", self.rule.traffic)
     }
 }
 

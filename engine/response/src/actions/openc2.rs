@@ -63,26 +63,25 @@ fn command(message: &Value) -> &Value {
 impl OpenC2Command {
     pub fn parse(content: &str, now: Timestamp) -> Result<Self, String> {
         let message: Value = serde_json::from_str(content)
-            .map_err(|error| format!("the command of OpenC2 is no JSON: {error}"))?;
+            .map_err(|error| format!("the OpenC2 command is not valid JSON: {error}"))?;
         let command = command(&message);
-        let action =
-            match command["action"].as_str().ok_or("the command of OpenC2 has no action")? {
-                "deny" => OpenC2Action::Deny,
-                "allow" => OpenC2Action::Allow,
-                "delete" => OpenC2Action::Delete,
-                "contain" => OpenC2Action::Contain,
-                "query" | "scan" | "locate" | "investigate" => OpenC2Action::Query,
-                _ => OpenC2Action::Other,
-            };
+        let action = match command["action"].as_str().ok_or("the OpenC2 command has no action")? {
+            "deny" => OpenC2Action::Deny,
+            "allow" => OpenC2Action::Allow,
+            "delete" => OpenC2Action::Delete,
+            "contain" => OpenC2Action::Contain,
+            "query" | "scan" | "locate" | "investigate" => OpenC2Action::Query,
+            _ => OpenC2Action::Other,
+        };
         let targets = command["target"].as_object().filter(|all| all.len() == 1);
         let target = targets.and_then(|all| all.iter().next());
-        let (kind, target) = target.ok_or("the command of OpenC2 does not have one target")?;
+        let (kind, target) = target.ok_or("the OpenC2 command must have exactly one target")?;
         Ok(Self { action, subject: subject(kind, target)?, seconds: seconds(command, now)? })
     }
 }
 
 fn subject(kind: &str, target: &Value) -> Result<OpenC2Target, String> {
-    let invalid = || format!("{target} is no {kind}");
+    let invalid = || format!("{target} is not a valid {kind}");
     let text = || target.as_str().ok_or_else(invalid);
     Ok(match kind {
         "ipv4_net" | "ipv6_net" => {
@@ -152,14 +151,14 @@ fn seconds(command: &Value, now: Timestamp) -> Result<Option<u32>, String> {
     let args = &command["args"];
     let start = args["start_time"].as_i64().unwrap_or_else(|| now.millis());
     if start > now.millis() + 1_000 {
-        return Err("the command of OpenC2 is to begin later, which it cannot".to_owned());
+        return Err("an OpenC2 start_time in the future is not supported".to_owned());
     }
     let millis = match (&args["duration"], &args["stop_time"]) {
         (Value::Null, Value::Null) => return Ok(None),
         (Value::Null, stop) => stop.as_i64().map(|stop| stop.saturating_sub(now.millis())),
         (duration, _) => duration.as_i64(),
     };
-    let millis = millis.ok_or("the times of OpenC2 are whole milliseconds")?.max(0);
+    let millis = millis.ok_or("OpenC2 times must be integer milliseconds")?.max(0);
     Ok(Some(u32::try_from(millis.saturating_add(999) / 1_000).unwrap_or(u32::MAX)))
 }
 
@@ -202,7 +201,9 @@ impl Operation for OpenC2Call {
     }
 
     fn describe(&self, _: &str) -> String {
-        self.call.to_string()
+        let message: Value = serde_json::from_slice(&self.call.body).unwrap_or_default();
+        let (action, target) = (&command(&message)["action"], &command(&message)["target"]);
+        super::redact_urls(&format!("Send OpenC2 {action} for {target} to {}", self.call.url))
     }
 }
 
@@ -222,10 +223,10 @@ fn parse_outcome(output: String) -> Progress<OpenC2Outcome> {
     // The HTTP status covers only the transport. The OpenC2 status covers the command.
     match response["status"].as_u64() {
         Some(200..=299) | None => {}
-        Some(102) => return Progress::Unknown("the actuator is still at it".to_owned()),
+        Some(102) => return Progress::Unknown("the integration is still processing".to_owned()),
         Some(status) => {
             let text = super::one_line(response["status_text"].as_str().unwrap_or_default());
-            return Progress::Failed(format!("status {status} of OpenC2: {text}"));
+            return Progress::Failed(format!("OpenC2 status {status}: {text}"));
         }
     }
     let rule = NUMBERED_PROFILES.into_iter().find_map(|profile| {

@@ -31,7 +31,9 @@ pub(super) fn reconcile<S, T>(
     let observed = match (reconciler.read(last), earlier) {
         (Ok(observed), _) => observed,
         (Err(reason), []) => return Progress::Failed(reason),
-        (Err(reason), _) => return Progress::Unknown(format!("it cannot be read back: {reason}")),
+        (Err(reason), _) => {
+            return Progress::Unknown(format!("cannot verify the change: {reason}"));
+        }
     };
     if let Some(outcome) = reconciler.outcome(&observed) {
         return Progress::Done(outcome);
@@ -40,10 +42,10 @@ pub(super) fn reconcile<S, T>(
         let conflicted =
             reconciler.read(before).is_ok_and(|before| reconciler.has_conflict(&before, &observed));
         if let IoReply::Lost(reason) = change {
-            return Progress::Unknown(format!("no answer, and it is not there yet: {reason}"));
+            return Progress::Unknown(format!("no response, and no effect so far: {reason}"));
         }
         let Some(reason) = change.error() else {
-            return Progress::Failed("the actuator says that it is done, and it is not".into());
+            return Progress::Failed("the change reported success but had no effect".into());
         };
         if !conflicted || earlier.len() / 2 >= MAX_ATTEMPTS {
             return Progress::Failed(reason);

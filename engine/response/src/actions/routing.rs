@@ -20,14 +20,14 @@ const OPENC2: &str = "application/openc2+json;version=1.0";
 /// The reason that an action request cannot be executed.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum Error {
-    #[error("a person does it")]
+    #[error("manual steps cannot be run automatically")]
     Manual,
     /// The command type can be loaded and displayed, but not run.
-    #[error("commands of the type {0} cannot be run")]
+    #[error("command type {0} is not supported")]
     UnsupportedCommand(String),
-    #[error("`bash` is off in the configuration of responses")]
+    #[error("`bash` is disabled in the response configuration")]
     BashDisabled,
-    #[error("no actuator is configured for {0}")]
+    #[error("no integration is configured for {0}")]
     NoActuator(String),
     #[error("{actuator} cannot {operation}")]
     Unsupported { actuator: String, operation: &'static str },

@@ -56,7 +56,9 @@ impl SiteConfig {
     pub fn check(&self) -> Result<(), String> {
         for (category, names) in &self.categories {
             if let Some(name) = names.iter().find(|name| !self.actuators.contains_key(*name)) {
-                return Err(format!("`{category}` names {name}, which is none of the actuators"));
+                return Err(format!(
+                    "category `{category}` lists {name}, which is not in `actuators`"
+                ));
             }
         }
         for (name, actuator) in &self.actuators {
@@ -64,7 +66,7 @@ impl SiteConfig {
             driver.check().map_err(|reason| format!("{name} {reason}"))?;
             let host = driver.endpoint().map(Endpoint::host);
             if host.is_some_and(|host| host.parse::<ProtectedEntry>().is_err()) {
-                return Err(format!("{name} is at {host:?}, which is neither name nor address"));
+                return Err(format!("{name} has an invalid host name or IP address: {host:?}"));
             }
         }
         Ok(())

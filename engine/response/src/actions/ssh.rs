@@ -33,11 +33,11 @@ impl SshLogin {
     /// Returns a message if the address is missing or invalid, or if the credentials include a
     /// password or token.
     pub fn from_target(server: &Target) -> Result<Self, String> {
-        let host = host(server)?.ok_or("neither agent nor target has an address")?;
+        let host = host(server)?.ok_or("neither the agent nor the target has an address")?;
         let auth = server.authentication.as_ref();
         let user = auth.and_then(|auth| auth.username.clone());
         if auth.is_some_and(|auth| auth.password.is_some() || auth.token.is_some()) {
-            return Err("machines are logged on to by keys, not by passwords".to_owned());
+            return Err("SSH requires a key: remove the password or token".to_owned());
         }
         Ok(Self { host, port: port(server)?, user, identity: None })
     }
@@ -48,7 +48,7 @@ impl ShellCommand {
     pub fn run(&self, is_retry: bool, replies: &[IoReply]) -> Progress<String> {
         match self.host.classify_replies(replies).first() {
             None if is_retry => {
-                Progress::Unknown("it may have run before, and cannot be asked about".into())
+                Progress::Unknown("the command may already have run; check the host".into())
             }
             None => Progress::Request(self.request()),
             Some(reply) => match reply.output() {
@@ -87,7 +87,11 @@ impl Operation for ShellCommand {
     }
 
     fn describe(&self, _: &str) -> String {
-        self.to_string()
+        let command = super::redact_urls(&self.text);
+        match &self.host {
+            ExecutionHost::Here => format!("Run `{command}` on the cluster node"),
+            ExecutionHost::Ssh(login) => format!("Run `{command}` on {login}"),
+        }
     }
 }
 

@@ -11,7 +11,7 @@ use std::fmt;
 use std::sync::Arc;
 
 /// The failure of a timed operation that has no time left. It can still be undone.
-pub(super) const ALREADY_EXPIRED: &str = "it was to end before it begins";
+pub(super) const ALREADY_EXPIRED: &str = "the action has already expired";
 
 /// An operation, or the end of the sentence "NAME cannot …".
 pub(super) type PlanResult = Result<Arc<dyn Operation>, &'static str>;
@@ -45,7 +45,7 @@ pub(super) trait Operation: Any + Send + Sync {
         None
     }
 
-    /// Describes the operation for approvers, without secrets.
+    /// Describes the operation for approvers as a command, such as "Block …", without secrets.
     fn describe(&self, actuator: &str) -> String;
 }
 
@@ -144,7 +144,7 @@ impl ActuatorTask {
         let attempt =
             UndoAttempt { key: &self.key, token: effect.map(|effect| &effect.undo_token) };
         self.operation.undo(&attempt, replies).unwrap_or_else(|| {
-            Progress::Failed(format!("what {} did cannot be undone", self.actuator))
+            Progress::Failed(format!("the action on {} cannot be undone", self.actuator))
         })
     }
 }

@@ -22,7 +22,7 @@ pub fn run_to_end<T>(
             end => return end,
         }
     }
-    panic!("no end after {MAX_REQUESTS} requests")
+    panic!("not finished after {MAX_REQUESTS} requests")
 }
 
 /// Returns an action key derived from `word`.
@@ -111,7 +111,9 @@ impl Namespace {
 
     /// Performs a program request.
     pub fn perform(&self, request: &IoRequest) -> IoReply {
-        let IoRequest::Program { argv, input, .. } = request else { panic!("{request} is none") };
+        let IoRequest::Program { argv, input, .. } = request else {
+            panic!("unexpected request: {request}")
+        };
         // Never run anything outside the namespace.
         assert_eq!(argv[..4], self.argv(&[]));
         run(argv, input)

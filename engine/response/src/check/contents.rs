@@ -27,8 +27,8 @@ pub fn check(playbook: &Playbook, diagnostics: &mut Diagnostics) {
         for (name, secret) in secrets {
             if secret.as_ref().is_some_and(|secret| values::names(&secret.0).next().is_none()) {
                 let at = pointer(&["authentication_info_definitions", id, name]);
-                let text = "whoever sees the playbook sees this secret: name it by \
-                            kms_key_identifier, or use an external variable";
+                let text = "this secret is visible to all readers of the playbook: use \
+                    kms_key_identifier or an external variable";
                 diagnostics.add(ProblemLevel::Warning, at, text);
             }
         }
@@ -40,7 +40,7 @@ fn check_variables(all: &Variables, path: &[&str], diagnostics: &mut Diagnostics
         let at = |property| pointer(&[path, &[name.as_str(), property]].concat());
         if !values::VARIABLE_TYPES.contains(&&*variable.kind) {
             let kinds = values::VARIABLE_TYPES.join(", ");
-            diagnostics.violation(at("type"), format!("this type is unknown: use one of {kinds}"));
+            diagnostics.violation(at("type"), format!("unknown type: use one of {kinds}"));
         } else if let Some(value) = variable.value.as_ref().filter(|value| !value.is_empty())
             && let Err(e) = values::validate(name, &variable.kind, value)
         {
@@ -110,7 +110,7 @@ impl StepChecker<'_, '_> {
                         extras.undo.iter().for_each(|undo| self.check_command("undo", undo))
                     }
                     Err(e) => {
-                        let text = format!("approval and undo cannot be read: {e}");
+                        let text = format!("invalid approval or undo extension: {e}");
                         self.error(&["step_extensions", EXTENSION], text);
                     }
                 }
@@ -169,7 +169,7 @@ impl StepChecker<'_, '_> {
                 names
             }
             Err(e) => {
-                self.error(&["condition"], format!("this condition is not clear: {e}"));
+                self.error(&["condition"], format!("invalid condition: {e}"));
                 Vec::new()
             }
         }
@@ -186,8 +186,8 @@ impl StepChecker<'_, '_> {
             _ => false,
         };
         if !body.iter().any(sets) {
-            let text = "no step of this loop sets a variable of its condition, so it would not end \
-                        by itself: name one in out_args of a step";
+            let text = "the loop would not end because no step changes its condition: add a \
+                condition variable to the out_args of a step";
             self.add(self.diagnostics.schema_level, &["condition"], text);
         }
     }
@@ -214,7 +214,7 @@ impl StepChecker<'_, '_> {
         let text = |line: &TextCommand| line.command.is_empty() && line.command_b64.is_none();
         match command {
             Command::Manual(line) | Command::Ssh(line) | Command::Bash(line) if text(line) => {
-                let text = "there is nothing to do: add command or command_b64";
+                let text = "empty command: add command or command_b64";
                 self.error(&["commands", n], text);
             }
             Command::HttpApi(http) | Command::Openc2Http(http) => self.check_request(n, http),
@@ -224,17 +224,19 @@ impl StepChecker<'_, '_> {
             Ok(texts) => {
                 self.check_declared("commands", texts.iter().flat_map(|t| values::names(t)))
             }
-            Err(e) => self.error(&["commands", n], format!("{e}: write it anew")),
+            Err(e) => self.error(&["commands", n], format!("{e}: re-encode it")),
         }
     }
 
     fn check_request(&mut self, n: &str, http: &Http) {
         if http.request_line().is_none() {
-            let text = "this is no first line of a request: write it as POST /path HTTP/1.1";
+            let text = "invalid HTTP request line: use the form POST /path HTTP/1.1";
             self.error(&["commands", n, "command"], text);
         } else if !http.command.ends_with("HTTP/1.1") {
-            let text =
-                format!("{:?} is understood; the standard wants GET /path HTTP/1.1", http.command);
+            let text = format!(
+                "non-standard request line {:?}: use the form GET /path HTTP/1.1",
+                http.command
+            );
             self.add(ProblemLevel::Warning, &["commands", n, "command"], text);
         }
     }

@@ -10,9 +10,9 @@ pub fn check(playbook: &Playbook, diagnostics: &mut Diagnostics) {
         for edge in step.edges() {
             let at = [&["workflow", id.as_str()], edge.property.as_slice()].concat();
             let text = match playbook.workflow.get(edge.to).map(|to| &to.kind) {
-                None => format!("there is no step {}: add it, or name another one", edge.to),
+                None => format!("unknown step {}: add it or fix the reference", edge.to),
                 Some(StepKind::Start) => {
-                    "nothing leads to a start step: name the step after it".into()
+                    "a start step cannot be a successor: use the step after it".into()
                 }
                 _ => continue,
             };
@@ -21,20 +21,19 @@ pub fn check(playbook: &Playbook, diagnostics: &mut Diagnostics) {
         let at = pointer(&["workflow", id]);
         if step.on_completion.is_some() && (step.on_success.is_some() || step.on_failure.is_some())
         {
-            let text = "on_completion is for any outcome: remove it, or on_success and on_failure";
+            let text = "on_completion cannot be combined with on_success or on_failure";
             diagnostics.violation(at.clone(), text);
         }
         let has_successor = step.on_completion.is_some() || step.on_success.is_some();
         if !has_successor && !matches!(step.kind, StepKind::End) {
-            let text = "no step follows when it went well: add on_completion or on_success, \
-                        at last to an end step";
+            let text = "no next step on success: add on_completion or on_success";
             diagnostics.violation(at, text);
         }
     }
     check_cycles(playbook, diagnostics);
     let reached = reachable(playbook, entry_points(playbook));
     for id in playbook.workflow.keys().filter(|id| !reached.contains(*id)) {
-        let text = "no step leads here: name it in another step, or remove it";
+        let text = "unreachable step: reference it from another step, or remove it";
         diagnostics.violation(pointer(&["workflow", id]), text);
     }
 }
@@ -46,11 +45,11 @@ pub fn entry_points(playbook: &Playbook) -> Vec<&Id> {
 fn check_start(playbook: &Playbook, diagnostics: &mut Diagnostics) {
     let kind = |id: &Id| playbook.workflow.get(id).map(|step| &step.kind);
     if !matches!(kind(&playbook.workflow_start), Some(StepKind::Start)) {
-        let text = "this names no start step of the workflow: name the one that all begins with";
+        let text = "workflow_start must be a start step of the workflow";
         diagnostics.error(pointer(&["workflow_start"]), text);
     }
     if playbook.workflow_exception.as_ref().is_some_and(|id| kind(id).is_none()) {
-        let text = "this step is not in the workflow: add it, or name another one";
+        let text = "this step is not in the workflow: add it or fix the reference";
         diagnostics.error(pointer(&["workflow_exception"]), text);
     }
 }
@@ -85,8 +84,8 @@ fn check_cycles(playbook: &Playbook, diagnostics: &mut Diagnostics) {
     for (id, to) in &left {
         if let Some(next) = to.iter().find(|next| left.contains_key(**next)) {
             let text = format!(
-                "this step comes after itself, by way of {next}, and the playbook would not end: \
-                 repeat steps with a while-condition step"
+                "this step forms a cycle through {next}, so the playbook would not end: use a \
+                 while-condition step to repeat steps"
             );
             diagnostics.error(pointer(&["workflow", id]), text);
         }

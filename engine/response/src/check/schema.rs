@@ -39,7 +39,7 @@ fn collect(schema: &Value, names: &mut BTreeSet<String>) {
 
 pub fn check(value: &Value, diagnostics: &mut Diagnostics) {
     let Some(schema) = &*CACAO else {
-        return diagnostics.error(String::new(), "the schema of playbooks cannot be read");
+        return diagnostics.error(String::new(), "cannot load the CACAO playbook schema");
     };
     for error in schema.validator.iter_errors(value).take(MAX_PROBLEMS) {
         let path = error.instance_path().to_string();
@@ -68,9 +68,9 @@ fn describe_unknown(schema: &Schema, path: &str, name: &str) -> String {
     let parent = path.rsplit('/').next().unwrap_or_default();
     match parent {
         "playbook_variables" | "step_variables" => {
-            format!("{name} is no name of a variable: write it as __name__")
+            format!("invalid variable name {name}: use the form __name__")
         }
-        "workflow" => format!("{name} is no id of a step: write its type, -- and a UUID"),
+        "workflow" => format!("invalid step ID {name}: use the form TYPE--UUID"),
         _ if parent.ends_with("_definitions") || parent.ends_with("_extensions") => {
             let kinds = match parent {
                 "agent_definitions" | "target_definitions" => "ssh, http-api or linux",
@@ -78,7 +78,7 @@ fn describe_unknown(schema: &Schema, path: &str, name: &str) -> String {
                 "data_marking_definitions" => "marking-tlp",
                 _ => "extension-definition",
             };
-            format!("{name} is no id of what belongs here: write {kinds}, then -- and a UUID")
+            format!("invalid ID {name}: use TYPE--UUID with the type {kinds}")
         }
         _ => {
             let distance = |known: &&String| strsim::damerau_levenshtein(known, name);
@@ -86,9 +86,9 @@ fn describe_unknown(schema: &Schema, path: &str, name: &str) -> String {
             match near.filter(|known| {
                 distance(known) <= MAX_TYPO_DISTANCE.min(name.len() / 2) && *known != name
             }) {
-                Some(known) => format!("{name} is unknown: did you mean {known}?"),
+                Some(known) => format!("unknown property {name}: did you mean {known}?"),
                 None => {
-                    format!("{name} does not belong here: remove it, or move it to an extension")
+                    format!("unknown property {name}: remove it, or move it to an extension")
                 }
             }
         }
@@ -104,30 +104,30 @@ fn describe(error: &ValidationError<'_>) -> String {
         ErrorKind::Enum { options } => {
             let options = options.as_array().into_iter().flatten();
             let options: Vec<_> = options.map(ToString::to_string).collect();
-            format!("{value} cannot stand here: use {}", options.join(" or "))
+            format!("{value} is not allowed here: use {}", options.join(" or "))
         }
         ErrorKind::Pattern { pattern } if pattern.contains("--[0-9a-fA-F]{8}") => {
-            format!("{value} is no id: write a type, -- and a UUID")
+            format!("invalid ID {value}: use the form TYPE--UUID")
         }
         ErrorKind::Pattern { pattern } if pattern.starts_with("^[0-9]{4}-") => {
-            format!("{value} is no time: write it as 2026-01-31T12:00:00.000Z")
+            format!("invalid timestamp {value}: use the form 2026-01-31T12:00:00.000Z")
         }
-        ErrorKind::Pattern { .. } => format!("{value} is not written as it must be"),
+        ErrorKind::Pattern { .. } => format!("{value} has an invalid format"),
         ErrorKind::MinItems { limit } => {
-            format!("this list is too short: it needs {limit} or more")
+            format!("too few items: the minimum is {limit}")
         }
-        ErrorKind::MinProperties { .. } => "this is empty: fill it or remove it".to_owned(),
+        ErrorKind::MinProperties { .. } => "empty object: fill it in or remove it".to_owned(),
         ErrorKind::Type { kind: TypeKind::Single(kind) } => {
             let expected = match kind {
-                JsonType::Integer => "a whole number without quotes",
+                JsonType::Integer => "an integer without quotes",
                 JsonType::Number => "a number without quotes",
-                JsonType::String => "text in quotes",
+                JsonType::String => "a quoted string",
                 JsonType::Boolean => "true or false, without quotes",
                 JsonType::Array => "a list in [ ]",
                 JsonType::Object => "an object in { }",
                 JsonType::Null => "null",
             };
-            format!("{expected} belongs here")
+            format!("expected {expected}")
         }
         ErrorKind::Minimum { limit } => format!("{value} is too small: use {limit} or more"),
         ErrorKind::Maximum { limit } => format!("{value} is too large: use {limit} or less"),

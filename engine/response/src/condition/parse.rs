@@ -20,7 +20,7 @@ pub fn condition(text: &str) -> Result<Expression, Error> {
     let expression = parser.disjunction(0)?;
     match parser.tokens.get(parser.at) {
         None => Ok(expression),
-        Some(_) => Err(parser.expected("AND, OR or the end belongs here")),
+        Some(_) => Err(parser.expected("expected AND, OR or the end of input")),
     }
 }
 
@@ -33,7 +33,7 @@ fn tokenize(text: &str) -> Result<Vec<(usize, Token)>, Error> {
             rest = &rest[first.len_utf8()..];
         } else if first == '\'' || first == '"' {
             let (quoted, after) = quoted(&rest[1..], first)
-                .ok_or(Error::Syntax { at, expected: "this quote is never closed" })?;
+                .ok_or(Error::Syntax { at, expected: "unterminated string" })?;
             tokens.push((at, Token::Quoted(quoted)));
             rest = after;
         } else if let Some(symbol) = SYMBOLS.iter().find(|symbol| rest.starts_with(**symbol)) {
@@ -130,7 +130,7 @@ impl Parser {
         let left = self.operand()?;
         let not = self.eat("NOT");
         let Some(operator) = self.operator() else {
-            let missing = "an operator such as = or LIKE belongs here";
+            let missing = "expected an operator such as = or LIKE";
             return if not { Err(self.expected(missing)) } else { Ok(Expression::Truthy(left)) };
         };
         let right = if operator == Operator::In { self.set()? } else { vec![self.operand()?] };
@@ -165,7 +165,7 @@ impl Parser {
                 let text = if short { format!("{word}:value") } else { word.clone() };
                 Operand { text, quoted: false }
             }
-            _ => return Err(self.expected("a variable or a value belongs here")),
+            _ => return Err(self.expected("expected a variable or a value")),
         };
         self.at += 1;
         Ok(operand)
@@ -182,6 +182,10 @@ impl Parser {
         while self.eat(",") {
             all.push(self.operand()?);
         }
-        if self.eat(close) { Ok(all) } else { Err(self.expected("a comma or the end of the list")) }
+        if self.eat(close) {
+            Ok(all)
+        } else {
+            Err(self.expected("expected `,` or the end of the list"))
+        }
     }
 }

@@ -79,13 +79,13 @@ fn strict_and_loose_syntax_evaluate_alike() {
 #[test]
 fn syntax_error_has_position_and_expectation() {
     let wrong = [
-        ("", 1, "a variable or a value belongs here"),
-        ("a = ", 5, "a variable or a value belongs here"),
+        ("", 1, "expected a variable or a value"),
+        ("a = ", 5, "expected a variable or a value"),
         ("(a = b", 7, "a closing parenthesis is missing"),
-        ("a = 'b", 5, "this quote is never closed"),
-        ("[a = b] FOLLOWEDBY [c = d]", 9, "AND, OR or the end belongs here"),
-        ("é = b c", 7, "AND, OR or the end belongs here"),
-        ("a IN (b c", 9, "a comma or the end of the list"),
+        ("a = 'b", 5, "unterminated string"),
+        ("[a = b] FOLLOWEDBY [c = d]", 9, "expected AND, OR or the end of input"),
+        ("é = b c", 7, "expected AND, OR or the end of input"),
+        ("a IN (b c", 9, "expected `,` or the end of the list"),
     ];
     for (text, at, expected) in wrong {
         assert_eq!(evaluate(text), Err(Error::Syntax { at, expected }), "{text}");

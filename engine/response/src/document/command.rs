@@ -100,8 +100,7 @@ pub struct Other {
 fn unsupported_type<'de, D: Deserializer<'de>>(deserializer: D) -> Result<String, D::Error> {
     let kind = String::deserialize(deserializer)?;
     if SUPPORTED_TYPES.contains(&kind.as_str()) {
-        let reason =
-            format!("a command of type {kind} lacks a property, or one is of a wrong type");
+        let reason = format!("the {kind} command has a missing or mistyped property");
         return Err(serde::de::Error::custom(reason));
     }
     Ok(kind)

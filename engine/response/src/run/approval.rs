@@ -30,7 +30,7 @@ impl Run {
     }
 
     fn approval(&self, task: usize, step: &Step) -> Result<Option<Approval>, String> {
-        let extras = step.extension().map_err(|e| format!("its extension cannot be read: {e}"))?;
+        let extras = step.extension().map_err(|e| format!("invalid step extension: {e}"))?;
         let required = self.approve.contains(&self.tasks[task].step).then(Approval::default);
         // A step cannot opt out of an approval that the run requires.
         Ok(extras.approval.filter(|approval| approval.people > 0).or(required))
@@ -105,7 +105,7 @@ impl Run {
                 self.issue_next(now, task, 0, effects)
             }
             UserAnswer::Refused { reason } => {
-                vec![Transition::Finish(task, Err(format!("{by} refused: {reason}")))]
+                vec![Transition::Finish(task, Err(format!("rejected by {by}: {reason}")))]
             }
             _ => Vec::new(),
         }

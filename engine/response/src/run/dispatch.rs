@@ -179,7 +179,7 @@ impl Run {
         match set {
             Ok(()) => self.issue_next(now, task, self.actions[action].nth + 1, effects),
             Err(reason) => {
-                let reason = format!("it was done, and its answer cannot be used: {reason}");
+                let reason = format!("the action succeeded, but its output is invalid: {reason}");
                 vec![Transition::Finish(task, Err(reason))]
             }
         }
@@ -276,7 +276,8 @@ impl Run {
         let scope = self.visible_variables(task);
         for (name, value) in values {
             let requested = out_args.contains(name).then(|| scope.get(name)).flatten();
-            let variable = requested.ok_or_else(|| format!("{name} is not asked for"))?;
+            let variable =
+                requested.ok_or_else(|| format!("this step does not accept variable {name}"))?;
             validate(name, &variable.kind, value).map_err(|e| e.to_string())?;
         }
         Ok(())

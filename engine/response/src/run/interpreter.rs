@@ -199,15 +199,15 @@ impl Run {
                     Transition::Enter(task)
                 }
                 Phase::Approving { .. } => {
-                    Transition::Finish(task, Err("nobody agreed in time".to_owned()))
+                    Transition::Finish(task, Err("approval timed out".to_owned()))
                 }
                 Phase::Acting { action } => {
                     self.mark_unanswered(action);
-                    Transition::Finish(task, Err("no answer came in time".to_owned()))
+                    Transition::Finish(task, Err("no response before the timeout".to_owned()))
                 }
                 _ => {
                     self.abandon(now, Some(task));
-                    Transition::Finish(task, Err("it took longer than it may".to_owned()))
+                    Transition::Finish(task, Err("the step timed out".to_owned()))
                 }
             });
         }
@@ -251,12 +251,12 @@ impl Run {
         carried: Option<String>,
     ) -> Vec<Transition> {
         let Some(step) = self.playbook(position.scope).workflow.get(&id) else {
-            let failure = Some(format!("there is no step {id}"));
+            let failure = Some(format!("unknown step {id}"));
             return vec![Transition::EndBranch { position, failure }];
         };
         if self.tasks.len() >= MAX_STEPS {
             self.abandon(now, None);
-            let reason = format!("it has more than {MAX_STEPS} steps");
+            let reason = format!("the run has more than {MAX_STEPS} steps");
             self.state = RunState::Ended(RunOutcome::Failed { reason });
             return Vec::new();
         }
@@ -339,7 +339,7 @@ impl Run {
     fn evaluate(&self, task: usize, condition: &str) -> Result<bool, String> {
         let result =
             Condition::parse(condition).and_then(|c| c.evaluate(&self.visible_variables(task)));
-        result.map_err(|e| format!("its condition does not decide: {e}"))
+        result.map_err(|e| format!("cannot evaluate the condition: {e}"))
     }
 
     fn switch_value(&self, task: usize, switch: &str) -> Result<Option<String>, String> {
@@ -362,7 +362,7 @@ impl Run {
             return vec![Transition::Finish(task, Ok(()))];
         }
         if *round >= MAX_ITERATIONS {
-            let reason = format!("its condition still holds after {MAX_ITERATIONS} rounds");
+            let reason = format!("the loop did not end after {MAX_ITERATIONS} iterations");
             return vec![Transition::Finish(task, Err(reason))];
         }
         let branch = *round;
@@ -372,7 +372,7 @@ impl Run {
 
     /// Creates the scope for a called playbook and returns its index.
     fn call(&mut self, task: usize, called: String, in_args: &[String]) -> Result<usize, String> {
-        let playbook = self.playbooks.get(&called).ok_or("the playbook is not there")?;
+        let playbook = self.playbooks.get(&called).ok_or("called playbook not found")?;
         let mut variables = playbook.playbook_variables.clone();
         let visible = self.visible_variables(task);
         for name in in_args {

@@ -77,7 +77,7 @@ impl Run {
         while let RunState::Stopping { by, until } = &self.state {
             for issued in &mut self.actions {
                 if issued.undo_deadline().is_some_and(|until| until <= now) {
-                    let reason = "no answer came in time".to_owned();
+                    let reason = "no response before the timeout".to_owned();
                     (issued.status, issued.since) = (ActionStatus::UndoFailed { reason }, now);
                 }
             }

@@ -20,13 +20,13 @@ pub enum Error {
     Invalid(String),
     #[error("{}", .0.join("; "))]
     Unrunnable(Vec<String>),
-    #[error("playbook {0} is called and has no active version: publish and activate it")]
+    #[error("called playbook {0} has no active version: publish and activate it")]
     Missing(Id),
-    #[error("playbook {0} is called within itself, or more than {MAX_CALL_DEPTH} deep")]
+    #[error("playbook {0} is called recursively, or more than {MAX_CALL_DEPTH} levels deep")]
     TooDeep(Id),
     #[error(transparent)]
     Value(#[from] values::Error),
-    #[error("variable {0} takes no value from outside: declare it as external")]
+    #[error("cannot set variable {0}: declare it as external")]
     NotExternal(String),
 }
 

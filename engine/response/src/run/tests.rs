@@ -213,7 +213,7 @@ fn loop_ends_on_false_condition_or_iteration_limit() {
     for _ in 1..MAX_ITERATIONS {
         assert_eq!(done(&mut other, "ask 0", "0"), ["ask 0"]);
     }
-    assert!(done(&mut other, "ask 0", "0")[0].contains("still holds after 100 rounds"));
+    assert!(done(&mut other, "ask 0", "0")[0].contains("did not end after 100 iterations"));
     let keys: BTreeSet<&ActionKey> =
         other.actions().iter().map(|issued| &issued.action.key).collect();
     assert_eq!(keys.len(), MAX_ITERATIONS as usize);
@@ -314,7 +314,7 @@ fn approvals_count_once_per_user_and_plan() {
     );
     assert_eq!(
         summarize(&late.step(at(301.0), RunInput::Woken)),
-        ["failed: both: x: nobody agreed in time"]
+        ["failed: both: x: approval timed out"]
     );
 }
 
@@ -331,7 +331,7 @@ fn delay_and_timeout_are_enforced() {
     );
     assert_eq!(
         summarize(&run.step(at(5.0), RunInput::Woken)),
-        ["failed: x: no answer came in time"]
+        ["failed: x: no response before the timeout"]
     );
     assert_eq!(status(&run, "x"), StepStatus::Unknown);
     // A late result is recorded but does not resume the run.

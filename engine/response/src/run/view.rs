@@ -66,10 +66,10 @@ impl Run {
         for issued in actions() {
             // An action's later status overrides the result with which the run continued.
             (status, result) = match &issued.status {
-                ActionStatus::Unanswered => (StepStatus::Unknown, "no answer came".into()),
-                ActionStatus::Undoing => (StepStatus::Running, "its effect is being undone".into()),
+                ActionStatus::Unanswered => (StepStatus::Unknown, "no response".into()),
+                ActionStatus::Undoing => (StepStatus::Running, "undo in progress".into()),
                 ActionStatus::UndoFailed { reason } => {
-                    (StepStatus::Failed, format!("its effect stays: {reason}"))
+                    (StepStatus::Failed, format!("undo failed: {reason}"))
                 }
                 _ => continue,
             };
@@ -95,31 +95,34 @@ impl Run {
     fn phase_status(&self, task: &StepTask) -> (StepStatus, String) {
         let with_text = |status, text: &str| (status, text.to_owned());
         match &task.phase {
-            Phase::Delayed => with_text(StepStatus::Waiting, "waits for its time"),
+            Phase::Delayed => with_text(StepStatus::Waiting, "delayed"),
             Phase::Approving { agreed, .. } if agreed.is_empty() => {
-                with_text(StepStatus::Waiting, "waits for somebody who agrees")
+                with_text(StepStatus::Waiting, "awaiting approval")
             }
             Phase::Approving { agreed, .. } => {
                 let names: Vec<&str> = agreed.iter().map(|name| name.as_str()).collect();
-                (StepStatus::Waiting, format!("waits for more people than {}", names.join(", ")))
+                (
+                    StepStatus::Waiting,
+                    format!("awaiting more approvals; approved by {}", names.join(", ")),
+                )
             }
             Phase::Acting { action } => {
                 let issued = &self.actions[*action];
                 match (&issued.status, &issued.action.command) {
                     (ActionStatus::Unknown { reason }, _) => (StepStatus::Unknown, reason.clone()),
                     (_, Command::Manual(line)) => {
-                        (StepStatus::Waiting, format!("waits for a person: {}", line.command))
+                        (StepStatus::Waiting, format!("awaiting manual step: {}", line.command))
                     }
                     _ => with_text(StepStatus::Running, ""),
                 }
             }
             Phase::Branches { round, .. } if *round > 0 => {
-                (StepStatus::Running, format!("round {round}"))
+                (StepStatus::Running, format!("iteration {round}"))
             }
             Phase::Branches { .. } => with_text(StepStatus::Running, ""),
             Phase::Done => with_text(StepStatus::Done, ""),
             Phase::Failed { reason } => (StepStatus::Failed, reason.clone()),
-            Phase::Abandoned => with_text(StepStatus::Skipped, "left before it ended"),
+            Phase::Abandoned => with_text(StepStatus::Skipped, "cancelled"),
         }
     }
 }

@@ -19,7 +19,7 @@ pub enum ProtectedEntry {
 
 /// The error for text that is not a valid entry.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("{0:?} is neither an address, nor a network, nor the name of a host")]
+#[error("{0:?} is not a valid IP address, network or host name")]
 pub struct InvalidEntry(String);
 
 impl FromStr for ProtectedEntry {

@@ -52,7 +52,7 @@ fn protected_resource_is_rejected_with_matching_entry() {
     let message = site().check(&address("198.51.100.3")).unwrap_err().to_string();
     assert_eq!(
         message,
-        "198.51.100.3 is protected: `operators` of the safety policy has 198.51.100.0/28"
+        "198.51.100.3 is protected: the safety policy lists 198.51.100.0/28 in `operators`"
     );
 }
 
@@ -113,7 +113,7 @@ fn oversized_network_is_rejected() {
     assert_eq!(wider.check(&network("203.0.114.0/24")), Ok(()));
     // A network that contains a protected address is rejected for that reason.
     let violation = wider.check(&network("203.0.113.0/24")).unwrap_err().to_string();
-    assert!(violation.ends_with("`proxies` of the safety policy has 203.0.113.9"), "{violation}");
+    assert!(violation.ends_with("the safety policy lists 203.0.113.9 in `proxies`"), "{violation}");
 }
 
 #[test]

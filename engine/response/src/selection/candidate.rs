@@ -51,17 +51,17 @@ impl Candidate {
             !(is_share && is_time && claims.hours >= 0.0 && claims.hours.is_finite())
         };
         let obstacle = match &claims {
-            _ if playbook.revoked => Some("its author has revoked it".to_owned()),
+            _ if playbook.revoked => Some("the playbook is revoked".to_owned()),
             _ if playbook.valid_from.is_some_and(|from| now < from) => {
-                Some("it is not valid yet".to_owned())
+                Some("the playbook is not valid yet".to_owned())
             }
             _ if playbook.valid_until.is_some_and(|until| now >= until) => {
-                Some("it is not valid any more".to_owned())
+                Some("the playbook has expired".to_owned())
             }
-            None => Some("it does not state how often it succeeds".to_owned()),
-            Some(Err(error)) => Some(format!("what it states of itself cannot be read: {error}")),
+            None => Some("the playbook has no success estimate".to_owned()),
+            Some(Err(error)) => Some(format!("invalid playbook estimates: {error}")),
             Some(Ok(claims)) if is_invalid(claims) => {
-                Some("what it states of itself cannot be".to_owned())
+                Some("the playbook's estimates are out of range".to_owned())
             }
             Some(Ok(_)) => None,
         };
@@ -89,10 +89,12 @@ impl Candidate {
         if let Some(reason) = &self.obstacle {
             Some(reason.clone())
         } else if !self.is_for(case.class) {
-            Some("it is for other threats".to_owned())
+            Some("not applicable to this finding class".to_owned())
         } else if self.impact > limit {
             let (impact, criticality) = (self.impact, case.criticality);
-            Some(format!("its impact is {impact}, and {criticality} criticality allows {limit}"))
+            Some(format!(
+                "impact {impact} exceeds the limit of {limit} for {criticality} criticality"
+            ))
         } else {
             None
         }

@@ -57,11 +57,16 @@ pub struct SuccessEstimate {
 
 impl fmt::Display for SuccessEstimate {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{:.2} ± {:.2}, ", self.mean, self.spread)?;
+        write!(
+            f,
+            "Estimated success rate {:.0}% ± {:.0}% ",
+            100.0 * self.mean,
+            100.0 * self.spread
+        )?;
         match (self.runs, self.runs_of_class) {
-            (0, 0) => write!(f, "as its author states"),
-            (0, all) => write!(f, "{} against such threats", runs(all)),
-            (here, _) => write!(f, "{} in such cases", runs(here)),
+            (0, 0) => write!(f, "(no runs yet)"),
+            (0, all) => write!(f, "({} for this finding class)", runs(all)),
+            (here, _) => write!(f, "({} in similar cases)", runs(here)),
         }
     }
 }

@@ -32,7 +32,7 @@ fn outcome(run: u64, success: bool) -> OutcomeRecord {
 fn success_estimate_matches_formula() {
     let mut experience = Experience::default();
     let stated = experience.chance("a", &case(), 0.6, NOW);
-    assert_eq!(stated.to_string(), "0.60 ± 0.19, as its author states");
+    assert_eq!(stated.to_string(), "Estimated success rate 60% ± 19% (no runs yet)");
     // Ten runs in another region, nine of them successful. Four of the ten have another
     // criticality, three of them successful.
     for run in 0..10 {
@@ -47,7 +47,7 @@ fn success_estimate_matches_formula() {
         experience
             .chance("a", &case(), 0.6, NOW)
             .to_string()
-            .ends_with("10 runs against such threats")
+            .ends_with("(10 runs for this finding class)")
     );
     for run in 10..15 {
         experience.record(outcome(run, run != 10));
@@ -59,7 +59,7 @@ fn success_estimate_matches_formula() {
     assert!((chance.mean - a / (a + b)).abs() < 1e-8, "{chance:?}");
     let spread = (chance.mean * (1.0 - chance.mean) / (a + b + 1.0)).sqrt();
     assert!((chance.spread - spread).abs() < 1e-8);
-    assert_eq!(chance.to_string(), "0.79 ± 0.10, 5 runs in such cases");
+    assert_eq!(chance.to_string(), "Estimated success rate 79% ± 10% (5 runs in similar cases)");
     // Years later, the estimate has decayed to the author's.
     let later = experience.chance("a", &case(), 0.6, NOW.plus_secs(5.0 * 365.0 * 86_400.0));
     assert!((later.mean - 0.6).abs() < 0.001);
@@ -154,8 +154,8 @@ fn ranking_lists_ineligible_playbooks_last_with_reason() {
     let order: Vec<&str> = ranked.iter().map(|w| w.playbook.as_str()).collect();
     assert_eq!(order, ["b", "c", "a", "d", "e", "f", "g"]);
     let reasons: Vec<String> = ranked[4..].iter().map(ToString::to_string).collect();
-    let impact = "its impact is 46, and high criticality allows 45";
-    assert_eq!(reasons, [impact, "it is for other threats", "no firewall"]);
+    let impact = "impact 46 exceeds the limit of 45 for high criticality";
+    assert_eq!(reasons, [impact, "not applicable to this finding class", "no firewall"]);
 }
 
 #[test]

@@ -27,7 +27,7 @@ impl Shell {
     pub fn new(command: &str) -> Self {
         let mut words = command.split(|c: char| !c.is_ascii_alphanumeric());
         let has_interpreter = words.any(|word| INTERPRETERS.contains(&word));
-        let unsafe_reason = "it is handed to another interpreter, in which quotes do not hold";
+        let unsafe_reason = "another interpreter would parse it as code";
         Self { unsafe_reason: has_interpreter.then_some(unsafe_reason), ..Self::default() }
     }
 
@@ -41,18 +41,16 @@ impl Shell {
             (Some('\''), _) => {}
             _ if escaped => {}
             (_, '\\') => self.escaped = true,
-            (_, '`') => self.unsafe_reason = Some("it stands after a command substitution"),
+            (_, '`') => self.unsafe_reason = Some("it follows a command substitution"),
             (_, '(') if before == '$' => {
-                self.unsafe_reason = Some("it stands after a command substitution");
+                self.unsafe_reason = Some("it follows a command substitution");
             }
             (Some(_), '"') => self.quote = None,
             (Some(_), _) => {}
-            (None, '\'') if before == '$' => self.unsafe_reason = Some("it stands after $'…'"),
+            (None, '\'') if before == '$' => self.unsafe_reason = Some("it follows $'…'"),
             (None, '\'' | '"') => self.quote = Some(c),
-            (None, '#') if !self.in_word => self.unsafe_reason = Some("it stands after a comment"),
-            (None, '<') if before == '<' => {
-                self.unsafe_reason = Some("it stands after a here-document")
-            }
+            (None, '#') if !self.in_word => self.unsafe_reason = Some("it follows a comment"),
+            (None, '<') if before == '<' => self.unsafe_reason = Some("it follows a here-document"),
             (None, _) => {}
         }
         if blank && (self.in_word || ";&|(\n".contains(c)) {
@@ -80,17 +78,17 @@ impl Escaper for Shell {
         let starts_word =
             !self.in_word || (self.unsafe_reason.is_some() && self.last.is_whitespace());
         if value.starts_with('-') && starts_word && !number {
-            return Err("it begins with a hyphen and would be taken for an option");
+            return Err("it starts with a hyphen and would be parsed as an option");
         }
         if !self.in_arguments || (self.unsafe_reason.is_some() && "'\"`(;&|\n".contains(self.last))
         {
-            return Err("it would name the program that runs");
+            return Err("it would be the program name");
         }
         if self.last == '$' && self.quote != Some('\'') {
-            return Err("it would name a variable of the shell");
+            return Err("it would be a shell variable name");
         }
         if value.contains('\0') {
-            return Err("it has a zero byte");
+            return Err("it contains a NUL byte");
         }
         (self.in_word, self.last) = (true, 'x');
         if is_plain(value) && !self.escaped {
@@ -98,7 +96,7 @@ impl Escaper for Shell {
         }
         match (self.unsafe_reason, self.quote) {
             (Some(reason), _) => Err(reason),
-            _ if self.escaped => Err("it stands after a backslash"),
+            _ if self.escaped => Err("it follows a backslash"),
             (None, None) => Ok(format!("'{}'", value.replace('\'', r"'\''"))),
             (None, Some('\'')) => Ok(value.replace('\'', r"'\''")),
             (None, Some(_)) => {

@@ -52,7 +52,7 @@ impl Simulation {
             let key = match &effect {
                 RunEffect::Execute(action) => {
                     let new = self.issued.insert(action.key.clone());
-                    assert!(new || again, "{action:?} is given twice");
+                    assert!(new || again, "{action:?} was issued twice");
                     action.key.clone()
                 }
                 RunEffect::Undo(undo) => undo.action.key.clone(),
@@ -91,7 +91,7 @@ impl Simulation {
             let effects_after_restart = self.run.step(self.now, RunInput::Restarted);
             let open = std::mem::take(&mut self.open);
             self.record_effects(effects_after_restart, true);
-            assert_eq!(open, self.open, "a restart tells something else");
+            assert_eq!(open, self.open, "effects differ after a restart");
         }
     }
 
@@ -127,7 +127,7 @@ impl Simulation {
             }
             assert!(self.advance(), "neither ended nor waiting: {:#?}", self.run.steps());
         }
-        panic!("no end: {:#?}", self.run.steps());
+        panic!("the run did not end: {:#?}", self.run.steps());
     }
 
     /// Gives up to `answers` answers and then stops the run.

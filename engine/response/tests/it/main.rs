@@ -4,7 +4,7 @@
     clippy::unwrap_used,
     clippy::expect_used,
     clippy::disallowed_methods,
-    reason = "a test reads files, and fails where these do"
+    reason = "tests read files and should fail on I/O errors"
 )]
 
 mod driver;

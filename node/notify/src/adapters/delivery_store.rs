@@ -40,7 +40,7 @@ pub enum Error {
     /// The file is corrupt or from a later release.
     #[error("{path}: {error}", path = .path.display())]
     InvalidState { path: PathBuf, error: delivery_state::Error },
-    #[error("it was not done: {0}")]
+    #[error("the storage task failed: {0}")]
     Task(#[from] JoinError),
 }
 

@@ -54,7 +54,7 @@ impl ChannelClient {
             // The receiver is gone if the channel was reconfigured meanwhile.
             let _ = tx.send(self.send(&payload));
         });
-        rx.await.unwrap_or_else(|_| Err("sending failed in this node".into()))
+        rx.await.unwrap_or_else(|_| Err("the delivery thread failed".into()))
     }
 
     /// Sends a payload and waits for the response.
@@ -87,7 +87,7 @@ impl ChannelClient {
         let mut socket = self.connect(server)?;
         let sent = if *tls {
             let host = host_of(server);
-            let name = host.to_owned().try_into().map_err(|_| format!("{host:?} is no name"))?;
+            let name = host.to_owned().try_into().map_err(|_| format!("invalid host {host:?}"))?;
             let session = ClientConnection::new(tls_config()?, name);
             write_tls(session.map_err(|error| error.to_string())?, socket, bytes)
         } else {
@@ -108,7 +108,7 @@ impl ChannelClient {
     fn send_email(&self, email: &Email) -> Result<ChannelResponse, String> {
         self.allowed.check_server(&email.server, email.tls == SmtpTls::None)?;
         let address = self.resolve(&email.server)?.into_iter().next();
-        let address = address.ok_or("its name is not known")?;
+        let address = address.ok_or("host not found")?;
         let host = host_of(&email.server);
         let parameters =
             || TlsParameters::new_rustls(host.into()).map_err(|error| error.to_string());
@@ -129,7 +129,7 @@ impl ChannelClient {
 
     fn connect(&self, server: &str) -> Result<TcpStream, String> {
         let addresses = self.resolve(server)?;
-        let mut reason = "its name is not known".to_owned();
+        let mut reason = "host not found".to_owned();
         for address in addresses {
             match TcpStream::connect_timeout(&address, CONNECT_TIMEOUT) {
                 Ok(socket) => {
@@ -151,7 +151,7 @@ impl ChannelClient {
         for (name, value) in &request.headers {
             built = built.header(*name, value);
         }
-        let invalid = "the address or a secret has characters that no request may have";
+        let invalid = "the URL or a secret contains characters that are invalid in HTTP";
         let response = match request.method {
             "GET" => built.body(()).map(|built| self.agent.run(built)),
             _ => built.body(&request.body[..]).map(|built| self.agent.run(built)),
@@ -267,12 +267,12 @@ fn tls_config() -> Result<Arc<ClientConfig>, String> {
 fn describe(error: &ureq::Error) -> String {
     match error {
         ureq::Error::Io(error) => error.to_string(),
-        ureq::Error::Timeout(_) => format!("no answer within {} s", RESPONSE_TIMEOUT.as_secs()),
-        ureq::Error::HostNotFound => "its name is not known".into(),
+        ureq::Error::Timeout(_) => format!("timed out after {} s", RESPONSE_TIMEOUT.as_secs()),
+        ureq::Error::HostNotFound => "host not found".into(),
         ureq::Error::Tls(reason) => (*reason).into(),
         ureq::Error::Rustls(error) => error.to_string(),
-        ureq::Error::Protocol(_) => "it does not speak HTTP".into(),
-        _ => "it cannot be reached".into(),
+        ureq::Error::Protocol(_) => "invalid HTTP response".into(),
+        _ => "connection failed".into(),
     }
 }
 

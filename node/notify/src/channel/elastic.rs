@@ -59,7 +59,7 @@ impl ElasticChannel {
 fn bulk_outcome(response: &ChannelResponse, sent: usize) -> SendOutcome {
     let json: Value = serde_json::from_slice(&response.body).unwrap_or_default();
     let Some(items) = json["items"].as_array().filter(|items| items.len() == sent) else {
-        return SendOutcome::Retry("its answer is not that of Elasticsearch".into(), None);
+        return SendOutcome::Retry("invalid Elasticsearch bulk response".into(), None);
     };
     let mut refused = Vec::new();
     for (index, item) in items.iter().enumerate() {
@@ -87,7 +87,7 @@ impl NotificationChannel for ElasticChannel {
     fn check(&self, policy: EgressPolicy) -> Result<(), String> {
         let fits = |b: u8| b.is_ascii_lowercase() || b.is_ascii_digit() || b"-_.".contains(&b);
         if self.index.is_empty() || !self.index.bytes().all(fits) || self.index.starts_with('.') {
-            return Err("index: lower-case letters, digits, and - _ . in between".into());
+            return Err("index: use lowercase letters, digits and - _ . (no leading dot)".into());
         }
         policy.check_url(&self.url)
     }
@@ -138,6 +138,9 @@ mod tests {
         assert_eq!(outcome(&[201, 409]), SendOutcome::Accepted);
         assert!(matches!(outcome(&[201, 400]), SendOutcome::Partial(some) if some[0].0 == 1));
         assert!(matches!(outcome(&[201, 429]), SendOutcome::Retry(..)));
-        assert!(matches!(outcome(&[403]), SendOutcome::Retry(..)), "a key can be mended");
+        assert!(
+            matches!(outcome(&[403]), SendOutcome::Retry(..)),
+            "an invalid key must be retried"
+        );
     }
 }

@@ -39,7 +39,7 @@ impl NotificationChannel for FileChannel {
     }
 
     fn destination(&self) -> String {
-        "the folder notify of the node that sends".into()
+        "the notify directory on the sending node".into()
     }
 }
 

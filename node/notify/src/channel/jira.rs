@@ -146,10 +146,10 @@ impl NotificationChannel for JiraChannel {
     fn check(&self, policy: EgressPolicy) -> Result<(), String> {
         let fits = |c: char| c.is_ascii_uppercase() || c.is_ascii_digit() || c == '_';
         if self.project.is_empty() || !self.project.chars().all(fits) {
-            return Err("project: the key of a project, such as SOC".into());
+            return Err("project: expected a Jira project key, such as SOC".into());
         }
         if self.user.is_empty() || self.token.expose().is_empty() {
-            return Err("user, token: a mail address and an API token of it".into());
+            return Err("user, token: an email address and its API token are required".into());
         }
         policy.check_url(&self.url)
     }
@@ -200,7 +200,7 @@ mod tests {
     use crate::tests::{context, golden, hostile_notice};
 
     fn sent(step: DeliveryStep) -> (String, Value) {
-        let DeliveryStep::Send(Payload::Http(http)) = step else { panic!("nothing is sent") };
+        let DeliveryStep::Send(Payload::Http(http)) = step else { panic!("expected a request") };
         let path = http.url.split("/rest/api/3/").nth(1).unwrap().to_owned();
         (path, serde_json::from_slice(&http.body).unwrap())
     }

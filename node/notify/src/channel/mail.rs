@@ -100,17 +100,17 @@ impl NotificationChannel for MailChannel {
 
     fn check(&self, policy: EgressPolicy) -> Result<(), String> {
         if self.to.is_empty() || self.to.len() > MAX_RECIPIENTS {
-            return Err(format!("to: one to {MAX_RECIPIENTS} addresses"));
+            return Err(format!("to: expected 1 to {MAX_RECIPIENTS} addresses"));
         }
         let invalid = |address: &&String| address.parse::<Address>().is_err();
         if let Some(invalid) = self.to.iter().chain([&self.from]).find(invalid) {
-            return Err(format!("{invalid:?} is no address of mail"));
+            return Err(format!("invalid email address {invalid:?}"));
         }
         policy.check_server(&self.server, self.tcp)
     }
 
     fn destination(&self) -> String {
-        format!("{} by {}", self.to.join(", "), self.server)
+        format!("{} via {}", self.to.join(", "), self.server)
     }
 }
 
@@ -119,9 +119,7 @@ impl HumanChannel for MailChannel {
         let Some(ChannelResponse { status, body, .. }) = ctx.responses.first() else {
             return match self.build_email(notice, ctx) {
                 Some(email) => DeliveryStep::Send(Payload::Email(email)),
-                None => {
-                    DeliveryStep::Done(SendOutcome::Refused("no letter can be made of it".into()))
-                }
+                None => DeliveryStep::Done(SendOutcome::Refused("cannot build the email".into())),
             };
         };
         let reason = format!("SMTP {status}: {}", String::from_utf8_lossy(body));

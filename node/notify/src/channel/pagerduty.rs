@@ -80,7 +80,7 @@ impl NotificationChannel for PagerDutyChannel {
 
     fn check(&self, policy: EgressPolicy) -> Result<(), String> {
         if self.key.expose().is_empty() {
-            return Err("key: the integration key of a service".into());
+            return Err("key: a PagerDuty integration key is required".into());
         }
         policy.check_url(&self.url)
     }

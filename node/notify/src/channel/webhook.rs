@@ -64,7 +64,7 @@ impl NotificationChannel for WebhookChannel {
 
     fn check(&self, policy: EgressPolicy) -> Result<(), String> {
         policy.check_url(self.url.expose())?;
-        let invalid = "secret: `whsec_` and 24 to 64 random bytes as Base64";
+        let invalid = "secret: expected `whsec_` followed by 24 to 64 random bytes in Base64";
         self.key().map(drop).ok_or_else(|| invalid.to_owned())
     }
 
@@ -116,7 +116,7 @@ mod tests {
         let DeliveryStep::Send(Payload::Http(sent)) =
             hook.step(std::slice::from_ref(&change), context(&[]))
         else {
-            panic!("nothing is sent")
+            panic!("expected a request")
         };
         let header = |name: &str| &sent.headers.iter().find(|(n, _)| *n == name).unwrap().1;
         assert_eq!(header("webhook-id"), &change.id());

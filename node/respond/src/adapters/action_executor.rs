@@ -71,7 +71,7 @@ pub fn perform(request: &IoRequest) -> IoReply {
 
 fn run_program(argv: &[String], input: &str) -> IoReply {
     let Some((program, arguments)) = argv.split_first() else {
-        return IoReply::Unsent("no program is named".into());
+        return IoReply::Unsent("the command is empty".into());
     };
     let mut command = Command::new(program);
     command.args(arguments).stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped());
@@ -93,7 +93,7 @@ fn run_program(argv: &[String], input: &str) -> IoReply {
             Ok(None) if Instant::now() < deadline => thread::sleep(POLL_INTERVAL),
             _ => {
                 let _gone = child.kill().and_then(|()| child.wait());
-                return IoReply::Lost(format!("{program} did not end within {PROGRAM_TIMEOUT:?}"));
+                return IoReply::Lost(format!("{program} timed out after {PROGRAM_TIMEOUT:?}"));
             }
         }
     };
@@ -102,7 +102,7 @@ fn run_program(argv: &[String], input: &str) -> IoReply {
     let text = |all: mpsc::Receiver<String>| all.recv_timeout(OUTPUT_TIMEOUT).unwrap_or_default();
     match status.code() {
         Some(code) => IoReply::Exit { code, output: text(output), errors: text(errors) },
-        None => IoReply::Lost(format!("{program} was ended by a signal")),
+        None => IoReply::Lost(format!("{program} was terminated by a signal")),
     }
 }
 
@@ -136,7 +136,7 @@ fn send_http(method: &str, url: &str, headers: &[(String, String)], body: &[u8])
             match response.body_mut().with_config().limit(MAX_OUTPUT_BYTES).read_to_vec() {
                 Ok(body) => IoReply::Http { status, body: String::from_utf8_lossy(&body).into() },
                 // An empty body would read as an actuator that has no entries.
-                Err(error) => IoReply::Lost(format!("HTTP {status}, but no whole body: {error}")),
+                Err(error) => IoReply::Lost(format!("HTTP {status} with incomplete body: {error}")),
             }
         }
         Err(error) if was_not_sent(&error) => IoReply::Unsent(error.to_string()),

@@ -5,11 +5,11 @@ file=$folder/$key
 
 # Not every program that follows takes two hyphens before a name.
 case $account in
-  -*) echo "no account begins with a hyphen" >&2; exit 2 ;;
+  -*) echo "account names cannot start with a hyphen" >&2; exit 2 ;;
 esac
 # Its number would find it, too, and is no name.
 if [ "$(getent passwd "$account" | cut -d : -f 1)" != "$account" ]; then
-  echo "there is no such account" >&2
+  echo "no such account" >&2
   exit 2
 fi
 

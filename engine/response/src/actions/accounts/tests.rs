@@ -44,7 +44,9 @@ impl Machine {
     }
 
     fn perform(&self, request: &IoRequest) -> IoReply {
-        let IoRequest::Program { argv, input, .. } = request else { panic!("{request} is none") };
+        let IoRequest::Program { argv, input, .. } = request else {
+            panic!("unexpected request: {request}")
+        };
         // Never touch the real accounts.
         assert_eq!(argv[..6], self.argv(&[]));
         run(argv, input)
@@ -121,7 +123,7 @@ fn ssh_preserves_arguments() {
     let Progress::Request(IoRequest::Ssh { line, mutates: false, .. }) =
         accounts.lock(&key("one"), "a; rm 'b'", &[])
     else {
-        panic!("nothing is asked")
+        panic!("expected a request")
     };
     // Make the remote shell print its arguments.
     let shown = run(&["sh".into(), "-c".into(), line.replacen("sh -c", "printf '%s\\0'", 1)], "");

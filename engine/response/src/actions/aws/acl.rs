@@ -23,9 +23,9 @@ pub(super) fn apply(
 ) -> Result<String, Interrupt> {
     let key = session.key;
     session.reconcile(ACLS, &json!({ "NetworkAclIds": [id] }), |found| {
-        let found = found.first().ok_or_else(|| format!("there is no network ACL {id}"))?;
+        let found = found.first().ok_or_else(|| format!("network ACL {id} not found"))?;
         if items(&found["Associations"]).next().is_none() {
-            return Err(format!("{id} is of no subnet, so it would deny nothing"));
+            return Err(format!("network ACL {id} is not associated with any subnet"));
         }
         Acl::read(found, network).next_deny_call(key, numbers)
     })?;
@@ -146,12 +146,14 @@ impl<'a> Acl<'a> {
             Some(number) if self.is_usable(number) => return Ok(self.create_call(number)),
             // Switching to another number would orphan the existing rule.
             Some(number) if self.delete_call(number).is_some() => {
-                return Err(format!("another rule of {id} has come in the way of rule {number}"));
+                return Err(format!("rule {number} of {id} conflicts with another rule"));
             }
             _ => {}
         }
         let number = self.choose(key, range).ok_or_else(|| {
-            format!("{id} has no free number from {first} to {last} before what allows {network}")
+            format!(
+                "{id} has no free rule number from {first} to {last} before {network} is allowed"
+            )
         })?;
         let payload = &format!("{number} {network}");
         Ok(Some(self.owner_tags.write(&[OwnerTag { key: key.as_str(), is_held: true, payload }])))

@@ -50,7 +50,7 @@ pub(super) fn find(
     let all = found.iter().flat_map(|reservation| items(&reservation["Instances"]));
     let all: Vec<_> = all.filter(|instance| instance["State"]["Name"] != "terminated").collect();
     let [instance] = all[..] else {
-        return Err(format!("{} instances of {vpc} are {host:?}, not one", all.len()).into());
+        return Err(format!("{} instances in {vpc} match {host:?}; expected one", all.len()).into());
     };
     check(instance, policy)?;
     Ok(text(&instance["InstanceId"]).to_owned())

@@ -28,7 +28,7 @@ pub(super) fn apply(
     let key = session.key;
     session.reconcile(INTERFACES, &filter_params(&[(ATTACHED, &id)]), |found| {
         if found.is_empty() {
-            return Err(format!("{id} has no interface"));
+            return Err(format!("instance {id} has no network interface"));
         }
         found.iter().try_for_each(|interface| instance::check(interface, policy))?;
         let all = Interface::all(found);
@@ -70,16 +70,18 @@ fn tagged_instance(session: &mut Ec2Session<'_>) -> Result<Option<String>, Inter
 /// Validates a quarantine group and returns its VPC. The group may admit investigators.
 fn quarantine_group_vpc(session: &mut Ec2Session<'_>, id: &str) -> Result<String, Interrupt> {
     let found = session.list(GROUPS, &filter_params(&[("group-id", id)]))?;
-    let group = found.first().ok_or_else(|| format!("there is no security group {id}"))?;
+    let group = found.first().ok_or_else(|| format!("security group {id} not found"))?;
     if items(&group["IpPermissionsEgress"]).next().is_some() {
-        return Err(format!("{id} is no quarantine: revoke its outbound rules").into());
+        return Err(format!("invalid quarantine group {id}: revoke its outbound rules").into());
     }
     let is_open = |rule: &Value| {
         items(&rule["IpRanges"]).any(|range| range["CidrIp"] == "0.0.0.0/0")
             || items(&rule["Ipv6Ranges"]).any(|range| range["CidrIpv6"] == "::/0")
     };
     if items(&group["IpPermissions"]).any(is_open) {
-        return Err(format!("{id} is no quarantine: it lets every address in").into());
+        return Err(
+            format!("invalid quarantine group {id}: it allows all inbound addresses").into()
+        );
     }
     Ok(text(&group["VpcId"]).to_owned())
 }
@@ -122,13 +124,13 @@ impl<'a> Interface<'a> {
     fn tag_call(&self, key: &ActionKey, group: &str) -> Result<Option<Ec2Call>, String> {
         let OwnerTags { id, all } = &self.owner_tags;
         if all.iter().any(|owner| owner.payload.split(' ').next() != Some(group)) {
-            return Err(format!("{id} is in quarantine by another group than {group}"));
+            return Err(format!("{id} is already quarantined with a group other than {group}"));
         }
         let own = self.owner_tags.get(key);
         let payload =
             &format!("{group} {}", self.restored_groups(own.or(all.first().copied())).join(" "));
         if payload.len() > MAX_PAYLOAD_BYTES {
-            return Err(format!("{id} has more security groups than a tag can remember"));
+            return Err(format!("{id} has too many security groups to record in a tag"));
         }
         if own.is_some_and(|own| own.is_held && own.payload == payload) {
             return Ok(None);

@@ -26,7 +26,7 @@ impl Interrupt {
     /// Converts a failure to an unknown outcome, for reads that leave the state undetermined.
     pub(super) fn into_unknown(self) -> Self {
         match self {
-            Self::Failed(reason) => Self::Unknown(format!("it cannot be read back: {reason}")),
+            Self::Failed(reason) => Self::Unknown(format!("cannot verify the change: {reason}")),
             other => other,
         }
     }
@@ -96,7 +96,7 @@ impl<'a> Ec2Session<'a> {
         let reply = self.call(&Ec2Call(operation, params.clone()), false)?;
         let body: Value = serde_json::from_str(reply.output()?).unwrap_or_default();
         let found = body[field].as_array().cloned();
-        found.ok_or_else(|| format!("the answer to {operation} has no {field}").into())
+        found.ok_or_else(|| format!("the {operation} response has no {field}").into())
     }
 
     /// Alternates between reading and changing until `next_change` returns `None`.
@@ -125,14 +125,14 @@ impl<'a> Ec2Session<'a> {
                     (Some(reason), _) if is_final(&reason) => return Err(reason.into()),
                     (_, Some(pause)) => self.run(vec!["sleep".into(), pause.into()], false)?,
                     (reason, None) => {
-                        let reason = reason.as_deref().unwrap_or("AWS says that it is done");
-                        let reason = format!("{} does not show: {reason}", change.0);
+                        let reason = reason.as_deref().unwrap_or("AWS reported success");
+                        let reason = format!("{} has no visible effect: {reason}", change.0);
                         return Err(Interrupt::Unknown(reason));
                     }
                 };
             }
         }
-        Err(Interrupt::Unknown("somebody else keeps changing it".to_owned()))
+        Err(Interrupt::Unknown("another client keeps modifying the resource".to_owned()))
     }
 }
 

@@ -83,7 +83,7 @@ fn command_with_duration_is_rejected() {
     for mut content in [contain("web1"), deny("203.0.113.7")] {
         content["args"] = json!({ "duration": 60_000 });
         let error = tasks(&action_request("one", &content), &site(&json!({})), NOW).err().unwrap();
-        assert!(error.to_string().starts_with("cloud cannot let anything lapse"));
+        assert!(error.to_string().starts_with("cloud cannot expire changes"));
     }
 }
 
@@ -129,6 +129,6 @@ fn shipped_playbook_plans_state_no_expiry() {
         let (_, effects) = Run::start(NOW, start).unwrap();
         let RunEffect::Execute(action) = &effects[0] else { panic!("{effects:?}") };
         let plan = tasks(action, &site(&json!({})), NOW).unwrap()[0].to_string();
-        assert!(plan.contains(value) && plan.contains("until it is undone"), "{plan}");
+        assert!(plan.contains(value) && plan.contains("until undone"), "{plan}");
     }
 }

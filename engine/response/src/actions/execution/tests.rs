@@ -47,7 +47,7 @@ fn drive(
             end => return end,
         }
     }
-    panic!("no end")
+    panic!("the execution did not finish")
 }
 
 fn start(site: &SiteConfig, word: &str, mode: ExecutionMode) -> ActionExecution {

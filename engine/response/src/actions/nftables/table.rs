@@ -55,8 +55,8 @@ impl Table {
             return Ok(Self::default());
         }
         let listing: Value = serde_json::from_str(reply.output()?)
-            .map_err(|error| format!("the listing of nftables is no JSON: {error}"))?;
-        let objects = listing["nftables"].as_array().ok_or("the listing of nftables is empty")?;
+            .map_err(|error| format!("cannot parse the nft output as JSON: {error}"))?;
+        let objects = listing["nftables"].as_array().ok_or("the nft output has no objects")?;
         let mut table = Self::default();
         for object in objects {
             table.rules += usize::from(object.get("rule").is_some());

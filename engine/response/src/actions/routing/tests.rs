@@ -68,13 +68,17 @@ fn category_resolves_to_configured_actuators() {
         json!({ "type": "http-api", "name": "other", "address": { "dname": ["fw.example"] } });
     assert_eq!(names(&deny(elsewhere, address()).unwrap()), ["openc2-http"]);
     for (agent, target, words) in [
-        (category("switch"), address(), "no actuator is configured for security-category switch"),
-        (category("ips"), address(), "no actuator is configured for gone"),
-        (category("aaa"), address(), "files cannot do anything but deny accounts"),
+        (
+            category("switch"),
+            address(),
+            "no integration is configured for security-category switch",
+        ),
+        (category("ips"), address(), "no integration is configured for gone"),
+        (category("aaa"), address(), "files cannot run this command: it can only deny accounts"),
         (
             category("firewall"),
             json!({ "domain_name": "a.example" }),
-            "edge cannot act on anything but networks and connections",
+            "edge cannot use this target: it supports only networks and connections",
         ),
     ] {
         assert_eq!(deny(agent, target).err().unwrap().to_string(), words);

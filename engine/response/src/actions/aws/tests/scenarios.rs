@@ -203,7 +203,7 @@ fn rule_number_conflict_picks_another(cloud: &Cloud) {
         cloud.moto.ec2(&format!("create-network-acl-entry {rule} {rule_args}"));
     });
     assert_eq!(cloud.act_by(&task, perform), DONE);
-    cloud.assert_rejected(&cloud.site(), &deny("203.0.113.8"), "no free number");
+    cloud.assert_rejected(&cloud.site(), &deny("203.0.113.8"), "no free rule number");
     cloud.undo(&task);
     cloud.moto.ec2(&format!("delete-network-acl-entry {rule}"));
 }
@@ -251,7 +251,7 @@ fn ineffective_change_is_rejected(cloud: &Cloud) {
     let wrong =
         site(&json!({ "quarantine_group": spare, "network_acl": acl, "rules": [101, 199] }));
     cloud.assert_rejected(&wrong, &contain("web1"), "revoke its outbound rules");
-    cloud.assert_rejected(&wrong, &deny("203.0.113.7"), "before what allows");
+    cloud.assert_rejected(&wrong, &deny("203.0.113.7"), " is allowed");
     cloud.assert_rejected(&cloud.site(), &contain("--debug"), "0 instances");
     moto.ec2(&format!(
         "run-instances --image-id ami-12345678 --subnet-id {subnet} \
@@ -260,5 +260,5 @@ fn ineffective_change_is_rejected(cloud: &Cloud) {
     cloud.assert_rejected(&cloud.site(), &contain("web1"), "2 instances");
     let rule = "--protocol tcp --port 22 --cidr 0.0.0.0/0";
     moto.ec2(&format!("authorize-security-group-ingress --group-id {quarantine} {rule}"));
-    cloud.assert_rejected(&cloud.site(), &contain("web1"), "lets every address in");
+    cloud.assert_rejected(&cloud.site(), &contain("web1"), "allows all inbound addresses");
 }
