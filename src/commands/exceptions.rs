@@ -7,6 +7,7 @@ use admin::{ExceptionPreview, ExceptionStatus, FindingSource, now};
 use anyhow::{Context, Result};
 use clap::{Args, Subcommand};
 use detection::rules::RuleSet;
+use detection::rules::pack::current_title;
 use domain::exception::{Exception, MODELS, SuppressionCounts};
 use domain::{Text, Timestamp};
 use pipeline::findings::parse_finding_id;
@@ -22,7 +23,7 @@ training. Exceptions expire after 30 days by default.
 Examples:
   watchfire exceptions add --finding 3f2a9c          propose the narrowest exception
   watchfire exceptions add --finding 3f2a9c --reason \"backup server\"    add it
-  watchfire exceptions add --host 10.0.0.5 --rule \"Port range of one host swept\" --reason scanner
+  watchfire exceptions add --host 10.0.0.5 --rule \"Large port scan of one host\" --reason scanner
   watchfire exceptions add --address 198.51.100.0/24 --reason pentest --for 8w
   watchfire exceptions list
   watchfire exceptions remove 5d0c
@@ -242,7 +243,7 @@ fn with_titles(exception: &Exception) -> Exception {
 async fn warn_unknown_rules(findings: &FindingSource, exception: &Exception) -> Result<()> {
     let (shipped, _) = RuleSet::load(true, &[]);
     for rule in exception.rules.iter().filter(|rule| *rule != MODELS) {
-        let matches_name = |name: &str| name.eq_ignore_ascii_case(rule);
+        let matches_name = |name: &str| name.eq_ignore_ascii_case(current_title(rule));
         let mut known = shipped.rules().any(|r| matches_name(r.id) || matches_name(r.title));
         if !known {
             let anywhere =

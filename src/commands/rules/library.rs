@@ -5,6 +5,7 @@ use super::rule_store::RuleStore;
 use crate::paths;
 use anyhow::{Result, bail};
 use detection::rules::pack::PACK;
+use detection::rules::pack::{RENAMED, current_title};
 use detection::rules::{LoadProblem, RuleInfo, RuleSet};
 use indicators::IndicatorSet;
 use std::collections::BTreeSet;
@@ -90,14 +91,19 @@ impl RuleLibrary {
     }
 
     /// Finds the rule with this exact ID or title, or else the only rule whose title contains
-    /// `query`.
+    /// `query`. Titles from earlier releases count too.
     pub fn find(&self, query: &str) -> Result<RuleInfo<'_>> {
-        if let Some(rule) = self.rules.rules().find(|r| r.id == query || r.title == query) {
+        let exact = |title: &str| self.rules.rules().find(|r| r.id == query || r.title == title);
+        if let Some(rule) = exact(current_title(query)).or_else(|| exact(query)) {
             return Ok(rule);
         }
         let part = query.to_lowercase();
-        let found: Vec<RuleInfo<'_>> =
-            self.rules.rules().filter(|r| r.title.to_lowercase().contains(&part)).collect();
+        let has_part = |title: &str| title.to_lowercase().contains(&part);
+        let mut found: Vec<_> = self.rules.rules().filter(|r| has_part(r.title)).collect();
+        if found.is_empty() {
+            let renamed: Vec<_> = RENAMED.iter().filter(|(old, _)| has_part(old)).collect();
+            found.extend(self.rules.rules().filter(|r| renamed.iter().any(|it| it.1 == r.title)));
+        }
         match &found[..] {
             [] => bail!("no rule has the ID or title `{query}`; see `watchfire rules list`"),
             [one] => Ok(one.clone()),

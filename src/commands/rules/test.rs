@@ -8,7 +8,7 @@ use crate::prompt::print_json;
 use crate::{exit, paths};
 use anyhow::{Context, Result, bail};
 use clap::Args;
-use detection::rules::pack::{CASES, CASES_SUFFIX};
+use detection::rules::pack::{CASES, CASES_SUFFIX, current_title};
 use detection::rules::{RuleInfo, RuleSet};
 use domain::RuleHit;
 use host::InputLocation;
@@ -132,8 +132,9 @@ fn is_same_path(a: &str, b: &str) -> bool {
 /// rule file.
 fn find<'r>(rules: &'r RuleSet, case: &TestCase) -> Option<RuleInfo<'r>> {
     let adjacent = case.file.replace(CASES_SUFFIX, ".yml");
+    let names = [case.rule.as_str(), current_title(&case.rule)];
     let named: Vec<_> =
-        rules.rules().filter(|r| r.id == case.rule || r.title == case.rule).collect();
+        rules.rules().filter(|r| r.id == case.rule || names.contains(&r.title)).collect();
     named.iter().find(|r| is_same_path(r.file, &adjacent)).or(named.first()).cloned()
 }
 
