@@ -110,6 +110,11 @@ pub struct Incident {
 }
 
 impl Incident {
+    /// Returns the IDs and names of the techniques, separated by commas.
+    pub fn technique_labels(&self) -> String {
+        self.techniques.iter().map(|id| crate::technique::label(id)).collect::<Vec<_>>().join(", ")
+    }
+
     /// Returns the recommended steps.
     pub fn steps(&self) -> impl Iterator<Item = &str> {
         self.advice.split_inclusive(". ").map(str::trim_end)

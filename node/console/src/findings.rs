@@ -9,6 +9,7 @@ use super::{Console, PageContent, PageRequest};
 use cluster::replication::ReplicatedFinding;
 use coordination::findings::TextSample;
 use coordination::roles::Resource;
+use domain::technique;
 use domain::{FindingId, Severity, Text, Timestamp};
 use maud::{Markup, html};
 use pipeline::findings::view::{severity_name, voters};
@@ -64,7 +65,7 @@ impl ListFilter<'_> {
                 "rule" => any(|record| &record.rules),
                 "target" => any(|record| &record.targets),
                 "severity" => severity_name(row.severity()) == text,
-                "technique" => first.technique.as_ref().is_some_and(|t| has(t, text)),
+                "technique" => first.technique.iter().any(|t| has(&technique::label(t), text)),
                 "" => entity() || class() || any(|r| &r.rules) || any(|r| &r.targets),
                 // Not a known prefix: IPv6 addresses contain colons too.
                 _ => first.entity.with_text(|entity| has(entity, word)),
@@ -366,7 +367,7 @@ fn preview_pane(
                     @if !models.is_empty() { dt { "Detectors" } dd { (models.join(", ")) } }
                     @if let Some(rules) = rules { dt { "Rules" } dd { (rules) } }
                     @if let Some(technique) = &first.technique { dt { "Technique" } dd {
-                        (visible(technique)) } }
+                        (visible(&technique::label(technique))) } }
                     @if let Some(subject) = row.assignee() {
                         dt { "Assignee" } dd { (visible(subject)) }
                     }

@@ -392,7 +392,7 @@ fn next_steps_panel(
                 }
             }
             div.body.stack {
-                p { (visible(&incident.advice)) }
+                ol.advice { @for step in incident.steps() { li { (visible(step)) } } }
                 form.acts method="post" action="/do/triage" {
                     input type="hidden" name="back" value=(page_url(records));
                     (finding_fields(records))

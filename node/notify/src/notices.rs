@@ -82,9 +82,8 @@ impl IncidentNotice {
             return vec![("Details", "watchfire findings list --open".into())];
         }
         let mut facts = vec![("Type", incident.class.title().to_owned())];
-        let techniques: Vec<&str> = incident.techniques.iter().map(|text| &**text).collect();
-        if !techniques.is_empty() {
-            facts.push(("ATT&CK", visible(&techniques.join(", "))));
+        if !incident.techniques.is_empty() {
+            facts.push(("ATT&CK", visible(&incident.technique_labels())));
         }
         facts.push(("Time", span(incident.first_seen, incident.last_seen)));
         facts.push(("Events", number(incident.count)));

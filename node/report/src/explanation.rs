@@ -7,6 +7,7 @@ use detection::counterfactual::{FeatureChange, FeatureValue};
 use detection::descriptions;
 use detection::dossier::{Dossier, Verification};
 use domain::evidence::matched_rules;
+use domain::technique;
 use domain::{Ballot, Contribution, Example, Finding, VerdictSource, Vote};
 use pipeline::explanation::{ExplainedVerdict, ModelExplanation};
 use std::fmt::{self, Write as _};
@@ -48,7 +49,7 @@ fn write_heading(
     finding: &Finding,
     explained: &[ExplainedVerdict],
 ) -> fmt::Result {
-    let technique = finding.technique.as_deref().unwrap_or("no technique");
+    let technique = finding.technique.as_deref().map_or("no technique".into(), technique::label);
     let (class, entity) = (finding.class.title(), visible(&finding.entity.to_string()));
     writeln!(out, "{class} by {entity} ({technique})")?;
     let (severity, count) = (finding.severity.name(), number(finding.count));

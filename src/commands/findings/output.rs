@@ -2,6 +2,7 @@
 
 use domain::Example;
 use domain::evidence::matched_rules;
+use domain::technique;
 use node::bootstrap::{ReplicatedFinding, Stamp};
 use pipeline::findings::view::{classification_name, severity_name, status_name, voters};
 use report::evidence::rule_name;
@@ -37,7 +38,7 @@ pub fn details(r: &ReplicatedFinding, examples: &[Example]) -> String {
     let list = |texts: &mut dyn Iterator<Item = String>| texts.collect::<Vec<_>>().join(", ");
     row("finding", r.id.to_string());
     row(r.entity.kind(), visible(&r.entity.to_string()));
-    let technique = r.technique.as_ref().map(|t| format!(" ({})", visible(t)));
+    let technique = r.technique.as_ref().map(|t| format!(" ({})", visible(&technique::label(t))));
     row("class", format!("{}{}", r.class.name(), technique.unwrap_or_default()));
     let (effective, detected) = (severity_name(r.effective_severity()), severity_name(r.severity));
     let overridden = format!("{effective}, set by an analyst; detected as {detected}");

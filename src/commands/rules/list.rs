@@ -7,6 +7,7 @@ use anyhow::Result;
 use clap::Args;
 use detection::rules::RuleInfo;
 use domain::Severity;
+use domain::technique::label;
 use pipeline::adapters::documents::RULES;
 use serde_json::{Value, json};
 use std::path::PathBuf;
@@ -17,12 +18,12 @@ Examples:
   watchfire rules list --level high          list high and critical rules
   watchfire rules list --technique T1003     filter by technique, including sub-techniques
   watchfire rules list --off                 list disabled rules
-  watchfire rules list powershell --json     filter by title, and print JSON";
+  watchfire rules list kerberoasting --json  search titles and techniques, and print JSON";
 
 #[derive(Args)]
 #[command(after_help = AFTER_HELP)]
 pub struct Arguments {
-    /// Only rules whose title contains this text
+    /// Only rules whose title, or ATT&CK technique ID or name, contains this text
     #[arg(value_name = "TEXT")]
     text: Option<String>,
     /// Only rules of this level or above: informational, low, medium, high or critical
@@ -50,13 +51,13 @@ pub struct Arguments {
 pub fn run(args: &Arguments) -> Result<()> {
     let library = args.store.read(RULES, |state| RuleLibrary::load(&args.rules, true, state))?;
     let text = args.text.as_ref().map(|text| text.to_lowercase());
+    let technique = args.technique.as_ref().map(|id| id.to_uppercase());
     let is_selected = |rule: &RuleInfo<'_>| {
-        text.as_ref().is_none_or(|text| rule.title.to_lowercase().contains(text))
+        let searched = format!("{}\n{}", rule.title, rule.technique.map(label).unwrap_or_default());
+        text.as_ref().is_none_or(|text| searched.to_lowercase().contains(text))
             && args.level.is_none_or(|level| rule.severity >= level)
-            && args.technique.as_ref().is_none_or(|t| {
-                rule.technique.is_some_and(|technique| {
-                    technique == t || technique.starts_with(&format!("{t}."))
-                })
+            && technique.as_ref().is_none_or(|t| {
+                rule.technique.is_some_and(|id| id == t || id.starts_with(&format!("{t}.")))
             })
             && args.source.as_ref().is_none_or(|source| library.source(rule) == source)
             && (!args.off || library.disabled.contains(rule.id))

@@ -25,14 +25,14 @@ pub(super) fn badge(s: Severity) -> Markup {
     html! { span class=(format!("badge {}", severity_key(s))) { (s.name()) } }
 }
 
-/// Renders a technique ID as a link to MITRE ATT&CK. The page itself makes no request.
+/// Renders a technique as a link to MITRE ATT&CK. The page itself makes no request.
 pub(super) fn technique(id: &str) -> Markup {
     let plain = id.len() <= 16 && id.chars().all(|c| c.is_ascii_alphanumeric() || c == '.');
     let path = id.replacen('.', "/", 1);
     html! {
         @if plain {
             a.technique href=(format!("https://attack.mitre.org/techniques/{path}/"))
-                rel="noreferrer noopener" title="MITRE ATT&CK" { (id) }
+                rel="noreferrer noopener" title="MITRE ATT&CK" { (domain::technique::label(id)) }
         } @else {
             span.technique { (t(id)) }
         }
@@ -140,7 +140,8 @@ fn card(r: &RunReport, i: &Incident, findings: &BTreeMap<FindingId, &Finding>) -
                 (badge(i.severity))
                 h3 { (t(&i.title)) }
             }
-            p.advice { strong { "Recommended action: " } (i.advice) }
+            p.advice { strong { "Recommended actions" } }
+            ol.advice { @for step in i.steps() { li { (step) } } }
             div.cols {
                 div { h4 { "Entities" } (name_list(&i.actors, i.actor_count)) }
                 div {

@@ -82,11 +82,13 @@ fn show_incident(page: &mut TextPage, i: &Incident) {
     if i.score > 0.0 {
         details.push(format!("score {:.1}", i.score));
     }
-    if !i.techniques.is_empty() {
-        details.push(i.techniques.iter().map(|t| visible(t)).collect::<Vec<_>>().join(", "));
-    }
     page.field("details", &details.join(" · "));
-    page.field("action", &i.advice);
+    if !i.techniques.is_empty() {
+        page.field("ATT&CK", &visible(&i.technique_labels()));
+    }
+    for (number, step) in (1..).zip(i.steps()) {
+        page.field(if number == 1 { "actions" } else { "" }, &format!("{number}. {step}"));
+    }
 }
 
 /// Shows the most severe steps in order of time, then every other rule that matched.
