@@ -36,24 +36,32 @@ impl BackendArgs {
     /// responds, and otherwise the local state. A `finding` that the cluster lacks also selects the
     /// local state, so that the IDs printed by `detect` work next to a running cluster.
     pub async fn select(&self, finding: Option<&str>) -> Backend {
+        self.try_select(finding).await.unwrap_or_else(|_| {
+            eprintln!("watchfire: cannot reach ./watchfire-cluster; using the local state");
+            Backend::Local(None)
+        })
+    }
+
+    /// Like [`Self::select`], but fails if the local cluster is down. Queries of findings use this,
+    /// so that an outage does not look like an absence of findings.
+    pub async fn try_select(&self, finding: Option<&str>) -> Result<Backend> {
         match (&self.cluster, &self.state) {
-            (Some(config), _) => return Backend::Cluster(config.clone()),
-            (_, Some(dir)) => return Backend::Local(dir.clone()),
-            _ if !Path::new(LOCAL_CLUSTER).exists() => return Backend::Local(None),
+            (Some(config), _) => return Ok(Backend::Cluster(config.clone())),
+            (_, Some(dir)) => return Ok(Backend::Local(dir.clone())),
+            _ if !Path::new(LOCAL_CLUSTER).exists() => return Ok(Backend::Local(None)),
             _ => {}
         }
-        let Ok(cluster) = FindingSource::connect(Path::new(LOCAL_CLUSTER), None).await else {
-            eprintln!("watchfire: cannot reach ./watchfire-cluster; using the local state");
-            return Backend::Local(None);
-        };
+        let cluster = FindingSource::connect(Path::new(LOCAL_CLUSTER), None).await;
+        let cluster =
+            cluster.context("cannot reach ./watchfire-cluster; start it or use --state")?;
         if let Some(Ok(id)) = finding.map(parse_finding_id)
             && state_file(None).exists()
             && let Err(Error::FindingNotFound { .. }) = cluster.get(&id).await
         {
             eprintln!("watchfire: no such finding in ./watchfire-cluster; using the local state");
-            return Backend::Local(None);
+            return Ok(Backend::Local(None));
         }
-        Backend::Cluster(LOCAL_CLUSTER.into())
+        Ok(Backend::Cluster(LOCAL_CLUSTER.into()))
     }
 }
 

@@ -68,8 +68,8 @@ pub struct CommonArgs {
 /// Selects the findings of a cluster or those in a state directory of `detect`.
 #[derive(Args)]
 pub struct FindingStoreArgs {
-    /// Use the cluster in this operator configuration [default: ./watchfire-cluster if it is
-    /// running, otherwise the local state]
+    /// Use the cluster in this operator configuration [default: ./watchfire-cluster if it
+    /// exists, otherwise the local state]
     #[arg(long, value_name = "FILE")]
     cluster: Option<PathBuf>,
     /// Query this node [default: the first that responds]
@@ -85,7 +85,8 @@ pub struct FindingStoreArgs {
 impl FindingStoreArgs {
     async fn open(&self, finding: Option<&str>) -> Result<(FindingSource, Backend)> {
         let cluster = self.cluster.clone().or(self.node.as_ref().map(|_| LOCAL_CLUSTER.into()));
-        let backend = BackendArgs { state: self.state.clone(), cluster }.select(finding).await;
+        let backend =
+            BackendArgs { state: self.state.clone(), cluster }.try_select(finding).await?;
         Ok((backend.findings(self.node.as_deref()).await?, backend))
     }
 }

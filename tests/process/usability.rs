@@ -58,7 +58,9 @@ fn commands_use_the_local_cluster_only_while_it_runs() {
     up.stop();
     expect("exceptions list", "no exceptions");
     expect("rules list --off", "cannot reach ./watchfire-cluster");
-    expect("findings list", &id);
+    let listed = watchfire(dir).args(["findings", "list"]).output().unwrap();
+    assert_eq!(listed.status.code(), Some(1), "an outage is not an empty list: {listed:?}");
+    expect("findings list --state", &id);
     for change in changes {
         expect(change, "applied to the local state");
     }

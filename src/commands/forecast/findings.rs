@@ -40,8 +40,8 @@ pub struct FindingForecastArgs {
     #[arg(long, value_name = "N", requires = "threats", default_value_t = 72,
         value_parser = clap::value_parser!(u8).range(1..=72))]
     hours: u8,
-    /// Use the cluster in this operator configuration [default: ./watchfire-cluster if it is
-    /// running, otherwise the local state]
+    /// Use the cluster in this operator configuration [default: ./watchfire-cluster if it
+    /// exists, otherwise the local state]
     #[arg(long, value_name = "FILE", requires = "threats")]
     cluster: Option<PathBuf>,
     /// Query this node [default: the first that responds]
@@ -83,7 +83,7 @@ impl FindingForecastArgs {
     async fn fetch(&self, query: &OutlookQuery) -> Result<(ForecastResponse, String)> {
         let cluster = self.cluster.clone().or(self.node.as_ref().map(|_| LOCAL_CLUSTER.into()));
         let args = BackendArgs { state: self.state.clone(), cluster };
-        match args.select(None).await {
+        match args.try_select(None).await? {
             Backend::Local(dir) => {
                 let path = crate::paths::state_file(dir);
                 let name = || path.display().to_string();
