@@ -38,13 +38,13 @@ the last four weeks. Critical steps close to one another are reported as one win
 probability that any of them exceeds the threshold. A backtest also measures how accurate these
 windows were, compared with repeating the same hours of the week before.
 
---threats forecasts three days of events, attacks (flagged events) and new findings from a cluster's
-hourly counts: in total and by region, class and source. Any node can respond. With --state, it uses
-the counts of `watchfire detect` instead.
+--findings forecasts three days of events, attacks (flagged events) and new findings from a
+cluster's hourly counts: in total and by region, class and source. Any node can respond. With
+--state, it uses the counts of `watchfire detect` instead.
 
 Examples:
-  watchfire forecast --threats                           forecast findings and capacity
-  watchfire forecast --threats --region eu --class brute_force
+  watchfire forecast --findings                          forecast findings and capacity
+  watchfire forecast --findings --region eu --class brute_force
   watchfire forecast --input hourly.csv --horizon 72
   watchfire forecast --input hourly.csv --horizon 48 --output next.csv --report next.html
   watchfire forecast --backtest hourly.csv --horizon 72 --origins 20";

@@ -25,7 +25,7 @@ const DEFAULT_MINUTES_PER_FINDING: f64 = 15.0;
 #[derive(clap::Args)]
 pub struct FindingForecastArgs {
     /// Forecast a cluster's findings and events instead of a table
-    #[arg(long, conflicts_with_all = ["input", "backtest"])]
+    #[arg(long = "findings", alias = "threats", conflicts_with_all = ["input", "backtest"])]
     pub threats: bool,
     /// Only this region [default: all regions together]
     #[arg(long, value_name = "NAME", requires = "threats")]
@@ -55,8 +55,8 @@ pub struct FindingForecastArgs {
     #[arg(long, value_name = "TIME", requires = "threats")]
     until: Option<String>,
     /// Analyst minutes per new finding [default: measured from triaged findings]
-    #[arg(long, value_name = "N", requires = "threats")]
-    minutes_per_threat: Option<f64>,
+    #[arg(long, alias = "minutes-per-threat", value_name = "N", requires = "threats")]
+    minutes_per_finding: Option<f64>,
     /// CPU time per event, in microseconds [default: measured by the node]
     #[arg(long, value_name = "N", requires = "threats")]
     core_micros: Option<f64>,
@@ -99,7 +99,7 @@ impl FindingForecastArgs {
     }
 
     fn costs(&self, measured: (Option<f64>, Option<f64>)) -> UnitCosts {
-        let minutes = self.minutes_per_threat.or(measured.0);
+        let minutes = self.minutes_per_finding.or(measured.0);
         UnitCosts {
             minutes_per_finding: minutes.unwrap_or(DEFAULT_MINUTES_PER_FINDING),
             core_micros: self.core_micros.or(measured.1).unwrap_or(DEFAULT_CORE_MICROS),
@@ -224,7 +224,7 @@ fn describe_costs(
         None => "assumed",
     };
     let minutes = source(
-        args.minutes_per_threat,
+        args.minutes_per_finding,
         measured.0,
         "measured: median time from assignment to closing",
     );
