@@ -84,3 +84,35 @@ fn routine_diagnostics_need_verbose_but_input_warnings_do_not() {
     let malformed = run(dir, "detect --no-state cut.log");
     assert!(malformed.contains("quarantined as malformed"), "{malformed}");
 }
+
+#[test]
+fn rules_are_found_by_common_terms_and_techniques() {
+    let temp = tempfile::tempdir().unwrap();
+    let list = |text: &str| run_ok(watchfire(temp.path()).args(["rules", "list", text]));
+    for term in ["LSASS", "Mimikatz", "Kerberoasting", "DCSync", "beacon", "brute force"] {
+        assert!(list(&term.to_uppercase()).contains(term), "{term}");
+    }
+    for technique in ["t1003.006", "Credential Dumping"] {
+        assert!(list(technique).contains("DCSync by a non-machine account"), "{technique}");
+    }
+}
+
+#[test]
+fn previous_rule_titles_still_work() {
+    let temp = tempfile::tempdir().unwrap();
+    let dir = temp.path();
+    let run_args = |args: &[&str]| run_ok(watchfire(dir).args(args));
+    let (previous, current) = ("Port range of one host swept", "Large port scan of one host");
+    detect_scan(dir);
+    let reports = |state: &str| run(dir, &format!("detect scan.log --json --state {state}"));
+    assert!(reports("plain").contains(current));
+    for (title, state) in [(previous, "whole"), ("range of one host swept", "part")] {
+        assert!(run_args(&["rules", "off", title, "--state", state]).contains(current));
+        assert!(!reports(state).contains(current));
+    }
+    let added = run_args(&["exceptions", "add", "--rule", previous, "--reason", "our scanner"]);
+    assert!(!added.contains("not built in"), "{added}");
+    let findings = run(dir, "detect scan.log --quiet --output -");
+    assert!(findings.contains("Port scan of one host"), "{findings}");
+    assert!(!findings.contains(&format!("\"{current}\"")), "{findings}");
+}
