@@ -4,12 +4,12 @@ use super::Output;
 use anyhow::{Result, bail};
 use simulations::experiment::{Experiment, SeedRange};
 use simulations::plan::Plan;
-use simulations::run::{Run as One, Verdict};
+use simulations::run::{Run as One, RunVerdict};
 use std::path::PathBuf;
 
 const NEEDS: &str = "real nodes require Linux network namespaces";
 
-pub fn run(_: &Experiment, _: SeedRange, _: &super::Run, _: &Output) -> Result<Verdict> {
+pub fn run(_: &Experiment, _: SeedRange, _: &super::Run, _: &Output) -> Result<RunVerdict> {
     bail!(NEEDS)
 }
 
@@ -17,11 +17,11 @@ pub fn again(_: &Plan, _: &Experiment, _: Option<PathBuf>) -> Result<One> {
     bail!(NEEDS)
 }
 
-pub fn probe(json: bool) -> Result<Verdict> {
+pub fn probe(json: bool) -> Result<RunVerdict> {
     println!("{}", if json { "[]" } else { NEEDS });
-    Ok(Verdict::Pass)
+    Ok(RunVerdict::Pass)
 }
 
-pub fn no_shrinking() -> Result<Verdict> {
+pub fn no_shrinking() -> Result<RunVerdict> {
     bail!(NEEDS)
 }
