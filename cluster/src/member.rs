@@ -271,7 +271,8 @@ impl Member {
         self.inner.transport.rotate(credentials);
     }
 
-    /// Stops serving requests, then checkpoints the applied state.
+    /// Stops serving requests, then checkpoints the applied state. Returns
+    /// [`consensus::Error::FilesInUse`] if an operation does not finish in time.
     pub fn shutdown(self) -> BoxFuture<'static, Result<(), consensus::Error>> {
         Box::pin(async move {
             let Self { mut inner, server, open } = self;

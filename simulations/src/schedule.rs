@@ -30,6 +30,7 @@ pub struct LinkFaults {
     pub corrupt: f64,
     /// Fraction of messages reordered.
     pub reorder: f64,
+    /// Bandwidth limit, in kbit/s.
     pub kbit: Option<u64>,
 }
 

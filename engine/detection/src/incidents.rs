@@ -354,7 +354,7 @@ fn build_incident(group: &FindingGroup<'_>) -> Incident {
 }
 
 /// Groups findings into incidents, ordered by descending severity, score and count, then by ID.
-/// Groups each finding into exactly one incident. Sorts by descending severity, score and count.
+/// Each finding is in exactly one incident.
 pub fn group(findings: &[Finding], names: &HostNames) -> Vec<Incident> {
     let mut out = group_unsorted(findings, names);
     out.sort_by_cached_key(text::rank);

@@ -120,6 +120,7 @@ pub struct RuleHit {
 /// The pipeline's result for one event.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Verdict {
+    /// The index of the event in its batch.
     pub event: u32,
     /// Whether the event is flagged. That requires two voters, or the voters combined with the
     /// labeled detector where the labels have been validated, or a rule match of at least medium

@@ -79,6 +79,7 @@ impl Forecast {
         self
     }
 
+    /// Truncates the forecast to `steps` steps (at least one).
     #[must_use]
     pub fn truncated(mut self, steps: usize) -> Self {
         let steps = steps.max(1);

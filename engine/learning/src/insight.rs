@@ -122,6 +122,7 @@ fn ks_distance(mut sides: [Vec<f32>; 2]) -> f32 {
 /// The fraction of labelled findings that the models flag.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct DetectionRate {
+    /// Findings flagged, out of the `total` evaluated.
     pub raised: usize,
     #[serde(rename = "of")]
     pub total: usize,

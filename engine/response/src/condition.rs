@@ -131,6 +131,7 @@ impl Expression {
 }
 
 impl Operand {
+    /// Substitutes the variables. Returns `None` if one of them is unset.
     fn resolve(&self, scope: &VariableScope<'_>) -> Result<Option<ResolvedOperand>, Error> {
         let mut resolved =
             ResolvedOperand { text: String::new(), kind: String::new(), quoted: self.quoted };

@@ -326,6 +326,7 @@ impl Follower {
     }
 
     /// Returns the first rotated file modified after `time`, or else the live log.
+    /// Used when the checkpoint's file is gone.
     fn newer_than(&self, time: i64) -> io::Result<Option<LogFile>> {
         let newer = rotated_files(&self.path)?.into_iter().find(|f| f.modified > time);
         Ok(newer.or(LogFile::at(&self.path)?))

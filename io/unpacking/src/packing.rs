@@ -70,8 +70,8 @@ const CAPTURE: &str = "packet captures are not supported: run zeek -r or suricat
 
 const BINARY: &str = "binary files are not supported";
 
-/// Detects the format of a source that starts with `head`. Empty input is plain. Returns a message
-/// that names the unsupported format and gives advice.
+/// Detects the format of a source that starts with `head`. Empty input is plain. The error names
+/// the unsupported format and gives advice.
 pub fn sniff(head: &[u8]) -> Result<Packing, &'static str> {
     if let Some((_, reason)) = UNSUPPORTED.iter().find(|(magic, _)| head.starts_with(magic)) {
         return Err(reason);

@@ -84,8 +84,8 @@ pub const MAX_QUEUED_DELTAS: usize = 1;
 /// The interval between checks for new workloads. Events do not wait: admission claims theirs.
 pub const CLAIM_INTERVAL: Duration = Duration::from_millis(250);
 
-/// Entity state entries per workload, with LRU eviction: more than detection holds for one when a
-/// node owns a third of all workloads. At about 150 bytes each they take 10 MB.
+/// Entity state entries per workload: more than detection holds for one when a node owns a third
+/// of all workloads. At about 150 bytes each they take 10 MB. The least recently changed go first.
 pub const MAX_STATES_PER_WORKLOAD: usize = 65_536;
 
 /// Entries per commit. This takes a few milliseconds, during which verdicts may have to wait.

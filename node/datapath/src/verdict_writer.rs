@@ -183,7 +183,7 @@ impl VerdictWriter {
             let name = |id| names.get(&id).cloned().unwrap_or_default();
             (state.commits.build(record, ledgers.concat(), name)?, ledgers)
         };
-        // A duplicate job changes nothing. The state lock is released, so dispatch continues.
+        // A fully duplicate job changes nothing. The state lock is free, so dispatch continues.
         if !(commit.ledger.is_empty() && commit.findings.is_empty()) {
             guard.commit(&commit).map_err(failed)?;
         }

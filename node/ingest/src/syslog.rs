@@ -48,6 +48,7 @@ pub struct SyslogConfig {
     pub listen: String,
     /// The server's certificate chain in PEM, leaf first. TLS is off without it.
     pub certificate: Option<PathBuf>,
+    /// The certificate's private key in PEM.
     pub key: Option<PathBuf>,
     /// CA certificates in PEM. If set, clients must present a certificate issued by one.
     pub clients: Option<PathBuf>,

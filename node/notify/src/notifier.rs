@@ -138,6 +138,7 @@ impl Notifier {
         join_all(peers.into_iter().map(|peer| send(peer.address))).await;
     }
 
+    /// Returns a channel's delivery state, merged from all reachable nodes.
     pub(super) async fn merged_state(self: &Arc<Self>, name: &str) -> Result<DeliveryState, Error> {
         let mut state = self.local_state(name).await?;
         let peers = self.deps.cluster.peers();

@@ -81,7 +81,7 @@ pub struct ShipperConfig {
     pub follow: bool,
     /// Whether to send the logs sequentially instead of merging them.
     pub sequential: bool,
-    /// The longest time without an acknowledgement. Exceeding it only warns when following.
+    /// The longest time without an acknowledgement. Exceeding it fails, or warns when following.
     pub timeout: Duration,
     pub warn: Box<dyn Fn(&str) + Send + Sync>,
 }

@@ -91,6 +91,7 @@ pub struct FaultOptions {
     pub factor: Option<f64>,
     /// Time between state changes of a flapping link.
     pub period: Option<DurationRange>,
+    /// Bandwidth limit, in kbit/s.
     pub kbit: Option<u64>,
     /// Memory limit per node, in MiB.
     pub mib: Option<u64>,

@@ -6,6 +6,7 @@ use report::forecasting::{SeriesForecast, format_compact, notes};
 use std::io::Write;
 use text::{time, visible};
 
+/// Maximum critical windows printed. The HTML report has all of them.
 const MAX_WINDOWS: usize = 20;
 
 /// Maximum width of the name column. Longer names overflow it.

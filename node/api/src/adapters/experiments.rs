@@ -63,6 +63,7 @@ pub struct ExperimentRunner {
 struct ProcessOutcome {
     /// The reason it was stopped early.
     cut: Option<String>,
+    /// The captured standard error.
     error: String,
 }
 

@@ -1,4 +1,5 @@
 //! Tracks devices absent from the training data, in a rolling window of one to two days.
+//! The window rolls because a node has no final report.
 
 use detection::tally::{NewDevice, NewDeviceDigest};
 use domain::EntityId;

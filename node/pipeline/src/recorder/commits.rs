@@ -32,6 +32,7 @@ impl CommitBuilder {
     }
 
     /// Reports a record's findings and returns its commit. `name` resolves source names.
+    /// `ledger` must cover the record's events.
     pub fn build(
         &mut self,
         record: DetectionRecord,

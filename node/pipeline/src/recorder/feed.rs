@@ -47,7 +47,7 @@ impl FindingWriter for FindingsOutput {
 pub enum ReportingMode {
     /// Once per finding, at the end of the run.
     AtEnd,
-    /// When a finding is created, becomes more severe or matches another rule, and its hour ends.
+    /// When a finding is created, becomes more severe or matches another rule, or its hour ends.
     Streaming,
 }
 

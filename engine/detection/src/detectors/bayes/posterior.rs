@@ -55,7 +55,7 @@ pub enum Error {
     Counts,
 }
 
-/// The posterior probability of one class, with its credible interval.
+/// The posterior probability of one class, with its 95% credible interval.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct ClassProbability {
     pub class: String,

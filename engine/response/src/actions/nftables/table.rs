@@ -38,6 +38,7 @@ pub(super) struct Owner {
     pub address: Ipv6Addr,
     /// The rule in its display format.
     pub rule: String,
+    /// Seconds until expiry.
     pub seconds: u32,
 }
 
