@@ -119,15 +119,17 @@ fn class_of(class_uid: u64, t: &FieldExtractor<'_>) -> EventClass {
 
 /// Returns the service name for another producer's record: its class name or number.
 fn class_name(class_uid: u64, t: &FieldExtractor<'_>) -> Text {
-    match (class_uid, t.peek_str("class_name")) {
-        (2004, _) => "detection_finding".into(),
-        (3002, _) => "authentication".into(),
-        (4001, _) => "network_activity".into(),
-        (4002, _) => "http_activity".into(),
-        (4003, _) => "dns_activity".into(),
-        (4010, _) => "network_file_activity".into(),
-        (_, "") => class_uid.to_string().into(),
-        (_, name) => name.to_ascii_lowercase().replace(' ', "_").into(),
+    match class_uid {
+        2004 => "detection_finding".into(),
+        3002 => "authentication".into(),
+        4001 => "network_activity".into(),
+        4002 => "http_activity".into(),
+        4003 => "dns_activity".into(),
+        4010 => "network_file_activity".into(),
+        _ => match t.peek_str("class_name") {
+            "" => class_uid.to_string().into(),
+            name => name.to_ascii_lowercase().replace(' ', "_").into(),
+        },
     }
 }
 

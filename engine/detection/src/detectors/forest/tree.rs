@@ -245,7 +245,8 @@ fn choose_split(
     let all = (0..width).map(|column| (column, low[column], high[column]));
     let varies =
         |&(_, low, high): &(usize, f32, f32)| low < high && low.is_finite() && high.is_finite();
-    let varying: Vec<_> = all.filter(varies).collect();
+    let mut varying = Vec::with_capacity(width);
+    varying.extend(all.filter(varies));
     let &(column, low, high) = rng.pick(&varying)?;
     let threshold = rng.range(f64::from(low), f64::from(high)) as f32;
     Some((column, if threshold > low { threshold } else { high }))
