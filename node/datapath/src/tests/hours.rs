@@ -64,7 +64,8 @@ async fn operator_can_read_forecasts_but_not_raw_counts() {
     let events = outlooks.iter().find(|o| o.subject == Subject::all(Measure::Events(None)));
     let events = events.unwrap();
     assert_eq!(events.series.values(), [500.0]);
-    assert!(events.forecast.as_ref().unwrap_err().contains("too few"), "{:?}", events.forecast);
+    let error = events.forecast.as_ref().unwrap_err();
+    assert!(error.contains("not enough data"), "{error}");
     for request in [DataRequest::HourHeads { after: None }, DataRequest::Hours(vec![(HOUR, 1)])] {
         let response = call(&request).await;
         assert!(

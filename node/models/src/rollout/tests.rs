@@ -311,7 +311,7 @@ async fn rules_document_is_applied_on_all_nodes() {
     put(None, &rule("First")).await.unwrap();
     wait_until("both use it", || titles(&eu) == ["First"] && titles(&us) == ["First"]).await;
     let conflict = put(None, &rule("Second")).await.unwrap_err();
-    assert!(conflict.to_string().contains("changed in between"), "{conflict}");
+    assert!(conflict.to_string().contains("modified concurrently"), "{conflict}");
     us.shutdown().await;
     put(version(), &rule("Second")).await.unwrap_err();
     client::put_document(

@@ -262,19 +262,21 @@ mod tests {
             assert_eq!(shown(text), shown(plain), "{text}");
         }
         let ambiguous = windows("series,t,value\na,11/12/2026 9:00,1\n").unwrap_err();
-        assert!(ambiguous.starts_with("line 2: t: `11/12/2026 9:00` may begin"), "{ambiguous}");
+        let expected = "line 2: t: day and month of `11/12/2026 9:00` are ambiguous";
+        assert!(ambiguous.starts_with(expected), "{ambiguous}");
         assert!(windows("series,t,value\na,1,n/a\n").unwrap()[0].rows[0].1.is_nan());
     }
 
     #[test]
     fn errors_include_line_number() {
         let error_for = |text: &str| windows(text).unwrap_err();
-        assert!(error_for("series,time,value\n").contains("no column \"t\""));
+        assert!(error_for("series,time,value\n").contains("column \"t\" not found"));
         assert_eq!(error_for("series,t,value\n"), "the table has no data rows");
         assert_eq!(error_for(""), "the table has no data rows");
-        assert!(error_for("series,t,value\na,1,2\na,x,2\n").starts_with("line 3: t: time `x`"));
+        let bad_time = error_for("series,t,value\na,1,2\na,x,2\n");
+        assert!(bad_time.starts_with("line 3: t: invalid timestamp `x`"), "{bad_time}");
         assert!(error_for("series,t,value\na,1,two\n").starts_with("line 2: value: `two`"));
-        assert!(error_for("series,t,value\na,1\n").starts_with("line 2: 2 columns"));
+        assert_eq!(error_for("series,t,value\na,1\n"), "line 2: expected 3 columns, found 2");
         assert!(
             error_for("series,t,value\na,1,2\na,2026-03-01T00:00:00Z,2\n").starts_with("line 3")
         );

@@ -57,7 +57,7 @@ fn exception_suppresses_and_counts_without_changing_models() {
     // The models are unchanged: suppressed events are not learned as benign.
     assert_eq!(after.bundle, before.bundle);
     let page = report::page(&after);
-    assert!(page.contains("Hidden by exceptions") && page.contains("our scanner"));
+    assert!(page.contains("Suppressed by exceptions") && page.contains("our scanner"));
     assert!(report::terminal::json(&after)["hidden"]["verdicts"] == hidden);
 
     let again = detect(with.path()).hidden.verdicts;

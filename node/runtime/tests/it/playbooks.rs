@@ -50,7 +50,7 @@ fn edge_to_missing_step_is_rejected() {
     let mut playbook = minimal_playbook();
     playbook["workflow"].as_object_mut().unwrap().retain(|id, _| id.starts_with("start"));
     let reason = validate(&playbook).unwrap_err();
-    assert!(reason.contains("there is no step end--"), "{reason}");
+    assert!(reason.contains("unknown step end--"), "{reason}");
 }
 
 #[test]

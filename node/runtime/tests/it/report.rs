@@ -80,7 +80,7 @@ fn hostile_text_is_escaped() {
     assert_eq!(html.matches("</script").count(), 1);
     assert!(!html.contains("<img"));
     assert!(html.contains("&lt;script&gt;alert(1)"));
-    assert!(html.contains("Accounts at risk") && html.contains("End its sessions"));
+    assert!(html.contains("Accounts at risk") && html.contains("Revoke the account's sessions"));
     let control = |c: char| c.is_control() && c != '\n' && c != '\t';
     assert!(!html.chars().any(|c| control(c) || c == '\u{202e}'));
     assert!(!html.contains("style=\""), "the policy forbids style attributes");
@@ -216,7 +216,7 @@ fn json_summary_matches_report() {
 #[test]
 fn headline_reflects_report_contents() {
     let mut r = RunReport::default();
-    assert_eq!(r.headline(), "No events were read, so nothing was judged");
+    assert_eq!(r.headline(), "No events to analyze");
     r.verdicts.total = 1;
     assert_eq!(r.headline(), "Nothing suspicious in 1 event");
     assert_eq!(support::one().headline(), "1 incident in 10,403 events, of high severity");
