@@ -20,16 +20,16 @@ cd "$work"
 
 kinds=(scan brute-force beacon dns-tunnel exfiltration lateral-movement insider)
 declare -A class=(
-    [scan]='Network scan'
-    [brute-force]='Credential guessing'
-    [beacon]='Command and control'
-    [dns-tunnel]='DNS tunnel'
-    [exfiltration]='Data exfiltration'
-    [lateral-movement]='Lateral movement'
-    [insider]='Insider misuse|Data exfiltration'
+    [scan]='Network Scan'
+    [brute-force]='Brute Force'
+    [beacon]='Command and Control'
+    [dns-tunnel]='DNS Tunneling'
+    [exfiltration]='Exfiltration'
+    [lateral-movement]='Lateral Movement'
+    [insider]='Insider Misuse|Exfiltration'
 )
 
-# Titles of the findings in seed $1 with the campaigns $2..., one a line: "Network scan: 10.0.0.1"
+# Titles of the findings in seed $1 with the campaigns $2..., one a line: "Network Scan: 10.0.0.1"
 titles() {
     "$watchfire" generate --out logs --seed "$1" "${options[@]}" "${@:2}" >/dev/null
     "$watchfire" detect logs --no-state --quiet --output found.ndjson >/dev/null

@@ -42,7 +42,7 @@ fn check_region_scoped_key(session: &str, second: u16, third: u16) {
     let (_, _, created) = http_request(second, "POST /api/v1/keys", session, &key).unwrap();
     let key = format!("Authorization: Bearer {}", created["key"].as_str().unwrap());
     let order = json!({ "order": "drain", "plan": true });
-    until("the third plans for its region", || {
+    until("the third node plans a drain of the key's region", || {
         let response = http_request(third, "PUT /api/v1/regions/eu/order", &key, &order);
         response.filter(|(status, ..)| *status == 200)
     });
@@ -122,18 +122,18 @@ fn any_node_serves_the_api_even_after_the_first_fails() {
     // A session created on one node soon works on all of them.
     let (second, third) = (first + 1, first + 2);
     let key = json!({ "name": "nightly", "role": "analyst" });
-    let created = until("the second node knows who it is", || {
+    let created = until("the second node accepts the session", || {
         http_request(second, "POST /api/v1/keys", &cookie, &key)
             .filter(|(status, ..)| *status == 201)
     });
     let key = format!("Authorization: Bearer {}", created.2["key"].as_str().unwrap());
     let excepted = json!({ "host": "10.0.0.5", "reason": "our own scanner" });
-    until("the third knows the key", || {
+    until("the third node accepts the key", || {
         let response = http_request(third, "POST /api/v1/exceptions", &key, &excepted);
         response.filter(|(status, ..)| *status == 201)
     });
     let members = http_request(third, "DELETE /api/v1/people/admin", &key, &Value::Null).unwrap();
-    assert_eq!(members.0, 403, "an analyst removes nobody");
+    assert_eq!(members.0, 403, "an analyst must not remove users");
     check_region_scoped_key(&cookie, second, third);
 
     // A log's findings exist once the log is acknowledged.
@@ -143,7 +143,7 @@ fn any_node_serves_the_api_even_after_the_first_fails() {
         "SubjectUserName": "ann",
     });
     let refused = http_request(third, "POST /api/v1/logs", &key, &cleared).unwrap();
-    assert_eq!(refused.0, 403, "an analyst sends no logs");
+    assert_eq!(refused.0, 403, "an analyst must not send logs");
     let retried = format!("{cookie}\r\nIdempotency-Key: 1");
     for _ in 0..2 {
         let (status, _, accepted) =
@@ -161,7 +161,7 @@ fn any_node_serves_the_api_even_after_the_first_fails() {
         (200, &json!("ws1.corp.example"))
     );
     assert!(response["incidents"][0]["advice"].is_string(), "{response}");
-    let finding = until("the third knows what it tells", || {
+    let finding = until("the third node has the finding", || {
         let response = http_request(third, "GET /api/v1/findings", &key, &Value::Null)?.2;
         response["threats"].get(0).cloned()
     });
@@ -173,12 +173,12 @@ fn any_node_serves_the_api_even_after_the_first_fails() {
     check_metrics(&get_text(third, "/metrics", &key));
 
     kill(dir, "eu-1");
-    let all = until("the others go on", || {
+    let all = until("the remaining nodes serve reads", || {
         let response = http_request(second, "GET /api/v1/exceptions", &key, &Value::Null);
         response.filter(|(status, ..)| *status == 200)
     });
     assert_eq!(all.2["exceptions"][0]["by"], "nightly", "{}", all.2);
-    until("changes go on", || {
+    until("the remaining nodes accept changes", || {
         let delete =
             format!("DELETE /api/v1/exceptions/{}", all.2["exceptions"][0]["id"].as_str()?);
         http_request(third, &delete, &key, &Value::Null).filter(|(status, ..)| *status == 204)
@@ -188,5 +188,5 @@ fn any_node_serves_the_api_even_after_the_first_fails() {
     assert!(verified.status.success(), "{}{}", text(&verified.stdout), text(&verified.stderr));
     let audit_log = text(&run(dir, &["audit"]).stdout);
     assert!(audit_log.contains("nightly  POST /api/v1/exceptions"), "{audit_log}");
-    assert!(audit_log.contains("SetFlag"), "what certificates change is noted: {audit_log}");
+    assert!(audit_log.contains("SetFlag"), "operator changes must be audited: {audit_log}");
 }

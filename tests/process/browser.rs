@@ -51,7 +51,7 @@ impl Driver {
         });
         // Drain the remaining output, so that the driver never blocks on a full pipe.
         std::thread::spawn(move || lines.for_each(drop));
-        Some(Self { child, port: port.expect("chromedriver names its port") })
+        Some(Self { child, port: port.expect("chromedriver prints its port") })
     }
 
     fn request(&self, request_line: &str, body: &Value) -> Result<Value, String> {
@@ -144,7 +144,7 @@ impl Browser<'_> {
 
     /// Waits until an element contains the `expected` text.
     pub fn wait_for_text(&self, css: &str, expected: &str) {
-        until(&format!("{css} says {expected}"), || {
+        until(&format!("{css} contains {expected}"), || {
             self.text(css).filter(|text| text.contains(expected))
         });
     }
@@ -159,7 +159,7 @@ impl Browser<'_> {
 
     /// Waits for an element and types `input` into it.
     pub fn type_into(&self, css: &str, input: &str) {
-        until(&format!("{css} takes {input}"), || {
+        until(&format!("{css} accepts {input}"), || {
             let id = self.find(css)?;
             self.request(&format!("POST element/{id}/value"), &json!({ "text": input })).ok()
         });

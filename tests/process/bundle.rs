@@ -71,9 +71,9 @@ fn good_bundle_rolls_out_and_poisoned_bundle_rolls_back() {
     let _up = TestCluster::start(dir, reserve_ports(), &[]);
     run(dir, &["bundle", "register", "nothing.model"]).unwrap_err();
     let refused = run(dir, &["bundle", "register", "good.log"]).unwrap_err();
-    assert!(refused.contains("does not pass its test"), "{refused}");
+    assert!(refused.contains("self-test"), "{refused}");
     let plan = run(dir, &["bundle", "register", "good.model", "--plan"]).unwrap();
-    assert!(plan.contains("3 nodes get the bundle and test it"), "{plan}");
+    assert!(plan.contains("3 nodes fetch and test the bundle"), "{plan}");
     run(dir, &["bundle", "register", "good.log", "--plan"]).unwrap_err();
     let stdout = run(dir, &["bundle", "register", "good.model"]).unwrap();
     assert!(stdout.contains("bundle 1 is registered"), "{stdout}");
@@ -83,9 +83,9 @@ fn good_bundle_rolls_out_and_poisoned_bundle_rolls_back() {
     let canary = ["bundle", "canary", "1", "--region", "eu"];
     until("a node is ready", || run(dir, &canary).ok());
     let plan = run(dir, &["bundle", "activate", "1", "--plan"]).unwrap();
-    assert!(plan.contains("all nodes use bundle 1"), "{plan}");
+    assert!(plan.contains("all nodes switch from") && plan.contains("to bundle 1;"), "{plan}");
     run(dir, &["bundle", "activate", "1"]).unwrap();
-    until("all use it", || (versions_in_use(dir) == [Some(1); 3]).then_some(()));
+    until("all nodes use bundle 1", || (versions_in_use(dir) == [Some(1); 3]).then_some(()));
     run(dir, &["send", "some.log", "--quiet"]).unwrap();
 
     let stdout = run(dir, &["bundle", "register", "poison.model"]).unwrap();
@@ -93,16 +93,16 @@ fn good_bundle_rolls_out_and_poisoned_bundle_rolls_back() {
     run(dir, &["bundle", "shadow", "2"]).unwrap();
     let canary = ["bundle", "canary", "2", "--region", "us"];
     until("a node is ready", || run(dir, &canary).ok());
-    until("us alone uses it", || {
+    until("only region us uses bundle 2", || {
         let list = list(dir);
         let uses = |name: &str| list["nodes"][name]["uses"].as_u64();
         (uses("us-1") == Some(2) && uses("eu-1") == Some(1)).then_some(())
     });
     run(dir, &["send", "more.log", "--quiet"]).unwrap();
-    until("it is taken back", || {
+    until("bundle 2 is rolled back", || {
         (list(dir)["bundles"]["2"]["stage"] == "rolled back").then_some(())
     });
-    until("all use the good one", || (versions_in_use(dir) == [Some(1); 3]).then_some(()));
+    until("all nodes use bundle 1 again", || (versions_in_use(dir) == [Some(1); 3]).then_some(()));
     let stdout = run(dir, &["bundle", "list"]).unwrap();
     assert!(stdout.contains("new alarms"), "{stdout}");
 
@@ -111,17 +111,17 @@ fn good_bundle_rolls_out_and_poisoned_bundle_rolls_back() {
     assert!(refused.contains("workflow is missing"), "{refused}");
     std::fs::write(dir.join("isolate.json"), PLAYBOOK).unwrap();
     let plan = run(dir, &["playbook", "publish", "isolate.json", "--plan"]).unwrap();
-    assert!(plan.contains("3 nodes store a new version of isolate beside the 0"), "{plan}");
+    assert!(plan.contains("3 nodes store a new version of isolate (0 existing)"), "{plan}");
     let none = run(dir, &["playbook", "list"]).unwrap();
-    assert!(none.contains("no playbooks"), "a plan does nothing: {none}");
+    assert!(none.contains("no playbooks"), "a plan must not change anything: {none}");
     let stdout = run(dir, &["playbook", "publish", "isolate.json"]).unwrap();
     let plan = run(dir, &["playbook", "publish", "isolate.json", "--plan"]).unwrap();
-    assert!(plan.contains("nothing: it is version 1 of isolate already"), "{plan}");
+    assert!(plan.contains("no change: already version 1 of isolate"), "{plan}");
     let plan = run(dir, &["playbook", "activate", "isolate", "1", "--plan"]).unwrap();
-    assert!(plan.contains("version 1 of isolate becomes active; before: none"), "{plan}");
+    assert!(plan.contains("version 1 of isolate becomes active (previously: none)"), "{plan}");
     assert!(stdout.contains("isolate, version 1, is published"), "{stdout}");
     run(dir, &["playbook", "activate", "isolate", "2"]).unwrap_err();
     run(dir, &["playbook", "activate", "isolate", "1"]).unwrap();
     let stdout = run(dir, &["playbook", "list"]).unwrap();
-    assert!(stdout.contains("holds"), "{stdout}");
+    assert!(stdout.contains("  active"), "{stdout}");
 }

@@ -124,7 +124,9 @@ fn waiting_runs_hide_secrets_and_leave_room_for_urgent_ones() {
     let start = |id: &str, approval: bool| {
         let body = json!({ "id": id, "playbook": "hook", "approval": approval });
         let response = || http_request(port, "POST /api/v1/responses", &responder, &body);
-        until("an answer", || response().filter(|(status, ..)| *status != 429))
+        until("the request is not rate-limited", || {
+            response().filter(|(status, ..)| *status != 429)
+        })
     };
     until("the playbook is active", || (start("run-0", true).0 < 300).then_some(()));
     let details = http_request(port, "GET /api/v1/responses/run-0", &viewer, &Value::Null)
@@ -142,6 +144,6 @@ fn waiting_runs_hide_secrets_and_leave_room_for_urgent_ones() {
     assert_eq!(value(&exported, "watchfire_runs_unfinished"), Some(192.0));
     assert_eq!(value(&exported, "watchfire_api_keys"), Some(2.0));
     assert_eq!(loss_count(&exported, "command_over_limit"), Some(1.0));
-    assert!(warnings(dir).contains("192 of at most 256 playbook runs are unfinished"));
+    assert!(warnings(dir).contains("192 playbook runs are unfinished (limit 256)"));
     assert!(start("urgent", false).0 < 300);
 }

@@ -51,7 +51,7 @@ fn cluster_finds_only_real_attacks_despite_clock_skew() {
 
     // The node that analyzed an event has its finding when `send` returns.
     for node in ["eu-1", "us-1", "ap-1"] {
-        until("the node has the attackers and nobody else", || {
+        until("the node reports only the attackers", || {
             let found = findings(dir, &["--node", node]);
             let mut names = entities(&found);
             names.dedup();

@@ -37,7 +37,7 @@ pub fn until<T>(description: &str, mut poll: impl FnMut() -> Option<T>) -> T {
         if let Some(found) = poll() {
             return found;
         }
-        assert!(since.elapsed() < WAIT_TIMEOUT, "not within {WAIT_TIMEOUT:?}: {description}");
+        assert!(since.elapsed() < WAIT_TIMEOUT, "timed out waiting until: {description}");
         sleep(Duration::from_millis(50));
     }
 }
@@ -69,7 +69,7 @@ impl TestCluster {
         until("ready", || {
             let mut printed = String::new();
             File::open(dir.join("up.out")).unwrap().read_to_string(&mut printed).unwrap();
-            assert!(up.child.try_wait().unwrap().is_none(), "it ended: {printed}");
+            assert!(up.child.try_wait().unwrap().is_none(), "`up` exited: {printed}");
             printed.contains("ready.").then_some(())
         });
         up
@@ -120,18 +120,20 @@ fn cluster_survives_leader_kill_and_full_restart() {
     let config = || std::fs::read(dir.join("watchfire-cluster/eu-1.toml")).unwrap();
     let before = config();
     let again = run(dir, &["up", "--port", "9"]);
-    let expected = format!("watchfire-cluster already runs as process {}", up.child.id());
+    let expected = format!("watchfire-cluster is already running as process {}", up.child.id());
     assert!(text(&again.stderr).contains(&expected), "{again:?}");
     assert_eq!((again.status.code(), config()), (Some(1), before));
     assert_eq!(cluster(dir, &["flag", "first", "1"]).unwrap(), "done\n");
     // Any node serves finding queries, and errors for unknown names are actionable.
-    let threats = |arguments: &[&str]| run(dir, &[&["threats"], arguments].concat());
-    assert_eq!(text(&threats(&["list"]).stdout), "0 of 0; eu-1 knows 0 threats\n");
-    let unknown = threats(&["set", "abcdef", "--status", "closed", "--node", "us-1"]);
-    assert!(text(&unknown.stderr).contains("no finding begins with abcdef; us-1 knows 0 threats"));
-    let unknown_node = threats(&["show", "abcdef", "--node", "xx"]);
-    assert!(text(&unknown_node.stderr).contains("no member is named xx; there are"));
-    let statuses = until("all have compared", || {
+    let findings = |arguments: &[&str]| run(dir, &[&["findings"], arguments].concat());
+    assert_eq!(text(&findings(&["list"]).stdout), "0 of 0; eu-1 has 0 findings\n");
+    let unknown = findings(&["set", "abcdef", "--status", "closed", "--node", "us-1"]);
+    assert!(
+        text(&unknown.stderr).contains("no finding ID starts with abcdef (us-1 has 0 findings)")
+    );
+    let unknown_node = findings(&["show", "abcdef", "--node", "xx"]);
+    assert!(text(&unknown_node.stderr).contains("no member named xx; members:"));
+    let statuses = until("all nodes have compared their findings", || {
         let all = all_status(dir);
         let peers = |n: &Value| n["threats"]["peers"].as_object().cloned().unwrap_or_default();
         let equal =
@@ -141,20 +143,20 @@ fn cluster_survives_leader_kill_and_full_restart() {
     assert_eq!(statuses["ap-1"]["threats"]["digest"], "0000000000000000");
     // After the leader is killed, the others still commit and report the missing node.
     let killed = leader(dir).unwrap();
-    let [process] = processes(dir, &killed)[..] else { panic!("which process is it?") };
+    let [process] = processes(dir, &killed)[..] else { panic!("expected one process") };
     assert!(signal_process(process, "KILL"));
-    until("the others agree", || cluster(dir, &["flag", "second", "2"]).ok());
+    until("the remaining nodes commit", || cluster(dir, &["flag", "second", "2"]).ok());
     let printed = cluster(dir, &["status"]).unwrap_err();
     assert!(printed.contains(&format!("{killed:12} unreachable")), "{printed}");
     // Demoting a voter would leave two, one of them dead, so there would be no quorum. Afterwards,
     // the killed node returns with its old identity and catches up on its own.
     let other = ["eu-1", "us-1", "ap-1"].into_iter().find(|name| *name != killed).unwrap();
-    let refused = until("the leader misses it", || {
+    let refused = until("the leader detects the failure", || {
         let plan = run(dir, &["cluster", "demote", other, "--plan"]);
-        text(&plan.stdout).contains("NOTHING COULD BE AGREED ON").then_some(())?;
+        text(&plan.stdout).contains("THE CLUSTER WOULD LOSE QUORUM").then_some(())?;
         Some(run(dir, &["cluster", "demote", other]))
     });
-    assert!(text(&refused.stderr).contains(&format!("{killed} does not answer")));
+    assert!(text(&refused.stderr).contains(&format!("unreachable voters: {killed}")));
     assert!(cluster(dir, &["flag", "second", "2"]).is_ok());
     let config = format!("watchfire-cluster/{killed}.toml");
     let mut restarted = watchfire(dir)
@@ -177,7 +179,7 @@ fn cluster_survives_leader_kill_and_full_restart() {
     assert!(restarted.wait().unwrap().success());
     // Committed state survives a shutdown of all nodes.
     signal(&up.child, "TERM");
-    until("all ended", || {
+    until("all nodes exit", || {
         let names = ["eu-1", "us-1", "ap-1"];
         names.iter().all(|n| processes(dir, n).is_empty()).then_some(())
     });
@@ -205,11 +207,11 @@ fn first_node_rejoins_after_losing_its_disk() {
     std::fs::remove_dir_all(dir.join("watchfire-cluster/eu-1")).unwrap();
     // The others continue without the node, so that it can be removed as its error message advises.
     let up = TestCluster::start(dir, port, &[]);
-    until("it says what to do", || {
+    until("the recovery command is printed", || {
         let printed = std::fs::read_to_string(dir.join("up.out")).unwrap();
         printed.contains("watchfire cluster remove eu-1").then_some(())
     });
-    until("it is removed", || cluster(dir, &["remove", "eu-1"]).ok());
+    until("the node is removed", || cluster(dir, &["remove", "eu-1"]).ok());
     stop(up);
     let _up = TestCluster::start(dir, port, &[]);
     assert_eq!(cluster(dir, &["flag"]).unwrap(), "kept = 1\n");
@@ -237,15 +239,15 @@ fn setup_errors_are_actionable() {
     };
     let plan = json(&["ca", "init", "test", "--plan"]);
     assert_eq!(plan["plan"], "new certificate authority for test: ca/ca.pem and ca/ca.key");
-    assert!(!dir.join("ca").exists(), "a plan does nothing");
-    fails(&["ca", "init", "Test", "--plan"], "lower-case");
+    assert!(!dir.join("ca").exists(), "a plan must not change anything");
+    fails(&["ca", "init", "Test", "--plan"], "lowercase");
     works(&["ca", "init", "test"]);
     fails(&["ca", "init", "test"], "already has a certificate authority");
-    fails(&["ca", "issue", "EU", "--region", "eu"], "lower-case");
+    fails(&["ca", "issue", "EU", "--region", "eu"], "lowercase");
     works(&["ca", "issue", "eu-1", "--region", "eu"]);
     let issue = ["ca", "issue", "us-1", "--region", "us"];
     assert!(json(&[&issue[..], &["--plan"]].concat())["plan"].is_string());
-    assert!(!dir.join("ca/us-1.pem").exists(), "a plan does nothing");
+    assert!(!dir.join("ca/us-1.pem").exists(), "a plan must not change anything");
     let issued = json(&issue);
     assert_eq!(
         (&issued["certificate"], &issued["key"]),
@@ -270,7 +272,7 @@ fn setup_errors_are_actionable() {
     // The certificate belongs to another node.
     let other = config.replace("name = \"eu-1\"", "name = \"eu-2\"");
     std::fs::write(dir.join("etc/other.toml"), other.replace("\"eu-2.", "\"eu-1.")).unwrap();
-    fails(&["node", "--config", "etc/other.toml", "--found"], "the certificate is of");
+    fails(&["node", "--config", "etc/other.toml", "--found"], "the certificate belongs to");
     // A node that has lost its log must not rejoin with its old identity.
     std::fs::create_dir_all(dir.join("etc/eu-1")).unwrap();
     let identity = r#"{"cluster":"test","name":"eu-1","id":1,"incarnation":3}"#;
@@ -281,7 +283,11 @@ fn setup_errors_are_actionable() {
     fails(&["ca", "rotate", "--finish"], "no rotation is in progress");
     let before = std::fs::read(dir.join("ca/ca.pem")).unwrap();
     works(&["ca", "rotate", "--plan"]);
-    assert_eq!(std::fs::read(dir.join("ca/ca.pem")).unwrap(), before, "a plan does nothing");
+    assert_eq!(
+        std::fs::read(dir.join("ca/ca.pem")).unwrap(),
+        before,
+        "a plan must not change anything"
+    );
     works(&["ca", "rotate"]);
     fails(&["ca", "rotate"], "--finish");
     works(&["ca", "issue", "eu-1", "--region", "eu"]);

@@ -75,7 +75,7 @@ fn unrecognized_records_are_reported() {
     let output = run(dir, &["detect", "--no-state", "auth.json"]);
     let stdout = text(&output.stdout);
     assert!(stdout.contains("43 of 43 records were not recognised"), "{stdout}");
-    assert_eq!(code(&output), 1, "nothing was judged");
+    assert_eq!(code(&output), 1, "no record was analyzed");
     write_file(dir, "conn.log", &Conn::log(8, 0.2, false, 40));
     let both = run(dir, &["detect", "--no-state", "auth.json", "conn.log"]);
     assert_eq!(code(&both), 0, "{}", text(&both.stderr));
@@ -114,7 +114,7 @@ fn unreadable_file_is_reported_without_failing_the_run() {
     assert!(text(&output.stderr).contains("absent.log"));
     let json: Value = serde_json::from_slice(&output.stdout).unwrap();
     assert_eq!(json["verdicts"]["total"], 4_000);
-    assert!(text(&output.stdout).contains("absent.log"), "the report names it, too");
+    assert!(text(&output.stdout).contains("absent.log"), "the report must name the file");
 }
 
 #[test]

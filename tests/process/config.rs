@@ -34,7 +34,7 @@ fn config_check_finds_certificate_and_data_dir_problems() {
         );
     };
     run_ok(dir, "config template 3-region --out etc --cluster test");
-    expect_problem(&["etc/ca.pem is not there", "watchfire ca init test"]);
+    expect_problem(&["etc/ca.pem not found", "watchfire ca init test"]);
     // The output also confirms the parts that are valid.
     let report = run(dir, &["config", "check", "etc/eu-1.toml"]);
     assert!(
@@ -42,7 +42,7 @@ fn config_check_finds_certificate_and_data_dir_problems() {
     );
     run_ok(dir, "ca init test --folder etc");
     let issue = "watchfire ca issue eu-1 --region eu --folder DIR";
-    expect_problem(&["etc/eu-1.pem is not there", issue]);
+    expect_problem(&["etc/eu-1.pem not found", issue]);
     run_ok(dir, "ca issue eu-1 --region eu --folder etc");
     assert_eq!(problems(dir), (vec![], 0));
     let report = run(dir, &["config", "check", "etc/eu-1.toml"]);
@@ -56,24 +56,24 @@ fn config_check_finds_certificate_and_data_dir_problems() {
     expect_problem(&["etc/eu-1.pem", issue]);
     copy("etc/eu-1.key", "eu-1.key");
     copy("etc/us-1.key", "etc/eu-1.key");
-    expect_problem(&["etc/eu-1.pem is of spiffe://test/node/us/us-1", issue]);
+    expect_problem(&["etc/eu-1.pem is issued to spiffe://test/node/us/us-1", issue]);
     run_ok(dir, "ca init test --folder other");
     run_ok(dir, "ca issue eu-1 --region eu --folder other");
     copy("other/eu-1.pem", "etc/eu-1.pem");
     copy("other/eu-1.key", "etc/eu-1.key");
-    expect_problem(&["etc/eu-1.pem: certificate: another authority has signed it", issue]);
+    expect_problem(&["etc/eu-1.pem: certificate: signed by another authority", issue]);
     copy("eu-1.pem", "etc/eu-1.pem");
     copy("eu-1.key", "etc/eu-1.key");
     assert_eq!(problems(dir), (vec![], 0));
 
     // A file with the same name prevents the directory from being created.
     fs::write(dir.join("etc/eu-1"), "").unwrap();
-    expect_problem(&["the data folder etc/eu-1", "not a directory"]);
+    expect_problem(&["the data directory etc/eu-1", "not a directory"]);
     fs::remove_file(dir.join("etc/eu-1")).unwrap();
     fs::create_dir(dir.join("etc/eu-1")).unwrap();
     fs::set_permissions(dir.join("etc/eu-1"), fs::Permissions::from_mode(0o500)).unwrap();
     if fs::write(dir.join("etc/eu-1/try"), "").is_err() {
-        expect_problem(&["the data folder etc/eu-1"]);
+        expect_problem(&["the data directory etc/eu-1"]);
     } else {
         check_read_only_data_dir_as_root(dir);
     }
@@ -94,5 +94,5 @@ fn check_read_only_data_dir_as_root(dir: &Path) {
     let mut check = unprivileged(env!("CARGO_BIN_EXE_watchfire"));
     let report = check.args(["config", "check", "etc/eu-1.toml"]).output().unwrap();
     assert_eq!(report.status.code(), Some(1), "{report:?}");
-    assert!(text(&report.stdout).contains("the data folder etc/eu-1"), "{report:?}");
+    assert!(text(&report.stdout).contains("the data directory etc/eu-1"), "{report:?}");
 }

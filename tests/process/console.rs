@@ -54,15 +54,15 @@ fn incident_can_be_opened_and_labelled() {
     let console = format!("{} console --record seen.jsonl", env!("CARGO_BIN_EXE_watchfire"));
     terminal.tmux(&["new-session", "-d", "-x", "80", "-y", "24", &console]);
     let incidents = || -> Vec<Value> {
-        let output = run(dir, &["threats", "incidents", "--output", "json"]);
+        let output = run(dir, &["findings", "incidents", "--output", "json"]);
         serde_json::from_slice(&output.stdout).unwrap()
     };
     let title = incidents()[0]["title"].as_str().unwrap().to_owned();
     terminal.press("2", &title[..30]);
-    terminal.press("Enter", "what to do");
-    terminal.press("f", "a false positive, closed: done");
+    terminal.press("Enter", "Recommended action");
+    terminal.press("f", "closed as false positive: done");
     assert!(incidents().is_empty());
-    terminal.press("u", "open again, without a label: done");
+    terminal.press("u", "reopened, label removed: done");
     assert_eq!(incidents().len(), 1);
     let exceptions = || {
         let cluster = "watchfire-cluster/operator.toml";
@@ -71,11 +71,11 @@ fn incident_can_be_opened_and_labelled() {
     terminal.wait_for(&title[..30]);
     terminal.press("e", "expected, closed: done");
     assert!(incidents().is_empty() && exceptions().contains("ws1.corp.example"));
-    terminal.press("u", "open again, without a label: done");
+    terminal.press("u", "reopened, label removed: done");
     assert!(incidents().len() == 1 && exceptions().starts_with("no exceptions"));
     // A recording shows the same incident without connecting to the cluster.
     terminal.tmux(&["send-keys", "q"]);
-    until("it ends", || terminal.tmux(&["list-sessions"]).is_empty().then_some(()));
+    until("the console exits", || terminal.tmux(&["list-sessions"]).is_empty().then_some(()));
     let replay = format!("{} console --replay seen.jsonl", env!("CARGO_BIN_EXE_watchfire"));
     terminal.tmux(&["new-session", "-d", "-x", "80", "-y", "24", &replay]);
     terminal.wait_for("recorded at");

@@ -248,10 +248,10 @@ fn incidents_over_the_rate_limit_are_counted() {
     (0..12).for_each(|n| cluster.attack(&format!("host{n}.example")));
     let pending =
         |metrics: &str| value(metrics, "watchfire_notifications_pending{channel=\"chat\"}");
-    until("all are pending", || (cluster.sum(pending) == 12.0).then_some(()));
+    until("all notifications are pending", || (cluster.sum(pending) == 12.0).then_some(()));
     chat.set_broken(false);
-    chat.wait_for("And 3 more");
-    until("they are counted", || {
+    chat.wait_for("3 more incidents");
+    until("the summarized incidents are counted", || {
         (cluster.sum(|metrics| loss_count(metrics, "notification_summarized")) == 3.0).then_some(())
     });
 }
@@ -263,10 +263,10 @@ fn faulty_message_is_dropped_visibly_without_blocking_others() {
     cluster.attack("first.example");
     hook.wait_for("first.example");
     cluster.attack("poison.example");
-    until("it is rejected", || (cluster.failing("hook") == 1.0).then_some(()));
+    until("the message is rejected", || (cluster.failing("hook") == 1.0).then_some(()));
     cluster.attack("second.example");
     hook.wait_for("second.example");
-    until("it is dropped", || (cluster.failing("hook") == 0.0).then_some(()));
+    until("the message is dropped", || (cluster.failing("hook") == 0.0).then_some(()));
     let log = cluster.notify("log");
     let dropped = log.lines().find(|line| line.contains("REFUSED")).unwrap();
     assert!(dropped.contains("poison.example (HTTP 400: cannot parse this one)"), "{log}");

@@ -112,14 +112,14 @@ fn check_rejoin(dir: &Path, name: &str, founder: &mut Node) {
     fs::remove_dir_all(dir.join("etc").join(name)).unwrap();
     let operator = ["--cluster", "etc/operator.toml"];
     let remove = || watchfire(dir).args(["cluster", "remove", name]).args(operator).output();
-    until("it is removed", || remove().unwrap().status.success().then_some(()));
+    until("the node is removed", || remove().unwrap().status.success().then_some(()));
     let status = || watchfire(dir).args(["cluster", "status"]).args(operator).output();
-    until("the others are well", || status().unwrap().status.success().then_some(()));
+    until("the remaining nodes are healthy", || status().unwrap().status.success().then_some(()));
     *founder = start_node(dir, name, &["--config", &format!("etc/{name}.toml")]);
     wait_ready(dir, name);
     let members = run_ok(watchfire(dir).args(["cluster", "members"]).args(operator));
     let own = members.lines().find(|line| line.starts_with(name)).unwrap();
-    assert!(!own.contains(" 1 "), "it is who it was, or of another cluster: {members}");
+    assert!(!own.contains(" 1 "), "the node must rejoin with a new ID: {members}");
     assert!(members.lines().count() > 3, "{members}");
 }
 
@@ -221,7 +221,7 @@ fn compose_cluster_is_reachable_from_the_host() {
     let run = |name| Node(service_command(&compose, name, None).current_dir(dir).spawn().unwrap());
     let _nodes = ["eu-1", "us-1", "ap-1"].map(run);
     let status = ["cluster", "status", "--cluster", "etc/operator.toml"];
-    until("the host sees all three", || {
+    until("the host reaches all three nodes", || {
         let output = watchfire(dir).args(status).output().unwrap();
         let printed = String::from_utf8_lossy(&output.stdout).into_owned();
         (output.status.success() && printed.matches("127.0.0.1:").count() == 3).then_some(())

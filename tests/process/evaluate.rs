@@ -64,21 +64,21 @@ fn input_errors_name_their_location() {
     let dir = fixture();
     let output = evaluate(dir.path(), &["--label", "class"]);
     assert_eq!(output.status.code(), Some(1));
-    assert!(error(&output).contains("train.csv: no column \"class\""), "{}", error(&output));
+    assert!(error(&output).contains("train.csv: column \"class\" not found"), "{}", error(&output));
 
     let output = evaluate(dir.path(), &["--label", "label", "--benign", "normal"]);
-    assert_eq!(output.status.code(), Some(2), "an option given twice is wrong usage");
+    assert_eq!(output.status.code(), Some(2), "a repeated option is a usage error");
 
     let test = dir.path().join("test.csv");
     std::fs::write(&test, table(5, 0, true) + "7,1,2\n").unwrap();
     let output = evaluate(dir.path(), &["--label", "label"]);
     let printed = error(&output);
     assert_eq!(output.status.code(), Some(1));
-    assert!(printed.contains("test.csv: line 7: 3 cells, the header names 5"), "{printed}");
+    assert!(printed.contains("test.csv: line 7: 3 cells, but the header has 5"), "{printed}");
 
     std::fs::write(dir.path().join("train.csv"), table(90, 0, false)).unwrap();
     let output = evaluate(dir.path(), &["--label", "label"]);
-    assert!(error(&output).contains("has the 400 rows that models need"), "{}", error(&output));
+    assert!(error(&output).contains("needs at least 400 rows"), "{}", error(&output));
 }
 
 #[test]
@@ -91,7 +91,7 @@ fn spreadsheet_export_evaluates_like_plain_csv() {
     };
     let (plain, stderr) = measured(&[]);
     assert!(stderr.contains("features: bytes, packets, proto\n"), "{stderr}");
-    assert!(stderr.contains("left out: row (an identifier), label (the label)"), "{stderr}");
+    assert!(stderr.contains("excluded: row (an identifier), label (label)"), "{stderr}");
     let test = table(300, 5_000, true).replace("label", "Label").replace(",ok", ", OK ");
     let test = format!("sep=;\r\n{}", test.replace(',', ";").replace('\n', "\r\n"));
     std::fs::write(dir.path().join("test.csv"), test.replace("theft", "th\u{e9}ft")).unwrap();

@@ -18,7 +18,7 @@ const RULES: usize = 40;
 /// show at once.
 const HOSTS: usize = 30;
 
-const SUCCESS: &str = "Logon succeeded after many failures";
+const SUCCESS: &str = "Successful logon after brute force";
 
 fn windows(second: usize, host: &str, id: usize) -> String {
     let time = format!("2026-01-05T08:{:02}:{:02}Z", second / 60, second % 60);
@@ -90,16 +90,18 @@ fn detect_shows_every_rule_and_every_incident() {
 
     let id = finding_id(dir, "ws0", &["--state"]);
     assert_names_every_step(&output(dir, &["explain", &id]));
-    assert_names_every_step(&output(dir, &["threats", "show", &id, "--state"]));
-    assert_separate(&json(dir, &["threats", "incidents", "--state", "--output", "json"]));
-    let page = output(dir, &["threats", "incidents", "--state", "--limit", "5", "--offset", "20"]);
+    assert_names_every_step(&output(dir, &["findings", "show", &id, "--state"]));
+    assert_separate(&json(dir, &["findings", "incidents", "--state", "--output", "json"]));
+    let page = output(dir, &["findings", "incidents", "--state", "--limit", "5", "--offset", "20"]);
     assert!(page.ends_with("5 of 31 incidents; next page: --offset 25\n"), "{page}");
 
     // A later run numbers its examples from the start, and must not replace the only ones of rules.
     let later: String = (0..3).map(|n| windows(200 + n, "ws0", 9_000)).collect();
     std::fs::write(dir.join("later.json"), later).unwrap();
     output(dir, &["detect", "--rules", "steps.yml", "later.json"]);
-    assert!(output(dir, &["threats", "show", &id, "--state"]).contains("Security log cleared"));
+    assert!(
+        output(dir, &["findings", "show", &id, "--state"]).contains("Security event log cleared")
+    );
 }
 
 fn console_page(port: u16, path: &str, session: &str) -> String {
@@ -128,7 +130,7 @@ fn three_nodes_show_every_rule_and_every_incident() {
         let name = format!("windows-{round}.json");
         std::fs::copy(dir.join("windows.json"), dir.join(&name)).unwrap();
         output(dir, &["send", &name]);
-        let shown = output(dir, &["threats", "show", &finding_id(dir, "ws0", &[])]);
+        let shown = output(dir, &["findings", "show", &finding_id(dir, "ws0", &[])]);
         (0..RULES).all(|n| shown.contains(&format!("T1562.{n:03}"))).then_some(())
     });
 
@@ -145,7 +147,7 @@ fn three_nodes_show_every_rule_and_every_incident() {
         assert_eq!(page.as_array().unwrap().len(), 3);
 
         let id = finding_id(dir, "ws0", &["--node", name]);
-        assert_names_every_step(&output(dir, &["threats", "show", &id, "--node", name]));
+        assert_names_every_step(&output(dir, &["findings", "show", &id, "--node", name]));
         let explanation = get(node, &format!("/api/v1/findings/{id}/explanation")).2;
         assert_names_every_step(&explanation["matched_rules"].to_string());
         assert_names_every_step(&console_page(node, &format!("/threats/{id}"), &session));

@@ -39,24 +39,24 @@ fn feed_resumes_after_restart_without_duplicates() {
     // A missing log must not stop the feed of an existing one.
     let feed = ["--feed", "auth.log", "--feed", "missing.log"];
     let up = TestCluster::start(dir, port, &feed);
-    until("all of it is acknowledged", || {
+    until("all events are acknowledged", || {
         up_output(dir).contains(&format!("{LOGONS} events acknowledged (region)")).then_some(())
     });
     assert!(up_output(dir).contains("missing.log"), "{}", up_output(dir));
-    assert!(up_output(dir).contains("watchfire threats list"), "{}", up_output(dir));
-    let listed = run(dir, &["threats", "list"]);
+    assert!(up_output(dir).contains("watchfire findings list"), "{}", up_output(dir));
+    let listed = run(dir, &["findings", "list"]);
     let listing = text(&listed.stdout);
     assert!(listed.status.success() && listing.contains("10.1.2.3"), "{listing}");
     signal(&up.child, "TERM");
-    until("all ended", || {
+    until("all nodes exit", || {
         ["eu-1", "us-1", "ap-1"].iter().all(|n| processes(dir, n).is_empty()).then_some(())
     });
     drop(up);
     let _up = TestCluster::start(dir, port, &feed);
-    until("it goes on where it was", || {
-        up_output(dir).contains("judged now: nothing new").then_some(())
+    until("the feed resumes at its saved position", || {
+        up_output(dir).contains("analyzed now: nothing new").then_some(())
     });
-    assert_eq!(text(&run(dir, &["threats", "list"]).stdout), listing);
+    assert_eq!(text(&run(dir, &["findings", "list"]).stdout), listing);
 }
 
 #[test]
@@ -64,7 +64,7 @@ fn node_follows_configured_logs() {
     let temp = tempfile::tempdir().unwrap();
     let dir = &temp.path().canonicalize().unwrap();
     TestCluster::start(dir, reserve_ports(), &["--regions", "eu", "--nodes", "1"]).stop();
-    until("it has ended", || processes(dir, "eu-1").is_empty().then_some(()));
+    until("the node exits", || processes(dir, "eu-1").is_empty().then_some(()));
     let config = "watchfire-cluster/eu-1.toml";
     let original = fs::read_to_string(dir.join(config)).unwrap();
     fs::write(dir.join(config), original + "\n[[logs]]\npath = \"../logs\"\n").unwrap();
@@ -78,22 +78,24 @@ fn node_follows_configured_logs() {
         .spawn()
         .unwrap();
     // The log directory is created after the node has started.
-    until("it runs", || fs::read_to_string(dir.join("node.err")).ok()?.find("logs")?.into());
+    until("the node starts", || {
+        fs::read_to_string(dir.join("node.err")).ok()?.find("logs")?.into()
+    });
     let logs = dir.join("logs");
     fs::create_dir(&logs).unwrap();
     fs::write(logs.join("auth.log"), first).unwrap();
     let verdicts = || {
-        let listed = run(dir, &["threats", "list", "--output", "json"]);
+        let listed = run(dir, &["findings", "list", "--output", "json"]);
         let all: Value = serde_json::from_slice(&listed.stdout).unwrap_or_default();
         let all = all["threats"].as_array().cloned().unwrap_or_default();
         all.iter().filter_map(|finding| finding["verdicts"].as_u64()).sum::<u64>()
     };
     let all = LOGONS as u64;
-    until("what is there is judged", || (verdicts() > all / 3).then_some(()));
+    until("the existing records are analyzed", || (verdicts() > all / 3).then_some(()));
     // The node keeps following across a rotation.
     fs::rename(logs.join("auth.log"), logs.join("auth.log.1")).unwrap();
     fs::write(logs.join("auth.log"), rest).unwrap();
-    until("what comes is judged", || (verdicts() > all * 9 / 10).then_some(()));
+    until("the new records are analyzed", || (verdicts() > all * 9 / 10).then_some(()));
     signal(&node, "TERM");
     assert!(node.wait().unwrap().success());
     let stderr = fs::read_to_string(dir.join("node.err")).unwrap();

@@ -55,13 +55,13 @@ fn node_forecasts_from_its_hourly_counts() {
     let forecast =
         |more: &[&str]| run(dir, &[&["forecast", "--threats", "--until", END], more].concat());
     let printed = stdout_of(&forecast(&[]));
-    for part in ["events ", "threats ", "needs", "day 3", "assumed"] {
+    for part in ["events ", "threats ", "capacity ", "day 3", "assumed"] {
         assert!(printed.contains(part), "{part}: {printed}");
     }
     let printed =
         stdout_of(&forecast(&["--region", "eu", "--class", "brute_force", "--hours", "24"]));
     assert!(printed.contains("attacks brute_force in eu"), "{printed}");
-    assert!(!printed.contains("needs "), "{printed}");
+    assert!(!printed.contains("capacity "), "{printed}");
     let printed = stdout_of(&forecast(&["--source", "gate", "--output", "-", "--levels", "80,90"]));
     assert!(printed.starts_with("series,origin,t,mean,lo80,hi80,lo90,hi90\n"), "{printed}");
     assert_eq!(printed.lines().filter(|line| line.starts_with("events of gate,")).count(), 72);
@@ -69,7 +69,7 @@ fn node_forecasts_from_its_hourly_counts() {
     let unknown_region = forecast(&["--region", "mars"]);
     assert!(!unknown_region.status.success());
     let error = String::from_utf8_lossy(&unknown_region.stderr).into_owned();
-    assert!(error.contains("has counted nothing of region mars"), "{error}");
+    assert!(error.contains("has no counts for region mars"), "{error}");
     // There are no counts for the weeks before the current time.
     let now = run(dir, &["forecast", "--threats"]);
     let error = String::from_utf8_lossy(&now.stderr).into_owned();
@@ -86,7 +86,7 @@ fn long_capture_is_forecast_in_report_and_from_state() {
     let detected = run(dir, &[&["detect", "auth.log"], &arguments[..]].concat());
     assert!(detected.status.code().is_some_and(|code| code <= 1), "{detected:?}");
     let page = fs::read_to_string(dir.join("r.html")).unwrap();
-    assert!(page.contains("What comes next") && page.contains("in the first day"));
+    assert!(page.contains("Three-day forecast") && page.contains("in the first day"));
     let forecast = || stdout_of(&run(dir, &["forecast", "--threats", "--state", "kept"]));
     let first = forecast();
     let again = run(dir, &["detect", "auth.log", "--state", "kept", "--year", "2026"]);
@@ -94,10 +94,10 @@ fn long_capture_is_forecast_in_report_and_from_state() {
     assert_eq!(forecast(), first, "a file that is read again counts once");
     let printed =
         stdout_of(&run(dir, &["forecast", "--threats", "--state", "kept", "--report", "f.html"]));
-    assert!(printed.contains("kept/state.redb has seen before 2026-01-20T00:00:00Z"), "{printed}");
-    assert!(printed.contains("assumed") && printed.contains("needs"), "{printed}");
+    assert!(printed.contains("kept/state.redb before 2026-01-20T00:00:00Z"), "{printed}");
+    assert!(printed.contains("assumed") && printed.contains("capacity "), "{printed}");
     let page = fs::read_to_string(dir.join("f.html")).unwrap();
-    assert!(page.contains("What it will need") && page.contains("<svg"));
+    assert!(page.contains("Required capacity") && page.contains("<svg"));
     let missing = run(dir, &["forecast", "--threats", "--state", "none"]);
     assert!(!missing.status.success() && !dir.join("none").exists());
 }

@@ -36,9 +36,9 @@ pub fn json(dir: &Path, arguments: &[&str]) -> Value {
     serde_json::from_str(&output(dir, arguments)).unwrap()
 }
 
-/// Returns the findings that `threats list` shows with these arguments.
+/// Returns the findings that `findings list` shows with these arguments.
 pub fn findings(dir: &Path, arguments: &[&str]) -> Vec<Value> {
-    let list = ["threats", "list", "--output", "json", "--limit", "1000"];
+    let list = ["findings", "list", "--output", "json", "--limit", "1000"];
     json(dir, &[&list, arguments].concat())["threats"].as_array().unwrap().clone()
 }
 

@@ -143,7 +143,7 @@ fn check(dir: &Path, written: &WriterTotals) {
         events += ledger.events();
         flagged += ledger.flagged();
     }
-    assert_eq!(events, written.lines, "lines judged and lines written");
+    assert_eq!(events, written.lines, "analyzed and written lines differ");
     assert_eq!(segments, written.rotations + 1);
     let mut counted = 0;
     let mut stored = Vec::new();
@@ -152,8 +152,8 @@ fn check(dir: &Path, written: &WriterTotals) {
         stored.push(t.id.to_string());
     })
     .unwrap();
-    assert_eq!(counted, flagged, "every threat verdict is in one threat");
-    assert!(!stored.is_empty(), "the scans were found");
+    assert_eq!(counted, flagged, "each flagged event must be in one finding");
+    assert!(!stored.is_empty(), "the scans must be detected");
     let mut reported: BTreeMap<(String, String), u32> = BTreeMap::new();
     for line in std::fs::read_to_string(dir.join("findings.ndjson")).unwrap().lines() {
         let line: Value = serde_json::from_str(line).unwrap();
@@ -161,15 +161,19 @@ fn check(dir: &Path, written: &WriterTotals) {
         *reported.entry((id, line["activity_name"].as_str().unwrap().to_owned())).or_default() += 1;
     }
     for id in &stored {
-        assert_eq!(reported.get(&(id.clone(), "Create".into())), Some(&1), "{id} was told of once");
+        assert_eq!(
+            reported.get(&(id.clone(), "Create".into())),
+            Some(&1),
+            "{id} must be created once"
+        );
     }
     for ((id, activity), times) in &reported {
         assert!(*times == 1 || activity == "Update", "{id}: {activity} {times} times");
     }
     println!(
-        "{events} events, {segments} files, {} threats, {told_n} lines",
+        "{events} events, {segments} files, {} findings, {} lines",
         stored.len(),
-        told_n = reported.len()
+        reported.len()
     );
 }
 

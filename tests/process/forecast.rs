@@ -95,11 +95,14 @@ fn invalid_rows_are_reported_with_line_number() {
         (good.replacen(",3\n", ",three\n", 1), "line 2: value: `three`"),
         (good.replacen(",3\n", ",-3\n", 1), "series gate, line 2: -3 is negative"),
         (good.replacen(",3\n", ",\n", 1), "line 2"),
-        (good.replacen(",3\n", ",3,4\n", 1), "line 2: 4 columns where the header names 3"),
-        (good.replacen("2026-03-01T00", "2026-13-01T00", 1), "line 2: t: time `2026-13"),
-        ("series,t,value\ngate,1,5\n".into(), "too few"),
-        (good.replacen("value", "count", 1), "no column \"value\""),
-        (String::new(), "no row"),
+        (good.replacen(",3\n", ",3,4\n", 1), "line 2: expected 3 columns, found 4"),
+        (
+            good.replacen("2026-03-01T00", "2026-13-01T00", 1),
+            "line 2: t: invalid timestamp `2026-13",
+        ),
+        ("series,t,value\ngate,1,5\n".into(), "not enough data"),
+        (good.replacen("value", "count", 1), "column \"value\" not found"),
+        (String::new(), "no data rows"),
     ];
     for (text, expected) in cases {
         std::fs::write(dir.path().join("in.csv"), text).unwrap();

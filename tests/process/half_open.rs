@@ -63,7 +63,7 @@ fn half_open_flood_has_bounded_memory_and_spares_members() {
     while connections.len() < CONNECTIONS {
         for n in 0..500 {
             let connected = TcpStream::connect_timeout(&address, Duration::from_secs(10));
-            let mut stream = connected.expect("the door takes connections");
+            let mut stream = connected.expect("the listener accepts connections");
             // The write fails if the node has already evicted this connection.
             let _evicted = match n % 3 {
                 0 => Ok(()),
@@ -78,7 +78,7 @@ fn half_open_flood_has_bounded_memory_and_spares_members() {
             world.commit_flag(&format!("with-{}", connections.len()));
         }
     }
-    let after = until("all strangers were told apart", || {
+    let after = until("all unauthenticated connections are refused", || {
         let now = member(&world);
         let refused = |s: &Value| s["connections"]["refused"].as_u64();
         let connections = refused(&now)? - refused(&before)?;
@@ -87,7 +87,7 @@ fn half_open_flood_has_bounded_memory_and_spares_members() {
     });
     peak = peak.max(resident_kib(process));
     let grown = peak - rss;
-    eprintln!("{CONNECTIONS} strangers: from {rss} to {peak} KiB at most, {grown} more");
+    eprintln!("{CONNECTIONS} connections: RSS {rss} KiB, peak {peak} KiB (+{grown})");
     assert!(grown < MAX_GROWTH_KIB, "{grown} KiB");
     assert_eq!(after["members"], before["members"]);
     assert_eq!(after["voters"], before["voters"]);

@@ -25,7 +25,7 @@ struct Node(Child);
 
 impl Node {
     fn start(dir: &Path, arguments: &[&str], log: &str) -> Self {
-        until("the one before ended", || processes(dir, "eu-1").is_empty().then_some(()));
+        until("the previous process exits", || processes(dir, "eu-1").is_empty().then_some(()));
         let log = fs::File::create(dir.join(log)).unwrap();
         let config = ["node", "--config", "watchfire-cluster/eu-1.toml", "--while-stdin"];
         let mut command = watchfire(dir);
@@ -72,7 +72,7 @@ fn node_logs_only_timestamped_warnings() {
     // Neither joining nor shutting down should log a warning.
     signal(&up.child, "TERM");
     for name in ["eu-1", "eu-2"] {
-        until("it ends", || processes(dir, name).is_empty().then_some(()));
+        until("the node exits", || processes(dir, name).is_empty().then_some(()));
         let log = fs::read_to_string(dir.join(format!("watchfire-cluster/{name}.log"))).unwrap();
         let warnings = log.lines().filter(|l| l.contains("WARN") || l.contains("ERROR"));
         assert!(warnings.clone().all(|line| line.contains("is barred")), "{log}");
@@ -80,7 +80,7 @@ fn node_logs_only_timestamped_warnings() {
     up.stop();
     // The same warning in JSON format.
     let _node = Node::start(dir, &["--log-format", "json"], "json.log");
-    until("it answers", || run(dir, &["cluster", "members"]).status.success().then_some(()));
+    until("the node responds", || run(dir, &["cluster", "members"]).status.success().then_some(()));
     assert!(!refused().status.success());
     let warned: Value =
         serde_json::from_str(&wait_for_line(&dir.join("json.log"), "is barred")).unwrap();
@@ -104,7 +104,7 @@ fn issue_backdated(dir: &Path, name: &str, days: u32) {
 
 /// Waits until eu-1 responds, and returns its status.
 fn node_status(dir: &Path) -> Value {
-    until("it answers", || {
+    until("the node responds", || {
         let all = run(dir, &["cluster", "status", "--output", "json"]);
         let all: Value = serde_json::from_slice(&all.stdout).ok()?;
         all["eu-1"]["certificate_days_left"].is_u64().then(|| all["eu-1"].clone())
@@ -121,13 +121,13 @@ fn certificate_expiry_is_reported_before_and_after() {
     up.stop();
     issue_backdated(dir, "eu-1", 70);
     let node = Node::start(dir, &[], "eu-1.log");
-    let warned = wait_for_line(&dir.join("eu-1.log"), "ends in 19 days");
+    let warned = wait_for_line(&dir.join("eu-1.log"), "expires in 19 days");
     assert!(warned.contains("WARN") && warned.contains("watchfire ca issue"), "{warned}");
     let now = node_status(dir);
     assert_eq!(now["certificate_days_left"], 19);
-    assert!(now["warnings"][0].as_str().unwrap().contains("ends in 19 days"), "{now}");
+    assert!(now["warnings"][0].as_str().unwrap().contains("expires in 19 days"), "{now}");
     let table = text(&run(dir, &["cluster", "status"]).stdout);
-    assert!(table.contains("eu-1             19 days  the certificate"), "{table}");
+    assert!(table.contains("eu-1             19 days  node certificate"), "{table}");
     drop(node);
     issue_backdated(dir, "eu-1", 91);
     issue_backdated(dir, "operator", 91);
@@ -135,7 +135,10 @@ fn certificate_expiry_is_reported_before_and_after() {
         let output = run(dir, arguments);
         let error = text(&output.stderr);
         assert_eq!(output.status.code(), Some(1), "{error}");
-        assert!(error.contains("this certificate ended on ") && error.contains(command), "{error}");
+        assert!(
+            error.contains("the certificate expired on ") && error.contains(command),
+            "{error}"
+        );
     };
     let config = ["node", "--config", "watchfire-cluster/eu-1.toml"];
     refused(&config, "`watchfire ca issue eu-1 --region eu`");
@@ -153,7 +156,7 @@ fn only_the_skewed_node_warns_of_clock_skew() {
     command.env("AHEAD", "20");
     world.spawn("us-1", command);
     world.wait_ready("us-1");
-    let warnings = until("it has heard the others", || {
+    let warnings = until("the node detects its clock skew", || {
         let all = world.status();
         (all["us-1"]["warnings"].as_array()?.len() == 1).then_some(all)
     });
@@ -198,17 +201,18 @@ fn node_renews_and_uses_its_certificate() {
     set_renewal_address("127.0.0.1:9");
     issue_backdated(dir, "eu-1", 61);
     let node = Node::start(dir, &[], "eu-1.log");
-    let warned =
-        wait_for_line(&dir.join("eu-1.log"), "the certificate of this node is not renewed");
-    assert!(warned.contains("127.0.0.1:9: connection"), "{warned}");
+    let warned = wait_for_line(&dir.join("eu-1.log"), "failed to renew the node certificate");
+    assert!(warned.contains("127.0.0.1:9: connection failed"), "{warned}");
     assert_eq!(node_status(dir)["certificate_days_left"], 28);
     drop(node);
     set_renewal_address(&address);
     let configured = fs::read(dir.join("watchfire-cluster/eu-1.pem")).unwrap();
     let node = Node::start(dir, &[], "eu-1.log");
-    until("it has a new one", || (node_status(dir)["certificate_days_left"] == 89).then_some(()));
+    until("the certificate is renewed", || {
+        (node_status(dir)["certificate_days_left"] == 89).then_some(())
+    });
     assert_eq!(node_status(dir)["warnings"], json!([]));
-    wait_for_line(&dir.join("ca.log"), "spiffe://dev/node/eu/eu-1 has a new certificate");
+    wait_for_line(&dir.join("ca.log"), "certificate renewed node=spiffe://dev/node/eu/eu-1");
     assert_eq!(fs::read(dir.join("watchfire-cluster/eu-1.pem")).unwrap(), configured);
     let metadata = fs::metadata(dir.join("watchfire-cluster/eu-1/renewed.pem")).unwrap();
     assert_eq!(metadata.permissions().mode() & 0o777, 0o600);
@@ -229,7 +233,7 @@ fn node_renews_and_uses_its_certificate() {
     assert!(refused().contains("not a member"), "{}", refused());
     assert!(run(dir, &["cluster", "bar", "eu-9"]).status.success());
     assert!(refused().contains("is barred"), "{}", refused());
-    wait_for_line(&dir.join("ca.log"), "spiffe://dev/node/eu/eu-9 gets no new certificate");
+    wait_for_line(&dir.join("ca.log"), "renewal refused node=spiffe://dev/node/eu/eu-9");
     assert!(!renewal.data_dir.exists());
     // After a CA rotation, renewed certificates are signed by the new CA.
     issue_backdated(dir, "eu-1", 61);
@@ -238,7 +242,9 @@ fn node_renews_and_uses_its_certificate() {
     let rotate = ["ca", "rotate", "--folder", "watchfire-cluster"];
     assert!(run(dir, &rotate).status.success());
     let node = Node::start(dir, &[], "eu-1.log");
-    until("it has a new one", || (node_status(dir)["certificate_days_left"] == 89).then_some(()));
+    until("the certificate is renewed", || {
+        (node_status(dir)["certificate_days_left"] == 89).then_some(())
+    });
     assert!(run(dir, &[&rotate[..], &["--finish"]].concat()).status.success());
     let renewed = read(&dir.join("watchfire-cluster/eu-1/renewed.pem")).unwrap();
     let authority = read(&dir.join("watchfire-cluster/ca.pem")).unwrap();

@@ -44,7 +44,7 @@ fn measure(per_region: usize) {
         regions.insert(process, region);
     }
     let current_terms = || {
-        until("all answer", || {
+        until("all nodes respond", || {
             let output = run(dir, &["cluster", "status", "--output", "json"]);
             let all: Value = serde_json::from_slice(&output.stdout).ok()?;
             let all = all.as_object()?;

@@ -76,7 +76,7 @@ impl Site {
 }
 
 fn findings(dir: &Path, address: &str) -> Vec<Value> {
-    let output = run(dir, &["threats", "list", "--entity", address, "--output", "json"]);
+    let output = run(dir, &["findings", "list", "--entity", address, "--output", "json"]);
     let list: Value = serde_json::from_slice(&output.stdout).unwrap_or_default();
     let all = list["threats"].as_array().into_iter().flatten();
     all.filter(|finding| finding["class"] == "brute_force").cloned().collect()
@@ -225,7 +225,7 @@ fn each_protocol_names_the_cause_when_nothing_is_parsed() {
     assert_eq!(status, 422);
     assert!(problem["detail"].as_str().unwrap().contains("no known format"), "{problem}");
     for (path, body, cause) in [
-        (HEC, r#"{"event":"not a log"}"#, "no time"),
+        (HEC, r#"{"event":"not a log"}"#, "no timestamp"),
         (HEC, r#"{"event":"#, "not a JSON object"),
         ("/services/collector/raw", "not a log", "no known format"),
     ] {
@@ -254,7 +254,8 @@ fn local_times_use_the_zone_configured_for_their_source() {
     let _nodes = NodeProcesses::take_over(up, &site.dir);
     site.post(0, LOGS, "", attack("198.51.100.1", 100).as_bytes());
     site.post(0, "/api/v1/logs?timezone=+02:00", "", attack("198.51.100.2", 100).as_bytes());
-    let mut stream = until("it listens", || TcpStream::connect(("127.0.0.1", syslog)).ok());
+    let mut stream =
+        until("the syslog port is open", || TcpStream::connect(("127.0.0.1", syslog)).ok());
     stream.write_all(attack("198.51.100.3", 100).as_bytes()).unwrap();
     // These envelopes carry the true time, 2026-01-05 18:00 UTC.
     let enveloped =

@@ -1,4 +1,4 @@
-//! Runs the commands in `docs/install.md` verbatim on simulated machines.
+//! Runs the commands in `docs/operations/install.md` verbatim on simulated machines.
 
 use std::fs;
 use std::path::Path;
@@ -52,7 +52,7 @@ fn on_machines(scripts: &[String]) -> Option<String> {
 
 #[test]
 fn install_guide_yields_a_three_region_cluster() {
-    let mut steps = commands("docs/install.md");
+    let mut steps = commands("docs/operations/install.md");
     assert_eq!(steps.len(), 10, "{steps:#?}");
     // Finally, check that all nodes are members and that none runs as root.
     steps.push(

@@ -32,7 +32,7 @@ impl Invitation {
         let mut out = BufReader::new(child.stdout.take().unwrap());
         let token = loop {
             let mut line = String::new();
-            assert!(out.read_line(&mut line).unwrap() > 0, "it printed no token");
+            assert!(out.read_line(&mut line).unwrap() > 0, "no token was printed");
             if let Some(token) = line.trim().strip_prefix("watchfire join ") {
                 break token.to_owned();
             }
@@ -81,8 +81,8 @@ fn node_joins_with_single_use_token() {
     assert!(succeeded && printed.contains("eu-2 has its certificate"), "{printed}");
     // The token cannot be reused, because the inviter has exited. Meanwhile the node becomes a
     // member.
-    assert_refused(dir, &token, "does not answer");
-    until("it is a member", || {
+    assert_refused(dir, &token, "cannot reach");
+    until("the node is a member", || {
         let all = run(dir, &["cluster", "members", "--output", "json"]);
         let all: Value = serde_json::from_slice(&all.stdout).ok()?;
         let member = all.as_object()?.values().find(|m| m["name"] == "eu-2")?.clone();
@@ -121,7 +121,7 @@ fn invalid_token_is_rejected_without_writing_files() {
         change(&mut parsed);
         parsed.to_string()
     };
-    assert_refused(dir, &changed(&|t| t.pin[3] ^= 1), "not the authority");
+    assert_refused(dir, &changed(&|t| t.pin[3] ^= 1), "does not match the token's");
     assert_refused(dir, &changed(&|t| t.secret.0[3] ^= 1), "another invitation");
     // A different server listens at the token's address.
     let other = TcpListener::bind(("127.0.0.1", 0)).unwrap();
@@ -130,7 +130,11 @@ fn invalid_token_is_rejected_without_writing_files() {
         let (mut stream, _) = other.accept().unwrap();
         stream.write_all(b"HTTP/1.1 400 Bad Request\r\n\r\n").unwrap();
     });
-    assert_refused(dir, &changed(&|t| t.address.clone_from(&elsewhere)), "not the authority");
+    assert_refused(
+        dir,
+        &changed(&|t| t.address.clone_from(&elsewhere)),
+        "does not match the token's",
+    );
     impostor.join().unwrap();
     // The token is still valid, but only once.
     let output = try_join(dir, &token, "good");
@@ -148,12 +152,12 @@ fn invalid_token_is_rejected_without_writing_files() {
         assert_refused(dir, &wrong, "another invitation");
     }
     let (succeeded, printed) = invitation.finish();
-    assert!(!succeeded && printed.contains("somebody else tries to join"), "{printed}");
+    assert!(!succeeded && printed.contains("cancelled after 5 invalid tokens"), "{printed}");
     // The invitation expires unused, and a late attempt gets an expiry error.
     let invitation = Invitation::start(dir, "ca", &["--seeds", "127.0.0.1:9", "--for", "1s"]);
     let late = invitation.token.clone();
     let (succeeded, printed) = invitation.finish();
-    assert!(!succeeded && printed.contains("did not come in time"), "{printed}");
+    assert!(!succeeded && printed.contains("the token expired before"), "{printed}");
     until("a second has passed", || {
         let output = try_join(dir, &late, "nothing");
         text(&output.stderr).contains("token expired").then_some(())

@@ -75,7 +75,7 @@ impl WriteLoad {
     }
 
     pub fn assert_running(&self) {
-        assert!(!self.clients.is_finished(), "a client has ended");
+        assert!(!self.clients.is_finished(), "a client exited");
     }
 
     /// Waits until every client has had a new write acknowledged.
@@ -83,7 +83,7 @@ impl WriteLoad {
         let (before, since) = (self.acknowledged(), Instant::now());
         while !before.iter().zip(self.acknowledged()).all(|(before, now)| now > *before) {
             self.assert_running();
-            assert!(since.elapsed() < RECOVERY_TIMEOUT, "the nodes are back, and no writes are");
+            assert!(since.elapsed() < RECOVERY_TIMEOUT, "writes did not resume after the restart");
             sleep(Duration::from_millis(20));
         }
     }
@@ -119,7 +119,11 @@ fn run_kill_cycles(port: u16, more: &[&str], cycles: usize) {
         }
         let since = Instant::now();
         load.wait_for_progress();
-        println!("cycle {cycle}: {} killed, {:?} until all write", victims.len(), since.elapsed());
+        println!(
+            "cycle {cycle}: {} killed, {:?} until writes resume",
+            victims.len(),
+            since.elapsed()
+        );
     }
     println!("{} commands acknowledged", load.finish(&nodes));
 }
@@ -144,7 +148,7 @@ impl NodeProcesses {
         for name in nodes.names.clone() {
             nodes.start(&name);
         }
-        until("it has a leader", || leader(dir));
+        until("a leader is elected", || leader(dir));
         nodes
     }
 
@@ -170,7 +174,7 @@ impl NodeProcesses {
 
     pub fn kill(&mut self, name: &str) {
         let mut child = self.running.remove(name).unwrap();
-        assert!(child.try_wait().unwrap().is_none(), "{name} had ended: see its log");
+        assert!(child.try_wait().unwrap().is_none(), "{name} had already exited: see its log");
         child.kill().unwrap();
         child.wait().unwrap();
     }
@@ -256,7 +260,7 @@ async fn write(
         progress.acknowledged[n].store(sequence, Ordering::SeqCst);
         if sequence % READ_EVERY == 0 {
             let stored = read(links, nodes, &name).await;
-            assert_eq!(stored, sequence.to_string(), "{name}: lost, or one of old done again");
+            assert_eq!(stored, sequence.to_string(), "{name}: a write was lost or replayed");
         }
     }
 }

@@ -50,7 +50,7 @@ fn false_positive_label_lowers_score_until_removed() {
         let line = printed.lines().find(|l| l.contains(line)).unwrap();
         line.split([' ', ',']).filter_map(|w| w.parse().ok()).collect()
     };
-    let (bayes, threshold) = (numbers("Bayes:"), numbers("threshold of two"));
+    let (bayes, threshold) = (numbers("Bayes:"), numbers("detector threshold"));
     assert!(bayes[1] < bayes[0] && threshold[1] > threshold[0], "{printed}");
     assert!(run_ok(dir, &["label", "--list", "--state", "st"]).contains(finding.as_str()));
     let after = detect(dir, "after.ndjson");
@@ -61,10 +61,10 @@ fn false_positive_label_lowers_score_until_removed() {
     assert!(verified.contains(after.1.as_str()), "{verified}");
 
     run_ok(dir, &["label", finding, "tp", "--state", "st"]);
-    assert_eq!(detect(dir, "true.ndjson"), before, "a true positive moves nothing");
+    assert_eq!(detect(dir, "true.ndjson"), before, "a true positive must not change the score");
     run_ok(dir, &["label", finding, "none", "--state", "st"]);
     assert!(run_ok(dir, &["label", "--list", "--state", "st"]).contains("no labels yet"));
-    assert_eq!(detect(dir, "none.ndjson"), before, "the label was taken back");
+    assert_eq!(detect(dir, "none.ndjson"), before, "removing the label must restore the score");
 }
 
 #[test]
@@ -74,7 +74,7 @@ fn invalid_label_requests_are_rejected() {
     run_ok(temp.path(), &["detect", "--state", "st", "--quiet", "good.log"]);
     for (arguments, reason) in [
         (&["label", "3f2a9c", "fp", "--state", "nowhere"][..], "no state"),
-        (&["label", "3f2a9c", "fp", "--state", "st"], "no finding begins with 3f2a9c"),
+        (&["label", "3f2a9c", "fp", "--state", "st"], "no finding ID starts with 3f2a9c"),
         (&["label", "3f2a9c", "maybe", "--state", "st"], "invalid value 'maybe'"),
     ] {
         let output = watchfire(temp.path()).args(arguments).output().unwrap();

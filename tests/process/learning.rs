@@ -41,7 +41,7 @@ impl Logs {
                     return node;
                 }
             }
-            assert!(since.elapsed() < TRAINING_TIMEOUT, "nobody says: {needle}");
+            assert!(since.elapsed() < TRAINING_TIMEOUT, "no node logged: {needle}");
             std::thread::sleep(Duration::from_millis(2));
         }
     }
@@ -58,7 +58,7 @@ fn kill_and_wait(dir: &Path, node: &str) {
         let stat = std::fs::read_to_string(format!("/proc/{id}/stat"));
         stat.ok().is_none_or(|stat| stat.contains(") Z ")) && threads(id) <= 1
     };
-    until("it is gone", || ids.iter().all(is_gone).then_some(()));
+    until("the process exits", || ids.iter().all(is_gone).then_some(()));
 }
 
 /// Kills a node and restarts it. The new process exits when its standard input closes.
@@ -89,7 +89,7 @@ fn activate_manually(dir: &Path) {
     run_line(dir, "bundle shadow 1");
     until("a node is ready", || run(dir, &["bundle", "canary", "1", "--region", "eu"]).ok());
     run_line(dir, "bundle activate 1");
-    until("all use it", || (versions_in_use(dir) == [Some(1); 3]).then_some(()));
+    until("all nodes use bundle 1", || (versions_in_use(dir) == [Some(1); 3]).then_some(()));
 }
 
 #[test]
@@ -98,9 +98,9 @@ fn retrained_bundle_rolls_out_despite_kills() {
     let (dir, port) = (&temp.path().canonicalize().unwrap(), reserve_ports());
     let up = TestCluster::start(dir, port, &[]);
     let cookie = admin_session(dir, port);
-    assert!(run_line(dir, "learning run").contains("no class of events has enough"));
+    assert!(run_line(dir, "learning run").contains("not enough benign events in any class"));
     activate_manually(dir);
-    assert_eq!(status(dir)["mode"], "pinned", "what a person chose stays");
+    assert_eq!(status(dir)["mode"], "pinned", "manual activation must pin the bundle");
     run_line(dir, "learning resume");
     run(dir, &["learning", "set", "--percent", "0"]).unwrap_err();
     run_line(dir, "generate --out day --hours 6");
@@ -111,8 +111,9 @@ fn retrained_bundle_rolls_out_despite_kills() {
         || http_request(port, "POST /api/ml/retraining", &cookie, &Value::Null).unwrap().2;
     assert_eq!([trigger(), trigger()], [json!({ "cycle": 2 }), json!({ "cycle": 2 })]);
     let mut started = Vec::new();
-    for step in ["gathering rows", "training on dns", "registering its bundle"] {
-        started.push(restart(dir, logs.first_to_log(&format!("the learning cycle is {step}"))));
+    for step in ["collecting samples", "training on dns", "registering the bundle"] {
+        let needle = format!("training cycle progress step=\"{step}");
+        started.push(restart(dir, logs.first_to_log(&needle)));
         logs = Logs::tail(dir);
     }
     let since = Instant::now();
@@ -121,7 +122,7 @@ fn retrained_bundle_rolls_out_despite_kills() {
         if let Some(version) = status(dir)["rollingOut"].as_u64() {
             break version;
         }
-        assert!(since.elapsed() < TRAINING_TIMEOUT, "nobody goes on: {}", status(dir));
+        assert!(since.elapsed() < TRAINING_TIMEOUT, "no node resumed the cycle: {}", status(dir));
         std::thread::sleep(Duration::from_millis(500));
     };
     assert_eq!(status(dir)["active"], 1);
@@ -133,9 +134,9 @@ fn retrained_bundle_rolls_out_despite_kills() {
     started.extend(drive_rollout(dir, version));
     let compare =
         |more| run_line(dir, &format!("bundle compare {version} {version} --on day/dns.log{more}"));
-    assert!(compare("").contains("0 go away and 0 come"));
+    assert!(compare("").contains(", 0 removed, 0 added"));
     let looser = compare(" --budget-b 1%");
-    assert!(looser.contains("B alone") && !looser.contains("A alone"), "{looser}");
+    assert!(looser.contains("B only") && !looser.contains("A only"), "{looser}");
     check_model_api(dir, port, &cookie, version);
 }
 
@@ -187,7 +188,7 @@ fn check_model_api(dir: &Path, port: u16, cookie: &str, version: u64) {
     let clear = |flag: &str| {
         http_request(port, &format!("DELETE /api/v1/flags/{flag}"), &key, &Value::Null).unwrap().0
     };
-    until("it may change flags", || (clear("any") == 204).then_some(()));
+    until("the key can change flags", || (clear("any") == 204).then_some(()));
     assert_eq!(["learning.mode", "responses-stopped"].map(clear), [403; 2]);
 }
 
@@ -230,7 +231,7 @@ fn schedule_and_labels_trigger_cycles() {
     until("the label is known", || (status(dir)["truePositives"] == 1).then_some(()));
     expect_cycle_after(2, "labels");
 
-    let expected = |host| json!({ "finding": finding, "host": host, "reason": "our own" });
+    let expected = |host| json!({ "finding": finding, "host": host, "reason": "our scanner" });
     assert_eq!(ask("POST /api/v1/exceptions", expected(Some("10.0.0.1"))).0, 422);
     let (code, _, added) = ask("POST /api/v1/exceptions", expected(None));
     assert!(code == 201 && added["scope"].as_str().unwrap().contains("10.20."), "{added}");

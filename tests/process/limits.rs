@@ -56,7 +56,7 @@ pub fn key(dir: &Path, role: &str) -> String {
 
 #[test]
 fn limits_page_lists_exactly_the_kinds_of_loss() {
-    let page = include_str!("../../docs/limits.md");
+    let page = include_str!("../../docs/reference/limits.md");
     let section = page.split("\n## ").find(|s| s.starts_with("Counted losses")).unwrap();
     let rows = section.lines().filter_map(|line| line.strip_prefix("| `")?.split('`').next());
     let names: BTreeSet<&str> = Loss::ALL.iter().map(|kind| kind.name()).collect();
@@ -109,7 +109,7 @@ fn losses_of_several_subsystems_reach_metrics_status_and_log() {
     });
 
     let kinds = ["trace_export_failed", "trace_span_dropped", "automatic_response_failed"];
-    until("all are counted", || {
+    until("all losses are counted", || {
         let cleared = json!({
             "EventTime": jiff::Timestamp::now().to_string(), "Hostname": "ws1.example",
             "EventID": 1102, "Channel": "Security", "SourceName": "Microsoft-Windows-Eventlog",
@@ -119,7 +119,7 @@ fn losses_of_several_subsystems_reach_metrics_status_and_log() {
         kinds.iter().all(|kind| loss_count(&metrics, kind) > Some(0.0)).then_some(())
     });
     let (warnings, log) = (warnings(dir), std::fs::read_to_string(file("eu-1.log")).unwrap());
-    assert!(warnings.contains("the audit file cannot be written"), "{warnings}");
+    assert!(warnings.contains("failed to write the audit file"), "{warnings}");
     for kind in kinds {
         assert!(warnings.contains(&format!("({kind})")), "{warnings}");
         assert_eq!(log.matches(kind).count(), 1, "{log}");
@@ -135,7 +135,10 @@ fn refusals_at_limits_reach_metrics_and_status() {
     let create_key = |number: u16| {
         let body = json!({ "name": format!("key-{number}"), "role": "viewer" });
         let response = || http_request(port + number % 3, "POST /api/v1/keys", &auth, &body);
-        until("an answer", || response().filter(|it| ![401, 429].contains(&it.0))).0
+        until("the request is accepted or refused", || {
+            response().filter(|it| ![401, 429].contains(&it.0))
+        })
+        .0
     };
     std::thread::scope(|scope| {
         for first in 1..8 {
@@ -154,12 +157,12 @@ fn refusals_at_limits_reach_metrics_and_status() {
         (port..port + 3).filter_map(|node| loss_count(&metrics(node, &auth), kind)).sum()
     };
     let kinds = ["command_over_limit", "api_body_too_large", "peer_connection_dropped"];
-    until("all are counted", || kinds.iter().all(|kind| total(kind) > 0.0).then_some(()));
+    until("all losses are counted", || kinds.iter().all(|kind| total(kind) > 0.0).then_some(()));
     drop(idle);
     assert_eq!(total("command_over_limit"), 1.0);
     let warnings = warnings(dir);
     assert!(kinds.iter().all(|kind| warnings.contains(kind)), "{warnings}");
-    assert!(warnings.contains("512 of at most 512 API keys"), "{warnings}");
+    assert!(warnings.contains("512 API keys exist (limit 512)"), "{warnings}");
 }
 
 /// Writes `list.txt` with eleven addresses, and `many.log` with one record that has all of them.
@@ -218,7 +221,7 @@ fn three_nodes_warn_of_dropped_hits_and_of_an_unusable_list() {
     let blocked = dir.join("watchfire-cluster/ap-1/agreed/indicators/second.jsonl");
     std::fs::create_dir_all(blocked).unwrap();
     add("second");
-    let expected = "this node does not use indicators/second.jsonl";
+    let expected = "this node cannot load indicators/second.jsonl";
     until("the list is reported", || warnings(dir).contains(expected).then_some(()));
 }
 
@@ -253,7 +256,7 @@ fn indicator_list_without_indicators_is_refused() {
         (&zeros[..], "zero bytes"),
         (&hidden, "zero bytes"),
         (b"# only a comment\n", "no usable indicator"),
-        (b"10.0.0.1\n", "no usable indicator; left out: 1 private"),
+        (b"10.0.0.1\n", "no usable indicators; skipped: 1 private"),
     ] {
         std::fs::write(dir.join("list"), content).unwrap();
         let output = run(dir, &["indicators", "add", "feed", "list"]);

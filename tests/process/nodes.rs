@@ -165,7 +165,7 @@ impl ThreeNodes {
         until("ready", || {
             let printed = self.output(name);
             let ended = self.nodes.get_mut(name).unwrap().try_wait().unwrap();
-            assert!(ended.is_none(), "{name} ended: {printed}");
+            assert!(ended.is_none(), "{name} exited: {printed}");
             printed.contains("ready: ").then_some(())
         });
     }
@@ -173,7 +173,7 @@ impl ThreeNodes {
     /// Waits until a node exits with code 1 on its own, and returns its output.
     pub fn wait_for_failure(&mut self, name: &str) -> String {
         let status =
-            until("the node ends", || self.nodes.get_mut(name).unwrap().try_wait().unwrap());
+            until("the node exits", || self.nodes.get_mut(name).unwrap().try_wait().unwrap());
         let printed = self.output(name);
         assert_eq!(status.code(), Some(1), "{name}: {printed}");
         printed
@@ -182,7 +182,7 @@ impl ThreeNodes {
     pub fn stop(&mut self, name: &str) {
         let node = self.nodes.get_mut(name).unwrap();
         signal(node, "TERM");
-        assert!(until("the node ends", || node.try_wait().unwrap()).success());
+        assert!(until("the node exits", || node.try_wait().unwrap()).success());
     }
 
     pub fn cluster(&self, arguments: &[&str]) -> Result<String, String> {
@@ -195,7 +195,7 @@ impl ThreeNodes {
 
     /// Sets a flag and waits until the write is acknowledged.
     pub fn commit_flag(&mut self, flag: &str) {
-        until("the others agree", || self.cluster(&["flag", flag, "1"]).ok());
+        until("the flag is committed", || self.cluster(&["flag", flag, "1"]).ok());
         self.flags.insert(flag.to_owned());
     }
 
@@ -208,7 +208,7 @@ impl ThreeNodes {
     /// Waits until all three nodes have the same state, and asserts that it includes every
     /// acknowledged flag.
     pub fn assert_converged(&self) {
-        until("all know the same", || {
+        until("all nodes converge", || {
             let all = self.status();
             let all: Vec<&Value> = all.as_object()?.values().collect();
             let same = |key: &str| {

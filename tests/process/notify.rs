@@ -47,7 +47,7 @@ fn next_delivery(webhook: &TcpListener, secret: &str, respond: bool) -> Delivery
     let signature = field(&head, "webhook-signature");
     let signature = STANDARD.decode(signature.strip_prefix("v1,").unwrap()).unwrap();
     let key = hmac::Key::new(hmac::HMAC_SHA256, &key);
-    hmac::verify(&key, signed.as_bytes(), &signature).expect("it is signed");
+    hmac::verify(&key, signed.as_bytes(), &signature).expect("the signature is valid");
     if respond {
         stream.write_all(b"HTTP/1.1 204 No Content\r\nConnection: close\r\n\r\n").unwrap();
     }
@@ -83,7 +83,7 @@ fn check_api_hides_secrets(dir: &Path, node: u16) {
     let refused = http_request(node, put, &key, &wrong).unwrap();
     assert_eq!(refused.0, 422);
     assert_eq!(http_request(node, put, &key, &duty).unwrap().0, 204);
-    let all = until("it is listed", || {
+    let all = until("the channel is listed", || {
         let all = http_request(node, "GET /api/v1/notify/targets", &key, &Value::Null).unwrap().2;
         (all["targets"][0]["kind"] == "pagerduty").then_some(all)
     });
@@ -150,7 +150,7 @@ fn signed_webhook_gets_every_finding_despite_outage() {
     drop(webhook);
     clear_log(first, &key, "ws2.example");
     clear_log(first + 1, &key, "ws3.example");
-    until("it is known to be away", || {
+    until("the outage is reported", || {
         let list = text(&run(dir, &["notify", "list"]).stdout);
         list.contains("refused").then_some(())
     });
@@ -158,7 +158,7 @@ fn signed_webhook_gets_every_finding_despite_outage() {
     let deliveries = [next_delivery(&webhook, secret, true), next_delivery(&webhook, secret, true)];
     let hosts: BTreeSet<&str> = deliveries.iter().map(Delivery::host).collect();
     assert_eq!(hosts, ["ws2.example", "ws3.example"].into());
-    until("all is told", || {
+    until("all findings are delivered", || {
         let log = text(&run(dir, &["notify", "log", "soar"]).stdout);
         (log.matches(" sent ").count() == 3).then_some(())
     });

@@ -53,7 +53,7 @@ fn packages_run_outside_of_the_checkout() {
     let names: Vec<&str> = files.iter().map(|(path, _)| path.rsplit('.').next().unwrap()).collect();
     assert_eq!(names, ["gz", "deb"]);
     for ((path, bytes), (_, same)) in files.iter().zip(build_packages(&again)) {
-        assert!(*bytes == same, "{path} is not the same each time");
+        assert!(*bytes == same, "{path} is not reproducible");
     }
     fs::create_dir_all(tar.join("usr")).unwrap();
     let strip = ["--strip-components=1", "-xzf", &files[0].0, "-C"];

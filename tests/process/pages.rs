@@ -24,9 +24,9 @@ fn analyst_sees_new_finding_and_labels_it() {
     let (ann, ben) = (driver.browser(dir), driver.browser(dir));
     for (browser, name) in [(&ann, "ann"), (&ben, "ben")] {
         browser.open(&invite(dir, name, "analyst"));
-        browser.wait_for_text("h1", "Nothing needs you");
+        browser.wait_for_text("h1", "Nothing needs attention");
         browser.click("nav a[href='/threats']");
-        browser.wait_for_text("h1", "No open threats");
+        browser.wait_for_text("h1", "No open findings");
     }
 
     // An attacker clears a host's security log.
@@ -36,7 +36,7 @@ fn analyst_sees_new_finding_and_labels_it() {
     std::fs::write(dir.join("windows.json"), line.replace('\n', "") + "\n").unwrap();
     let sent = run(dir, &["send", "windows.json"]);
     assert!(sent.status.success(), "{}", text(&sent.stderr));
-    ann.wait_for_text("h1", "1 open threat");
+    ann.wait_for_text("h1", "1 open finding");
 
     // The list was empty, so the new finding can be opened directly, with its explanation.
     ann.click("#rows a");
@@ -50,16 +50,16 @@ fn analyst_sees_new_finding_and_labels_it() {
     };
     ann.click("#label label:has([value=expected])");
     ann.click("#label .btn");
-    ben.wait_for_text("h1", "No open threats");
+    ben.wait_for_text("h1", "No open findings");
     assert!(exceptions().contains("ws1.corp.example"));
     ann.click("#told .btn");
-    ann.wait_for_text("#told", "Taken back");
-    ben.wait_for_text("h1", "1 open threat");
+    ann.wait_for_text("#told", "Action undone");
+    ben.wait_for_text("h1", "1 open finding");
     assert!(exceptions().starts_with("no exceptions"));
 
     ann.click("#label label:has([value=fp])");
     ann.click("#label .btn");
-    ben.wait_for_text("h1", "No open threats");
+    ben.wait_for_text("h1", "No open findings");
     ann.wait_for_text("#told", "labelled as false positive");
 
     // When the serving node dies, the page fails over to another node.
@@ -67,7 +67,7 @@ fn analyst_sees_new_finding_and_labels_it() {
     for id in processes(dir, "eu-1") {
         assert!(signal_process(id, "KILL"));
     }
-    until("another node has the page", || (ann.url() != here).then_some(()));
+    until("another node serves the page", || (ann.url() != here).then_some(()));
     ann.wait_for_text("h1", "ws1.corp.example");
     ann.wait_for_text("#label", "False positive");
 }
@@ -88,7 +88,7 @@ fn operator_actions_are_visible_to_other_users() {
     let (ann, ben) = (driver.browser(dir), driver.browser(dir));
     for (browser, name) in [(&ann, "ann"), (&ben, "ben")] {
         browser.open(&invite(dir, name, "admin"));
-        browser.wait_for_text("h1", "Nothing needs you");
+        browser.wait_for_text("h1", "Nothing needs attention");
     }
 
     // A stopped detector stays stopped until a user undoes the action.
@@ -103,16 +103,16 @@ fn operator_actions_are_visible_to_other_users() {
     ben.click("nav a[href='/actors']");
     ben.wait_for_text("#lints", "Stopped");
     ann.click("#told .btn");
-    ben.wait_for_text("h1", "are well");
+    ben.wait_for_text("h1", " healthy");
 
     // A region is drained after its plan has been shown.
     ann.click("nav a[href='/cluster']");
     ann.click("#orders label:has([value=drain])");
-    ann.wait_for_text("#orders .plan", "Note the order");
+    ann.wait_for_text("#orders .plan", "Record the operation");
     ann.type_into("#orders [name=reason]", "new kernel");
     ann.click("#orders .btn.main");
     ben.click("nav a[href='/cluster']");
-    ben.wait_for_text("#head", "has the order drain");
+    ben.wait_for_text("#head", "is drained");
 
     ann.click("nav a[href='/models']");
     ann.wait_for_text("h1", "Bundle 1 is in shadow");
@@ -132,9 +132,9 @@ fn user_runs_experiment_and_opens_its_report() {
     let _up = TestCluster::start(dir, reserve_ports(), &["--regions", "eu"]);
     let ann = driver.browser(dir);
     ann.open(&invite(dir, "ann", "chaos-operator"));
-    ann.wait_for_text("h1", "Nothing needs you");
+    ann.wait_for_text("h1", "Nothing needs attention");
     ann.click("nav a[href='/chaos']");
-    ann.wait_for_text("h1", "No experiment has run here");
+    ann.wait_for_text("h1", "No experiment runs yet");
     ann.click("#experiment-leader-loss a");
     // Select the field's default value first, so that typing replaces it.
     ann.type_into("#experiment-leader-loss [name=seeds]", "\u{e009}a\u{e000}2");

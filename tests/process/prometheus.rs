@@ -35,7 +35,7 @@ impl Prometheus {
             address.split_whitespace().next()?.parse().ok()
         });
         std::thread::spawn(move || lines.for_each(drop));
-        Self(child, port.expect("it says where it listens"))
+        Self(child, port.expect("Prometheus logs its port"))
     }
 
     /// Returns the number of series that an expression yields.
@@ -91,7 +91,7 @@ fn prometheus_has_data_for_each_panel_and_each_alert() {
 
     let alerts = fs::read_to_string(dir.join("alerts.yml")).unwrap();
     for name in metrics(&alerts) {
-        until(&format!("there is {name}"), || prometheus.count(name));
+        until(&format!("{name} has data"), || prometheus.count(name));
     }
     let dashboard = fs::read_to_string(deploy.join("grafana/watchfire.json")).unwrap();
     let dashboard: Value = serde_json::from_str(&dashboard).unwrap();

@@ -59,7 +59,10 @@ fn only_corrupt_feed_reports_quality_changes() {
     let expect_change = |notes: &[Value], kind: &str, field: Option<&str>| {
         let one = notes.iter().any(|n| n["change"]["kind"] == kind && n["field"].as_str() == field);
         assert!(one, "{kind} of {field:?}: {notes:?}");
-        assert!(notes.iter().all(|n| n["field"].as_str() == field), "nothing else: {notes:?}");
+        assert!(
+            notes.iter().all(|n| n["field"].as_str() == field),
+            "unexpected changes: {notes:?}"
+        );
     };
     let lost = run(|column, _, fields| fields[column("orig_bytes")] = "-".to_owned());
     expect_change(&lost, "missing", Some("orig_bytes"));
@@ -100,5 +103,5 @@ fn quality_change_appears_in_summary_and_report() {
     let sentence = "`orig_bytes` missing in 100% of flow records that used to have it since 20";
     assert!(summary.contains(&format!("conn.log: {sentence}")), "{summary}");
     let page = std::fs::read_to_string(temp.path().join("r.html")).unwrap();
-    assert!(page.contains("Changed in") && page.contains(sentence));
+    assert!(page.contains("Data quality changes in") && page.contains(sentence));
 }

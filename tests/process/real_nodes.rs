@@ -111,7 +111,7 @@ fn kill_and_partition_violate_no_invariant() {
         watchfire(dir).args(["simulate", "shrink", "simulate-reports/short-1.json"]).output();
     let shrunk = shrunk.unwrap();
     assert_eq!(shrunk.status.code(), Some(3));
-    assert!(text(&shrunk.stderr).contains("not shrunk"), "{}", text(&shrunk.stderr));
+    assert!(text(&shrunk.stderr).contains("cannot be shrunk"), "{}", text(&shrunk.stderr));
 }
 
 #[test]

@@ -16,7 +16,7 @@ pub fn workloads(dir: &Path) -> Option<BTreeMap<String, Value>> {
 
 /// Waits until all workloads are distributed, in their home regions, and served.
 pub fn wait_until_home(dir: &Path) -> BTreeMap<String, Value> {
-    until("all workloads are at home", || {
+    until("all workloads are in their home region", || {
         let all = workloads(dir)?;
         let home = |w: &Value| w["served"] == true && w["region"] == w["home"];
         // Wait until each region has its share, because the first region to start is briefly home
@@ -44,9 +44,9 @@ fn killed_region_fails_over_and_fails_back() {
     assert!(printed.contains("balance 0.99"), "{printed}");
     // Kill the leader, which is also the only node of its region.
     let killed = leader(dir).unwrap();
-    let [process] = processes(dir, &killed)[..] else { panic!("which process is it?") };
+    let [process] = processes(dir, &killed)[..] else { panic!("expected one process") };
     assert!(signal_process(process, "KILL"));
-    until("others act for all", || {
+    until("the other nodes serve all workloads", || {
         let all = workloads(dir)?;
         let moved = |(number, previous): (&String, &Value)| {
             let current = &all[number];
@@ -64,7 +64,7 @@ fn killed_region_fails_over_and_fails_back() {
         "{printed}"
     );
     assert!(
-        printed.contains(&format!("node {killed} has failed, as a majority agrees")),
+        printed.contains(&format!("node {killed} has failed (confirmed by a quorum)")),
         "{printed}"
     );
     // After a restart, the node gets its home workloads back.
@@ -97,7 +97,7 @@ fn region_commands_match_their_plans() {
         for (number, previous) in &before {
             let same = |key: &str| now[number][key] == previous[key];
             let stays = ["home", "failover", "owner"].into_iter().all(same);
-            assert!(stays, "a plan does nothing: {previous} {}", now[number]);
+            assert!(stays, "a plan must not change anything: {previous} {}", now[number]);
         }
         let outcome = run_ok(dir, &["region", order, "us"]);
         assert!(
@@ -126,5 +126,5 @@ fn region_commands_match_their_plans() {
     let again = run(dir, &["workload", "move", "1", "--to", "us-1"]);
     assert!(String::from_utf8_lossy(&again.stderr).contains("already"));
     let unknown_region = run(dir, &["region", "drain", "xx"]);
-    assert!(String::from_utf8_lossy(&unknown_region.stderr).contains("no region is named xx"));
+    assert!(String::from_utf8_lossy(&unknown_region.stderr).contains("region xx not found"));
 }

@@ -111,7 +111,8 @@ impl Site {
 
     fn finding(&self, attacker: &str) -> String {
         until("the attacker is found", || {
-            let response = self.run(&["threats", "list", "--entity", attacker, "--output", "json"]);
+            let response =
+                self.run(&["findings", "list", "--entity", attacker, "--output", "json"]);
             let response: Value = serde_json::from_str(&response).unwrap();
             Some(response["threats"][0]["id"].as_str()?.to_owned())
         })
@@ -150,14 +151,14 @@ fn block_applies_once_despite_kill_and_can_be_undone() {
     site.attack(attacker);
     let finding = site.finding(attacker);
     let proposed = site.run(&["respond", "propose", &finding]);
-    assert!(proposed.contains("edge: deny 198.51.100.7 for 60 minutes"), "{proposed}");
+    assert!(proposed.contains("Block 198.51.100.7 for 60 minutes on edge"), "{proposed}");
     assert_eq!(site.blocks(attacker), 0, "a plan changes nothing");
 
     site.run(&["respond", "run", "block address", "--finding", &finding]);
     until("the firewall is being changed", || site.dir.join("changing").exists().then_some(()));
     site.kill();
     site.start();
-    until("the run goes on", || (site.latest()["status"] == "succeeded").then_some(()));
+    until("the run resumes", || (site.latest()["status"] == "succeeded").then_some(()));
     assert_eq!(site.blocks(attacker), 1);
     // The block persists while the node is down, and only the node removes it.
     site.kill();
@@ -166,7 +167,7 @@ fn block_applies_once_despite_kill_and_can_be_undone() {
     let run = site.latest()["id"].as_str().unwrap().to_owned();
     site.run(&["respond", "undo", &run]);
     until("the block is undone", || (site.blocks(attacker) == 0).then_some(()));
-    until("the run says so", || (site.latest()["status"] == "stopped").then_some(()));
+    until("the run is stopped", || (site.latest()["status"] == "stopped").then_some(()));
 }
 
 #[test]
@@ -179,25 +180,28 @@ fn approvals_and_protected_addresses_are_enforced() {
     }
     site.finding("198.51.100.8");
     let replayed = site.run(&["playbook", "replay", "block.json"]);
-    assert!(replayed.contains("edge: deny 198.51.100.7 for 60 minutes"), "{replayed}");
+    assert!(replayed.contains("Block 198.51.100.7 for 60 minutes on edge"), "{replayed}");
     assert!(replayed.contains("not possible: 198.51.100.8 is protected"), "{replayed}");
     assert_eq!((site.blocks("198.51.100.7"), site.latest()), (0, Value::Null));
     let replayed = site.run(&["playbook", "replay", "block address", "--days", "0"]);
-    assert!(replayed.contains("it meets 0 of 0 findings"), "{replayed}");
+    assert!(replayed.contains("matched 0 of 0 findings"), "{replayed}");
     let start_run = |attacker: &str, more: &[&str]| {
         let finding = site.finding(attacker);
         site.run(&[&["respond", "run", "block address", "--finding", &finding], more].concat());
         site.latest()["id"].as_str().unwrap().to_owned()
     };
     let run = start_run("198.51.100.8", &[]);
-    until("it is refused", || (site.latest()["status"] == "failed").then_some(()));
+    until("the run fails", || (site.latest()["status"] == "failed").then_some(()));
     let printed = site.run(&["respond", "show", &run]);
     assert!(printed.contains("198.51.100.8 is protected"), "{printed}");
     assert!(printed.contains(&format!("https://soc.example/responses?run={run}")), "{printed}");
 
     let run = start_run("198.51.100.7", &["--approval"]);
-    until("it waits", || (site.latest()["status"] == "waiting").then_some(()));
-    assert!(!site.try_run(&["respond", "done", &run]).status.success(), "no such answer");
+    until("the run awaits approval", || (site.latest()["status"] == "waiting").then_some(()));
+    assert!(
+        !site.try_run(&["respond", "done", &run]).status.success(),
+        "`done` must not approve a run"
+    );
     assert_eq!(site.blocks("198.51.100.7"), 0);
     site.run(&["respond", "stop-all"]);
     site.run(&["respond", "approve", &run]);
@@ -208,7 +212,7 @@ fn approvals_and_protected_addresses_are_enforced() {
     site.run(&["respond", "undo", &held]);
     assert_eq!(site.latest()["status"], "stopped");
     site.run(&["respond", "resume"]);
-    until("it is blocked", || (site.blocks("198.51.100.7") == 1).then_some(()));
+    until("the address is blocked", || (site.blocks("198.51.100.7") == 1).then_some(()));
     assert_eq!(site.blocks("198.51.100.8"), 0);
 }
 
@@ -219,14 +223,14 @@ fn automatic_playbook_runs_once_per_finding() {
                      classes = [\"brute_force\"]\napproval = false\n";
     site.configure(&format!("{EDGE}{automatic}"));
     site.attack("198.51.100.7");
-    until("it is blocked", || (site.blocks("198.51.100.7") == 1).then_some(()));
+    until("the address is blocked", || (site.blocks("198.51.100.7") == 1).then_some(()));
     // A continuing attack belongs to the same finding.
     site.attack("198.51.100.7");
     std::thread::sleep(std::time::Duration::from_secs(1));
     let response = site.run(&["respond", "list", "--output", "json"]);
     let response: Value = serde_json::from_str(&response).unwrap();
     assert_eq!(response["runs"].as_array().unwrap().len(), 1, "{response}");
-    until("its outcome is known", || {
+    until("the outcome is recorded", || {
         let printed = site.run(&["playbook", "compare", "block address", "block address"]);
         printed.contains("1 of 1 runs succeeded\nneither").then_some(())
     });
@@ -240,7 +244,7 @@ fn playbook_with_bom_or_utf16_is_accepted() {
     let utf16: Vec<u8> = with_bom.encode_utf16().flat_map(u16::to_le_bytes).collect();
     for bytes in [with_bom.as_bytes(), &utf16] {
         std::fs::write(temp.path().join("it.json"), bytes).unwrap();
-        assert!(run(&["playbook", "check", "it.json"]).unwrap().contains("it can be run"));
+        assert!(run(&["playbook", "check", "it.json"]).unwrap().contains("can be run"));
     }
     let refused = run(&["bundle", "compare", "it.json", "it.json", "--on", "."]).unwrap_err();
     assert!(refused.contains("not a usable bundle"), "{refused}");

@@ -20,7 +20,7 @@ fn old_backups_and_lost_disks_lose_no_write() {
 }
 
 #[test]
-#[ignore = "takes three minutes: twenty older folders, twenty lost disks"]
+#[ignore = "takes three minutes: twenty old backups, twenty lost disks"]
 fn twenty_old_backups_and_lost_disks_lose_no_write() {
     run_cycles(reserve_ports(), 20);
 }
@@ -47,7 +47,7 @@ fn run_cycles(port: u16, cycles: usize) {
 /// `other` was down. `one` and `other` then form a majority that lacks those entries, and must not
 /// commit anything.
 fn restore_old_backup(dir: &Path, nodes: &mut NodeProcesses, load: &WriteLoad, names: &[String]) {
-    let [one, other, third] = names else { panic!("three nodes") };
+    let [one, other, third] = names else { panic!("expected three nodes") };
     let config = format!("watchfire-cluster/{one}.toml");
     let backup = dir.join("backup");
     nodes.kill(one);
@@ -68,7 +68,7 @@ fn restore_old_backup(dir: &Path, nodes: &mut NodeProcesses, load: &WriteLoad, n
     nodes.start(one);
     nodes.start(other);
     sleep(SEVERAL_ELECTIONS);
-    assert_eq!(load.acknowledged(), before, "{one} and {other} agree without {third}");
+    assert_eq!(load.acknowledged(), before, "{one} and {other} committed without {third}");
     nodes.start(third);
     load.wait_for_progress();
     wait_until_voter(dir, one);
@@ -86,10 +86,10 @@ fn lose_disk(dir: &Path, nodes: &mut NodeProcesses, name: &str) {
         text(&output.stderr)
     };
     let output = node(&["--found"]);
-    assert!(output.contains("belongs to a cluster already"), "{output}");
+    assert!(output.contains("already belongs to a cluster"), "{output}");
     let output = node(&[]);
-    assert!(output.contains("remove it first"), "{output}");
-    until("it is removed", || {
+    assert!(output.contains(&format!("run `watchfire cluster remove {name}`")), "{output}");
+    until("the node is removed", || {
         run(dir, &["cluster", "remove", name]).status.success().then_some(())
     });
     nodes.start(name);
@@ -99,7 +99,7 @@ fn lose_disk(dir: &Path, nodes: &mut NodeProcesses, name: &str) {
 /// Waits until a node is a fully functional voter.
 fn wait_until_voter(dir: &Path, name: &str) {
     let since = Instant::now();
-    until("it votes again", || {
+    until("the node is a voter again", || {
         let output = run(dir, &["cluster", "status", "--output", "json"]);
         let all: Value = serde_json::from_slice(&output.stdout).ok()?;
         let node = &all[name];

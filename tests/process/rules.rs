@@ -94,7 +94,7 @@ fn added_rules_apply_until_disabled_or_removed() {
     let (two, three) = (two.replace("high", "low"), rule(3, "vandel"));
     archive(&[("two.yml", &two), ("three.yml", &three)]);
     let updated = run(dir, 0, &["rules", "update"]);
-    assert!(updated.contains("1 new, 1 changed, 1 gone"), "{updated}");
+    assert!(updated.contains("1 new, 1 changed, 1 removed"), "{updated}");
     assert!(findings_for(dir, "vandel").contains("Start of vandel"));
     run(dir, 0, &["rules", "remove", "sigma"]);
     assert!(!findings_for(dir, "vandel").contains("Start of vandel"));
@@ -109,7 +109,7 @@ fn hostile_archives_are_refused() {
     for (files, expected) in [
         (&[("long.yml", long.as_str())][..], "more than"),
         (&[("no-rule.yml", "a: 1\n")][..], "no Sigma rules"),
-        (&[("broken.yml", broken.as_str())][..], "none of its rules"),
+        (&[("broken.yml", broken.as_str())][..], "no usable rules"),
     ] {
         std::fs::write(dir.join("bad.zip"), zip(files)).unwrap();
         let refused = run(dir, 1, &["rules", "add", "bad.zip"]);
@@ -182,7 +182,7 @@ fn rules_are_fetched_only_over_trusted_tls() {
     run(dir, 1, &["rules", "add", &address("plain"), "--name", "plain"]);
     let bare = format!("http://127.0.0.1:{port}/rules.zip");
     let refused = run(dir, 1, &["rules", "add", &bare]);
-    assert!(refused.contains("https only"), "{refused}");
+    assert!(refused.contains("only https URLs"), "{refused}");
     let other = rcgen::generate_simple_self_signed(["localhost".to_owned()]).unwrap();
     std::fs::write(dir.join("authority.pem"), other.cert.pem()).unwrap();
     run(dir, 1, &["rules", "add", &address("rules.zip"), "--name", "stranger"]);

@@ -54,7 +54,7 @@ pub fn scored_events(dir: &Path, nodes: &[&str], matches_source: impl Fn(&str) -
             assert!(ledger.folded.is_none(), "the test's log is short enough");
             for entry in ledger.entries {
                 let known = entries.entry((name.clone(), entry.end)).or_insert(entry.events);
-                assert_eq!(*known, entry.events, "two nodes count {name} alike");
+                assert_eq!(*known, entry.events, "nodes disagree on the count of {name}");
             }
         }
     }
@@ -103,9 +103,7 @@ fn send_with_kill(port: u16, more: &[&str], names: &[&str], durability: &str, af
     );
     drop(up);
     let survivors: Vec<&str> = names.iter().copied().filter(|n| *n != victim).collect();
-    until("all nodes have ended", || {
-        names.iter().all(|n| processes(dir, n).is_empty()).then_some(())
-    });
+    until("all nodes exit", || names.iter().all(|n| processes(dir, n).is_empty()).then_some(()));
     assert_eq!(
         scored_events(dir, &survivors, |source| source == "gate"),
         EVENTS,
@@ -210,8 +208,8 @@ fn send_times_out_without_acknowledgement() {
     // Global durability is impossible, because there is no other region.
     gives_up("global", "nodes that do not acknowledge");
     drop(up);
-    until("it has ended", || processes(dir, "eu-1").is_empty().then_some(()));
-    gives_up("local", "nobody listens");
+    until("the node exits", || processes(dir, "eu-1").is_empty().then_some(()));
+    gives_up("local", "no node is listening");
     let listener = std::net::TcpListener::bind(("127.0.0.1", port)).unwrap();
     // The thread ends with the test process.
     std::thread::spawn(move || listener.incoming().for_each(drop));
@@ -244,6 +242,6 @@ fn fifty_regions_and_nodes_killed_without_losing_events() {
             "region",
             after,
         );
-        println!("round {round} held");
+        println!("round {round} passed");
     }
 }

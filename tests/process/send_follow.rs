@@ -50,7 +50,7 @@ fn follow_survives_rotation_kills_and_node_loss() {
     for round in 0..12 {
         let mut child = start(dir);
         sleep(Duration::from_millis(400 + random.below(1_200) as u64));
-        assert!(child.try_wait().unwrap().is_none(), "it ended: {}", stderr());
+        assert!(child.try_wait().unwrap().is_none(), "the sender exited: {}", stderr());
         child.kill().unwrap();
         child.wait().unwrap();
         if round == 4 {
@@ -67,9 +67,7 @@ fn follow_survives_rotation_kills_and_node_loss() {
     // A run without `--follow` resumes from the follower's position.
     assert_eq!(unsent_events(dir), 0, "{}", stderr());
     drop(up);
-    until("all nodes have ended", || {
-        names.iter().all(|n| processes(dir, n).is_empty()).then_some(())
-    });
+    until("all nodes exit", || names.iter().all(|n| processes(dir, n).is_empty()).then_some(()));
     assert!(written.rotations > 2, "{}", written.rotations);
     assert_eq!(
         scored_events(dir, &["eu-1", "eu-3"], |source| source.contains("conn.log")),

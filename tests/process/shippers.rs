@@ -74,7 +74,7 @@ action(type="omelasticsearch" server="127.0.0.1" serverport="{port}" bulkmode="o
     let (status, _, response) =
         http_request(first, "POST /services/collector/event", &splunk, &event).unwrap();
     assert_eq!((status, response), (200, json!({ "text": "Success", "code": 0 })));
-    until("its event is found", || {
+    until("the HEC event is found", || {
         let response =
             http_request(first, "GET /api/v1/findings?entity=ws1.corp", &bearer, &Value::Null)?;
         response.2["threats"].get(0).cloned()
@@ -111,7 +111,8 @@ fn syslog_is_accepted_over_tcp_and_tls() {
         )
     };
     let lines: String = (0..600).map(|n| failed("198.51.100.7", n) + "\n").collect();
-    let mut plain = until("it listens", || TcpStream::connect(("127.0.0.1", syslog_port)).ok());
+    let mut plain =
+        until("the port is open", || TcpStream::connect(("127.0.0.1", syslog_port)).ok());
     plain.write_all(lines.as_bytes()).unwrap();
 
     let counted = (0..600).map(|n| failed("198.51.100.8", n));
@@ -125,7 +126,7 @@ fn syslog_is_accepted_over_tcp_and_tls() {
 
     for attacker in ["198.51.100.7", "198.51.100.8"] {
         until(&format!("{attacker} is found"), || {
-            let response = text(&run(dir, &["threats", "list", "--entity", attacker]).stdout);
+            let response = text(&run(dir, &["findings", "list", "--entity", attacker]).stdout);
             response.contains("brute_force").then_some(())
         });
     }
@@ -172,7 +173,7 @@ fn records_are_consumed_from_nats_stream() {
     let found = |attacker_id: u32| {
         until("the attacker is found", || {
             let attacker = format!("198.51.100.{attacker_id}");
-            let response = text(&run(dir, &["threats", "list", "--entity", &attacker]).stdout);
+            let response = text(&run(dir, &["findings", "list", "--entity", &attacker]).stdout);
             response.contains("brute_force").then_some(())
         });
     };
@@ -184,14 +185,14 @@ fn records_are_consumed_from_nats_stream() {
     };
     let running = server();
     let created = json!({ "name": "logs", "subjects": ["logs.>"], "storage": "file" }).to_string();
-    until("there is a stream", || publish(bus, &[("$JS.API.STREAM.CREATE.logs", created.clone())]));
+    until("the stream exists", || publish(bus, &[("$JS.API.STREAM.CREATE.logs", created.clone())]));
     publish(bus, &all(7)).unwrap();
     found(7);
     // Nothing is lost when either the server or the node restarts.
     drop(running);
     let _running = server();
     drop(up);
-    until("it listens", || publish(bus, &all(8)));
+    until("NATS accepts messages", || publish(bus, &all(8)));
     let _up = TestCluster::start(dir, first, &["--regions", "eu"]);
     found(8);
 }

@@ -25,7 +25,7 @@ impl ThreeNodes {
     fn check_joins_as_new(&mut self, name: &'static str, flag: &str) {
         let (id, _) = self.identity(name);
         self.commit_flag(flag);
-        until("it is removed", || self.cluster(&["remove", name]).ok());
+        until("the node is removed", || self.cluster(&["remove", name]).ok());
         let _ = fs::remove_dir_all(self.data(name));
         self.run(name);
         self.wait_ready(name);
@@ -53,7 +53,7 @@ fn failed_fsync_stops_node_until_restart() {
         // The node hits the fault on its next write, while the others commit.
         world.commit_flag(&format!("while-{n}"));
         let output = world.wait_for_failure(name);
-        assert!(output.contains("the disk failed, this node ends"), "{output}");
+        assert!(output.contains("the disk failed, stopping this node"), "{output}");
         fs::remove_file(&fault).unwrap();
         world.check_rejoins(name, &format!("after-{n}"));
     }
@@ -63,14 +63,17 @@ fn failed_fsync_stops_node_until_restart() {
 fn corrupt_file_error_gives_working_recovery_steps() {
     let mut world = ThreeNodes::start();
     world.commit_flag("first");
-    for (file, name) in [("threats.redb", "us-1"), ("events.redb", "ap-1")] {
+    for (file, name, advice) in [
+        ("threats.redb", "us-1", "move the file away and restart the node"),
+        ("events.redb", "ap-1", "Move it aside and restart the node"),
+    ] {
         world.stop(name);
         let path = world.data(name).join(file);
         corrupt(&path);
         world.run(name);
         let output = world.wait_for_failure(name);
         assert!(output.contains(file) && output.contains("corrupt"), "{output}");
-        assert!(output.contains("Move it away and start the node again"), "{output}");
+        assert!(output.contains(advice), "{output}");
         fs::rename(&path, path.with_extension("bad")).unwrap();
         world.check_rejoins(name, file);
     }
@@ -97,14 +100,14 @@ fn node_with_lost_state_cannot_keep_its_identity() {
     fs::rename(&state, state.with_extension("kept")).unwrap();
     world.run(name);
     let output = world.wait_for_failure(name);
-    assert!(output.contains("state.redb is not there"), "{output}");
+    assert!(output.contains("state.redb is missing"), "{output}");
     fs::rename(state.with_extension("kept"), &state).unwrap();
     // Remove the journal, which holds the most recent log entries.
     let journal = world.data(name).join("raft.journal");
     fs::rename(&journal, journal.with_extension("kept")).unwrap();
     world.run(name);
     let output = world.wait_for_failure(name);
-    assert!(output.contains("raft.journal is gone"), "{output}");
+    assert!(output.contains("raft.journal is missing"), "{output}");
     assert!(output.contains(&format!("watchfire cluster remove {name}")), "{output}");
     fs::rename(journal.with_extension("kept"), &journal).unwrap();
     world.check_rejoins(name, "back");
@@ -117,7 +120,7 @@ fn node_with_lost_state_cannot_keep_its_identity() {
     let output = world.wait_for_failure(name);
     assert!(output.contains(&format!("watchfire cluster remove {name}")), "{output}");
     world.commit_flag("second");
-    until("it is removed", || world.cluster(&["remove", name]).ok());
+    until("the node is removed", || world.cluster(&["remove", name]).ok());
     let _ = fs::remove_dir_all(world.data(name));
     world.run(name);
     world.wait_ready(name);
@@ -204,12 +207,16 @@ fn full_disk_stops_node_until_space_is_freed() {
     let since = Instant::now();
     let mut n = 0;
     while world.nodes.get_mut(name).unwrap().try_wait().unwrap().is_none() {
-        assert!(since.elapsed() < WAIT_TIMEOUT, "it does not notice: {}", world.output(name));
+        assert!(
+            since.elapsed() < WAIT_TIMEOUT,
+            "the node is still running: {}",
+            world.output(name)
+        );
         world.commit_flag(&format!("full-{n}"));
         n += 1;
     }
     let output = world.wait_for_failure(name);
-    assert!(output.contains("the disk failed, this node ends"), "{output}");
+    assert!(output.contains("the disk failed, stopping this node"), "{output}");
     assert!(output.contains("No space left on device"), "{output}");
     world.commit_flag("others");
     run_ok(disk.inside("rm").arg(&fill));

@@ -47,7 +47,7 @@ impl StreamClient {
         let id = finding["id"].as_str().unwrap().to_owned();
         let key = (id, finding["verdicts"].as_u64().unwrap());
         let before = self.received.lock().unwrap().insert(key, finding.clone());
-        assert!(before.is_none_or(|before| before == *finding), "the same is told otherwise");
+        assert!(before.is_none_or(|before| before == *finding), "nodes disagree on a finding");
         let host = finding["entity"]["name"].as_str().unwrap().to_owned();
         self.hosts.lock().unwrap().insert(host);
     }
@@ -128,7 +128,7 @@ fn send_records(first: u16, key: &str, stop: &AtomicBool) -> usize {
             "EventID": 1102, "Channel": "Security", "SubjectUserName": "ann",
             "SourceName": "Microsoft-Windows-Eventlog",
         });
-        until("a node takes it", || {
+        until("a node accepts the record", || {
             (0..3).find(|node| {
                 let response = http_request(first + node, "POST /api/v1/logs", key, &cleared);
                 response.is_some_and(|(status, ..)| status == 200)
@@ -159,7 +159,9 @@ fn follow_with_kills(first: u16, kills: usize) {
     let names = ["eu-1", "us-1", "ap-1"];
     for _ in 0..kills {
         let before = client.host_count();
-        until("the client hears of more", || (client.host_count() > before + 5).then_some(()));
+        until("the client receives more findings", || {
+            (client.host_count() > before + 5).then_some(())
+        });
         let name = names[client.node_index.load(Ordering::SeqCst)];
         nodes.kill(name);
         sleep(Duration::from_secs(1));
@@ -167,13 +169,13 @@ fn follow_with_kills(first: u16, kills: usize) {
     }
     stop.store(true, Ordering::SeqCst);
     let sent = sender.join().unwrap();
-    until("the client knows all that was acknowledged", || {
-        assert!(!follower.is_finished(), "it gave up");
+    until("the client has all acknowledged findings", || {
+        assert!(!follower.is_finished(), "the client exited");
         (client.host_count() >= sent).then_some(())
     });
     client.stop.store(true, Ordering::SeqCst);
     drop(nodes);
     follower.join().unwrap();
     let resyncs = client.resyncs.load(Ordering::SeqCst);
-    println!("{sent} findings, {kills} kills, {resyncs} times all was read anew");
+    println!("{sent} findings, {kills} kills, {resyncs} full resyncs");
 }

@@ -24,11 +24,11 @@ fn exception_suppresses_finding_until_removed() {
     std::fs::write(dir.join("scan.log"), Conn::log(7, 0.2, true, SCAN_EVERY + 200)).unwrap();
     let detect = || json(dir, &["detect", "--quiet", "--json", "scan.log"]);
     let before = detect();
-    let listed = json(dir, &["threats", "list", "--state", "--output", "json"]);
+    let listed = json(dir, &["findings", "list", "--state", "--output", "json"]);
     let id = listed["threats"][0]["id"].as_str().unwrap().to_owned();
 
     let proposed = run_ok(dir, &["exceptions", "add", "--finding", &id]);
-    assert!(proposed.contains("would have hidden"), "{proposed}");
+    assert!(proposed.contains("would have suppressed"), "{proposed}");
     assert!(run_ok(dir, &["exceptions", "list"]).starts_with("no exceptions"));
     let added = ["exceptions", "add", "--finding", &id, "--reason", "our scanner"];
     let added = json(dir, &[&added[..], &["--output", "json"]].concat());
@@ -38,7 +38,7 @@ fn exception_suppresses_finding_until_removed() {
     assert!(hidden > 0 && before["hidden"]["verdicts"] == 0);
     assert!(after["findings"].as_u64() < before["findings"].as_u64());
     let list = run_ok(dir, &["exceptions", "list"]);
-    assert!(list.contains("our scanner") && list.contains("has hidden"), "{list}");
+    assert!(list.contains("our scanner") && list.contains("suppressed"), "{list}");
 
     run_ok(dir, &["exceptions", "remove", added["added"].as_str().unwrap()]);
     assert_eq!(detect()["findings"], before["findings"]);

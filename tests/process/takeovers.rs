@@ -102,13 +102,13 @@ fn measure_region_failover(port: u16, more: &[&str], limit: Duration) {
             };
             before.iter().all(is_moved).then_some(())
         };
-        until("all have new owners", || moved(false));
+        until("all workloads have new owners", || moved(false));
         owned.push(since.elapsed());
-        until("all act", || moved(true));
+        until("all workloads are served", || moved(true));
         served.push(since.elapsed());
         nodes.start(&killed);
     }
     p95("new owners", owned);
-    let p95 = p95("they act", served);
+    let p95 = p95("workloads served", served);
     assert!(p95 <= limit, "{p95:?}");
 }

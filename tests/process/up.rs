@@ -38,7 +38,7 @@ fn cluster_resumes_without_a_removed_node() {
     // A leader cannot be removed.
     let leader = until("there is a leader", || leader(dir));
     let name = if leader == "us-1" { "ap-1" } else { "us-1" };
-    until("it is removed", || {
+    until("the node is removed", || {
         run(dir, &["cluster", "remove", name]).status.success().then_some(())
     });
     stop(up);

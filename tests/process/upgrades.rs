@@ -52,8 +52,8 @@ fn rolling_upgrade_enables_features_only_when_all_members_support_them() {
     }
     expect_refusal(&world, "viewer", "API keys (feature level 2): ap-1 has level 1.");
     assert_ingests(&world);
-    let status = until("all serve", || world.cluster(&["status"]).ok());
-    assert!(status.contains("1  newer features wait for its upgrade"), "{status}");
+    let status = until("all nodes serve", || world.cluster(&["status"]).ok());
+    assert!(status.contains("1  upgrade required for newer features"), "{status}");
     assert_eq!(NODE_NAMES.map(|name| world.status()[name]["feature_level"].clone()), [3, 3, 1]);
 
     world.stop("ap-1");
@@ -62,11 +62,11 @@ fn rolling_upgrade_enables_features_only_when_all_members_support_them() {
     world.run("ap-1");
     world.wait_ready("ap-1");
     until("level 2 is usable", || create_key(&world, "viewer").ok());
-    expect_refusal(&world, "shipper", "the role shipper (feature level 3): ap-1 has level 2.");
+    expect_refusal(&world, "shipper", "the shipper role (feature level 3): ap-1 has level 2.");
 
     restart(&mut world, "ap-1", None);
     until("the leader records the level by itself", || {
-        let has_logged = |name: &&str| world.output(name).contains("a higher feature level");
+        let has_logged = |name: &&str| world.output(name).contains("cluster feature level raised");
         NODE_NAMES.iter().any(has_logged).then_some(())
     });
     // The level survives a restart of all nodes, and does not depend on a member that stays down.
@@ -98,13 +98,14 @@ fn member_that_cannot_apply_the_log_loses_its_workloads() {
         world.output("ap-1").contains(refusal).then_some(())
     });
     until("the leader notices", || {
-        let has_warned = |name: &&str| world.output(name).contains("no longer applies the control");
+        let has_warned =
+            |name: &&str| world.output(name).contains("stopped applying the control log");
         NODE_NAMES.iter().any(has_warned).then_some(())
     });
     until("ap-1 owns nothing", || owned(&world).filter(|count| *count == 0));
     assert_ingests(&world);
     let status = world.cluster(&["status"]).unwrap_err();
-    assert!(status.contains("does not apply the control log: upgrade it"), "{status}");
+    assert!(status.contains("not applying the control log: upgrade this node"), "{status}");
     assert_eq!(NODE_NAMES.map(|name| world.status()[name]["serving"].clone()), [true, true, false]);
 
     // It never became ready, so it does not exit with success.
@@ -113,5 +114,5 @@ fn member_that_cannot_apply_the_log_loses_its_workloads() {
     stalled.wait().unwrap();
     world.set_level("ap-1", None);
     world.run("ap-1");
-    until("all serve again", || world.cluster(&["status"]).ok());
+    until("all nodes serve again", || world.cluster(&["status"]).ok());
 }

@@ -65,8 +65,9 @@ fn received_equals_analyzed_plus_rejected_for_each_source() {
                 });
             });
             scope.spawn(move || {
-                let mut stream =
-                    until("it listens", || TcpStream::connect(("127.0.0.1", syslog)).ok());
+                let mut stream = until("the syslog port is open", || {
+                    TcpStream::connect(("127.0.0.1", syslog)).ok()
+                });
                 stream.write_all(batch(3, number).join("\n").as_bytes()).unwrap();
             });
             scope.spawn(move || bus.as_ref().map(|bus| bus.publish(batch(4, number).into_iter())));
