@@ -56,7 +56,7 @@ pub async fn send(
             quarantined: sent.counts.quarantined,
         }),
         Ok(Err(Error::Refused(reason))) => {
-            let message = format!("a damaged log is refused: {reason}");
+            let message = format!("a corrupted log was rejected: {reason}");
             Some(JournalEvent::Broken { invariant: "M3", message })
         }
         Ok(Err(_)) | Err(_) => None,

@@ -332,7 +332,7 @@ impl InProcessWorld {
             match self.hosts[at].stored_verdicts() {
                 Ok(stored) => stored.into_iter().for_each(|event| self.record(at, event)),
                 Err(error) => {
-                    let message = format!("its file of events cannot be read: {error}");
+                    let message = format!("failed to read the event store: {error}");
                     self.record_violation("X3", at, message);
                 }
             }

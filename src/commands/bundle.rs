@@ -44,7 +44,7 @@ pub enum BundleCommand {
     Canary(CanaryArgs),
     /// Use a bundle in all regions
     Activate(StepArgs),
-    /// Return to the previous bundle, or to the nodes' self-trained models
+    /// Return to the previous bundle, or to the nodes' locally trained models
     Rollback(StepArgs),
     /// Delete an unused bundle to make room for others
     Retire(RetireArgs),
@@ -185,8 +185,8 @@ fn hint(stage: &str) -> &'static str {
 fn describe_node(status: &RolloutStatus) -> String {
     let uses = match status.uses {
         Some(version) => format!("uses bundle {version}"),
-        None if status.bundle.is_empty() => "is learning".into(),
-        None => format!("uses self-trained models ({})", status.bundle),
+        None if status.bundle.is_empty() => "is still training".into(),
+        None => format!("uses locally trained models ({})", status.bundle),
     };
     match status.assigned {
         Some(target) if status.uses != Some(target) => {

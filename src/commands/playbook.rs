@@ -34,8 +34,7 @@ pub enum PlaybookCommand {
     Check(CheckArgs),
     /// Dry-run a playbook on past findings to show the matches and the planned actions
     Replay(ReplayArgs),
-    /// Compare the success rates of two active playbooks, and name the better one if their runs
-    /// prove it
+    /// Test whether one of two active playbooks has a significantly higher success rate
     Compare {
         /// Name of the first playbook
         a: String,
@@ -189,9 +188,9 @@ async fn replay(args: &ReplayArgs) -> Result<()> {
         let describe = |matched: &ReplayMatch| {
             let ReplayMatch { time, finding, class, .. } = matched;
             let trigger = if matched.automatic { ", automatic" } else { "" };
-            let label = if matched.false_positive { ", a FALSE POSITIVE" } else { "" };
+            let label = if matched.false_positive { ", FALSE POSITIVE" } else { "" };
             let (entity, plan) = (visible(&matched.entity), format_plan(&matched.plan, "  "));
-            format!("{time}  {finding}  {class} of {entity}{trigger}{label}\n{plan}")
+            format!("{time}  {finding}  {class} by {entity}{trigger}{label}\n{plan}")
         };
         let mut text: String = all.latest.iter().map(describe).collect();
         if all.matched > all.latest.len() as u64 {
@@ -212,7 +211,7 @@ async fn compare(names: [&String; 2], common: &ClusterArgs) -> Result<()> {
         let lines = all()
             .map(|(name, it)| format!("{name}: {} of {} runs succeeded\n", it.succeeded, it.runs));
         let better = all().find(|(_, arm)| arm.better).map_or("neither", |(name, _)| name);
-        format!("{}{better} is proven better", lines.collect::<String>())
+        format!("{}{better} is significantly better", lines.collect::<String>())
     })
 }
 

@@ -88,7 +88,7 @@ pub struct RunArgs {
     #[arg(long, value_name = "ID")]
     finding: Option<String>,
     /// Value of an external variable (repeatable)
-    #[arg(long = "set", value_name = "expected NAME=VALUE", value_parser = parse_variable)]
+    #[arg(long = "set", value_name = "NAME=VALUE", value_parser = parse_variable)]
     values: Vec<(String, String)>,
     /// Require approval before each action
     #[arg(long)]
@@ -116,7 +116,7 @@ pub struct ReplyArgs {
     #[arg(long, default_value = "")]
     reason: String,
     /// Value that the question requires (repeatable)
-    #[arg(long = "set", value_name = "expected NAME=VALUE", value_parser = parse_variable)]
+    #[arg(long = "set", value_name = "NAME=VALUE", value_parser = parse_variable)]
     values: Vec<(String, String)>,
     #[command(flatten)]
     common: ClusterArgs,

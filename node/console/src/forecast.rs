@@ -7,7 +7,7 @@ use domain::Timestamp;
 use forecast::windows::WindowRule;
 use forecast::{ForecastConfig, Measure, Outlook};
 use maud::{Markup, html};
-use report::forecasting::{SeriesForecast, format_compact, notes};
+use report::forecasting::{SeriesForecast, format_compact, notes, series_label};
 use text::{list, visible};
 
 /// Chart sizes. The large chart shows a week of history and the full forecast.
@@ -147,7 +147,7 @@ fn critical_windows(all: &[SeriesView<'_>], now: Timestamp) -> Markup {
                 thead { tr { th scope="col" { "Series" } th scope="col" { "Time" }
                     th.r scope="col" { "Probability" } th.r scope="col" { "Up to" } } }
                 tbody { @for (outlook, window) in windows.iter().take(MAX_WINDOWS) { tr {
-                    th scope="row" { (visible(&outlook.subject.to_string())) }
+                    th scope="row" { (visible(&series_label(outlook))) }
                     td { (short_time(window.start, now)) " to " (short_time(window.end, now)) }
                     td.r { (format!("{:.0}%", window.probability * 100.0)) }
                     td.r { (format_compact(window.upper)) }
@@ -162,7 +162,7 @@ fn by_class(classes: &[&SeriesView<'_>], now: Timestamp) -> Markup {
         section.panel #classes aria-labelledby="classes-title" {
             header { h2 #classes-title { "By class" } span.more { "most active first" } }
             div.body.stack { @for view in classes.iter().take(MAX_CLASS_CHARTS) {
-                div { h3 { (visible(&view.outlook.subject.to_string())) }
+                div { h3 { (visible(&series_label(view.outlook))) }
                     (plot::hourly_chart(view.outlook, SMALL_CHART, &[], now)) }
             } }
         }

@@ -15,7 +15,7 @@ use forecast::shift::{self, Shift};
 use forecast::strength::Strength;
 use forecast::windows::score::WindowScores;
 use forecast::windows::{self, WindowRule};
-use forecast::{Forecast, ForecastConfig, Grid, Model, Outlook, RowPolicy, Series};
+use forecast::{Forecast, ForecastConfig, Grid, Measure, Model, Outlook, RowPolicy, Series};
 use std::fmt::Write as _;
 use table::SeriesWindow;
 use text::number;
@@ -69,14 +69,26 @@ pub struct SeriesForecast {
     pub accuracy: Vec<LeadAccuracy>,
 }
 
+/// Returns the display name of an outlook's series. Findings are named `threats` in JSON, CSV and
+/// HTML IDs, which scripts depend on.
+pub fn series_label(outlook: &Outlook) -> String {
+    let key = outlook.subject.to_string();
+    match outlook.subject.measure {
+        Measure::Findings(_) => key.replacen("threats", "findings", 1),
+        Measure::Events(_) | Measure::Attacks(_) => key,
+    }
+}
+
 impl SeriesForecast {
     /// Builds the forecast for an outlook's first `hours`, or returns the reason that it has none.
     pub fn from_outlook(outlook: Outlook, hours: usize, rule: &WindowRule) -> Result<Self, String> {
+        let label = series_label(&outlook);
         let Outlook { subject, series, forecast, issued: past, accuracy, strength, shifts } =
             outlook;
         let forecast = forecast?.truncated(hours);
         let critical = windows::critical(&forecast, &series, rule);
-        let window = SeriesWindow::new(subject.to_string());
+        let mut window = SeriesWindow::new(subject.to_string());
+        window.label = Some(label);
         let treated = RowStats::default();
         Ok(Self { window, series, treated, forecast, critical, past, strength, shifts, accuracy })
     }

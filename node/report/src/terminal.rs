@@ -268,7 +268,8 @@ fn drifts(page: &mut TextPage, r: &RunReport) {
 
 fn overload(page: &mut TextPage, r: &RunReport) {
     for (reason, &n) in r.overload.shed.iter().filter(|(_, n)| **n > 0) {
-        page.note("Shed", &format!("{}: {}", plural(n, "event", "events"), visible(reason)));
+        let reason = visible(crate::words::shed_reason(reason));
+        page.note("Shed", &format!("{}: {reason}", plural(n, "event", "events")));
     }
     for (kind, count) in r.lost() {
         let (description, count) = (kind.description(), number(count));

@@ -7,6 +7,20 @@ use detection::drift::{DriftKind, DriftStatus};
 use domain::verdict::{Absence, Abstention};
 use text::{list, number, plural, time, visible};
 
+/// Returns the display text for a key of [`crate::model::OverloadReport::shed`]. The keys appear in
+/// JSON output, so they cannot be reworded.
+pub fn shed_reason(key: &str) -> &str {
+    match key {
+        "no room was left" => "the queue was full",
+        "the room left was kept for more urgent ones" => {
+            "capacity was reserved for higher priorities"
+        }
+        "the node was ending" => "the node was shutting down",
+        "the kernel dropped them before they were read" => "dropped by the kernel",
+        other => other,
+    }
+}
+
 pub const fn absence(a: Absence) -> &'static str {
     match a {
         Absence::Learning => "still learning",

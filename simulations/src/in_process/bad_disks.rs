@@ -134,7 +134,7 @@ impl InProcessWorld {
             match remove_member(&transport, &all, &name).await {
                 Ok(()) => removed.store(true, Ordering::Relaxed),
                 Err(reason) => {
-                    let message = format!("{name}, which is lost, was not removed: {reason}");
+                    let message = format!("failed to remove lost node {name}: {reason}");
                     lock(&observer).record(None, JournalEvent::Inconclusive(message));
                 }
             }
@@ -157,7 +157,7 @@ impl InProcessWorld {
         if self.hosts[node].disks.are_full() || self.replace_corrupted_disk(node) {
             self.restart_after(node, RESTART_DELAY);
         } else {
-            let message = format!("does not start with what its disks have: {message}");
+            let message = format!("failed to start from its stored state: {message}");
             self.record_violation("X3", node, message);
         }
     }

@@ -129,14 +129,14 @@ impl Host {
         let Disks { log, journal, state, findings, max_latency, .. } = &self.disks;
         let backends = [log.backend(), journal.backend(), state.backend()];
         let storage = ConsensusStorage::with_backends(backends, max_latency.clone(), fatal.clone());
-        let storage = storage.map_err(|e| format!("files of consensus: {e}"))?;
+        let storage = storage.map_err(|e| format!("failed to open the Raft storage: {e}"))?;
         let disks = [log.clone(), journal.clone()];
         let log_observer =
             LogObserver::new(Arc::clone(&env.observer), at, storage.applied(), disks);
         let storage = storage.with_observer(Arc::new(log_observer));
         let (backend, latency) = (findings.backend(), max_latency.clone());
         let findings = replication::ReplicaStorage::with_backend(backend, latency, CLUSTER, fatal);
-        let findings = findings.map_err(|e| format!("file of threats: {e}"))?;
+        let findings = findings.map_err(|e| format!("failed to open the finding store: {e}"))?;
         let compare = Duration::from_micros(plan.tuning.compare_every);
         let all = Arc::clone(&env.observer);
         let findings = findings
@@ -157,7 +157,7 @@ impl Host {
         let process = Arc::clone(&self.process);
         let (storage, findings) = self.open_storage(env)?;
         let transport = env.trust.transport(plan, at, env.connector(at), seed);
-        let transport = Arc::new(transport.map_err(|e| format!("its name: {e}"))?);
+        let transport = Arc::new(transport.map_err(|e| format!("invalid node name: {e}"))?);
         let (net, offset) = (Arc::clone(&env.net), Arc::clone(&self.offset));
         let wall: WallClock = Arc::new(move || {
             let now = START_TIME + lock(&net).now() as i64 + offset.load(Ordering::Relaxed);
@@ -169,7 +169,8 @@ impl Host {
                 let node_parts = (at, Arc::clone(&data), Arc::clone(&self.fault_points));
                 DetectionDeps::open(node_parts, &self.disks.events, env, Arc::clone(&wall))
             });
-        let detection = detection.transpose().map_err(|e| format!("file of events: {e}"))?;
+        let detection =
+            detection.transpose().map_err(|e| format!("failed to open the event store: {e}"))?;
         let node = &plan.nodes[at];
         let local = LocalNode {
             id: self.id.unwrap_or_default(),
@@ -306,7 +307,7 @@ pub fn runtime(seed: u64) -> Result<Runtime, String> {
     builder.enable_time().start_paused(true);
     #[cfg(tokio_unstable)]
     builder.rng_seed(tokio::runtime::RngSeed::from_bytes(&seed.to_le_bytes()));
-    builder.build().map_err(|e| format!("no runtime: {e}"))
+    builder.build().map_err(|e| format!("failed to start a runtime: {e}"))
 }
 
 fn profile(plan: &Plan) -> TimingProfile {

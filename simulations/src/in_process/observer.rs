@@ -178,7 +178,7 @@ impl RaftObserver for LogObserver {
 
     fn on_promise(&self, promise: Promise) {
         if !self.is_durable(promise) {
-            let message = format!("what was promised would be lost in a power cut: {promise:?}");
+            let message = format!("acknowledged state would be lost in a power cut: {promise:?}");
             lock(&self.observer)
                 .record(self.node, JournalEvent::Broken { invariant: "R4", message });
         }

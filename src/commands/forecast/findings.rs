@@ -1,4 +1,4 @@
-//! `watchfire forecast --threats`: forecasts from the hourly counts of a cluster or of `detect`.
+//! `watchfire forecast --findings`: forecasts from the hourly counts of a cluster or of `detect`.
 
 use super::Arguments;
 use super::output::{print_capacity, print_forecasts};
@@ -9,7 +9,9 @@ use admin::ClusterClient;
 use anyhow::{Context, Result, bail};
 use datapath::forecast_client::{ForecastResponse, from_state_file};
 use report::forecasting::capacity::{UnitCosts, daily_capacity};
-use report::forecasting::{OutlookQuery, SeriesForecast, format_compact, header, rows, table};
+use report::forecasting::{
+    OutlookQuery, SeriesForecast, format_compact, header, rows, series_label, table,
+};
 use report::forecasts::{MAX_SERIES, page};
 use std::path::PathBuf;
 use text::{number, time, visible};
@@ -120,7 +122,7 @@ pub fn run(arguments: &Arguments, rule: &WindowRule) -> Result<()> {
     let end = first.series.end();
     let (mut results, mut measures, mut skipped) = (Vec::new(), Vec::new(), Vec::new());
     for outlook in outlooks {
-        let (name, measure) = (visible(&outlook.subject.to_string()), outlook.subject.measure);
+        let (name, measure) = (visible(&series_label(&outlook)), outlook.subject.measure);
         let outlook = with_levels(outlook, arguments)?;
         match SeriesForecast::from_outlook(outlook, args.hours.into(), rule) {
             Ok(result) => {

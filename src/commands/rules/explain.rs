@@ -26,7 +26,7 @@ Lists the matching records. If there are none, shows the closest record and how 
 rule: its log source, each field with its value, and the condition.
 
 Examples:
-  watchfire rules explain 'Service installed from a temporary folder' System.evtx
+  watchfire rules explain 'Service installed from a user-writable directory' System.evtx
   watchfire rules explain 3f2a9c1e-5d1f-4c55-9d6f-0d7f3c1c7a10 --rules my-rules/ auth.log";
 
 /// Maximum matching records shown. The rest are counted.

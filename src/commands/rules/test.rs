@@ -21,7 +21,7 @@ use std::process::ExitCode;
 const AFTER_HELP: &str = "\
 For each rule in NAME.yml, the adjacent NAME.cases.yml lists the records that must match and
 those that must not:
-  - rule: Service installed from a temporary folder      # title or id
+  - rule: Service installed from a temporary directory   # title or id
     fires:
       - {Channel: System, EventID: 7045, ImagePath: 'C:\\Windows\\Temp\\a.exe'}
     quiet:

@@ -15,14 +15,17 @@ const MAX_LISTED: usize = 4;
 /// Describes the current mode, activity and pending labels.
 pub fn status_lines(status: &LearningStatus) -> Vec<String> {
     let (state, schedule) = (&status.state, status.state.schedule);
-    let used = state.active.map_or("each node's own models".into(), |it| format!("bundle {it}"));
+    let used =
+        state.active.map_or("the locally trained models".into(), |it| format!("bundle {it}"));
     let hours = plural(schedule.hours.into(), "hour", "hours");
-    let when =
-        format!("A cycle runs after {hours}, after {} labels, or on drift.", schedule.labels);
+    let when = format!(
+        "A training cycle starts after {hours}, after {} labels, or on drift.",
+        schedule.labels
+    );
     let mode = match state.mode {
-        LearningMode::On => format!("Learning is on: better models replace {used}. {when}"),
-        LearningMode::Pinned => format!("Learning is pinned: keeping {used}. {when}"),
-        LearningMode::Paused => format!("Learning is paused: keeping {used}."),
+        LearningMode::On => format!("Retraining is on: better models replace {used}. {when}"),
+        LearningMode::Pinned => format!("Models are pinned: using {used}. {when}"),
+        LearningMode::Paused => format!("Retraining is paused: using {used}."),
     };
     let next = state.next_cycle();
     let now = match (&status.current_step, state.rolling_out) {
@@ -124,7 +127,7 @@ pub fn quality(all: &ModelInsights) -> String {
         format!("{raised} of {total} {noun} (95% CI: {:.0}–{:.0}%)", low * 100.0, high * 100.0)
     };
     match (&all.bundle, all.true_positives.total + all.false_positives.total) {
-        (None, _) => "No models yet: still learning.".into(),
+        (None, _) => "No trained models yet.".into(),
         (_, 0) => "No findings labelled since the last training.".into(),
         _ => format!(
             "Of the findings labelled since training, the models alone flag {} and {}.",

@@ -209,12 +209,15 @@ async fn good_bundle_activates_and_poisoned_one_rolls_back() {
     wait_until("all nodes are ready", || eu.ready(version).len() == 3).await;
     assert!(all.iter().all(|n| n.bundles_used() == [0].into()), "no node may use the bundle yet");
     eu.commit(canary(version, "eu")).await;
-    wait_until("eu uses it", || eu.bundles_used() == [good.id()].into()).await;
+    wait_until("eu uses the bundle", || eu.bundles_used() == [good.id()].into()).await;
     assert!(us.bundles_used().union(&ap.bundles_used()).all(|id| *id == 0));
     let expected_epoch = 0;
     let evidence = "test".into();
     eu.commit(Command::ActivateBundle { version, expected_epoch, evidence }).await;
-    wait_until("all use it", || all.iter().all(|n| n.bundles_used() == [good.id()].into())).await;
+    wait_until("all nodes use the bundle", || {
+        all.iter().all(|n| n.bundles_used() == [good.id()].into())
+    })
+    .await;
     assert!(
         !all.iter().any(|n| n.host.local().is_some()),
         "the bundle must be assigned, not trained locally"
@@ -266,7 +269,7 @@ async fn poisoned_canary_stays_in_its_region() {
     let node = us.status().node;
     wait_until("us is ready", || eu.ready(version).contains_key(&node)).await;
     eu.commit(canary(version, "us")).await;
-    wait_until("us uses it", || us.status().uses == Some(version)).await;
+    wait_until("us uses the bundle", || us.status().uses == Some(version)).await;
     let (us_bundles, eu_bundles) = (Arc::new(Mutex::default()), Arc::new(Mutex::default()));
     let watch = |n: &TestNode| Arc::clone(&n.rollout.core.get().unwrap().shadow);
     let us_scoring =
@@ -280,7 +283,11 @@ async fn poisoned_canary_stays_in_its_region() {
     lock(&us_bundles).clear();
     wait_until("us scores without the bundle", || !lock(&us_bundles).is_empty()).await;
     assert!(!lock(&us_bundles).contains(&poison.id()));
-    assert_eq!(*lock(&eu_bundles), BTreeSet::from([0]), "it never left its region");
+    assert_eq!(
+        *lock(&eu_bundles),
+        BTreeSet::from([0]),
+        "the bundle must stay in the canary region"
+    );
     us_scoring.abort();
     eu_scoring.abort();
     for node in [eu, us] {
@@ -309,7 +316,8 @@ async fn rules_document_is_applied_on_all_nodes() {
         )
     };
     put(None, &rule("First")).await.unwrap();
-    wait_until("both use it", || titles(&eu) == ["First"] && titles(&us) == ["First"]).await;
+    wait_until("both nodes load the rule", || titles(&eu) == ["First"] && titles(&us) == ["First"])
+        .await;
     let conflict = put(None, &rule("Second")).await.unwrap_err();
     assert!(conflict.to_string().contains("modified concurrently"), "{conflict}");
     us.shutdown().await;
@@ -322,9 +330,9 @@ async fn rules_document_is_applied_on_all_nodes() {
     )
     .await
     .unwrap();
-    wait_until("eu uses it", || titles(&eu) == ["Second"]).await;
+    wait_until("eu loads the new rule", || titles(&eu) == ["Second"]).await;
     let us = cluster.start("us-1", Some(id), 2, "eu-1").await;
-    wait_until("us uses it, too", || titles(&us) == ["Second"]).await;
+    wait_until("us loads the new rule", || titles(&us) == ["Second"]).await;
     // An invalid document is rejected. One that is committed anyway changes nothing and is
     // reported.
     let bad = compress(b"title: No rule");
@@ -347,7 +355,8 @@ async fn rules_document_is_applied_on_all_nodes() {
     wait_until("the problem is reported again", || problem(&us)).await;
     let (name, expected) = (RULES.into(), version());
     eu.commit(Command::PutDocument { name, expected, hash: None, by: "me".into() }).await;
-    wait_until("both have none", || titles(&eu).is_empty() && titles(&us).is_empty()).await;
+    wait_until("both nodes drop the rule", || titles(&eu).is_empty() && titles(&us).is_empty())
+        .await;
     for node in [eu, us] {
         node.shutdown().await;
     }
@@ -402,11 +411,11 @@ async fn restarted_node_catches_up_and_missing_bundle_is_reported() {
     eu.commit(Command::ActivateBundle { version, expected_epoch: 0, evidence }).await;
     // The node missed the whole rollout and catches up by itself.
     let us = cluster.start("us-1", Some(id), 2, "eu-1").await;
-    wait_until("us uses it", || us.bundles_used() == [good.id()].into()).await;
+    wait_until("us uses the bundle", || us.bundles_used() == [good.id()].into()).await;
     // After another restart, the bundle is on its own disk.
     us.shutdown().await;
     let us = cluster.start("us-1", Some(id), 3, "eu-1").await;
-    wait_until("us uses it again", || us.bundles_used() == [good.id()].into()).await;
+    wait_until("us uses the bundle again", || us.bundles_used() == [good.id()].into()).await;
     // If no node has a bundle, all keep their current one and report it as missing.
     let unknown = Command::RegisterBundle { hash: [7; 32], evidence: "test".into() };
     let CommandReply::Version(lost) = eu.running.member.propose(unknown).await.unwrap() else {

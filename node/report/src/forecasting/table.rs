@@ -60,6 +60,8 @@ pub enum TimeFormat {
 #[derive(Clone, Debug)]
 pub struct SeriesWindow {
     pub series: String,
+    /// The display name, if it differs from `series`.
+    pub label: Option<String>,
     /// The origin as written in the table, or empty if there is no origin column.
     pub origin: String,
     pub time_format: TimeFormat,
@@ -70,14 +72,14 @@ pub struct SeriesWindow {
 impl SeriesWindow {
     /// Creates an empty window for a series that does not come from a table.
     pub const fn new(series: String) -> Self {
-        let origin = String::new();
-        Self { series, origin, time_format: TimeFormat::Utc, rows: Vec::new(), lines: Vec::new() }
+        let (origin, time_format) = (String::new(), TimeFormat::Utc);
+        Self { series, label: None, origin, time_format, rows: Vec::new(), lines: Vec::new() }
     }
 
     /// Returns the series name and origin, for display.
     pub fn name(&self) -> String {
         match &*self.origin {
-            "" => self.series.clone(),
+            "" => self.label.as_ref().unwrap_or(&self.series).clone(),
             origin => format!("{} at {origin}", self.series),
         }
     }

@@ -5,7 +5,7 @@ use super::{plots, t, table_head};
 use crate::accounts::{advice, factors};
 use crate::digest;
 use crate::model::{RunReport, SourceReport};
-use crate::words::{absence, drift, quality};
+use crate::words::{absence, drift, quality, shed_reason};
 use maud::{Markup, html};
 use text::{bytes, duration, number, percent, plural, time, truncate, visible_record};
 
@@ -252,7 +252,7 @@ fn overload(r: &RunReport) -> Markup {
     let o = &r.overload;
     html! {
         @for (reason, n) in o.shed.iter().filter(|(_, n)| **n > 0) {
-            dt { "Shed" } dd { (plural(*n, "event", "events")) ": " (t(reason)) }
+            dt { "Shed" } dd { (plural(*n, "event", "events")) ": " (t(shed_reason(reason))) }
         }
         @for (kind, count) in r.lost() {
             dt { "Limit" } dd { (kind.description()) ": " (number(count)) "; " (kind.advice()) }

@@ -127,7 +127,7 @@ impl LiveRun {
         let (from, start) = (self.counts().0, Instant::now());
         while self.counts().0 < from + more {
             assert!(start.elapsed() < Duration::from_secs(30), "no verdicts: {:?}", self.counts());
-            assert!(!self.run.is_finished(), "the run ended");
+            assert!(!self.run.is_finished(), "the run ended early");
             tokio::time::sleep(Duration::from_millis(5)).await;
         }
     }
@@ -172,7 +172,7 @@ impl LiveRun {
     async fn finish(self) -> RunReport {
         self.end.store(true, SeqCst);
         let report = self.run.await.unwrap().unwrap();
-        assert_eq!(report.verdicts.total, self.lines.load(SeqCst), "no event without a verdict");
+        assert_eq!(report.verdicts.total, self.lines.load(SeqCst), "every event needs a verdict");
         assert_eq!(report.verdicts.by_voters + report.verdicts.by_rules, report.verdicts.total);
         report
     }
@@ -221,7 +221,7 @@ async fn run_with_faults(
     }
     for other in feed.voters.iter().filter(|v| !faulty.contains(v)) {
         let gone = missing(&report, *other, reasons);
-        let message = format!("{points:?} took {other:?} with it: {:?}", report.verdicts.missing);
+        let message = format!("{points:?} also disabled {other:?}: {:?}", report.verdicts.missing);
         if gone > 0 {
             assert_eq!(gone, missing(&report, *other, &[Absence::Late]), "{message}");
             return Err(message);
@@ -229,7 +229,7 @@ async fn run_with_faults(
     }
     let back = report.verdicts.total - healed + before - 2 * MAX_IN_FLIGHT;
     assert!(report.verdicts.by_voters > back, "{points:?}: {:?}", report.verdicts);
-    println!("{points:?}: over in {failover_time:?}, latency {:?} ms", report.latency_ms);
+    println!("{points:?}: failed over in {failover_time:?}, latency {:?} ms", report.latency_ms);
     Ok(failover_time)
 }
 
@@ -309,7 +309,7 @@ async fn killed_detectors_are_restarted() {
         }
         let restarts = live.progress.directory.list();
         let restarts = restarts.iter().filter(|l| l.restarts == 1).count();
-        assert_eq!(restarts, killed.len(), "each once, and nothing else");
+        assert_eq!(restarts, killed.len(), "expected one restart per killed actor");
         let report = live.finish().await;
         assert!(report.verdicts.by_voters > report.verdicts.total / 2, "{:?}", report.verdicts);
     }
@@ -341,7 +341,7 @@ async fn crash_looping_detector_backs_off_and_loses_only_its_vote() {
     live.wait_until_healthy().await;
     let report = live.finish().await;
     assert!(missing(&report, DetectorKind::Forest, &[Absence::Down]) > 0);
-    assert_eq!(report.verdicts.by_rules, 0, "the two others decide");
+    assert_eq!(report.verdicts.by_rules, 0, "the other two detectors must decide");
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -362,7 +362,7 @@ async fn all_detectors_crash_looping_escalates_at_restart_limit() {
     let list = live.progress.directory.list();
     let restarts: u64 = list.iter().map(|l| l.restarts).sum();
     live.end.store(true, SeqCst);
-    assert!(live.run.is_finished(), "{restarts} restarts and the run went on");
+    assert!(live.run.is_finished(), "the run continued after {restarts} restarts");
     let declared = u64::from(DETECTOR_POLICY.intensity.restarts);
     assert!((declared - 3..=declared).contains(&restarts), "{restarts} restarts");
     let Err(Error::Terminated(reason)) = live.run.await.unwrap() else { panic!("no escalation") };
@@ -378,9 +378,9 @@ async fn losing_batch_holding_actor_fails_run_with_its_path() {
         live.wait_for_verdicts(1_000).await;
         storm(&live, &path, Duration::from_secs(20)).await;
         live.end.store(true, SeqCst);
-        assert!(live.run.is_finished(), "{path} was lost and the run went on");
+        assert!(live.run.is_finished(), "the run continued without {path}");
         let Err(Error::Terminated(reason)) = live.run.await.unwrap() else {
-            panic!("{path} is no loss")
+            panic!("losing {path} did not fail the run")
         };
         assert!(reason.contains(&path), "{path}: {reason}");
     }

@@ -13,7 +13,7 @@ fn golden(name: &str, got: &str) {
         std::fs::write(&path, got).unwrap();
     }
     let want = std::fs::read_to_string(&path).unwrap();
-    assert_eq!(got, want, "{name} differs; look at it, then UPDATE_GOLDEN=1");
+    assert_eq!(got, want, "{name} differs; review it, then set UPDATE_GOLDEN=1");
 }
 
 #[test]
@@ -155,7 +155,7 @@ fn each_finding_update_has_distinct_event_uid() {
         f["metadata"]["uid"].as_str().unwrap().to_owned()
     };
     let created = uid(&t, Activity::Create);
-    assert_eq!(created, uid(&t, Activity::Create), "told again, it is the same");
+    assert_eq!(created, uid(&t, Activity::Create), "the UID must be deterministic");
     assert_ne!(created, uid(&t, Activity::Close));
     t.count += 1;
     assert_ne!(created, uid(&t, Activity::Create));

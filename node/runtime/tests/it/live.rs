@@ -54,7 +54,7 @@ fn persisted_events(cluster: &TestCluster, nodes: &[&str]) -> u64 {
         for source in view.ledger_sources().unwrap() {
             for entry in view.ledger(&source).unwrap().entries {
                 let known = entries.entry((source.clone(), entry.end)).or_insert(entry.events);
-                assert_eq!(*known, entry.events, "two nodes count {source} alike");
+                assert_eq!(*known, entry.events, "nodes disagree on the count of {source}");
             }
         }
     }
@@ -92,7 +92,7 @@ async fn kill_each_actor_under_load(restart_timeout: Duration) {
     let wait_for_progress = async || {
         let (before, start) = (acknowledged.load(SeqCst), Instant::now());
         while acknowledged.load(SeqCst) < before + 2_000 {
-            assert!(start.elapsed() < LONG_TIMEOUT, "nothing is acknowledged any more");
+            assert!(start.elapsed() < LONG_TIMEOUT, "acknowledgements stopped");
             tokio::time::sleep(Duration::from_millis(1)).await;
         }
     };
@@ -114,22 +114,22 @@ async fn kill_each_actor_under_load(restart_timeout: Duration) {
                 directory.list().iter().any(|l| l.path == path && l.restarts > 0)
             });
             while !restarted() {
-                assert!(start.elapsed() < restart_timeout, "{path} does not come back");
+                assert!(start.elapsed() < restart_timeout, "{path} did not restart");
                 tokio::time::sleep(Duration::from_millis(1)).await;
             }
             two.wait_until_healthy(restart_timeout).await;
-            println!("{path}: back after {:?}", start.elapsed());
+            println!("{path}: restarted after {:?}", start.elapsed());
             wait_for_progress().await;
         }
         for path in CRITICAL_ACTORS {
             two.directory().unwrap().actor(path).unwrap().kill();
             let ended = tokio::time::timeout(LONG_TIMEOUT, &mut two.actors).await;
-            let reason = ended.expect("the node goes on").unwrap();
+            let reason = ended.expect("the node did not exit").unwrap();
             assert!(reason.contains(path), "{path}: {reason}");
             let start = Instant::now();
             two.shutdown().await;
             two = cluster.start("eu-2", &[&to[0]]).await;
-            println!("{path}: {reason}; up again after {:?}", start.elapsed());
+            println!("{path}: {reason}; restarted after {:?}", start.elapsed());
             wait_for_progress().await;
         }
         is_done.store(true, SeqCst);

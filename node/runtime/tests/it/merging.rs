@@ -60,7 +60,7 @@ async fn sparse_log_does_not_advance_windows_early() {
     assert_eq!(report.verdicts.total, 230);
     let findings: Vec<_> =
         report.findings.iter().map(|t| (t.class, t.rules.top().to_vec())).collect();
-    assert!(findings.is_empty(), "thirty failures in ten hours are no guessing: {findings:?}");
+    assert!(findings.is_empty(), "30 failures in 10 hours are not brute force: {findings:?}");
 }
 
 async fn one_shot(log: &Path, shards: usize, output: &Path) -> RunReport {
@@ -82,14 +82,14 @@ async fn findings_are_independent_of_shard_count() {
     for (i, shards) in [1, 1, 2, 4].into_iter().enumerate() {
         let output = dir.path().join(format!("{i}.ndjson"));
         let report = one_shot(&log, shards, &output).await;
-        assert!(report.bundle.is_some(), "it learnt while it watched");
+        assert!(report.bundle.is_some(), "no bundle was trained during the run");
         let mut findings: Vec<_> =
             report.findings.iter().map(|t| (t.id, t.count, t.severity)).collect();
         findings.sort_unstable();
         assert!(!findings.is_empty());
         results.push((shards, findings, std::fs::read(&output).unwrap()));
     }
-    assert!(results[0].2 == results[1].2, "two runs, two files");
+    assert!(results[0].2 == results[1].2, "the two runs wrote different files");
     for (shards, findings, _) in &results[1..] {
         assert_eq!(findings, &results[0].1, "{shards} shards");
     }

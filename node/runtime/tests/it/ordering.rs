@@ -94,5 +94,5 @@ async fn files_beyond_open_limit_are_analyzed_in_time_order() {
     assert_eq!(report.verdicts.total, 96 * 6);
     let results: Vec<_> =
         report.findings.iter().map(|t| (t.class, t.rules.top().to_vec())).collect();
-    assert!(results.is_empty(), "a failure every ten minutes is no guessing: {results:?}");
+    assert!(results.is_empty(), "a failure every ten minutes is not brute force: {results:?}");
 }

@@ -62,7 +62,7 @@ fn recorded_windows_attacks_match_their_technique() {
             }
         }
     }
-    println!("{named} of {all} are named; not: {missed:#?}");
+    println!("{named} of {all} identified; missed: {missed:#?}");
     assert_eq!(all, 120);
     assert!(named >= 75, "{named}");
 }
@@ -76,6 +76,6 @@ fn builtin_rules_detect_sigma_regression_samples() {
         places.iter().any(|place| !rule_hits(&rules, place).is_empty())
     };
     let found = recordings.values().filter(|places| found(places)).count();
-    println!("{found} of {all} are found");
+    println!("{found} of {all} detected");
     assert!(found >= 45, "{found} of {all}");
 }

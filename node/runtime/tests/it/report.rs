@@ -14,7 +14,7 @@ fn golden(name: &str, got: &str) {
         std::fs::write(&path, got).unwrap();
     }
     let want = std::fs::read_to_string(&path).unwrap();
-    assert_eq!(got, want, "{name} differs; look at it, then UPDATE_GOLDEN=1");
+    assert_eq!(got, want, "{name} differs; review it, then set UPDATE_GOLDEN=1");
 }
 
 /// Returns a report with an injection payload in every externally controlled string.
@@ -76,7 +76,7 @@ fn hostile() -> RunReport {
 fn hostile_text_is_escaped() {
     let r = hostile();
     let html = page(&r);
-    assert_eq!(html.matches("<script").count(), 1, "our own and no other");
+    assert_eq!(html.matches("<script").count(), 1, "only the built-in script is allowed");
     assert_eq!(html.matches("</script").count(), 1);
     assert!(!html.contains("<img"));
     assert!(html.contains("&lt;script&gt;alert(1)"));
@@ -146,7 +146,7 @@ fn assert_balanced(html: &str) {
     while let Some(at) = rest.find('<') {
         let inside = match open.last() {
             Some(raw @ (&"script" | &"style")) => {
-                let end = rest.find(&format!("</{raw}>")).expect("raw text ends");
+                let end = rest.find(&format!("</{raw}>")).expect("unterminated raw text element");
                 rest = &rest[end..];
                 tag_contents(rest)
             }
@@ -166,7 +166,7 @@ fn assert_balanced(html: &str) {
 
 /// Returns the text between `<` and `>` of the tag at the start of `text`.
 fn tag_contents(text: &str) -> &str {
-    &text[1..text.find('>').expect("a tag ends")]
+    &text[1..text.find('>').expect("unterminated tag")]
 }
 
 #[test]

@@ -100,7 +100,9 @@ impl TestCluster {
         .await
         .unwrap();
         let actors = tokio::spawn(async { detecting.await.unwrap_err().to_string() });
-        timeout(LONG_TIMEOUT, running.member.wait_admitted()).await.expect("it is not taken in");
+        timeout(LONG_TIMEOUT, running.member.wait_admitted())
+            .await
+            .expect("the node was not admitted");
         let live = TestNode { address: running.member.me().address.clone(), running, actors };
         live.wait_until_healthy(LONG_TIMEOUT).await;
         live
