@@ -8,7 +8,7 @@ mod reference;
 mod stored;
 pub mod view;
 
-pub use reference::{Error, FindingRef, parse_finding_id, stored_examples};
+pub use reference::{Error, FindingRef, parse_finding_id};
 pub use stored::{StoredReplay, StoredVerdict};
 
 use detection::incidents::target_host;

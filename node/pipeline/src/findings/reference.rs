@@ -1,6 +1,5 @@
-//! Parses references to findings, and the verdicts stored in a finding's JSON.
+//! Parses references to findings.
 
-use super::StoredVerdict;
 use domain::FindingId;
 use serde_json::Value;
 
@@ -9,7 +8,7 @@ const MIN_PREFIX_DIGITS: usize = 6;
 
 const MAX_JSON_BYTES: usize = 1 << 20;
 
-/// A failure to parse a finding reference or its stored verdicts.
+/// A failure to parse a finding reference.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
     #[error(
@@ -47,7 +46,10 @@ impl FindingRef {
 pub fn parse_finding_id(text: &str) -> Result<FindingRef, Error> {
     let text = text.trim();
     if text.starts_with('{') {
-        let value = parse(text)?;
+        if text.len() > MAX_JSON_BYTES {
+            return Err(Error::TooLong(text.len()));
+        }
+        let value: Value = serde_json::from_str(text)?;
         let uid = value.pointer("/finding_info/uid").and_then(Value::as_str).ok_or(Error::NoUid)?;
         return match parse_hex(uid) {
             Some(id @ FindingRef::Id(_)) => Ok(id),
@@ -64,22 +66,6 @@ fn parse_hex(digits: &str) -> Option<FindingRef> {
         32 if hex => digits.parse().ok().map(FindingRef::Id),
         MIN_PREFIX_DIGITS..32 if hex => Some(FindingRef::Prefix(digits.to_ascii_lowercase())),
         _ => None,
-    }
-}
-
-fn parse(line: &str) -> Result<Value, Error> {
-    if line.len() > MAX_JSON_BYTES {
-        return Err(Error::TooLong(line.len()));
-    }
-    Ok(serde_json::from_str(line)?)
-}
-
-/// Returns the verdicts stored in a finding's JSON line, if any, for rescoring.
-pub fn stored_examples(line: &str) -> Result<Vec<StoredVerdict>, Error> {
-    let mut value = parse(line.trim())?;
-    match value.pointer_mut("/unmapped/watchfire/examples") {
-        Some(found) => Ok(serde_json::from_value(found.take())?),
-        None => Ok(Vec::new()),
     }
 }
 

@@ -47,19 +47,6 @@ impl From<&Replay> for StoredReplay {
     }
 }
 
-impl StoredReplay {
-    /// Returns the model inputs, or `None` if a hash is not valid hex.
-    pub fn inputs(&self) -> Option<Replay> {
-        let categories = self.categories.iter().map(|c| u64::from_str_radix(c, 16).ok());
-        Some(Replay {
-            numeric: self.numeric.clone(),
-            categories: categories.collect::<Option<_>>()?,
-            token: self.token,
-            history: self.history.clone(),
-        })
-    }
-}
-
 fn hex(n: u64) -> String {
     format!("{n:016x}")
 }

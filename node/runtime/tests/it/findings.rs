@@ -3,7 +3,7 @@
 use crate::support;
 use domain::findings::Indicators;
 use domain::{Ballot, FindingClass, Severity, Timestamp};
-use pipeline::findings::{Activity, parse_finding_id, stored_examples, to_ocsf, to_ocsf_line};
+use pipeline::findings::{Activity, StoredVerdict, parse_finding_id, to_ocsf, to_ocsf_line};
 use serde_json::Value;
 
 /// Compares with a golden file; `UPDATE_GOLDEN=1` rewrites it.
@@ -89,17 +89,19 @@ fn serialized_finding_round_trips_model_inputs_exactly() {
     e.time = Timestamp::from_micros(-7);
     let text = to_ocsf_line(&t, std::slice::from_ref(&e), "0.1.0", Activity::Create);
     assert!(!text.contains('\u{1b}'));
-    let back = stored_examples(&text).unwrap();
+    let mut finding: Value = serde_json::from_str(&text).unwrap();
+    let examples = finding["unmapped"]["watchfire"]["examples"].take();
+    let back: Vec<StoredVerdict> = serde_json::from_value(examples).unwrap();
     assert_eq!(back.len(), 1);
-    let replay = back[0].replay.inputs().unwrap();
+    let replay = &back[0].replay;
     let bits = |v: &[f32]| v.iter().map(|x| x.to_bits()).collect::<Vec<_>>();
     assert_eq!(bits(&replay.numeric), bits(&e.replay.numeric));
-    assert_eq!(replay.categories, e.replay.categories);
+    let categories = replay.categories.iter().map(|hash| u64::from_str_radix(hash, 16).unwrap());
+    assert_eq!(categories.collect::<Vec<_>>(), e.replay.categories);
     assert_eq!(back[0].votes, e.verdict.votes);
     assert_eq!(back[0].rules, e.verdict.rules);
     assert_eq!(u64::from_str_radix(&back[0].inputs, 16).unwrap(), e.verdict.inputs);
     assert_eq!(back[0].micros, -7);
-    assert!(stored_examples("{}").unwrap().is_empty());
 }
 
 #[test]
