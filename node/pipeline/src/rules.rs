@@ -20,12 +20,6 @@ impl ReloadableRules {
         Ok(Self { load, current })
     }
 
-    /// Returns rules that never change.
-    pub fn fixed(rules: Arc<RuleSet>) -> Self {
-        let current = Mutex::new(Arc::clone(&rules));
-        Self { load: Box::new(move || Ok(Arc::clone(&rules))), current }
-    }
-
     /// Checks that the rules can be loaded, without applying them.
     pub fn check(&self) -> Result<(), String> {
         (self.load)().map(drop)

@@ -92,13 +92,9 @@ impl TestCluster {
         let fatal = FatalHandler::new(|error| panic!("{error}"));
         let mode = if bootstraps { StartMode::Bootstrap } else { StartMode::Join };
         let running = start(&config, mode, fatal).await.unwrap();
-        let detecting = prepare_pipeline(
-            &config,
-            &running,
-            Arc::new(ReloadableRules::fixed(Arc::clone(&self.rules))),
-        )
-        .await
-        .unwrap();
+        let rules = Arc::clone(&self.rules);
+        let rules = ReloadableRules::new(Box::new(move || Ok(Arc::clone(&rules)))).unwrap();
+        let detecting = prepare_pipeline(&config, &running, Arc::new(rules)).await.unwrap();
         let actors = tokio::spawn(async { detecting.await.unwrap_err().to_string() });
         timeout(LONG_TIMEOUT, running.member.wait_admitted())
             .await
