@@ -103,8 +103,6 @@ pub struct FailureDetector {
     /// The observer's running time, excluding pauses. Silence is measured on this clock, because a
     /// paused observer cannot receive heartbeats.
     uptime: Duration,
-    pauses: u64,
-    unknown_heartbeats: u64,
 }
 
 impl FailureDetector {
@@ -128,14 +126,11 @@ impl FailureDetector {
         self.peers.remove(&peer);
     }
 
-    /// Records a heartbeat. One from an unwatched peer is only counted.
+    /// Records a heartbeat. One from an unwatched peer is ignored.
     pub fn heartbeat(&mut self, now: Duration, peer: u64, changes: &mut Vec<LivenessChange>) {
         self.advance(now);
         let (uptime, config) = (self.uptime, &self.config);
-        let Some(entry) = self.peers.get_mut(&peer) else {
-            self.unknown_heartbeats += 1;
-            return;
-        };
+        let Some(entry) = self.peers.get_mut(&peer) else { return };
         let from = entry.state;
         // A live peer stays alive and produces no change, so its phi is not needed.
         let phi = if from == Liveness::Alive { 0.0 } else { entry.phi(uptime, config) };
@@ -179,14 +174,6 @@ impl FailureDetector {
         self.peers.iter().map(|(id, p)| (*id, p.stats(uptime, &self.config))).collect()
     }
 
-    pub const fn pauses(&self) -> u64 {
-        self.pauses
-    }
-
-    pub const fn unknown_heartbeats(&self) -> u64 {
-        self.unknown_heartbeats
-    }
-
     /// Returns the observer's running time at `now`, excluding pauses.
     fn uptime_at(&self, now: Duration) -> Duration {
         let gap = self.last_run.map_or(Duration::ZERO, |last_run| now.saturating_sub(last_run));
@@ -201,7 +188,6 @@ impl FailureDetector {
         self.uptime = self.uptime_at(now);
         self.last_run = self.last_run.max(Some(now));
         if stopped {
-            self.pauses += 1;
             self.peers.values_mut().for_each(|p| p.grant_grace(self.uptime));
         }
     }

@@ -22,6 +22,3 @@ pub const MAX_LEVELS: usize = 16;
 /// Maximum number of continuously forecast series. Each fit takes a few milliseconds, for a total
 /// of about one second per hour.
 pub const MAX_SUBJECTS: usize = 256;
-
-/// In steps: a week of five-minute steps. Finer grids suit rates, not multi-day forecasts.
-pub const MAX_LONG_SEASON: usize = 2_016;

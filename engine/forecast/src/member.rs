@@ -12,8 +12,6 @@ use crate::series::Seasons;
 pub trait Member: Sized {
     /// One-word name for tables.
     const NAME: &'static str;
-    /// One-line description.
-    const SUMMARY: &'static str;
 
     /// Returns the minimum number of values required for fitting.
     fn min_len(seasons: Seasons) -> usize;

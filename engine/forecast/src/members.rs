@@ -38,10 +38,6 @@ macro_rules! catalogue {
                 match self { $(Self::$kind => <$member>::NAME,)+ }
             }
 
-            pub const fn summary(self) -> &'static str {
-                match self { $(Self::$kind => <$member>::SUMMARY,)+ }
-            }
-
             pub fn needs(self, seasons: Seasons) -> usize {
                 match self { $(Self::$kind => <$member>::min_len(seasons),)+ }
             }

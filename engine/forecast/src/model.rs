@@ -213,11 +213,6 @@ impl Model {
     pub const fn strength(&self) -> Strength {
         self.strength
     }
-
-    /// Returns the level shift at which the training data starts.
-    pub const fn shift(&self) -> Option<Shift> {
-        self.shift
-    }
 }
 
 fn after_shift(series: Series, shift: Option<Shift>) -> Series {

@@ -4,7 +4,7 @@ mod rows;
 
 pub use rows::{DuplicatePolicy, GapPolicy, NanPolicy, NegativePolicy, RowPolicy, RowStats};
 
-use crate::limits::{FITTED_SEASONS, MAX_LONG_SEASON, MAX_STEPS, MAX_VALUE};
+use crate::limits::{FITTED_SEASONS, MAX_STEPS, MAX_VALUE};
 use crate::scale::Scale;
 use domain::Timestamp;
 use serde::{Deserialize, Serialize};
@@ -14,11 +14,6 @@ use serde::{Deserialize, Serialize};
 pub enum Error {
     #[error("invalid step of {step_secs} s: use one day, or divide a day into 4 to 288 steps")]
     Step { step_secs: u32 },
-    #[error(
-        "invalid seasons of {short} and {long} steps: each must be 2 to {MAX_LONG_SEASON} steps, \
-         and the short one must divide the long one"
-    )]
-    Seasons { short: usize, long: usize },
     #[error("no row has a value")]
     Empty,
     #[error("too many {unit}: found {found}, but a series has at most {max}")]
@@ -58,6 +53,7 @@ impl Grid {
     pub const HOURLY: Self = Self { step_secs: 3_600, seasons: Seasons { short: 24, long: 168 } };
 
     /// Creates a grid with daily and weekly seasons. Daily steps get only the weekly season.
+    /// Steps under five minutes suit rates, not multi-day forecasts.
     ///
     /// # Errors
     /// Returns [`Error::Step`] unless a day is exactly 1 step or 4 to 288 steps.
@@ -74,18 +70,6 @@ impl Grid {
         }
         let short = (DAY / step_secs) as usize;
         Ok(Self { step_secs, seasons: Seasons { short, long: 7 * short } })
-    }
-
-    /// Creates a grid with custom seasons.
-    pub fn with_seasons(step_secs: u32, seasons: Seasons) -> Result<Self, Error> {
-        let Seasons { short, long } = seasons;
-        if step_secs == 0 {
-            return Err(Error::Step { step_secs });
-        }
-        if short < 2 || long > MAX_LONG_SEASON || !long.is_multiple_of(short) || long == 0 {
-            return Err(Error::Seasons { short, long });
-        }
-        Ok(Self { step_secs, seasons })
     }
 
     pub const fn step_secs(&self) -> u32 {

@@ -15,7 +15,6 @@ use super::rotation::{
 };
 use super::segment::{FollowCheckpoint, Segment};
 use current::{OpenFile, Reader};
-use domain::lock;
 use std::fs::File;
 use std::io;
 use std::os::unix::fs::FileExt;
@@ -44,11 +43,9 @@ pub enum Error {
 }
 
 /// The starting point when there is no checkpoint.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum FollowStart {
-    #[default]
     Beginning,
-    End,
 }
 
 /// The result of a poll.
@@ -70,7 +67,6 @@ pub enum Step {
 pub struct Follower {
     path: PathBuf,
     name: String,
-    start: FollowStart,
     current: Option<OpenFile>,
     next: u64,
     /// The next file to open, if it is not `path` itself.
@@ -80,10 +76,10 @@ pub struct Follower {
 
 impl Follower {
     /// Follows `path`, which need not exist yet.
-    pub fn new(path: &Path, start: FollowStart) -> Self {
+    pub fn new(path: &Path, _start: FollowStart) -> Self {
         let name = path.display().to_string();
         let path = path.to_owned();
-        Self { path, name, start, current: None, next: 0, queued: None, gap: None }
+        Self { path, name, current: None, next: 0, queued: None, gap: None }
     }
 
     /// Resumes from a checkpoint: first the rest of its file, wherever that was rotated to, and
@@ -187,8 +183,6 @@ impl Follower {
             None => match LogFile::at(&self.path) {
                 Ok(Some(file)) => file,
                 other => {
-                    // A file created later is read from its first byte.
-                    self.start = FollowStart::Beginning;
                     let reason =
                         other.err().map_or_else(|| "file not found".into(), |e| e.to_string());
                     return Ok(Some(Step::Waiting(reason)));
@@ -196,9 +190,6 @@ impl Follower {
             },
         };
         match self.open(&file, self.next, 0) {
-            Ok(()) if std::mem::take(&mut self.start) == FollowStart::End => {
-                self.skip_to_end().map(|()| None)
-            }
             Ok(()) => Ok(None),
             // Skip a corrupt compressed file and report the gap.
             Err(Error::Read(e)) if file.compressed => {
@@ -245,18 +236,6 @@ impl Follower {
         });
         self.next = number + 1;
         self.current = Some(OpenFile { segment, reader, offset, tail, idle_polls: 0 });
-        Ok(())
-    }
-
-    fn skip_to_end(&mut self) -> Result<(), Error> {
-        let io = self.io_error();
-        let Some(current) = &mut self.current else { return Ok(()) };
-        let Some(file) = &current.segment.file else { return Ok(()) };
-        let size = file.metadata().map_err(&io)?.len();
-        let (head, tail) = read_ends(file, size).map_err(&io)?;
-        *lock(&current.segment.head) = head;
-        current.tail = tail;
-        current.offset = size;
         Ok(())
     }
 

@@ -64,12 +64,6 @@ pub struct WalkResult {
     pub duplicates: u64,
 }
 
-impl WalkResult {
-    pub fn known_bytes(&self) -> u64 {
-        self.inputs.iter().filter_map(|i| i.size).sum()
-    }
-}
-
 /// Expands files, directories (recursively) and `-` for standard input.
 pub fn walk(paths: &[PathBuf]) -> WalkResult {
     let mut walker = Walker::default();
@@ -249,7 +243,7 @@ mod tests {
         assert_eq!((w.hidden, w.special, w.empty.len()), (2, 1, 1));
         // The file link, the root link, the repeated file and the repeated stdin.
         assert_eq!(w.duplicates, 4);
-        assert_eq!(w.known_bytes(), 20);
+        assert_eq!(w.inputs.iter().filter_map(|i| i.size).sum::<u64>(), 20);
         assert!(w.problems.is_empty(), "{:?}", w.problems);
     }
 

@@ -133,7 +133,7 @@ fn peers_over_limit_are_not_watched() {
     assert_eq!(bench.detector.watch(ms(0), 999), Err(Error::Full));
     assert_eq!(bench.detector.watch(ms(0), 0), Ok(()));
     bench.detector.heartbeat(ms(0), 999, &mut bench.changes);
-    assert_eq!((bench.detector.unknown_heartbeats(), bench.detector.state(999)), (1, None));
+    assert_eq!(bench.detector.state(999), None);
     bench.detector.unwatch(0);
     assert_eq!(bench.detector.watch(ms(0), 999), Ok(()));
 }

@@ -85,18 +85,6 @@ impl<T> Resequencer<T> {
         Ok(())
     }
 
-    /// Releases all buffered batches, complete or not. Call this after all sources have ended.
-    pub fn flush(&mut self, out: &mut Vec<ReleasedBatch<T>>) {
-        while !self.waiting.is_empty() {
-            self.abandon_gap(out);
-            self.release(out);
-        }
-    }
-
-    pub fn waiting(&self) -> usize {
-        self.waiting.len()
-    }
-
     /// Returns the number of batches abandoned so far, whether incomplete or missing entirely.
     pub const fn abandoned(&self) -> u64 {
         self.abandoned
@@ -163,7 +151,7 @@ mod tests {
             let got: Vec<_> = out.iter().flat_map(|r| r.items.iter().map(|i| i.1)).collect();
             let want: Vec<_> = (0..20).flat_map(|s| (0..5).map(move |r| (s, r))).collect();
             prop_assert_eq!(got, want);
-            prop_assert_eq!((buffer.waiting(), buffer.abandoned()), (0, 0));
+            prop_assert_eq!((buffer.waiting.len(), buffer.abandoned()), (0, 0));
         }
     }
 
@@ -174,7 +162,7 @@ mod tests {
         buffer.push(8, 2, [(0, 'a')], &mut out).unwrap();
         for sequence in 9..10_000 {
             buffer.push(sequence, 1, [(0, 'b')], &mut out).unwrap();
-            assert!(buffer.waiting() <= MAX_PENDING_BATCHES);
+            assert!(buffer.waiting.len() <= MAX_PENDING_BATCHES);
         }
         // Batch 7 never arrived, and only half of batch 8 did.
         assert_eq!(buffer.abandoned(), 2);
@@ -184,13 +172,11 @@ mod tests {
     }
 
     #[test]
-    fn inconsistent_parts_are_rejected_and_flush_drains() {
+    fn inconsistent_parts_are_rejected() {
         let mut buffer = Resequencer::new(0);
         let mut out = Vec::new();
         buffer.push(3, 2, [(1, 1)], &mut out).unwrap();
         assert!(matches!(buffer.push(3, 3, [(1, 1)], &mut out), Err(Error::PartCount { .. })));
         assert!(out.is_empty());
-        buffer.flush(&mut out);
-        assert_eq!((out.len(), buffer.waiting(), buffer.abandoned()), (1, 0, 4));
     }
 }

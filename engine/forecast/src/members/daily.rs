@@ -35,7 +35,6 @@ impl Daily {
 
 impl Member for Daily {
     const NAME: &'static str = "daily";
-    const SUMMARY: &'static str = "autoregression on day-over-day differences";
 
     fn min_len(seasons: Seasons) -> usize {
         4 * seasons.short

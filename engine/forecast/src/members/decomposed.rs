@@ -69,7 +69,6 @@ impl Decomposed {
 
 impl Member for Decomposed {
     const NAME: &'static str = "decomposed";
-    const SUMMARY: &'static str = "median weekly profile and an autoregression of the remainder";
 
     fn min_len(seasons: Seasons) -> usize {
         2 * seasons.long + seasons.short

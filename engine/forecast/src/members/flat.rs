@@ -11,7 +11,6 @@ pub(crate) struct Flat;
 
 impl Member for Flat {
     const NAME: &'static str = "flat";
-    const SUMMARY: &'static str = "baseline: the median of the last week";
 
     fn min_len(_: Seasons) -> usize {
         1

@@ -74,8 +74,6 @@ fn prior(lag: usize, seasons: Seasons, all: &[usize]) -> f64 {
 
 impl Member for Lagged {
     const NAME: &'static str = "lagged";
-    const SUMMARY: &'static str =
-        "regression on the last hours, days and week, shrunk to a seasonal prior";
 
     fn min_len(seasons: Seasons) -> usize {
         4 * seasons.short

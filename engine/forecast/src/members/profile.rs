@@ -47,7 +47,6 @@ impl Profile {
 
 impl Member for Profile {
     const NAME: &'static str = "profile";
-    const SUMMARY: &'static str = "recent level and a shrunk daily profile, for counts";
 
     fn min_len(seasons: Seasons) -> usize {
         2 * seasons.short

@@ -9,7 +9,6 @@ pub(crate) struct Seasonal;
 
 impl Member for Seasonal {
     const NAME: &'static str = "seasonal";
-    const SUMMARY: &'static str = "baseline: repeats the previous day";
 
     fn min_len(seasons: Seasons) -> usize {
         seasons.short

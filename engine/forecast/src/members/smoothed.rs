@@ -101,7 +101,6 @@ fn grid() -> [[f64; SETS]; 3] {
 
 impl Member for Smoothed {
     const NAME: &'static str = "smoothed";
-    const SUMMARY: &'static str = "double seasonal exponential smoothing, mean of eight";
 
     fn min_len(seasons: Seasons) -> usize {
         2 * seasons.long + seasons.short

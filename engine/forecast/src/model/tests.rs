@@ -72,7 +72,7 @@ fn model_discards_data_before_level_shift() {
     let mut values = seasonal_series(24 * 28).values().to_vec();
     values[24 * 14..].iter_mut().for_each(|v| *v *= 20.0);
     let (model, forecast) = fit_and_forecast(&series(values), 24);
-    assert_eq!(model.shift().unwrap().at.hour(), 24 * 14);
+    assert_eq!(model.shift.unwrap().at.hour(), 24 * 14);
     assert!(forecast.mean.iter().all(|f| *f > 300.0), "{:?}", forecast.mean);
 }
 
@@ -89,10 +89,9 @@ fn deserialized_model_gives_identical_forecast() {
 }
 
 #[test]
-fn every_method_has_unique_name_and_summary() {
+fn every_method_has_unique_name() {
     let names: std::collections::BTreeSet<&str> = Kind::ALL.iter().map(|k| k.name()).collect();
     assert_eq!(names.len(), Kind::ALL.len());
-    assert!(Kind::ALL.iter().all(|k| !k.summary().is_empty()));
 }
 
 #[test]

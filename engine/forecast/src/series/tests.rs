@@ -71,8 +71,6 @@ fn grid_derives_seasons_from_step() {
     assert_eq!(Grid::from_step(86_400).unwrap().seasons(), Seasons { short: 7, long: 7 });
     assert_eq!(Grid::from_step(7), Err(Error::Step { step_secs: 7 }));
     assert_eq!(Grid::from_step(0), Err(Error::Step { step_secs: 0 }));
-    let uneven = Seasons { short: 5, long: 12 };
-    assert!(Grid::with_seasons(60, uneven).is_err());
 }
 
 #[test]

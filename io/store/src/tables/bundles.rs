@@ -56,12 +56,6 @@ impl StoreView {
         table.get(version)?.map(|stored| decode(version, stored.value())).transpose()
     }
 
-    /// Returns the bundle with the highest version.
-    pub fn latest_bundle(&self) -> Result<Option<BundleEntry>> {
-        let table = self.txn.open_table(TABLE)?;
-        table.last()?.map(|(key, stored)| decode(key.value(), stored.value())).transpose()
-    }
-
     /// Returns all bundles, oldest first.
     pub fn bundles(&self) -> Result<Vec<BundleEntry>> {
         super::collect(&self.txn.open_table(TABLE)?, decode)

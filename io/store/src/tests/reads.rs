@@ -41,7 +41,7 @@ fn every_record_kind_survives_restart() {
     assert_eq!(v.ledger("run1/a").unwrap().entries, c.ledger);
     assert_eq!(v.ledger_sources().unwrap(), ["run1/a"]);
     assert_eq!(v.blob(hash).unwrap().unwrap(), b"weights");
-    assert_eq!(v.latest_bundle().unwrap(), Some(BundleEntry { hash, ..bundle }));
+    assert_eq!(v.bundles().unwrap().pop(), Some(BundleEntry { hash, ..bundle }));
     assert_eq!(v.schema().unwrap(), 1);
 }
 
@@ -186,7 +186,7 @@ fn blob_is_removed_with_its_last_bundle() {
     assert_eq!(s.put_bundle(bundle(2), b"same").unwrap(), hash);
     assert_eq!(*blake3::hash(b"same").as_bytes(), hash);
     assert!(s.remove_bundle(2).unwrap());
-    assert_eq!(s.view().unwrap().latest_bundle().unwrap().unwrap().version, 1);
+    assert_eq!(s.view().unwrap().bundles().unwrap().pop().unwrap().version, 1);
     assert!(s.view().unwrap().blob(hash).unwrap().is_some());
     assert!(s.remove_bundle(1).unwrap() && !s.remove_bundle(1).unwrap());
     assert!(s.view().unwrap().blob(hash).unwrap().is_none());

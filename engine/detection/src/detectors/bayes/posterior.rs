@@ -5,7 +5,6 @@
 //! class has seen the evidence. The caller bins the evidence and supplies the labels.
 
 use super::special::trigamma;
-use domain::codec;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
@@ -33,26 +32,17 @@ const Z_95: f64 = 1.959_964;
 /// Probabilities stay this far from 0 and 1, so that their logit is finite.
 const PROBABILITY_EPSILON: f64 = 1e-12;
 
-const FORMAT: u8 = 1;
-
 /// An error from the supervised classifier.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
     #[error("evidence has {got} features, expected {expected}")]
     FeatureCount { expected: usize, got: usize },
     /// The class limit is reached, or the class is `unknown`, which cannot be trained.
-    #[error("cannot train class {0:?}: unknown, reserved or over the class limit")]
+    #[error("cannot train class {0:?}: the name is reserved or the class limit is reached")]
     Class(String),
-    #[error("invalid base rate {0}: must be finite and not negative")]
-    Rate(f64),
     /// The shape exceeds [`MAX_FEATURES`] or [`MAX_BINS`], or a feature has no bins.
     #[error("evidence needs at most {MAX_FEATURES} features with 1 to {MAX_BINS} bins each")]
     Shape,
-    #[error("invalid classifier: {0}")]
-    Codec(#[from] codec::Error),
-    /// The bytes decode, but the counts are negative, not finite or of the wrong shape.
-    #[error("invalid classifier: counts are out of range or have the wrong shape")]
-    Counts,
 }
 
 /// The posterior probability of one class, with its 95% credible interval.
@@ -65,7 +55,7 @@ pub struct ClassProbability {
 }
 
 /// The observation counts of one class.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq)]
 struct Counts {
     /// The count that determines the base rate.
     rows: f64,
@@ -74,7 +64,7 @@ struct Counts {
 }
 
 /// A naive Bayes classifier with Dirichlet counts for each class.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq)]
 pub struct Posterior {
     bins: Vec<u32>,
     classes: BTreeMap<String, Counts>,
@@ -106,18 +96,6 @@ impl Posterior {
                 *count += 1.0;
             }
         }
-        Ok(())
-    }
-
-    /// Sets the count behind a class's base rate and leaves its likelihoods unchanged. This
-    /// corrects for prior shift, where attacks look as they did in training but occur at a
-    /// different rate.
-    pub fn set_rate(&mut self, label: &str, rows: f64) -> Result<(), Error> {
-        if !(rows.is_finite() && rows >= 0.0) {
-            return Err(Error::Rate(rows));
-        }
-        let class = self.classes.get_mut(label).ok_or_else(|| Error::Class(label.into()))?;
-        class.rows = rows;
         Ok(())
     }
 
@@ -158,22 +136,6 @@ impl Posterior {
             .collect();
         beliefs.sort_by(|a, b| b.mean.total_cmp(&a.mean).then_with(|| a.class.cmp(&b.class)));
         Ok(beliefs)
-    }
-
-    pub fn encode(&self) -> Result<Vec<u8>, Error> {
-        Ok(codec::encode(FORMAT, self)?)
-    }
-
-    pub fn decode(bytes: &[u8]) -> Result<Self, Error> {
-        let decoded: Self = codec::decode(FORMAT, bytes)?;
-        let shape = Self::new(decoded.bins.clone())?.empty_counts();
-        let amount = |x: &f64| x.is_finite() && *x >= 0.0;
-        let valid = |c: &Counts| {
-            let same = c.bins.iter().map(Vec::len).eq(shape.bins.iter().map(Vec::len));
-            same && amount(&c.rows) && c.bins.iter().flatten().all(amount)
-        };
-        let named = decoded.classes.len() <= MAX_CLASSES && !decoded.classes.contains_key(UNKNOWN);
-        if named && decoded.classes.values().all(valid) { Ok(decoded) } else { Err(Error::Counts) }
     }
 }
 

@@ -1,5 +1,4 @@
-//! Tests of calibration, coverage, prior shift and the unknown class against simulated ground
-//! truth.
+//! Tests of calibration, coverage and the unknown class against simulated ground truth.
 
 use super::*;
 use domain::entropy::Rng;
@@ -92,20 +91,6 @@ fn probabilities_are_calibrated() {
 }
 
 #[test]
-fn set_rate_corrects_prior_shift() {
-    let mut rng = Rng::new(3);
-    let posterior = GroundTruth::new(1, &[0.4, 0.3, 0.3]).train(3_000, &mut rng);
-    let live = GroundTruth::new(1, &[0.95, 0.03, 0.02]);
-    let stale = calibration_error(&posterior, &live, &mut rng);
-    let mut corrected = posterior.clone();
-    for (name, rate) in live.names.iter().zip(&live.rate) {
-        corrected.set_rate(name, 3_000.0 * rate).unwrap();
-    }
-    let fresh = calibration_error(&corrected, &live, &mut rng);
-    assert!(stale > 0.03 && fresh < 0.01, "{stale} {fresh}");
-}
-
-#[test]
 fn intervals_cover_truth_and_shrink_with_data() {
     let (mut inside, mut all) = (0, 0);
     let mut widths = Vec::new();
@@ -157,24 +142,16 @@ fn sparse_or_unseen_evidence_is_unknown() {
 }
 
 #[test]
-fn invalid_input_is_rejected_and_encoding_round_trips() {
+fn invalid_input_is_rejected() {
     let mut posterior = Posterior::new(vec![2, 3]).unwrap();
     assert!(matches!(
         posterior.observe("scan", &[0]),
         Err(Error::FeatureCount { expected: 2, got: 1 })
     ));
     assert!(matches!(posterior.observe(UNKNOWN, &[0, 0]), Err(Error::Class(_))));
-    assert!(matches!(posterior.set_rate("scan", 1.0), Err(Error::Class(_))));
     for class in 0..MAX_CLASSES {
         posterior.observe(&format!("c{class}"), &[0, 2]).unwrap();
     }
     assert!(matches!(posterior.observe("one more", &[0, 0]), Err(Error::Class(_))));
-    assert!(matches!(posterior.set_rate("c1", f64::NAN), Err(Error::Rate(_))));
     assert!(matches!(Posterior::new(vec![0]), Err(Error::Shape)));
-    let bytes = posterior.encode().unwrap();
-    assert_eq!(Posterior::decode(&bytes).unwrap(), posterior);
-    let mut broken = posterior.clone();
-    broken.classes.get_mut("c0").unwrap().bins[0].push(1.0);
-    assert!(matches!(Posterior::decode(&broken.encode().unwrap()), Err(Error::Counts)));
-    assert!(Posterior::decode(&bytes[1..]).is_err());
 }

@@ -134,21 +134,3 @@ fn follows_recreated_file() {
     w.drain(&mut f);
     w.check();
 }
-
-#[test]
-fn start_at_end_skips_existing_content() {
-    let mut w = Fixture::new();
-    w.write(40);
-    let mut f = Follower::new(&w.log(), FollowStart::End);
-    w.drain(&mut f);
-    let from = w.written.len();
-    w.write(3);
-    w.drain(&mut f);
-    f = w.restart(f);
-    w.write(3);
-    w.rotate();
-    w.write(3);
-    w.drain(&mut f);
-    assert_eq!(w.received, &w.written[from..]);
-    assert!(w.gaps.is_empty());
-}
