@@ -85,7 +85,7 @@ async fn bench_writes(
     elapsed.sort_unstable();
     let at = |part: usize| elapsed[(elapsed.len() - 1) * part / 100].as_secs_f64() * 1e3;
     let (rate, p50, p99) = (elapsed.len() / 3, at(50), at(99));
-    println!("{callers} callers, {need} others' disks: {rate} folds/s, {p50:.2} / {p99:.2} ms");
+    println!("{callers} callers, {need} peers: {rate} merges/s, {p50:.2} / {p99:.2} ms");
     Ok(())
 }
 

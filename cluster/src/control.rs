@@ -217,7 +217,7 @@ pub enum Error {
     Refused(String),
     #[error(transparent)]
     Link(#[from] crate::transport::Error),
-    #[error("not a message: {0}")]
+    #[error("malformed message: {0}")]
     Codec(#[from] codec::Error),
     #[error("no leader found within {0:?}; a majority of the voters must be reachable")]
     NoLeader(Duration),

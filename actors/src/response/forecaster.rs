@@ -130,10 +130,10 @@ impl ForecasterActor {
                 ForecasterEvent::FellBack(day, kind) => {
                     state.status.fell_back += 1;
                     let baseline = kind.name();
-                    tracing::info!(%subject, day = day + 1, baseline, "forecast falls back");
+                    tracing::info!(%subject, day = day + 1, baseline, "forecast uses a baseline");
                 }
                 ForecasterEvent::Recovered(day) => {
-                    tracing::info!(%subject, day = day + 1, "forecast no longer falls back");
+                    tracing::info!(%subject, day = day + 1, "forecast uses the model again");
                 }
             }
         }

@@ -34,7 +34,7 @@ pub enum Error {
     /// A frame exceeds the limit. No memory was allocated for it.
     #[error("frame of {found} bytes exceeds the limit of {limit}")]
     TooLarge { found: usize, limit: usize },
-    #[error("not a message: {0}")]
+    #[error("malformed message: {0}")]
     Codec(#[from] domain::codec::Error),
     #[error("connection failed: {0}")]
     Io(io::Error),

@@ -113,7 +113,7 @@ async fn responses_may_arrive_out_of_order() {
     let (slow, (quick, at)) = tokio::join!(async { (slow.await.unwrap(), Instant::now()) }, quick);
     assert_eq!(slow.0, "spiffe://acme/node/eu/one 1 1");
     assert_eq!(quick, "spiffe://acme/node/eu/one 1 3000000");
-    assert!(at < slow.1, "the quick one had to wait");
+    assert!(at < slow.1, "the fast request was blocked");
     // Each lane has its own connection, and an unexpected node id is an error.
     call(&a.transport, 0, Lane::Bulk, b"x").await.unwrap();
     let other = call(&a.transport, 3, Lane::Raft, b"x").await;

@@ -79,11 +79,11 @@ mod tests {
             at(20 + MAX_DEVIATION_MICROS + 1_000_000),
             "time advances"
         );
-        assert_eq!(times.bound(at(17), second), at(17), "a clock that is right is left alone");
+        assert_eq!(times.bound(at(17), second), at(17), "a correct clock is unchanged");
         assert_eq!(
             times.bound(at(-HOUR), second),
             at(10 - MAX_DEVIATION_MICROS),
-            "one that fell behind is not"
+            "a clock that fell behind is corrected"
         );
         times.retain(|node| node == 4);
         assert_eq!(times.bound(at(HOUR), second), at(HOUR), "departed nodes are ignored");

@@ -1,7 +1,7 @@
 //! Measures the decoding time per record for one file, over several rounds.
 //!
 //! `cargo run --release -p parsers --example decode_speed -- FILE [ROUNDS]`
-#![allow(clippy::disallowed_methods, reason = "a measurement reads a file and a clock")]
+#![allow(clippy::disallowed_methods, reason = "this benchmark reads a file and a clock")]
 
 use domain::SourceId;
 use parsers::{Decoder, DecoderOptions};
@@ -12,7 +12,7 @@ const CHUNK_BYTES: usize = 256 << 10;
 
 fn main() -> Result<(), Box<dyn std::error::Error>> {
     let mut arguments = std::env::args().skip(1);
-    let path = arguments.next().ok_or("which file?")?;
+    let path = arguments.next().ok_or("expected a log file")?;
     let rounds: usize = arguments.next().map_or(Ok(7), |n| n.parse())?;
     let bytes = std::fs::read(&path)?;
     let mut best = f64::INFINITY;

@@ -259,7 +259,7 @@ mod tests {
         program: &str,
         message: &str,
     ) -> (AuthOutcome, String, String, Option<u16>, bool, u32) {
-        let t = parse(program, message).unwrap_or_else(|| panic!("nothing told: {message}"));
+        let t = parse(program, message).unwrap_or_else(|| panic!("not parsed: {message}"));
         let host = t.host.map_or_else(String::new, |h| h.to_string());
         let user = t.user.map_or_else(String::new, |u| u.to_string());
         (t.outcome, user, host, t.port, t.invalid_user, t.attempts)

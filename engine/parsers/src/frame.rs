@@ -476,7 +476,7 @@ mod tests {
         }
         framer.push(b"\nnext\n");
         let Some((_, Frame::TooLong { length, excerpt })) = framer.next() else {
-            panic!("not told")
+            panic!("unexpected frame")
         };
         assert_eq!((length, excerpt.len()), (100_000_000, QUARANTINE_EXCERPT_BYTES));
         assert_eq!(framer.next().unwrap().0, Position { offset: 100_000_001, line: 2 });

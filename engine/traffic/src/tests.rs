@@ -288,7 +288,7 @@ fn flow_rate_matches_scenario() {
     });
     let near =
         |((rate, ..), flows): (&(f64, usize, usize), &f64)| (flows / rate - 1.0).abs() < 0.25;
-    assert!(requested.iter().zip(&got).all(near), "asked {requested:?}, got {got:?}");
+    assert!(requested.iter().zip(&got).all(near), "requested {requested:?}, got {got:?}");
 }
 
 #[test]
