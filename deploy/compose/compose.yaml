@@ -1,12 +1,12 @@
-# Three regions of one node each. `./prepare BINARY` makes etc/ and the image's context first. A
-# new cluster is founded once, before the services start:
+# Three regions of one node each. Run `./prepare BINARY` first to create etc/ and the build context.
+# Then bootstrap the cluster once, before starting the services:
 #   docker compose run --rm eu-1 node --config /etc/watchfire/eu-1.toml --found --end-when-ready
 name: watchfire
 
 x-node: &node
   image: watchfire
   build: ./image
-  # They listen at 127.0.0.1:7801 and on, and are known to each other and to you by these addresses.
+  # The nodes listen on 127.0.0.1:7801 to 7803, where both their peers and the host reach them.
   network_mode: host
   restart: unless-stopped
   stop_grace_period: 30s

@@ -1,4 +1,4 @@
-# The binary and what it links, and nothing else. `build` beside this file makes rootfs.
+# Contains only the binary and its shared libraries. The adjacent `build` script creates rootfs.
 FROM scratch
 COPY --chown=10001:10001 rootfs/ /
 USER 10001:10001

@@ -1,4 +1,4 @@
-# Each alert in a case that raises it: promtool test rules alerts.test.yml
+# One firing case per alert. Run with `promtool test rules alerts.test.yml`.
 rule_files: [alerts.yml]
 evaluation_interval: 1m
 tests:
@@ -12,8 +12,8 @@ tests:
         exp_alerts:
           - exp_labels: { severity: critical, job: watchfire, instance: eu-1 }
             exp_annotations:
-              summary: 'eu-1 does not answer'
-              description: 'Its work has moved to other nodes. `watchfire cluster status` says who is missing.'
+              summary: 'eu-1 is unreachable'
+              description: 'Prometheus cannot scrape the node. Check `watchfire cluster status`.'
   - interval: 1m
     input_series:
       - { series: 'watchfire_serving{instance="eu-1"}', values: '0x10' }
@@ -23,7 +23,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: critical, instance: eu-1 }
             exp_annotations:
-              summary: 'eu-1 refuses events'
+              summary: 'eu-1 is not serving'
   - interval: 1m
     input_series:
       - { series: 'watchfire_durable{instance="eu-1"}', values: '0x10' }
@@ -33,8 +33,8 @@ tests:
         exp_alerts:
           - exp_labels: { severity: critical, instance: eu-1 }
             exp_annotations:
-              summary: 'No majority keeps what eu-1 is told'
-              description: 'Too many voters are down or cut off. Changes wait until a majority is back.'
+              summary: 'eu-1 cannot reach a quorum'
+              description: 'Too many voters are down or partitioned. Changes cannot commit until a quorum is restored.'
   - interval: 1m
     input_series:
       - { series: 'watchfire_raft_is_leader{instance="eu-1"}', values: '0x10' }
@@ -45,7 +45,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: critical }
             exp_annotations:
-              summary: 'No node leads the cluster'
+              summary: 'The cluster has no Raft leader'
   - interval: 1m
     input_series:
       - { series: 'watchfire_workloads_ownerless{instance="eu-1"}', values: '3x10' }
@@ -55,7 +55,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: critical }
             exp_annotations:
-              summary: 'Nobody judges the events of 3 workloads'
+              summary: '3 workloads have no owner, so their events are not analyzed'
   - interval: 1m
     input_series:
       - { series: 'watchfire_events_total{instance="eu-1"}', values: '0+9x20 180x60' }
@@ -65,8 +65,8 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning }
             exp_annotations:
-              summary: 'No events arrive any more'
-              description: 'Look at what sends the logs.'
+              summary: 'The cluster has stopped analyzing events'
+              description: 'Check the log shippers and their API keys.'
   - interval: 1m
     input_series:
       - { series: 'watchfire_actor_up{instance="eu-1", actor="node/dealer"}', values: '0x15' }
@@ -76,7 +76,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, instance: eu-1, actor: node/dealer }
             exp_annotations:
-              summary: 'node/dealer on eu-1 is not up'
+              summary: 'Actor node/dealer on eu-1 is down'
   - interval: 1m
     input_series:
       - { series: 'watchfire_actor_restarts_total{instance="eu-1", actor="node/dealer"}', values: '0+1x20' }
@@ -86,7 +86,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, instance: eu-1, actor: node/dealer }
             exp_annotations:
-              summary: 'node/dealer on eu-1 fails over and over'
+              summary: 'Actor node/dealer on eu-1 is restarting repeatedly'
   - interval: 1m
     input_series:
       - { series: 'watchfire_detector_shards_out{instance="eu-1", detector="forest"}', values: '2x15' }
@@ -97,8 +97,8 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, instance: eu-1, detector: forest }
             exp_annotations:
-              summary: 'eu-1 judges without forest'
-              description: 'The other detectors and the rules go on.'
+              summary: 'Detector forest is unavailable on eu-1'
+              description: 'The other detectors and the rules still apply.'
   - interval: 1m
     input_series:
       - { series: 'watchfire_threats_equal{instance="eu-1", peer="us-1"}', values: '0x25' }
@@ -108,7 +108,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, instance: eu-1, peer: us-1 }
             exp_annotations:
-              summary: 'eu-1 and us-1 know different threats'
+              summary: 'Findings on eu-1 and us-1 are out of sync'
   - interval: 1m
     input_series:
       - { series: 'watchfire_threats_turned_away_total{instance="eu-1"}', values: '0 0 5x15' }
@@ -118,8 +118,8 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, instance: eu-1 }
             exp_annotations:
-              summary: 'eu-1 has no room for new threats'
-              description: 'Close threats that are handled, or have closed ones kept for fewer days.'
+              summary: 'The finding store on eu-1 is full'
+              description: 'New findings are dropped. Close triaged findings, or lower `retention_days`.'
   - interval: 1m
     input_series:
       - { series: 'watchfire_losses_total{instance="eu-1", kind="finding_store_full"}', values: '0 0 5x15' }
@@ -131,7 +131,7 @@ tests:
           - exp_labels: { severity: warning, instance: eu-1, kind: finding_store_full }
             exp_annotations:
               summary: 'eu-1 discarded data or reached a limit: finding_store_full'
-              description: '`watchfire cluster status` says what was lost and what to do.'
+              description: '`watchfire cluster status` shows the loss and its remedy.'
   - interval: 1m
     input_series:
       - { series: 'watchfire_notification_channel_failing{instance="eu-1", channel="soc"}', values: '1x10' }
@@ -155,7 +155,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, instance: eu-1 }
             exp_annotations:
-              summary: 'The certificate of eu-1 ends in 23h 55m 0s'
+              summary: 'The certificate of eu-1 expires in 23h 55m 0s'
   - interval: 1m
     input_series:
       - { series: 'watchfire_disk_free_bytes{instance="eu-1"}', values: '50e9-100e6x90' }
@@ -166,7 +166,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, instance: eu-1 }
             exp_annotations:
-              summary: 'The disk of eu-1 is full within a day'
+              summary: 'The data disk of eu-1 is almost full or will fill within a day'
   - interval: 1m
     input_series:
       - { series: 'watchfire_warnings{instance="eu-1"}', values: '1x25' }
@@ -176,8 +176,8 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, instance: eu-1 }
             exp_annotations:
-              summary: 'eu-1 warns of something that will hurt it'
-              description: '`watchfire cluster status` says what.'
+              summary: 'eu-1 has health warnings'
+              description: '`watchfire cluster status` lists the warnings.'
   - interval: 1m
     input_series:
       - { series: 'watchfire_threats_open{instance="eu-1", severity="critical"}', values: '2x25' }
@@ -187,7 +187,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning }
             exp_annotations:
-              summary: '2 critical threats are open'
+              summary: '2 critical findings are open'
   - interval: 1m
     input_series:
       - { series: 'watchfire_ingest_received_total{source="http:fw"}', values: '0+100x30' }
@@ -200,5 +200,5 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, source: 'http:fw' }
             exp_annotations:
-              summary: 'Almost no records from http:fw are analyzed'
-              description: '`watchfire cluster status` names the reason.'
+              summary: 'Over 90% of the records from http:fw are rejected'
+              description: '`watchfire cluster status` shows the reason.'

@@ -1,5 +1,6 @@
 # Alerting rules for a Watchfire cluster. alerts.test.yml tests each of them.
 # The scrape job must be named watchfire, as in prometheus.yml.
+# Each alert has a runbook in docs/operations/runbooks.md.
 groups:
   - name: watchfire
     rules:
@@ -8,87 +9,87 @@ groups:
         for: 2m
         labels: { severity: critical }
         annotations:
-          summary: "{{ $labels.instance }} does not answer"
-          description: Its work has moved to other nodes. `watchfire cluster status` says who is missing.
+          summary: "{{ $labels.instance }} is unreachable"
+          description: Prometheus cannot scrape the node. Check `watchfire cluster status`.
 
       - alert: WatchfireNotServing
         expr: watchfire_serving == 0
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: "{{ $labels.instance }} refuses events"
+          summary: "{{ $labels.instance }} is not serving"
 
       - alert: WatchfireNotDurable
         expr: watchfire_durable == 0
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: "No majority keeps what {{ $labels.instance }} is told"
-          description: Too many voters are down or cut off. Changes wait until a majority is back.
+          summary: "{{ $labels.instance }} cannot reach a quorum"
+          description: Too many voters are down or partitioned. Changes cannot commit until a quorum is restored.
 
       - alert: WatchfireNoLeader
         expr: sum(watchfire_raft_is_leader) == 0
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: No node leads the cluster
+          summary: The cluster has no Raft leader
 
       - alert: WatchfireOwnerlessWorkloads
         expr: max(watchfire_workloads_ownerless) > 0
         for: 2m
         labels: { severity: critical }
         annotations:
-          summary: "Nobody judges the events of {{ $value }} workloads"
+          summary: "{{ $value }} workloads have no owner, so their events are not analyzed"
 
       - alert: WatchfireNoEvents
         expr: sum(rate(watchfire_events_total[15m])) == 0 and sum(rate(watchfire_events_total[1d])) > 0
         for: 15m
         labels: { severity: warning }
         annotations:
-          summary: No events arrive any more
-          description: Look at what sends the logs.
+          summary: The cluster has stopped analyzing events
+          description: Check the log shippers and their API keys.
 
       - alert: WatchfireActorDown
         expr: watchfire_actor_up == 0
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.actor }} on {{ $labels.instance }} is not up"
+          summary: "Actor {{ $labels.actor }} on {{ $labels.instance }} is down"
 
       - alert: WatchfireActorRestarts
         expr: increase(watchfire_actor_restarts_total[15m]) > 3
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.actor }} on {{ $labels.instance }} fails over and over"
+          summary: "Actor {{ $labels.actor }} on {{ $labels.instance }} is restarting repeatedly"
 
       - alert: WatchfireDetectorOut
         expr: watchfire_detector_shards_out > 0
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.instance }} judges without {{ $labels.detector }}"
-          description: The other detectors and the rules go on.
+          summary: "Detector {{ $labels.detector }} is unavailable on {{ $labels.instance }}"
+          description: The other detectors and the rules still apply.
 
       - alert: WatchfireThreatsDiffer
         expr: watchfire_threats_equal == 0
         for: 15m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.instance }} and {{ $labels.peer }} know different threats"
+          summary: "Findings on {{ $labels.instance }} and {{ $labels.peer }} are out of sync"
 
       - alert: WatchfireThreatsTurnedAway
         expr: increase(watchfire_threats_turned_away_total[1h]) > 0
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.instance }} has no room for new threats"
-          description: Close threats that are handled, or have closed ones kept for fewer days.
+          summary: "The finding store on {{ $labels.instance }} is full"
+          description: New findings are dropped. Close triaged findings, or lower `retention_days`.
 
       - alert: WatchfireDataLoss
         expr: increase(watchfire_losses_total[15m]) > 0
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.instance }} discarded data or reached a limit: {{ $labels.kind }}"
-          description: "`watchfire cluster status` says what was lost and what to do."
+          description: "`watchfire cluster status` shows the loss and its remedy."
 
       - alert: WatchfireRecordsRejected
         expr: >-
@@ -97,8 +98,8 @@ groups:
         for: 15m
         labels: { severity: warning }
         annotations:
-          summary: "Almost no records from {{ $labels.source }} are analyzed"
-          description: "`watchfire cluster status` names the reason."
+          summary: "Over 90% of the records from {{ $labels.source }} are rejected"
+          description: "`watchfire cluster status` shows the reason."
 
       - alert: WatchfireNotificationsFail
         expr: max by (channel) (watchfire_notification_channel_failing) > 0
@@ -112,26 +113,26 @@ groups:
         expr: watchfire_certificate_expiry_timestamp_seconds - time() < 7 * 86400
         labels: { severity: warning }
         annotations:
-          summary: "The certificate of {{ $labels.instance }} ends in {{ $value | humanizeDuration }}"
+          summary: "The certificate of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}"
 
       - alert: WatchfireDiskFills
         expr: predict_linear(watchfire_disk_free_bytes[6h], 86400) < 0 or watchfire_disk_free_bytes < 1e9
         for: 15m
         labels: { severity: warning }
         annotations:
-          summary: "The disk of {{ $labels.instance }} is full within a day"
+          summary: "The data disk of {{ $labels.instance }} is almost full or will fill within a day"
 
       - alert: WatchfireWarns
         expr: watchfire_warnings > 0
         for: 15m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.instance }} warns of something that will hurt it"
-          description: "`watchfire cluster status` says what."
+          summary: "{{ $labels.instance }} has health warnings"
+          description: "`watchfire cluster status` lists the warnings."
 
       - alert: WatchfireCriticalThreats
         expr: max(watchfire_threats_open{severity="critical"}) > 0
         for: 15m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $value }} critical threats are open"
+          summary: "{{ $value }} critical findings are open"

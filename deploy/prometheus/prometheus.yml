@@ -1,4 +1,4 @@
-# Scrapes a cluster. `watchfire access key prometheus --role viewer` prints the key.
+# Scrapes a cluster. Create the API key with `watchfire access key prometheus --role viewer`.
 global:
   scrape_interval: 15s
 
@@ -7,6 +7,6 @@ rule_files: [alerts.yml]
 scrape_configs:
   - job_name: watchfire
     authorization: { credentials_file: watchfire.key }
-    # Behind TLS: scheme: https
+    # If the API uses TLS, add `scheme: https`.
     static_configs:
       - targets: ["127.0.0.1:8300", "127.0.0.1:8301", "127.0.0.1:8302"]
