@@ -26,7 +26,7 @@ fn relative_links_resolve() {
 #[test]
 fn invariants_refer_to_existing_tests() {
     let all = crate::workspace::sources();
-    let invariants = text("docs/invariants.md");
+    let invariants = text("docs/design/invariants.md");
     let names: Vec<&str> = invariants
         .split('`')
         .skip(1)

@@ -35,7 +35,7 @@ const FORBIDDEN_STRINGS: &[(&str, &str)] = &[
 
 /// Files that may contain a forbidden string, with the reason.
 const STRING_EXEMPTIONS: &[(&str, &str, &str)] = &[
-    ("docs/formats.md", "/root/", "a folder that the audit daemon is to watch"),
+    ("docs/reference/formats.md", "/root/", "a folder that the audit daemon is to watch"),
     ("tests/it/tidy.rs", "/home/", "the entries of this very list"),
     ("tests/it/tidy.rs", "/root/", "the entries of this very list"),
     ("engine/traffic/src/writers/auth_log.rs", "/home/", "a working directory in sudo's record"),

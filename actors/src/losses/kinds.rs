@@ -1,4 +1,4 @@
-//! The table of losses. Each row is also a row of `docs/limits.md`.
+//! The table of losses. Each row is also a row of `docs/reference/limits.md`.
 
 macro_rules! losses {
     ($($variant:ident, $name:literal, $description:literal, $advice:literal;)*) => {

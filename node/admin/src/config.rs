@@ -334,7 +334,7 @@ impl NodeConfigTemplate {
              # listen = \"127.0.0.1:8300\"  # or \"off\"; remote access requires TLS\n\
              # certificate = \"web.pem\"\n\
              # key = \"web.key\"\n\
-             # [api.openid]  # single sign-on; see docs/api.md\n\
+             # [api.openid]  # single sign-on; see docs/guides/api.md\n\
              \n\
              # [[logs]]  # local logs to follow; repeat for each path\n\
              # path = \"/var/log/zeek\"  # a file or a directory\n\
