@@ -42,12 +42,6 @@ pub enum Error {
     Read(#[from] read::Error),
 }
 
-/// The starting point when there is no checkpoint.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum FollowStart {
-    Beginning,
-}
-
 /// The result of a poll.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Step {
@@ -76,7 +70,7 @@ pub struct Follower {
 
 impl Follower {
     /// Follows `path`, which need not exist yet.
-    pub fn new(path: &Path, _start: FollowStart) -> Self {
+    pub fn new(path: &Path) -> Self {
         let name = path.display().to_string();
         let path = path.to_owned();
         Self { path, name, current: None, next: 0, queued: None, gap: None }
@@ -85,7 +79,7 @@ impl Follower {
     /// Resumes from a checkpoint: first the rest of its file, wherever that was rotated to, and
     /// then the newer files.
     pub fn resume(path: &Path, at: &FollowCheckpoint) -> Result<Self, Error> {
-        let mut f = Self::new(path, FollowStart::Beginning);
+        let mut f = Self::new(path);
         f.next = at.segment;
         if let Some(file) = f.find(at).map_err(f.io_error())? {
             f.open(&file, at.segment, at.offset)?;

@@ -27,7 +27,7 @@ pub mod web;
 pub use clock::{Clock, SystemClock};
 pub use datagrams::{DatagramStats, UdpReceiver};
 pub use fingerprint::{END_BYTES, Fingerprint};
-pub use follow::{FollowStart, Follower, Step};
+pub use follow::{Follower, Step};
 pub use read::{ByteSource, Error as ReadError, InputLocation};
 pub use segment::{FollowCheckpoint, Segment};
 pub use unpacking::Packing;

@@ -18,8 +18,8 @@ use domain::{EventBatch, IntakeCounts, SourceId, Timestamp};
 use host::clock::set_reference_date;
 use host::follow::POLL_INTERVAL;
 use host::{
-    ByteSource, DatagramStats, FollowCheckpoint, FollowStart, Follower, InputLocation, Segment,
-    Step, UdpReceiver,
+    ByteSource, DatagramStats, FollowCheckpoint, Follower, InputLocation, Segment, Step,
+    UdpReceiver,
 };
 use parsers::{Checkpoint, Decoder, DecoderOptions};
 use serde::{Deserialize, Serialize};
@@ -143,7 +143,7 @@ impl Input {
     ) -> Result<Self, Error> {
         let name = path.display().to_string();
         let Some(stored) = stored else {
-            let follower = Follower::new(path, FollowStart::Beginning);
+            let follower = Follower::new(path);
             return Ok(Self::new(id, name, options, Reader::Follow(Box::new(follower))));
         };
         let stored: StoredPosition = serde_json::from_slice(stored).map_err(position_error)?;
@@ -151,7 +151,7 @@ impl Input {
             Some(at) => {
                 Follower::resume(path, &FollowCheckpoint::from_bytes(at).map_err(position_error)?)?
             }
-            None => Follower::new(path, FollowStart::Beginning),
+            None => Follower::new(path),
         };
         let mut input = Self::new(id, name, options, Reader::Follow(Box::new(follower)));
         let mut at = stored.decoder;

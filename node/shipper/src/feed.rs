@@ -5,7 +5,7 @@ use crate::adapters::positions::{LogPosition, is_growing};
 use admin::SourceProgress;
 use datapath::client::{LogBuffer, SendProgress};
 use host::follow::{POLL_INTERVAL, Step};
-use host::{ByteSource, FollowStart, Follower, InputLocation, Packing, Segment};
+use host::{ByteSource, Follower, InputLocation, Packing, Segment};
 use std::collections::BTreeSet;
 use std::path::PathBuf;
 use std::sync::Arc;
@@ -145,7 +145,7 @@ impl Feed {
     pub fn follow(ctx: &ShipperContext, path: PathBuf) -> Result<Self, Error> {
         let follower = match ctx.positions.followed(&path) {
             Some(at) => Follower::resume(&path, &at)?,
-            None => Follower::new(&path, FollowStart::Beginning),
+            None => Follower::new(&path),
         };
         let location = InputLocation::File(path.clone());
         Ok(Self::new(&location, Reader::Follow(Box::new(follower), path)))

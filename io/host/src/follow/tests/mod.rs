@@ -32,7 +32,7 @@ impl Fixture {
     }
 
     fn follower(&self) -> Follower {
-        Follower::new(&self.log(), FollowStart::Beginning)
+        Follower::new(&self.log())
     }
 
     /// Appends `lines` lines to `name` and to the expected output.
