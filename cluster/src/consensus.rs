@@ -24,7 +24,7 @@ pub use network::RaftHandler;
 pub use node::{Consensus, ConsensusConfig, RaftRole, RaftStatus};
 pub use participation::{MissingVoters, Participation};
 pub use profile::TimingProfile;
-pub use runtime::{seed_process, seed_thread};
+pub use runtime::seed_thread;
 #[cfg(any(test, feature = "sim"))]
 pub use storage::RecoveredState;
 pub use storage::{

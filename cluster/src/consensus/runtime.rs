@@ -6,19 +6,11 @@ use openraft::{AsyncRuntime, TokioRuntime};
 use rand::SeedableRng;
 use rand::rngs::SmallRng;
 use std::cell::Cell;
-use std::sync::atomic::{AtomicU64, Ordering};
+use std::hash::{BuildHasher as _, RandomState};
 use std::time::Duration;
-
-/// The RNG state of threads without their own seed.
-static PROCESS: AtomicU64 = AtomicU64::new(0);
 
 thread_local! {
     static THREAD: Cell<Option<u64>> = const { Cell::new(None) };
-}
-
-/// Mixes `entropy` into the process-wide seed, so that nodes do not start elections together.
-pub fn seed_process(entropy: u64) {
-    PROCESS.fetch_xor(mix64(entropy), Ordering::Relaxed);
 }
 
 /// Makes this thread's randomness depend only on `seed`, for single-threaded simulations.
@@ -86,8 +78,8 @@ impl AsyncRuntime for Runtime {
             THREAD.set(Some(next));
             mix64(next)
         });
-        let seed = seed.unwrap_or_else(|| mix64(PROCESS.fetch_add(1, Ordering::Relaxed)));
-        SmallRng::seed_from_u64(seed)
+        // Real nodes need different timeouts, or they start elections together and split the vote.
+        SmallRng::seed_from_u64(seed.unwrap_or_else(|| RandomState::new().hash_one(())))
     }
 
     fn oneshot<T: Send>() -> (Self::OneshotSender<T>, Self::OneshotReceiver<T>) {
@@ -99,6 +91,20 @@ impl AsyncRuntime for Runtime {
 mod tests {
     use super::*;
     use rand::RngCore;
+
+    #[test]
+    fn unseeded_processes_draw_different_numbers() {
+        if std::env::var_os("PRINT_DRAW").is_some() {
+            return println!("draw {}", Runtime::thread_rng().next_u64());
+        }
+        let draw = || {
+            let mut this_test = std::process::Command::new(std::env::current_exe().unwrap());
+            this_test.args(["unseeded_processes", "--nocapture"]).env("PRINT_DRAW", "1");
+            let printed = String::from_utf8(this_test.output().unwrap().stdout).unwrap();
+            printed.split_once("draw ").unwrap().1.lines().next().unwrap().to_owned()
+        };
+        assert_ne!(draw(), draw());
+    }
 
     #[test]
     fn seeded_thread_is_reproducible() {
