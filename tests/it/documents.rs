@@ -1,6 +1,16 @@
 //! Checks that the links and test names in the documentation refer to things that exist.
 
 use crate::workspace::{files, root, text};
+use std::path::Path;
+
+/// Returns whether a page has a heading to which GitHub gives this anchor.
+fn has_heading(page: &Path, anchor: &str) -> bool {
+    let page = std::fs::read_to_string(page).unwrap();
+    page.lines().filter(|line| line.starts_with('#')).any(|line| {
+        let words = line.trim_start_matches('#').trim().to_lowercase().replace(' ', "-");
+        words.replace(|c: char| !c.is_alphanumeric() && !"-_".contains(c), "") == anchor
+    })
+}
 
 #[test]
 fn relative_links_resolve() {
@@ -9,12 +19,13 @@ fn relative_links_resolve() {
     for path in files().into_iter().filter(|f| f.ends_with(".md")) {
         let dir = root().join(&path).parent().unwrap().to_path_buf();
         for link in text(&path).split("](").skip(1).filter_map(|rest| rest.split(')').next()) {
-            let target = link.split('#').next().unwrap_or_default();
-            if target.is_empty() || target.contains("://") || target.contains(' ') {
+            if link.contains("://") || link.contains(' ') {
                 continue;
             }
             checked += 1;
-            if !dir.join(target).exists() {
+            let (target, anchor) = link.split_once('#').unwrap_or((link, ""));
+            let target = if target.is_empty() { root().join(&path) } else { dir.join(target) };
+            if !(target.exists() && (anchor.is_empty() || has_heading(&target, anchor))) {
                 broken.push(format!("{path}: {link}"));
             }
         }

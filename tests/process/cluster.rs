@@ -128,9 +128,8 @@ fn cluster_survives_leader_kill_and_full_restart() {
     let findings = |arguments: &[&str]| run(dir, &[&["findings"], arguments].concat());
     assert_eq!(text(&findings(&["list"]).stdout), "0 of 0; eu-1 has 0 findings\n");
     let unknown = findings(&["set", "abcdef", "--status", "closed", "--node", "us-1"]);
-    assert!(
-        text(&unknown.stderr).contains("no finding ID starts with abcdef (us-1 has 0 findings)")
-    );
+    let expected = "no finding ID starts with abcdef (us-1 has 0 findings)";
+    assert!(text(&unknown.stderr).contains(expected));
     let unknown_node = findings(&["show", "abcdef", "--node", "xx"]);
     assert!(text(&unknown_node.stderr).contains("no member named xx; members:"));
     let statuses = until("all nodes have compared their findings", || {

@@ -1,4 +1,4 @@
-//! Tests of `forecast --threats`, using the counts of a cluster node or of a standalone state file.
+//! Tests of `forecast --findings`, using the counts of a cluster node or of a standalone state file.
 
 use crate::cluster::TestCluster;
 use crate::command::watchfire;
@@ -53,9 +53,9 @@ fn node_forecasts_from_its_hourly_counts() {
     let sent = run(dir, &["send", "auth.log", "--source", "gate", "--year", "2026"]);
     stdout_of(&sent);
     let forecast =
-        |more: &[&str]| run(dir, &[&["forecast", "--threats", "--until", END], more].concat());
+        |more: &[&str]| run(dir, &[&["forecast", "--findings", "--until", END], more].concat());
     let printed = stdout_of(&forecast(&[]));
-    for part in ["events ", "threats ", "capacity ", "day 3", "assumed"] {
+    for part in ["events ", "findings ", "capacity ", "day 3", "assumed"] {
         assert!(printed.contains(part), "{part}: {printed}");
     }
     let printed =
@@ -87,17 +87,17 @@ fn long_capture_is_forecast_in_report_and_from_state() {
     assert!(detected.status.code().is_some_and(|code| code <= 1), "{detected:?}");
     let page = fs::read_to_string(dir.join("r.html")).unwrap();
     assert!(page.contains("Three-day forecast") && page.contains("in the first day"));
-    let forecast = || stdout_of(&run(dir, &["forecast", "--threats", "--state", "kept"]));
+    let forecast = || stdout_of(&run(dir, &["forecast", "--findings", "--state", "kept"]));
     let first = forecast();
     let again = run(dir, &["detect", "auth.log", "--state", "kept", "--year", "2026"]);
     assert!(again.status.code().is_some_and(|code| code <= 1), "{again:?}");
     assert_eq!(forecast(), first, "a file that is read again counts once");
     let printed =
-        stdout_of(&run(dir, &["forecast", "--threats", "--state", "kept", "--report", "f.html"]));
+        stdout_of(&run(dir, &["forecast", "--findings", "--state", "kept", "--report", "f.html"]));
     assert!(printed.contains("kept/state.redb before 2026-01-20T00:00:00Z"), "{printed}");
     assert!(printed.contains("assumed") && printed.contains("capacity "), "{printed}");
     let page = fs::read_to_string(dir.join("f.html")).unwrap();
     assert!(page.contains("Required capacity") && page.contains("<svg"));
-    let missing = run(dir, &["forecast", "--threats", "--state", "none"]);
+    let missing = run(dir, &["forecast", "--findings", "--state", "none"]);
     assert!(!missing.status.success() && !dir.join("none").exists());
 }

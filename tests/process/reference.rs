@@ -92,7 +92,8 @@ fn metrics_page_is_current() {
 
 #[test]
 fn every_alert_has_a_runbook() {
-    let (rules, runbooks) = (read("deploy/prometheus/alerts.yml"), read("docs/operations/runbooks.md"));
+    let (rules, runbooks) =
+        (read("deploy/prometheus/alerts.yml"), read("docs/operations/runbooks.md"));
     let alerts = rules.lines().filter_map(|line| line.trim().strip_prefix("- alert: "));
     let sections = runbooks.lines().filter_map(|line| line.strip_prefix("## "));
     let sections: BTreeSet<&str> = sections.filter(|name| name.starts_with("Watchfire")).collect();

@@ -30,7 +30,8 @@ fn keys(source: &str, name: &str) -> Option<Vec<Key>> {
         } else if let Some(field) = line.strip_prefix("pub ") {
             let (field, rust_type) = field.trim_end_matches(',').split_once(": ").unwrap();
             assert!(!description.is_empty(), "{name}::{field} needs a doc comment");
-            let renamed = attributes.split_once("rename = \"").and_then(|it| it.1.split('"').next());
+            let renamed =
+                attributes.split_once("rename = \"").and_then(|it| it.1.split('"').next());
             keys.push(Key {
                 name: renamed.unwrap_or(field).to_owned(),
                 rust_type: rust_type.to_owned(),

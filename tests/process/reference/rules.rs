@@ -23,7 +23,8 @@ impl Rule {
     }
 
     fn row(&self) -> String {
-        let (description, benign) = (cell(&self.description), cell(&self.falsepositives.join("; ")));
+        let (description, benign) =
+            (cell(&self.description), cell(&self.falsepositives.join("; ")));
         format!("| {} | {} | {description} | {benign} |\n", cell(&self.title), self.level)
     }
 }
