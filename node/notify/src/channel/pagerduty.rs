@@ -58,7 +58,7 @@ impl PagerDutyChannel {
         };
         let facts = notice.facts().into_iter();
         let facts: Map<String, Value> =
-            facts.map(|(name, value)| (name.to_owned(), value.into())).collect();
+            facts.map(|(name, value)| (detail_key(name, notice).to_owned(), value.into())).collect();
         json!({
             "routing_key": self.key.expose(), "event_action": "trigger", "dedup_key": key,
             "client": "Watchfire",
@@ -70,6 +70,19 @@ impl PagerDutyChannel {
                 "custom_details": facts,
             },
         })
+    }
+}
+
+/// Returns the key of a fact in `custom_details`. PagerDuty event rules match on these keys, so
+/// they do not follow changes of the labels.
+fn detail_key<'a>(label: &'a str, notice: &IncidentNotice) -> &'a str {
+    match label {
+        "Type" => "What",
+        "Time" => "When",
+        "Recommended action" => "What to do",
+        "Details" if matches!(notice.reason, NoticeReason::Overflow(_)) => "See them",
+        "Details" => "See more",
+        other => other,
     }
 }
 
