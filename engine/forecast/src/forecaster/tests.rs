@@ -60,14 +60,13 @@ fn hourly_week_refits_daily_with_nominal_coverage() {
 #[test]
 fn level_shift_between_fits_is_reported() {
     let moved = START + 30;
-    let (forecaster, effects) =
+    let (_, effects) =
         replay(START..START + 24 * 9, |h| if h >= moved { 4.0 * load(h) } else { load(h) });
     let shift = effects.iter().find_map(|(at, effect)| match effect {
         ForecasterEvent::Fitted(FitReason::Shift(shift)) => Some((*at, *shift)),
         _ => None,
     });
-    let used = forecaster.model().and_then(Model::shift);
-    let (at, shift) = shift.or(used.map(|s| (0, s))).expect("a shift");
+    let (at, shift) = shift.expect("a shift");
     assert!(shift.after > 2.0 * shift.before, "{at}: {shift:?}");
     // Levels are compared per day, and the first day after the shift mixes both levels.
     assert!((shift.at.hour() - moved).abs() <= 48, "{shift:?}");

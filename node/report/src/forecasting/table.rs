@@ -71,7 +71,7 @@ pub struct SeriesWindow {
 
 impl SeriesWindow {
     /// Creates an empty window for a series that does not come from a table.
-    pub const fn new(series: String) -> Self {
+    pub fn new(series: String) -> Self {
         let (origin, time_format) = (String::new(), TimeFormat::Utc);
         Self { series, label: None, origin, time_format, rows: Vec::new(), lines: Vec::new() }
     }
