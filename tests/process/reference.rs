@@ -4,7 +4,7 @@
 mod configuration;
 mod rules;
 
-use crate::cluster::{TestCluster, text};
+use crate::cluster::{TestCluster, text, until};
 use crate::command::watchfire;
 use crate::limits::{key, metrics};
 use crate::ports::reserve_ports;
@@ -74,7 +74,12 @@ fn metrics_page_is_current() {
     let port = reserve_ports();
     let _up = TestCluster::start(temp.path(), port, &[]);
     let auth = key(temp.path(), "viewer");
-    let scraped: String = (port..port + 3).map(|node| metrics(node, &auth)).collect();
+    // These appear only once the service that reports them has started.
+    let late = ["certificate_expiry", "silence_seconds", "events_total", "runs_unfinished"];
+    let scraped = until("the nodes report all metrics", || {
+        let scraped: String = (port..port + 3).map(|node| metrics(node, &auth)).collect();
+        late.iter().all(|name| scraped.contains(name)).then_some(scraped)
+    });
     let comments = |prefix: &str| -> BTreeMap<&str, &str> {
         scraped.lines().filter_map(|line| line.strip_prefix(prefix)?.split_once(' ')).collect()
     };

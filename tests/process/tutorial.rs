@@ -46,7 +46,7 @@ fn tutorial_ends_with_a_closed_finding_and_an_undone_block() {
         return testkit::skip("requires root, iproute2 and nftables");
     }
     let steps: String = commands("docs/tutorial.md").iter().map(|block| script(block)).collect();
-    let last = "eventually prints 0900bfb9354b watchfire findings list --status closed";
+    let last = "eventually prints '0900bfb9354b.*closed' watchfire findings list";
     let temp = tempfile::tempdir().unwrap();
     let bin = Path::new(env!("CARGO_BIN_EXE_watchfire")).parent().unwrap().display();
     let output = unshare()

@@ -8,7 +8,7 @@ const SOURCES: [&str; 5] = [
     "node/admin/src/config.rs",
     "node/admin/src/api_config.rs",
     "node/datapath/src/traces.rs",
-    "node/ingest/src/nats.rs",
+    "node/ingest/src/adapters/nats.rs",
     "node/ingest/src/syslog.rs",
 ];
 
