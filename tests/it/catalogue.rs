@@ -127,6 +127,7 @@ fn built_in_rules_load_with_unique_ids() {
 #[test]
 fn every_rule_file_is_in_the_pack() {
     let on_disk = files().into_iter().filter_map(|f| f.strip_prefix(RULES).map(str::to_owned));
+    let on_disk = on_disk.filter(|f| f != "previous_titles.txt");
     let (cases, rules): (BTreeSet<String>, _) = on_disk.partition(|f| f.ends_with(CASES_SUFFIX));
     let names = |files: Files| files.iter().map(|(name, _)| (*name).to_owned()).collect();
     let packed: BTreeSet<String> = names(PACK);

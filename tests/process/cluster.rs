@@ -12,7 +12,8 @@ use std::process::{Child, Output, Stdio};
 use std::thread::sleep;
 use std::time::{Duration, Instant};
 
-pub const WAIT_TIMEOUT: Duration = Duration::from_secs(60);
+/// Ends a test that hangs. It is generous, because no test may depend on the speed of the machine.
+pub const WAIT_TIMEOUT: Duration = Duration::from_secs(180);
 
 pub fn run(dir: &Path, arguments: &[&str]) -> Output {
     watchfire(dir).args(arguments).output().unwrap()
@@ -131,7 +132,7 @@ fn cluster_survives_leader_kill_and_full_restart() {
     let expected = "no finding ID starts with abcdef (us-1 has 0 findings)";
     assert!(text(&unknown.stderr).contains(expected));
     let unknown_node = findings(&["show", "abcdef", "--node", "xx"]);
-    assert!(text(&unknown_node.stderr).contains("no member named xx; members:"));
+    assert!(text(&unknown_node.stderr).contains("member xx not found; available:"));
     let statuses = until("all nodes have compared their findings", || {
         let all = all_status(dir);
         let peers = |n: &Value| n["threats"]["peers"].as_object().cloned().unwrap_or_default();

@@ -61,7 +61,7 @@ fn config_check_finds_certificate_and_data_dir_problems() {
     run_ok(dir, "ca issue eu-1 --region eu --folder other");
     copy("other/eu-1.pem", "etc/eu-1.pem");
     copy("other/eu-1.key", "etc/eu-1.key");
-    expect_problem(&["etc/eu-1.pem: certificate: signed by another authority", issue]);
+    expect_problem(&["etc/eu-1.pem: invalid certificate: signed by another authority", issue]);
     copy("eu-1.pem", "etc/eu-1.pem");
     copy("eu-1.key", "etc/eu-1.key");
     assert_eq!(problems(dir), (vec![], 0));

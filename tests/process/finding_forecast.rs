@@ -1,4 +1,4 @@
-//! Tests of `forecast --findings`, using the counts of a cluster node or of a standalone state file.
+//! Tests of `forecast --findings`, with the counts of a cluster node or of a standalone state file.
 
 use crate::cluster::TestCluster;
 use crate::command::watchfire;

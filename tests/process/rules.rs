@@ -107,7 +107,7 @@ fn hostile_archives_are_refused() {
     let long = "x".repeat(5 << 20);
     let broken = rule(1, "a").replace("selection:", "selection: [");
     for (files, expected) in [
-        (&[("long.yml", long.as_str())][..], "more than"),
+        (&[("long.yml", long.as_str())][..], "larger than"),
         (&[("no-rule.yml", "a: 1\n")][..], "no Sigma rules"),
         (&[("broken.yml", broken.as_str())][..], "no usable rules"),
     ] {

@@ -391,7 +391,7 @@ pub(crate) mod tests {
             ),
             ("profile = \"wan80\"", "profile = \"moon\"", "not one of lan, wan80 or wan150"),
             ("# renew = \"HOST:PORT\"", "renew = \"there\"", "tls.renew: \"there\" is not HOST"),
-            ("region = \"eu\"", "region = \"E U\"", "lower-case"),
+            ("region = \"eu\"", "region = \"E U\"", "lowercase"),
             ("wan_ms = 80", "wan_ms = 9000", "exceeds the maximum of 1000"),
             ("cluster = \"demo\"\n", "", "missing field `cluster`"),
             ("days = 30", "days = 0", "threats.retention_days: 0 days"),

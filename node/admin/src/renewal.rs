@@ -38,7 +38,7 @@ enum RenewalResponse {
 /// A failure to renew the certificate.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
-    #[error("the CA refused the request: {0}")]
+    #[error("the CA did not renew the certificate: {0}")]
     Refused(String),
     /// The authority is unreachable, or its certificate is invalid for the key.
     #[error(transparent)]

@@ -47,6 +47,7 @@ pub struct StreamQuery {
     after: Option<String>,
 }
 
+/// A parsed and validated stream query.
 pub struct StreamFilter {
     topics: Option<Vec<String>>,
     severity: Severity,

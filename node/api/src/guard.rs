@@ -71,6 +71,7 @@ pub fn route_requirements(openapi: &OpenApi) -> Result<RouteRequirements, String
     Ok(requirements)
 }
 
+/// The state of the authorization middleware.
 pub struct Guard {
     pub requirements: RouteRequirements,
     pub state: Arc<ApiState>,

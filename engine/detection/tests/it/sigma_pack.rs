@@ -68,8 +68,8 @@ fn previous_titles_lead_to_exactly_one_rule() {
 #[test]
 fn custom_filter_refers_to_rule_by_previous_title() {
     let filter = "title: Ours\nlogsource: {product: watchfire, category: flow}\nfilter:\n  \
-                  rules: [Many hosts tried in a minute]\n  any: {dst_port|exists: true}\n  \
-                  condition: not any\n";
+                  rules: [Many hosts tried in a minute]\n  flows: {dst_port|exists: true}\n  \
+                  condition: not flows\n";
     let (set, problems) = RuleSet::load(true, &[("ours.yml".into(), filter.into())]);
     assert!(problems.is_empty(), "{problems:?}");
     let fired = titles(&set, &attacks()["Fast host sweep"]);

@@ -57,8 +57,9 @@ impl PagerDutyChannel {
             Severity::Low | Severity::Informational => "info",
         };
         let facts = notice.facts().into_iter();
-        let facts: Map<String, Value> =
-            facts.map(|(name, value)| (detail_key(name, notice).to_owned(), value.into())).collect();
+        let facts: Map<String, Value> = facts
+            .map(|(name, value)| (detail_key(name, notice).to_owned(), value.into()))
+            .collect();
         json!({
             "routing_key": self.key.expose(), "event_action": "trigger", "dedup_key": key,
             "client": "Watchfire",
