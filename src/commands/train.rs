@@ -49,10 +49,10 @@ pub async fn run(arguments: Arguments) -> Result<()> {
     };
     let (bundle, events) = pipeline::training::train_bundle(&inputs, &options, settings).await?;
     let bytes = bundle.encode()?;
-    std::fs::write(&arguments.output, &bytes)
-        .with_context(|| arguments.output.display().to_string())?;
-    println!("trained on {events} events: {} ({} bytes)", arguments.output.display(), bytes.len());
+    let path = arguments.output.display();
+    std::fs::write(&arguments.output, &bytes).with_context(|| path.to_string())?;
+    println!("trained on {events} events; wrote the bundle to {path} ({} bytes)", bytes.len());
     crate::commands::models::show(&pipeline::recorder::describe(&bundle));
-    println!("next: watchfire detect --model {} PATH", arguments.output.display());
+    println!("next: watchfire detect --model {path} PATH");
     Ok(())
 }

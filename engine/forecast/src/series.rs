@@ -14,7 +14,7 @@ use serde::{Deserialize, Serialize};
 pub enum Error {
     #[error("invalid step of {step_secs} s: use one day, or divide a day into 4 to 288 steps")]
     Step { step_secs: u32 },
-    #[error("no row has a value")]
+    #[error("no row of the series has a value")]
     Empty,
     #[error("too many {unit}: found {found}, but a series has at most {max}")]
     TooMany {

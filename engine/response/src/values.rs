@@ -37,7 +37,7 @@ pub const VARIABLE_TYPES: [&str; 15] = [
 /// The reason that a value cannot be used.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum Error {
-    #[error("variable {0} is not declared here")]
+    #[error("variable {0} is not declared in this step or its playbook")]
     Undeclared(String),
     #[error("variable {0} has no value yet")]
     Unset(String),

@@ -213,7 +213,7 @@ pub fn model_details(explained: &ExplainedVerdict) -> Markup {
                 ol { @for step in path.steps.iter().take(12) { li { (visible(step)) } } }
             }
             @for near in &dossier.nearest {
-                h4 { "Benign event at distance " (format!("{:.2}", near.distance)) }
+                h4 { "Similar benign event at distance " (format!("{:.2}", near.distance)) }
                 ul { @for (feature, actual, benign) in &near.differences {
                     li { (feature_name(feature)) ": " (value(*benign)) ", vs. " (value(*actual)) }
                 } }

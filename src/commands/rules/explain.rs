@@ -151,7 +151,7 @@ fn print_matches(summary: &MatchSummary, counted: &[(String, String)]) {
         println!("  correlated rule {title}: {} match", summary.counted.get(id).unwrap_or(&0));
     }
     if !counted.is_empty() && summary.matches == 0 {
-        println!("Explain a correlated rule to see why too few records match.");
+        println!("To see why too few records match, run this command for one of the rules above.");
     }
 }
 

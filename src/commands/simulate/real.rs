@@ -209,8 +209,8 @@ fn print_run(run: &One, stats: &HarnessStats) {
     let last = |all: &[Duration]| all.last().map_or(0.0, Duration::as_secs_f64);
     let broken = run.first_violation().map_or(String::new(), |(id, _)| format!(", {id} violated"));
     println!(
-        "seed {}: {}{broken}; {} ok, {} failed or unknown; setup {:.2} s, ready {:.1} s later, \
-         teardown {:.2} s",
+        "seed {}: {}{broken}; {} operations succeeded, {} failed or had an unknown outcome; \
+         setup {:.2} s, ready {:.1} s later, teardown {:.2} s",
         run.plan.seed,
         multi_seed::verdict_name(run.verdict()),
         run.tally.ok,

@@ -184,8 +184,8 @@ fn invalid_record_is_rejected_without_effect() {
         record
     };
     let cases: [(fn(&mut ReplicatedFinding), &str); 6] = [
-        (|r| r.id = FindingId(5), "does not match its id"),
-        (|r| r.entity = Entity::Host(Host::parse("10.0.0.9")), "does not match its id"),
+        (|r| r.id = FindingId(5), "has the ID of another"),
+        (|r| r.entity = Entity::Host(Host::parse("10.0.0.9")), "has the ID of another"),
         (|r| r.score = f32::NAN, "score"),
         (|r| r.score = -1.0, "score"),
         (|r| r.last_seen = Timestamp::from_micros(0), "before first seen"),

@@ -607,8 +607,8 @@ title: File copy with a LOLBin (esentutl, findstr, print)
 id: 29c777bd-d585-4d4a-8609-e88b42b165c6
 status: test
 description: >
-  A Windows tool with another purpose copied an executable or a locked file. This evades monitoring
-  of the usual copy commands.
+  A Windows tool that is not meant for copying files copied an executable or a locked file. This
+  evades monitoring of the usual copy commands.
 author: Watchfire
 date: 2026-12-22
 tags:

@@ -532,7 +532,7 @@ falsepositives:
   - Scheduled tasks and management agents
 level: low
 ---
-title: Script started minimized and in the background
+title: Script started with a hidden window (both /min and /b)
 id: fdf9ee6c-d4ed-499c-9267-c2513902304c
 status: test
 description: >
@@ -570,7 +570,7 @@ falsepositives:
   - Logon scripts that start programs silently
 level: medium
 ---
-title: Script started minimized or in the background
+title: Script started with /min or /b
 id: 2ef72528-42f7-46d9-8471-0b9844903b90
 status: test
 description: >

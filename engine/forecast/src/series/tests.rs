@@ -41,7 +41,7 @@ fn rejected_value_error_names_row() {
     let strict = RowPolicy { duplicates: DuplicatePolicy::Refuse, ..default };
     let twice = "row 1: 2 duplicates another row in the same step";
     assert_eq!(refused(&[(0, 5.0), (0, 2.0)], strict), twice);
-    assert_eq!(refused(&[], default), "no row has a value");
+    assert_eq!(refused(&[], default), "no row of the series has a value");
     assert!(refused(&[(0, 1.0), (1_000_000, 1.0)], default).contains("at most 175200"));
 }
 

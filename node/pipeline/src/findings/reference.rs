@@ -12,8 +12,8 @@ const MAX_JSON_BYTES: usize = 1 << 20;
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
     #[error(
-        "invalid finding ID {0:?}: use at least {MIN_PREFIX_DIGITS} of its 32 hex digits, or its \
-         JSON"
+        "invalid finding ID {0:?}: give at least {MIN_PREFIX_DIGITS} of the ID's 32 hex digits, or \
+         the finding as JSON"
     )]
     NotAnId(String),
     #[error("the JSON has no finding_info.uid of 32 hex digits")]

@@ -81,7 +81,7 @@ pub fn read(path: &Path, label: &str, known: &[String]) -> Result<TableFile> {
     }
     if let Some((line, error)) = time_error {
         eprintln!(
-            "watchfire: {}: line {line}: {error}; such rows remain in file order",
+            "watchfire: {}: line {line}: {error}; rows with an unreadable time stay in file order",
             file_name()
         );
     }
