@@ -34,7 +34,7 @@ pub enum Error {
     /// first negative value.
     #[error("a new value is outside the domain of the model's scale: refit the model")]
     Scale,
-    #[error("the series and the model have different time grids")]
+    #[error("the time steps of the series differ from those that the model was fitted on")]
     Grid,
 }
 

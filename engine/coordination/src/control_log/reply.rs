@@ -137,7 +137,7 @@ pub enum Rejection {
     #[error("request {sequence} is too old; its outcome is unknown")]
     Forgotten { sequence: u64 },
     /// The client is unknown and no newer than an evicted client.
-    #[error("client {0:?} has expired; open a new one")]
+    #[error("control log session {0:?} has expired; run the command again")]
     ForgottenClient(Client),
     /// The client's `opened` index is ahead of the log.
     #[error("client {0:?} is ahead of the control log")]

@@ -7,7 +7,7 @@
     - {Channel: Security, EventID: 4656, Computer: fs1.example, ObjectType: File,
        ObjectName: 'C:\Windows\System32\sethc.exe', AccessList: '%%1538 %%4416',
        ProcessName: 'C:\Windows\explorer.exe'}
-- rule: Run key modified (registry auditing)
+- rule: Run key modified (registry event 4657)
   fires:
     - {Channel: Security, EventID: 4657, Computer: fs1.example,
        ObjectName: \REGISTRY\MACHINE\SOFTWARE\Microsoft\Windows\CurrentVersion\Run,
@@ -15,7 +15,7 @@
   quiet:
     - {Channel: Security, EventID: 4657, Computer: fs1.example,
        ObjectName: \REGISTRY\MACHINE\SOFTWARE\x, ObjectValueName: x, NewValue: 'C:\x\a.exe'}
-- rule: Image File Execution Options debugger set (registry auditing)
+- rule: Image File Execution Options debugger set (registry event 4657)
   fires:
     - {Channel: Security, EventID: 4657, Computer: fs1.example,
        ObjectName: \REGISTRY\MACHINE\SOFTWARE\Microsoft\Windows NT\CurrentVersion\Image File Execution Options\sethc.exe,
@@ -24,7 +24,7 @@
     - {Channel: Security, EventID: 4657, Computer: fs1.example,
        ObjectName: \REGISTRY\MACHINE\SOFTWARE\Microsoft\Windows NT\CurrentVersion\Image File Execution Options\a.exe,
        ObjectValueName: GlobalFlag, NewValue: '0'}
-- rule: Winlogon shell or userinit changed (registry auditing)
+- rule: Winlogon shell or userinit changed (registry event 4657)
   fires:
     - {Channel: Security, EventID: 4657, Computer: fs1.example,
        ObjectName: \REGISTRY\MACHINE\SOFTWARE\Microsoft\Windows NT\CurrentVersion\Winlogon,
@@ -33,7 +33,7 @@
     - {Channel: Security, EventID: 4657, Computer: fs1.example,
        ObjectName: \REGISTRY\MACHINE\SOFTWARE\Microsoft\Windows NT\CurrentVersion\Winlogon,
        ObjectValueName: LastUsedUsername, NewValue: lee}
-- rule: LSA package added (registry auditing)
+- rule: LSA package added (registry event 4657)
   fires:
     - {Channel: Security, EventID: 4657, Computer: fs1.example,
        ObjectName: \REGISTRY\MACHINE\SYSTEM\ControlSet001\Control\Lsa,
@@ -42,7 +42,7 @@
     - {Channel: Security, EventID: 4657, Computer: fs1.example,
        ObjectName: \REGISTRY\MACHINE\SYSTEM\ControlSet001\Control\Lsa, ObjectValueName: LsaPid,
        NewValue: '700'}
-- rule: Credential protection weakened (registry auditing)
+- rule: Credential protection weakened (registry event 4657)
   fires:
     - {Channel: Security, EventID: 4657, Computer: fs1.example,
        ObjectName: \REGISTRY\MACHINE\SYSTEM\ControlSet001\Control\SecurityProviders\WDigest,
@@ -50,7 +50,7 @@
   quiet:
     - {Channel: Security, EventID: 4657, Computer: fs1.example,
        ObjectName: \REGISTRY\MACHINE\SOFTWARE\x, ObjectValueName: x, NewValue: '1'}
-- rule: Account hidden from the logon screen (registry auditing)
+- rule: Account hidden from the logon screen (registry event 4657)
   fires:
     - {Channel: Security, EventID: 4657, Computer: fs1.example,
        ObjectName: \REGISTRY\MACHINE\SOFTWARE\Microsoft\Windows NT\CurrentVersion\Winlogon\SpecialAccounts\UserList,
@@ -58,7 +58,7 @@
   quiet:
     - {Channel: Security, EventID: 4657, Computer: fs1.example,
        ObjectName: \REGISTRY\MACHINE\SOFTWARE\x, ObjectValueName: lee, NewValue: '0'}
-- rule: RDP or session shadowing enabled (registry auditing)
+- rule: RDP or session shadowing enabled (registry event 4657)
   fires:
     - {Channel: Security, EventID: 4657, Computer: fs1.example,
        ObjectName: \REGISTRY\MACHINE\SYSTEM\ControlSet001\Control\Terminal Server,
@@ -67,7 +67,7 @@
     - {Channel: Security, EventID: 4657, Computer: fs1.example,
        ObjectName: \REGISTRY\MACHINE\SYSTEM\ControlSet001\Control\Terminal Server,
        ObjectValueName: fDenyTSConnections, NewValue: '1'}
-- rule: Service binary changed (registry auditing)
+- rule: Service binary changed (registry event 4657)
   fires:
     - {Channel: Security, EventID: 4657, Computer: fs1.example,
        ObjectName: \REGISTRY\MACHINE\SYSTEM\ControlSet001\Services\x, ObjectValueName: ImagePath,
@@ -76,14 +76,14 @@
     - {Channel: Security, EventID: 4657, Computer: fs1.example,
        ObjectName: \REGISTRY\MACHINE\SYSTEM\ControlSet001\Services\x, ObjectValueName: ImagePath,
        NewValue: a.exe, ProcessName: 'C:\Windows\System32\services.exe'}
-- rule: AppInit, AppCert or similar DLL registered (registry auditing)
+- rule: AppInit, AppCert or similar DLL registered (registry event 4657)
   fires:
     - {Channel: Security, EventID: 4657, Computer: fs1.example,
        ObjectName: \REGISTRY\MACHINE\SOFTWARE\Microsoft\Netsh, ObjectValueName: x, NewValue: a.dll}
   quiet:
     - {Channel: Security, EventID: 4657, Computer: fs1.example,
        ObjectName: \REGISTRY\MACHINE\SOFTWARE\x, ObjectValueName: x, NewValue: a.dll}
-- rule: Port proxy configured (registry auditing)
+- rule: Port proxy configured (registry event 4657)
   fires:
     - {Channel: Security, EventID: 4657, Computer: fs1.example,
        ObjectName: \REGISTRY\MACHINE\SYSTEM\ControlSet001\Services\PortProxy\v4tov4\tcp,
@@ -92,7 +92,7 @@
     - {Channel: Security, EventID: 4657, Computer: fs1.example,
        ObjectName: \REGISTRY\MACHINE\SYSTEM\ControlSet001\Services\Tcpip, ObjectValueName: x,
        NewValue: '0'}
-- rule: Hosts file written (file auditing)
+- rule: Hosts file written (file event 4663)
   fires:
     - {Channel: Security, EventID: 4663, Computer: fs1.example,
        ObjectName: 'C:\Windows\System32\drivers\etc\hosts', AccessList: '%%4417',

@@ -39,7 +39,7 @@ falsepositives:
   - Unlikely
 level: high
 ---
-title: Run key modified (registry auditing)
+title: Run key modified (registry event 4657)
 id: 44a54753-d472-49d7-9923-c68923055005
 status: test
 description: >
@@ -65,7 +65,7 @@ falsepositives:
   - Software installation
 level: low
 ---
-title: Image File Execution Options debugger set (registry auditing)
+title: Image File Execution Options debugger set (registry event 4657)
 id: 781c28de-c1ab-4740-a21c-e7c39e78914a
 status: test
 description: >
@@ -93,7 +93,7 @@ falsepositives:
   - Developers who debug programs
 level: high
 ---
-title: Winlogon shell or userinit changed (registry auditing)
+title: Winlogon shell or userinit changed (registry event 4657)
 id: fcdb07d2-bc75-42a2-ab09-70dc24c4c4a0
 status: test
 description: >
@@ -119,7 +119,7 @@ falsepositives:
   - Kiosks
 level: high
 ---
-title: LSA package added (registry auditing)
+title: LSA package added (registry event 4657)
 id: 7aba3d1b-804c-458f-a1ea-7cc8889629c9
 status: test
 description: >
@@ -146,7 +146,7 @@ falsepositives:
   - Smart card and one-time password products
 level: high
 ---
-title: Credential protection weakened (registry auditing)
+title: Credential protection weakened (registry event 4657)
 id: 78d23cd4-fac2-47ec-bce7-3894655bf2cb
 status: test
 description: >
@@ -182,7 +182,7 @@ falsepositives:
   - Very old applications
 level: high
 ---
-title: Account hidden from the logon screen (registry auditing)
+title: Account hidden from the logon screen (registry event 4657)
 id: 4bd98ee2-41c9-44d7-907e-544dea256439
 status: test
 description: >
@@ -204,7 +204,7 @@ falsepositives:
   - Service accounts
 level: high
 ---
-title: RDP or session shadowing enabled (registry auditing)
+title: RDP or session shadowing enabled (registry event 4657)
 id: aedf6ea7-4d84-45d3-af1c-25653c9096d2
 status: test
 description: >
@@ -232,7 +232,7 @@ falsepositives:
   - Administrators
 level: medium
 ---
-title: Service binary changed (registry auditing)
+title: Service binary changed (registry event 4657)
 id: 27d3d7b2-f9dc-4500-a99b-9f270ee64c72
 status: test
 description: >
@@ -266,7 +266,7 @@ falsepositives:
   - Software updates
 level: medium
 ---
-title: AppInit, AppCert or similar DLL registered (registry auditing)
+title: AppInit, AppCert or similar DLL registered (registry event 4657)
 id: e0f7b92b-1d0d-4d50-91fa-839284345ab8
 status: test
 description: >
@@ -300,7 +300,7 @@ falsepositives:
   - Developer tools
 level: medium
 ---
-title: Port proxy configured (registry auditing)
+title: Port proxy configured (registry event 4657)
 id: 189ba9ca-4758-4835-a0ea-0131104d1d71
 status: test
 description: >
@@ -322,7 +322,7 @@ falsepositives:
   - Administrators of small networks
 level: high
 ---
-title: Hosts file written (file auditing)
+title: Hosts file written (file event 4663)
 id: 303e88ed-57c4-4e17-b784-9e43b4a3b44b
 status: test
 description: >

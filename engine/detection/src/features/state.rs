@@ -35,7 +35,7 @@ pub const GROUPS: usize = 64;
 pub enum Error {
     #[error("unknown entity state kind {0}")]
     UnknownKind(u8),
-    #[error("{0:?} state does not belong in this table")]
+    #[error("unexpected {0:?} state in the checkpoint")]
     WrongTable(StateKind),
     #[error("cannot unpack entity state of {0} bytes")]
     Packing(usize),

@@ -41,7 +41,7 @@ pub enum Error {
     #[error("cannot train class {0:?}: the name is reserved or the class limit is reached")]
     Class(String),
     /// The shape exceeds [`MAX_FEATURES`] or [`MAX_BINS`], or a feature has no bins.
-    #[error("evidence needs at most {MAX_FEATURES} features with 1 to {MAX_BINS} bins each")]
+    #[error("the model supports at most {MAX_FEATURES} features with 1 to {MAX_BINS} bins each")]
     Shape,
 }
 
