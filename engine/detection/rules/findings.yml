@@ -298,7 +298,7 @@ falsepositives:
   - Network troubleshooting
 level: low
 ---
-title: 'Zeek notice: SSH logon from an unusual host name'
+title: 'Zeek notice: SSH logon from a mail, DNS or similar server'
 id: ca085f39-25b6-5b66-9a7c-5a2412d9e4ef
 status: test
 description: >

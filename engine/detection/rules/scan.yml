@@ -147,7 +147,7 @@ falsepositives:
   - Monitoring of many hosts that are down
 level: medium
 ---
-title: Host sweep over ten minutes
+title: 'Host sweep: 60 or more hosts in ten minutes'
 id: 56b05506-a2fe-5a6a-85ce-3ab515e4323f
 status: test
 description: >

@@ -105,7 +105,7 @@
   - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /usr/bin/cat, CommandLine: cat
       /root/.ssh/authorized_keys, User: root}
 
-- rule: SSH authorized_keys written by or for a service
+- rule: SSH authorized_keys written by a service or for a service account
   fires:
   - {Channel: Linux-Sysmon/Operational, EventID: 11, Computer: web1, Image: /usr/bin/redis-server,
     TargetFilename: /root/.ssh/authorized_keys, User: redis}

@@ -290,7 +290,7 @@ falsepositives:
   - New keys for employees and deployments
 level: low
 ---
-title: SSH authorized_keys written by or for a service
+title: SSH authorized_keys written by a service or for a service account
 id: 8185f701-d597-489a-a1a7-8149e9c5bb75
 status: test
 description: >

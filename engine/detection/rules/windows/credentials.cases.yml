@@ -64,7 +64,7 @@
        SourceImage: 'C:\Windows\System32\Taskmgr.exe',
        TargetImage: 'C:\Windows\system32\lsass.exe', GrantedAccess: '0x1400',
        CallTrace: 'C:\Windows\SYSTEM32\ntdll.dll+9d4c4'}
-- rule: WerFaultSecure abuse
+- rule: Dump tool WerFaultSecure started by an unexpected parent process
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\WerFaultSecure.exe', ParentImage: 'C:\Users\ann\a.exe',
@@ -75,7 +75,7 @@
        Image: 'C:\Windows\System32\WerFaultSecure.exe',
        ParentImage: 'C:\Windows\System32\svchost.exe',
        CommandLine: WerFaultSecure.exe -u -p 1 -s 2}
-- rule: Security product process opened for dumping or termination
+- rule: Antivirus or EDR process accessed with dump or terminate rights
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 10, Computer: ws1.example,
        SourceImage: 'C:\Windows\System32\WerFaultSecure.exe',

@@ -252,7 +252,7 @@ falsepositives:
   - Security software
 level: high
 ---
-title: WerFaultSecure abuse
+title: Dump tool WerFaultSecure started by an unexpected parent process
 id: f39d5b0e-fada-4cf9-9bc3-5ded8ea22c37
 status: test
 description: >
@@ -284,7 +284,7 @@ falsepositives:
   - Unlikely
 level: high
 ---
-title: Security product process opened for dumping or termination
+title: Antivirus or EDR process accessed with dump or terminate rights
 id: 9bebe42f-878d-480c-8bba-1970d2121757
 status: test
 description: >

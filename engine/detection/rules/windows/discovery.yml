@@ -806,7 +806,7 @@ falsepositives:
   - Security software inventory
 level: medium
 ---
-title: Search for weak permissions on Windows
+title: 'Privilege escalation check: search for weak Windows permissions'
 id: f4fdbcd7-9fcf-4d0b-bf53-bef11cfc6e9a
 status: test
 description: >

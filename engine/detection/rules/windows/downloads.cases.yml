@@ -97,7 +97,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Program Files\Git\cmd\git.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: 'git clone https://github.com/a/b'}
-- rule: Curl with evasive options
+- rule: Curl run with a proxy, cookies, custom user agent or no TLS check
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\curl.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -221,7 +221,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\nslookup.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: nslookup a.example}
-- rule: DNS query for an attack infrastructure domain
+- rule: DNS query for a tunneling, mining, Tor or exploit callback domain
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 22, Computer: ws1.example,
        Image: 'C:\Windows\System32\curl.exe', QueryName: abc.interact.sh, QueryStatus: '0'}

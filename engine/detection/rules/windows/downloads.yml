@@ -455,7 +455,7 @@ falsepositives:
   - Developer tools that install themselves
 level: medium
 ---
-title: Curl with evasive options
+title: Curl run with a proxy, cookies, custom user agent or no TLS check
 id: 49766a9e-c6c4-4dc9-8157-625f7416cbcd
 status: test
 description: >
@@ -911,7 +911,7 @@ falsepositives:
   - Scripts that check mail settings
 level: medium
 ---
-title: DNS query for an attack infrastructure domain
+title: DNS query for a tunneling, mining, Tor or exploit callback domain
 id: b66c3783-0d8d-4f67-81e6-1baeb04a3d76
 status: test
 description: >

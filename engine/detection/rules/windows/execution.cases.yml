@@ -54,7 +54,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\wscript.exe', ParentImage: 'C:\Windows\explorer.exe',
        CommandLine: 'wscript.exe \\dc1.example\netlogon\map.vbs'}
-- rule: Windows Script Host with an explicit script engine
+- rule: Script with a disguised extension run by wscript or cscript (//E)
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\wscript.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -157,7 +157,7 @@
        Image: 'C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe',
        ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: 'powershell.exe -WindowStyle Hidden -File "C:\Program Files\Agent\run.ps1"'}
-- rule: Script started with a hidden window (both /min and /b)
+- rule: Script launched in a hidden window (start with both /min and /b)
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\cmd.exe', ParentImage: 'C:\Windows\explorer.exe',
@@ -166,7 +166,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\cmd.exe', ParentImage: 'C:\Windows\explorer.exe',
        CommandLine: cmd.exe /c start /min notepad.exe}
-- rule: Script started with /min or /b
+- rule: Script launched minimized or in the background (start /min or /b)
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\cmd.exe', ParentImage: 'C:\Windows\explorer.exe',
@@ -203,7 +203,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\msiexec.exe', ParentImage: 'C:\Windows\explorer.exe',
        CommandLine: 'msiexec.exe /i C:\Users\ann\Downloads\a.msi'}
-- rule: Executable written from the command line
+- rule: Encoded executable or payload embedded in a command line
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\cmd.exe',
@@ -289,7 +289,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\cmd.exe', ParentImage: 'C:\PostgreSQL\15\bin\postgres.exe',
        CommandLine: 'cmd /c copy wal\01 D:\archive\01'}
-- rule: Suspicious interpreter one-liner on Windows
+- rule: Suspicious inline Python, Perl, Node or similar code on Windows
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Python311\python.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -298,7 +298,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Python311\python.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: 'python -c "print(1)"'}
-- rule: Interpreter one-liner on Windows
+- rule: Inline Python, Perl, Node or similar code run on Windows
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Strawberry\perl\bin\perl.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -365,7 +365,7 @@
        Image: 'C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe',
        ParentImage: 'C:\Windows\System32\svchost.exe',
        CommandLine: 'powershell -ExecutionPolicy Bypass -File C:\Scripts\a.ps1'}
-- rule: Unusual PowerShell command-line constructs
+- rule: Possible obfuscation in a PowerShell command line
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe',

@@ -197,7 +197,7 @@ falsepositives:
   - Scripts that administrators download
 level: medium
 ---
-title: Windows Script Host with an explicit script engine
+title: Script with a disguised extension run by wscript or cscript (//E)
 id: dc624585-17e4-4ab7-8b5d-5f18b32cf622
 status: test
 description: >
@@ -532,7 +532,7 @@ falsepositives:
   - Scheduled tasks and management agents
 level: low
 ---
-title: Script started with a hidden window (both /min and /b)
+title: Script launched in a hidden window (start with both /min and /b)
 id: fdf9ee6c-d4ed-499c-9267-c2513902304c
 status: test
 description: >
@@ -570,7 +570,7 @@ falsepositives:
   - Logon scripts that start programs silently
 level: medium
 ---
-title: Script started with /min or /b
+title: Script launched minimized or in the background (start /min or /b)
 id: 2ef72528-42f7-46d9-8471-0b9844903b90
 status: test
 description: >
@@ -689,7 +689,7 @@ falsepositives:
   - Administrators who paste commands into the Run dialog
 level: high
 ---
-title: Executable written from the command line
+title: Encoded executable or payload embedded in a command line
 id: aa7b77a6-8c45-460e-a9b7-0d761e13e1b7
 status: test
 description: >
@@ -1029,7 +1029,7 @@ falsepositives:
   - Database maintenance jobs
 level: medium
 ---
-title: Suspicious interpreter one-liner on Windows
+title: Suspicious inline Python, Perl, Node or similar code on Windows
 id: a640ecb2-9c7a-4a8c-b8e4-69aa50e5e378
 status: test
 description: >
@@ -1092,7 +1092,7 @@ falsepositives:
   - Build tools and editors
 level: medium
 ---
-title: Interpreter one-liner on Windows
+title: Inline Python, Perl, Node or similar code run on Windows
 id: ca319ee4-452f-4bf8-8028-f2df6714fb00
 status: test
 description: >
@@ -1448,7 +1448,7 @@ falsepositives:
   - Administrators
 level: low
 ---
-title: Unusual PowerShell command-line constructs
+title: Possible obfuscation in a PowerShell command line
 id: c8aef145-b0c1-49da-908b-b389a9370803
 status: test
 description: >

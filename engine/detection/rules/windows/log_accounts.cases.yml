@@ -37,7 +37,7 @@
   quiet:
     - {Channel: Security, EventID: 4741, Computer: dc1.example, SubjectUserName: DC1$,
        TargetUserName: WS9$}
-- rule: Computer account created with SeMachineAccountPrivilege
+- rule: Right to add domain computers used (SeMachineAccountPrivilege)
   fires:
     - {Channel: Security, EventID: 4673, Computer: dc1.example, SubjectUserName: kim,
        PrivilegeList: SeMachineAccountPrivilege}
@@ -74,7 +74,7 @@
   quiet:
     - {Channel: Security, EventID: 4725, Computer: dc1.example, SubjectUserName: DC1$,
        TargetUserName: lee}
-- rule: Mass account access removal
+- rule: Many accounts disabled, deleted or reset by one account
   fires:
     - - {Channel: Security, EventID: 4725, Computer: dc1.example, SubjectUserSid: S-99,
          TargetSid: S-1}
@@ -236,7 +236,7 @@
   quiet:
     - {Channel: Security, EventID: 4738, Computer: dc1.example, SubjectUserName: kim,
        TargetUserName: lee}
-- rule: Privileged membership hidden in the primary group ID
+- rule: User's primary group changed to a privileged domain group
   fires:
     - {Channel: Security, EventID: 4738, Computer: dc1.example, SubjectUserName: kim,
        TargetUserName: lee, PrimaryGroupId: 512}

@@ -135,7 +135,7 @@ falsepositives:
   - Computers that join the domain
 level: low
 ---
-title: Computer account created with SeMachineAccountPrivilege
+title: Right to add domain computers used (SeMachineAccountPrivilege)
 id: a9b00329-7d82-46c0-8aeb-b2bbadbf7c6d
 status: test
 description: >
@@ -259,7 +259,7 @@ falsepositives:
   - Employees who leave or forget their password
 level: informational
 ---
-title: Mass account access removal
+title: Many accounts disabled, deleted or reset by one account
 id: 710bfc38-7955-4c91-b3df-87db95955f9c
 status: test
 description: >
@@ -779,7 +779,7 @@ falsepositives:
   - Domain migrations
 level: high
 ---
-title: Privileged membership hidden in the primary group ID
+title: User's primary group changed to a privileged domain group
 id: 058f7734-d9b4-4678-9d90-ebce5e535168
 status: test
 description: >

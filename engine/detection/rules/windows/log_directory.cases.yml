@@ -22,12 +22,12 @@
   quiet:
     - {Channel: Security, EventID: 5137, Computer: dc1.example, SubjectUserName: kim,
        ObjectClass: user, ObjectDN: 'CN=lee,OU=it,DC=example'}
-- rule: Replication source added
+- rule: Active Directory replication source added
   fires:
     - {Channel: Security, EventID: 4928, Computer: dc1.example, SourceDRA: dc2.example}
   quiet:
     - {Channel: Security, EventID: 4929, Computer: dc1.example, SourceDRA: dc2.example}
-- rule: Replication source removed
+- rule: Active Directory replication source removed
   fires:
     - {Channel: Security, EventID: 4929, Computer: dc1.example, SourceDRA: dc2.example}
   quiet:
@@ -203,7 +203,7 @@
     - {Channel: Security, EventID: 4662, Computer: dc1.example, SubjectUserName: FS1$,
        ObjectType: '%{5cb41ed0-0e4c-11d0-a286-00aa003049e2}',
        Properties: '%%7684 {8d3bca50-1d7e-11d0-a081-00aa006c33ed}'}
-- rule: Roaming credentials read from Active Directory
+- rule: Credential Roaming secrets read from Active Directory
   fires:
     - {Channel: Security, EventID: 4662, Computer: dc1.example, SubjectUserName: kim,
        ObjectType: '%{bf967aba-0de6-11d0-a285-00aa003049e2}',

@@ -88,7 +88,7 @@ falsepositives:
   - Promotion of a domain controller
 level: high
 ---
-title: Replication source added
+title: Active Directory replication source added
 id: 5d7d8255-8b87-40a8-a9d7-96d291c17656
 name: windows_source_came
 status: test
@@ -111,7 +111,7 @@ falsepositives:
   - A new domain controller
 level: informational
 ---
-title: Replication source removed
+title: Active Directory replication source removed
 id: d1264753-67b6-4025-9899-947e0f13cf34
 name: windows_source_went
 status: test
@@ -725,7 +725,7 @@ falsepositives:
   - Address books that display contact photos
 level: medium
 ---
-title: Roaming credentials read from Active Directory
+title: Credential Roaming secrets read from Active Directory
 id: 08281c30-c1eb-45db-8a76-86c2a96ab6dd
 status: test
 description: >

@@ -26,14 +26,14 @@
   quiet:
     - {Channel: Security, EventID: 4719, Computer: fs1.example, SubjectUserName: WS1$,
        AuditPolicyChanges: '%%8449'}
-- rule: Object audit settings changed by a user
+- rule: Audit settings (SACL) of a file or other object changed by a user
   fires:
     - {Channel: Security, EventID: 4907, Computer: fs1.example, SubjectUserName: kim,
        ObjectName: 'C:\x', ProcessName: 'C:\Windows\explorer.exe'}
   quiet:
     - {Channel: Security, EventID: 4907, Computer: fs1.example, SubjectUserName: WS1$,
        ObjectName: 'C:\x', ProcessName: 'C:\Windows\servicing\TrustedInstaller.exe'}
-- rule: Special Groups logon auditing changed
+- rule: List of groups with audited logons changed (Special Groups)
   fires:
     - {Channel: Security, EventID: 4908, Computer: fs1.example, SidList: '%{S-1-5-21-1-2-3-1613}'}
   quiet:

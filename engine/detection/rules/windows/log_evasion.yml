@@ -99,7 +99,7 @@ falsepositives:
   - Administrators enabling more logging
 level: low
 ---
-title: Object audit settings changed by a user
+title: Audit settings (SACL) of a file or other object changed by a user
 id: 526537eb-61df-40a1-bb22-ce11368350d9
 status: test
 description: >
@@ -129,7 +129,7 @@ falsepositives:
   - Administrators enabling more logging
 level: low
 ---
-title: Special Groups logon auditing changed
+title: List of groups with audited logons changed (Special Groups)
 id: f5de98c1-5a78-4f56-8b84-0264c3559f25
 status: test
 description: >

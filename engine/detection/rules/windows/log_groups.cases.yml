@@ -61,7 +61,7 @@
   quiet:
     - {Channel: Security, EventID: 4732, Computer: dc1.example, MemberSid: S-1-5-21-1-2-3-1101,
        TargetSid: S-1-5-32-544}
-- rule: Temporary group membership
+- rule: Account added to a group and removed within 30 minutes
   fires:
     - - {Channel: Security, EventID: 4732, Computer: dc1.example, MemberSid: S-1-5-21-1-2-3-1101,
          TargetSid: S-1-5-32-544}

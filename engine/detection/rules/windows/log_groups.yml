@@ -263,7 +263,7 @@ falsepositives:
   - Every departing member
 level: informational
 ---
-title: Temporary group membership
+title: Account added to a group and removed within 30 minutes
 id: 7b1d1331-614d-40b0-a7d0-7f1916a2c966
 status: test
 description: >

@@ -10,7 +10,7 @@
     - {Channel: Security, EventID: 4769, Computer: dc1.example, TargetUserName: 'kim@EXAMPLE',
        ServiceName: FS1$, ServiceSid: S-1-5-21-1-2-3-1121, TicketEncryptionType: '0x17',
        Status: '0x0'}
-- rule: 'Kerberoasting: weak tickets for multiple services'
+- rule: 'Kerberoasting: weakly encrypted tickets for multiple services'
   fires:
     - - {Channel: Security, EventID: 4769, Computer: dc1.example, TargetUserName: 'kim@EXAMPLE',
          TicketEncryptionType: '0x17', Status: '0x0', ServiceName: svc_sql}
@@ -24,7 +24,7 @@
     - - {times: 9, record: {Channel: Security, EventID: 4769, Computer: dc1.example,
          TargetUserName: 'kim@EXAMPLE', ServiceName: svc_sql, TicketEncryptionType: '0x17',
          Status: '0x0'}}
-- rule: Service ticket issued for a user account
+- rule: Kerberos ticket issued for a service that runs as a user account
   fires:
     - {Channel: Security, EventID: 4769, Computer: dc1.example, TargetUserName: 'kim@EXAMPLE',
        ServiceName: svc_sql, Status: '0x0'}
@@ -102,12 +102,12 @@
   quiet:
     - {Channel: Security, EventID: 4768, Computer: dc1.example, TargetUserName: DC1$, Status: '0x0',
        CertIssuerName: '', CertThumbprint: ''}
-- rule: SIDs filtered from a cross-domain logon
+- rule: 'Possible SID history injection: SIDs filtered at a domain trust'
   fires:
     - {Channel: Security, EventID: 4675, Computer: dc1.example, TargetUserName: lee}
   quiet:
     - {Channel: Security, EventID: 4624, Computer: dc1.example, TargetUserName: lee}
-- rule: 'Possible golden ticket: RID 500 under another name'
+- rule: 'Possible golden ticket: Administrator RID 500 with another user name'
   fires:
     - {Channel: Security, EventID: 4624, Computer: dc1.example, LogonType: 3,
        AuthenticationPackageName: Kerberos, TargetUserSid: S-1-5-21-1-2-3-500, TargetUserName: ghost}

@@ -35,7 +35,7 @@ falsepositives:
   - Services whose accounts support only legacy encryption
 level: low
 ---
-title: 'Kerberoasting: weak tickets for multiple services'
+title: 'Kerberoasting: weakly encrypted tickets for multiple services'
 id: cf156e74-9904-4999-9406-29ab24c86875
 status: test
 description: >
@@ -61,7 +61,7 @@ falsepositives:
   - Unlikely
 level: high
 ---
-title: Service ticket issued for a user account
+title: Kerberos ticket issued for a service that runs as a user account
 id: 22fd7bcc-3891-4a0d-a374-a5d2c624316e
 name: windows_service_ticket
 status: test
@@ -302,7 +302,7 @@ falsepositives:
   - Computers that are also joined to a cloud directory
 level: medium
 ---
-title: SIDs filtered from a cross-domain logon
+title: 'Possible SID history injection: SIDs filtered at a domain trust'
 id: 049894bf-ece8-4e0c-b378-77b6341a52ea
 status: test
 description: >
@@ -324,7 +324,7 @@ falsepositives:
   - Domain migrations
 level: medium
 ---
-title: 'Possible golden ticket: RID 500 under another name'
+title: 'Possible golden ticket: Administrator RID 500 with another user name'
 id: 77452e2a-f028-4a66-8653-0e3c54a01e0e
 status: test
 description: >

@@ -25,7 +25,7 @@
        ClientAddress: 10.0.0.9}
   quiet:
     - {Channel: Security, EventID: 4624, Computer: fs1.example, TargetUserName: lee, LogonType: 10}
-- rule: Special Groups logon
+- rule: Logon by a member of a monitored group (Special Groups)
   fires:
     - {Channel: Security, EventID: 4964, Computer: fs1.example, TargetUserName: lee,
        SidList: '%{S-1-5-21-1-2-3-1613}'}
@@ -322,14 +322,14 @@
   quiet:
     - {Channel: Security, EventID: 4624, Computer: fs1.example, TargetUserSid: S-1-5-7,
        LogonType: 3, AuthenticationPackageName: NTLM, IpAddress: 10.0.0.9}
-- rule: Logon from an attack platform's default host name
+- rule: Logon from a host named after an attack tool (Kali, Parrot)
   fires:
     - {Channel: Security, EventID: 4624, Computer: fs1.example, LogonType: 3, WorkstationName: kali,
        TargetUserName: lee}
   quiet:
     - {Channel: Security, EventID: 4624, Computer: fs1.example, LogonType: 3, WorkstationName: WS1,
        TargetUserName: lee}
-- rule: Failed logon from an attack platform's default host name
+- rule: Failed logon from a host named after an attack tool (Kali, Parrot)
   fires:
     - {Channel: Security, EventID: 4625, Computer: fs1.example, LogonType: 3, WorkstationName: kali,
        TargetUserName: lee}

@@ -127,7 +127,7 @@ falsepositives:
   - Users who connect to the wrong server
 level: low
 ---
-title: Special Groups logon
+title: Logon by a member of a monitored group (Special Groups)
 id: 958efb1a-0258-4803-a06a-5e027164d36c
 status: test
 description: >
@@ -926,7 +926,7 @@ falsepositives:
   - Unlikely
 level: medium
 ---
-title: Logon from an attack platform's default host name
+title: Logon from a host named after an attack tool (Kali, Parrot)
 id: bce1b205-2543-4edf-a5bb-2ed77d3d1782
 status: test
 description: >
@@ -954,7 +954,7 @@ falsepositives:
   - Unlikely
 level: high
 ---
-title: Failed logon from an attack platform's default host name
+title: Failed logon from a host named after an attack tool (Kali, Parrot)
 id: 4e32fe21-d57d-4c8a-bcfa-4e5952be3735
 status: test
 description: >

@@ -108,21 +108,21 @@
   quiet:
     - {Channel: Security, EventID: 4670, Computer: fs1.example, SubjectUserName: WS1$,
        ObjectType: Token, ProcessName: 'C:\Windows\System32\svchost.exe'}
-- rule: User right assigned
+- rule: Windows privilege (user right) granted to an account
   fires:
     - {Channel: Security, EventID: 4704, Computer: fs1.example, SubjectUserName: kim,
        TargetSid: S-1-5-21-1-2-3-1101, PrivilegeList: SeDebugPrivilege}
   quiet:
     - {Channel: Security, EventID: 4705, Computer: fs1.example, SubjectUserName: kim,
        TargetSid: S-1-5-21-1-2-3-1101, PrivilegeList: SeDebugPrivilege}
-- rule: Sensitive user right assigned
+- rule: Sensitive Windows privilege (user right) granted to an account
   fires:
     - {Channel: Security, EventID: 4704, Computer: fs1.example, SubjectUserName: kim,
        TargetSid: S-1-5-21-1-2-3-1101, PrivilegeList: SeDebugPrivilege}
   quiet:
     - {Channel: Security, EventID: 4704, Computer: fs1.example, SubjectUserName: kim,
        TargetSid: S-1-5-21-1-2-3-1101, PrivilegeList: SeCreateSymbolicLinkPrivilege}
-- rule: Logon right changed
+- rule: Logon right granted to an account
   fires:
     - {Channel: Security, EventID: 4717, Computer: fs1.example, SubjectUserName: kim,
        TargetSid: S-1-5-21-1-2-3-1101, AccessGranted: SeServiceLogonRight}

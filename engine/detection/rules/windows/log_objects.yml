@@ -379,7 +379,7 @@ falsepositives:
   - Software installation
 level: low
 ---
-title: User right assigned
+title: Windows privilege (user right) granted to an account
 id: c070d5fe-87ae-494a-ac9d-9da1c8692107
 status: test
 description: >
@@ -403,7 +403,7 @@ falsepositives:
   - Administrators
 level: low
 ---
-title: Sensitive user right assigned
+title: Sensitive Windows privilege (user right) granted to an account
 id: 38730dbe-2710-4332-91e1-e8d37a78e1b6
 status: test
 description: >
@@ -435,7 +435,7 @@ falsepositives:
   - Setup of databases and mail servers
 level: medium
 ---
-title: Logon right changed
+title: Logon right granted to an account
 id: 287486d0-c27a-47a0-863c-381fdfc5e9ed
 status: test
 description: >

@@ -62,7 +62,7 @@
   quiet:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: Get-ChildItem \\.\pipe\}
-- rule: PowerShell attack framework function
+- rule: Attack toolkit function in a PowerShell script (PowerSploit, Empire)
   fires:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: 'Invoke-AllChecks | Out-File a.txt'}

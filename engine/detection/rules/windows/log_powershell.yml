@@ -319,7 +319,7 @@ falsepositives:
   - Scripts that control another program
 level: medium
 ---
-title: PowerShell attack framework function
+title: Attack toolkit function in a PowerShell script (PowerSploit, Empire)
 id: fedc5adb-738b-456a-825c-41451fe10cdc
 status: test
 description: >

@@ -68,7 +68,7 @@
   quiet:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: Get-WmiObject Win32_Process}
-- rule: Security descriptor backdoor with PowerShell
+- rule: ACL backdoor for remote registry, WMI or WinRM set with PowerShell
   fires:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: Add-RemoteRegBackdoor -ComputerName fs1 -Trustee lee}
@@ -89,7 +89,7 @@
   quiet:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: net localgroup Administrators}
-- rule: Active Directory account weakened with PowerShell
+- rule: Risky Active Directory account or ACL change with PowerShell
   fires:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: Set-ADAccountControl lee -DoesNotRequirePreAuth $true}
@@ -145,7 +145,7 @@
   quiet:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: 'Get-Content C:\Windows\System32\drivers\etc\hosts'}
-- rule: Permissions changed with PowerShell
+- rule: File, registry or service permissions changed with PowerShell
   fires:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: 'icacls C:\x /grant lee:F'}

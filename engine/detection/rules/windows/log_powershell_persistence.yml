@@ -353,7 +353,7 @@ falsepositives:
   - Management software
 level: low
 ---
-title: Security descriptor backdoor with PowerShell
+title: ACL backdoor for remote registry, WMI or WinRM set with PowerShell
 id: 09e74a27-456c-40e4-b5fa-470518e698d9
 status: test
 description: >
@@ -458,7 +458,7 @@ falsepositives:
   - Software installation
 level: low
 ---
-title: Active Directory account weakened with PowerShell
+title: Risky Active Directory account or ACL change with PowerShell
 id: a271ab0d-4b16-4a79-9a31-8d01f79e3138
 status: test
 description: >
@@ -749,7 +749,7 @@ falsepositives:
   - Developers
 level: medium
 ---
-title: Permissions changed with PowerShell
+title: File, registry or service permissions changed with PowerShell
 id: 83f5a7c9-a774-4ba6-a063-b20721a4592f
 status: test
 description: >

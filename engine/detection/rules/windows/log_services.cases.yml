@@ -79,7 +79,7 @@
   quiet:
     - {Channel: System, Provider_Name: Service Control Manager, EventID: 7045,
        Computer: fs1.example, ServiceName: Agent, ImagePath: 'C:\Program Files\Agent\a.exe'}
-- rule: Named pipe impersonation service (getsystem)
+- rule: Privilege escalation through named pipe impersonation (getsystem)
   fires:
     - {Channel: System, Provider_Name: Service Control Manager, EventID: 7045,
        Computer: fs1.example, ServiceName: ab, ImagePath: 'cmd.exe /c echo ab > \\.\pipe\ab'}

@@ -328,7 +328,7 @@ falsepositives:
   - Unlikely
 level: high
 ---
-title: Named pipe impersonation service (getsystem)
+title: Privilege escalation through named pipe impersonation (getsystem)
 id: 9d881ca8-090f-4dd2-b7b2-d3f129c0cd19
 status: test
 description: >

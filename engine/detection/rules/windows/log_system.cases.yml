@@ -111,7 +111,7 @@
   quiet:
     - {Channel: System, Provider_Name: Microsoft-Windows-DHCP-Server, EventID: 1020,
        Computer: dc1.example}
-- rule: Unsigned DLL blocked or audited in LSASS
+- rule: Attempt to load an improperly signed DLL into LSASS
   fires:
     - {Channel: Microsoft-Windows-CodeIntegrity/Operational, EventID: 3033, Computer: fs1.example,
        FileNameBuffer: \Device\HarddiskVolume2\x\a.dll,

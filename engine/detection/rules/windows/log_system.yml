@@ -429,7 +429,7 @@ falsepositives:
   - Network monitoring products
 level: high
 ---
-title: Unsigned DLL blocked or audited in LSASS
+title: Attempt to load an improperly signed DLL into LSASS
 id: 8e6c080b-dcf4-4572-8bc3-07c535d0563d
 status: test
 description: >

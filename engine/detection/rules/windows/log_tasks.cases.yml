@@ -59,7 +59,7 @@
   quiet:
     - {Channel: Security, EventID: 4702, Computer: fs1.example, SubjectUserName: kim,
        TaskName: \Microsoft\Windows\UpdateOrchestrator\Reboot}
-- rule: Windows security task deleted or disabled
+- rule: Scheduled task for Windows security or recovery deleted or disabled
   fires:
     - {Channel: Security, EventID: 4701, Computer: fs1.example, SubjectUserName: kim,
        TaskName: \Microsoft\Windows\Windows Defender\Windows Defender Scheduled Scan}

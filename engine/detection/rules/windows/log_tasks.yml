@@ -252,7 +252,7 @@ falsepositives:
   - Software updates
 level: low
 ---
-title: Windows security task deleted or disabled
+title: Scheduled task for Windows security or recovery deleted or disabled
 id: bf1da428-91bd-4df3-a0ea-9090a5591a7b
 status: test
 description: >

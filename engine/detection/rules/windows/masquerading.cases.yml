@@ -45,7 +45,7 @@
        CommandLine: svchost.exe -k netsvcs}
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\lsass.exe', ParentImage: 'C:\Windows\System32\wininit.exe'}
-- rule: Svchost started without a service group
+- rule: 'Possible process injection: svchost started without -k'
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\svchost.exe', ParentImage: 'C:\Users\ann\a.exe',
@@ -121,14 +121,14 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\cmd.exe', ParentImage: 'C:\Windows\explorer.exe',
        CommandLine: 'cmd.exe /c ..\build.bat'}
-- rule: Phantom DLL planted
+- rule: 'Phantom DLL hijacking: DLL that Windows looks for was planted'
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
        Image: 'C:\Windows\System32\cmd.exe', TargetFilename: 'C:\Windows\System32\WLBSCTRL.dll'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
        Image: 'C:\Windows\System32\msiexec.exe', TargetFilename: 'C:\Program Files\App\oci.dll'}
-- rule: 'Possible DLL side-loading: system DLL name written elsewhere'
+- rule: 'Possible DLL side-loading: system-named DLL outside system directories'
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
        Image: 'C:\Windows\system32\cmd.exe', TargetFilename: 'C:\tdh.dll'}
@@ -153,7 +153,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
        Image: 'C:\Windows\explorer.exe',
        TargetFilename: 'C:\$Recycle.Bin\S-1-5-21-1-2-3-1001\$R1.exe'}
-- rule: Files hidden with attributes
+- rule: Hidden or system attribute set on files
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\attrib.exe', ParentImage: 'C:\Windows\System32\cmd.exe',

@@ -384,7 +384,7 @@ falsepositives:
   - Sandboxes and debuggers
 level: high
 ---
-title: Svchost started without a service group
+title: 'Possible process injection: svchost started without -k'
 id: 1ff762a9-ce8f-4a71-a130-dad4b5e20ad0
 status: test
 description: >
@@ -676,7 +676,7 @@ falsepositives:
   - Build scripts
 level: medium
 ---
-title: Phantom DLL planted
+title: 'Phantom DLL hijacking: DLL that Windows looks for was planted'
 id: 5214cf3e-26c7-4c40-b053-7e67a0b8068c
 status: test
 description: >
@@ -731,7 +731,7 @@ falsepositives:
   - Oracle database clients
 level: high
 ---
-title: 'Possible DLL side-loading: system DLL name written elsewhere'
+title: 'Possible DLL side-loading: system-named DLL outside system directories'
 id: 56bf0f39-66af-4586-b551-863376141ca9
 status: test
 description: >
@@ -967,7 +967,7 @@ falsepositives:
   - Users who share programs in the Public directory
 level: medium
 ---
-title: Files hidden with attributes
+title: Hidden or system attribute set on files
 id: a0b6531d-e129-47f3-9e0c-1aa70a7d8f3c
 status: test
 description: >

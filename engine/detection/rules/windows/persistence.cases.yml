@@ -68,7 +68,7 @@
        TargetObject: 'HKLM\SOFTWARE\Microsoft\Windows NT\CurrentVersion\Image File Execution
          Options\taskmgr.exe\Debugger',
        Details: 'C:\Tools\procexp64.exe'}
-- rule: Event-triggered execution configured from the command line
+- rule: Persistence key (IFEO, AppInit or similar) set from the command line
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\reg.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -278,7 +278,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
        Image: 'C:\Program Files\Microsoft Office\root\Office16\EXCEL.EXE',
        TargetFilename: 'C:\Users\ann\AppData\Roaming\Microsoft\Excel\XLSTART\PERSONAL.XLSM'}
-- rule: SIP or trust provider hijacking
+- rule: Signature verification DLL changed (SIP or trust provider hijacking)
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
        Image: 'C:\Windows\system32\regsvr32.exe',
@@ -391,7 +391,7 @@
        TargetObject:
          'HKLM\SOFTWARE\Microsoft\SystemCertificates\AuthRoot\Certificates\0123456789ABCDEF0123456789ABCDEF01234567\Blob',
        Details: Binary Data}
-- rule: Group Policy or task file written directly
+- rule: GPO or scheduled task file written without the management tools
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
        Image: 'C:\Windows\system32\cmd.exe', TargetFilename: 'C:\Windows\System32\Tasks\a'}

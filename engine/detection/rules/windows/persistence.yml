@@ -257,7 +257,7 @@ falsepositives:
   - Task Manager replacements
 level: high
 ---
-title: Event-triggered execution configured from the command line
+title: Persistence key (IFEO, AppInit or similar) set from the command line
 id: bd52b6a3-e6c7-40b4-b7f3-e62e26dd353f
 status: test
 description: >
@@ -1044,7 +1044,7 @@ falsepositives:
   - Template deployment
 level: medium
 ---
-title: SIP or trust provider hijacking
+title: Signature verification DLL changed (SIP or trust provider hijacking)
 id: c79c92c7-0e5a-466f-b544-2120aa37ac81
 status: test
 description: >
@@ -1485,7 +1485,7 @@ falsepositives:
   - Deployment of a corporate certificate
 level: low
 ---
-title: Group Policy or task file written directly
+title: GPO or scheduled task file written without the management tools
 id: 7ea46ab8-5f81-40cd-a311-21e1bf7b47df
 status: test
 description: >

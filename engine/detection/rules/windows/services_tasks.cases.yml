@@ -62,7 +62,7 @@
        Image: 'C:\Windows\system32\services.exe',
        TargetObject: 'HKLM\System\CurrentControlSet\Services\a\ImagePath',
        Details: 'C:\Program Files\App\a.exe'}
-- rule: Service registry entry written directly
+- rule: Service registry entry changed by a shell or script
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
        Image: 'C:\Windows\system32\reg.exe',
@@ -145,7 +145,7 @@
        TargetObject: 'HKLM\SOFTWARE\Microsoft\Windows
          NT\CurrentVersion\Schedule\TaskCache\Tree\a\Index',
        Details: 'DWORD (0x00000003)'}
-- rule: Windows security task disabled from the command line
+- rule: Scheduled task for security or recovery disabled from the command line
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\schtasks.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -166,7 +166,7 @@
        Image: 'C:\Windows\System32\cmd.exe', CommandLine: 'cmd /c D:\Scripts\night.bat',
        ParentImage: 'C:\Windows\System32\svchost.exe',
        ParentCommandLine: 'C:\Windows\system32\svchost.exe -k netsvcs -p -s Schedule'}
-- rule: Scheduled task for a script created from the command line
+- rule: Command line created a scheduled task that runs a shell or script
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\schtasks.exe', ParentImage: 'C:\Windows\System32\cmd.exe',

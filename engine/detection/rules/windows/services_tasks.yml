@@ -195,7 +195,7 @@ falsepositives:
   - Tools that install a temporary driver
 level: high
 ---
-title: Service registry entry written directly
+title: Service registry entry changed by a shell or script
 id: 49d28921-4cf0-4539-904c-106499dd6097
 status: test
 description: >
@@ -351,7 +351,7 @@ falsepositives:
   - Administrators who schedule scripts
 level: medium
 ---
-title: Scheduled task for a script created from the command line
+title: Command line created a scheduled task that runs a shell or script
 id: 39dc842f-22cc-53e2-a749-c0ec155b36de
 status: test
 description: >
@@ -502,7 +502,7 @@ falsepositives:
   - Repair of a broken task
 level: high
 ---
-title: Windows security task disabled from the command line
+title: Scheduled task for security or recovery disabled from the command line
 id: eecb19f6-88a7-4789-91b0-a99049044c26
 status: test
 description: >

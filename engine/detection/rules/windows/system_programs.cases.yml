@@ -150,7 +150,7 @@
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\hh.exe', ParentImage: 'C:\Windows\explorer.exe', CommandLine: hh.exe}
-- rule: Compiled HTML help abuse
+- rule: Possible malicious CHM help file (hh.exe abuse)
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\hh.exe', ParentImage: 'C:\Windows\System32\cmd.exe',

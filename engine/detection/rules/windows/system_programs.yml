@@ -555,7 +555,7 @@ falsepositives:
   - Help files of older software
 level: low
 ---
-title: Compiled HTML help abuse
+title: Possible malicious CHM help file (hh.exe abuse)
 id: 71a07fdd-e94d-47ea-b7bf-0614afa329d8
 status: test
 description: >

@@ -1,4 +1,4 @@
-- rule: Offensive PowerShell command
+- rule: Attack toolkit function in a command line (PowerSploit, Nishang)
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe',
@@ -73,7 +73,7 @@
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 7, Computer: ws1.example,
        Image: 'C:\Windows\System32\Taskmgr.exe', ImageLoaded: 'C:\Windows\System32\dbgcore.dll'}
-- rule: URI handler pointed at a remote server
+- rule: 'Possible NTLM leak: app link (search-ms, ms-word) with a remote path'
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Program Files\WindowsApps\Microsoft.ScreenSketch\SnippingTool.exe',
@@ -127,7 +127,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Program Files\nodejs\node.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: node npx-cli.js webpack}
-- rule: Explorer started with /NOUACCHECK
+- rule: 'Possible UAC bypass: Explorer started with /NOUACCHECK'
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\explorer.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -145,7 +145,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\mmc.exe', ParentImage: 'C:\Windows\System32\taskmgr.exe',
        CommandLine: mmc services.msc}
-- rule: Archive tool or unusual parent spawned a shell
+- rule: Archive tool, updater or similar program spawned a shell
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\cmd.exe', ParentImage: 'C:\Program Files\WinRAR\WinRAR.exe',
@@ -258,7 +258,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
        Image: 'C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe',
        TargetFilename: 'C:\Users\ann\AppData\Local\Temp\__PSScriptPolicyTest_a.ps1'}
-- rule: Remote execution tool, transfer tool or private key file created
+- rule: PsExec, rclone, tunneling tool or private key file written to disk
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
        Image: System, TargetFilename: 'C:\Windows\PSEXESVC.exe'}

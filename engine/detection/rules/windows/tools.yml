@@ -1,5 +1,5 @@
 # Attack tools and their command lines, process injection, and rules that fit no other file.
-title: Offensive PowerShell command
+title: Attack toolkit function in a command line (PowerSploit, Nishang)
 id: bd98f267-054b-4aa7-bb1f-17fbbce9c125
 status: test
 description: >
@@ -499,7 +499,7 @@ falsepositives:
   - Portable backup programs
 level: medium
 ---
-title: URI handler pointed at a remote server
+title: 'Possible NTLM leak: app link (search-ms, ms-word) with a remote path'
 id: e76f55a6-810d-444c-80b2-a532a24c4ffd
 status: test
 description: >
@@ -680,7 +680,7 @@ falsepositives:
   - Developers
 level: low
 ---
-title: Explorer started with /NOUACCHECK
+title: 'Possible UAC bypass: Explorer started with /NOUACCHECK'
 id: a509235a-a2ea-48e9-9f78-6948775c9ced
 status: test
 description: >
@@ -736,7 +736,7 @@ falsepositives:
   - Support staff
 level: low
 ---
-title: Archive tool or unusual parent spawned a shell
+title: Archive tool, updater or similar program spawned a shell
 id: d3e3b49a-f367-4583-91f7-432a003e4276
 status: test
 description: >
@@ -1280,7 +1280,7 @@ falsepositives:
   - Deployments and installers
 level: low
 ---
-title: Remote execution tool, transfer tool or private key file created
+title: PsExec, rclone, tunneling tool or private key file written to disk
 id: a6334e20-c666-4caf-90e9-87855058fd04
 status: test
 description: >
