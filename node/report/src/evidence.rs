@@ -1,17 +1,15 @@
 //! The rules that matched in a finding or an incident, as text and as JSON.
 
 use domain::evidence::{MatchedRule, matched_rules};
-use domain::{Example, Incident, Severity};
+use domain::{Example, Incident, Severity, technique};
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
 use text::{time, visible};
 
-/// Returns a rule's title with its technique, such as `Security log cleared (T1070.001)`.
+/// Returns a rule's title with its technique, such as `SSH brute force (T1110 Brute Force)`.
 pub fn rule_name(rule: &MatchedRule<'_>) -> String {
-    match &rule.hit.technique {
-        Some(technique) => format!("{} ({})", visible(&rule.hit.title), visible(technique)),
-        None => visible(&rule.hit.title),
-    }
+    let technique = rule.hit.technique.as_ref().map(|id| format!(" ({})", technique::label(id)));
+    visible(&format!("{}{}", rule.hit.title, technique.unwrap_or_default()))
 }
 
 /// Returns every rule that `examples` show, with its most severe example, as a JSON array.

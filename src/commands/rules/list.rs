@@ -7,7 +7,7 @@ use anyhow::Result;
 use clap::Args;
 use detection::rules::RuleInfo;
 use domain::Severity;
-use domain::technique::label;
+use domain::technique::{label, name};
 use pipeline::adapters::documents::RULES;
 use serde_json::{Value, json};
 use std::path::PathBuf;
@@ -72,7 +72,9 @@ pub fn run(args: &Arguments) -> Result<()> {
         let state = if library.disabled.contains(rule.id) { "off" } else { "on" };
         let (level, technique) = (severity_key(rule.severity), rule.technique.unwrap_or("-"));
         let (title, source, id) = (rule.title, library.source(rule), rule.id);
-        println!("{state:3} {level:13} {technique:9} {title}  ({source}, {id})");
+        // The name follows the title, because scripts rely on the order of the first columns.
+        let name = name(technique).map(|name| format!("  [{name}]")).unwrap_or_default();
+        println!("{state:3} {level:13} {technique:9} {title}{name}  ({source}, {id})");
     }
     let all = library.rules.rules().count();
     println!("{} of {all} rules; version {version}", selected.len());
