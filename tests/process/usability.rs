@@ -41,7 +41,7 @@ fn commands_use_the_local_cluster_only_while_it_runs() {
     };
     let id = detect_scan(dir);
     std::fs::write(dir.join("feed.txt"), "203.0.113.9\n").unwrap();
-    let up = TestCluster::start(dir, reserve_ports(), &["--regions", "eu", "--no-api"]);
+    let up = TestCluster::start(dir, reserve_ports(), &["--no-api"]);
     let changes =
         ["exceptions add --host 10.9.9.9 --reason shared", "indicators add feed feed.txt"];
     for change in changes {
@@ -93,7 +93,8 @@ fn rules_are_found_by_common_terms_and_techniques() {
         assert!(list(&term.to_uppercase()).contains(term), "{term}");
     }
     for technique in ["t1003.006", "Credential Dumping"] {
-        assert!(list(technique).contains("DCSync by a non-machine account"), "{technique}");
+        let listed = list(technique);
+        assert!(listed.contains("DCSync by a non-machine account  [DCSync]"), "{listed}");
     }
 }
 
