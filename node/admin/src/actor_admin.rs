@@ -158,7 +158,7 @@ impl ActorAdmin {
             }
             ActorCommand::Start => directory.set_stopped(path, false),
             ActorCommand::Restart if !is_restartable(path) => {
-                return Err(format!("cannot restart {path}: the node would exit with it"));
+                return Err(format!("cannot restart {path}: the whole node would exit"));
             }
             ActorCommand::Restart => {
                 let actor = actor()?;
@@ -171,7 +171,7 @@ impl ActorAdmin {
                 directory.set_suspended(path, command == ActorCommand::Suspend)
             }
         };
-        if done { Ok(()) } else { Err(format!("actor {path} has no mailbox")) }
+        if done { Ok(()) } else { Err(format!("{path} does not support this command")) }
     }
 
     async fn cluster_actors(

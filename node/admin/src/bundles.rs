@@ -70,7 +70,7 @@ impl Rollouts {
                  locally trained models if there is none"
             ),
             BundleStep::Rollback => {
-                format!("bundle {version} is rolled back; its nodes use {active}")
+                format!("bundle {version} is rolled back; nodes that ran it use {active}")
             }
         })
     }

@@ -197,7 +197,7 @@ impl NodeConfig {
             return Err(value("feature_level", format!("{level} is not between {min} and {max}")));
         }
         if config.wan_ms > MAX_WAN_MS {
-            let reason = format!("{} exceeds the maximum of {MAX_WAN_MS}", config.wan_ms);
+            let reason = format!("{} ms exceeds the maximum of {MAX_WAN_MS} ms", config.wan_ms);
             return Err(value("wan_ms", reason));
         }
         config.api.address(&config.listen).map_err(|reason| value("api.listen", reason))?;
@@ -254,10 +254,10 @@ impl OperatorConfig {
         let config: Self = toml::from_str(text)?;
         config.nodes.iter().try_for_each(|n| check_address("nodes", n))?;
         if config.nodes.is_empty() {
-            return Err(Error::Value { field: "nodes", reason: "must not be empty".into() });
+            return Err(Error::Value { field: "nodes", reason: "must list a node".into() });
         }
         if config.tls.renew.is_some() {
-            let reason = "only node certificates can be renewed".into();
+            let reason = "remove this key; only node certificates can be renewed".into();
             return Err(Error::Value { field: "tls.renew", reason });
         }
         Ok(config)

@@ -24,7 +24,7 @@ const NEW_DEVICES_TIMEOUT: Duration = Duration::from_secs(3);
 pub struct RetrainingUpdate {
     /// The retraining mode. `paused` also cancels a cycle in progress.
     pub mode: Option<LearningMode>,
-    /// The hours between cycles, 1 to 8,760.
+    /// The hours between training cycles, 1 to 8,760.
     pub hours: Option<u32>,
     /// The number of new labels that triggers an early cycle, 1 to 4,096.
     pub labels: Option<u32>,

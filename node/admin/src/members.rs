@@ -64,7 +64,7 @@ impl fmt::Display for MembershipPlan {
         let (count, quorum) = (self.voters.len(), self.quorum());
         write!(
             f,
-            "{} {effect}. Resulting voters: {}; the quorum is {quorum} of {count}, {} may fail",
+            "{} {effect}. Resulting voters: {}; the quorum is {quorum} of {count}, so {} may fail",
             self.name,
             self.voters.join(", "),
             count.saturating_sub(quorum)

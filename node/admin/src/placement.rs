@@ -123,7 +123,7 @@ impl PlacementSnapshot {
             text += &format!("; {failover} becomes its failover region");
         }
         if step.behind > 0 {
-            text += &format!("; checkpoint {} events behind", step.behind);
+            text += &format!("; the checkpoint in {region} is {} events behind", step.behind);
         }
         format!("{text}; {reason}")
     }

@@ -34,8 +34,8 @@ impl ClusterClient {
         Ok(match versions.and_then(|v| v.iter().find(|(_, known)| **known == hash)) {
             Some((version, _)) => format!("no change: already version {version} of {name}"),
             None => format!(
-                "{} nodes store a new version of {name} ({} existing); the active version is \
-                 unchanged",
+                "{} nodes store a new version of {name} (earlier versions: {}); the active \
+                 version is unchanged",
                 all.nodes.len(),
                 versions.map_or(0, BTreeMap::len)
             ),

@@ -46,7 +46,7 @@ pub enum Error {
     #[error("invalid renewal message: {0}")]
     Codec(#[from] codec::Error),
     /// The new certificate has another identity or does not extend the validity.
-    #[error("the new certificate is for another node or does not extend the validity")]
+    #[error("the CA's new certificate is unusable: it must name this node and expire later")]
     Unusable,
     #[error(transparent)]
     Config(#[from] cluster_files::Error),

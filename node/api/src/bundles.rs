@@ -52,8 +52,8 @@ pub struct ChangeSummary {
 #[into_params(parameter_in = Query)]
 #[serde(deny_unknown_fields)]
 pub struct UploadBundleQuery {
-    /// Promote the bundle automatically through shadow, canary and activation, as far as the
-    /// evidence allows.
+    /// Promote the bundle automatically through shadow, canary and activation, as long as the
+    /// checks at each stage pass.
     #[serde(default)]
     auto: bool,
 }

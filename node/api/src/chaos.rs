@@ -51,7 +51,7 @@ pub struct ExperimentInfo {
     /// A description of the experiment.
     #[serde(rename = "about")]
     pub description: String,
-    /// The worlds that the experiment supports. The first is the default.
+    /// The simulation environments that the experiment supports. The first is the default.
     pub worlds: Vec<World>,
 }
 
@@ -63,13 +63,13 @@ pub struct ExperimentRequest {
     /// The name of the experiment.
     #[schema(example = "leader-loss")]
     pub experiment: String,
-    /// The world to run in. Defaults to the experiment's first world.
+    /// The simulation environment. Defaults to the first of the experiment's `worlds`.
     pub world: Option<World>,
-    /// The first seed.
+    /// The first random seed. Each seed produces one reproducible simulation.
     #[serde(default = "ExperimentRequest::default_first")]
     #[schema(minimum = 1, default = 1)]
     pub first: u64,
-    /// The number of seeds.
+    /// The number of consecutive seeds to simulate.
     #[serde(default = "ExperimentRequest::default_seeds")]
     #[schema(minimum = 1, maximum = 10_000, default = 100)]
     pub seeds: u64,
@@ -107,7 +107,7 @@ impl ExperimentRequest {
         let world = self.world.or(experiment.worlds.first().copied());
         let Some(world) = world.filter(|world| experiment.worlds.contains(world)) else {
             let names: Vec<_> = experiment.worlds.iter().map(|world| world.name()).collect();
-            return invalid(format!("world: {} needs {}", self.experiment, names.join(" or ")));
+            return invalid(format!("{} needs world {}", self.experiment, names.join(" or ")));
         };
         if !SEEDS.contains(&self.seeds) {
             return invalid(format!("seeds must be {} to {}", SEEDS.start(), SEEDS.end()));
@@ -117,7 +117,7 @@ impl ExperimentRequest {
         }
         match self.first.checked_add(self.seeds - 1) {
             Some(last) if self.first > 0 => Ok((world, format!("{}..{last}", self.first))),
-            _ => invalid("first: seeds must be positive 64-bit integers".into()),
+            _ => invalid("first must be at least 1, and the last seed must fit in 64 bits".into()),
         }
     }
 }

@@ -180,7 +180,7 @@ impl ApiState {
     pub fn acquire_stream_permit(&self) -> Result<OwnedSemaphorePermit, Problem> {
         Arc::clone(&self.hub.stream_permits).try_acquire_owned().map_err(|_| {
             self.monitor.losses().record(Loss::StreamRefused, 1);
-            Problem::unavailable(format!("too many streams ({MAX_STREAMS}); use another node"))
+            Problem::unavailable(format!("too many streams (max {MAX_STREAMS}); use another node"))
         })
     }
 }

@@ -99,7 +99,7 @@ pub async fn except(
     };
     if let Some(finding) = &new.finding {
         if conditions != Exception::default() {
-            return Err(Problem::invalid("set either finding or conditions, not both"));
+            return Err(Problem::invalid("finding cannot be combined with other conditions"));
         }
         let finding = parse_finding_id(finding).map_err(Problem::invalid)?;
         conditions = api.findings.exception_for(&api.findings.get(&finding).await?.1)?;

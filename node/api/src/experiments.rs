@@ -83,7 +83,7 @@ pub async fn run_experiment(
     Ok((StatusCode::CREATED, Json(api.require_experiments()?.start(request, &caller.name)?)))
 }
 
-/// Stop a run
+/// Stop an experiment run
 ///
 /// Seeds in progress run to completion, and reports are written.
 #[utoipa::path(

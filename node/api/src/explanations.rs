@@ -23,7 +23,7 @@ enum ExplanationType {
     FeatureContribution,
     /// The decision path that led to each detector's score.
     DecisionTree,
-    /// The most similar benign events, and a counterfactual that would have made the event benign.
+    /// The most similar benign events, and the changes that would have made the event benign.
     Influence,
 }
 

@@ -135,7 +135,7 @@ fn with_etag(view: FindingView) -> (AppendHeaders<[(HeaderName, String); 1]>, Js
     get,
     path = "/api/v1/findings/{id}",
     tag = "findings",
-    params(("id" = String, Path, description = "The finding ID or a 6+ digit prefix.")),
+    params(("id" = String, Path, description = "The finding ID or its first 6+ digits.")),
     responses(
         (status = 200, description = "The finding, with an `ETag`.", body = FindingView),
         (status = 304, description = "The finding still matches `If-None-Match`."),
@@ -157,14 +157,14 @@ pub async fn finding(
 
 /// Explain a finding
 ///
-/// Returns stored verdicts with their votes, distinguishing features and model explanations, as
+/// Returns example events with detector votes, distinguishing features and model explanations, as
 /// printed by `watchfire explain --output json`. `matched_rules` lists every matching rule with its
 /// technique and most severe example. `missing` lists unreachable nodes.
 #[utoipa::path(
     get,
     path = "/api/v1/findings/{id}/explanation",
     tag = "findings",
-    params(("id" = String, Path, description = "The finding ID or a 6+ digit prefix.")),
+    params(("id" = String, Path, description = "The finding ID or its first 6+ digits.")),
     responses((status = 200, description = "The explanation.", body = Object)),
     extensions(("x-permission" = json!("*:read"))),
 )]
@@ -278,7 +278,7 @@ impl TriageRequest {
     patch,
     path = "/api/v1/findings/{id}",
     tag = "findings",
-    params(("id" = String, Path, description = "The finding ID or a 6+ digit prefix.")),
+    params(("id" = String, Path, description = "The finding ID or its first 6+ digits.")),
     request_body = TriageRequest,
     responses(
         (status = 200, description = "The updated finding.", body = FindingView),

@@ -76,7 +76,7 @@ impl IdempotencyCache {
         if entries.len() >= MAX_CACHED_RESPONSES {
             let completed = entries.iter().filter(|(_, entry)| entry.response.is_some());
             let oldest = completed.min_by_key(|(_, it)| it.created_at).map(|(key, _)| key.clone());
-            let detail = "too many requests with an Idempotency-Key are in progress";
+            let detail = "too many requests with an Idempotency-Key are in progress; retry later";
             entries.remove(&oldest.ok_or_else(|| Problem::unavailable(detail))?);
         }
         entries

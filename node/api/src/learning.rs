@@ -12,7 +12,7 @@ use serde_json::{Map, Value, json};
 
 /// Get model and training status
 ///
-/// Returns each node's model bundle, the latest training cycles with their evidence, pending
+/// Returns each node's model bundle, the latest training cycles with their results, pending
 /// labels, the models' results on findings labelled since training, and devices that the models
 /// have not seen.
 #[utoipa::path(
@@ -86,8 +86,8 @@ pub async fn feature_importance(api: SharedState) -> Result<Json<Value>, Problem
 
 /// Get drift status
 ///
-/// For each event class, reports whether significantly more rows score high than expected, and how
-/// far each feature has shifted.
+/// For each event class, reports whether significantly more events score high than expected, and
+/// how far each feature has shifted.
 #[utoipa::path(
     get,
     path = "/api/ml/drift-detection",
@@ -119,7 +119,7 @@ pub async fn retraining(api: SharedState) -> Result<(StatusCode, Json<Value>), P
     Ok((StatusCode::ACCEPTED, Json(json!({ "cycle": api.cluster()?.retrain().await? }))))
 }
 
-/// Pause, pin, resume or schedule retraining
+/// Pause, resume or schedule retraining, or pin the current models
 #[utoipa::path(
     patch,
     path = "/api/v1/learning",

@@ -24,7 +24,7 @@ use utoipa::{IntoParams, ToSchema};
 #[into_params(parameter_in = Query)]
 #[serde(deny_unknown_fields)]
 pub struct IngestQuery {
-    /// The durability guaranteed by a successful response: verdicts are on one disk (`local`, the
+    /// The durability guaranteed by a successful response: results are on one disk (`local`, the
     /// default), on two disks in the region (`region`), or in two regions (`global`).
     durability: Option<String>,
     /// The time zone for timestamps without one: an offset such as `-05:00`, or an IANA name.

@@ -17,7 +17,7 @@ use serde_json::{Map, Value, json};
 use std::collections::BTreeMap;
 use utoipa::{IntoParams, ToSchema};
 
-/// List members
+/// List the cluster's member nodes
 #[utoipa::path(
     get,
     path = "/api/v1/members",
@@ -46,7 +46,7 @@ pub struct VoteRequest {
     plan: bool,
 }
 
-/// Promote a member to voter, or demote it
+/// Promote a member to Raft voter, or demote it
 #[utoipa::path(
     put,
     path = "/api/v1/members/{name}/vote",
@@ -144,7 +144,7 @@ pub enum PrincipalKind {
     put,
     path = "/api/v1/barred/{whose}/{name}",
     tag = "cluster",
-    params(("whose" = inline(PrincipalKind), Path, description = "The kind of principal."),
+    params(("whose" = inline(PrincipalKind), Path, description = "The certificate holder's type."),
            ("name" = String, Path, description = "The name in the certificate.")),
     responses((status = 204, description = "The name was added to the deny list.")),
     extensions(("x-permission" = json!("members:write"))),
@@ -162,7 +162,7 @@ pub async fn bar(
     delete,
     path = "/api/v1/barred/{whose}/{name}",
     tag = "cluster",
-    params(("whose" = inline(PrincipalKind), Path, description = "The kind of principal."),
+    params(("whose" = inline(PrincipalKind), Path, description = "The certificate holder's type."),
            ("name" = String, Path, description = "The name in the certificate.")),
     responses((status = 204, description = "The name was removed from the deny list.")),
     extensions(("x-permission" = json!("members:write"))),
@@ -175,7 +175,7 @@ pub async fn unbar(
     Ok(StatusCode::NO_CONTENT)
 }
 
-/// List flags
+/// List cluster-wide flags
 #[utoipa::path(
     get,
     path = "/api/v1/flags",
@@ -197,7 +197,7 @@ pub struct FlagRequest {
     value: String,
 }
 
-/// Set a flag
+/// Set a cluster-wide flag
 #[utoipa::path(
     put,
     path = "/api/v1/flags/{name}",
@@ -219,7 +219,7 @@ pub async fn set_flag(
     api.update_flag(&caller, &name, Some(&value)).await
 }
 
-/// Clear a flag
+/// Clear a cluster-wide flag
 #[utoipa::path(
     delete,
     path = "/api/v1/flags/{name}",

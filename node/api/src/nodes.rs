@@ -114,7 +114,7 @@ pub async fn own(
     }))
 }
 
-/// List actors
+/// List actors (the internal components of each node)
 #[utoipa::path(
     get,
     path = "/api/v1/actors",

@@ -11,7 +11,7 @@ pub fn openapi_document(routes: &OpenApi) -> Result<Value, serde_json::Error> {
     spec["info"] = json!({
         "title": "Watchfire",
         "version": host::VERSION,
-        "description": "Analyzes security logs and reports attacks by and on hosts and accounts.",
+        "description": "Analyzes security logs and reports attacks involving hosts and accounts.",
         "license": { "name": "Apache-2.0", "identifier": "Apache-2.0" },
     });
     spec["components"]["securitySchemes"] = json!({

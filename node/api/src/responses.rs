@@ -178,7 +178,7 @@ pub async fn stop_all(
     Ok(StatusCode::NO_CONTENT)
 }
 
-/// Get a run
+/// Get a playbook run
 ///
 /// Returns the run's steps, executed actions and pending approvals.
 #[utoipa::path(

@@ -106,7 +106,7 @@ impl Issuer {
         })?;
         let claims = claims.claims;
         if !claims["iat"].is_number() || claims["sub"] == "" {
-            return Err(Problem::unauthorized("the token has no `iat` or no `sub`"));
+            return Err(Problem::unauthorized("the token has no `iat` or no `sub` claim"));
         }
         Ok(claims)
     }

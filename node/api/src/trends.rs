@@ -300,7 +300,7 @@ pub async fn predictions(
         let metric = category(measure);
         let forecast = match outlooks.iter().find(|one| one.subject.measure == measure) {
             Some(outlook) => outlook.forecast.clone(),
-            None => Err("no data in any hour that ended at least 15 minutes ago".into()),
+            None => Err("no data yet; an hour counts only 15 minutes after it ends".into()),
         };
         predictions.push(match forecast.map(|all| all.truncated(forecast_period as usize)) {
             Ok(forecast) => to_prediction(metric, forecast, confidence_level),

@@ -94,7 +94,7 @@ impl FromRequest<Arc<ApiState>> for Upload {
         let (Some(uploads), Some(caller)) =
             (&api.uploads, parts.extensions.get::<AuthenticatedCaller>())
         else {
-            return Err(Problem::not_found("only cluster nodes ingest logs"));
+            return Err(Problem::not_found("a standalone server cannot ingest logs; use a node"));
         };
         let mut upload = Self {
             records: Vec::new(),

@@ -323,7 +323,7 @@ fn plan_response(form: &Form) -> ActionPlan {
             let (question, reason) =
                 (form.get("question"), form.get("reason").map_or("", str::trim));
             let body = json!({ "question": question, "answer": answer, "reason": reason });
-            call("POST", &format!("/{}/answers", run()?), body).confirmed_by("Answer recorded")
+            call("POST", &format!("/{}/answers", run()?), body).confirmed_by("Decision recorded")
         }
     }
 }

@@ -83,9 +83,9 @@ pub fn diagnose(actor: &ActorView) -> Option<ActorProblem> {
         || plural(actor.mailbox.map_or(0, |m| m.depth), "message queued", "messages queued");
     match (&actor.status, actor.mailbox) {
         (LifecycleStatus::Down, _) => report(0, "bad", "bad", "Down", last_reason()),
-        (LifecycleStatus::Stopped, _) => report(1, "clock", "warn", "Stopped", "manually".into()),
+        (LifecycleStatus::Stopped, _) => report(1, "clock", "warn", "Stopped", "By a user".into()),
         (LifecycleStatus::Suspended, _) => {
-            report(1, "clock", "warn", "Suspended", format!("manually; {}", queued()))
+            report(1, "clock", "warn", "Suspended", format!("By a user; {}", queued()))
         }
         (_, Some(stats)) if stats.depth > 0 && stats.handled > 0 && stats.per_second == 0.0 => {
             report(1, "bad", "bad", "Stuck", format!("{}, none handled for 5 s", queued()))
@@ -162,7 +162,7 @@ fn head(nodes: &[&NodeActors], all: usize, problems: &[(NodeActor<'_>, ActorProb
             h1 { (headline) }
             p.lede {
                 (plural(nodes.len() as u64, "node runs", "nodes run"))
-                " the same supervision tree, shown here with one column per node."
+                " the same components, shown here as a tree with one column per node."
                 @if !unreachable.is_empty() { " " b { (list(&unreachable)) } " cannot be reached." }
             }
         } }
@@ -254,7 +254,7 @@ fn tree(
                 } }
                 tbody { @for (role, actors) in &roles { (row(role, actors, nodes)) } }
             } }
-            div.foot { ul.key { li { i.v {} "height: queued messages" } li { i.w {}
+            div.foot { ul.key { li { i.v {} "bar height: queued messages" } li { i.w {}
                 "unhealthy" }
                 li { i.n {} "unreachable" } } }
         }

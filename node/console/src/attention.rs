@@ -53,8 +53,8 @@ fn region_items(survey: &ClusterSurvey, now: Timestamp) -> Vec<AttentionItem> {
         let unreachable = || region.nodes.iter().filter(|(_, node)| !node.reachable);
         let names: Vec<String> = unreachable().map(|(node, _)| node.clone()).collect();
         let title = match (region.serving, region.durable) {
-            (false, _) => format!("Region {name} is not serving"),
-            (true, false) => format!("Region {name} is not durable"),
+            (false, _) => format!("Region {name} is not serving: events are waiting"),
+            (true, false) => format!("Region {name} is not durable: results may not be replicated"),
             (true, true) => match &names[..] {
                 [] => continue,
                 [one] => format!("{one} is unreachable"),

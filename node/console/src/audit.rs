@@ -83,7 +83,7 @@ fn head(request: &PageRequest, count: u64, retained: u64, broken: Option<String>
                 @match broken {
                     Some(error) => { p.say.bad { (icon("bad", "bad")) span { (error) } } }
                     None => { p.lede {
-                        "Entries form a hash chain. The latest "
+                        "A hash chain makes changes to entries detectable. The latest "
                             (number(retained))
                         " are shown and verified; " code { "watchfire audit verify --file" }
                         " verifies a node's full audit file."

@@ -230,19 +230,19 @@ fn start_form(experiment: &ExperimentInfo, busy: ActiveRun, can_write: bool) -> 
         form.stack method="post" action="/do/experiment" data-whole {
             input type="hidden" name="experiment" value=(experiment.name);
             input type="hidden" name="back" value="/chaos";
-            div.seg role="radiogroup" aria-label="World" {
+            div.seg role="radiogroup" aria-label="Simulation environment" {
                 @for (n, world) in experiment.worlds.iter().enumerate() { label {
                     input type="radio" name="world" value=(world.name()) checked[n == 0];
                     (world.name()) } }
             }
             div.three.cols {
                 (field("first", "First seed", defaults.first, None))
-                (field("seeds", "Seeds", defaults.seeds, Some(*SEEDS.end())))
+                (field("seeds", "Number of seeds", defaults.seeds, Some(*SEEDS.end())))
                 (field("minutes", "Time limit (minutes)", defaults.minutes.into(), Some(max)))
             }
             div.plan { ul {
                 li { "Uses " (threads) " on this node. Detection has priority." }
-                li { b { "virtual" } " uses fast models of nodes; " b { "in-process" }
+                li { b { "virtual" } " uses fast, simplified nodes; " b { "in-process" }
                     " uses real node components." }
             } }
             div.acts { button.btn.main disabled[!can_write || busy.is_some()] { "Start" } }

@@ -86,7 +86,7 @@ fn head(snapshot: &ClusterSurvey) -> Markup {
                 @if !silent.is_empty() { b { (list(&silent)) } " cannot be reached. " }
                 @for (name, order) in orders { "Region " b { (name) } " is " (state(order)) ". " }
                 @if silent.is_empty() && not_serving.is_empty() {
-                    "Every workload has an owner, and results are replicated."
+                    "Every workload is running on a node, and results are replicated."
                 }
             }
         } }
@@ -277,12 +277,12 @@ fn workloads(snapshot: &ClusterSurvey, fresh: &Markup) -> Markup {
         let own = || all.values().filter(|workload| workload.home == home);
         let elsewhere = own().filter(|w| w.served && w.region.as_deref() != Some(home)).count();
         let unserved = own().filter(|w| !w.served).count();
-        let mut text = format!("{} homed here", own().count());
+        let mut text = format!("{} based here", own().count());
         if elsewhere > 0 {
             text += &format!(", {elsewhere} served elsewhere");
         }
         if unserved > 0 {
-            text += &format!(", {unserved} without an owner");
+            text += &format!(", {unserved} not running");
         }
         text
     };
@@ -375,7 +375,7 @@ fn resume_form(region: &str, current: RegionDirective, can_write: bool) -> Marku
             input type="hidden" name="region" value=(region);
             input type="hidden" name="back" value={ "/cluster?region=" (region) };
             div.plan { h3 { "Impact" } ul {
-                li { "Workloads homed in " (region) " move back one at a time." } } }
+                li { "Workloads based in " (region) " move back one at a time." } } }
             (reason_field("maintenance complete"))
             div.acts { button.btn.main disabled[!can_write] { "Resume region" } }
         }
@@ -419,7 +419,7 @@ fn confirm_form(
             dl.facts {
                 dt { "Duration" } dd { "a few seconds; events are queued meanwhile" }
                 dt { "Data loss" } dd {
-                    "no findings; up to 10 s of host history if nodes are down" }
+                    "findings: none; host history: up to 10 s if nodes are down" }
                 dt { "Undo" } dd { "resume the region" }
             }
             (reason_field("kernel upgrade"))

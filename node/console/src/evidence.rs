@@ -59,14 +59,14 @@ pub fn votes(example: &Example) -> Markup {
                     }
                     Ballot::Abstained(reason) => { td.soft colspan="3" { (abstention(reason)) } }
                     Ballot::Missing(reason) => {
-                        td.warn colspan="3" { "missing: " (absence(reason)) }
+                        td.warn colspan="3" { "no score: " (absence(reason)) }
                     }
                 }
             } } }
         }
         @if example.verdict.votes.iter().any(|vote| matches!(vote.ballot, Ballot::Voted { .. })) {
-            p.note { "Rarity of this event among benign events. Two of three detectors must flag \
-                      it." }
+            p.note { "How rare this event is among benign events. The models report it if two of \
+                      the three detectors flag it." }
         }
     }
 }
@@ -149,8 +149,7 @@ pub fn features(all: &[Contribution]) -> Markup {
             div.scroll { table.features.plain {
                 thead { tr {
                     th scope="col" { "Feature" } th.r scope="col" colspan="2" { "Share of score" }
-                    th scope="col" { "Observed" } th scope="col" colspan="2" {
-                        "Benign baseline" }
+                    th scope="col" { "Observed" } th scope="col" colspan="2" { "Benign baseline" }
                 } }
                 tbody { @for c in all.iter().take(MAX_FEATURES) { tr {
                     th scope="row" { (feature_name(&c.feature)) }
@@ -200,7 +199,7 @@ pub fn model_details(explained: &ExplainedVerdict) -> Markup {
     html! {
         @match &dossier.counterfactual {
             Some(changes) if !changes.is_empty() => {
-                p.note { "It would have been benign with: "
+                p.note { "The event would have scored as benign with: "
                     (changes.iter().map(change).collect::<Vec<_>>().join("; ")) "." }
             }
             Some(_) => { p.note { "The models alone would have scored it as benign." } }
@@ -215,7 +214,8 @@ pub fn model_details(explained: &ExplainedVerdict) -> Markup {
             @for near in &dossier.nearest {
                 h4 { "Similar benign event at distance " (format!("{:.2}", near.distance)) }
                 ul { @for (feature, actual, benign) in &near.differences {
-                    li { (feature_name(feature)) ": " (value(*benign)) ", vs. " (value(*actual)) }
+                    li { (feature_name(feature)) ": " (value(*benign))
+                        " (this event: " (value(*actual)) ")" }
                 } }
             }
         }

@@ -50,7 +50,7 @@ pub async fn page(api: &Console, _: &PageRequest) -> PageContent {
                 let hint = html! {
                     "Forecasts use the hourly counts of live events, not imported historical \
                      logs. Use " code { "watchfire forecast" }
-                    " to forecast from a table."
+                    " to forecast from a CSV file of counts."
                 };
                 empty_state("clock", "", "Not enough data yet", &hint)
             }

@@ -217,7 +217,7 @@ fn render_explanation(one: &ExplainedVerdict) -> Markup {
             p.what.mono { (visible(&example.summary)) }
             @if let Some(reason) = evidence::main_reason(&example.contributions) { (reason) }
             div.cols.halves {
-                div { h3 { "Votes" } (evidence::votes(example)) }
+                div { h3 { "Detector votes" } (evidence::votes(example)) }
                 div { h3 { "Rules" } (evidence::rules(&example.verdict.rules)) }
             }
             (evidence::features(&example.contributions))
@@ -313,7 +313,7 @@ fn timeline<'a>(
                             @if let Some(rule) = step.rule { b { (visible(rule)) } " " }
                             span.mono { (visible(&truncate(&step.first.summary, 240))) }
                             @if step.count > 1 {
-                                span.soft { " and " (step.count - 1) " similar until "
+                                span.soft { " and " (step.count - 1) " more like it until "
                                     (at(step.last.time)) }
                             }
                         }
@@ -443,8 +443,8 @@ fn label(request: &PageRequest, records: &[&ReplicatedFinding], is_standalone: b
                         li { "The models learn the events of " (count) " as benign"
                             @if is_standalone { " on the next run." } @else {
                                 ", on every node within seconds." } }
-                        li { "Each label slightly raises the threshold for events with similar \
-                              scores." }
+                        li { "Each label slightly raises the alert threshold for events with \
+                              similar scores." }
                         li { b { "Rules will still report it." } " To suppress it, "
                             a href=(exception_url(records)) { "add an exception" } "." }
                     }

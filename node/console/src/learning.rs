@@ -37,7 +37,7 @@ pub async fn panels(api: &Console, request: &PageRequest) -> Vec<Markup> {
     let new = html! {
         section.panel #new-devices aria-labelledby="new-devices-title" {
             header { h2 #new-devices-title { "New devices" }
-                span.more { "these events are not findings" } }
+                span.more { "for information; not reported as findings" } }
             @match &new {
                 Ok(new) => div.body.stack {
                     @if new.devices.is_empty() { p.soft { "No new devices in the last day." } }
@@ -53,9 +53,9 @@ pub async fn panels(api: &Console, request: &PageRequest) -> Vec<Markup> {
 fn cycles(request: &PageRequest, status: &LearningStatus) -> Markup {
     let (can_write, state) = (request.can_write(Resource::Bundles), &status.state);
     let modes = [
-        (LearningMode::On, "on", "Resume"),
+        (LearningMode::On, "on", "Resume retraining"),
         (LearningMode::Pinned, "pinned", "Pin current models"),
-        (LearningMode::Paused, "paused", "Pause"),
+        (LearningMode::Paused, "paused", "Pause retraining"),
     ];
     html! {
         div.body.stack {

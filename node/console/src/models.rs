@@ -164,11 +164,11 @@ fn evidence(version: u64, rollouts: &Rollouts, fresh: &Markup) -> Markup {
                     table.plain.gauges { tbody {
                         (gauge("New alerts", percent(share(pairs.new)),
                             share(pairs.new) / MIN_TOLERATED_ALARM_RATE,
-                            format!("of {}", percent(MIN_TOLERATED_ALARM_RATE))))
-                        (gauge("Missing votes", percent(more), more / MAX_EXTRA_MISSING_RATE,
-                            format!("of {}", percent(MAX_EXTRA_MISSING_RATE))))
+                            format!("limit {}", percent(MIN_TOLERATED_ALARM_RATE))))
+                        (gauge("Extra missing scores", percent(more), more / MAX_EXTRA_MISSING_RATE,
+                            format!("limit {}", percent(MAX_EXTRA_MISSING_RATE))))
                         (gauge("Time per event", format!("{:.0} µs", each(pairs.micros)),
-                            each(pairs.micros) / slow, format!("of {slow:.0} µs")))
+                            each(pairs.micros) / slow, format!("limit {slow:.0} µs")))
                     } }
                     p.note { (plural(pairs.rows, "event was", "events were")) " scored by both; "
                         (number(pairs.both)) " alerts in common, " (number(pairs.gone))

@@ -124,8 +124,8 @@ fn health_summary(regions: &RegionsStatus) -> Markup {
     html! {
         div.health {
             (light("Serving", &serving,
-                format!("All {} have an owner", plural(workloads, "workload", "workloads")),
-                format!("{} without an owner", plural(unserved, "workload", "workloads"))))
+                format!("All {} are running", plural(workloads, "workload", "workloads")),
+                format!("{} not running on any node", plural(unserved, "workload", "workloads"))))
             (light("Durable", &durable, "Results are replicated".into(),
                 "Too few nodes are reachable".into()))
         }

@@ -45,7 +45,7 @@ fn list_files(dir: &Path) -> Result<Vec<PathBuf>, Error> {
             } else if kind.is_file() {
                 found.push(path);
             } else {
-                return Err(content_error(&dir.join(path), "not a regular file"));
+                return Err(content_error(&dir.join(path), "not a regular file; cannot back up"));
             }
         }
     }
@@ -159,7 +159,7 @@ pub fn restore(config: &Path, from: &Path) -> Result<BackupManifest, Error> {
         return Err(content_error(&path, reason));
     }
     if !is_empty(&config.data) {
-        let reason = "the data directory is not empty; move it away until the restore is verified";
+        let reason = "the data directory is not empty; move it away, then restore again";
         return Err(content_error(&config.data, reason));
     }
     let data = from.join(DATA_DIR);

@@ -73,8 +73,8 @@ pub fn inspect(
                         dt { "On failure" } dd { (describe_strategy(policy.strategy)) @if
                             policy.intensity.restarts == 0 {
                             "; the node exits and its service manager restarts it" } @else {
-                            "; escalates after " (policy.intensity.restarts) " restarts in "
-                            (coarse_duration(policy.intensity.window)) } }
+                            "; escalates to its supervisor after " (policy.intensity.restarts)
+                            " restarts in " (coarse_duration(policy.intensity.window)) } }
                     }
                 }
                 (command_forms(request, at))
@@ -120,7 +120,7 @@ fn command_forms(request: &PageRequest, at: NodeActor<'_>) -> Markup {
     if is_stoppable(path) && at.actor.status != LifecycleStatus::Stopped {
         let until = "Stops the component until you start it or the node restarts.";
         let without = if is_detector {
-            "Events are scored without this detector; with fewer than two, only rules apply."
+            "Events are scored without this detector; if fewer than two remain, only rules apply."
         } else {
             "This node produces no new forecasts."
         };
