@@ -21,10 +21,10 @@ use tokio::time::Instant;
 /// A failed send, which returns the message to the sender.
 #[derive(Debug, thiserror::Error)]
 pub enum SendError<M> {
-    #[error("no mailbox credit available")]
+    #[error("the component's queue is full")]
     NoCredit(M),
     /// The actor is down but may be restarted.
-    #[error("the actor is down")]
+    #[error("the component is down")]
     Down(M),
 }
 
@@ -40,10 +40,10 @@ impl<M> SendError<M> {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum CallError {
     /// The actor is down, so the request was not sent.
-    #[error("the actor is down")]
+    #[error("the component is down")]
     Down,
     /// The actor stopped or dropped the request before responding.
-    #[error("the actor dropped the request without responding")]
+    #[error("the component dropped the request without responding")]
     Dropped,
     /// The call timed out. The request may or may not have been handled.
     #[error("request timed out")]

@@ -103,7 +103,7 @@ pub enum Error {
     #[error(transparent)]
     Control(#[from] control::Error),
     /// The outcome is unknown, and the request may be retried.
-    #[error("join outcome unknown: {0}")]
+    #[error("cannot confirm that this node joined the cluster: {0}")]
     Undecided(String),
     #[error("the cluster rejected this node: {0}")]
     Refused(String),

@@ -36,14 +36,14 @@ losses! {
         "events that arrived over a minute after newer ones of the same host",
         "they were analyzed; check that host's clock, and send old logs in order";
     WindowReset, "window_reset",
-        "windows cleared for events that fit none of their timelines",
+        "detection windows cleared because event timestamps were far out of order",
         "sort logs by time before sending them, and correct wrong clocks";
     EntityStateEvicted, "entity_state_evicted",
-        "entries of entity state evicted from full tables",
+        "entries of entity history (hosts, addresses, accounts) evicted from full tables",
         "expected during floods and scans; otherwise add nodes";
     CorrelationEvicted, "correlation_evicted",
-        "correlation groups evicted from the full table",
-        "expected during floods; otherwise narrow the rules that correlations count";
+        "partial matches of correlation rules dropped because the correlation table is full",
+        "expected during floods; otherwise narrow the rules that the correlations refer to";
     CorrelationTruncated, "correlation_truncated",
         "events dropped from full correlation windows",
         "shorten the correlation's `timespan`, or group by more fields";
@@ -54,21 +54,21 @@ losses! {
         "events not matched against rules because the rule engine failed",
         "report this as a bug, with the node's log and your custom rules";
     BatchAbandoned, "batch_abandoned",
-        "batches abandoned because a shard did not respond",
+        "event batches not fully analyzed because a detection component did not respond",
         "report this as a bug, with the node's log";
     FindingOverflow, "finding_overflow",
-        "events merged into an overflow finding because their class or sender has too \
-         many findings",
-        "review the findings of `many sources`, and add an exception for the noise";
+        "events merged into a `many sources` finding because their class or sender exceeded \
+         its quota of open findings",
+        "review that finding, and add an exception for the noise";
     FindingTableFull, "finding_table_full",
-        "events without a finding because too many findings are open",
+        "matching events that got no finding because the limit of open findings was reached",
         "analyze fewer hours of logs at a time";
     FindingStoreCrowded, "finding_store_crowded",
-        "findings merged into an overflow finding because their class or sender crowds \
-         the finding store",
+        "findings merged into a `many sources` finding because their class or sender exceeded \
+         its quota in the nearly full finding store",
         "close triaged findings, or lower `retention_days`";
     FindingExampleDropped, "finding_example_dropped",
-        "events with new evidence that were not stored as examples",
+        "events not stored as examples because their finding reached its limit of examples",
         "read the original log for that entity and hour";
     IndicatorHitDropped, "indicator_hit_dropped",
         "indicator hits dropped because one event had more than eight",
@@ -85,8 +85,8 @@ losses! {
         "old findings removed with their example events from the full local store",
         "export findings that you must retain";
     FindingResumeLimit, "finding_resume_limit",
-        "starts with more open findings than can be resumed",
-        "expect the older ones to be reported again if their attacks continue";
+        "node restarts with more open findings than the node can resume",
+        "expect the older findings to be reported again if their attacks continue";
     LabelNotLearned, "label_not_learned",
         "analyst labels that the models do not learn from",
         "remove outdated labels; the node's log shows any other cause";
@@ -94,8 +94,8 @@ losses! {
         "entries of entity history evicted from a full checkpoint",
         "expect the least recently active entities to be relearned after a failover";
     EntityCheckpointIncomplete, "entity_checkpoint_incomplete",
-        "checkpoints that did not arrive completely during a takeover",
-        "check the links within the region; recent entity history is relearned";
+        "checkpoints of entity history that arrived incomplete when taking over from a node",
+        "check the network within the region; recent entity history is relearned";
     EntityStateUnreadable, "entity_state_unreadable",
         "entries of entity history that could not be restored",
         "check that all nodes run the same release; these entities are relearned";
@@ -108,7 +108,7 @@ losses! {
         "emails that did not reach all of their recipients",
         "`watchfire notify log` names the addresses to correct";
     NotificationSummarized, "notification_summarized",
-        "incidents that a notification only counted because of the rate limit",
+        "incidents notified only as a count, without details, because of the rate limit",
         "see `watchfire findings list --open`, or raise the channel's `--severity`";
 
     // Responses
@@ -127,8 +127,8 @@ losses! {
         "audit entries missing from this node's audit file",
         "read them from `audit.jsonl` of another node";
     AuditEntryNotCommitted, "audit_entry_not_committed",
-        "audit entries of operator commands that may not have been committed",
-        "the node's log has their text";
+        "operator commands that may be missing from the audit log",
+        "the node's log has their audit entries";
     StreamEventMissed, "stream_event_missed",
         "events that a slow client of the event stream missed",
         "have the client read `/api/v1/findings` again after a `lagged` event";

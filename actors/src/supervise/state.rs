@@ -149,7 +149,7 @@ impl SupervisorState {
         for cell in self.directory().live_actors(&slot.path) {
             cell.kill();
             if cell.wait(Some(KILL_TIMEOUT)).await.is_err() {
-                return Err(format!("previous incarnation {} is still running", cell.get_id()));
+                return Err(format!("previous instance {} is still running", cell.get_id()));
             }
         }
         self.directory().declare(&slot.path, index, slot.child.supervisor);

@@ -30,7 +30,7 @@ pub(super) enum PeerKind {
 pub(super) fn classify(log: &ControlLog, caller: &Caller) -> Result<PeerKind, String> {
     let (id, identity) = (caller.node, &caller.identity);
     let barred = |flag: &str, name: &str| {
-        Err(format!("{identity} is barred; to undo, run `watchfire cluster unbar {name}{flag}`"))
+        Err(format!("{identity} is on the deny list; undo: `watchfire cluster unbar {name}{flag}`"))
     };
     match &identity.principal {
         Principal::Operator { name, .. } if log.barred().operators().contains(&**name) => {
@@ -98,7 +98,7 @@ impl PeerAuthorizer for ControlLogAuthorizer {
 fn check_peer(log: &ControlLog, me: &str, peer: &Caller) -> Option<String> {
     // Raft stays open, so that a barred node can learn that it was unbarred.
     if peer.lane != Lane::Raft && log.barred().nodes().contains(me) {
-        return Some(format!("{me} is barred and cannot serve requests"));
+        return Some(format!("{me} is on the deny list and cannot serve requests"));
     }
     match classify(log, peer) {
         Ok(PeerKind::UnknownNode) if !matches!(peer.lane, Lane::Control | Lane::Raft) => {

@@ -168,7 +168,7 @@ impl Inner {
         }
         // It carries a whole finding, which is merged into the replicated state.
         if status == PeerKind::Operator && matches!(request, ControlRequest::HandleIf { .. }) {
-            return Err("only nodes may send conditional triage; use the API".into());
+            return Err("only nodes may send this triage request; use the HTTP API".into());
         }
         // Log shippers lack read access but must be able to discover the nodes.
         let is_status = matches!(request, ControlRequest::Status { .. });
@@ -329,8 +329,8 @@ impl Inner {
             });
             if is_voter && left <= voters.len() / 2 {
                 return Err(HandlerError::Refused(format!(
-                    "barring {name} would leave {left} of {} voters, which is not a quorum; run \
-                     `watchfire cluster demote {name}` first",
+                    "adding {name} to the deny list would leave {left} of {} voters, which is not \
+                     a quorum; run `watchfire cluster demote {name}` first",
                     voters.len()
                 )));
             }

@@ -47,7 +47,7 @@ impl Replication {
             }
             Err(error) => {
                 self.counters.refused.fetch_add(1, Ordering::Relaxed);
-                GossipResponse::Refused(format!("not a message: {error}"))
+                GossipResponse::Refused(format!("malformed message: {error}"))
             }
         }
     }

@@ -20,7 +20,7 @@ pub enum Error {
     Tls(#[from] rustls::Error),
     #[error("{found} does not belong to cluster {expected}")]
     OtherCluster { found: String, expected: String },
-    #[error("{0} is not a node, and only nodes may use this lane")]
+    #[error("{0} is not a node, and only nodes may open this kind of connection")]
     NotANode(String),
     #[error("expected node {expected} at this address, found node {found}")]
     OtherNode { found: u64, expected: u64 },

@@ -237,7 +237,7 @@ impl Ingest {
         match response {
             DataResponse::Analyzed => Ok(()),
             DataResponse::Retry(reason) | DataResponse::Refused(reason) => Err(reason),
-            DataResponse::NotOwner => Err("the node holds no lease for these entities".into()),
+            DataResponse::NotOwner => Err("it is not assigned these events right now".into()),
             other => Err(format!("unexpected response: {other:?}")),
         }
     }
@@ -315,7 +315,7 @@ impl<'a> Delivery<'a> {
             let failed = match portions(batches, &routes) {
                 Ok(portions) => self.send_portions(portions, &parts, &owners).await,
                 Err(shard) => {
-                    let reason = "some entities currently have no owner".to_owned();
+                    let reason = "no node is assigned to analyze these events".to_owned();
                     self.record_failure(format!("shard {shard}"), reason);
                     None
                 }
@@ -419,7 +419,7 @@ impl<'a> Delivery<'a> {
     fn reasons(&self) -> String {
         let reasons = lock(&self.reasons);
         if reasons.is_empty() {
-            return "timed out waiting for the entities' owners".into();
+            return "timed out waiting for the nodes that analyze these events".into();
         }
         let all = reasons.iter().map(|(target, reason)| format!("{target}: {reason}"));
         all.collect::<Vec<_>>().join("; ")

@@ -274,7 +274,7 @@ impl DataPath {
         };
         let (decoded_request, payload) = match message::decode(&request) {
             Ok(decoded) => decoded,
-            Err(error) => return DataResponse::Refused(format!("not a message: {error}")),
+            Err(error) => return DataResponse::Refused(format!("malformed message: {error}")),
         };
         if let Err(reason) = authorize(caller, &decoded_request) {
             return DataResponse::Refused(reason);
@@ -390,7 +390,7 @@ impl RunningState {
         }
         match message::decode_shares(sources, events) {
             Ok(shares) => self.ingest.analyze_locally(durability, shares).await,
-            Err(error) => DataResponse::Refused(format!("not a message: {error}")),
+            Err(error) => DataResponse::Refused(format!("malformed message: {error}")),
         }
     }
 

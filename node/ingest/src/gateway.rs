@@ -161,7 +161,7 @@ impl Gateway {
         let written = registers.write(&name, &receipt, RECEIPT_LIFETIME, WaitFor::Majority).await;
         if let Err(error) = written {
             // The pending receipt still prevents a second analysis.
-            tracing::debug!(source = request.source, %error, "cannot update the receipt");
+            tracing::debug!(source = request.source, %error, "cannot mark the request as done");
         }
         Ok(outcome)
     }

@@ -226,7 +226,7 @@ impl Listener {
             let read = stream.read(&mut chunk).await.unwrap_or(0);
             let records = match read {
                 0 => framing.end().unwrap_or_else(|| {
-                    let example = "shorter than its declared length";
+                    let example = "a syslog message is shorter than its declared length";
                     stats.reject(source, RejectReason::Truncated, 1, example);
                     Vec::new()
                 }),

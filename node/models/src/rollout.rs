@@ -242,7 +242,7 @@ impl Rollout {
                     Ok(ModelResponse::Accepted)
                 }
                 Principal::Operator { .. } => {
-                    Err(rpc::Error::rejected("only nodes may send reports"))
+                    Err(rpc::Error::rejected("only nodes may send rollout reports"))
                 }
             },
             ModelRequest::Has(_) | ModelRequest::Chunk { .. } => Ok(ModelResponse::NotFound),
@@ -311,7 +311,7 @@ impl RequestHandler for Rollout {
         let serve = async move {
             let (core, request) = (self.core()?, Framed::decode(&request)?.header);
             let (ModelRequest::Has(hash) | ModelRequest::Chunk { hash, .. }) = &request else {
-                return Err(rpc::Error::rejected("the bulk lane only serves blobs"));
+                return Err(rpc::Error::rejected("this connection only serves downloads"));
             };
             let is_known = |log: &ControlLog| {
                 is_document(log, hash, true) || is_playbook(log, hash) || is_bundle(log, hash)

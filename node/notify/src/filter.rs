@@ -35,7 +35,7 @@ pub struct ChannelFilter {
     #[schema(value_type = Vec<String>)]
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub about: Vec<Text>,
-    /// Active hours. Findings from other times are delivered when these start.
+    /// Active hours. Findings outside them are held until they next begin.
     #[schema(value_type = Option<String>, example = "Mon-Fri 08:00-18:00 +01:00")]
     #[serde(skip_serializing_if = "Option::is_none")]
     pub hours: Option<ActiveHours>,
@@ -56,12 +56,12 @@ impl ChannelFilter {
 
     pub fn check(&self) -> Result<(), String> {
         if self.about.len() > MAX_HOSTS {
-            return Err(format!("about: at most {MAX_HOSTS} hosts and networks"));
+            return Err(format!("`about` allows at most {MAX_HOSTS} hosts and networks"));
         }
         let invalid =
             |one: &&Text| one.trim().is_empty() || (one.contains('/') && net(one).is_none());
         match self.about.iter().find(invalid) {
-            Some(one) => Err(format!("about: invalid name, address or network {one:?}")),
+            Some(one) => Err(format!("invalid name, address or network {one:?} in `about`")),
             None => Ok(()),
         }
     }

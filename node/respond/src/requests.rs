@@ -66,7 +66,7 @@ impl ResponseService {
                 questions.iter().find(|question| questions::question_id(stored, question) == *name)
             }
             None if questions.len() > 1 => {
-                return Err("several questions are pending: specify one".into());
+                return Err("the run has several pending questions: specify one".into());
             }
             None => questions.first(),
         };
@@ -128,7 +128,7 @@ impl ResponseService {
                 }
             }
         }
-        Err("cannot commit the change to the control log: try again".into())
+        Err("the cluster could not save the change to the run: try again".into())
     }
 
     pub(super) fn list(&self) -> Vec<RunSummary> {

@@ -91,8 +91,8 @@ pub enum Error {
     ConsensusCorrupt { dir: PathBuf, name: String, detail: String },
     #[error(
         "{path} is corrupt ({detail}). Move it aside and restart the node, which creates an \
-         empty one. Verdicts acknowledged as `local` exist only in that file; other nodes have \
-         those acknowledged as `region` or `global`",
+         empty one. Results for events sent with durability `local` exist only in that file; \
+         other nodes have those sent with `region` or `global`",
         path = .path.display()
     )]
     EventStoreCorrupt { path: PathBuf, detail: String },

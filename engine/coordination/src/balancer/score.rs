@@ -26,7 +26,7 @@ impl BalanceScore {
 impl Display for BalanceScore {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
         let Self { served, quick, even } = self;
-        write!(f, "{:.3} (served {served:.3}, quick {quick:.3}, even {even:.3})", self.value())
+        write!(f, "{:.3} (served {served:.3}, nearby {quick:.3}, even {even:.3})", self.value())
     }
 }
 

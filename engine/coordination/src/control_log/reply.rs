@@ -104,14 +104,14 @@ pub enum Rejection {
     #[error("limit of {1} reached: {what}", what = describe_full(*.0, *.1))]
     Full(ObjectKind, u64),
     /// A concurrent change won. Reread the state and retry.
-    #[error("stale epoch: expected {expected}, found {current}")]
+    #[error("another change came first (stale epoch: expected {expected}, found {current}); retry")]
     StaleEpoch { expected: u64, current: u64 },
-    #[error("node incarnation {given} is not newer than {known}")]
+    #[error("the node's start number (incarnation) {given} is not newer than the recorded {known}")]
     StaleIncarnation { given: u64, known: u64 },
     /// The id belongs to a departed node. A returning node needs a new id.
     #[error("node id {0} belongs to a removed node and cannot be reused")]
     NodeLeft(u64),
-    #[error("node {0} is not admitted")]
+    #[error("node {0} is not admitted to the cluster yet, so it cannot own workloads")]
     NotAdmitted(u64),
     #[error("{0} {1} is in use by {2} {3}")]
     InUse(ObjectKind, Text, ObjectKind, Text),
@@ -121,11 +121,11 @@ pub enum Rejection {
     ShardTaken { shard: u32, workload: u32 },
     #[error("operation not allowed while bundle {version} is in stage {stage:?}")]
     Stage { version: u64, stage: BundleStage },
-    #[error("bundle {0} is already in the canary stage")]
+    #[error("bundle {0} is already in the canary stage; activate it or roll it back first")]
     CanaryBusy(u64),
     #[error("no node in region {region} has loaded bundle {version}")]
     NotReady { version: u64, region: Text },
-    #[error("version {given} is not greater than {newest}")]
+    #[error("playbook version {given} must be greater than the newest version, {newest}")]
     OldVersion { given: u64, newest: u64 },
     #[error("the approval is already closed: {0:?}")]
     Decided(ApprovalState),
@@ -145,9 +145,9 @@ pub enum Rejection {
     /// A concurrent change moved the workload. Reread the state and retry.
     #[error("the workload has moved to home region {home} and failover region {failover}")]
     Placed { home: Text, failover: Text },
-    #[error("{0} is barred; run `watchfire cluster unbar {0}` to restore access")]
+    #[error("{0} is on the deny list; run `watchfire cluster unbar {0}` to restore access")]
     Barred(Text),
-    #[error("{0} {1} is managed by the cluster")]
+    #[error("{0} {1} is managed by the cluster and cannot be set manually")]
     Own(ObjectKind, Text),
     /// A concurrent change won. Reread the state and retry.
     #[error("{0} {1} was modified concurrently; retry")]

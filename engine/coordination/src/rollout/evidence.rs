@@ -157,10 +157,10 @@ pub fn find_regression(
     let &PairedCounts { rows, new, gone, lacking, lacked, micros, took, .. } = pairs;
     if rows >= MIN_ROWS {
         if lower_bound(new, rows) > accepted && new > gone.saturating_mul(NEW_TO_GONE_RATIO) {
-            return paired_evidence("new alarms");
+            return paired_evidence("too many new alerts");
         }
         if lower_bound(lacking, rows) > MAX_EXTRA_MISSING_RATE + upper_bound(lacked, rows) {
-            return paired_evidence("votes are missing");
+            return paired_evidence("detector scores are missing");
         }
         // There may be no baseline, in which case its time is zero.
         let before = took.max(rows.saturating_mul(SLOW_MICROS) / MAX_SLOWDOWN);
@@ -181,7 +181,7 @@ pub fn find_regression(
         let elsewhere =
             if others.rows >= MIN_ROWS { upper_bound(others.alarms, others.rows) } else { 0.0 };
         if lower_bound(own.alarms, own.rows) > accepted.max(2.0 * elsewhere) {
-            return live_evidence("more alarms than other regions");
+            return live_evidence("more alerts than other regions");
         }
     }
     let both = own.batches >= MIN_BATCHES && others.batches >= MIN_BATCHES;
@@ -189,7 +189,7 @@ pub fn find_regression(
         && lower_bound(own.late, own.batches)
             > MAX_EXTRA_LATE_RATE + upper_bound(others.late, others.batches)
     {
-        return live_evidence("verdicts are late");
+        return live_evidence("more late results than other regions");
     }
     None
 }

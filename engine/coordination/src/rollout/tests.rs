@@ -122,8 +122,11 @@ fn no_promotion_without_auto_flag() {
 #[test]
 fn regression_rolls_back_from_every_stage() {
     let cases: [(&str, PairedCounts); 3] = [
-        ("new alarms", alarming(40)),
-        ("votes are missing", PairedCounts { rows: 60, lacking: 60, ..PairedCounts::default() }),
+        ("too many new alerts", alarming(40)),
+        (
+            "detector scores are missing",
+            PairedCounts { rows: 60, lacking: 60, ..PairedCounts::default() },
+        ),
         (
             "scoring is slow",
             PairedCounts { rows: 60, micros: 60_000, took: 6_000, ..PairedCounts::default() },
@@ -182,11 +185,11 @@ fn late_or_noisy_canary_rolls_back() {
     let calm = LiveCounts { rows: 5_000, alarms: 5, batches: 500, late: 5 };
     let cases = [
         (
-            "more alarms than other regions",
+            "more alerts than other regions",
             LiveCounts { rows: 100, alarms: 60, ..LiveCounts::default() },
         ),
         (
-            "verdicts are late",
+            "more late results than other regions",
             LiveCounts { rows: 5_000, batches: 100, late: 80, ..LiveCounts::default() },
         ),
     ];

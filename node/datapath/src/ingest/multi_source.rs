@@ -35,7 +35,7 @@ impl Ingest {
         let analyzed = match timeout(APPEND_TIMEOUT, self.analyze_many(durability, &all)).await {
             Ok(Ok(analyzed)) => analyzed,
             Ok(Err(reason)) => return DataResponse::Retry(reason),
-            Err(_) => return DataResponse::Retry("timed out waiting for the owners".into()),
+            Err(_) => return DataResponse::Retry("timed out waiting for analysis".into()),
         };
         let rules = self.rules.current();
         let results = all.iter().zip(analyzed).map(|((source, it), analyzed_by)| {
@@ -63,7 +63,7 @@ impl Ingest {
             let start = it.batches.first().map_or(0, |(_, start)| *start);
             let whole = [(start, it.decoder.checkpoint().offset)];
             let owned = portions(&it.batches, &routes);
-            for (node, own) in owned.map_err(|shard| format!("shard {shard} has no owner"))? {
+            for (node, own) in owned.map_err(|shard| format!("no node analyzes shard {shard}"))? {
                 analyzed.insert(node, own.iter().map(|portion| portion.len() as u64).sum());
                 let own = group_by_part(own, &whole).into_iter().map(|own| (source, own));
                 by_node.entry(node).or_default().extend(own);

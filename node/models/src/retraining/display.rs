@@ -19,7 +19,7 @@ pub fn status_lines(status: &LearningStatus) -> Vec<String> {
         state.active.map_or("the locally trained models".into(), |it| format!("bundle {it}"));
     let hours = plural(schedule.hours.into(), "hour", "hours");
     let when = format!(
-        "A training cycle starts after {hours}, after {} labels, or on drift.",
+        "A training cycle starts after {hours}, after {} analyst labels, or when the data drifts.",
         schedule.labels
     );
     let mode = match state.mode {
@@ -74,7 +74,7 @@ pub fn class_result(it: &ClassOutcome) -> (String, Vec<String>) {
     let [rows, labelled, suspected] =
         [it.rows, it.labelled, it.suspected].map(|n| number(n as u64));
     let mut details = vec![format!(
-        "trained on {rows} events ({labelled} labelled); excluded {suspected} near findings"
+        "trained on {rows} events ({labelled} labelled); excluded {suspected} events near findings"
     )];
     for (change, names) in [("fewer alerts", &evidence.removed), ("new alerts", &evidence.added)] {
         let names: Vec<String> = names.iter().map(|name| visible(name)).collect();
@@ -116,7 +116,7 @@ pub fn new_devices(all: &NewDevices) -> Vec<(String, Vec<String>)> {
     let more = all.devices.len().saturating_sub(MAX_LISTED) as u64;
     let more = (more > 0).then(|| plural(more, "more new device", "more new devices"));
     let missing = (!all.missing.is_empty())
-        .then(|| format!("New devices are unavailable for {}.", all.missing.join(", ")));
+        .then(|| format!("No new-device data from {} (no response).", all.missing.join(", ")));
     let rest = more.into_iter().chain(missing).map(|line| (line, Vec::new()));
     all.devices.iter().take(MAX_LISTED).map(device).chain(rest).collect()
 }

@@ -117,7 +117,7 @@ impl Retraining {
         let store = Arc::clone(&self.deps.store);
         spawn_blocking(move || {
             let bytes = store.view()?.blob(hash)?;
-            let bytes = bytes.ok_or_else(|| format!("bundle {version} not fetched yet"))?;
+            let bytes = bytes.ok_or_else(|| format!("bundle {version} is not on this node yet"))?;
             Ok(Arc::new(Bundle::decode(&bytes)?))
         })
         .await?

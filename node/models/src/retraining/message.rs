@@ -100,8 +100,8 @@ pub struct ScoreResponse {
 pub struct EventScore {
     /// Line number, starting at 1.
     pub line: u64,
-    /// −log10 of the share of benign events that score at least as high. Null if too few models
-    /// voted.
+    /// −log10 of the share of benign events that score at least as high. Null if too few
+    /// detectors returned a score.
     pub score: Option<f32>,
     /// Whether the score raises an alert.
     #[serde(rename = "threat")]

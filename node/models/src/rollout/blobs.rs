@@ -98,7 +98,7 @@ pub async fn pull(
                 Ok((ModelResponse::BlobSize(length), _)) => {
                     Err(format!("{length} bytes exceed the limit of {limit}"))
                 }
-                Ok((ModelResponse::NotFound, _)) => Err("blob not found".into()),
+                Ok((ModelResponse::NotFound, _)) => Err("it has no copy".into()),
                 Ok((other, _)) => Err(format!("{other:?}")),
                 Err(reason) => Err(reason),
             };
@@ -136,7 +136,7 @@ async fn download(
         let next = ModelRequest::Chunk { hash, offset: bytes.len() as u64 };
         match call(transport, peer, next, CHUNK_TIMEOUT).await? {
             (ModelResponse::Chunk, chunk) if chunk.is_empty() => {
-                return Err("the blob is truncated".into());
+                return Err("the download is truncated".into());
             }
             (ModelResponse::Chunk, chunk) if bytes.len() + chunk.len() <= length => {
                 bytes.extend(chunk)
@@ -145,7 +145,7 @@ async fn download(
         }
     }
     if *blake3::hash(&bytes).as_bytes() != hash {
-        return Err("the content does not match its hash".into());
+        return Err("the download does not match its checksum".into());
     }
     Ok(bytes)
 }

@@ -104,7 +104,7 @@ pub fn download<'a>(
         }
         match *blake3::hash(&bytes).as_bytes() == hash {
             true => Ok(bytes),
-            false => Err(Error::Rejected("the content does not match its hash".into())),
+            false => Err(Error::Rejected("the download does not match its checksum".into())),
         }
     })
 }

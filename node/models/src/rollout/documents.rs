@@ -76,7 +76,7 @@ impl ClusterDocuments {
     }
 
     fn reject(&mut self, name: &str, hash: Hash, reason: String) {
-        tracing::error!(document = name, reason, "cannot load a cluster document");
+        tracing::error!(document = name, reason, "cannot load a cluster-wide file");
         self.problems.insert(name.to_owned(), (hash, reason));
     }
 
@@ -86,7 +86,7 @@ impl ClusterDocuments {
         if !self.files.has_exactly(committed.keys().map(String::as_str)) {
             match self.files.retain(committed.keys().map(String::as_str)) {
                 Ok(removed) => self.removed_any |= removed,
-                Err(error) => tracing::error!(%error, "cannot remove old documents"),
+                Err(error) => tracing::error!(%error, "cannot remove old cluster-wide files"),
             }
         }
         let new = std::mem::take(&mut self.added);
@@ -175,7 +175,7 @@ impl RolloutCore {
         let documents = Arc::clone(&self.deps.documents);
         let done = tokio::task::spawn_blocking(move || act(&mut lock(&documents))).await;
         if let Err(error) = done {
-            tracing::error!(%error, "cannot apply the cluster's documents");
+            tracing::error!(%error, "cannot apply the cluster-wide files");
         }
     }
 
@@ -197,7 +197,7 @@ impl RolloutCore {
                 let test = move || lock(&documents).validate(&tested.0, &tested.1);
                 tokio::task::spawn_blocking(test).await.map_err(rpc::Error::rejected)?
             }
-            None => Err(format!("this release does not support the document {name}")),
+            None => Err(format!("this release does not support the cluster-wide file {name}")),
         };
         checked?;
         self.put_blob(bytes).await.map_err(rpc::Error::rejected)?;
@@ -221,7 +221,7 @@ impl RolloutCore {
             let problem = match documents.problems.get(&**name) {
                 Some((hash, reason)) if *hash == document.hash => Some(reason.clone()),
                 _ if documents.is_missing(name, document.hash) => {
-                    Some("not fetched yet".to_owned())
+                    Some("not downloaded to this node yet".to_owned())
                 }
                 _ => None,
             };

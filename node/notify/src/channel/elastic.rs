@@ -87,7 +87,7 @@ impl NotificationChannel for ElasticChannel {
     fn check(&self, policy: EgressPolicy) -> Result<(), String> {
         let fits = |b: u8| b.is_ascii_lowercase() || b.is_ascii_digit() || b"-_.".contains(&b);
         if self.index.is_empty() || !self.index.bytes().all(fits) || self.index.starts_with('.') {
-            return Err("index: use lowercase letters, digits and - _ . (no leading dot)".into());
+            return Err("invalid index name: use a-z, 0-9 and - _ . (no leading dot)".into());
         }
         policy.check_url(&self.url)
     }

@@ -146,10 +146,10 @@ impl NotificationChannel for JiraChannel {
     fn check(&self, policy: EgressPolicy) -> Result<(), String> {
         let fits = |c: char| c.is_ascii_uppercase() || c.is_ascii_digit() || c == '_';
         if self.project.is_empty() || !self.project.chars().all(fits) {
-            return Err("project: expected a Jira project key, such as SOC".into());
+            return Err("invalid project: expected a Jira project key, such as SOC".into());
         }
         if self.user.is_empty() || self.token.expose().is_empty() {
-            return Err("user, token: an email address and its API token are required".into());
+            return Err("Jira requires a user (email address) and its API token".into());
         }
         policy.check_url(&self.url)
     }

@@ -100,7 +100,7 @@ impl NotificationChannel for MailChannel {
 
     fn check(&self, policy: EgressPolicy) -> Result<(), String> {
         if self.to.is_empty() || self.to.len() > MAX_RECIPIENTS {
-            return Err(format!("to: expected 1 to {MAX_RECIPIENTS} addresses"));
+            return Err(format!("expected 1 to {MAX_RECIPIENTS} recipient addresses"));
         }
         let invalid = |address: &&String| address.parse::<Address>().is_err();
         if let Some(invalid) = self.to.iter().chain([&self.from]).find(invalid) {

@@ -94,7 +94,7 @@ impl NotificationChannel for PagerDutyChannel {
 
     fn check(&self, policy: EgressPolicy) -> Result<(), String> {
         if self.key.expose().is_empty() {
-            return Err("key: a PagerDuty integration key is required".into());
+            return Err("a PagerDuty integration key is required".into());
         }
         policy.check_url(&self.url)
     }

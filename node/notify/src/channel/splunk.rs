@@ -60,7 +60,7 @@ impl NotificationChannel for SplunkChannel {
 
     fn check(&self, policy: EgressPolicy) -> Result<(), String> {
         if self.token.expose().is_empty() {
-            return Err("token: an HTTP Event Collector token is required".into());
+            return Err("an HTTP Event Collector token is required".into());
         }
         policy.check_url(&self.url)
     }

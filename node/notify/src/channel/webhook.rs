@@ -64,7 +64,7 @@ impl NotificationChannel for WebhookChannel {
 
     fn check(&self, policy: EgressPolicy) -> Result<(), String> {
         policy.check_url(self.url.expose())?;
-        let invalid = "secret: expected `whsec_` followed by 24 to 64 random bytes in Base64";
+        let invalid = "invalid secret: expected `whsec_` and then 24 to 64 random bytes in Base64";
         self.key().map(drop).ok_or_else(|| invalid.to_owned())
     }
 
