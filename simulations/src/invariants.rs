@@ -150,7 +150,7 @@ impl CheckContext<'_> {
             }
         }
         let broken = runs.iter().find_map(|(run, (history, evidence, last))| {
-            let event = format!("run {run} {}", check(history, *last)?);
+            let event = format!("playbook run {run} {}", check(history, *last)?);
             Some(CheckResult::broken(*last, event, evidence.clone()))
         });
         broken.unwrap_or(CheckResult::Held(runs.len() as u64))

@@ -151,7 +151,7 @@ impl<'a> VirtualWorld<'a> {
             self.now = at;
             self.steps += 1;
             if self.steps > max_steps {
-                let message = format!("event storm: more than {max_steps} events");
+                let message = format!("event storm: the simulation exceeded {max_steps} steps");
                 self.record(None, JournalEvent::Broken { invariant: "X1", message });
                 self.stopped = true;
             }

@@ -38,7 +38,7 @@ pub enum Error {
     Campaign(String),
     #[error("campaign {kind} has no option `{option}`; valid options: {known}")]
     Option { kind: &'static str, option: String, known: &'static str },
-    #[error("campaign {kind} starts after {start} s, but the scenario lasts {duration} s")]
+    #[error("campaign {kind} starts after {start} s, but the scenario lasts only {duration} s")]
     Late { kind: &'static str, start: f64, duration: f64 },
 }
 

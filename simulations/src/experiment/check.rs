@@ -14,16 +14,16 @@ pub const LIVENESS_INVARIANTS: &[&str] =
 pub const SOMETIMES: [(&str, &str); 18] = [
     ("leader-changed", "the leader changed"),
     ("split-vote", "an election ended without a leader"),
-    ("stale-owner-refused", "an effect from a stale owner was rejected"),
-    ("lease-lapsed", "an owner stopped because its lease expired"),
+    ("stale-owner-refused", "an action by a workload's former owner was rejected"),
+    ("lease-lapsed", "a workload's owner stopped because its lease expired"),
     ("renewal-refused", "a lease renewal from a non-owner was rejected"),
     ("snapshot-installed", "a lagging node installed a snapshot"),
     ("shed", "events were shed under overload"),
     ("known-record-told-again", "gossip delivered a known record again"),
     ("difference-repaired", "anti-entropy repaired a difference"),
     ("closed-threat-collected", "a closed finding was garbage-collected"),
-    ("removed-threat-closed-again", "a collected finding reappeared and was closed again"),
-    ("gossip-of-another-floor-refused", "gossip with a different GC floor was rejected"),
+    ("removed-threat-closed-again", "a garbage-collected finding reappeared and was closed again"),
+    ("gossip-of-another-floor-refused", "gossip with a different GC cutoff was rejected"),
     ("event-known-by-its-offset", "redelivered events were deduplicated"),
     ("supervisor-escalated", "a supervisor escalated and was restarted"),
     ("disk-error-ended-node", "a node exited after a disk failure"),
@@ -134,7 +134,7 @@ impl InvariantConfig {
         for (id, bound) in &self.liveness {
             if !LIVENESS_INVARIANTS.contains(&id.as_str()) {
                 let all = LIVENESS_INVARIANTS.join(", ");
-                let reason = format!("`{id}` has no time bound; expected one of {all}");
+                let reason = format!("`{id}` takes no time limit; expected one of {all}");
                 return Err(Error::invalid("invariants.liveness", reason));
             }
             units::parse(bound)

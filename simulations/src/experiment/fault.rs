@@ -194,7 +194,7 @@ impl FaultOptions {
         let sides = self.sides.iter().filter(|side| !side.is_empty());
         for name in sides.flat_map(|side| side.split('+')) {
             if !region(name) && !node(name) {
-                return Err(format!("no region or node `{name}`"));
+                return Err(format!("the topology has no region or node `{name}`"));
             }
         }
         match &self.target {

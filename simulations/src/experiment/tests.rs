@@ -45,7 +45,7 @@ fn invalid_file_error_names_field_and_valid_values() {
     let goal = parse_error("[invariants]\nsometimes = [\"rain\"]");
     assert!(goal.contains("unknown goal `rain`"), "{goal}");
     let bound = parse_error("[invariants]\nliveness = { R1 = \"2s\" }");
-    assert!(bound.contains("`R1` has no time bound"), "{bound}");
+    assert!(bound.contains("`R1` takes no time limit"), "{bound}");
 }
 
 #[test]

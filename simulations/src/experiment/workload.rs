@@ -102,7 +102,7 @@ impl Workload {
             WorkloadKind::Threats | WorkloadKind::Responses => 1.0,
         };
         if total <= 0.0 {
-            return Err(Error::invalid(format!("{field}.mix"), "all weights are 0"));
+            return Err(Error::invalid(format!("{field}.mix"), "needs a weight above 0"));
         }
         Ok(())
     }

@@ -9,7 +9,7 @@ use std::time::Duration;
 
 pub(super) const INVARIANT: Invariant = Invariant {
     id: "X2",
-    description: "every kind of operation succeeds again once a healthy core exists",
+    description: "every kind of operation succeeds again once enough nodes are healthy",
     bound: Some(Duration::from_secs(15)),
     check,
 };

@@ -12,7 +12,7 @@ use std::collections::BTreeMap;
 
 pub(super) const INVARIANT: Invariant = Invariant {
     id: "R5",
-    description: "events are scored by the active bundle, or its predecessor for at most one lease",
+    description: "a replaced model bundle stops scoring events within one lease period",
     bound: None,
     check,
 };
@@ -42,8 +42,8 @@ fn check(case: &CheckContext<'_>) -> CheckResult {
                     || ended.is_some_and(|ended| ended + lease >= verdict.dispatched);
                 if !ok {
                     let message = format!(
-                        "bundle {} scored an event at {}, but region {region} has used {used} \
-                         since {ended:?}",
+                        "bundle {} scored an event at {} µs, but region {region} was using \
+                         bundle {used}",
                         verdict.bundle, verdict.dispatched
                     );
                     return CheckResult::broken(entry.at, message, [pos]);

@@ -34,7 +34,7 @@ fn check(case: &CheckContext<'_>) -> CheckResult {
             JournalEvent::Counted { host, known_bad, source, verdicts } => {
                 let events = scored.get(&(host, known_bad, source)).map_or(0, BTreeSet::len);
                 if verdicts > events as u64 + slack {
-                    let message = format!("{verdicts} verdicts are counted for {events} events");
+                    let message = format!("{events} events were counted as {verdicts}");
                     return CheckResult::broken(entry.at, message, [pos]);
                 }
                 *counted.entry((entry.subject, source)).or_default() += verdicts;

@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 
 pub(super) const INVARIANT: Invariant = Invariant {
     id: "E4",
-    description: "every acknowledged event has exactly one verdict on disk",
+    description: "every acknowledged event has exactly one result on disk",
     bound: None,
     check,
 };
@@ -40,7 +40,7 @@ fn check(case: &CheckContext<'_>) -> CheckResult {
             Ok(counts) => verdicts.entry(source).or_default().push(counts),
             Err(Range { start, end, events, at }) => {
                 let message = format!(
-                    "a disk has {events} verdicts for source {source} from {start} to {end}, \
+                    "a disk has {events} results for events {start} to {end} of source {source}, \
                      which conflicts with other disks"
                 );
                 return CheckResult::broken(case.plan.end(), message, [at]);
@@ -56,7 +56,7 @@ fn check(case: &CheckContext<'_>) -> CheckResult {
         if min > end as i64 || (max < end as i64 && !may_lack) {
             let found = if max < end as i64 { max } else { min };
             let message = format!(
-                "source {source} has {end} acknowledged events, but {found} verdicts on disk"
+                "source {source} has {end} acknowledged events, but {found} results on disk"
             );
             return CheckResult::broken(case.plan.end(), message, [at]);
         }

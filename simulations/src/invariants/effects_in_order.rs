@@ -9,7 +9,7 @@ use std::collections::BTreeMap;
 
 pub(super) const INVARIANT: Invariant = Invariant {
     id: "O1",
-    description: "a workload's effects are started and accepted in epoch order",
+    description: "a workload's side effects are started and accepted in ownership epoch order",
     bound: None,
     check,
 };

@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 
 pub(super) const INVARIANT: Invariant = Invariant {
     id: "E1",
-    description: "every acknowledged event has a verdict, and none is lost",
+    description: "every acknowledged event is scored, and no result is lost",
     bound: None,
     check,
 };
@@ -29,7 +29,7 @@ fn check(case: &CheckContext<'_>) -> CheckResult {
                 let Some(&(source, start, end)) = requests.get(op) else { continue };
                 for offset in start + 1..=end {
                     let Some(workload) = scored.get(&(source, offset)) else {
-                        let message = format!("event {offset} of source {source} has no verdict");
+                        let message = format!("event {offset} of source {source} was not scored");
                         return CheckResult::broken(entry.at, message, [pos]);
                     };
                     acknowledged.insert((*workload, source), (offset, pos));
@@ -50,8 +50,8 @@ fn check(case: &CheckContext<'_>) -> CheckResult {
         let ledger_end = ledger.get(&(workload, source)).copied().unwrap_or_default();
         if ledger_end < offset {
             let message = format!(
-                "event {offset} of source {source} was acknowledged, but all ledgers end by \
-                 {ledger_end}"
+                "event {offset} of source {source} was acknowledged, but the stored results \
+                 end at event {ledger_end}"
             );
             return CheckResult::broken(case.plan.end(), message, [pos]);
         }

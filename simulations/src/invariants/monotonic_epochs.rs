@@ -5,7 +5,7 @@ use crate::journal::JournalEvent;
 
 pub(super) const INVARIANT: Invariant = Invariant {
     id: "R6",
-    description: "every ownership change and activation gets a new, higher epoch",
+    description: "every ownership change and model activation gets a new, higher epoch",
     bound: None,
     check,
 };
@@ -15,7 +15,7 @@ fn check(case: &CheckContext<'_>) -> CheckResult {
     for (pos, entry) in case.entries() {
         if let JournalEvent::Epoch { epoch } = entry.event {
             if epoch <= last.0 {
-                let message = format!("epoch {epoch} was assigned after {}", last.0);
+                let message = format!("epoch {epoch} was assigned after epoch {}", last.0);
                 return CheckResult::broken(entry.at, message, [last.1, pos]);
             }
             (last, checked) = ((epoch, pos), checked + 1);

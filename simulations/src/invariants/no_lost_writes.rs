@@ -36,7 +36,7 @@ fn check(case: &CheckContext<'_>) -> CheckResult {
     }
     let missing = acknowledged.iter().find(|(value, _)| !written.contains_key(value));
     if let Some((value, pos)) = missing {
-        let message = format!("the acknowledged write of {value} is missing from the log");
+        let message = format!("the acknowledged write of {value} is not in the control log");
         return CheckResult::broken(case.journal.entries[*pos].at, message, [*pos]);
     }
     let last =
@@ -46,7 +46,7 @@ fn check(case: &CheckContext<'_>) -> CheckResult {
     for (node, (index, pos)) in &ends {
         if node.is_some_and(|w| settled.contains(&w)) && index < last {
             let message =
-                format!("the log of node {node:?} ends at {index}, but {last} was acknowledged");
+                format!("a node's log ends at entry {index}, but entry {last} was acknowledged");
             return CheckResult::broken(case.plan.end(), message, [*acknowledged_at, *pos]);
         }
     }

@@ -33,7 +33,7 @@ mod tests {
             1,
             JournalEvent::Broken {
                 invariant: "C6",
-                message: "collected finding 7 was resurrected".into(),
+                message: "garbage-collected finding 7 reappeared".into(),
             },
         );
         assert!(!bench.check(&INVARIANT).is_held());

@@ -11,7 +11,7 @@ use std::collections::BTreeMap;
 
 pub(super) const INVARIANT: Invariant = Invariant {
     id: "R3",
-    description: "each term has one leader, and all nodes have the same log and state",
+    description: "each Raft term has one leader, and all nodes have the same log and state",
     bound: None,
     check,
 };
@@ -39,7 +39,7 @@ fn check(case: &CheckContext<'_>) -> CheckResult {
                 let next = matches!(entry.event, JournalEvent::Installed { .. })
                     || before.is_none_or(|before| index == before + 1);
                 if !next {
-                    let message = format!("entry {index} was applied after {before:?}");
+                    let message = format!("log entry {index} was applied out of order");
                     return CheckResult::broken(entry.at, message, [pos]);
                 }
                 let slot = index as usize;
@@ -48,7 +48,7 @@ fn check(case: &CheckContext<'_>) -> CheckResult {
                 }
                 let expected = *chains[slot].get_or_insert((chain, pos));
                 if expected.0 != chain {
-                    let message = format!("entry {index} differs between two nodes");
+                    let message = format!("log entry {index} differs between two nodes");
                     return CheckResult::broken(entry.at, message, [expected.1, pos]);
                 }
                 checked += 1;

@@ -8,7 +8,7 @@ use std::time::Duration;
 
 pub(super) const INVARIANT: Invariant = Invariant {
     id: "D1",
-    description: "rules flag known-bad events without detectors, and no event waits for those",
+    description: "rules flag known-bad events on time, even when the detectors are down",
     bound: Some(Duration::from_secs(2)),
     check,
 };

@@ -18,7 +18,7 @@ fn check(case: &CheckContext<'_>) -> CheckResult {
         };
         let (held, in_flight) = rooms;
         Some(if offered != accepted + shed || counted != (offered, accepted, shed) {
-            Err(format!("offered {offered}, accepted {accepted}, shed {shed}; counted {counted:?}"))
+            Err(format!("offered {offered}, accepted {accepted}, shed {shed}; metrics {counted:?}"))
         } else if held != in_flight {
             Err(format!("capacity is reserved for {held} batches, but {in_flight} are in flight"))
         } else {

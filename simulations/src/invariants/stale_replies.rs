@@ -5,7 +5,7 @@ use crate::journal::JournalEvent;
 
 pub(super) const INVARIANT: Invariant = Invariant {
     id: "T2",
-    description: "no verdict uses a reply from an actor that is known to have exited",
+    description: "scoring never uses a reply from an actor that is known to have exited",
     bound: None,
     check,
 };

@@ -5,7 +5,7 @@ use crate::journal::{Decider, JournalEvent};
 
 pub(super) const INVARIANT: Invariant = Invariant {
     id: "D3",
-    description: "the ensemble decides if and only if at least two detectors responded",
+    description: "the models decide if at least two detectors respond; otherwise the rules do",
     bound: None,
     check,
 };
@@ -13,7 +13,7 @@ pub(super) const INVARIANT: Invariant = Invariant {
 fn check(case: &CheckContext<'_>) -> CheckResult {
     case.check_entries(|entry| match entry.event {
         JournalEvent::Verdict(verdict) if (verdict.by == Decider::Ml) != (verdict.voted >= 2) => {
-            Some(Err(format!("{:?} decided with {} votes", verdict.by, verdict.voted)))
+            Some(Err(format!("{:?} decided with {} detector votes", verdict.by, verdict.voted)))
         }
         JournalEvent::Verdict(_) => Some(Ok(())),
         _ => None,

@@ -47,7 +47,7 @@ fn difference(plan: &Plan, expanded: &Plan) -> String {
     ];
     let names = differs.iter().filter(|(_, differs)| *differs).map(|(name, _)| (*name).to_owned());
     let faults = faults.filter(|(one, other)| one != other).map(|(f, _)| format!("fault {f:?}"));
-    format!("cannot export plan: {}", names.chain(faults).collect::<Vec<_>>().join(", "))
+    format!("cannot export the plan's {}", names.chain(faults).collect::<Vec<_>>().join(", "))
 }
 
 const fn time(micros: Micros) -> Duration {

@@ -86,7 +86,7 @@ async fn roll_out(
     let version = register(transport, first, bytes, false).await.map_err(|e| e.to_string())?;
     let shadow = Command::ShadowBundle { version, evidence: evidence() };
     if !propose(transport, addresses, shadow).await {
-        return Err("the shadow stage was rejected".into());
+        return Err("the cluster refused to start the bundle's shadow stage".into());
     }
     // Retry until the nodes have fetched and tested the bundle.
     let canary = Command::CanaryBundle { version, region, evidence: evidence() };

@@ -60,14 +60,14 @@ impl HostCapabilities {
                     Some("specify the older binary with --upgrade-from".into())
                 }
                 FaultAction::ActorKill(..) | FaultAction::ActorHang(..) => {
-                    Some("the process world does not support actor faults".into())
+                    Some("`--world processes` does not support actor faults".into())
                 }
                 _ => None,
             };
             let unobservable =
                 matches!(fault.when, FaultStart::On(Trigger::Vote | Trigger::Snapshot, ..));
             let unobservable =
-                unobservable.then(|| "the process world cannot observe its trigger".into());
+                unobservable.then(|| "`--world processes` cannot detect its `on` event".into());
             capabilities.missing.extend(reason.or(unobservable).map(|reason| (at, reason)));
         }
         capabilities
@@ -128,7 +128,7 @@ mod tests {
             HostCapabilities::probe(&expand(&Experiment::parse(text).unwrap(), 1), false);
         let missing: Vec<usize> = capabilities.missing.iter().map(|(at, _)| *at).collect();
         assert_eq!(missing, [1, 2, 3], "{capabilities:?}");
-        assert!(capabilities.missing[1].1.contains("cannot observe its trigger"));
+        assert!(capabilities.missing[1].1.contains("cannot detect its `on` event"));
         assert!(!capabilities.disks && capabilities.environment(Path::new("."), "eu-1").is_empty());
     }
 }

@@ -54,7 +54,7 @@ pub fn all() -> Vec<Capability> {
         serves,
         help,
     };
-    let every = "all process world runs";
+    let every = "all runs with --world processes";
     let network = "partition, flap, delay, loss, duplicate, reorder, bandwidth, corrupt, clog";
     let kernel = "kernel support; containers need CAP_SYS_ADMIN and /dev/net/tun";
     vec![
@@ -91,9 +91,9 @@ pub fn all() -> Vec<Capability> {
             "cpu-limit",
             "a writable /sys/fs/cgroup with the `cpu` controller",
         ),
-        capability("system call tracing", traces(), "no faults yet", "`apt-get install strace`"),
-        capability("free memory", memory(), every, "2 GiB for nine nodes"),
-        capability("free disk", disk_space(), every, "2 GiB in TMPDIR"),
+        capability("system call tracing", traces(), "nothing yet", "`apt-get install strace`"),
+        capability("free memory", memory(), every, "free 2 GiB, enough for nine nodes"),
+        capability("free disk", disk_space(), every, "free 2 GiB in TMPDIR"),
     ]
 }
 

@@ -77,7 +77,7 @@ impl Harness<'_> {
             return;
         }
         if self.cluster.nodes[node].is_running_as(incarnation) {
-            let message = "a second process started on a running node's data".into();
+            let message = "a second process could start on a running node's data directory".into();
             self.record(node, JournalEvent::Broken { invariant: "X3", message });
         } else {
             // The first process may have exited in the meantime, so the result proves nothing.

@@ -86,9 +86,9 @@ fn head(file: &RunReport) -> Markup {
                 (pluralize(file.plan.nodes.len(), "node")) " in "
                 (pluralize(file.plan.regions.len(), "region")) ", "
                 (seconds(file.plan.duration)) " with faults and " (seconds(file.plan.heal))
-                " of healing; " (file.events) " events, "
+                " of healing; " (file.events) " simulation events, "
                 // Runs on real processes are not deterministic, so they have no trace hash.
-                @if file.plan.world != WorldKind::Processes { "trace " (file.trace_hash) ", " }
+                @if file.plan.world != WorldKind::Processes { "trace hash " (file.trace_hash) ", " }
                 "version " (file.version)
             }
         }
@@ -98,7 +98,7 @@ fn head(file: &RunReport) -> Markup {
 fn legend() -> Markup {
     html! {
         p.soft {
-            "Each lane is a node: green is up, amber paused, grey down. The blue stripe marks the \
+            "Each row is a node: green is up, amber paused, grey down. The blue stripe marks the \
              Raft leader, and the green stripe shows the node's share of leased workloads. Bands \
              are faults, the dashed line is the start of healing, and red pins are violations. \
              Hover for details."
@@ -110,7 +110,7 @@ fn invariants(file: &RunReport) -> Markup {
     html! {
         h2 { "Invariants" }
         table {
-            tr { th { "" } th { "Invariant" } th { "" } th.n { "Cases" } }
+            tr { th { "" } th { "Invariant" } th { "Result" } th.n { "Cases checked" } }
             @for found in &file.invariants {
                 tr {
                     td { (found.id) }
@@ -141,7 +141,7 @@ fn faults(file: &RunReport) -> Markup {
         @if file.recovery.is_empty() { p.soft { "No faults were injected." } }
         @else {
             table {
-                tr { th { "Fault" } th.n { "Start" } th.n { "Ownership recovery time" } }
+                tr { th { "Fault" } th.n { "Start" } th.n { "Time to reassign workloads" } }
                 @for fault in &file.recovery {
                     tr {
                         td { (fault.fault) }
@@ -166,7 +166,7 @@ fn numbers(file: &RunReport) -> Markup {
         ("Successful operations", operations.ok, control.map(|c| c.operations.ok)),
         ("Refused", operations.refused, control.map(|c| c.operations.refused)),
         ("Failed", operations.failed, control.map(|c| c.operations.failed)),
-        ("Unknown", operations.unknown, control.map(|c| c.operations.unknown)),
+        ("Outcome unknown", operations.unknown, control.map(|c| c.operations.unknown)),
     ];
     let measure = |name: &str, value: f64| match name {
         "failed_share" => format!("{value:.2} %"),

@@ -213,7 +213,7 @@ impl VirtualWorld<'_> {
         let state = Rc::new(state);
         match ControlLog::decode(&state) {
             Ok(log) if log == run.log => self.snapshot = Some((log, Rc::clone(&state))),
-            _ => self.record_violation("X3", run.index, "snapshot state mismatch".into()),
+            _ => self.record_violation("X3", run.index, "a snapshot is corrupt".into()),
         }
         state
     }

@@ -59,7 +59,7 @@ impl VirtualWorld<'_> {
         }
         for (id, is_resurrected) in reappeared {
             if is_resurrected {
-                let message = format!("collected finding {id} was resurrected");
+                let message = format!("garbage-collected finding {id} reappeared");
                 self.record_violation("C6", run.index, message);
             } else {
                 self.record(run.index, JournalEvent::Sometimes("removed-threat-closed-again"));
@@ -101,11 +101,11 @@ impl VirtualWorld<'_> {
                 on_disk.into_iter().chain(collected).any(|stored| subsumes(stored, &record))
             };
             if record.status() != TriageStatus::Closed {
-                let message = format!("finding {} was collected while open", record.id);
+                let message = format!("finding {} was garbage-collected while open", record.id);
                 self.record_violation("C6", run.index, message);
             } else if let Some(node) = peers.iter().find(|node| !has(node)) {
                 let message =
-                    format!("finding {} was collected, but node {node} lacks it", record.id);
+                    format!("finding {} was deleted before node {node} had it", record.id);
                 self.record_violation("C6", run.index, message);
             }
             if let Some(last) = record.triage().and_then(TriageState::last_stamp) {

@@ -47,7 +47,7 @@ impl ActuatorDriver for Accounts {
             (OpenC2Action::Deny, OpenC2Target::Account(account)) => {
                 Ok(Arc::new(LockAccount { accounts: self.clone(), account: account.clone() }))
             }
-            _ => Err("run this command: it can only deny accounts"),
+            _ => Err("run this command: it can only lock accounts"),
         }
     }
 }

@@ -99,7 +99,7 @@ impl ActuatorDriver for Aws {
     fn plan(&self, command: &OpenC2Command, _: u32) -> PlanResult {
         if command.seconds.is_some() {
             return Err(
-                "expire changes: remove `duration` and `stop_time`, and undo the run instead",
+                "make timed changes: remove `duration` and `stop_time`, and undo the run instead",
             );
         }
         let quarantine = |host: &str| {

@@ -273,7 +273,7 @@ impl Reconciler<Decisions, u32> for Put<'_> {
             (scenario(self.key), format_net(self.network), scope(self.network));
         // A decision's duration counts from the end of its alert.
         let now = jiff::Timestamp::from_second(self.now.secs())
-            .map_err(|_| "the time is out of range".to_owned())?
+            .map_err(|_| "the node's clock is out of range".to_owned())?
             .to_string();
         let alert = json!([{
             "scenario": scenario, "scenario_hash": "", "scenario_version": "",

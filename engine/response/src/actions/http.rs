@@ -159,7 +159,7 @@ fn url(server: &Target, path: &str) -> Result<String, String> {
         None => match origin(server)? {
             Some(origin) => origin,
             None if path.contains("://") => return validate_url(path.to_owned()),
-            None => return Err("neither the agent nor the target has an address".to_owned()),
+            None => return Err("neither the step's agent nor its target has an address".to_owned()),
         },
     };
     let scheme = base.find("://").map(|at| at + 3).ok_or("the server's URL has no scheme")?;

@@ -42,7 +42,7 @@ pub(super) fn reconcile<S, T>(
         let conflicted =
             reconciler.read(before).is_ok_and(|before| reconciler.has_conflict(&before, &observed));
         if let IoReply::Lost(reason) = change {
-            return Progress::Unknown(format!("no response, and no effect so far: {reason}"));
+            return Progress::Unknown(format!("no response; no change seen yet: {reason}"));
         }
         let Some(reason) = change.error() else {
             return Progress::Failed("the change reported success but had no effect".into());

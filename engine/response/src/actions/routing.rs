@@ -25,7 +25,7 @@ pub enum Error {
     /// The command type can be loaded and displayed, but not run.
     #[error("command type {0} is not supported")]
     UnsupportedCommand(String),
-    #[error("`bash` is disabled in the response configuration")]
+    #[error("`bash` is disabled in the response configuration: set `bash = true` under `[site]`")]
     BashDisabled,
     #[error("no integration is configured for {0}")]
     NoActuator(String),

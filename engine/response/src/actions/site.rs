@@ -63,7 +63,7 @@ impl SiteConfig {
         }
         for (name, actuator) in &self.actuators {
             let driver = actuator.driver();
-            driver.check().map_err(|reason| format!("{name} {reason}"))?;
+            driver.check().map_err(|reason| format!("integration {name} {reason}"))?;
             let host = driver.endpoint().map(Endpoint::host);
             if host.is_some_and(|host| host.parse::<ProtectedEntry>().is_err()) {
                 return Err(format!("{name} has an invalid host name or IP address: {host:?}"));

@@ -33,7 +33,7 @@ impl SshLogin {
     /// Returns a message if the address is missing or invalid, or if the credentials include a
     /// password or token.
     pub fn from_target(server: &Target) -> Result<Self, String> {
-        let host = host(server)?.ok_or("neither the agent nor the target has an address")?;
+        let host = host(server)?.ok_or("neither the step's agent nor its target has an address")?;
         let auth = server.authentication.as_ref();
         let user = auth.and_then(|auth| auth.username.clone());
         if auth.is_some_and(|auth| auth.password.is_some() || auth.token.is_some()) {

@@ -11,7 +11,7 @@ use std::fmt;
 use std::sync::Arc;
 
 /// The failure of a timed operation that has no time left. It can still be undone.
-pub(super) const ALREADY_EXPIRED: &str = "the action has already expired";
+pub(super) const ALREADY_EXPIRED: &str = "the action expired before it could be applied";
 
 /// An operation, or the end of the sentence "NAME cannot …".
 pub(super) type PlanResult = Result<Arc<dyn Operation>, &'static str>;

@@ -155,7 +155,7 @@ impl StepChecker<'_, '_> {
         self.check_declared("out_args", out_args);
         for name in out_args {
             if self.lookup(name).is_some_and(|variable| variable.constant) {
-                let text = format!("{name} is constant and cannot be set: remove `constant` there");
+                let text = format!("{name} is constant and cannot be set: remove its `constant`");
                 self.error(&["out_args"], text);
             }
         }

@@ -100,7 +100,7 @@ pub struct Other {
 fn unsupported_type<'de, D: Deserializer<'de>>(deserializer: D) -> Result<String, D::Error> {
     let kind = String::deserialize(deserializer)?;
     if SUPPORTED_TYPES.contains(&kind.as_str()) {
-        let reason = format!("the {kind} command has a missing or mistyped property");
+        let reason = format!("the {kind} command lacks a property, or has one of the wrong type");
         return Err(serde::de::Error::custom(reason));
     }
     Ok(kind)

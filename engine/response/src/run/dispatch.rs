@@ -92,10 +92,10 @@ impl Run {
         let StepKind::Action { agent, targets, .. } = &step.kind else { return Ok(()) };
         let playbook = self.playbook(self.tasks[task].scope);
         if !playbook.agent_definitions.contains_key(agent) {
-            return Err(format!("agent {agent} is not defined"));
+            return Err(format!("agent {agent} is not defined in agent_definitions"));
         }
         let missing = targets.iter().find(|id| !playbook.target_definitions.contains_key(*id));
-        missing.map_or(Ok(()), |id| Err(format!("target {id} is not defined")))
+        missing.map_or(Ok(()), |id| Err(format!("target {id} is not defined in the playbook")))
     }
 
     /// Returns the effect for a pending action. The result is the same on every call.

@@ -156,7 +156,7 @@ impl Run {
         };
         let variable = variables.get_mut(name).ok_or(format!("variable {name} is not declared"))?;
         if variable.constant {
-            return Err(format!("variable {name} is constant"));
+            return Err(format!("variable {name} is constant and cannot be set"));
         }
         validate(name, &variable.kind, &value).map_err(|e| e.to_string())?;
         variable.value = Some(value);
@@ -372,7 +372,7 @@ impl Run {
 
     /// Creates the scope for a called playbook and returns its index.
     fn call(&mut self, task: usize, called: String, in_args: &[String]) -> Result<usize, String> {
-        let playbook = self.playbooks.get(&called).ok_or("called playbook not found")?;
+        let playbook = self.playbooks.get(&called).ok_or("the playbook to call was not found")?;
         let mut variables = playbook.playbook_variables.clone();
         let visible = self.visible_variables(task);
         for name in in_args {

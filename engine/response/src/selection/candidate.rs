@@ -58,10 +58,10 @@ impl Candidate {
             _ if playbook.valid_until.is_some_and(|until| now >= until) => {
                 Some("the playbook has expired".to_owned())
             }
-            None => Some("the playbook has no success estimate".to_owned()),
+            None => Some("the playbook has no success estimate in playbook_extensions".to_owned()),
             Some(Err(error)) => Some(format!("invalid playbook estimates: {error}")),
             Some(Ok(claims)) if is_invalid(claims) => {
-                Some("the playbook's estimates are out of range".to_owned())
+                Some("estimates need success 0 to 1, minutes > 0 and hours >= 0".to_owned())
             }
             Some(Ok(_)) => None,
         };
@@ -93,7 +93,7 @@ impl Candidate {
         } else if self.impact > limit {
             let (impact, criticality) = (self.impact, case.criticality);
             Some(format!(
-                "impact {impact} exceeds the limit of {limit} for {criticality} criticality"
+                "impact {impact} exceeds the limit of {limit} for {criticality} asset criticality"
             ))
         } else {
             None

@@ -27,7 +27,7 @@ impl Shell {
     pub fn new(command: &str) -> Self {
         let mut words = command.split(|c: char| !c.is_ascii_alphanumeric());
         let has_interpreter = words.any(|word| INTERPRETERS.contains(&word));
-        let unsafe_reason = "another interpreter would parse it as code";
+        let unsafe_reason = "the command starts an interpreter that could run it as code";
         Self { unsafe_reason: has_interpreter.then_some(unsafe_reason), ..Self::default() }
     }
 

@@ -64,7 +64,7 @@ pub fn timeline(run: &Run) -> Markup {
                 |s| [("ok", s.done as f64), ("lost", s.failed as f64)]))
             (curve(&scale, strips + STRIP + 18.0, "max latency", "ms, completed operations",
                 &seconds, |s| s.max_latency as f64 / 1e3))
-            (strip(&scale, strips + 2.0 * (STRIP + 18.0), "verdicts",
+            (strip(&scale, strips + 2.0 * (STRIP + 18.0), "scored events",
                 "per second; purple: rules only", &seconds,
                 |s| [("ok", s.by_voters as f64), ("rules", s.by_rules as f64)]))
             (curve(&scale, strips + 3.0 * (STRIP + 18.0), "in flight", "operations", &seconds,

@@ -150,11 +150,11 @@ impl<'a> Acl<'a> {
             }
             _ => {}
         }
-        let number = self.choose(key, range).ok_or_else(|| {
-            format!(
-                "{id} has no free rule number from {first} to {last} before {network} is allowed"
-            )
-        })?;
+        let Some(number) = self.choose(key, range) else {
+            return Err(format!(
+                "{id} has no free rule number in {first}-{last} before rules that allow {network}"
+            ));
+        };
         let payload = &format!("{number} {network}");
         Ok(Some(self.owner_tags.write(&[OwnerTag { key: key.as_str(), is_held: true, payload }])))
     }

@@ -130,7 +130,7 @@ impl<'a> Interface<'a> {
         let payload =
             &format!("{group} {}", self.restored_groups(own.or(all.first().copied())).join(" "));
         if payload.len() > MAX_PAYLOAD_BYTES {
-            return Err(format!("{id} has too many security groups to record in a tag"));
+            return Err(format!("{id} has too many security groups to save in a tag for undo"));
         }
         if own.is_some_and(|own| own.is_held && own.payload == payload) {
             return Ok(None);

@@ -132,7 +132,7 @@ impl<'a> Ec2Session<'a> {
                 };
             }
         }
-        Err(Interrupt::Unknown("another client keeps modifying the resource".to_owned()))
+        Err(Interrupt::Unknown("another client keeps modifying the AWS resource".to_owned()))
     }
 }
 

@@ -59,7 +59,7 @@ impl<'a> OwnerTags<'a> {
     }
 
     pub(super) fn tampered_error(&self, key: &ActionKey) -> String {
-        format!("tag {PREFIX}{key} on {} was modified externally", self.id)
+        format!("tag {PREFIX}{key} on {} was modified outside Watchfire", self.id)
     }
 
     pub(super) fn write(&self, owners: &[OwnerTag<'_>]) -> Ec2Call {

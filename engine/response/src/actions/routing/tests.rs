@@ -74,7 +74,7 @@ fn category_resolves_to_configured_actuators() {
             "no integration is configured for security-category switch",
         ),
         (category("ips"), address(), "no integration is configured for gone"),
-        (category("aaa"), address(), "files cannot run this command: it can only deny accounts"),
+        (category("aaa"), address(), "files cannot run this command: it can only lock accounts"),
         (
             category("firewall"),
             json!({ "domain_name": "a.example" }),

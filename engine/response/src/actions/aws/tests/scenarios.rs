@@ -251,7 +251,7 @@ fn ineffective_change_is_rejected(cloud: &Cloud) {
     let wrong =
         site(&json!({ "quarantine_group": spare, "network_acl": acl, "rules": [101, 199] }));
     cloud.assert_rejected(&wrong, &contain("web1"), "revoke its outbound rules");
-    cloud.assert_rejected(&wrong, &deny("203.0.113.7"), " is allowed");
+    cloud.assert_rejected(&wrong, &deny("203.0.113.7"), "before rules that allow");
     cloud.assert_rejected(&cloud.site(), &contain("--debug"), "0 instances");
     moto.ec2(&format!(
         "run-instances --image-id ami-12345678 --subnet-id {subnet} \
