@@ -148,12 +148,12 @@ enum Command {
     /// Show region health; drain, isolate or fail over a region
     #[command(subcommand)]
     Region(region::RegionCommand),
-    /// List workloads and their owners, and move workloads between nodes
+    /// List workloads (partitions of the entities) and their owners, or move one to another node
     #[command(subcommand)]
     Workload(workload::WorkloadCommand),
     /// Monitor a cluster in the terminal: alerts, findings, actors and nodes
     Console(tui::Arguments),
-    /// Show each node's supervision tree and the status of its actors
+    /// Show the health of each node's internal components (actors) as a supervision tree
     Actors(actors::Arguments),
     /// Manage HTTP API access: users, sign-in links and API keys
     #[command(subcommand)]

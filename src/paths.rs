@@ -42,7 +42,7 @@ pub fn require_logs(
 /// Expands paths into logs to follow, skipping rotated files.
 fn followed(paths: &[PathBuf]) -> Result<ExpandedInputs> {
     if paths.iter().any(|path| path.as_os_str() == "-") {
-        bail!("--follow reads files; omit it to read standard input to its end");
+        bail!("--follow reads files, not `-`; omit --follow to read standard input");
     }
     let (walked, rotated) = host::walk_followable(paths);
     if let Some(first) = rotated.first() {
@@ -75,7 +75,7 @@ fn explain_no_input(paths: &[PathBuf]) -> String {
         reasons.push(format!("hidden files, which are read only when named: {}", walked.hidden));
     }
     if walked.special > 0 {
-        reasons.push(format!("sockets, devices and pipes in directories: {}", walked.special));
+        reasons.push(format!("sockets, devices and pipes skipped: {}", walked.special));
     }
     match (reasons.is_empty(), walked.problems.is_empty()) {
         (false, _) => reasons.join("; "),

@@ -13,8 +13,8 @@ use std::process::ExitCode;
 const TOP_COUNT: usize = 20;
 
 const AFTER_HELP: &str = "\
-Each node runs a tree of actors. A supervisor restarts failed actors, and stops the node if they
-keep failing. The contacted node collects the status of the others.
+Each node runs a tree of internal components, called actors. A supervisor restarts failed actors,
+and stops the node if they keep failing. The contacted node collects the status of the others.
 
 Examples:
   watchfire actors                          show the trees of all nodes

@@ -24,7 +24,7 @@ pub struct Arguments {
     /// Number of hosts that cause most of the traffic
     #[arg(long, default_value_t = 10_000)]
     hot: usize,
-    /// Number of detection shards [default: one per CPU]
+    /// Number of shards that analyze events in parallel [default: one per CPU]
     #[arg(long, default_value_t = 0, hide_default_value = true)]
     shards: usize,
     /// Events per second at which latency is measured [default: half the measured throughput]

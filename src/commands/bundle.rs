@@ -17,28 +17,28 @@ use std::process::ExitCode;
 const AFTER_HELP: &str = "\
 `watchfire train` creates a bundle. Each rollout stage is committed to the control log:
   register   one node validates the bundle; all nodes then fetch it by hash and validate it
-  shadow     nodes score a sample of events with it, without effect, and report when ready
+  shadow     nodes score a sample of events with it, creating no findings, and report when ready
   canary     the nodes of one region use it; the leader compares it with the bundle it replaces
   activate   all nodes use it from their next batch
-A bundle that clearly performs worse (new false positives, missing votes, latency) is rolled back
+A bundle that clearly performs worse (new false positives, missing scores, latency) is rolled back
 automatically at any stage. Advance the rollout manually or with --auto.
 
 Examples:
   watchfire train --output office.model last-month/
-  watchfire bundle register office.model --auto   roll out as far as the evidence allows
-  watchfire bundle list                           show stages, evidence and each node's bundle
+  watchfire bundle register office.model --auto   advance whenever a stage's checks pass
+  watchfire bundle list                           show stages, results and each node's bundle
   watchfire bundle compare 2 3 --on yesterday/    compare the incidents of two bundles
   watchfire bundle canary 3 --region eu
   watchfire bundle activate 3 --plan              preview the change
   watchfire bundle rollback 3
-  watchfire bundle retire 3                       free a slot; a cluster stores 32 bundles";
+  watchfire bundle retire 3                       delete it; a cluster stores up to 32 bundles";
 
 #[derive(Subcommand)]
 #[command(after_help = AFTER_HELP)]
 pub enum BundleCommand {
     /// Upload a bundle to the cluster; every node validates it
     Register(RegisterArgs),
-    /// Score a sample of events with a bundle on all nodes, without affecting verdicts
+    /// Score a sample of events with a bundle on all nodes, without affecting findings
     Shadow(StepArgs),
     /// Use a bundle in one region
     Canary(CanaryArgs),
@@ -48,7 +48,7 @@ pub enum BundleCommand {
     Rollback(StepArgs),
     /// Delete an unused bundle to make room for others
     Retire(RetireArgs),
-    /// List bundles with their stage and evidence, and the bundle that each node uses
+    /// List bundles with their stage and check results, and the bundle that each node uses
     List(ClusterArgs),
     /// Analyze the same logs with two bundles and compare the incidents
     Compare(compare::CompareArgs),
@@ -59,7 +59,7 @@ pub struct RegisterArgs {
     /// Bundle file
     #[arg(value_name = "FILE")]
     file: PathBuf,
-    /// Advance through shadow, canary and activation automatically, as far as the evidence allows
+    /// Advance through shadow, canary and activation automatically, as each stage's checks pass
     #[arg(long)]
     auto: bool,
     /// Print the plan without changing anything

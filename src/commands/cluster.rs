@@ -30,7 +30,7 @@ pub enum ClusterCommand {
     Status(ClusterArgs),
     /// List the members of the cluster
     Members(ClusterArgs),
-    /// Promote a learner to a voter
+    /// Promote a learner (a non-voting member) to a voter
     Promote(MemberArgs),
     /// Demote a voter to a learner, which replicates the control log but does not vote
     Demote(MemberArgs),
@@ -44,12 +44,12 @@ pub enum ClusterCommand {
     /// Show, set or clear cluster-wide flags
     #[command(after_help = FLAG_HELP)]
     Flag(FlagArgs),
-    /// Make a member snapshot and compact its control log now
+    /// Make a member take a snapshot and compact its control log now
     Snapshot(MemberArgs),
 }
 
 const FLAG_HELP: &str = "\
-Reads are linearizable: the leader first confirms its leadership with a quorum. With --local, any
+Reads return the latest value: the leader first confirms its role with a quorum. With --local, any
 node responds immediately with its own, possibly stale state.
 
 Examples:

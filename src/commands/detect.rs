@@ -48,7 +48,7 @@ pub struct Arguments {
     #[arg(required_unless_present = "listen", value_name = "PATH")]
     paths: Vec<PathBuf>,
     /// Receive syslog over UDP at this address, one record per datagram; implies --follow. Under
-    /// overload, records are shed and counted, lowest priority first
+    /// overload, records are dropped and counted, lowest priority first
     #[arg(long, value_name = "ADDRESS:PORT")]
     listen: Vec<SocketAddr>,
     /// Keep reading as files grow and rotate. After a stop or crash, the next run resumes where
@@ -71,7 +71,7 @@ pub struct Arguments {
     /// Disable the built-in rules
     #[arg(long)]
     no_shipped_rules: bool,
-    /// False positive budget of the models: N/day, N/million (events) or N%
+    /// Acceptable rate of false positives from the models: N/day, N/million (events) or N%
     #[arg(long, default_value = "10/million", value_name = "RATE")]
     budget: Budget,
     /// Write findings as OCSF 1.8 Detection Findings, one JSON object per line; `-` is standard
@@ -101,7 +101,7 @@ pub struct Arguments {
     no_state: bool,
     #[command(flatten)]
     dates: DateArgs,
-    /// Number of detection shards, each with its own threads [default: one per CPU]
+    /// Number of shards that analyze events in parallel, at most 16 [default: one per CPU]
     #[arg(long, default_value_t = 0, hide_default_value = true)]
     shards: usize,
     /// Training seed: the same data and seed give the same models

@@ -10,7 +10,7 @@ mod users;
 
 #[derive(Subcommand)]
 pub enum EvaluateCommand {
-    /// Train on one table, score another, and compare the verdicts with its labels
+    /// Train on one table, score another, and compare the results with its labels
     Tabular(tabular::Args),
     /// Train on normal event sessions and detect abnormal ones
     Sequences(sequences::Args),

@@ -27,7 +27,7 @@ Examples:
   watchfire exceptions add --address 198.51.100.0/24 --reason pentest --for 8w
   watchfire exceptions list
   watchfire exceptions remove 5d0c
-  watchfire exceptions list --cluster watchfire-cluster/operator.toml    list a cluster's";
+  watchfire exceptions list --cluster watchfire-cluster/operator.toml    in a cluster";
 
 /// Default lifetime of an exception. Exceptions expire so that they get reviewed.
 const DEFAULT_LIFETIME: &str = "30d";
@@ -285,7 +285,7 @@ fn format_exception(one: &ExceptionStatus) -> String {
     let summary = match (verdicts, partly) {
         (0, 0) => "nothing suppressed yet".to_owned(),
         (_, 0) => format!("suppressed {all}"),
-        _ => format!("suppressed {all}, and {} partially", number(partly)),
+        _ => format!("suppressed {all}, and some matches in {} more", number(partly)),
     };
     let last =
         if verdicts + partly > 0 { format!(", last at {}", time(last)) } else { String::new() };

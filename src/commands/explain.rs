@@ -18,7 +18,7 @@ use std::process::ExitCode;
 
 const AFTER_HELP: &str = "\
 Examples:
-  watchfire explain 3f2a9c            show votes, rules, features and a counterfactual
+  watchfire explain 3f2a9c            show votes, rules, features and what would make it benign
   watchfire explain --verify 3f2a9c   also reproduce the scores with the stored models
   watchfire explain 3f2a9c --cluster watchfire-cluster/operator.toml   a cluster's finding";
 
@@ -31,7 +31,7 @@ pub struct Arguments {
     /// Score it again with the same models and compare bit for bit; exits with code 4 on a mismatch
     #[arg(long)]
     verify: bool,
-    /// False positive budget under which the counterfactual must be benign
+    /// False positive budget to use when showing what would make the event benign
     #[arg(long, default_value = "10/million", value_name = "RATE")]
     budget: Budget,
     #[command(flatten)]
@@ -48,15 +48,15 @@ pub async fn run(args: &Arguments) -> Result<ExitCode> {
     let depth = ExplainOptions { budget: args.budget, verify: args.verify };
     let (explained, missing) = findings.explain(record.id, &depth).await?;
     for (node, reason) in &missing {
-        eprintln!("watchfire: {node} is unreachable, so its verdicts are missing: {reason}");
+        eprintln!("watchfire: {node} is unreachable, so its matching events are missing: {reason}");
     }
     if explained.is_empty() && !missing.is_empty() {
-        bail!("none of the reachable nodes has verdicts for {}", record.id);
+        bail!("none of the reachable nodes has the matching events of finding {}", record.id);
     }
     if explained.is_empty() {
         eprintln!(
-            "watchfire: no stored verdicts for this finding: they were evicted, or their node was \
-             removed"
+            "watchfire: this finding's matching events are no longer stored: they were deleted to \
+             make room, or their node was removed"
         );
     }
     let incident = findings.incident_of(record.id).await?;

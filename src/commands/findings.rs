@@ -54,7 +54,7 @@ replicates to the others shortly afterwards. If two changes to a field conflict,
 
 Examples:
   watchfire findings set 3f2a9c --status closed --classification fp   close a false positive
-  watchfire findings set 3f2a9c --unassign --severity none            undo both changes";
+  watchfire findings set 3f2a9c --unassign --severity none            clear assignee and override";
 
 #[derive(Args)]
 pub struct CommonArgs {

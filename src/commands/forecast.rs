@@ -55,10 +55,10 @@ pub struct Arguments {
     /// Table to forecast: series,[origin],t,value; `-` is standard input
     #[arg(long, value_name = "CSV", required_unless_present_any = ["backtest", "threats"])]
     input: Option<PathBuf>,
-    /// Backtest this table: evaluate forecasts from past origins against simple baselines
+    /// Backtest this table: forecast from past points in time, and compare with simple baselines
     #[arg(long, value_name = "CSV", conflicts_with_all = ["input", "output", "report"])]
     backtest: Option<PathBuf>,
-    /// Number of backtest origins, one day apart; the latest is one horizon before the end
+    /// Number of past points to forecast from, one day apart; the last is --horizon before the end
     #[arg(long, default_value_t = 8, value_name = "N", requires = "backtest")]
     origins: usize,
     #[command(flatten)]
@@ -220,7 +220,7 @@ pub fn run(arguments: &Arguments) -> Result<()> {
     if to_terminal {
         return output::print_forecasts(&results, all);
     }
-    eprintln!("{all} series forecast, {critical} critical windows, {weak} with low confidence");
+    eprintln!("{all} series forecast ({weak} with low confidence), {critical} critical windows");
     Ok(())
 }
 

@@ -26,7 +26,7 @@ Examples:
   watchfire indicators update feodo new.csv
   watchfire indicators list
   watchfire indicators remove feodo
-  watchfire detect --indicators bundle.json logs/  use a list once";
+  watchfire detect --indicators bundle.json logs/  use a list for this run only";
 
 #[derive(Subcommand)]
 #[command(after_help = AFTER_HELP)]

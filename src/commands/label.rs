@@ -53,7 +53,7 @@ pub struct Arguments {
     /// List all labels
     #[arg(long, conflicts_with_all = ["finding", "label"])]
     list: bool,
-    /// False positive budget for which the effect is shown
+    /// False positive budget to use when showing how the label changes scores and thresholds
     #[arg(long, default_value = "10/million", value_name = "RATE")]
     budget: Budget,
     #[command(flatten)]
@@ -139,16 +139,16 @@ fn print_change(change: &LabelEffect) {
         None => "decided by rules".to_owned(),
     };
     println!(
-        "    model verdict on this event alone: {}, with labels {}",
+        "    model result for this event alone: {} without labels, {} with labels",
         describe(change.ensemble[0]),
         describe(change.ensemble[1])
     );
     if let [Some(before), Some(after)] = change.bayes {
-        println!("    Bayes: {before:.3} nats, with labels {after:.3}");
+        println!("    Bayes detector score: {before:.3} without labels, {after:.3} with labels");
     }
     let [before, after] = change.threshold;
     println!(
-        "    detector threshold for {} events: {before:.2}, with labels {after:.2}",
+        "    detector threshold for {} events: {before:.2} without labels, {after:.2} with labels",
         change.class.name()
     );
 }

@@ -37,13 +37,13 @@ pub enum LearningCommand {
     Inspect(ClusterArgs),
     /// Start a training cycle and wait for its result; interrupting does not cancel it
     Run(ClusterArgs),
-    /// Cancel any work in progress, and start no cycle until resumed
+    /// Cancel any training in progress, and start no new cycle until `resume`
     Pause(ClusterArgs),
-    /// Keep the active bundle: cycles continue, but better models are only registered
+    /// Keep the active bundle: cycles continue, but better models are registered, not rolled out
     Pin(ClusterArgs),
     /// Run cycles and roll out better models automatically
     Resume(ClusterArgs),
-    /// Configure the schedule and resource limits of cycles
+    /// Configure the schedule and resource limits of training cycles
     Set(SetArgs),
     /// Simulate a month with a new office, a new application and two attacks
     Month(month::MonthArgs),

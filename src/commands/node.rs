@@ -145,7 +145,7 @@ fn reloadable_rules(config: &NodeConfig) -> Result<ReloadableRules> {
         // Cluster-wide documents must not prevent a node from starting. Set them aside; they are
         // then validated again one by one.
         Err(reason) if DocumentStore::open(&config.data).quarantine_all()? > 0 => {
-            tracing::error!(%reason, "quarantined the cluster's rules and indicators");
+            tracing::error!(%reason, "cannot load the cluster's rules and indicators; quarantined");
             ReloadableRules::new(Box::new(load))
         }
         read => read,

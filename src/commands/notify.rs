@@ -97,7 +97,7 @@ pub struct AddArgs {
     /// Allow a destination on this machine or in a private network
     #[arg(long, global = true)]
     internal: bool,
-    /// Allow an unencrypted connection to another machine, which can be read in transit
+    /// Allow an unencrypted connection to another machine; messages can be read in transit
     #[arg(long, global = true)]
     plain: bool,
     #[command(flatten)]
@@ -116,7 +116,7 @@ pub enum ChannelKind {
         /// Workflow URL, or @FILE
         url: String,
     },
-    /// A PagerDuty service: one alert per attack, resolved when the attack is closed
+    /// A PagerDuty service: one alert per incident, resolved when the incident is closed
     Pagerduty {
         /// Integration key of the service, or @FILE
         key: String,
@@ -124,7 +124,7 @@ pub enum ChannelKind {
         #[arg(long)]
         url: Option<String>,
     },
-    /// A Jira Cloud project: one issue per attack
+    /// A Jira Cloud project: one issue per incident
     Jira {
         /// Site URL, such as https://example.atlassian.net
         url: String,

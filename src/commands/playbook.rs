@@ -78,7 +78,7 @@ pub struct ReplayArgs {
     /// Number of days to look back
     #[arg(long, default_value_t = 30)]
     days: u32,
-    /// Value of an external variable that findings do not supply (repeatable)
+    /// Value of a playbook's external variable that findings do not supply (repeatable)
     #[arg(long = "set", value_name = "NAME=VALUE", value_parser = parse_variable)]
     values: Vec<(String, String)>,
     #[command(flatten)]

@@ -13,8 +13,8 @@ const AFTER_HELP: &str = "\
 Each workload (a partition of the entities) has a home region and a failover region. When a quorum
 of voters considers a node or region failed, its workloads fail over automatically, and return when
 it recovers. Use these commands for events that the nodes cannot detect, such as planned
-maintenance. A directive is stored in the control log and applies until `failback`, even if the
-leader changes.
+maintenance. A drain, failover or isolation is stored in the control log as a directive, and
+applies until `failback`, even if the leader changes.
 
 A new owner resumes from the previous owner's last checkpoint, usually at most ten seconds old.
 `status --output json` shows the age of each node's replicated checkpoints as `checkpoint_sent_ms`,
@@ -25,7 +25,7 @@ Examples:
   watchfire region drain us --plan         preview the moves
   watchfire region drain us                empty the region before maintenance
   watchfire region failback us             resume the region; its workloads return
-  watchfire region isolate us              fail over, and grant its nodes no leases
+  watchfire region isolate us              fail over, and let its nodes own no workloads
 
 Exit codes: 0 done, 1 failed or not complete, or a region is unhealthy.";
 
@@ -40,7 +40,7 @@ pub enum RegionCommand {
     Failover(RegionArgs),
     /// End a drain, failover or isolation; the region's workloads return
     Failback(RegionArgs),
-    /// Isolate a region: fail it over and grant its nodes no leases
+    /// Isolate a region: fail it over and grant its nodes no leases, so they can own no workloads
     Isolate(RegionArgs),
 }
 

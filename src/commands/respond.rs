@@ -87,7 +87,7 @@ pub struct RunArgs {
     /// __class__ and __severity__ to a playbook that declares them as external
     #[arg(long, value_name = "ID")]
     finding: Option<String>,
-    /// Value of an external variable (repeatable)
+    /// Value of a variable that the playbook declares as external (repeatable)
     #[arg(long = "set", value_name = "NAME=VALUE", value_parser = parse_variable)]
     values: Vec<(String, String)>,
     /// Require approval before each action

@@ -42,9 +42,9 @@ pub enum RulesCommand {
     On(manage::SwitchArgs),
     /// Add rules from a directory, an archive or an HTTPS URL for all later runs
     Add(manage::AddArgs),
-    /// Reload added sources and list new, changed and removed rules
+    /// Reload the rule sources added with `add`, and list new, changed and removed rules
     Update(manage::UpdateArgs),
-    /// Remove an added source
+    /// Remove a rule source that was added with `add`
     Remove(manage::RemoveArgs),
 }
 

@@ -21,8 +21,8 @@ use std::time::Duration;
 use tokio::sync::watch;
 
 const AFTER_HELP: &str = "\
-Events are routed to the nodes that own their entities. An acknowledged event has a stored verdict;
-the durability class determines where it is stored:
+Events are routed to the nodes that own their entities. An event is acknowledged once its result
+is stored; --durability determines where:
   local    on the disk of the node that analyzed it
   region   on a majority of the nodes in that region
   global   also in another region
@@ -48,7 +48,7 @@ pub struct Arguments {
     /// Preferred node, by name or address; other nodes are used while it is unreachable
     #[arg(long, value_name = "NODE")]
     to: Option<String>,
-    /// Durability class of acknowledgements: local, region or global
+    /// Where results must be stored before events are acknowledged: local, region or global
     #[arg(long, default_value = "local")]
     durability: Durability,
     /// Source name, unique per log [default: derived from the host, path and first bytes]

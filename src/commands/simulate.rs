@@ -38,7 +38,7 @@ pub enum SimulateCommand {
     Run(Run),
     /// Replay the run in a report and show the events before the violation
     Replay(ReplayArgs),
-    /// Find the smallest plan that still violates the same invariant
+    /// Find the smallest plan of faults and operations that still violates the same invariant
     Shrink(ShrinkArgs),
     /// Search for failures with random faults of every kind, for a limited time
     Explore(ExploreArgs),
@@ -64,7 +64,7 @@ pub struct Run {
     /// Inclusive range of seeds [default: the experiment's range]
     #[arg(long, value_name = "FROM..TO", value_parser = parse_seeds)]
     seeds: Option<SeedRange>,
-    /// World to run in: virtual, in-process, processes (real nodes in network namespaces; one run
+    /// Environment: virtual, in-process, processes (real nodes in network namespaces; one run
     /// at a time, as root on Linux), or all of them in turn [default: the experiment's world]
     #[arg(long, value_parser = parse_world)]
     world: Option<WorldKind>,
@@ -86,7 +86,7 @@ pub struct ExploreArgs {
     /// First seed [default: 1]
     #[arg(long, default_value_t = 1, hide_default_value = true)]
     from: u64,
-    /// World to run in: virtual or in-process
+    /// Environment to run in: virtual or in-process
     #[arg(long, default_value = "virtual", value_parser = parse_world)]
     world: WorldKind,
     #[command(flatten)]

@@ -67,7 +67,7 @@ pub struct Arguments {
     /// (repeatable). `generate` creates a day of logs with attacks. The next run resumes the feed
     #[arg(long, value_name = "PATH|generate")]
     feed: Vec<PathBuf>,
-    /// Durability class of the feed: local, region or global
+    /// Where the feed's results must be stored, as for `watchfire send`: local, region or global
     #[arg(long, default_value = "region", requires = "feed")]
     durability: Durability,
     /// Run without the HTTP API
@@ -223,7 +223,7 @@ fn log_path(dir: &Path, node: &PlannedNode) -> PathBuf {
 
 fn last_line(log: &Path) -> String {
     let text = std::fs::read_to_string(log).unwrap_or_default();
-    text.lines().next_back().unwrap_or("the log is empty").to_owned()
+    text.lines().next_back().unwrap_or("the node's log is empty").to_owned()
 }
 
 /// Starts a node process. The node exits when its standard input closes, so it ends with this

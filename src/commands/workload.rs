@@ -9,7 +9,7 @@ use std::process::ExitCode;
 
 const AFTER_HELP: &str = "\
 A workload is a partition of the entities. One node owns it and analyzes its events while holding a
-lease. Each change of owner increments the epoch, which fences off former owners.
+lease. Each change of owner increments the epoch, so that former owners can no longer write.
 
 Examples:
   watchfire workload list                       list workloads with home, owner and epoch

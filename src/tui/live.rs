@@ -119,7 +119,7 @@ async fn execute(
             let (explained, missing) = findings.explain(id, &depth).await?;
             let mut text = explanation::text(&record.to_finding(), &explained).unwrap_or_default();
             for (node, error) in missing {
-                text += &format!("\n{node} is unreachable, so its verdicts are missing: {error}\n");
+                text += &format!("\n{node} is unreachable, so its events are missing: {error}\n");
             }
             Ok(ConsoleResponse::Explanation(id, text))
         }

@@ -75,10 +75,11 @@ pub struct EgressPolicy {
 }
 
 impl EgressPolicy {
-    /// Checks that `address` is allowed. The error gives advice.
     pub fn check(self, address: IpAddr) -> Result<(), String> {
         match classify(address) {
-            AddressClass::Forbidden => Err(format!("{address} is not an allowed destination")),
+            AddressClass::Forbidden => Err(format!(
+                "{address} is not an allowed destination: unroutable, link-local or cloud metadata"
+            )),
             AddressClass::Internal if !self.internal => Err(format!(
                 "{address} is a loopback or private address: add the channel with --internal to \
                  allow it"

@@ -88,7 +88,7 @@ impl Follower {
                 f.newer_than(at.modified).or_else(ignore_missing_dir).map_err(f.io_error())?;
             if at.offset > 0 {
                 f.next += 1;
-                f.gap = Some("the last file read no longer exists, and no copy was found".into());
+                f.gap = Some("the last file read no longer exists; lines may be lost".into());
             }
         }
         Ok(f)
@@ -248,7 +248,7 @@ impl Follower {
         }
         self.queued = self.next_in_chain(own).map_err(self.io_error())?;
         self.current = None;
-        let gap = Some("the file was truncated, and no copy was found".into());
+        let gap = Some("the file was truncated, and no copy was found; lines may be lost".into());
         Ok(Some(Step::NextSegment { gap }))
     }
 

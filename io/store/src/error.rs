@@ -29,11 +29,11 @@ pub enum Error {
     #[error("{NEWER} ({detail}): {NEWER_ADVICE}")]
     NewerRecord { detail: String },
     /// A value exceeds its limit. Nothing was written.
-    #[error("{subject}: {found} exceeds the limit of {limit}")]
+    #[error("cannot write to the state: {subject}: {found} exceeds the limit of {limit}")]
     Limit { subject: &'static str, found: usize, limit: usize },
     /// A ledger entry partially overlaps the accounted range, which would count some events twice.
     /// Nothing was written.
-    #[error("ledger of {name}: {start}..{end} overlaps the range recorded up to {accounted}")]
+    #[error("source {name}: range {start}..{end} overlaps the input counted up to {accounted}")]
     Overlap { name: String, start: u64, end: u64, accounted: u64 },
     /// A value could not be encoded. Nothing was written.
     #[error(transparent)]

@@ -10,7 +10,7 @@ pub fn sentence(new: &NewDevice) -> String {
         true => "",
         false => " Most unusual events (not confirmed):",
     };
-    format!("{device} ({events}): this device is new: still learning.{suffix}")
+    format!("{device} ({events}): this device is new: still learning its baseline.{suffix}")
 }
 
 /// Describes the number of devices beyond the first `shown`, if there are any.

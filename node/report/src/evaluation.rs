@@ -52,9 +52,9 @@ pub fn evaluation(e: &Evaluation, inputs: &EvaluationInputs) -> String {
                         (number(e.rows.1 as u64)) " attacks. False positive budget: "
                         (e.budget.to_string()) "."
                         @if e.repeats != (0, 0) {
-                            " Of these, " (number(e.repeats.0 as u64)) " and "
-                            (number(e.repeats.1 as u64)) " are frequent repeats from the same \
-                                 source and are not scored separately."
+                            " Of these, " (number(e.repeats.0 as u64)) " benign rows and "
+                            (number(e.repeats.1 as u64)) " attacks are frequent repeats from the \
+                                 same source and are not scored separately."
                         } }
                 } }
                 main {
@@ -72,8 +72,8 @@ fn metrics_section(e: &Evaluation) -> Markup {
     html! {
         section aria-labelledby="measures-h" {
             h2 #measures-h { "Metrics" }
-            p.sub { "AUC and TPR at 1% FPR are independent of the threshold. FPR and TPR "
-                "use the calibrated threshold. Intervals are 95% confidence intervals." }
+            p.sub { "FPR and TPR (false and true positive rates) use the calibrated threshold; "
+                "AUC and TPR at 1% FPR do not depend on it. Intervals are at 95% confidence." }
             div.scroll { table {
                 thead { tr {
                     th { "" } th.r { "ROC-AUC" } th.r { "interval" } th.r { "PR-AUC" }

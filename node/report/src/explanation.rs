@@ -33,7 +33,7 @@ pub fn text(finding: &Finding, explained: &[ExplainedVerdict]) -> Result<String,
             }
             ModelExplanation::OtherClass => {
                 let class = item.example.class.name();
-                writeln!(out, "  the bundle has no models for {class} events")?;
+                writeln!(out, "  the model bundle has no models for {class} events")?;
             }
             ModelExplanation::Decided { dossier, verified } => {
                 write_dossier(&mut out, dossier)?;
@@ -142,7 +142,7 @@ fn write_dossier(out: &mut String, dossier: &Dossier) -> fmt::Result {
     match &dossier.counterfactual {
         None => writeln!(out, "  no small change makes the event benign"),
         Some(changes) if changes.is_empty() => {
-            writeln!(out, "  the detectors alone score the event as benign")
+            writeln!(out, "  without the rules, the detectors score the event as benign")
         }
         Some(changes) => {
             writeln!(out, "  the event would be benign with:")?;

@@ -173,7 +173,7 @@ fn tiles(r: &RunReport) -> Markup {
             (tile("Decided by rules", &number(v.by_rules), &format!("{} by detectors",
                 number(v.by_voters))))
             (tile("Missing model scores", &number(missing), if missing == 0 { "none" } else {
-                "see Run" }))
+                "see the Run section" }))
             (tile("Quarantined", &number(counts.quarantined), "malformed records"))
         }
     }

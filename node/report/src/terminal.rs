@@ -94,10 +94,8 @@ fn state(page: &mut TextPage, r: &RunReport) {
             let Some(b) = &r.bundle else { return };
             let (version, id, budget) = (visible(&b.version), &b.id, visible(&r.budget));
             let rows = plural(b.rows, "benign row", "benign rows");
-            page.note(
-                "State",
-                &format!("ready: bundle {version} ({id:.12}), {rows}, budget {budget}"),
-            );
+            let text = format!("ready: bundle {version} ({id:.12}), {rows}, budget {budget}");
+            page.note("State", &text);
         }
     }
 }
@@ -186,23 +184,22 @@ fn missing_detectors(page: &mut TextPage, r: &RunReport) {
 fn suppressed(page: &mut TextPage, r: &RunReport) {
     for by in r.hidden.by.iter().take(MAX_EXCEPTIONS) {
         let verdicts = match (by.verdicts, by.partly) {
-            (0, partly) => format!("part of {}", plural(partly, "event", "events")),
+            (0, partly) => format!("some matches in {}", plural(partly, "event", "events")),
             (all, 0) => plural(all, "event", "events"),
             (all, partly) => {
-                format!("{} and part of {}", plural(all, "event", "events"), number(partly))
+                let (all, partly) = (plural(all, "event", "events"), number(partly));
+                format!("{all} and some matches in {partly} more")
             }
         };
         let (id, scope, reason) = (&by.exception, visible(&by.scope), visible(&by.reason));
-        page.note(
-            "Hidden",
-            &format!("{verdicts} suppressed by exception {id} ({scope}): {reason}"),
-        );
+        let text = format!("{verdicts} suppressed by exception {id} ({scope}): {reason}");
+        page.note("Hidden", &text);
     }
     let more = r.hidden.by.len().saturating_sub(MAX_EXCEPTIONS) as u64;
     if more > 0 {
         let more = plural(more, "more exception", "more exceptions");
         let all = plural(r.hidden.verdicts, "event", "events");
-        page.note("Hidden", &format!("{all} in total, including {more}"));
+        page.note("Hidden", &format!("{all} suppressed in total; {more} not listed"));
     }
 }
 

@@ -24,11 +24,11 @@ pub fn shed_reason(key: &str) -> &str {
 pub const fn absence(a: Absence) -> &'static str {
     match a {
         Absence::Learning => "still learning",
-        Absence::Down => "down",
+        Absence::Down => "detector not running",
         Absence::Late => "timed out",
         Absence::Failed => "failed",
-        Absence::NotANumber => "not a number",
-        Absence::BreakerOpen => "circuit breaker open",
+        Absence::NotANumber => "the score was not a number",
+        Absence::BreakerOpen => "paused after repeated failures",
     }
 }
 

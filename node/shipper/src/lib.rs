@@ -48,7 +48,7 @@ pub enum Error {
     Read(#[from] ReadError),
     #[error(transparent)]
     Follow(#[from] follow::Error),
-    #[error("the reader panicked")]
+    #[error("internal error: the log reader panicked; please report this")]
     Panicked,
     #[error("a pipe needs a source name: set one with --source")]
     UnnamedPipe,
@@ -61,8 +61,8 @@ pub enum Error {
     SourceInUse { name: String, events: u64 },
     /// The log starts like a previously sent one, but differs before that one's saved `offset`.
     #[error(
-        "the log starts like the one sent as {name}, but differs before the saved position (byte \
-         {offset}): choose another --source"
+        "the log starts like the one sent as {name}, but differs within the {offset} bytes already \
+         sent: choose another --source to send it as a new log"
     )]
     ContentMismatch { name: String, offset: u64 },
 }

@@ -64,14 +64,14 @@ pub fn run(args: &Arguments) -> Result<()> {
                 number(rate as u64)
             );
             if args.instructions && line.starts_with("detect") {
-                print!(" {:>8} instructions", number(program.instructions(line)? / events));
+                print!(" {:>8} instructions/event", number(program.instructions(line)? / events));
             }
             println!();
         }
         if let [this, beside] = &all[..] {
             let ratio = |(a, b): (&Timing, &Timing)| [a[0] / b[0], a[1] / b[1]];
             let [wall, cpu] = medians(&this.iter().zip(beside).map(ratio).collect::<Vec<_>>());
-            println!("  ratio of this to beside: {wall:.2} wall time, {cpu:.2} CPU time");
+            println!("  this binary relative to --beside: {wall:.2} wall time, {cpu:.2} CPU time");
         }
     }
     Ok(())

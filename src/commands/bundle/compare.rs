@@ -27,10 +27,10 @@ pub struct CompareArgs {
     /// Log files or directories. They are analyzed with the built-in rules, and no state is saved
     #[arg(long, required = true, num_args = 1.., value_name = "PATH")]
     on: Vec<PathBuf>,
-    /// False positive budget
+    /// False positive budget: N/day, N/million (events) or N%
     #[arg(long, default_value = "10/million", value_name = "RATE")]
     budget: Budget,
-    /// A different budget for B, to compare thresholds
+    /// A different budget for the second bundle, to compare thresholds
     #[arg(long, value_name = "RATE")]
     budget_b: Option<Budget>,
     #[command(flatten)]

@@ -29,7 +29,7 @@ pub fn run(ConfigFileArgs { file, printed }: &ConfigFileArgs) -> Result<ExitCode
         if problems.is_empty() {
             return format!("{file}: valid, {node}");
         }
-        format!("{file}: the settings are valid, {node}, but\n  {}", problems.join("\n  "))
+        format!("{file}: the settings are valid for {node}, but:\n  {}", problems.join("\n  "))
     })?;
     Ok(crate::exit::success_if(problems.is_empty()))
 }

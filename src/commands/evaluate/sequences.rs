@@ -11,8 +11,8 @@ use std::time::Instant;
 
 const AFTER_HELP: &str = "\
 Each line is a session: event numbers or names, separated by spaces. Rows are numbered from 0,
-first the normal file and then the abnormal one. `score` is the surprisal of the session's least
-likely event, and `sequence` is its calibrated tail.";
+first the normal file and then the abnormal one. `score` measures how unexpected the session's least
+likely event is. `sequence` is its rarity among normal sessions as -log10: 3 means 1 in 1,000.";
 
 #[derive(clap::Args)]
 #[command(after_help = AFTER_HELP)]

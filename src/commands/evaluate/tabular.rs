@@ -33,8 +33,8 @@ printed. A table with Zeek's conn columns is read as a flow log, with the featur
 The detectors train only on benign rows. If there are other labels, an additional detector trains on
 them, weighted by how well it generalizes to attacks held out by entity, name or row. Flagged rows
 are then classified with the most similar label, or `unknown`, and a confidence. The output has one
-line per test row: row,label,score,verdict and each detector's calibrated tail. Higher scores are
-more anomalous. The threshold meets the false positive budget on held-out benign rows.
+line per test row: row,label,score,verdict and, for each detector, how rarely benign rows score as
+high. Higher scores are more anomalous. The threshold meets --budget on held-out benign rows.
 
 Examples:
   watchfire evaluate tabular --train train.csv --test test.csv --label label --benign benign \\
@@ -148,7 +148,8 @@ fn train_models(arguments: &Args, train: &TableFile, bar: &ProgressBar) -> Resul
     let train_path = || arguments.train.display().to_string();
     let labels = labels(&train.sheet, arguments).with_context(train_path)?;
     if labels.iter().all(|l| *l > 0) {
-        bail!("{}: no row has {:?} in {:?}", train_path(), arguments.benign, arguments.label);
+        let (benign, column) = (&arguments.benign, &arguments.label);
+        bail!("{}: no row has {benign:?} in {column:?}; check --benign and --label", train_path());
     }
     let chosen = ColumnOverrides { ignored: &arguments.ignore, features: &arguments.feature };
     let layout = (!train.is_flow_log)

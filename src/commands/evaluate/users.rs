@@ -15,9 +15,10 @@ const BLOCK_SIZE: usize = 100;
 const AFTER_HELP: &str = "\
 The directory contains one NAME.txt per account, with one command per line, in blocks of 100. The
 labels are CSV: `user,block,masquerader`. The first 50 blocks of each account are clean and used
-for training; later blocks with a label are scored. A later block that resembles its owner's is
-learned immediately, regardless of its label. Rows are named `user:block`. `score` is the mean
-evidence that another user typed the block, and `users` is its calibrated tail.";
+for training. Later blocks are scored in order, up to the account's last labelled block. Those that
+resemble the owner's are learned immediately, with any label or none. Only labelled blocks are
+reported, in rows named `user:block`. `score` is the mean evidence that another user typed the
+block. `users` is its rarity among clean blocks as -log10: 3 means 1 in 1,000.";
 
 #[derive(clap::Args)]
 #[command(after_help = AFTER_HELP)]
@@ -25,7 +26,7 @@ pub struct Args {
     /// Directory of command histories
     #[arg(long, value_name = "DIR")]
     commands: PathBuf,
-    /// Blocks to score, with 1 marking a masquerader
+    /// Labels of the blocks to report: 0 for the owner, 1 for a masquerader
     #[arg(long, value_name = "CSV")]
     labels: PathBuf,
     /// Output file for row, label, score and verdict
@@ -60,7 +61,7 @@ fn read_labels(path: &Path, clean: usize) -> Result<Labels> {
         }
     }
     if all.is_empty() {
-        bail!("{}: no labels beyond the clean blocks", path.display());
+        bail!("{}: no labels beyond the first {clean} blocks (--clean)", path.display());
     }
     Ok(all)
 }

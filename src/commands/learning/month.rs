@@ -21,7 +21,7 @@ pub struct MonthArgs {
     #[arg(long, default_value_t = DAYS)]
     #[arg(value_parser = value_parser!(u32).range(1..=i64::from(DAYS)))]
     days: u32,
-    /// False positive budget
+    /// False positive budget: N/day, N/million (events) or N%
     #[arg(long, default_value = "10/million", value_name = "RATE")]
     budget: Budget,
     /// Give each finding its true label at the end of its day

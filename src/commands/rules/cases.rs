@@ -113,7 +113,7 @@ fn expand_item(item: &Value) -> Result<String> {
         };
         let left = MAX_RECORDS - count;
         if times > left {
-            bail!("more than {MAX_RECORDS} records");
+            bail!("a test case has more than {MAX_RECORDS} records");
         }
         match record {
             Value::String(lines) => {

@@ -232,7 +232,7 @@ fn print_mismatch(
     fields: &[String],
 ) {
     let mark = |holds| if holds { "ok" } else { "NO" };
-    println!("{} belong to the log source {}", summary.of_source, explanation.source);
+    println!("{} belong to the rule's log source, {}", summary.of_source, explanation.source);
     println!("\nClosest record: line {} of {}, {}:", record.line, record.log, record.time);
     println!("  {}\n", record.text);
     println!("{}  log source: {}", mark(explanation.source_holds), explanation.source);

@@ -59,7 +59,7 @@ pub fn add(args: &AddArgs, state: Option<PathBuf>) -> Result<()> {
     let mut store = RuleStore::open(state)?;
     let name = match &args.name {
         Some(name) => name.clone(),
-        None => default_name(&args.source).context("specify a name with --name")?,
+        None => default_name(&args.source).context("specify a name for the source with --name")?,
     };
     if store.sources.contains_key(&name) {
         bail!("source {name} already exists; reload it with `watchfire rules update {name}`");
@@ -98,7 +98,7 @@ fn check_source(name: &str, source: &RuleSource) -> Result<()> {
     let unread: usize = set.unsupported_sources().iter().map(|(_, rules)| rules).sum();
     println!("{name}: {rules} rules from {}", source.from);
     if unread > 0 {
-        println!("  {unread} of them use unsupported log sources");
+        println!("  {unread} of them use unsupported log sources and can never fire");
     }
     Ok(())
 }

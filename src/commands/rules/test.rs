@@ -212,9 +212,9 @@ fn untested<'r>(rules: &'r RuleSet, outcomes: &[CaseOutcome]) -> Vec<(&'r str, &
     of_files
         .filter_map(|rule| match tested.get(rule.title).copied().unwrap_or_default() {
             [true, true] => None,
-            [false, true] => Some((rule.title, "no case that fires")),
-            [true, false] => Some((rule.title, "no case that stays quiet")),
-            [false, false] => Some((rule.title, "no case")),
+            [false, true] => Some((rule.title, "no `fires` test case")),
+            [true, false] => Some((rule.title, "no `quiet` test case")),
+            [false, false] => Some((rule.title, "no test cases")),
         })
         .collect()
 }

@@ -41,7 +41,7 @@ pub fn replay(arguments: &ReplayArgs) -> Result<RunVerdict> {
     let run = Run::execute(&file.plan, &file.experiment);
     let trace = format!("{:016x}", run.trace);
     if trace == file.trace_hash {
-        println!("seed {}: the same {} events again, trace {trace}", file.seed, run.steps);
+        println!("seed {}: replayed the same {} events again, trace {trace}", file.seed, run.steps);
     } else {
         if file.plan.world == WorldKind::InProcess && !in_process::IS_DETERMINISTIC {
             println!("this build cannot replay in-process runs deterministically");
@@ -99,7 +99,7 @@ fn replay_real(file: &RunReport, arguments: &ReplayArgs) -> Result<RunVerdict> {
     }
     let verdict = run.verdict();
     let [before, now] = [file.verdict, verdict].map(multi_seed::verdict_name);
-    println!("\nbefore: {before}, now: {now}");
+    println!("\nresult in the report: {before}, in this replay: {now}");
     if let Some((id, CheckResult::Broken { at, message: detail, .. })) = broken {
         println!("{id} violated at {:.6} s: {detail}", *at as f64 / 1e6);
     }
@@ -195,6 +195,6 @@ pub fn shrink(arguments: &ShrinkArgs) -> Result<RunVerdict> {
     let out = out.with_extension("toml");
     let regression = shrunk.regression(&file.experiment).map_err(anyhow::Error::msg)?;
     multi_seed::write_file(&out, &regression)?;
-    println!("  {}: the experiment, for `run` with any version", out.display());
+    println!("  {}: the experiment, for `run` with any version of Watchfire", out.display());
     Ok(RunVerdict::Fail)
 }

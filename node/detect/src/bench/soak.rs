@@ -99,7 +99,7 @@ impl SoakReport {
                 .push(format!("wrote {lines} lines ({malformed} malformed), but read {counts:?}"));
         }
         if self.verdicts != counts.events {
-            problems.push(format!("{} verdicts for {} events", self.verdicts, counts.events));
+            problems.push(format!("{} results for {} events", self.verdicts, counts.events));
         }
         if self.samples.last().is_none_or(|l| l.backpressure_stalls == 0) {
             problems.push("backpressure never applied: the source was too slow".into());
@@ -134,8 +134,8 @@ impl fmt::Display for SoakReport {
         let peak = self.samples.iter().map(|l| l.memory).fold(0.0, f64::max);
         write!(
             f,
-            "resident memory {early:.0} MiB in the second fifth, {late:.0} MiB in the last, peak \
-             {peak:.0} MiB"
+            "resident memory {early:.0} MiB at 20-40% of the run, {late:.0} MiB in the last 20%, \
+             peak {peak:.0} MiB"
         )
     }
 }

@@ -84,7 +84,7 @@ pub fn decompress(compressed: &[u8]) -> io::Result<Vec<u8>> {
     let mut text = Vec::new();
     GzDecoder::new(compressed).take(MAX_BYTES + 1).read_to_end(&mut text)?;
     if text.len() as u64 > MAX_BYTES {
-        return Err(io::Error::other(format!("the document exceeds {MAX_BYTES} bytes")));
+        return Err(io::Error::other(format!("the unpacked file exceeds {MAX_BYTES} bytes")));
     }
     Ok(text)
 }

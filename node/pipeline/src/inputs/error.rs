@@ -3,15 +3,15 @@
 /// A failure of an input as a whole.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
-    #[error("cannot receive datagrams: {0}")]
+    #[error("cannot receive syslog datagrams over UDP: {0}")]
     Datagrams(std::io::Error),
     #[error(transparent)]
     Read(#[from] host::read::Error),
     #[error(transparent)]
     Follow(#[from] host::follow::Error),
-    #[error("invalid stored position: {0}")]
+    #[error("cannot resume: invalid stored position for this log: {0}")]
     Position(String),
-    #[error("the reader panicked")]
+    #[error("internal error: the log reader panicked; please report this")]
     Panicked,
 }
 

@@ -14,7 +14,7 @@ pub fn notes(result: &SeriesForecast) -> Vec<String> {
     let mut notes = Vec::new();
     if result.forecast.weak {
         notes.push(format!(
-            "Low confidence: {} steps are too few for full validation.",
+            "Low confidence: {} steps of history are too few for full validation.",
             number(result.series.len() as u64)
         ));
     }
@@ -37,7 +37,7 @@ pub fn notes(result: &SeriesForecast) -> Vec<String> {
             .iter()
             .filter_map(|c| {
                 let share = 100.0 * c.share()?;
-                Some(format!("{share:.0}% within {}%", percent(c.level)))
+                Some(format!("{share:.0}% within the {}% interval", percent(c.level)))
             })
             .collect();
         let seen = online.coverage().first().filter(|c| c.seen > 0)?.seen;

@@ -174,10 +174,10 @@ fn example(r: &RunReport, e: &Example, n: usize, total: usize) -> Markup {
             pre.raw tabindex="0" aria-label="Raw record" { (visible_record(&truncate(&e.raw,
                 MAX_RAW_CHARS))) }
             p.versions {
-                @if e.verdict.bundle == 0 { "no bundle yet" } @else {
+                @if e.verdict.bundle == 0 { "no models trained yet" } @else {
                     "bundle " code { (format!("{:016x}", e.verdict.bundle)) }
                 }
-                " · inputs " code { (format!("{:016x}", e.verdict.inputs)) }
+                " · input hash " code { (format!("{:016x}", e.verdict.inputs)) }
                 " · decided by " (decided_by(&e.verdict))
             }
         }
@@ -206,7 +206,7 @@ fn votes(r: &RunReport, e: &Example) -> Markup {
     });
     html! {
         table.votes {
-            caption { "Votes" }
+            caption { "Votes (a tail of 3 means that 1 in 1,000 benign events scores as high)" }
             (table_head(&[Left("Detector"), Right("Score"), Right("Tail"), Right("Threshold"),
                 Left("Tail vs. threshold"), Left("Vote")]))
             tbody {

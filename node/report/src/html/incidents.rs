@@ -149,7 +149,7 @@ fn card(r: &RunReport, i: &Incident, findings: &BTreeMap<FindingId, &Finding>) -
                     @if targets.is_empty() { p.soft { "none" } }
                     @else { (name_list(&targets, targets.len() as u64)) }
                     @if omitted > 0 {
-                        p.soft { (plural(omitted, "event", "events")) " with other targets" }
+                        p.soft { (plural(omitted, "event", "events")) " with targets not listed" }
                     }
                 }
                 div {

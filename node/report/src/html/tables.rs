@@ -58,8 +58,8 @@ pub(super) fn accounts(r: &RunReport) -> Markup {
         section #accounts aria-labelledby="accounts-h" {
             h2 #accounts-h { "Accounts at risk" }
             p.sub { "Risk measures how far an account's logons deviate from its own history, "
-                "in nats, and halves every day. Thresholds: 3 medium, 6 high, 12 "
-                "critical." }
+                "as log odds (3 is about 20 to 1), and halves every day. Thresholds: 3 medium, "
+                "6 high, 12 critical." }
             div.scroll { table {
                 (table_head(&[Left("Account"), Left("Level"), Right("Risk"), Left("Time"),
                     Left("Risk factors"), Left("Recommended action")]))
@@ -113,7 +113,7 @@ pub(super) fn suppressed(r: &RunReport) -> Markup {
         section #hidden aria-labelledby="hidden-h" {
             h2 #hidden-h { "Suppressed by exceptions" }
             p.sub { (plural(r.hidden.verdicts, "event", "events")) " would have been reported. "
-                "Partial: still reported for other reasons." }
+                "Partial counts events that matched but were still reported for other reasons." }
             div.scroll { table {
                 (table_head(&[Left("Exception"), Left("Scope"), Left("Reason"), Left("Added by"),
                     Left("Expires"), Right("Events"), Right("Partial")]))
@@ -185,7 +185,7 @@ fn quality_changes(s: &SourceReport) -> Markup {
                 @for note in &s.quality { li { (quality(note)) } }
                 @if s.quality_dropped > 0 {
                     li.soft { (plural(s.quality_dropped, "more change", "more changes"))
-                        " over the limit" }
+                        " not listed" }
                 }
             }
         }
@@ -259,11 +259,11 @@ fn overload(r: &RunReport) -> Markup {
         }
         @if o.backpressure_stalls > 0 {
             dt { "Backpressure" } dd { (plural(o.backpressure_stalls, "pause", "pauses"))
-                " while the shards were busy" }
+                " in reading while detection caught up" }
         }
         @if o.evicted > 0 {
             dt { "Evicted" } dd { "state of " (plural(o.evicted, "entity", "entities"))
-                " over the limit" }
+                " discarded because the limit on tracked entities was reached" }
         }
     }
 }

@@ -140,10 +140,10 @@ pub fn events(table: &TableFile, path: &Path) -> Result<Vec<Arc<EventBatch>>> {
     let lines = batches.iter().flat_map(|b| &b.events).map(|e| e.position.line);
     let rows = (0..table.sheet.len()).map(|r| table.sheet.line(r));
     if let Some((_, row)) = lines.clone().zip(rows).find(|(event, row)| event != row) {
-        bail!("{}: line {row} is not a flow", path.display());
+        bail!("{}: line {row} is not a flow, but the table has Zeek conn columns", path.display());
     }
     if lines.count() != table.sheet.len() {
-        bail!("{}: some rows are not flows", path.display());
+        bail!("{}: some rows are not flows, but the table has Zeek conn columns", path.display());
     }
     Ok(batches)
 }

@@ -92,7 +92,7 @@ pub fn reasons(r: &Faithfulness) -> Result<String, std::fmt::Error> {
     )?;
     writeln!(
         out,
-        "  score falls by {:.2} without the top three features, {:.2} without random ones",
+        "  score falls by {:.2} without the top three features, {:.2} without three random ones",
         r.named, r.random
     )?;
     let (stated, flipped) = (r.stated, r.flipped);
