@@ -132,7 +132,7 @@ impl Blend {
     /// Validates a deserialized blend and returns the first problem, if any.
     pub fn problem(&self) -> Option<&'static str> {
         if !self.weights.iter().all(|w| w.1.is_finite() && w.1 >= 0.0) {
-            return Some("a voter weight is negative or not finite");
+            return Some("a detector weight is negative or not finite");
         }
         (!(0.0..=1.0).contains(&self.labels)).then_some("the label weight is not between 0 and 1")
     }

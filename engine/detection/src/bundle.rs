@@ -4,7 +4,6 @@
 //! The encoding is canonical, so training twice with the same rows and seed gives the same hash.
 //! Loading rejects any altered byte, decodes each model through the catalogue, and re-scores the
 //! reference rows. A node whose arithmetic differs therefore fails before it scores a real event.
-//! Distribution and activation of bundles are handled elsewhere.
 
 use crate::blend::Blend;
 use crate::calibration::Calibrator;
@@ -38,19 +37,20 @@ pub enum Error {
     Codec(#[from] codec::Error),
     #[error("{0} does not match its hash; the file may be corrupt")]
     Hash(String),
-    #[error("description of {0} bytes exceeds the limit of {MAX_DESCRIPTION_BYTES} bytes")]
+    #[error("the model bundle's description has {0} bytes; the limit is {MAX_DESCRIPTION_BYTES}")]
     Description(usize),
-    #[error("class {class}: {reason}")]
+    #[error("the model bundle is corrupt ({class} events): {reason}")]
     Class { class: &'static str, reason: String },
     #[error(
-        "class {class}: unsupported format {format} for detector {detector}; the model bundle was \
-         written by another release"
+        "the model bundle was written by another release: its {detector} model for {class} events \
+         has unsupported format {format}"
     )]
     UnknownDetector { class: &'static str, detector: &'static str, format: u8 },
-    #[error("class {class}, detector {detector}: {source}")]
+    #[error("cannot use the model bundle's {detector} model for {class} events: {source}")]
     Model { class: &'static str, detector: &'static str, source: detector::Error },
     #[error(
-        "class {class}, detector {detector}: reference row {row} scores {got}, expected {expected}"
+        "the {detector} model for {class} events does not reproduce the scores stored in the \
+         model bundle: reference row {row} scores {got}, expected {expected}"
     )]
     SelfTest {
         class: &'static str,
@@ -84,7 +84,7 @@ impl Artifact {
     pub fn open(&self, class: EventClass) -> Result<Arc<dyn Model>, Error> {
         let (class, detector) = (class.name(), self.kind.name());
         if blake3::hash(&self.bytes) != self.hash {
-            return Err(Error::Hash(format!("artifact {detector} of class {class}")));
+            return Err(Error::Hash(format!("the {detector} model for {class} events")));
         }
         let entry = CATALOGUE
             .iter()
@@ -96,7 +96,7 @@ impl Artifact {
         if model.kind() == self.kind {
             Ok(model)
         } else {
-            let reason = format!("artifact {detector} contains a {} model", model.kind().name());
+            let reason = format!("the {detector} entry holds a {} model", model.kind().name());
             Err(Error::Class { class, reason })
         }
     }
@@ -196,7 +196,7 @@ impl Bundle {
     pub fn encode(&self) -> Result<Vec<u8>, Error> {
         let content = self.content()?;
         if blake3::hash(&content) != self.hash {
-            return Err(Error::Hash("bundle".into()));
+            return Err(Error::Hash("the model bundle".into()));
         }
         Ok(codec::encode(FORMAT, &SealedBundle { hash: self.hash, content })?)
     }
@@ -205,7 +205,7 @@ impl Bundle {
     pub fn decode(bytes: &[u8]) -> Result<Self, Error> {
         let SealedBundle { hash, content } = codec::decode(FORMAT, bytes)?;
         if blake3::hash(&content) != hash {
-            return Err(Error::Hash("bundle".into()));
+            return Err(Error::Hash("the model bundle".into()));
         }
         let (stored, mut entities): (BundleContent, BTreeMap<EventClass, _>) = match content.first()
         {

@@ -30,9 +30,9 @@ const EMPIRICAL_QUANTILE: f64 = 0.95;
 /// An error from fitting a calibrator or parsing a budget.
 #[derive(Debug, Clone, PartialEq, thiserror::Error)]
 pub enum Error {
-    #[error("calibration needs {MIN_CALIBRATION_ROWS} held-out benign scores, got {0}")]
+    #[error("calibration needs {MIN_CALIBRATION_ROWS} benign rows not used in training, got {0}")]
     TooFew(usize),
-    #[error("held-out benign score {index} is not finite: {value}")]
+    #[error("cannot calibrate the model: it scores benign row {index} as {value}")]
     NotFinite { index: usize, value: f32 },
     #[error("invalid false positive budget `{text}`: {reason}; use 5/day, 10/million or 1%")]
     Budget { text: String, reason: &'static str },

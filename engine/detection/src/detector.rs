@@ -14,11 +14,11 @@ use std::sync::Arc;
 /// An error from training, loading or running a detector.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
-    #[error("{detector} needs at least {needed} training rows, got {got}")]
+    #[error("the {detector} detector needs at least {needed} training rows, got {got}")]
     TooFewRows { detector: &'static str, needed: usize, got: usize },
-    #[error("the model expects {expected} columns, got {got}")]
+    #[error("the model expects {expected} features per event, got {got}")]
     Width { expected: usize, got: usize },
-    #[error("invalid model artifact: {0}")]
+    #[error("invalid model data: {0}")]
     Codec(#[from] domain::codec::Error),
     #[error("invalid {detector} model: {reason}")]
     Invalid { detector: &'static str, reason: String },

@@ -29,7 +29,7 @@ pub const MAX_RAW_BYTES: usize = 2_048;
 pub enum Error {
     #[error("the model bundle has no models for {0:?} events")]
     NoModels(EventClass),
-    #[error("stored inputs have {got} columns, the schema has {expected}")]
+    #[error("the event was stored with {got} features, but the model bundle expects {expected}")]
     Shape { expected: usize, got: usize },
     #[error(transparent)]
     Detector(#[from] crate::detector::Error),

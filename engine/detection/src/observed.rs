@@ -51,7 +51,7 @@ impl ObservedRow<'_> {
         let here = self.format_value(column);
         match self.category(column) {
             None => format!("{name} {there} (observed {here})"),
-            Some(_) => format!("{name} seen in {there} of benign events (observed {here})"),
+            Some(_) => format!("{name} seen in {there} of benign events (this one: {here})"),
         }
     }
 
@@ -59,14 +59,13 @@ impl ObservedRow<'_> {
     pub fn format_split(&self, column: usize, split: f32, above: bool) -> String {
         let (name, here) = (self.name(column), self.format_value(column));
         let split = self.format_encoded(column, split);
+        let benign = format!("of benign events (this event's value is in {here})");
         match (self.category(column), above) {
             (None, true) => format!("{name} at least {split} (observed {here})"),
             (None, false) => format!("{name} below {split} (observed {here})"),
             // Rarer values have larger encodings.
-            (_, true) => {
-                format!("{name} seen in at most {split} of benign events (observed {here})")
-            }
-            (_, false) => format!("{name} seen in over {split} of benign events (observed {here})"),
+            (_, true) => format!("{name} seen in at most {split} {benign}"),
+            (_, false) => format!("{name} seen in over {split} {benign}"),
         }
     }
 

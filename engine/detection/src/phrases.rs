@@ -44,13 +44,13 @@ const PORTS: [Forms; 16] = [
 
 const QUERIES: [&str; 8] = [
     "",
-    " for A",
-    " for AAAA",
-    " for PTR",
-    " for TXT",
-    " for SRV",
-    " for CNAME",
-    " for another type",
+    " of type A",
+    " of type AAAA",
+    " of type PTR",
+    " of type TXT",
+    " of type SRV",
+    " of type CNAME",
+    " of another type",
 ];
 const ANSWERS: [&str; 4] = [
     " without a recorded response",
@@ -104,7 +104,7 @@ pub fn describe_events(schema: &Schema, token: Token, count: usize) -> String {
 }
 
 /// Describes a history by grouping equal tokens: "8 refused or aborted TCP connections to
-/// registered ports and a DNS query for A". If there are too many groups, those that differ only in
+/// registered ports and a DNS query". If there are too many groups, those that differ only in
 /// the last component are merged.
 pub fn describe_history(schema: &Schema, history: &[Token]) -> String {
     let mut groups: Vec<(Vec<Token>, usize)> = Vec::new();
@@ -270,7 +270,7 @@ mod tests {
             ..Dns::default()
         };
         let words = describe_events(&schemas::for_class(EventClass::Dns), tokens::dns(&dns), 1);
-        assert_eq!(words, "a DNS query for TXT with a long name that returned NXDOMAIN");
+        assert_eq!(words, "a DNS query of type TXT with a long name that returned NXDOMAIN");
         let http = Http { method: Some("POST".into()), status: Some(404), ..Http::default() };
         let words = describe_events(&schemas::for_class(EventClass::Http), tokens::http(&http), 1);
         assert_eq!(words, "an HTTP POST request that returned 4xx");

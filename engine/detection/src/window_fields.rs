@@ -41,10 +41,10 @@ window_fields! {
         "mean bytes that the source sent per earlier hour, or 0 if unknown",
     SrcAge "src.age" "seconds since the source was first seen",
     PairCount "pair.count" "number of events so far for this source, destination and port",
-    PairInterval "pair.interval" "mean seconds between events of the pair",
-    PairIntervalCv "pair.interval_cv" "coefficient of variation of those intervals",
+    PairInterval "pair.interval" "mean seconds between the events in `pair.count`",
+    PairIntervalCv "pair.interval_cv" "coefficient of variation of `pair.interval`",
     PairBytesCv "pair.bytes_cv" "coefficient of variation of the bytes per event of the pair",
-    PairAge "pair.age" "seconds since the pair was first seen",
+    PairAge "pair.age" "seconds since this source, destination and port were first seen together",
     DstSources10m "dst.sources_10m"
         "distinct sources that reached this destination host in 10 minutes",
     DstFailedSources10m "dst.failed_sources_10m"
@@ -57,7 +57,7 @@ window_fields! {
         "distinct registered domains that returned NXDOMAIN in 10 minutes",
     DnsSubdomains10m "dns.subdomains_10m"
         "distinct names under this domain that the source queried in 10 minutes",
-    DnsQueryEntropy "dns.query_entropy" "bits per character of the query's longest label",
+    DnsQueryEntropy "dns.query_entropy" "entropy of the query's longest label, in bits/character",
     DnsQueryLength "dns.query_length" "length of the queried name",
     AuthFailuresSrc10m "auth.failures_src_10m"
         "failed authentications from the source in 10 minutes",
@@ -77,13 +77,13 @@ window_fields! {
     AdminHosts1h "admin.hosts_1h"
         "distinct internal hosts that this internal source reached on administration ports in an \
          hour",
-    AdminBaseline "admin.baseline" "the mean number of such hosts per hour",
+    AdminBaseline "admin.baseline" "the source's hourly mean of the hosts in `admin.hosts_1h`",
     HttpHostsUa10m "http.hosts_ua_10m"
         "distinct hosts that the source requested with this user agent in 10 minutes",
     UploadRatio "upload.ratio"
         "the flow's originator bytes divided by its responder bytes plus one",
     PairRegularity "pair.regularity"
-        "fraction of recent intervals within about a third of their median",
+        "fraction of the pair's recent intervals that are within about a third of their median",
     AuthAccountRisk "auth.account_risk"
         "the risk accumulated from the account's logons, including this one, with a half-life of \
          one day. It is 0 if this logon adds no risk",
@@ -110,9 +110,9 @@ window_fields! {
         "distinct names under this domain, divided by all of the source's queries in 10 minutes",
     AuthSuccessRatioSrc10m "auth.success_ratio_src_10m"
         "fraction of logons from an internal source that succeeded in 10 minutes, or 0 if unknown",
-    PairBytes "pair.bytes" "approximate total bytes of the pair so far",
+    PairBytes "pair.bytes" "approximate total bytes for this source, destination and port",
     ProcessNewOnHost "process.new_on_host"
-        "1 if the host has made 100 process starts and has not run this program within a day",
+        "1 if the host has started at least 100 processes, but not this program within a day",
     ProcessFollowers "process.followers"
         "fraction of hosts that started this program within a day, or 0 if fewer than four did",
     AuthHabits "auth.habits"

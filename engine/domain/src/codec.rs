@@ -16,16 +16,16 @@ use serde::{Deserialize, Serialize, de::DeserializeOwned};
 /// An encoding or decoding error.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
-    #[error("frame of {0} bytes exceeds the limit of {MAX_CODEC_BYTES} bytes")]
+    #[error("encoded data of {0} bytes exceeds the limit of {MAX_CODEC_BYTES} bytes")]
     TooLarge(usize),
-    #[error("empty frame")]
+    #[error("cannot decode: the data is empty")]
     Empty,
     #[error(
         "unsupported format version {found}, expected {expected}{}",
         if found > expected { "; written by a newer release" } else { "" }
     )]
     Version { found: u8, expected: u8 },
-    #[error("{0} trailing bytes after the value")]
+    #[error("cannot decode: {0} unexpected bytes follow the data")]
     Trailing(usize),
     #[error("cannot encode: {0}")]
     Encode(#[from] EncodeError),

@@ -59,7 +59,7 @@ pub enum Error {
     NoReason,
     #[error("the exception must expire after its creation time")]
     EndsBefore,
-    #[error("exception text of {0} bytes exceeds the limit of {MAX_EXCEPTION_BYTES} bytes")]
+    #[error("the exception's fields total {0} bytes, and the limit is {MAX_EXCEPTION_BYTES}")]
     TooLong(u64),
 }
 

@@ -177,7 +177,7 @@ mod tests {
         let mut all = Forecasters::default();
         all.step(&history(30), START + 30, &mut Vec::new());
         let outlook = all.outlooks(|s| *s == Subject::all(Measure::Events(None)), 1).remove(0);
-        assert!(outlook.forecast.unwrap_err().contains("not enough data: 30 steps"));
+        assert!(outlook.forecast.unwrap_err().contains("not enough data: 30 time steps"));
         assert_eq!(outlook.series.len(), 30);
         // The outlooks of many subjects must fit into one frame between nodes.
         let mut all = Forecasters::default();

@@ -22,17 +22,17 @@ use serde::{Deserialize, Serialize};
 /// An error from fitting or forecasting.
 #[derive(Debug, Clone, PartialEq, thiserror::Error)]
 pub enum Error {
-    #[error("not enough data: {found} steps, but at least {min} are required")]
+    #[error("not enough data: {found} time steps, but a forecast needs at least {min}")]
     Short { found: usize, min: usize },
     #[error("invalid horizon of {requested} steps: use 1 to {max}")]
     Horizon { requested: usize, max: usize },
-    #[error("invalid interval level {0}: must be between 0 and 1")]
+    #[error("invalid prediction interval level {0}: must be between 0 and 1")]
     Level(f64),
-    #[error("too many interval levels: {0}; the limit is {MAX_LEVELS}")]
+    #[error("too many prediction interval levels: {0}; the limit is {MAX_LEVELS}")]
     Levels(usize),
     /// A value is outside the domain of the model's scale: the first 0 in a positive series, or the
     /// first negative value.
-    #[error("a new value is outside the domain of the model's scale: refit the model")]
+    #[error("the forecast model must be refitted: the series has its first zero or negative value")]
     Scale,
     #[error("the time steps of the series differ from those that the model was fitted on")]
     Grid,

@@ -245,7 +245,7 @@ fn check(row: usize, value: f64) -> Result<(), Error> {
     let problem = match value {
         v if v.is_nan() => "is not a number",
         v if v.is_infinite() => "is not finite",
-        v if v.abs() > MAX_VALUE => "is too large",
+        v if v.abs() > MAX_VALUE => "exceeds the limit of ±1e100",
         _ => return Ok(()),
     };
     Err(Error::Row { row, value, problem })

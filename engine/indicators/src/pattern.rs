@@ -60,7 +60,7 @@ fn values(terms: Vec<Term>) -> Result<Vec<IndicatorValue>, String> {
     }
     let files = values.iter().all(|value| matches!(value, IndicatorValue::File(_)));
     if values.is_empty() || (has_file_property && !files) {
-        return Err("no supported observable".into());
+        return Err("cannot be matched by address, domain, URL or file hash alone".into());
     }
     Ok(values)
 }
@@ -151,7 +151,7 @@ impl Parser<'_, '_> {
         loop {
             let inner = self.eat(&Token::Punct('('));
             if depth > MAX_DEPTH {
-                return Err("parentheses are nested too deeply".into());
+                return Err(format!("more than {MAX_DEPTH} levels of parentheses"));
             }
             if inner {
                 alternatives.extend(self.observations(depth + 1)?);
@@ -173,7 +173,7 @@ impl Parser<'_, '_> {
             alternatives.extend(self.conjunction(depth)?);
         }
         if alternatives.len() > MAX_ALTERNATIVES {
-            return Err(format!("more than {MAX_ALTERNATIVES} alternatives"));
+            return Err(format!("more than {MAX_ALTERNATIVES} OR alternatives"));
         }
         Ok(alternatives)
     }
@@ -183,7 +183,7 @@ impl Parser<'_, '_> {
         while self.eat(&Token::Word("AND")) {
             let more = self.comparison(depth)?;
             if alternatives.len() * more.len() > MAX_ALTERNATIVES {
-                return Err(format!("more than {MAX_ALTERNATIVES} alternatives"));
+                return Err(format!("more than {MAX_ALTERNATIVES} OR alternatives"));
             }
             let both = |a: &Alternative, b: &Alternative| -> Alternative {
                 let all = [a.clone()?, b.clone()?].concat();
@@ -201,7 +201,7 @@ impl Parser<'_, '_> {
     fn comparison(&mut self, depth: usize) -> Result<Vec<Alternative>, String> {
         if self.eat(&Token::Punct('(')) {
             if depth > MAX_DEPTH {
-                return Err("parentheses are nested too deeply".into());
+                return Err(format!("more than {MAX_DEPTH} levels of parentheses"));
             }
             let alternatives = self.disjunction(depth + 1)?;
             self.expect(')')?;

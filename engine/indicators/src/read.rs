@@ -27,7 +27,7 @@ pub enum Error {
     #[error("JSON is neither a STIX bundle (`objects`) nor a MISP event (`Event`, `Attribute`)")]
     Other,
     /// None of the `lines` non-comment lines contains an indicator.
-    #[error("no indicators found in {lines} lines, starting at {first}")]
+    #[error("no address, domain, URL or hash found in {lines} entries (the first is {first})")]
     None { lines: u64, first: String },
 }
 

@@ -49,7 +49,7 @@ impl CycleTrigger {
         match self {
             Self::Requested => "on request",
             Self::Labels => "after new labels",
-            Self::Drift => "after drift",
+            Self::Drift => "after data drift",
             Self::Schedule => "on schedule",
         }
     }

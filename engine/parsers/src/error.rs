@@ -26,7 +26,7 @@ pub enum Error {
     #[error("field names exceed {} bytes in total", MAX_JSON_NAME_BYTES)]
     Names,
     /// The record is within the size limit, but the parsed event is not.
-    #[error("parsed event of {0} bytes exceeds the size limit")]
+    #[error("parsed event of {0} bytes exceeds the size limit of 3 MiB")]
     TooHeavy(usize),
     /// The record does not belong to the expected format.
     #[error("record is not {0}")]
@@ -39,7 +39,7 @@ pub enum Error {
     #[error("day and month of `{0}` are ambiguous; specify the date order (dmy or mdy)")]
     DateOrder(String),
     /// A numeric field is NaN, infinite or negative.
-    #[error("number is negative or not finite")]
+    #[error("a numeric field is negative, infinite or NaN")]
     NotFinite,
     #[error("`{0}` is not a number")]
     Number(String),
@@ -57,7 +57,7 @@ pub enum Error {
     HeaderLost(usize),
     #[error("invalid header: {0}")]
     Header(&'static str),
-    #[error("unterminated quoted cell")]
+    #[error("a quoted field has no closing quote")]
     Quote,
     #[error("invalid syslog message: {0}")]
     Syslog(&'static str),

@@ -69,7 +69,7 @@ impl ClassModels {
             let origin = (artifact.schema_hash, artifact.rows, artifact.window, artifact.seed);
             if origin != (schema_hash, stored.rows, stored.window, seed) {
                 let reason =
-                    format!("artifact {} is from another training run", artifact.kind.name());
+                    format!("the {} model is from another training run", artifact.kind.name());
                 return Err(Error::Class { class: class.name(), reason });
             }
             models.push((artifact.kind, artifact.open(class)?, calibrator));
@@ -102,7 +102,7 @@ impl ClassModels {
         }
         let [a, b, c] = self.voters;
         if a == b || b == c || a == c {
-            return reject("a voter is listed twice");
+            return reject("a detector is listed twice");
         }
         if !self.models.is_sorted_by(|a, b| a.0 < b.0) {
             return reject("the models are not in catalogue order");

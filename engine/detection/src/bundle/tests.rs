@@ -179,7 +179,8 @@ fn self_test_failure_names_class_detector_and_row() {
         let scores = c.reference.expected.get_mut(&DetectorKind::Neighbours).unwrap();
         scores[7] = scores[7].map(|bits| bits ^ 1);
     });
-    assert!(reason.starts_with("class flow, detector neighbours: reference row 7 "), "{reason}");
+    assert!(reason.starts_with("the neighbours model for flow events "), "{reason}");
+    assert!(reason.contains(": reference row 7 "), "{reason}");
     let abstained = validation_error(|c| {
         c.reference.expected.get_mut(&DetectorKind::Forest).unwrap()[0] = None;
     });

@@ -198,7 +198,7 @@ impl Model for Forest {
         let mut lines = Vec::with_capacity(steps.len());
         for PathStep { column, threshold, right, rows, .. } in steps {
             let side = row.format_split(column, threshold, right);
-            lines.push(format!("{side}: shared by {rows} of {population}"));
+            lines.push(format!("{side}: also true of {rows} of {population}"));
             population = format!("these {rows}");
         }
         lines

@@ -102,7 +102,7 @@ fn count_attacks(block: &Block, attack: &[bool], needed: usize) -> Result<usize,
         return Err(Error::TooFewRows { detector: NAME, needed, got });
     }
     if !(1..=MAX_LABELLED_COLUMNS).contains(&block.schema.width()) {
-        return Err(invalid("expected 1 to 512 columns"));
+        return Err(invalid("expected 1 to 512 feature columns"));
     }
     Ok(attacks)
 }
@@ -281,7 +281,7 @@ impl Model for Labelled {
             if self.random {
                 let (here, trees) = (row.format_value(column), share(f64::from(change.abs())));
                 let side = if change > 0.0 { "attack" } else { "benign" };
-                return format!("{name} {here}: suggests {side} ({trees} of the tree vote)");
+                return format!("{name} {here}: suggests {side} ({trees} of the trees' vote)");
             }
             let here = match row.category(column) {
                 None => row.format_value(column),

@@ -114,8 +114,8 @@ impl ParsedRules {
 
     fn add_file(&mut self, (file, yaml): RuleFile<'_>, built_in: bool, ids: &mut BTreeSet<String>) {
         if yaml.len() > MAX_RULE_FILE_BYTES {
-            let reason =
-                format!("file of {} bytes exceeds the limit of {MAX_RULE_FILE_BYTES}", yaml.len());
+            let (size, limit) = (yaml.len(), MAX_RULE_FILE_BYTES);
+            let reason = format!("the file has {size} bytes, and the limit is {limit}; split it");
             return self.problem(file, reason);
         }
         for document in documents(yaml) {
@@ -134,14 +134,14 @@ impl ParsedRules {
             }
             for rule in collection.rules {
                 if self.rules.len() >= MAX_RULES {
-                    return self.problem(file, format!("more than {MAX_RULES} rules"));
+                    return self.problem(file, format!("limit of {MAX_RULES} rules reached"));
                 }
                 self.add_rule(file, rule, built_in, ids);
             }
             for correlation in collection.correlations {
                 if self.correlations.len() >= MAX_CORRELATIONS {
-                    return self
-                        .problem(file, format!("more than {MAX_CORRELATIONS} correlations"));
+                    let reason = format!("limit of {MAX_CORRELATIONS} correlations reached");
+                    return self.problem(file, reason);
                 }
                 self.correlations.push((correlation, file.to_owned()));
             }
@@ -169,7 +169,7 @@ impl ParsedRules {
                 Err(error) => return self.problem(file, format!("{}: {error}", rule.title)),
             };
         if rule.id.as_ref().is_some_and(|id| !ids.insert(id.clone())) {
-            return self.problem(file, format!("{}: duplicate rule ID", rule.title));
+            return self.problem(file, format!("{}: another rule has the same `id`", rule.title));
         }
         if rule.detection.timeframe.is_some() {
             let reason = "`timeframe` is ignored; use a correlation rule";

@@ -159,7 +159,7 @@ fn join(group: &[(i64, f64, usize)], duplicates: DuplicatePolicy) -> Result<f64,
         DuplicatePolicy::Refuse if group.len() == 1 => Ok(sum),
         DuplicatePolicy::Refuse => {
             let later = group.iter().max_by_key(|r| r.2).unwrap_or(&group[0]);
-            let problem = "duplicates another row in the same step";
+            let problem = "is in the same time step as another row";
             Err(Error::Row { row: later.2, value: later.1, problem })
         }
     }

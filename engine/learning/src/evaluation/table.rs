@@ -54,13 +54,13 @@ pub struct ColumnOverrides<'a> {
 pub enum Error {
     #[error("line {line}: expected {expected} columns, found {found}")]
     Cells { line: u64, found: usize, expected: usize },
-    #[error("line 1: column name {0:?} is empty or duplicated")]
+    #[error("line 1: invalid column name {0:?}; every column needs a unique, non-empty name")]
     Header(String),
     #[error("column {name:?} not found; available columns: {available}")]
     Column { name: String, available: String },
     #[error("the table has no usable feature columns")]
     NoFeatures,
-    #[error("line {0}: the table exceeds {MAX_CELLS} cells")]
+    #[error("line {0}: the table exceeds the limit of {MAX_CELLS} cells (rows × columns)")]
     TooLarge(u64),
 }
 

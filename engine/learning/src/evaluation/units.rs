@@ -20,7 +20,7 @@ pub enum Error {
     Detector(#[from] detection::detector::Error),
     #[error("not enough data for calibration: {0}")]
     Calibration(#[from] detection::calibration::Error),
-    #[error("too many distinct event types: {0}")]
+    #[error("the data has {0} distinct event types, and the limit is about 65,500")]
     Alphabet(usize),
 }
 

@@ -265,7 +265,7 @@ fn apply_directive(word: &[u8], text: &str, state: &mut Option<Arc<Header>>) -> 
             let names: Vec<Text> =
                 rest.split(separator).take(MAX_COLUMNS + 1).map(Text::from).collect();
             if names.len() > MAX_COLUMNS {
-                return Err(Error::Header("too many columns"));
+                return Err(Error::Header("#fields lists more than 1,024 columns"));
             }
             (declared.names, declared.types) = (names, Vec::new());
         }

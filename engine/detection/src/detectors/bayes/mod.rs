@@ -233,9 +233,9 @@ impl Bayes {
         });
         let differences: Vec<String> = differences.collect();
         let group = share(self.mixture.weight[k]);
-        let but = if differences.is_empty() { "" } else { "; differs in " };
+        let but = if differences.is_empty() { "" } else { "; this event differs in " };
         let differences = differences.join(", ");
-        Some(format!("closest benign cluster ({group} of events){but}{differences}"))
+        Some(format!("most similar group: {group} of benign events{but}{differences}"))
     }
 }
 
@@ -300,9 +300,9 @@ impl Model for Bayes {
         let rarest = self.params.max_surprisal(encoded).and_then(|(column, _)| {
             let frequency = row.frequency(row.category(column)?);
             let name = row.name(column);
-            let seen = if frequency > 0.0 { one_in(frequency) } else { "never seen".to_owned() };
+            let seen = if frequency > 0.0 { one_in(frequency) } else { "0%".to_owned() };
             let usual = one_in(f64::from(-self.mean_surprisal()).exp());
-            Some(format!("rarest value is the {name}: {seen} in benign events (typically {usual})"))
+            Some(format!("rarest value is the {name}: {seen} of benign events (typically {usual})"))
         });
         self.describe_closest_component(row, &amounts).into_iter().chain(rarest).collect()
     }

@@ -137,7 +137,7 @@ fn explanation_sums_to_score_and_names_anomalous_column() {
     let amount = model.explain(&block, 200);
     assert_eq!(amount.contributions[0].0, 2, "{amount:?}");
     let steps = path(&model, &block, 200);
-    assert!(steps[0].contains("; differs in n2 ("), "{steps:?}");
+    assert!(steps[0].contains("; this event differs in n2 ("), "{steps:?}");
     let kind = model.explain(&block, 201);
     assert_eq!(kind.contributions[0].0, 5, "{kind:?}");
     let steps = path(&model, &block, 201);

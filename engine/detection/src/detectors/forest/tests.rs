@@ -92,7 +92,7 @@ fn contributions_sum_to_score_and_name_planted_column() {
     let path = path(&*forest, &odd, 0);
     assert!(path[0].contains(" of 256 benign events"), "{path:?}");
     let odd = path.iter().find(|l| l.starts_with("n4 at least ")).unwrap();
-    assert!(odd.contains(" (observed 15): shared by "), "{path:?}");
+    assert!(odd.contains(" (observed 15): also true of "), "{path:?}");
 }
 
 #[test]

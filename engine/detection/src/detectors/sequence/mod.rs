@@ -273,17 +273,17 @@ impl Model for Sequence {
             Self::most_likely(&self.class_probabilities(&state)).into_iter().map(|(class, p)| {
                 let seen = self.vocabulary.seen.get(class);
                 let description =
-                    seen.map_or("an unseen event".to_owned(), |&t| describe_events(schema, t, 1));
+                    seen.map_or("a new event type".to_owned(), |&t| describe_events(schema, t, 1));
                 format!("{description} ({})", share(f64::from(p)))
             });
         vec![
             format!(
-                "{}{new}: {} given the preceding events (typically {})",
+                "{}{new}: probability {} after the preceding events (typically {})",
                 describe_events(schema, token, 1),
                 chance(score),
                 chance(self.mean)
             ),
-            format!("expected: {}", usual.collect::<Vec<_>>().join(", ")),
+            format!("expected next: {}", usual.collect::<Vec<_>>().join(", ")),
             match describe_history(schema, latest) {
                 none if none.is_empty() => "no preceding events".to_owned(),
                 past => format!("preceded by: {past}"),

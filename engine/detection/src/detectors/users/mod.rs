@@ -361,7 +361,7 @@ impl Model for Users {
                     (describe_count(e.own), describe_count(e.peers), describe_ratio(e.log_ratio));
                 let ratio = if e.habit { "now an established habit" } else { &ratio };
                 lines.push(format!(
-                    "{name}: {own} seen for this account, {peers} for its peers; {ratio}"
+                    "{name}: {own} seen for this account, {peers} for similar accounts; {ratio}"
                 ));
             }
             if block.schema.tokens > 0 {
@@ -395,7 +395,7 @@ fn describe_ratio(evidence: f64) -> String {
     match evidence.abs() < 1.5f64.ln() {
         true => "equally likely for this account and others".to_owned(),
         false if evidence > 0.0 => format!("{times} times as likely for other accounts"),
-        false => format!("{times} times as likely for this account"),
+        false => format!("{times} times as likely for this account as for others"),
     }
 }
 
