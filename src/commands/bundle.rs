@@ -7,12 +7,12 @@ use crate::prompt::{ClusterArgs, Output, emit, emit_field, print_json};
 use admin::{BundleStep, CommitOutcome, Error, Rollouts};
 use anyhow::{Context, Result, bail};
 use clap::{Args, Subcommand};
-use models::rollout::limits::MAX_BUNDLE_BYTES;
-use models::rollout::message::RolloutStatus;
+use models::rollout::{describe_evidence, limits::MAX_BUNDLE_BYTES, message::RolloutStatus};
 use serde_json::json;
 use std::collections::BTreeMap;
 use std::path::PathBuf;
 use std::process::ExitCode;
+use text::visible;
 
 const AFTER_HELP: &str = "\
 `watchfire train` creates a bundle. Each rollout stage is committed to the control log:
@@ -236,10 +236,10 @@ fn print(rollouts: &Rollouts) {
         let (stage, ready, all) = (&bundle.stage, bundle.ready.len(), rollouts.nodes.len());
         println!("bundle {version}  {stage}{region}{auto}  {ready} of {all} nodes ready");
         for (stage, evidence) in &bundle.steps {
-            println!("  {stage:12} {evidence}");
+            println!("  {stage:12} {}", visible(&describe_evidence(evidence)));
         }
         for (node, evidence) in bundle.ready.iter().filter(|(_, e)| !e.is_empty()) {
-            println!("  ready        node {node}: {evidence}");
+            println!("  ready        node {node}: {}", visible(&describe_evidence(evidence)));
         }
         for (name, status) in &rollouts.nodes {
             let held = status.as_ref().ok().and_then(|status| status.local_state.get(version));

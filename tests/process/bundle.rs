@@ -104,7 +104,7 @@ fn good_bundle_rolls_out_and_poisoned_bundle_rolls_back() {
     });
     until("all nodes use bundle 1 again", || (versions_in_use(dir) == [Some(1); 3]).then_some(()));
     let stdout = run(dir, &["bundle", "list"]).unwrap();
-    assert!(stdout.contains("new alarms"), "{stdout}");
+    assert!(stdout.contains("reason: too many new alerts, events: "), "{stdout}");
 
     std::fs::write(dir.join("isolate.json"), r#"{"type":"playbook"}"#).unwrap();
     let refused = run(dir, &["playbook", "publish", "isolate.json", "--plan"]).unwrap_err();

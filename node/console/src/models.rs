@@ -10,6 +10,7 @@ use coordination::rollout::limits::{
     MAX_EXTRA_MISSING_RATE, MAX_SLOWDOWN, MIN_TOLERATED_ALARM_RATE, SLOW_MICROS,
 };
 use maud::{Markup, html};
+use models::rollout::describe_evidence;
 use models::rollout::message::{BundleView, RolloutStatus};
 use std::collections::{BTreeMap, BTreeSet};
 use text::{number, plural, truncate, visible};
@@ -177,7 +178,7 @@ fn evidence(version: u64, rollouts: &Rollouts, fresh: &Markup) -> Markup {
                 @if let Some(bundle) = rollouts.latest.bundles.get(&version) {
                     details.deeper { summary { "Rollout history" } ol {
                         @for (step, reason) in &bundle.steps { li { b { (visible(step)) } " "
-                            (visible(&truncate(reason, 300))) } }
+                            (visible(&truncate(&describe_evidence(reason), 300))) } }
                     } }
                 }
             }

@@ -17,6 +17,7 @@ mod blobs;
 mod cacao;
 pub mod client;
 mod documents;
+mod evidence;
 mod fetcher;
 mod follower;
 mod leader;
@@ -29,6 +30,7 @@ mod uploads;
 
 pub use cacao::playbook_name;
 pub use documents::ClusterDocuments;
+pub use evidence::describe_evidence;
 
 use actors::detection::models::ModelHost;
 use actors::detection::observer::VerdictObserver;
