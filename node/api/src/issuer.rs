@@ -153,7 +153,7 @@ fn fetch_metadata(settings: &OidcConfig) -> Result<(DiscoveryDocument, Vec<Jwk>)
     ];
     for url in others.into_iter().flatten().chain([&discovery.jwks_uri]) {
         if !is_safe(url) || is_local(url) && !is_local(issuer) {
-            return Err(format!("the discovered endpoint {url:?} does not use HTTPS"));
+            return Err(format!("the provider's endpoint {url:?} must be a remote HTTPS URL"));
         }
     }
     let url = &discovery.jwks_uri;

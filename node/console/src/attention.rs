@@ -66,7 +66,7 @@ fn region_items(survey: &ClusterSurvey, now: Timestamp) -> Vec<AttentionItem> {
         let (due, since) = silent.map(|from| waiting_time(from, now)).unwrap_or_default();
         let unserved = region.unserved.len() as u64;
         let impact = match unserved {
-            0 => "Its workloads have failed over.".to_owned(),
+            0 => "All its workloads have an owner.".to_owned(),
             count => format!("{} no owner.", plural(count, "workload has", "workloads have")),
         };
         let text = match names.as_slice() {

@@ -86,7 +86,7 @@ fn head(snapshot: &ClusterSurvey) -> Markup {
                 @if !silent.is_empty() { b { (list(&silent)) } " cannot be reached. " }
                 @for (name, order) in orders { "Region " b { (name) } " is " (state(order)) ". " }
                 @if silent.is_empty() && not_serving.is_empty() {
-                    "Every workload is running on a node, and results are replicated."
+                    "Every workload is running on a node."
                 }
             }
         } }
