@@ -1,10 +1,10 @@
 //! Builds the rows of each console page.
 
-use models::rollout::describe_evidence;
 use super::snapshot::Snapshot;
 use crate::commands::actors::{HEADER, columns, indented_name};
 use crate::prompt::yes_no;
 use domain::{Incident, Severity, Timestamp};
+use models::rollout::describe_evidence;
 use text::{plural, time, visible};
 
 /// Page titles, in the order of their number keys.
@@ -178,9 +178,8 @@ fn cluster(snapshot: &Snapshot) -> Vec<Row> {
 
 fn bundles(snapshot: &Snapshot) -> Vec<Row> {
     let bundle = |it: &super::snapshot::BundleSummary| {
-        let text =
-            let last = visible(&describe_evidence(&it.last));
-            format!("{:>7} {:12} {:>8}  {last}", it.version, it.stage, it.used_by);
+        let last = visible(&describe_evidence(&it.last));
+        let text = format!("{:>7} {:12} {:>8}  {last}", it.version, it.stage, it.used_by);
         Row::new(Urgency::Normal, text)
     };
     snapshot.bundles.iter().rev().map(bundle).collect()
