@@ -121,10 +121,7 @@ fn describe_counts(stats: &ImportReport) -> String {
 
 /// Describes the skipped entries, with the first example for each reason.
 fn describe_skipped(stats: &ImportReport) -> String {
-    let line = |(reason, skipped): (&String, &indicators::SkippedEntries)| {
-        format!("  skipped: {} {reason} ({})\n", number(skipped.count), visible(&skipped.first))
-    };
-    stats.skipped.iter().map(line).collect()
+    stats.skipped_lines().map(|line| format!("  skipped: {}\n", visible(&line))).collect()
 }
 
 /// Builds the indicator set for a run from `files`, which become lists named after the file, and

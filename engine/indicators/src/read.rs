@@ -56,6 +56,16 @@ impl ImportReport {
         self.accepted.values().sum()
     }
 
+    /// Describes the skipped entries, with the first example for each reason. The reasons are
+    /// stored keys, so the unclear ones are reworded here.
+    pub fn skipped_lines(&self) -> impl Iterator<Item = String> {
+        self.skipped.iter().map(|(key, SkippedEntries { count, first })| match key.as_str() {
+            reason::OTHER_TYPE => format!("{count} of unsupported indicator types ({first})"),
+            reason::PATTERN => format!("{count} with unsupported STIX patterns ({first})"),
+            _ => format!("{count} {key} ({first})"),
+        })
+    }
+
     /// Merges the report of another file of the same list.
     pub fn add(&mut self, other: Self) {
         if !self.format.contains(&other.format) {

@@ -25,8 +25,9 @@ impl BalanceScore {
 
 impl Display for BalanceScore {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
-        let Self { served, quick, even } = self;
-        write!(f, "{:.3} (served {served:.3}, nearby {quick:.3}, even {even:.3})", self.value())
+        let [served, near, even] = [self.served, self.quick, self.even].map(|part| part * 100.0);
+        let load = format!("{served:.0}% served, {near:.0}% near its home, {even:.0}% even");
+        write!(f, "{:.3} of 1 (load: {load})", self.value())
     }
 }
 

@@ -60,9 +60,10 @@ fn moves_stay_in_the_region_while_it_has_room() {
     let round = balance(&bench, &situation);
     let moves: Vec<_> = round.moves.iter().map(|m| (m.workload, m.from, m.to)).collect();
     assert_eq!(moves, [(0, 1, 4)]);
-    let text = "balance 0.500 (served 1.000, nearby 1.000, even 0.500)\n\
+    let text = "balance 0.500 of 1 (load: 100% served, 100% near its home, 50% even)\n\
                 workload 0: node 1 -> node 4, balance +0.1667 (epoch 1)\n\
-                balance after moves 0.667 (served 1.000, nearby 1.000, even 0.667)\n";
+                balance after moves 0.667 of 1 \
+                (load: 100% served, 100% near its home, 67% even)\n";
     assert_eq!(round.to_string(), text);
 }
 

@@ -195,10 +195,8 @@ impl IndicatorLists {
         let mut all = Vec::new();
         let account = read(&source, &mut |indicator| all.push(indicator))?;
         if all.is_empty() {
-            let reason = |(cause, skipped): (&String, &SkippedEntries)| {
-                format!("; skipped: {} {cause} ({})", skipped.count, visible(&skipped.first))
-            };
-            return Err(Error::Empty(source, account.skipped.iter().map(reason).collect()));
+            let lines = account.skipped_lines().map(|line| format!("; skipped: {line}"));
+            return Err(Error::Empty(source, visible(&lines.collect::<String>())));
         }
         let updated = SystemClock::start().wall();
         let list = IndicatorListInfo { name: name.to_owned(), source, updated, account };
