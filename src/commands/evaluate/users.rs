@@ -49,15 +49,23 @@ type Labels = BTreeMap<(String, usize), bool>;
 fn read_labels(path: &Path, clean: usize) -> Result<Labels> {
     let text = std::fs::read_to_string(path).with_context(|| path.display().to_string())?;
     let mut all = Labels::new();
-    for (number, line) in text.lines().enumerate().skip(1).filter(|(_, l)| !l.trim().is_empty()) {
-        let location = || format!("{}:{}", path.display(), number + 1);
-        let fields: Vec<&str> = line.trim().split(',').collect();
-        let [user, block, masquerader] = fields[..] else {
-            bail!("{}: expected `user,block,masquerader`", location());
+    let lines = text.trim_start_matches('\u{feff}').lines();
+    for (number, line) in lines.enumerate().filter(|(_, line)| !line.trim().is_empty()) {
+        let fields: Vec<&str> = line.split(',').map(str::trim).collect();
+        let (user, block, label) = match fields[..] {
+            [user, block, label @ ("0" | "1")] if block.parse::<usize>().is_ok() => {
+                (user, block.parse()?, label)
+            }
+            // The header is optional.
+            _ if number == 0 && !line.contains(|c: char| c.is_ascii_digit()) => continue,
+            _ => bail!(
+                "{}:{}: expected a user, a block number and 0 or 1",
+                path.display(),
+                number + 1
+            ),
         };
-        let block: usize = block.parse().with_context(location)?;
         if block >= clean {
-            all.insert((user.to_owned(), block), masquerader != "0");
+            all.insert((user.to_owned(), block), label == "1");
         }
     }
     if all.is_empty() {
@@ -109,4 +117,30 @@ pub fn run(arguments: &Args) -> Result<()> {
     let (accounts, blocks) = (accounts.len(), keys.len());
     println!("trained on {accounts} accounts, scored {blocks} blocks in {elapsed:.2?}");
     outcome.print(arguments.seed)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn parse(text: &str) -> Result<Vec<bool>> {
+        let file = tempfile::NamedTempFile::new()?;
+        std::fs::write(&file, text)?;
+        Ok(read_labels(file.path(), 0)?.into_values().collect())
+    }
+
+    #[test]
+    fn header_is_optional() {
+        for header in ["", "\u{feff}", "user,block,masquerader\r\n"] {
+            assert_eq!(parse(&format!("{header}ann,0,1\r\nann, 1, 0\r\n")).unwrap(), [true, false]);
+        }
+    }
+
+    #[test]
+    fn other_labels_than_0_and_1_are_refused() {
+        for label in ["false", "0.0", ""] {
+            let error = parse(&format!("ann,0,1\nann,1,{label}\n")).unwrap_err().to_string();
+            assert!(error.ends_with(":2: expected a user, a block number and 0 or 1"), "{error}");
+        }
+    }
 }
