@@ -232,7 +232,7 @@ pub struct OverloadReport {
     /// Number of times that a source was paused because the shards had no credits (backpressure).
     #[serde(rename = "held_back")]
     pub backpressure_stalls: u64,
-    /// Number of entities whose state was evicted.
+    /// Always 0, because evictions are counted with the losses. The JSON key is released.
     pub evicted: u64,
     /// Number of findings that exceeded the report's limit.
     #[serde(rename = "threats_turned_away")]

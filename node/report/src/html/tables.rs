@@ -261,10 +261,6 @@ fn overload(r: &RunReport) -> Markup {
             dt { "Backpressure" } dd { (plural(o.backpressure_stalls, "pause", "pauses"))
                 " in reading while detection caught up" }
         }
-        @if o.evicted > 0 {
-            dt { "Evicted" } dd { "state of " (plural(o.evicted, "entity", "entities"))
-                " discarded because the limit on tracked entities was reached" }
-        }
     }
 }
 
