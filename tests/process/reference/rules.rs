@@ -54,6 +54,12 @@ fn rules_page_is_current() {
     for (id, [windows, linux, network]) in coverage {
         writeln!(page, "| {} | {windows} | {linux} | {network} |", technique::label(&id)).unwrap();
     }
+    page += "\n## Window fields\n\nA rule can match on these aggregates over recent events, as it \
+             matches on the fields of an event.\nFields that do not apply to an event are 0.\n\n\
+             | Field | Meaning |\n|---|---|\n";
+    for (name, meaning) in detection::rules::WINDOW_FIELDS {
+        writeln!(page, "| `window.{name}` | {} |", cell(meaning)).unwrap();
+    }
     page += "\n## Rules by technique\n";
     for (id, rules) in by_technique {
         let heading = id.map_or("Alerts from other products".into(), |id| technique::label(&id));
