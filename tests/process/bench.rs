@@ -10,7 +10,7 @@ fn jobs_are_measured_for_both_binaries() {
         run(temp.path(), &small)
     };
     let output = bench(env!("CARGO_BIN_EXE_watchfire")).unwrap();
-    assert_eq!(output.matches("  ratio of this to beside").count(), 4, "{output}");
+    assert_eq!(output.matches("relative to --beside").count(), 4, "{output}");
     assert!(output.matches("CPU s").count() == 8 && !output.contains(" 0.00 CPU s"), "{output}");
     assert!(bench("/bin/false").unwrap_err().contains("false train good --output MODEL` failed"));
 }

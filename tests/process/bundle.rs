@@ -111,7 +111,10 @@ fn good_bundle_rolls_out_and_poisoned_bundle_rolls_back() {
     assert!(refused.contains("workflow is missing"), "{refused}");
     std::fs::write(dir.join("isolate.json"), PLAYBOOK).unwrap();
     let plan = run(dir, &["playbook", "publish", "isolate.json", "--plan"]).unwrap();
-    assert!(plan.contains("3 nodes store a new version of isolate (0 existing)"), "{plan}");
+    assert!(
+        plan.contains("3 nodes store a new version of isolate (earlier versions: 0)"),
+        "{plan}"
+    );
     let none = run(dir, &["playbook", "list"]).unwrap();
     assert!(none.contains("no playbooks"), "a plan must not change anything: {none}");
     let stdout = run(dir, &["playbook", "publish", "isolate.json"]).unwrap();

@@ -38,7 +38,7 @@ fn config_check_finds_certificate_and_data_dir_problems() {
     // The output also confirms the parts that are valid.
     let report = run(dir, &["config", "check", "etc/eu-1.toml"]);
     assert!(
-        text(&report.stdout).contains("the settings are valid, node eu-1 of cluster test, but")
+        text(&report.stdout).contains("the settings are valid for node eu-1 of cluster test, but")
     );
     run_ok(dir, "ca init test --folder etc");
     let issue = "watchfire ca issue eu-1 --region eu --folder DIR";

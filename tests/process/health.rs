@@ -64,7 +64,7 @@ fn node_logs_only_timestamped_warnings() {
     let log = dir.join("watchfire-cluster/eu-1.log");
     let refused = || run(dir, &["cluster", "status", "--cluster", "watchfire-cluster/ann.toml"]);
     assert!(!refused().status.success());
-    let warned = wait_for_line(&log, "is barred");
+    let warned = wait_for_line(&log, "is on the deny list");
     let (time, rest) = warned.split_once(' ').unwrap();
     let shape: String = time.chars().map(|c| if c.is_ascii_digit() { '0' } else { c }).collect();
     assert!(shape.starts_with("0000-00-00T00:00:00") && shape.ends_with('Z'), "{warned}");
@@ -75,7 +75,7 @@ fn node_logs_only_timestamped_warnings() {
         until("the node exits", || processes(dir, name).is_empty().then_some(()));
         let log = fs::read_to_string(dir.join(format!("watchfire-cluster/{name}.log"))).unwrap();
         let warnings = log.lines().filter(|l| l.contains("WARN") || l.contains("ERROR"));
-        assert!(warnings.clone().all(|line| line.contains("is barred")), "{log}");
+        assert!(warnings.clone().all(|line| line.contains("is on the deny list")), "{log}");
     }
     up.stop();
     // The same warning in JSON format.
@@ -83,7 +83,7 @@ fn node_logs_only_timestamped_warnings() {
     until("the node responds", || run(dir, &["cluster", "members"]).status.success().then_some(()));
     assert!(!refused().status.success());
     let warned: Value =
-        serde_json::from_str(&wait_for_line(&dir.join("json.log"), "is barred")).unwrap();
+        serde_json::from_str(&wait_for_line(&dir.join("json.log"), "is on the deny list")).unwrap();
     assert_eq!(warned["level"], "WARN");
     assert!(warned["message"].is_string() && warned["timestamp"].is_string(), "{warned}");
 }

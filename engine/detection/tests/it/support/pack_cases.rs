@@ -127,7 +127,7 @@ fn scans() -> BTreeMap<&'static str, Case> {
             ),
         ),
         (
-            "Host sweep over ten minutes",
+            "Host sweep: 60 or more hosts in ten minutes",
             flow_case(
                 inside,
                 445,
@@ -342,7 +342,7 @@ fn agents_and_alerts() -> BTreeMap<&'static str, Case> {
         ("Zeek notice: threat intelligence match", zeek("Intel::Notice")),
         ("Zeek notice: traceroute", zeek("Traceroute::Detected")),
         (
-            "Zeek notice: SSH logon from an unusual host name",
+            "Zeek notice: SSH logon from a mail, DNS or similar server",
             zeek("SSH::Interesting_Hostname_Login"),
         ),
         ("Zeek notice: invalid TLS certificate", zeek("SSL::Invalid_Server_Cert")),
