@@ -39,7 +39,6 @@ mod exit {
     /// The result of `simulate` is inconclusive.
     #[cfg(feature = "simulate")]
     pub const INCONCLUSIVE: u8 = 2;
-    /// Usage error in `simulate`.
     pub const SIMULATE_USAGE: u8 = 3;
     /// Verification failed: `explain --verify` could not reproduce the stored scores, or `audit
     /// verify` found a broken hash chain.

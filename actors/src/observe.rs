@@ -53,7 +53,6 @@ impl<T: Serialize + Clone + Send + Sync + 'static> Observed<T> {
     }
 }
 
-/// A type-erased [`Observed`].
 trait ErasedObserved: Any + Send + Sync {
     fn observe(&self) -> Observation;
 }

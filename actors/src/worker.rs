@@ -82,7 +82,6 @@ type Deliver<Resp> = Arc<dyn Fn(JobOutcome<Resp>) + Send + Sync>;
 
 /// The configuration of a [`ScoringThread`].
 pub struct WorkerConfig<Req, Resp> {
-    /// The name of the OS thread.
     pub name: String,
     /// The queue capacity. Further jobs are refused.
     pub capacity: usize,

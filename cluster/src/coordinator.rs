@@ -60,7 +60,6 @@ pub struct Coordinator {
     leaving: BTreeSet<u64>,
     /// The time since which a majority of the voters has been healthy.
     healthy_since: Option<Duration>,
-    /// The time of the last balancing round.
     last_balanced: Duration,
     /// Workloads that should move but fit nowhere, with the reason.
     unplaced: BTreeMap<u32, String>,
@@ -69,7 +68,6 @@ pub struct Coordinator {
 }
 
 impl Coordinator {
-    /// Creates the coordinator for one incarnation of node `me`.
     pub fn new(me: u64, incarnation: u64) -> Self {
         Self { me, incarnation, ready: true, ..Self::default() }
     }

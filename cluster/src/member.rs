@@ -60,7 +60,7 @@ const SHUTDOWN_TIMEOUT: Duration = Duration::from_secs(5);
 /// The identity of a node.
 #[derive(Clone, Debug)]
 pub struct LocalNode {
-    /// The node id, which is 1 for the node that bootstraps the cluster.
+    /// 1 for the node that bootstraps the cluster.
     pub id: u64,
     pub name: String,
     pub region: String,
@@ -68,7 +68,6 @@ pub struct LocalNode {
     pub address: String,
     /// The number of times that the node has opened its state, including this one.
     pub incarnation: u64,
-    /// Whether the node should become a voter.
     pub is_voter: bool,
 }
 

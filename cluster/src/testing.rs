@@ -15,7 +15,6 @@ use std::sync::Arc;
 use std::time::{Duration, SystemTime};
 use tokio::task::JoinSet;
 
-/// The name of the cluster.
 pub const CLUSTER: &str = "acme";
 
 const TIMEOUT: Duration = Duration::from_secs(60);

@@ -33,7 +33,6 @@ pub trait ClusterView: Send + Sync {
     /// Returns the number of shards that entities are partitioned into.
     fn shards(&self) -> usize;
 
-    /// Returns the owner of a shard, if it has one.
     fn owner(&self, shard: usize) -> Option<Owner>;
 
     /// Returns the owner of every shard. All shards of a workload get the same owner, even if it

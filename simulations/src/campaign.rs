@@ -27,7 +27,6 @@ pub struct Campaign {
     pub examples: BTreeMap<RunVerdict, Box<Run>>,
     /// Number of seeds that reached each coverage goal.
     pub sometimes: BTreeMap<&'static str, u64>,
-    /// Number of inconclusive runs, by reason.
     pub inconclusive_reasons: BTreeMap<String, u64>,
     pub tally: OperationCounts,
     /// Total simulated time, in microseconds.

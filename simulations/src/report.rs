@@ -28,7 +28,6 @@ pub struct RunReport {
     pub inconclusive_reasons: Vec<String>,
     /// A hash of all delivered events, in hex.
     pub trace_hash: String,
-    /// Number of delivered events.
     pub events: u64,
     pub plan: Plan,
     pub experiment: Experiment,

@@ -44,7 +44,6 @@ pub fn run(arguments: Arguments) -> Result<()> {
     Ok(())
 }
 
-/// Prints the metadata of a bundle.
 pub fn show(bundle: &Value) {
     let text = |key: &str| bundle[key].as_str().unwrap_or("?").to_owned();
     println!("bundle {} version {} seed {}", text("id"), bundle["version"], bundle["seed"]);

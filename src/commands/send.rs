@@ -193,7 +193,6 @@ async fn send_all(
     Ok(exit::success_if(!failed))
 }
 
-/// The result of sending one log.
 struct LogReport {
     log: ShipOutcome,
     durability: Durability,

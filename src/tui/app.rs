@@ -48,7 +48,6 @@ pub struct App {
     pub is_replay: bool,
     /// The findings affected by the last change, for undo.
     last_changed: Vec<FindingId>,
-    /// Whether the last change added exceptions.
     added_exceptions: bool,
 }
 

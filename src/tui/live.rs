@@ -30,7 +30,6 @@ pub enum ConsoleRequest {
 pub enum ConsoleResponse {
     /// The rendered explanation of a finding.
     Explanation(FindingId, String),
-    /// The outcome of a change.
     Outcome(String),
 }
 

@@ -33,7 +33,6 @@ pub struct EnsembleStatus {
     pub waiting: usize,
     /// Threads abandoned at this actor's request.
     pub abandoned: u64,
-    /// The circuit breaker of each detector.
     pub breakers: BTreeMap<DetectorKind, breaker::BreakerMetrics>,
 }
 

@@ -82,7 +82,6 @@ pub struct FindingsStatus {
     pub events: u64,
     #[serde(rename = "threats")]
     pub flagged: u64,
-    /// Open findings.
     pub open: usize,
     pub batches: u64,
     pub records: u64,
@@ -101,7 +100,6 @@ pub struct FindingsActor {
     pub closes_findings: bool,
     /// The trainer, or `None` if online learning is disabled.
     pub learner: Option<Learner>,
-    /// The exceptions that suppress findings.
     pub exceptions: Arc<dyn ValueProvider<Exceptions>>,
     pub recorder: Arc<dyn Recorder>,
     pub observer: Arc<dyn VerdictObserver>,

@@ -88,7 +88,6 @@ impl ModelHost {
         self.state.send_modify(|s| s.trained = trained);
     }
 
-    /// Returns the active bundle.
     pub fn current(&self) -> Option<Arc<Bundle>> {
         let base = self.base()?;
         let state = self.state.borrow();

@@ -68,7 +68,6 @@ impl OutlookQuery {
 pub enum ForecasterMessage {
     /// Sent once per minute.
     Tick,
-    /// Requests the outlooks that match a query.
     Query(OutlookQuery, oneshot::Sender<Vec<Outlook>>),
 }
 

@@ -18,7 +18,6 @@ pub const DRAIN_TIMEOUT: Duration = Duration::from_secs(5);
 pub struct ChildContext {
     /// The supervisor to which the child must be linked.
     pub supervisor: ActorCell,
-    /// The child's path in the directory.
     pub path: String,
     pub context: ActorContext,
 }

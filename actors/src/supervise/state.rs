@@ -26,7 +26,6 @@ pub struct SupervisorStatus {
     pub recent_restarts: usize,
     /// The most recent child failures, oldest first.
     pub failures: Vec<ChildFailure>,
-    /// Whether the supervisor has escalated.
     pub escalated: bool,
 }
 
@@ -43,7 +42,6 @@ pub struct ChildStatus {
 /// The interval between checks of whether a child stopped by an operator may start again.
 const STOPPED_POLL_INTERVAL: Duration = Duration::from_millis(500);
 
-/// The reason for an escalation.
 pub(super) struct Escalation(pub(super) String);
 
 struct Slot {
@@ -275,7 +273,6 @@ impl SupervisorState {
         (Ok(()), self.start(vec![free]).await)
     }
 
-    /// Drains and removes a child.
     pub(super) async fn remove(&mut self, name: &str) -> Result<(), Error> {
         let index = self.find(name).ok_or_else(|| Error::Unknown(name.to_owned()))?;
         self.machine.retire(index);

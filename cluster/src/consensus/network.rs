@@ -176,7 +176,6 @@ impl RaftNetworkFactory<Types> for Network {
     }
 }
 
-/// The openraft client for one peer.
 pub(super) struct PeerClient {
     channel: RpcChannel,
     heartbeat: Duration,

@@ -182,7 +182,6 @@ impl Consensus {
         self.missing_voters
     }
 
-    /// Raises the participation level to at least `to`.
     pub fn raise_participation(&self, to: Participation) {
         self.participation.raise(to);
     }
@@ -200,7 +199,6 @@ impl Consensus {
         })
     }
 
-    /// Returns the term of the last applied entry.
     pub fn applied_term(&self) -> u64 {
         self.state.read().last.map_or(0, |l| l.leader_id.term)
     }

@@ -32,7 +32,6 @@ impl TimingProfile {
         }
     }
 
-    /// The profiles by configuration name.
     const NAMED: [(&'static str, Self); 3] =
         [("lan", Self::LAN), ("wan80", Self::WAN_80), ("wan150", Self::WAN_150)];
 

@@ -3,7 +3,7 @@
 use coordination::control_log::{CommandReply, CommandRequest};
 use serde::{Deserialize, Serialize};
 
-/// A node's id, which is never reused after the node leaves.
+/// A node's id, never reused after the node leaves.
 pub type NodeId = u64;
 
 /// The payload of one log entry. Requests are batched, because each entry costs a disk wait.

@@ -42,7 +42,6 @@ struct LeaseEntry {
 }
 
 impl Ownership {
-    /// Creates the view for one incarnation of node `me`.
     pub fn new(me: u64, incarnation: u64, clock: Arc<dyn Clock>) -> Self {
         Self(Arc::new(Shared {
             me,
@@ -55,13 +54,11 @@ impl Ownership {
         }))
     }
 
-    /// Returns the owner of a shard's workload, if any.
     pub fn owner_of(&self, shard: u32) -> Option<Arc<WorkloadOwner>> {
         let table = self.table();
         table.owned.get(table.shards.get(&shard)?).cloned()
     }
 
-    /// Returns the workload that contains `shard`.
     pub fn workload_of(&self, shard: u32) -> Option<u32> {
         self.table().shards.get(&shard).copied()
     }

@@ -32,12 +32,10 @@ pub struct PeerLiveness {
 /// A workload as recorded in the control log.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct WorkloadView {
-    /// Number of shards.
     pub shards: u32,
     pub home: String,
     pub failover: String,
     pub owner: Option<u64>,
-    /// The epoch of the current assignment.
     pub epoch: u64,
 }
 

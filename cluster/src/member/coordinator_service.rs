@@ -124,7 +124,6 @@ impl Inner {
         }
     }
 
-    /// Returns the id of the member that the caller's certificate names.
     fn member_id(&self, caller: &Caller) -> Option<u64> {
         let Principal::Node { name, region } = &caller.identity.principal else { return None };
         let same = |n: &coordination::control_log::Node| *n.name == **name && *n.region == **region;

@@ -9,7 +9,6 @@ use std::sync::Arc;
 use std::time::Duration;
 use tokio::time::sleep;
 
-/// Delay between join attempts.
 const JOIN_RETRY_DELAY: Duration = Duration::from_secs(1);
 
 /// Runs until consensus stops.

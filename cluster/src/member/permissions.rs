@@ -6,7 +6,6 @@ use coordination::control_log::Command;
 use coordination::control_log::limits::MAX_EVIDENCE_BYTES;
 use coordination::flags::flag_resource;
 
-/// Returns the permission that a request requires.
 pub(super) fn required(request: &ControlRequest) -> Permission {
     Permission::Write(match request {
         ControlRequest::Propose(request) => resource(&request.command),
@@ -20,7 +19,6 @@ pub(super) fn required(request: &ControlRequest) -> Permission {
     })
 }
 
-/// Returns the resource that a command modifies.
 fn resource(command: &Command) -> Resource {
     match command {
         Command::AddRegion { .. }

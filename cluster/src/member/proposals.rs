@@ -43,7 +43,6 @@ impl Inner {
         true
     }
 
-    /// Commits a command and returns its reply.
     pub(super) async fn command(&self, command: Command) -> Result<CommandReply, consensus::Error> {
         let deadline = Instant::now() + COMMIT_TIMEOUT;
         loop {

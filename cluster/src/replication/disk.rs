@@ -76,13 +76,11 @@ impl Changes {
     }
 }
 
-/// Seals a record with its sequence number.
 pub(super) fn seal(finding: &ReplicatedFinding, sequence: u64) -> Result<Sealed> {
     let key = finding.id.0;
     Ok((key, record::seal(VERSION, &key.to_be_bytes(), &(sequence, finding))?))
 }
 
-/// The findings database.
 pub(super) struct FindingDisk(Database);
 
 impl FindingDisk {

@@ -21,7 +21,6 @@ pub const RPC_TIMEOUT: Duration = Duration::from_secs(5);
 /// The range of the interval between syncs with a random peer, which repair lost pushes.
 pub const SYNC_INTERVAL: (Duration, Duration) = (Duration::from_secs(5), Duration::from_secs(10));
 
-/// Maximum number of concurrent repairs.
 pub const MAX_CONCURRENT_REPAIRS: usize = 4;
 
 /// The rate limit of one repair, counting both directions. After a long partition, a million

@@ -10,7 +10,7 @@ pub struct ReplicationStatus {
     pub records: u64,
     /// Their total encoded size.
     pub bytes: u64,
-    /// The hex digest of the replica, which is equal on converged nodes.
+    /// The replica's hex digest, equal on converged nodes.
     pub digest: String,
     /// Records and updates dropped for lack of room.
     pub turned_away: u64,

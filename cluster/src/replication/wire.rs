@@ -6,7 +6,6 @@ use coordination::gossip::SyncReply;
 use domain::{Timestamp, codec};
 use serde::{Deserialize, Serialize, de::DeserializeOwned};
 
-/// The version of the message encoding.
 const VERSION: u8 = 3;
 
 /// A request with the sender's garbage collection floor. It may be lost, duplicated or reordered.

@@ -76,7 +76,6 @@ struct Links {
     rng: Rng,
 }
 
-/// A queued request and the channel for its response.
 struct QueuedRequest {
     body: Vec<u8>,
     /// The expected node id, or 0 for any.

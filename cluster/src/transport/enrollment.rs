@@ -132,7 +132,6 @@ pub struct Invitation {
     pub authorities: String,
     /// The signing authority's key, as PEM.
     pub authority_key: String,
-    /// The identity of the new node.
     pub identity: Identity,
     /// The lifetime of the node's certificate.
     pub lifetime: Duration,

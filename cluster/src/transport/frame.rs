@@ -37,7 +37,6 @@ async fn read_rest(from: &mut (impl AsyncRead + Unpin), length: usize) -> io::Re
     Ok(bytes)
 }
 
-/// Reads and validates a frame's length.
 async fn read_length(
     from: &mut (impl AsyncRead + Unpin),
     limit: usize,
@@ -91,7 +90,6 @@ pub(super) async fn write(
     Ok(to.write_all(&frame.body).await?)
 }
 
-/// Checks that `body` fits in a frame of `limit` bytes.
 pub(super) fn check_body(body: &[u8], limit: usize) -> Result<(), Error> {
     check(NUMBER_BYTES + body.len(), limit)
 }

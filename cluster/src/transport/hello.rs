@@ -15,7 +15,6 @@ use tokio::io::AsyncWriteExt;
 /// support the old one.
 const PROTOCOL: u16 = 1;
 
-/// The format tag of a hello.
 const FORMAT: u8 = 1;
 
 /// The format tag of a rejection text sent instead of a hello.

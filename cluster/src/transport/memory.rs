@@ -11,7 +11,6 @@ use std::sync::{Arc, Mutex};
 use tokio::io::duplex;
 use tokio::sync::mpsc;
 
-/// The buffer size of a connection.
 const BUFFER: usize = 64 << 10;
 
 /// Maximum connections waiting to be accepted.

@@ -293,7 +293,6 @@ pub(super) async fn status(
     }
 }
 
-/// Looks up a member by name in a node's status.
 pub(super) fn member<'a>(status: &'a NodeStatus, name: &str) -> Result<&'a MemberView, Error> {
     let all = || status.members.values();
     let found = all().find(|m| m.name == name);

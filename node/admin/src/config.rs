@@ -167,7 +167,6 @@ pub enum Error {
     /// A syntax error, or an unknown, missing or mistyped field, with line and column.
     #[error("{0}")]
     Toml(#[from] toml::de::Error),
-    /// A field has an invalid value.
     #[error("{field}: {reason}")]
     Value { field: &'static str, reason: String },
 }

@@ -55,7 +55,6 @@ pub enum Error {
 }
 
 impl Error {
-    /// Returns [`Error::Unknown`].
     pub fn unknown(
         kind: &'static str,
         name: impl ToString,

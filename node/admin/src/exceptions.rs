@@ -20,7 +20,6 @@ const MAX_SCANNED: u32 = 10_000;
 /// The reason recorded for an exception created by labelling a finding as expected.
 pub const EXPECTED_REASON: &str = "labelled as expected";
 
-/// The default lifetime of an exception.
 pub const DEFAULT_EXCEPTION_DAYS: u16 = 30;
 
 /// An exception with its suppression counts.
@@ -39,7 +38,6 @@ pub struct ExceptionStatus {
 /// The stored findings that an exception would have suppressed.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct ExceptionPreview {
-    /// The number of findings scanned.
     pub scanned: u64,
     /// The matching findings, newest first.
     pub hidden: Vec<Finding>,

@@ -20,7 +20,6 @@ const MAX_SILENCE_MS: u64 = 2_000;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum MembershipChange {
-    /// Makes the member a voter.
     Promote,
     /// Makes the member a non-voting learner.
     Demote,
@@ -186,7 +185,6 @@ impl ClusterClient {
         }
     }
 
-    /// Checks that a member named `name` exists.
     pub async fn require_member(&self, name: &str) -> Result<(), Error> {
         member(&self.first_reachable().await?.1, name).map(|_| ())
     }

@@ -18,7 +18,6 @@ pub struct WorkloadStatus {
     pub owner: Option<String>,
     /// The owner's region.
     pub region: Option<String>,
-    /// The ownership epoch.
     pub epoch: u64,
     /// Whether the owner holds its lease.
     pub served: bool,

@@ -23,7 +23,6 @@ const POLL_INTERVAL: Duration = Duration::from_millis(200);
 pub struct RegionsStatus {
     /// The node that provided this view.
     pub seen_by: String,
-    /// Whether that node is the leader.
     pub leads: bool,
     /// That node's applied index.
     pub applied: u64,
@@ -119,7 +118,6 @@ impl MoveOutcome {
 }
 
 impl ClusterClient {
-    /// Returns the health of all regions and workloads.
     pub async fn regions(&self) -> Result<RegionsStatus, Error> {
         Ok(status(&PlacementSnapshot::fetch(self).await?))
     }

@@ -25,7 +25,6 @@ pub struct FindingList {
     pub node: String,
     /// The total number of findings it holds.
     pub total: u64,
-    /// The number of findings that match the query.
     pub matching: u64,
     /// The requested matches, most severe first.
     pub records: Vec<ReplicatedFinding>,

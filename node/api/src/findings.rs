@@ -231,7 +231,6 @@ fn deserialize_present<'de, D: Deserializer<'de>, T: Deserialize<'de>>(
 }
 
 impl TriageRequest {
-    /// Returns the names of the fields that are present.
     pub(super) fn fields(&self) -> Vec<&'static str> {
         let present = [
             ("status", self.status.is_some()),

@@ -123,7 +123,6 @@ pub enum Error {
     Route(String),
 }
 
-/// The name of the first administrator.
 pub const FIRST_ADMIN: &str = "admin";
 
 /// Returns the path of a sign-in link. The secret goes in the fragment, which browsers do not send,
@@ -168,7 +167,6 @@ pub struct ApiState {
 }
 
 impl ApiState {
-    /// Creates the API state for the cluster named `cluster`.
     pub fn new(
         control: ControlLogHandle,
         findings: FindingSource,

@@ -24,11 +24,9 @@ pub struct Problem {
     kind: &'static str,
     /// The reason phrase of the status code.
     title: &'static str,
-    /// The HTTP status code.
     status: u16,
     /// A description of the error and how to resolve it.
     pub(super) detail: String,
-    /// The `Retry-After` value in seconds.
     #[serde(skip)]
     retry_after_secs: u32,
 }
@@ -71,7 +69,7 @@ impl Problem {
         Self::new(StatusCode::SERVICE_UNAVAILABLE, detail)
     }
 
-    /// Sets the `Retry-After` value, which is sent with 429 and 503.
+    /// Sets the `Retry-After` value, sent with 429 and 503.
     pub fn with_retry_after(self, seconds: u32) -> Self {
         Self { retry_after_secs: seconds, ..self }
     }

@@ -181,7 +181,6 @@ fn parse_time(name: &str, text: &str) -> Result<Timestamp, Problem> {
     Ok(Timestamp::from_micros(time.as_microsecond()))
 }
 
-/// Parses a category name.
 fn parse_measure(name: &str) -> Result<Measure, Problem> {
     let findings = FindingClass::ALL.map(|class| Measure::Findings(Some(class)));
     let events = EventClass::ALL.map(|class| Measure::Events(Some(class)));

@@ -169,7 +169,6 @@ fn head(nodes: &[&NodeActors], all: usize, problems: &[(NodeActor<'_>, ActorProb
     }
 }
 
-/// Formats a path for display, without its root.
 pub fn display_path(path: &str) -> String {
     path.split('/').skip(1).collect::<Vec<_>>().join(" / ")
 }

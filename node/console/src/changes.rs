@@ -89,7 +89,6 @@ fn json_field(detail: &str, name: &str) -> String {
     text.and_then(|text| text.split('"').next()).unwrap_or("…").to_owned()
 }
 
-/// Describes a triage update.
 fn describe_triage(detail: &str, subject: &str) -> String {
     let change = detail.split_once("\"change\":").map_or(detail, |(_, change)| change);
     let end = change.find('}').map_or(change.len(), |end| end + 1);

@@ -23,7 +23,7 @@ pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
     };
     let (runs, busy, now) = (all.runs(), all.active_run(), api.wall());
     let named = request.param("run").parse().ok();
-    // Default to the latest run, which is the one just started.
+    // Default to the latest run, the one just started.
     let shown = runs.iter().find(|run| named.is_none_or(|number: u32| run.number == number));
     let can_write = request.can_write(Resource::Regions);
     PageContent {

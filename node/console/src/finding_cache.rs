@@ -78,7 +78,6 @@ impl FindingRow {
 pub struct FindingSnapshot {
     /// Most severe first.
     pub rows: Vec<FindingRow>,
-    /// The row index of each finding.
     row_index: HashMap<FindingId, usize>,
     /// The open incidents, most severe first.
     pub incidents: Vec<Incident>,
@@ -116,7 +115,6 @@ impl FindingSnapshot {
         }
     }
 
-    /// Returns the row that contains a finding.
     pub fn row(&self, id: FindingId) -> Option<&FindingRow> {
         self.rows.get(*self.row_index.get(&id)?)
     }

@@ -15,7 +15,6 @@ use axum::response::{Html, IntoResponse, Redirect, Response};
 use coordination::control_log::access::AuthenticatedCaller;
 use maud::{DOCTYPE, Markup, PreEscaped, html};
 
-/// The SVG sprite with all icons.
 const ICONS: PreEscaped<&str> = PreEscaped(include_str!("icons.svg"));
 
 /// The SVG path of the logo's flame, in a 24 by 24 box.

@@ -10,7 +10,6 @@ use report::forecasting::format_compact;
 /// The width of the view box. The chart is stretched to fit its container.
 const WIDTH: f64 = 720.0;
 
-/// The number of labels on the time axis.
 const AXIS_LABELS: usize = 5;
 
 /// The time range and height of a chart.

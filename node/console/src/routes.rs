@@ -60,7 +60,6 @@ impl Frontend for Console {
     }
 }
 
-/// Handles a console form submission.
 async fn submit_form(
     State(api): State<Arc<Console>>,
     Extension(routes): Extension<ApiRouter>,

@@ -32,7 +32,6 @@ impl SearchResult {
 struct SearchTerms(Vec<String>);
 
 impl SearchTerms {
-    /// Returns whether `text` contains every term.
     fn all_in(&self, text: &str) -> bool {
         let text = text.to_lowercase();
         self.0.iter().all(|word| text.contains(word))

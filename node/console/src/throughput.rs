@@ -21,7 +21,6 @@ struct CounterSample {
     flagged: u64,
 }
 
-/// The length of the retained rate history.
 const HISTORY_LENGTH: Duration = Duration::from_secs(900);
 
 /// Recent counter samples per node, and the history of the cluster-wide rate.

@@ -140,7 +140,6 @@ pub type Share = (Text, Vec<OwnerBatch>);
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct CheckpointPart {
     pub workload: u32,
-    /// The ownership epoch.
     pub epoch: u64,
     /// The checkpoint that this delta is based on, or 0 for the full state.
     pub after: u64,
@@ -210,7 +209,6 @@ pub struct AppendOutcome {
     pub quarantined: Vec<(u64, String, String)>,
     /// The number of events that each node analyzed for this request.
     pub analyzed_by: Vec<(u64, u64)>,
-    /// The reason for a partial acknowledgement.
     pub retry_reason: Option<String>,
 }
 
@@ -238,7 +236,6 @@ impl From<codec::Error> for Error {
 /// The approximate size of an encoded event, for preallocation.
 const EVENT_BYTES: usize = 160;
 
-/// Encodes a request, followed by the payload `raw`.
 pub fn encode(request: &DataRequest, raw: &[u8]) -> Result<Vec<u8>, Error> {
     Ok(framing::encode(VERSION, request, raw)?)
 }
@@ -281,7 +278,6 @@ pub fn decode_shares(sources: Vec<(Text, u32)>, mut bytes: &[u8]) -> Result<Vec<
     sources.into_iter().map(share).collect()
 }
 
-/// Decodes a request and returns it with its payload.
 pub fn decode(bytes: &[u8]) -> Result<(DataRequest, &[u8]), Error> {
     Ok(framing::decode(VERSION, bytes)?)
 }

@@ -160,7 +160,6 @@ fn train_bundle(log: &[u8], seed: u64) -> Result<Bundle, Error> {
     Ok(learning::train(&sample.blocks(), &settings, None)?)
 }
 
-/// Accumulates the time spent in one stage.
 struct StageTimer {
     name: &'static str,
     total: Duration,

@@ -52,7 +52,6 @@ pub enum Error {
     Store(#[from] store::Error),
     #[error("cannot train on the baseline: {0}")]
     Baseline(#[from] training::Error),
-    /// The output cannot be written.
     #[error("{path}: {source}")]
     Output { path: PathBuf, source: std::io::Error },
     #[error(transparent)]
@@ -90,7 +89,6 @@ pub struct RunRequest {
     pub state: Option<PathBuf>,
     /// The number of shards; 0 means one per CPU.
     pub shards: usize,
-    /// The random seed for training.
     pub seed: u64,
     /// Whether to train on the input if there is no bundle.
     pub learns: bool,
@@ -100,7 +98,6 @@ pub struct RunRequest {
     pub losses: Losses,
     /// Fault injection; [`NoFaults`] in production.
     pub buggify: Arc<dyn Buggify>,
-    /// Overrides the detector stall timeout.
     pub stall_timeout: Option<Duration>,
 }
 

@@ -52,21 +52,15 @@ macro_rules! channels {
 channels! {
     /// A webhook with signed requests.
     Webhook(webhook::WebhookChannel),
-    /// A Slack channel.
     Slack(slack::SlackChannel),
-    /// A Microsoft Teams channel.
     Teams(teams::TeamsChannel),
-    /// A PagerDuty service.
     PagerDuty(pagerduty::PagerDutyChannel),
     /// A Jira Cloud project.
     Jira(jira::JiraChannel),
-    /// Email.
     Mail(mail::MailChannel),
     /// A SIEM, over syslog.
     Syslog(syslog::SyslogChannel),
-    /// Splunk.
     Splunk(splunk::SplunkChannel),
-    /// Elasticsearch.
     Elastic(elastic::ElasticChannel),
     /// A file in the data directory of the sending node.
     File(file::FileChannel),

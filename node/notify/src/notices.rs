@@ -138,7 +138,6 @@ pub fn group(all: &BTreeMap<FindingId, TrackedFinding>, now: i64) -> GroupedNoti
     grouped
 }
 
-/// Returns whether a finding differs from its delivered state.
 fn is_undelivered((record, delivered): &TrackedFinding) -> bool {
     delivered.is_none_or(|entry| entry.state.with_lead(false) != FindingState::from_record(record))
 }

@@ -50,7 +50,6 @@ impl PendingBatch {
 
 /// Partitions batches by entity and sends them to the shards.
 pub struct ShardDispatcher {
-    /// The features actor of each shard.
     pub shards: Vec<CreditedRef<FeaturesMessage>>,
     pub cross_shard: CrossShardState,
     /// Whether batches may wait for models, which is only acceptable for finite sources.

@@ -176,7 +176,6 @@ pub struct PipelineDeps {
 /// A running node.
 pub struct Node {
     pub directory: Directory,
-    /// The features actor of each shard.
     pub shards: Vec<CreditedRef<FeaturesMessage>>,
     pub findings: Inbox<FindingsMessage>,
     pub abandoned: Arc<AbandonedThreads>,
@@ -252,7 +251,6 @@ impl ShardInboxes {
 #[derive(Clone)]
 pub struct ActorHandles {
     pub directory: Directory,
-    /// The features actor of each shard.
     pub shard_inputs: Vec<CreditedRef<FeaturesMessage>>,
     pub findings: Inbox<FindingsMessage>,
     shards: Vec<ShardInboxes>,

@@ -3,7 +3,6 @@
 use detection::tally::AccountRisk;
 use text::{list, plural};
 
-/// Describes the account's risk factors.
 pub fn factors(a: &AccountRisk) -> String {
     let factor = |n: u32, one: &str, many: &str| (n > 0).then(|| plural(u64::from(n), one, many));
     let phrases: Vec<String> = [

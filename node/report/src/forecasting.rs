@@ -27,7 +27,6 @@ const PAST_ORIGINS: usize = 3;
 #[derive(Clone, Debug)]
 pub struct ForecastRequest {
     pub grid: Grid,
-    /// The treatment of irregular rows.
     pub treatment: RowPolicy,
     /// The horizon and the prediction interval levels.
     pub settings: ForecastConfig,

@@ -26,7 +26,6 @@ pub struct SourceReport {
     pub counts: IntakeCounts,
     /// Problems with the source as a whole, such as a read error or a clock that runs backwards.
     pub problems: Vec<String>,
-    /// Examples of quarantined records.
     pub quarantined: Vec<QuarantineExample>,
     /// Datagram counts, for a source that receives datagrams.
     pub received: DatagramStats,
@@ -121,7 +120,6 @@ pub struct ClassReport {
 pub struct MissingVoter {
     pub detector: DetectorKind,
     pub reason: Absence,
-    /// Number of verdicts affected.
     pub verdicts: u64,
 }
 
@@ -134,10 +132,8 @@ pub struct VerdictCounts {
     pub by_voters: u64,
     /// Verdicts decided by rules alone.
     pub by_rules: u64,
-    /// Verdicts that flagged their event.
     #[serde(rename = "threats")]
     pub flagged: u64,
-    /// Flagged events by severity.
     pub by_severity: BTreeMap<Severity, u64>,
     pub missing: Vec<MissingVoter>,
 }
@@ -158,9 +154,7 @@ pub struct ExceptionHits {
     /// A description of the exception's scope.
     pub scope: String,
     pub reason: Text,
-    /// The user that added the exception.
     pub added_by: Text,
-    /// Expiry time.
     pub until: Timestamp,
     /// Number of verdicts suppressed entirely.
     pub verdicts: u64,
@@ -242,7 +236,6 @@ pub struct OverloadReport {
 /// Paths of the files that a run wrote.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct OutputPaths {
-    /// The HTML report.
     pub report: Option<String>,
     /// The findings, as JSON Lines.
     pub findings: Option<String>,

@@ -39,7 +39,6 @@ impl Disks {
         [&self.log, &self.journal, &self.state, &self.findings, &self.events]
     }
 
-    /// Applies a slow-disk or disk-full fault.
     pub fn apply_fault(&self, plan: &Plan, action: &FaultAction) {
         match action {
             FaultAction::DiskSlow(_, by) => self.max_latency.set_max(sync_latency(plan, *by)),

@@ -35,7 +35,6 @@ pub struct ProcessState {
     pub id: Mutex<Option<u64>>,
     /// Set when the disk or the detection pipeline has failed and the process must exit.
     pub fatal: AtomicBool,
-    /// The disk error or startup error.
     pub error: Mutex<Option<String>>,
     pub detection_error: Mutex<Option<String>>,
 }

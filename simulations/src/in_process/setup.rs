@@ -115,7 +115,6 @@ impl InProcessWorld {
         self.wait_until("bundles to be registered", |_| done.load(Ordering::Relaxed))
     }
 
-    /// Proposes a command in the background.
     pub(super) fn propose(&mut self, command: Command) {
         self.requests += 1;
         let request = CommandRequest { client: HARNESS_CLIENT, sequence: self.requests, command };

@@ -13,7 +13,6 @@ use serde_json::json;
 use std::time::Duration;
 use tokio::time::timeout;
 
-/// Maximum validity of a token.
 const MAX_TOKEN_VALIDITY: Duration = Duration::from_secs(24 * 3600);
 
 pub const AFTER_HELP: &str = "\

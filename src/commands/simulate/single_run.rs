@@ -128,7 +128,6 @@ fn print_first_difference(file: &RunReport, run: &Run) {
     }
 }
 
-/// Formats a journal entry as one line.
 pub fn format_entry(plan: &Plan, entry: &JournalEntry) -> String {
     let actor = entry.subject.map(|actor| name(plan, actor)).unwrap_or_default();
     let detail = serde_json::to_string(&entry.event).unwrap_or_default();

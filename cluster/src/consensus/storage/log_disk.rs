@@ -54,14 +54,12 @@ pub(super) struct LogMetadata {
     pub last: Option<LogId>,
 }
 
-/// The log database.
 pub(super) struct LogDisk {
     db: Database,
     // Declared after `db`, so that it is dropped after the file closes.
     _alive: OpenGuard,
 }
 
-/// Seals an entry as a record.
 pub(super) fn seal(entry: &Entry) -> Result<Vec<u8>> {
     record::seal(VERSION, &entry.log_id.index.to_be_bytes(), entry)
 }

@@ -31,7 +31,6 @@ impl RecoveredState {
         Ok(Self { vote, last })
     }
 
-    /// Returns whether the recovered state honors `promise`.
     #[must_use]
     pub fn honors(&self, promise: Promise) -> bool {
         let term = self.vote.map_or(0, |vote| vote.leader_id.term);

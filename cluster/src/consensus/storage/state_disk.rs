@@ -44,7 +44,6 @@ pub(super) struct Checkpoint {
     pub log: Vec<u8>,
 }
 
-/// The state database.
 pub(super) struct StateDisk {
     db: Database,
     // Declared after `db`, so that it is dropped after the file closes.

@@ -28,7 +28,6 @@ pub(in crate::consensus) type CheckpointedCount = Option<u64>;
 
 struct Shared {
     applied: RwLock<AppliedState>,
-    /// The last applied index.
     index: watch::Sender<u64>,
     /// The last applied index for which [`is_watched`] holds.
     watched: watch::Sender<u64>,
@@ -150,7 +149,6 @@ impl StateMachine {
     }
 }
 
-/// Returns whether an entry wakes watchers.
 fn is_watched(entry: &Entry) -> bool {
     match &entry.payload {
         EntryPayload::Normal(batch) => batch.0.iter().any(|r| r.command.is_watched()),

@@ -86,8 +86,7 @@ fn hash_file(path: &Path) -> Result<String, Error> {
     Ok(hasher.finalize().to_hex().to_string())
 }
 
-/// Transfers files restored by root to the owner of the parent directory, which is the service
-/// user.
+/// Transfers files restored by root to the parent directory's owner, the service user.
 fn chown_to_parent_owner(data: &Path) -> Result<(), Error> {
     let parent = data.parent().filter(|p| !p.as_os_str().is_empty()).unwrap_or(Path::new("."));
     let owner = fs::metadata(parent).map_err(io_error(parent))?;

@@ -38,7 +38,6 @@ pub struct RenewalServer {
     pub cluster: String,
     /// The seed nodes used to verify membership.
     pub nodes: Vec<String>,
-    /// The lifetime of renewed certificates.
     pub lifetime: Duration,
 }
 

@@ -68,7 +68,7 @@ impl AuditLine {
 }
 
 /// Verifies the hash chain. `before` is the number and hash of the preceding entry: 0 and
-/// [`ChainHash::default`] at the start of the log.
+/// `ChainHash::default()` at the start of the log.
 pub fn verify_chain(lines: &[AuditLine], before: (u64, ChainHash)) -> Vec<ChainError> {
     let mut errors = Vec::new();
     let mut before = Some(before);

@@ -59,7 +59,6 @@ pub struct ExperimentRunner {
     table: Mutex<RunTable>,
 }
 
-/// The outcome of a child process.
 struct ProcessOutcome {
     /// The reason it was stopped early.
     cut: Option<String>,
@@ -88,7 +87,6 @@ impl ExperimentRunner {
         Self { catalog, dir, table: Mutex::new(RunTable { runs, active: None }) }
     }
 
-    /// Returns the number of threads for a run.
     pub fn threads() -> usize {
         let all = std::thread::available_parallelism().map_or(1, usize::from);
         (all / THREAD_DIVISOR).max(1)
@@ -274,7 +272,6 @@ impl ExperimentRunner {
     }
 }
 
-/// Spawns `simulate` with `arguments`, followed by `path`.
 fn spawn(arguments: &[&str], path: &Path) -> Result<Child, Error> {
     // An upgrade may have replaced the executable on disk.
     let own = Path::new("/proc/self/exe");

@@ -19,7 +19,6 @@ use tokio::sync::Semaphore;
 /// The export timeout. The queue can hold the spans of this long under load.
 const EXPORT_TIMEOUT: Duration = Duration::from_secs(10);
 
-/// The time allowed for flushing at shutdown.
 const SHUTDOWN_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// A client of a trace collector.

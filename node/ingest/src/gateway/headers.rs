@@ -14,7 +14,6 @@ const LIFETIME: Duration = Duration::from_secs(10 * 365 * 24 * 3_600);
 /// The interval at which a node fetches headers that it missed while down or partitioned.
 const REFRESH_INTERVAL: Duration = Duration::from_secs(60);
 
-/// Loads and stores the headers of sources.
 pub(super) struct HeaderStore {
     /// The time each source's headers were last compared with those of other nodes.
     refreshed: Mutex<BTreeMap<String, Duration>>,

@@ -110,7 +110,6 @@ pub const fn status_name(status: TriageStatus) -> &'static str {
     }
 }
 
-/// Returns a classification's display name.
 pub const fn classification_name(label: Option<Classification>) -> &'static str {
     match label {
         Some(Classification::TruePositive) => "true positive",

@@ -47,7 +47,6 @@ const MIN_DISPLAYED: f64 = 0.01;
 pub struct DailyCapacity {
     /// Day number, starting at 1.
     pub day: usize,
-    /// Total analyst minutes.
     pub analyst_minutes: DemandEstimate,
     /// Cores needed for scoring in the busiest hour.
     pub scoring_cores: DemandEstimate,

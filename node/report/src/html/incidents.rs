@@ -20,7 +20,6 @@ const MAX_EXPANDED_STEPS: usize = 12;
 /// Maximum number of incidents that get a card of about 3 kB. The rest get one line each.
 const MAX_CARDS: usize = 200;
 
-/// Renders a severity as a colored badge.
 pub(super) fn badge(s: Severity) -> Markup {
     html! { span class=(format!("badge {}", severity_key(s))) { (s.name()) } }
 }

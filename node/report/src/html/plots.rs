@@ -45,7 +45,6 @@ fn signed_log(v: f32) -> f32 {
     v.signum() * v.abs().ln_1p()
 }
 
-/// Describes the baseline range.
 pub(super) fn describe_baseline(c: &Contribution) -> String {
     match c.baseline {
         Some([low, mid, high]) => {

@@ -9,7 +9,6 @@ const INDENT: usize = 15;
 /// Width of the label of an incident's field.
 const LABEL_WIDTH: usize = 10;
 
-/// Width of the label of a note.
 const NOTE_WIDTH: usize = 8;
 
 /// A buffer that builds the summary line by line.

@@ -60,9 +60,7 @@ pub struct Step<'a> {
 pub struct StepOutput {
     /// Messages to send, each with the time at which the state that it reports is durable.
     pub sends: Vec<(usize, Message, Micros)>,
-    /// Whether the node granted a vote.
     pub voted: bool,
-    /// Whether the node became the leader.
     pub leads: bool,
     pub installed: Option<Snapshot>,
     /// The time at which this step's writes are durable and the node must be stepped again.
