@@ -156,7 +156,7 @@
   quiet:
     - {Channel: Security, EventID: 4720, Computer: dc1.example, SubjectUserName: kim,
        TargetUserName: lee}
-- rule: Domain policy changed
+- rule: Domain password, lockout or machine quota policy changed
   fires:
     - {Channel: Security, EventID: 4739, Computer: dc1.example, SubjectUserName: kim,
        DomainName: EXAMPLE}

@@ -548,7 +548,7 @@ falsepositives:
   - Trust administration
 level: medium
 ---
-title: Domain policy changed
+title: Domain password, lockout or machine quota policy changed
 id: 0a407763-3b62-49c7-9332-420ae930f70a
 status: test
 description: >

@@ -178,7 +178,7 @@
        Image: 'C:\Windows\system32\reg.exe',
        TargetObject: 'HKLM\System\CurrentControlSet\Control\Terminal Server\fDenyTSConnections',
        Details: 'DWORD (0x00000001)'}
-- rule: RDP file opened from a mail or download
+- rule: RDP file opened from an email or download
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\mstsc.exe',

@@ -645,7 +645,7 @@ falsepositives:
   - Administrators enabling remote access
 level: medium
 ---
-title: RDP file opened from a mail or download
+title: RDP file opened from an email or download
 id: d7fea293-28bb-45c6-b407-02e73884c2bc
 status: test
 description: >
