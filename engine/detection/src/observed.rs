@@ -50,8 +50,8 @@ impl ObservedRow<'_> {
         let (name, there) = (self.name(column), self.format_encoded(column, code));
         let here = self.format_value(column);
         match self.category(column) {
-            None => format!("{name} {there} (observed {here})"),
-            Some(_) => format!("{name} seen in {there} of benign events (this one: {here})"),
+            None => format!("{name} {there} (this event: {here})"),
+            Some(_) => format!("{name} seen in {there} of benign events (this event's: {here})"),
         }
     }
 
@@ -59,7 +59,7 @@ impl ObservedRow<'_> {
     pub fn format_split(&self, column: usize, split: f32, above: bool) -> String {
         let (name, here) = (self.name(column), self.format_value(column));
         let split = self.format_encoded(column, split);
-        let benign = format!("of benign events (this event's value is in {here})");
+        let benign = format!("of benign events (this event's value is seen in {here})");
         match (self.category(column), above) {
             (None, true) => format!("{name} at least {split} (observed {here})"),
             (None, false) => format!("{name} below {split} (observed {here})"),

@@ -31,30 +31,32 @@ window_fields! {
         "distinct destination (host, port) pairs of the source in the last minute",
     SrcPortsOnHost10m "src.ports_on_host_10m"
         "distinct ports that the source tried on this destination in 10 minutes",
-    SrcFailed1m "src.failed_1m" "failed attempts of the source in the last minute",
+    SrcFailed1m "src.failed_1m" "failed connections from the source in the last minute",
     SrcFailedRatio1m "src.failed_ratio_1m"
         "fraction of the source's flows in the last minute that failed",
     SrcHosts10m "src.hosts_10m" "distinct destination hosts of the source in 10 minutes",
-    SrcFailed10m "src.failed_10m" "failed attempts of the source in 10 minutes",
+    SrcFailed10m "src.failed_10m" "failed connections from the source in 10 minutes",
     SrcBytesOut1h "src.bytes_out_1h" "bytes that the source sent in the last hour",
     SrcBytesOutBaseline "src.bytes_out_baseline"
-        "mean bytes that the source sent per earlier hour, or 0 if unknown",
+        "mean bytes per hour that the source sent in earlier hours, or 0 if unknown",
     SrcAge "src.age" "seconds since the source was first seen",
     PairCount "pair.count" "number of events so far for this source, destination and port",
     PairInterval "pair.interval" "mean seconds between the events in `pair.count`",
-    PairIntervalCv "pair.interval_cv" "coefficient of variation of `pair.interval`",
-    PairBytesCv "pair.bytes_cv" "coefficient of variation of the bytes per event of the pair",
+    PairIntervalCv "pair.interval_cv"
+        "jitter of the intervals in `pair.interval`: standard deviation ÷ mean, so 0 is periodic",
+    PairBytesCv "pair.bytes_cv"
+        "standard deviation ÷ mean of the bytes per event, for this source, destination and port",
     PairAge "pair.age" "seconds since this source, destination and port were first seen together",
     DstSources10m "dst.sources_10m"
         "distinct sources that reached this destination host in 10 minutes",
     DstFailedSources10m "dst.failed_sources_10m"
-        "distinct sources whose attempts at this destination failed in 10 minutes",
+        "distinct sources whose connections to this destination failed in 10 minutes",
     DnsQueries10m "dns.queries_10m" "DNS queries of the source in 10 minutes",
     DnsNxdomain10m "dns.nxdomain_10m" "NXDOMAIN responses to the source in 10 minutes",
     DnsNxdomainRatio10m "dns.nxdomain_ratio_10m"
         "fraction of the source's queries in 10 minutes that returned NXDOMAIN",
     DnsDomainsNx10m "dns.domains_nx_10m"
-        "distinct registered domains that returned NXDOMAIN in 10 minutes",
+        "distinct registered domains that returned NXDOMAIN to the source in 10 minutes",
     DnsSubdomains10m "dns.subdomains_10m"
         "distinct names under this domain that the source queried in 10 minutes",
     DnsQueryEntropy "dns.query_entropy" "entropy of the query's longest label, in bits/character",
@@ -68,36 +70,36 @@ window_fields! {
     AuthFailedSourcesDst10m "auth.failed_sources_dst_10m"
         "distinct sources failing to authenticate at this destination in 10 minutes",
     AuthSuccessesAfterFailures "auth.successes_after_failures"
-        "failures from the source in 10 minutes before this success, 0 if not a success",
+        "for a successful logon, failed logons from the source in the 10 minutes before; else 0",
     AuthHostsUser1h "auth.hosts_user_1h" "distinct destination hosts of this account in an hour",
     AuthNewHostForUser "auth.new_host_for_user"
-        "1 if the account has a history and this destination is new to it",
+        "1 if the account has earlier logons, but none to this destination",
     AuthHourRarity "auth.hour_rarity"
-        "-log2 of this hour's share of the account's logons, or 0 if unknown",
+        "rarity of this hour of day for the account, in bits (3 is 1 logon in 8), or 0 if unknown",
     AdminHosts1h "admin.hosts_1h"
         "distinct internal hosts that this internal source reached on administration ports in an \
          hour",
-    AdminBaseline "admin.baseline" "the source's hourly mean of the hosts in `admin.hosts_1h`",
+    AdminBaseline "admin.baseline" "mean of `admin.hosts_1h` over the source's earlier hours",
     HttpHostsUa10m "http.hosts_ua_10m"
         "distinct hosts that the source requested with this user agent in 10 minutes",
     UploadRatio "upload.ratio"
-        "the flow's originator bytes divided by its responder bytes plus one",
+        "bytes sent ÷ (bytes received + 1) by the client of this flow",
     PairRegularity "pair.regularity"
-        "fraction of the pair's recent intervals that are within about a third of their median",
+        "fraction of recent intervals between `pair.count` events within about 33% of the median",
     AuthAccountRisk "auth.account_risk"
         "the risk accumulated from the account's logons, including this one, with a half-life of \
          one day. It is 0 if this logon adds no risk",
     AuthTravelSpeed "auth.travel_speed"
-        "speed in km/h from the location of the account's previous logon, or 0 if there is no \
-         location",
+        "travel speed in km/h needed to get here from the account's previous logon, or 0 if a \
+         location is unknown",
     AuthNewSourceForUser "auth.new_source_for_user"
-        "1 if the account has a history and this source is new to it",
+        "1 if the account has earlier logons, but none from this source",
     SrcRole "src.role"
         "the source's inferred role: 1 resolver, 2 directory, 3 web proxy, 4 mail relay, 5 \
          gateway, 6 monitoring, 7 backup, 8 other server, 9 administration, 10 vulnerability \
          scanner, or 0 if unknown",
     SrcUsualFailures "src.usual_failures"
-        "1 if an internal source's failures are within its baseline for this volume of traffic",
+        "1 if the source is internal and fails no more often than usual for its volume of traffic",
     DstFollowers "dst.followers"
         "fraction of internal hosts that contacted this external host within a day, or 0 if fewer \
          than four did",
@@ -105,19 +107,19 @@ window_fields! {
         "fraction of internal hosts that queried this domain within a day, or 0 if fewer than \
          four did",
     DnsRelayed "dns.relayed"
-        "1 if another internal host recently queried the source for this domain",
+        "1 if the source is probably forwarding: it recently received a query for this domain",
     DnsSubdomainsRatio10m "dns.subdomains_ratio_10m"
-        "distinct names under this domain, divided by all of the source's queries in 10 minutes",
+        "distinct names queried under this domain ÷ all queries, for the source in 10 minutes",
     AuthSuccessRatioSrc10m "auth.success_ratio_src_10m"
         "fraction of logons from an internal source that succeeded in 10 minutes, or 0 if unknown",
     PairBytes "pair.bytes" "approximate total bytes for this source, destination and port",
     ProcessNewOnHost "process.new_on_host"
-        "1 if the host has started at least 100 processes, but not this program within a day",
+        "1 if this program did not run on the host within a day; needs 100 processes from the host",
     ProcessFollowers "process.followers"
         "fraction of hosts that started this program within a day, or 0 if fewer than four did",
     AuthHabits "auth.habits"
-        "bit mask of the values that are habits of the account: 1 host, 2 source, 4 country, 8 \
-         activity, 16 hour, 32 weekday",
+        "which parts of this logon are usual for the account, as a sum: 1 host, 2 source, 4 \
+         country, 8 activity, 16 hour, 32 weekday",
 }
 
 impl WindowField {

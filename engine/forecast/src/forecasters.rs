@@ -110,7 +110,7 @@ impl SubjectState {
             (Some(error), _) => Err(error.to_string()),
             (None, Err(error)) => Err(error.to_string()),
             (None, Ok(Some(forecast))) => Ok(forecast),
-            (None, Ok(None)) => Err("no model has been fitted yet".into()),
+            (None, Ok(None)) => Err("the forecast model is not trained".into()),
         };
         Outlook {
             subject,

@@ -32,7 +32,7 @@ pub enum Error {
     Levels(usize),
     /// A value is outside the domain of the model's scale: the first 0 in a positive series, or the
     /// first negative value.
-    #[error("the forecast model must be refitted: the series has its first zero or negative value")]
+    #[error("the forecast model must be refitted: it cannot handle a new zero or negative value")]
     Scale,
     #[error("the time steps of the series differ from those that the model was fitted on")]
     Grid,

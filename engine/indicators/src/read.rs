@@ -60,9 +60,9 @@ impl ImportReport {
     /// stored keys, so the unclear ones are reworded here.
     pub fn skipped_lines(&self) -> impl Iterator<Item = String> {
         self.skipped.iter().map(|(key, SkippedEntries { count, first })| match key.as_str() {
-            reason::OTHER_TYPE => format!("{count} of unsupported indicator types ({first})"),
-            reason::PATTERN => format!("{count} with unsupported STIX patterns ({first})"),
-            _ => format!("{count} {key} ({first})"),
+            reason::OTHER_TYPE => format!("{count} with an unsupported type (first: {first})"),
+            reason::PATTERN => format!("{count} with unsupported STIX patterns (first: {first})"),
+            _ => format!("{count} {key} (first: {first})"),
         })
     }
 

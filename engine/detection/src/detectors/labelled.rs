@@ -193,7 +193,7 @@ impl Labelled {
             return Err(invalid("values are out of order"));
         }
         let is_valid = model.trees.iter().all(|tree| tree.is_valid(model.width(), nodes));
-        if is_valid { Ok(model) } else { Err(invalid("a tree is malformed")) }
+        if is_valid { Ok(model) } else { Err(invalid("a decision tree is corrupt")) }
     }
 
     fn width(&self) -> usize {
@@ -280,8 +280,12 @@ impl Model for Labelled {
             let (name, times) = (row.name(column), value(change.abs().exp()));
             if self.random {
                 let (here, trees) = (row.format_value(column), share(f64::from(change.abs())));
+                let seen = row.category(column).map(|_| format!("seen in {here} of benign events"));
+                let here = seen.unwrap_or(here);
                 let side = if change > 0.0 { "attack" } else { "benign" };
-                return format!("{name} {here}: suggests {side} ({trees} of the trees' vote)");
+                return format!(
+                    "{name} {here}: suggests {side} (moves {trees} of the trees' vote)"
+                );
             }
             let here = match row.category(column) {
                 None => row.format_value(column),
@@ -291,8 +295,8 @@ impl Model for Labelled {
                 ),
             };
             match change > 0.0 {
-                true => format!("{name} {here}: suggests attack (odds × {times})"),
-                false => format!("{name} {here}: suggests benign (odds ÷ {times})"),
+                true => format!("{name} {here}: suggests attack (odds of attack × {times})"),
+                false => format!("{name} {here}: suggests benign (odds of attack ÷ {times})"),
             }
         });
         lines.collect()

@@ -202,7 +202,7 @@ impl Model for Neighbours {
         let usual: f32 = self.stored.typical.iter().sum();
         let far = (usual > 0.0).then(|| {
             let times = value(mean(&near) / usual);
-            format!("nearest benign events: {times} times the typical distance")
+            format!("distance to the nearest benign events: {times} times the typical distance")
         });
         let describe =
             |n: &Neighbour| describe_neighbour(row, &values, self.point(n.point as usize));

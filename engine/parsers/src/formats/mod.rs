@@ -142,7 +142,7 @@ impl Format {
             Self::Windows if windows::sniffs_xml(record) => windows::read_xml(record),
             Self::Ndjson => match parse_members(record)? {
                 fields if self.claims(&fields) => ndjson::read(fields, ctx),
-                _ => Err(Error::Foreign("generic JSON like the rest of its source")),
+                _ => Err(Error::Foreign("generic JSON, the format detected for this source")),
             },
             _ => self.read_members(parse_members(record)?, ctx),
         }

@@ -229,13 +229,13 @@ impl Bayes {
             let [low, high] = [mean - deviation, mean + deviation]
                 .map(|code| row.format_encoded(column, code as f32));
             let (name, here) = (row.name(column), row.format_value(column));
-            format!("{name} ({here}, typically {low} to {high})")
+            format!("{name} ({here}; usual in the group: {low} to {high})")
         });
         let differences: Vec<String> = differences.collect();
         let group = share(self.mixture.weight[k]);
         let but = if differences.is_empty() { "" } else { "; this event differs in " };
         let differences = differences.join(", ");
-        Some(format!("most similar group: {group} of benign events{but}{differences}"))
+        Some(format!("the most similar group holds {group} of benign events{but}{differences}"))
     }
 }
 
@@ -302,7 +302,8 @@ impl Model for Bayes {
             let name = row.name(column);
             let seen = if frequency > 0.0 { one_in(frequency) } else { "0%".to_owned() };
             let usual = one_in(f64::from(-self.mean_surprisal()).exp());
-            Some(format!("rarest value is the {name}: {seen} of benign events (typically {usual})"))
+            let usual = format!("a typical benign event's rarest value is seen in {usual}");
+            Some(format!("rarest value is the {name}: seen in {seen} of benign events ({usual})"))
         });
         self.describe_closest_component(row, &amounts).into_iter().chain(rarest).collect()
     }

@@ -274,11 +274,11 @@ impl Model for Sequence {
                 let seen = self.vocabulary.seen.get(class);
                 let description =
                     seen.map_or("a new event type".to_owned(), |&t| describe_events(schema, t, 1));
-                format!("{description} ({})", share(f64::from(p)))
+                format!("{description} ({} likely)", share(f64::from(p)))
             });
         vec![
             format!(
-                "{}{new}: probability {} after the preceding events (typically {})",
+                "{}{new}: probability {} after the preceding events (a typical benign event: {})",
                 describe_events(schema, token, 1),
                 chance(score),
                 chance(self.mean)

@@ -359,9 +359,9 @@ impl Model for Users {
                 let name = row.name(block.schema.numeric.len() + e.category);
                 let (own, peers, ratio) =
                     (describe_count(e.own), describe_count(e.peers), describe_ratio(e.log_ratio));
-                let ratio = if e.habit { "now an established habit" } else { &ratio };
+                let ratio = if e.habit { "now a habit of this account" } else { &ratio };
                 lines.push(format!(
-                    "{name}: {own} seen for this account, {peers} for similar accounts; {ratio}"
+                    "{name}: value seen {own} for this account, {peers} for similar ones; {ratio}"
                 ));
             }
             if block.schema.tokens > 0 {
@@ -383,7 +383,6 @@ impl Model for Users {
 
 fn describe_count(n: u64) -> String {
     match n {
-        0 => "never".to_owned(),
         1 => "once".to_owned(),
         _ => format!("{} times", number(n)),
     }
@@ -394,7 +393,9 @@ fn describe_ratio(evidence: f64) -> String {
     let times = value(evidence.abs().exp().round() as f32);
     match evidence.abs() < 1.5f64.ln() {
         true => "equally likely for this account and others".to_owned(),
-        false if evidence > 0.0 => format!("{times} times as likely for other accounts"),
+        false if evidence > 0.0 => {
+            format!("{times} times as likely for other accounts as for this one")
+        }
         false => format!("{times} times as likely for this account as for others"),
     }
 }

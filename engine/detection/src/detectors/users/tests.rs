@@ -174,7 +174,7 @@ fn explanation_sums_to_score_and_names_novel_values() {
     assert_eq!(e.account_frequency[&2], 0.0, "the host is the second category after one number");
     let path = path(&model, &row, 0);
     for column in ["logon destination", "hour of the day"] {
-        let never = format!("{column}: never seen for this account, ");
+        let never = format!("{column}: value seen 0 times for this account, ");
         assert!(path.iter().any(|l| l.starts_with(&never)), "{path:?}");
     }
 }
