@@ -110,7 +110,7 @@ enum BundleStage {
 pub struct StageRequest {
     /// The target stage.
     stage: BundleStage,
-    /// The canary region.
+    /// The region that tries the bundle first. Only for the `canary` stage.
     region: Option<String>,
     /// The reason, stored in the bundle's history.
     #[serde(default)]

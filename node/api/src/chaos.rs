@@ -107,17 +107,17 @@ impl ExperimentRequest {
         let world = self.world.or(experiment.worlds.first().copied());
         let Some(world) = world.filter(|world| experiment.worlds.contains(world)) else {
             let names: Vec<_> = experiment.worlds.iter().map(|world| world.name()).collect();
-            return invalid(format!("{} needs world {}", self.experiment, names.join(" or ")));
+            return invalid(format!("`world` must be {} for this experiment", names.join(" or ")));
         };
         if !SEEDS.contains(&self.seeds) {
-            return invalid(format!("seeds must be {} to {}", SEEDS.start(), SEEDS.end()));
+            return invalid(format!("`seeds` must be {} to {}", SEEDS.start(), SEEDS.end()));
         }
         if !MINUTES.contains(&self.minutes) {
-            return invalid(format!("minutes must be {} to {}", MINUTES.start(), MINUTES.end()));
+            return invalid(format!("`minutes` must be {} to {}", MINUTES.start(), MINUTES.end()));
         }
         match self.first.checked_add(self.seeds - 1) {
             Some(last) if self.first > 0 => Ok((world, format!("{}..{last}", self.first))),
-            _ => invalid("first must be at least 1, and the last seed must fit in 64 bits".into()),
+            _ => invalid("`first` must be at least 1, and `first` + `seeds` at most 2^64".into()),
         }
     }
 }

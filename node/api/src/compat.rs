@@ -67,7 +67,7 @@ pub async fn bulk(
         BulkOperation::Classify => "classification",
     };
     if change.0.fields() != [field] {
-        return Err(Problem::invalid(format!("parameters must contain only {field}")));
+        return Err(Problem::invalid(format!("`parameters` must set only `{field}`")));
     }
     triage_many(api, Json(Object(BulkTriageRequest { ids, change }))).await
 }

@@ -92,7 +92,7 @@ struct DetectorExplanation {
 struct FeatureContribution {
     /// The feature's name.
     name: String,
-    /// The feature's share of the score.
+    /// The feature's share of the score, from 0 to 1.
     share: f32,
 }
 
@@ -100,7 +100,8 @@ struct FeatureContribution {
 #[derive(Serialize, ToSchema)]
 #[schema(as = Benign)]
 struct BenignNeighbor {
-    /// The distance from the explained event, as the mean difference over all features.
+    /// The distance from the explained event, as the mean difference over all features; 0 is
+    /// identical.
     distance: f32,
     /// The features that differ most.
     differences: Vec<FeatureDifference>,

@@ -394,8 +394,8 @@ pub struct IncidentPage {
 ///
 /// Returns open findings grouped into incidents, with recommended next steps, as printed by
 /// `watchfire findings incidents --output json`. The `X-Total-Count` header holds the total across
-/// all pages. `X-Findings-Omitted` counts the least severe findings beyond the 10,000 that are
-/// grouped.
+/// all pages. Only the 10,000 most severe findings are grouped; `X-Findings-Omitted` counts the
+/// rest.
 #[utoipa::path(
     get,
     path = "/api/v1/incidents",

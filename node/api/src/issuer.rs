@@ -144,7 +144,7 @@ fn fetch_metadata(settings: &OidcConfig) -> Result<(DiscoveryDocument, Vec<Jwk>)
     let discovery: DiscoveryDocument =
         from_value(discovery).map_err(|error| format!("{url}: {error}"))?;
     if discovery.issuer != *issuer {
-        return Err(format!("`issuer` must match the provider's name, {:?}", discovery.issuer));
+        return Err(format!("set `issuer` under [api.openid] to {:?}", discovery.issuer));
     }
     let others = [
         &discovery.authorization_endpoint,

@@ -242,7 +242,7 @@ impl ApiState {
             }
             sleep(Duration::from_millis(5)).await;
         }
-        let detail = "this node is lagging behind the control log; retry on another node";
+        let detail = "this node is behind the rest of the cluster; retry on another node";
         Err(Problem::unavailable(detail))
     }
 }
@@ -434,7 +434,7 @@ impl Api {
     async fn poll_changes(&self) {
         let last = self.state.audit_file.as_ref().map_or(Ok(0), AuditFile::last_number);
         let mut last_audit_number = last.unwrap_or_else(|error| {
-            let problem = format!("{error}; repair it and restart the node");
+            let problem = format!("{error}; repair the audit file and restart the node");
             self.state.audit_file_problem.set(Some(problem));
             u64::MAX
         });

@@ -83,7 +83,8 @@ impl Issuer {
     /// Returns 401 if the token is invalid, and 503 until the issuer's metadata has been fetched.
     pub fn verify(&self, token: &str, header: &Header, audience: &str) -> Result<Value, Problem> {
         self.discovery()?;
-        let key = self.key(header).ok_or_else(|| Problem::unauthorized("unknown signing key"))?;
+        let unknown = "unknown signing key: the token's key is not among the OIDC issuer's keys";
+        let key = self.key(header).ok_or_else(|| Problem::unauthorized(unknown))?;
         let mut validation = Validation::new(header.alg);
         validation.set_issuer(&[&self.settings.issuer]);
         validation.set_audience(&[audience]);
@@ -94,7 +95,7 @@ impl Issuer {
                 ErrorKind::InvalidSignature => "invalid token signature".into(),
                 ErrorKind::ExpiredSignature => "the token has expired".into(),
                 ErrorKind::ImmatureSignature => {
-                    "the token is not valid yet; check the clocks".into()
+                    "the token is not valid yet; compare the node and issuer clocks".into()
                 }
                 ErrorKind::InvalidIssuer => "the token is from another issuer".into(),
                 ErrorKind::InvalidAudience => {
@@ -106,7 +107,7 @@ impl Issuer {
         })?;
         let claims = claims.claims;
         if !claims["iat"].is_number() || claims["sub"] == "" {
-            return Err(Problem::unauthorized("the token has no `iat` or no `sub` claim"));
+            return Err(Problem::unauthorized("the token has no `iat` or no `sub`; it needs both"));
         }
         Ok(claims)
     }
@@ -126,7 +127,7 @@ impl Issuer {
         }
         let Some(group) = self.find_group(claims) else {
             let claim = &self.settings.claim;
-            let detail = format!("{name} is in no group that has access (claim `{claim}`)");
+            let detail = format!("{name} is in no group that has access (token claim `{claim}`)");
             return Err(Problem::forbidden(detail));
         };
         let regions = region_set(&group.regions);

@@ -134,7 +134,8 @@ pub async fn trends(
     let end = parse_time("end", &time_range.end)?.plus_secs(-1e-6).hour() + 1;
     let steps = (end - start + hours - 1).div_euclid(hours);
     if !(1..=MAX_TREND_POINTS).contains(&steps) {
-        let detail = format!("timeRange has {steps} buckets; it must have 1 to {MAX_TREND_POINTS}");
+        let detail =
+            format!("timeRange spans {steps} steps of `granularity`; use 1 to {MAX_TREND_POINTS}");
         return Err(Problem::invalid(detail));
     }
     let measures =
@@ -299,7 +300,7 @@ pub async fn predictions(
         let metric = category(measure);
         let forecast = match outlooks.iter().find(|one| one.subject.measure == measure) {
             Some(outlook) => outlook.forecast.clone(),
-            None => Err("no data yet; an hour counts only 15 minutes after it ends".into()),
+            None => Err("no data yet; an hour is counted 15 minutes after it ends".into()),
         };
         predictions.push(match forecast.map(|all| all.truncated(forecast_period as usize)) {
             Ok(forecast) => to_prediction(metric, forecast, confidence_level),

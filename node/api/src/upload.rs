@@ -132,7 +132,7 @@ impl Upload {
             None => self.gateway().submit(request, on_rejection).await,
         };
         outcome.map_err(|error| {
-            let detail = format!("the records were not acknowledged; send them again: {error}");
+            let detail = format!("the records were not acknowledged ({error}); send them again");
             Problem::unavailable(detail)
         })
     }

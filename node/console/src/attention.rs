@@ -53,7 +53,7 @@ fn region_items(survey: &ClusterSurvey, now: Timestamp) -> Vec<AttentionItem> {
         let unreachable = || region.nodes.iter().filter(|(_, node)| !node.reachable);
         let names: Vec<String> = unreachable().map(|(node, _)| node.clone()).collect();
         let title = match (region.serving, region.durable) {
-            (false, _) => format!("Region {name} is not serving: events are waiting"),
+            (false, _) => format!("Region {name} is not serving: events await analysis"),
             (true, false) => format!("Region {name} is not durable: results may not be replicated"),
             (true, true) => match &names[..] {
                 [] => continue,
@@ -66,8 +66,8 @@ fn region_items(survey: &ClusterSurvey, now: Timestamp) -> Vec<AttentionItem> {
         let (due, since) = silent.map(|from| waiting_time(from, now)).unwrap_or_default();
         let unserved = region.unserved.len() as u64;
         let impact = match unserved {
-            0 => "All its workloads have an owner.".to_owned(),
-            count => format!("{} no owner.", plural(count, "workload has", "workloads have")),
+            0 => "Each of the region's workloads runs on a node.".to_owned(),
+            count => format!("{} not running.", plural(count, "workload is", "workloads are")),
         };
         let text = match names.as_slice() {
             [] => impact,

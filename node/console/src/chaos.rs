@@ -43,8 +43,9 @@ fn head(last: Option<&ExperimentRun>) -> Markup {
     html! {
         div.head #head { div {
             h1 { (headline) }
-            p.lede { "Experiments inject seeded faults into a simulated cluster and check its \
-                      invariants. Your nodes, logs and findings are not affected." }
+            p.lede { "Experiments inject faults into a simulated cluster and check that its \
+                      guarantees hold. Each seed gives one repeatable simulation. Your nodes, \
+                      logs and findings are not affected." }
         } }
     }
 }
@@ -241,7 +242,7 @@ fn start_form(experiment: &ExperimentInfo, busy: ActiveRun, can_write: bool) -> 
                 (field("minutes", "Time limit (minutes)", defaults.minutes.into(), Some(max)))
             }
             div.plan { ul {
-                li { "Uses " (threads) " on this node. Detection has priority." }
+                li { "Uses " (threads) " on this node. Live detection gets the CPU first." }
                 li { b { "virtual" } " uses fast, simplified nodes; " b { "in-process" }
                     " uses real node components." }
             } }

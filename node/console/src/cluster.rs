@@ -70,8 +70,8 @@ fn head(snapshot: &ClusterSurvey) -> Markup {
         ([], [], []) => "All nodes are reachable".to_owned(),
         ([], [], [one]) => format!("{one} is unreachable"),
         ([], [], all) => format!("{} nodes are unreachable", all.len()),
-        ([], [one], _) => format!("Region {one} is not durable"),
-        ([], all, _) => format!("Regions {} are not durable", list(all)),
+        ([], [one], _) => format!("Region {one} is not durable: too few nodes reachable"),
+        ([], all, _) => format!("Regions {} are not durable: too few nodes reachable", list(all)),
         ([one], ..) => format!("Region {one} is not serving"),
         (all, ..) => format!("Regions {} are not serving", list(all)),
     };
@@ -245,7 +245,7 @@ fn raft(snapshot: &ClusterSurvey, fresh: &Markup) -> Markup {
                     } } }
                 }
                 p.note { (quorum) " of " (plural(voters.len() as u64, "voter", "voters"))
-                    " required for a quorum; " (voters.len() - quorum) " may fail." }
+                    " required for a quorum, so " (voters.len() - quorum) " can safely fail." }
             }
         }
     }
@@ -312,7 +312,7 @@ const fn describe_order(order: RegionDirective) -> &'static str {
         }
         RegionDirective::Failover => "Treats the region as failed: other regions take over.",
         RegionDirective::Isolate => {
-            "Treats the region as partitioned: it fails over, and its nodes may not act."
+            "Like a failover, but the region's nodes stop work even if no other node can take over."
         }
     }
 }
@@ -419,7 +419,7 @@ fn confirm_form(
             dl.facts {
                 dt { "Duration" } dd { "a few seconds; events are queued meanwhile" }
                 dt { "Data loss" } dd {
-                    "findings: none; host history: up to 10 s if nodes are down" }
+                    "findings are safe; up to 10 s of host history may be lost if nodes are down" }
                 dt { "Undo" } dd { "resume the region" }
             }
             (reason_field("kernel upgrade"))

@@ -65,8 +65,8 @@ pub fn votes(example: &Example) -> Markup {
             } } }
         }
         @if example.verdict.votes.iter().any(|vote| matches!(vote.ballot, Ballot::Voted { .. })) {
-            p.note { "How rare this event is among benign events. The models report it if two of \
-                      the three detectors flag it." }
+            p.note { "1 in 100 means that one benign event in 100 scores this high. The models \
+                      report an event if at least two of the three detectors flag it." }
         }
     }
 }
@@ -202,8 +202,8 @@ pub fn model_details(explained: &ExplainedVerdict) -> Markup {
                 p.note { "The event would have scored as benign with: "
                     (changes.iter().map(change).collect::<Vec<_>>().join("; ")) "." }
             }
-            Some(_) => { p.note { "The models alone would have scored it as benign." } }
-            None => { p.note { "No small change would have made it benign." } }
+            Some(_) => { p.note { "The models alone score this event as benign." } }
+            None => { p.note { "No small change would have made the event score as benign." } }
         }
         details.deeper {
             summary { "Decision paths and nearest benign events" }
@@ -212,7 +212,8 @@ pub fn model_details(explained: &ExplainedVerdict) -> Markup {
                 ol { @for step in path.steps.iter().take(12) { li { (visible(step)) } } }
             }
             @for near in &dossier.nearest {
-                h4 { "Similar benign event at distance " (format!("{:.2}", near.distance)) }
+                h4 { "Similar benign event at distance " (format!("{:.2}", near.distance))
+                    " (0 is identical)" }
                 ul { @for (feature, actual, benign) in &near.differences {
                     li { (feature_name(feature)) ": " (value(*benign))
                         " (this event: " (value(*actual)) ")" }

@@ -443,18 +443,20 @@ fn label(request: &PageRequest, records: &[&ReplicatedFinding], is_standalone: b
                         li { "The models learn the events of " (count) " as benign"
                             @if is_standalone { " on the next run." } @else {
                                 ", on every node within seconds." } }
-                        li { "Each label slightly raises the alert threshold for events with \
-                              similar scores." }
-                        li { b { "Rules will still report it." } " To suppress it, "
+                        li { "Each label makes the models slightly less likely to report events \
+                              with similar scores." }
+                        li { b { "Matching rules will still report this." } " To suppress it, "
                             a href=(exception_url(records)) { "add an exception" } "." }
                     }
                     ul.for-expected {
-                        li { "Harmless activity: a narrow " a href=(exception_url(records)) {
-                            "exception" } " suppresses it for " (DEFAULT_EXCEPTION_DAYS) " days." }
+                        li { "Adds a narrow " a href=(exception_url(records)) {
+                            "exception" } " that suppresses this harmless activity for "
+                            (DEFAULT_EXCEPTION_DAYS) " days." }
                         li { "This label is not used for training." }
                     }
                     ul.for-tp {
-                        li { "False positive labels cannot raise a threshold above these events." }
+                        li { "False positive labels cannot raise an alert threshold so far that \
+                              these events would be missed." }
                     }
                 }
                 div.acts { button.btn disabled[!can_write] {

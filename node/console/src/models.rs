@@ -49,8 +49,8 @@ pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
 fn head(rollouts: &Rollouts, trial: Option<(&u64, &BundleView)>) -> Markup {
     let headline = match (trial, rollouts.latest.active) {
         (Some((version, bundle)), _) => match &bundle.region {
-            Some(region) => format!("Bundle {version} is in canary in {region}"),
-            None => format!("Bundle {version} is in {}", bundle.stage),
+            Some(region) => format!("Bundle {version} is on trial in region {region} (canary)"),
+            None => format!("Bundle {version} is in {} testing", bundle.stage),
         },
         (None, Some(active)) => format!("All nodes use bundle {active}"),
         (None, None) => "Each node uses locally trained models".to_owned(),
@@ -60,7 +60,7 @@ fn head(rollouts: &Rollouts, trial: Option<(&u64, &BundleView)>) -> Markup {
             h1 { (headline) }
             p.lede { @match (trial, rollouts.latest.active) {
                 (Some(_), active) => {
-                    "It is compared with "
+                    "Its results are compared with those of "
                     @if let Some(active) = active { "bundle " (active) " on the same events" }
                     @else { "the locally trained models" }
                     ". A significant regression triggers an automatic rollback."
@@ -160,10 +160,10 @@ fn evidence(version: u64, rollouts: &Rollouts, fresh: &Markup) -> Markup {
             header { h2 #evidence-title { "Bundle " (version) " vs. current models" } (fresh) }
             div.body {
                 @if pairs.rows == 0 { p.soft {
-                    "No data: the bundle is not in shadow or canary, or no events have arrived." } }
+                    "No data yet. Events are compared only in the shadow and canary stages." } }
                 @else {
                     table.plain.gauges { tbody {
-                        (gauge("New alerts", percent(share(pairs.new)),
+                        (gauge("Newly alerting events", percent(share(pairs.new)),
                             share(pairs.new) / MIN_TOLERATED_ALARM_RATE,
                             format!("limit {}", percent(MIN_TOLERATED_ALARM_RATE))))
                         (gauge("Extra missing scores", percent(more), more / MAX_EXTRA_MISSING_RATE,
@@ -172,8 +172,9 @@ fn evidence(version: u64, rollouts: &Rollouts, fresh: &Markup) -> Markup {
                             each(pairs.micros) / slow, format!("limit {slow:.0} µs")))
                     } }
                     p.note { (plural(pairs.rows, "event was", "events were")) " scored by both; "
-                        (number(pairs.both)) " alerts in common, " (number(pairs.gone))
-                        " no longer raised. Clearly exceeding a limit triggers a rollback." }
+                        (number(pairs.both)) " alerted with both, " (number(pairs.gone))
+                        " only with the current models. Percentages are of all these events. The \
+                         bundle is rolled back if it clearly exceeds a limit." }
                 }
                 @if let Some(bundle) = rollouts.latest.bundles.get(&version) {
                     details.deeper { summary { "Rollout history" } ol {

@@ -93,7 +93,7 @@ fn summary(regions: &RegionsStatus) -> Markup {
     let not_serving = failing_regions(regions, |region| region.serving);
     html! {
         @if not_serving.is_empty() { "Detection is running in every region. " }
-        @else { "Events are waiting for a node in " b { (not_serving) } ". " }
+        @else { "Events are waiting: workloads are down in " b { (not_serving) } ". " }
     }
 }
 

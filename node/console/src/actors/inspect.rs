@@ -20,7 +20,7 @@ const fn describe_strategy(strategy: Strategy) -> &'static str {
     match strategy {
         Strategy::OneForOne => "Restarts automatically",
         Strategy::RestForOne => "Restarts with its dependents",
-        Strategy::OneForAll => "Restarts with its siblings",
+        Strategy::OneForAll => "Restarts with all components under the same supervisor",
     }
 }
 
@@ -61,7 +61,7 @@ pub fn inspect(
                     @if let Some(mailbox) = mailbox {
                         dt { "Queued" } dd { b { (number(mailbox.depth)) } ", peak "
                             (number(mailbox.max_depth)) }
-                        dt { "Throughput" } dd { (format!("{:.1} per second, {:.2} ms each",
+                        dt { "Throughput" } dd { (format!("{:.1} messages/s, {:.2} ms each",
                             mailbox.per_second, mailbox.handling_ms)) }
                         dt { "Handled" } dd {
                             (number(mailbox.handled))
