@@ -226,7 +226,7 @@ impl ActorAdmin {
             let Ok((id, mut node)) = result else { continue };
             match budget.checked_sub(encode(&node).map_or(0, |bytes| bytes.len())) {
                 Some(rest) => budget = rest,
-                None => node.actors = Err("response too large; query this node by name".into()),
+                None => node.actors = Err("response too large; query only this node".into()),
             }
             found.insert(id, node);
         }

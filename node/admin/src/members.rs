@@ -63,7 +63,8 @@ impl fmt::Display for MembershipPlan {
         let (count, quorum) = (self.voters.len(), self.quorum());
         write!(
             f,
-            "{} {effect}. Resulting voters: {}; the quorum is {quorum} of {count}, so {} may fail",
+            "{} {effect}. Resulting voters: {}; the quorum is {quorum} of {count}, so the cluster \
+             tolerates the loss of {}",
             self.name,
             self.voters.join(", "),
             count.saturating_sub(quorum)
@@ -77,7 +78,7 @@ impl fmt::Display for MembershipPlan {
         }
         if self.change == (MembershipChange::Remove { bar: true }) {
             let name = &self.name;
-            write!(f, ". Its name stays on the deny list until `watchfire cluster unbar {name}`")?;
+            write!(f, ". {name} stays on the deny list until `watchfire cluster unbar {name}`")?;
         }
         Ok(())
     }

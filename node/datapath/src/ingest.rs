@@ -237,7 +237,7 @@ impl Ingest {
         match response {
             DataResponse::Analyzed => Ok(()),
             DataResponse::Retry(reason) | DataResponse::Refused(reason) => Err(reason),
-            DataResponse::NotOwner => Err("it is not assigned these events right now".into()),
+            DataResponse::NotOwner => Err("these events are not assigned to that node".into()),
             other => Err(format!("unexpected response: {other:?}")),
         }
     }

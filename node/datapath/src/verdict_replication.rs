@@ -134,7 +134,9 @@ impl VerdictReplicator {
         let region = if local_acks >= local_quorum {
             Ok(())
         } else {
-            Err(format!("replicated to {local_acks} of {local_quorum} peers in {home}: {errors}"))
+            Err(format!(
+                "replicated to {local_acks} of {local_quorum} required peers in {home}: {errors}"
+            ))
         };
         let global = match &region {
             Ok(()) if remote_acks < remote_quorum => {

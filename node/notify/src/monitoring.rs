@@ -33,8 +33,8 @@ impl Reporter for Notifier {
         let warning = |(name, status): (String, ChannelStatus)| {
             let (problem, pending) = (status.problem?, status.waiting);
             Some(format!(
-                "notification channel {name} is failing, with {pending} pending: {problem}; \
-                 repair it, then run `watchfire notify test {name}`"
+                "notification channel {name} is failing (undelivered messages: {pending}): \
+                 {problem}; fix the cause, then run `watchfire notify test {name}`"
             ))
         };
         self.channels().into_iter().filter_map(warning).collect()

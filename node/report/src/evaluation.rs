@@ -52,7 +52,7 @@ pub fn evaluation(e: &Evaluation, inputs: &EvaluationInputs) -> String {
                         (number(e.rows.1 as u64)) " attacks. False positive budget: "
                         (e.budget.to_string()) "."
                         @if e.repeats != (0, 0) {
-                            " Of these, " (number(e.repeats.0 as u64)) " benign rows and "
+                            " In the test data, " (number(e.repeats.0 as u64)) " benign rows and "
                             (number(e.repeats.1 as u64)) " attacks are frequent repeats from the \
                                  same source and are not scored separately."
                         } }

@@ -83,9 +83,9 @@ fn write_example(out: &mut String, example: &Example) -> fmt::Result {
     for vote in &verdict.votes {
         let outcome = match vote.ballot {
             Ballot::Voted { score, tail, flagged } => {
-                let p = 10f64.powf(-f64::from(tail));
+                let odds = number(10f64.powf(f64::from(tail).max(0.0)).round() as u64);
                 let side = if flagged { "anomalous" } else { "benign" };
-                format!("{side}: score {score:.3}, reached by {p:.1e} of benign events")
+                format!("{side}: score {score:.3}; 1 in {odds} benign events scores as high")
             }
             Ballot::Abstained(reason) => format!("abstained: {}", abstention(reason)),
             Ballot::Missing(reason) => format!("missing: {}", absence(reason)),
@@ -136,16 +136,17 @@ fn write_dossier(out: &mut String, dossier: &Dossier) -> fmt::Result {
             format!("{} {} (observed {})", feature_label(name), value(*benign), value(*observed))
         };
         let all: Vec<String> = neighbor.differences.iter().map(difference).collect();
-        writeln!(out, "  similar benign event at distance {:.2}:", neighbor.distance)?;
+        let distance = neighbor.distance;
+        writeln!(out, "  similar benign event at distance {distance:.2} (0 means identical):")?;
         write_wrapped(out, &all.join(", "))?;
     }
     match &dossier.counterfactual {
-        None => writeln!(out, "  no small change makes the event benign"),
+        None => writeln!(out, "  no small change would make the event score as benign"),
         Some(changes) if changes.is_empty() => {
             writeln!(out, "  without the rules, the detectors score the event as benign")
         }
         Some(changes) => {
-            writeln!(out, "  the event would be benign with:")?;
+            writeln!(out, "  the event would score as benign with these values:")?;
             let mut lines = changes.iter().map(|c| describe_change(c, &dossier.columns));
             lines.try_for_each(|line| writeln!(out, "    {line}"))
         }

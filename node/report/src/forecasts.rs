@@ -108,7 +108,7 @@ fn first_day_summary(result: &SeriesForecast) -> String {
     let sum = result.forecast.sum(0..day, level);
     let name = visible(&result.window.name());
     let [expected, high] = [sum.expected, sum.high].map(format_compact);
-    format!("{expected} {name} in the first day (up to {high})")
+    format!("{expected} {name} expected in the first day (upper estimate {high})")
 }
 
 fn capacity_table(days: &[DailyCapacity]) -> Markup {

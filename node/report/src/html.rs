@@ -169,7 +169,7 @@ fn tiles(r: &RunReport) -> Markup {
             (tile("Events", &number(v.total), &speed))
             (tile("Flagged", &number(v.flagged), &format!("{} of events", percent(v.flagged,
                 v.total))))
-            (tile("Findings", &number(r.findings.len() as u64), "by entity, class, hour"))
+            (tile("Findings", &number(r.findings.len() as u64), "per entity, class and hour"))
             (tile("Decided by rules", &number(v.by_rules), &format!("{} by detectors",
                 number(v.by_voters))))
             (tile("Missing model scores", &number(missing), if missing == 0 { "none" } else {

@@ -94,8 +94,8 @@ fn state(page: &mut TextPage, r: &RunReport) {
             let Some(b) = &r.bundle else { return };
             let (version, id, budget) = (visible(&b.version), &b.id, visible(&r.budget));
             let rows = plural(b.rows, "benign row", "benign rows");
-            let text = format!("ready: bundle {version} ({id:.12}), {rows}, budget {budget}");
-            page.note("State", &text);
+            let models = format!("ready: bundle {version} ({id:.12}), trained on {rows}");
+            page.note("State", &format!("{models}; false positive budget {budget}"));
         }
     }
 }
@@ -210,7 +210,7 @@ fn accounts(page: &mut TextPage, r: &RunReport) {
         let (name, level, risk, at) = (visible(&a.account), a.level.name(), a.risk, time(a.at));
         page.note(
             "Account",
-            &format!("{name} at {level} risk ({risk:.1}) at {at}: {}", factors(a)),
+            &format!("{name} at {level} risk (score {risk:.1}) at {at}: {}", factors(a)),
         );
     }
     let more = high.len().saturating_sub(MAX_ACCOUNTS) as u64;

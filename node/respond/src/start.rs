@@ -68,9 +68,9 @@ impl ResponseService {
             Some(unfinished) if unfinished >= max_unfinished(is_automatic, awaits_person) => {
                 self.deps.losses.record(Loss::CommandOverLimit, 1);
                 Err(format!(
-                    "{unfinished} runs are unfinished, and the remaining capacity is reserved for \
-                     more urgent ones, such as manual runs without approval: answer or stop some \
-                     runs (see `watchfire respond list`)"
+                    "{unfinished} runs are unfinished, which is the limit for starting this kind \
+                     of run (manual runs that need no approval have the highest limit): answer or \
+                     stop some runs (see `watchfire respond list`)"
                 ))
             }
             _ => Ok(()),

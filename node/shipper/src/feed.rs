@@ -15,7 +15,7 @@ use tokio::time::timeout;
 
 /// The error for a log that ends in a partial line that may still grow.
 const INCOMPLETE_LINE: &str =
-    "the last line is incomplete: send again when it is complete, or after a minute";
+    "the last line is incomplete: send the log again once the line is finished, or in a minute";
 
 enum Reader {
     Once(ByteSource, InputLocation),

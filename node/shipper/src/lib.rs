@@ -61,8 +61,8 @@ pub enum Error {
     SourceInUse { name: String, events: u64 },
     /// The log starts like a previously sent one, but differs before that one's saved `offset`.
     #[error(
-        "the log starts like the one sent as {name}, but differs within the {offset} bytes already \
-         sent: choose another --source to send it as a new log"
+        "this log begins like source {name}, but its first {offset} bytes do not all match what \
+         was already sent: choose another --source to send it as a new log"
     )]
     ContentMismatch { name: String, offset: u64 },
 }

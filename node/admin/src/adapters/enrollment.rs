@@ -27,7 +27,7 @@ pub enum Error {
     #[error(transparent)]
     Joining(#[from] enrollment::Error),
     /// The token has expired, according to this host's clock.
-    #[error("the token expired {0} s ago; create a new one with `watchfire ca invite`: {1}")]
+    #[error("the token expired {0} s ago ({1}); create a new token with `watchfire ca invite`")]
     Expired(u64, enrollment::Error),
     #[error(transparent)]
     Config(#[from] cluster_files::Error),

@@ -63,7 +63,7 @@ impl Ingest {
             let start = it.batches.first().map_or(0, |(_, start)| *start);
             let whole = [(start, it.decoder.checkpoint().offset)];
             let owned = portions(&it.batches, &routes);
-            for (node, own) in owned.map_err(|shard| format!("no node analyzes shard {shard}"))? {
+            for (node, own) in owned.map_err(|_| "no node is assigned to analyze these events")? {
                 analyzed.insert(node, own.iter().map(|portion| portion.len() as u64).sum());
                 let own = group_by_part(own, &whole).into_iter().map(|own| (source, own));
                 by_node.entry(node).or_default().extend(own);

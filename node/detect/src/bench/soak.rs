@@ -99,14 +99,15 @@ impl SoakReport {
                 .push(format!("wrote {lines} lines ({malformed} malformed), but read {counts:?}"));
         }
         if self.verdicts != counts.events {
-            problems.push(format!("{} results for {} events", self.verdicts, counts.events));
+            problems.push(format!("got {} results for {} events", self.verdicts, counts.events));
         }
         if self.samples.last().is_none_or(|l| l.backpressure_stalls == 0) {
             problems.push("backpressure never applied: the source was too slow".into());
         }
         let (early, late) = self.growth();
-        // A soak that is too short for the comparison proves nothing, so it fails too.
-        if late.is_nan() || early.is_nan() || late > early * (1.0 + MAX_GROWTH) {
+        if late.is_nan() || early.is_nan() {
+            problems.push("the run was too short to measure memory growth".into());
+        } else if late > early * (1.0 + MAX_GROWTH) {
             problems.push(format!("memory grew from {early:.0} to {late:.0} MiB"));
         }
         problems
@@ -132,6 +133,9 @@ impl fmt::Display for SoakReport {
         )?;
         let (early, late) = self.growth();
         let peak = self.samples.iter().map(|l| l.memory).fold(0.0, f64::max);
+        if early.is_nan() || late.is_nan() {
+            return write!(f, "peak resident memory {peak:.0} MiB");
+        }
         write!(
             f,
             "resident memory {early:.0} MiB at 20-40% of the run, {late:.0} MiB in the last 20%, \

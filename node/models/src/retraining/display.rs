@@ -67,14 +67,14 @@ pub fn class_result(it: &ClassOutcome) -> (String, Vec<String>) {
     let ([before, after], [old, new]) =
         (evidence.caught.map(|share| share * 100.0), evidence.alarms);
     let line = format!(
-        "{}: {ruling}; synthetic anomalies detected {before:.0}% → {after:.0}%, alerts {old} → \
-         {new}",
+        "{}: {ruling}; current → new models: synthetic anomalies detected {before:.0}% → \
+         {after:.0}%, alerts {old} → {new}",
         it.class.name()
     );
     let [rows, labelled, suspected] =
         [it.rows, it.labelled, it.suspected].map(|n| number(n as u64));
     let mut details = vec![format!(
-        "trained on {rows} events ({labelled} labelled); excluded {suspected} events near findings"
+        "trained on {rows} events ({labelled} labelled); excluded {suspected} as possible attacks"
     )];
     for (change, names) in [("fewer alerts", &evidence.removed), ("new alerts", &evidence.added)] {
         let names: Vec<String> = names.iter().map(|name| visible(name)).collect();
@@ -96,12 +96,13 @@ pub fn drift(it: &ClassInsight) -> (String, Vec<String>) {
     );
     let top = it.features.iter().take(MAX_LISTED);
     let top: Vec<_> = top.map(|f| format!("{} {:.0}%", f.name, f.importance * 100.0)).collect();
-    let mut details = vec![format!("top features: {}", top.join(", "))];
+    let mut details = vec![format!("top features by importance: {}", top.join(", "))];
     let mut moved: Vec<_> = it.features.iter().filter(|feature| feature.p_value < 0.05).collect();
     moved.sort_by(|a, b| b.distance.total_cmp(&a.distance));
     let moved: Vec<_> =
         moved.iter().take(MAX_LISTED).map(|f| format!("{} by {:.2}", f.name, f.distance)).collect();
-    details.extend((!moved.is_empty()).then(|| format!("shifted features: {}", moved.join(", "))));
+    let heading = "shifted features (0 is unchanged, 1 is completely different)";
+    details.extend((!moved.is_empty()).then(|| format!("{heading}: {}", moved.join(", "))));
     (line, details)
 }
 

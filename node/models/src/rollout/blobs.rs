@@ -98,7 +98,7 @@ pub async fn pull(
                 Ok((ModelResponse::BlobSize(length), _)) => {
                     Err(format!("{length} bytes exceed the limit of {limit}"))
                 }
-                Ok((ModelResponse::NotFound, _)) => Err("it has no copy".into()),
+                Ok((ModelResponse::NotFound, _)) => Err("file not found".into()),
                 Ok((other, _)) => Err(format!("{other:?}")),
                 Err(reason) => Err(reason),
             };

@@ -70,7 +70,7 @@ fn bulk_outcome(response: &ChannelResponse, sent: usize) -> SendOutcome {
         }
         let [kind, reason] =
             ["type", "reason"].map(|key| result["error"][key].as_str().unwrap_or_default());
-        let message = format!("status {status} for a document: {kind}: {reason}");
+        let message = format!("indexing failed with status {status}: {kind}: {reason}");
         if status != 400 || !DOCUMENT_ERRORS.contains(&kind) {
             return SendOutcome::Retry(message, None);
         }

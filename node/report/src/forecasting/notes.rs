@@ -14,12 +14,12 @@ pub fn notes(result: &SeriesForecast) -> Vec<String> {
     let mut notes = Vec::new();
     if result.forecast.weak {
         notes.push(format!(
-            "Low confidence: {} steps of history are too few for full validation.",
+            "Low confidence: the history has only {} values, too few to fully test the forecast.",
             number(result.series.len() as u64)
         ));
     }
     if let Some(shift) = result.forecast.shift {
-        notes.push(format!("The level {}; older values are not used.", describe_shift(&shift)));
+        notes.push(format!("Typical values {}; older ones are not used.", describe_shift(&shift)));
     }
     let earlier = result.shifts.iter().filter(|shift| result.forecast.shift != Some(**shift));
     let earlier: Vec<String> = earlier.map(describe_shift).collect();
@@ -37,7 +37,7 @@ pub fn notes(result: &SeriesForecast) -> Vec<String> {
             .iter()
             .filter_map(|c| {
                 let share = 100.0 * c.share()?;
-                Some(format!("{share:.0}% within the {}% interval", percent(c.level)))
+                Some(format!("{share:.0}% were inside the {}% interval", percent(c.level)))
             })
             .collect();
         let seen = online.coverage().first().filter(|c| c.seen > 0)?.seen;
@@ -45,7 +45,7 @@ pub fn notes(result: &SeriesForecast) -> Vec<String> {
             format!("; using {}, which was more accurate recently", kind.name())
         });
         let (day, coverage) = (accuracy.day, shares.join(", "));
-        Some(format!("Forecasts {day} d ahead, checked on {seen} hours: {coverage}{fallback}."))
+        Some(format!("{day}-day-ahead accuracy: of {seen} actual values, {coverage}{fallback}."))
     }));
     notes.extend(describe_irregular_rows(&result.treated));
     notes
@@ -73,7 +73,7 @@ fn describe_strength(strength: Strength, day: usize) -> String {
 fn describe_irregular_rows(treated: &RowStats) -> Option<String> {
     let RowStats { gaps, duplicates, negatives, not_a_number } = *treated;
     let irregular = [
-        (gaps, "steps without a row"),
+        (gaps, "time steps without a row"),
         (duplicates, "duplicate rows"),
         (negatives, "negative values treated as 0"),
         (not_a_number, "rows without a value"),

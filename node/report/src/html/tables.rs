@@ -113,7 +113,8 @@ pub(super) fn suppressed(r: &RunReport) -> Markup {
         section #hidden aria-labelledby="hidden-h" {
             h2 #hidden-h { "Suppressed by exceptions" }
             p.sub { (plural(r.hidden.verdicts, "event", "events")) " would have been reported. "
-                "Partial counts events that matched but were still reported for other reasons." }
+                "The Partial column counts events that an exception matched but that were still \
+                 reported for another reason." }
             div.scroll { table {
                 (table_head(&[Left("Exception"), Left("Scope"), Left("Reason"), Left("Added by"),
                     Left("Expires"), Right("Events"), Right("Partial")]))

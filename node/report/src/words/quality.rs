@@ -66,14 +66,14 @@ pub fn quality(note: &QualityIssue) -> String {
             )
         }
         QualityChange::Shifted { low, high } => format!(
-            "{field} shifted in {now} of {records} that have it {during} (before: 98% within {} to \
-             {})",
+            "{field} is outside its usual range in {now} of {records} that have it {during} \
+             (before, 98% of values were between {} and {})",
             amount(*low),
             amount(*high)
         ),
         QualityChange::Constant { before } => {
             let before = number(*before);
-            format!("{field} has 1 distinct value in {records} {during} (before: {before})")
+            format!("{field} has only 1 value in {records} {during} (before: {before} values)")
         }
         QualityChange::Varied { before, new } => format!(
             "{field} has {} new distinct values, in {now} of {records}, {during} (before: {} \
@@ -113,21 +113,19 @@ fn describe_record_change(
             )
         }
         QualityChange::Silent { seconds, usual } => format!(
-            "no {kind} after {}, {} before the end (usual longest gap: {})",
+            "no {kind} after {}, for the last {} of the log (usual longest gap: {})",
             time(note.since),
             duration(*seconds),
             duration(*usual)
         ),
         QualityChange::Backwards { seconds, usual } => format!(
-            "event time of {now} of {records} is late by up to {} {during} (before: up to {})",
+            "{now} of {records} have timestamps up to {} late {during} (before: up to {} late)",
             duration(*seconds),
             duration(*usual)
         ),
         QualityChange::Ahead { seconds } => {
             let by = duration(*seconds);
-            format!(
-                "event time of {now} of {records} is ahead of all others by up to {by} {during}"
-            )
+            format!("{now} of {records} have timestamps up to {by} ahead of the rest {during}")
         }
         QualityChange::Stuck => format!("event time of {records} has not advanced {during}"),
         QualityChange::Malformed { before } => {
@@ -187,8 +185,8 @@ mod tests {
             ),
             (
                 note(Some("proto"), QualityChange::Constant { before: 3 }),
-                "`proto` has 1 distinct value in flow records since 2026-01-05T08:03:00Z \
-                 (before: 3)",
+                "`proto` has only 1 value in flow records since 2026-01-05T08:03:00Z \
+                 (before: 3 values)",
             ),
             (
                 QualityIssue {
