@@ -140,7 +140,7 @@ fn goals(journal: &Journal) -> BTreeSet<&'static str> {
 fn inconclusive_reasons(plan: &Plan, journal: &Journal, experiment: &Experiment) -> Vec<String> {
     let mut reasons = Vec::new();
     if plan.has_workload(WorkloadKind::Responses) && plan.world != WorldKind::InProcess {
-        reasons.push("the responses workload runs only in the in-process world".to_owned());
+        reasons.push("the `responses` workload requires --world in-process".to_owned());
     }
     let mut started = BTreeSet::new();
     let mut first = plan.duration;
@@ -186,8 +186,10 @@ fn inconclusive_reasons(plan: &Plan, journal: &Journal, experiment: &Experiment)
         let until = if probe.mode == ProbeMode::Edge { first } else { plan.end() };
         let found = measure(journal, &probe.check.measure, until);
         if found >= probe.check.below {
-            let id = &probe.id;
-            reasons.push(format!("steady state {id}: expected {}, got {found:.0}", probe.check));
+            let (id, check) = (&probe.id, &probe.check);
+            let is_share = check.measure == "failed_share";
+            let (value, unit) = if is_share { (found, "%") } else { (found / 1e3, " ms") };
+            reasons.push(format!("steady state `{id}`: expected {check}, got {value:.1}{unit}"));
         }
     }
     reasons

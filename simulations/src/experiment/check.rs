@@ -23,7 +23,7 @@ pub const SOMETIMES: [(&str, &str); 18] = [
     ("difference-repaired", "anti-entropy repaired a difference"),
     ("closed-threat-collected", "a closed finding was garbage-collected"),
     ("removed-threat-closed-again", "a garbage-collected finding reappeared and was closed again"),
-    ("gossip-of-another-floor-refused", "gossip with a different GC cutoff was rejected"),
+    ("gossip-of-another-floor-refused", "gossip with another cleanup cutoff was rejected"),
     ("event-known-by-its-offset", "redelivered events were deduplicated"),
     ("supervisor-escalated", "a supervisor escalated and was restarted"),
     ("disk-error-ended-node", "a node exited after a disk failure"),

@@ -54,7 +54,7 @@ impl Topology {
             !name.is_empty() && name.chars().all(|c| c.is_ascii_alphanumeric() || c == '_')
         };
         if let Some(name) = self.regions.keys().find(|name| !plain(name)) {
-            let reason = format!("invalid name `{name}`; use only letters, digits and _");
+            let reason = format!("invalid name `{name}`; use only letters, digits and `_`");
             return Err(Error::invalid("topology.regions", reason));
         }
         for (region, votes) in &self.voters {

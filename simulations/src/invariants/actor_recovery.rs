@@ -33,7 +33,7 @@ fn check(case: &CheckContext<'_>) -> CheckResult {
             JournalEvent::ActorUp { path } => {
                 let since = down.remove(&(entry.subject, path));
                 if let Some(since) = since.filter(|since| late(*since, entry.at, &last_pause)) {
-                    let message = format!("actor {path} restarted too late");
+                    let message = format!("actor {path} failed and took too long to restart");
                     return CheckResult::broken(entry.at, message, [since, pos]);
                 }
                 checked += 1;
@@ -50,7 +50,7 @@ fn check(case: &CheckContext<'_>) -> CheckResult {
     for ((node, path), since) in &down {
         let runs = node.and_then(|n| up.get(n as usize)).is_some_and(Option::is_some);
         if runs && late(*since, case.plan.end(), &last_pause) {
-            let message = format!("actor {path} did not restart");
+            let message = format!("actor {path} failed and did not restart");
             return CheckResult::broken(case.plan.end(), message, [*since]);
         }
     }

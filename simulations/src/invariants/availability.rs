@@ -59,7 +59,7 @@ fn check(case: &CheckContext<'_>) -> CheckResult {
     for (kind, (count, first)) in &invoked {
         if !succeeded.contains_key(kind) {
             let message =
-                format!("{count} {kind} were sent after healing; the last did not succeed");
+                format!("{kind} still fail after the faults ended ({count} sent since then)");
             return CheckResult::broken(deadline, message, [*first]);
         }
     }

@@ -31,7 +31,7 @@ fn check(case: &CheckContext<'_>) -> CheckResult {
         // If nothing was committed since the rotation, there is nothing to apply.
         let ok = last <= *before || applied.get(node).is_some_and(|applied| applied > before);
         if settled.contains(node) && !ok {
-            let message = format!("node {node} applied no entries after its certificate rotation");
+            let message = format!("node {node} stopped replicating after certificate rotation");
             return CheckResult::broken(case.plan.end(), message, [*pos]);
         }
     }

@@ -34,7 +34,7 @@ fn check(case: &CheckContext<'_>) -> CheckResult {
             JournalEvent::Counted { host, known_bad, source, verdicts } => {
                 let events = scored.get(&(host, known_bad, source)).map_or(0, BTreeSet::len);
                 if verdicts > events as u64 + slack {
-                    let message = format!("{events} events were counted as {verdicts}");
+                    let message = format!("findings count {verdicts} events instead of {events}");
                     return CheckResult::broken(entry.at, message, [pos]);
                 }
                 *counted.entry((entry.subject, source)).or_default() += verdicts;
@@ -52,7 +52,7 @@ fn check(case: &CheckContext<'_>) -> CheckResult {
             let verdicts = counted.get(&(entry.subject, source)).copied().unwrap_or_default();
             if verdicts < min {
                 let message = format!(
-                    "source {source} has {min} acknowledged events, but only {verdicts} are counted"
+                    "findings count only {verdicts} of source {source}'s {min} acknowledged events"
                 );
                 return CheckResult::broken(entry.at, message, [pos]);
             }

@@ -20,7 +20,7 @@ fn check(case: &CheckContext<'_>) -> CheckResult {
             settled.contains(&entry.subject?) && verdict.dispatched >= healed + case.bound;
         has_recovered.then(|| match verdict.by {
             Decider::Ml => Ok(()),
-            Decider::Rules => Err("detection still falls back to rules after healing".into()),
+            Decider::Rules => Err("only rules score events, although the faults have ended".into()),
         })
     })
 }

@@ -56,7 +56,7 @@ fn check(case: &CheckContext<'_>) -> CheckResult {
         if min > end as i64 || (max < end as i64 && !may_lack) {
             let found = if max < end as i64 { max } else { min };
             let message = format!(
-                "source {source} has {end} acknowledged events, but {found} results on disk"
+                "source {source}: {end} events were acknowledged, but {found} results are on disk"
             );
             return CheckResult::broken(case.plan.end(), message, [at]);
         }

@@ -9,7 +9,7 @@ use std::collections::BTreeMap;
 
 pub(super) const INVARIANT: Invariant = Invariant {
     id: "O1",
-    description: "a workload's side effects are started and accepted in ownership epoch order",
+    description: "an earlier owner of a workload never acts after a later owner",
     bound: None,
     check,
 };
@@ -30,7 +30,8 @@ fn check(case: &CheckContext<'_>) -> CheckResult {
         let before = latest.insert(workload, (epoch, pos));
         if let Some((higher, first)) = before.filter(|(e, _)| *e > epoch) {
             let message = format!(
-                "an effect of workload {workload} was {verb} in epoch {epoch} after epoch {higher}"
+                "workload {workload}: an action of a former owner (epoch {epoch}) was {verb} \
+                 after an action of a later owner (epoch {higher})"
             );
             return CheckResult::broken(entry.at, message, [first, pos]);
         }

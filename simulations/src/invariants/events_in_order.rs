@@ -21,7 +21,8 @@ fn check(case: &CheckContext<'_>) -> CheckResult {
                 let key = (entry.subject, verdict.workload, verdict.source);
                 let before = last.insert(key, (verdict.offset, pos));
                 if let Some((offset, first)) = before.filter(|(o, _)| *o >= verdict.offset) {
-                    let message = format!("event {} was scored after {offset}", verdict.offset);
+                    let message =
+                        format!("event {} was scored after event {offset}", verdict.offset);
                     return CheckResult::broken(entry.at, message, [first, pos]);
                 }
                 checked += 1;

@@ -22,7 +22,7 @@ fn check(case: &CheckContext<'_>) -> CheckResult {
             JournalEvent::BadModelsGone(version) => {
                 let Some(since) = used.remove(&version) else { continue };
                 if entry.at - case.journal.entries[since].at > case.bound {
-                    let message = format!("bundle {version} was rolled back too late");
+                    let message = format!("broken model bundle {version} was rolled back too late");
                     return CheckResult::broken(entry.at, message, [since, pos]);
                 }
                 rolled_back += 1;
@@ -34,7 +34,7 @@ fn check(case: &CheckContext<'_>) -> CheckResult {
     let late = |since: &usize| case.journal.entries[*since].at + case.bound <= end;
     match used.into_iter().find(|(_, since)| late(since)) {
         Some((version, since)) => {
-            CheckResult::broken(end, format!("bundle {version} is still in use"), [since])
+            CheckResult::broken(end, format!("broken bundle {version} is still in use"), [since])
         }
         None => CheckResult::Held(rolled_back),
     }

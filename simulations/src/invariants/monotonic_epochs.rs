@@ -15,7 +15,7 @@ fn check(case: &CheckContext<'_>) -> CheckResult {
     for (pos, entry) in case.entries() {
         if let JournalEvent::Epoch { epoch } = entry.event {
             if epoch <= last.0 {
-                let message = format!("epoch {epoch} was assigned after epoch {}", last.0);
+                let message = format!("the epoch did not increase: {epoch} followed {}", last.0);
                 return CheckResult::broken(entry.at, message, [last.1, pos]);
             }
             (last, checked) = ((epoch, pos), checked + 1);

@@ -36,7 +36,7 @@ fn check(case: &CheckContext<'_>) -> CheckResult {
     }
     let missing = acknowledged.iter().find(|(value, _)| !written.contains_key(value));
     if let Some((value, pos)) = missing {
-        let message = format!("the acknowledged write of {value} is not in the control log");
+        let message = format!("an acknowledged write (value {value}) is not in the control log");
         return CheckResult::broken(case.journal.entries[*pos].at, message, [*pos]);
     }
     let last =

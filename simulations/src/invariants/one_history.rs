@@ -27,7 +27,7 @@ fn check(case: &CheckContext<'_>) -> CheckResult {
             JournalEvent::Leads { term } if case.plan.world == WorldKind::Virtual => {
                 let first = *leaders.entry(term).or_insert((entry.subject, pos));
                 if first.0 != entry.subject {
-                    let message = format!("term {term} has two leaders");
+                    let message = format!("Raft term {term} has two leaders");
                     return CheckResult::broken(entry.at, message, [first.1, pos]);
                 }
             }
@@ -56,7 +56,7 @@ fn check(case: &CheckContext<'_>) -> CheckResult {
             JournalEvent::State { index, digest } => {
                 let expected = *states.entry(index).or_insert((digest, pos));
                 if expected.0 != digest {
-                    let message = format!("the state at index {index} differs between two nodes");
+                    let message = format!("two nodes have different state after log entry {index}");
                     return CheckResult::broken(entry.at, message, [expected.1, pos]);
                 }
             }

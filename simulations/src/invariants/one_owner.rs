@@ -8,7 +8,7 @@ use std::time::Duration;
 
 pub(super) const INVARIANT: Invariant = Invariant {
     id: "O2",
-    description: "every workload has an owner with a valid lease soon after healing",
+    description: "every workload has an owner with a valid lease soon after the faults end",
     bound: Some(Duration::from_secs(10)),
     check,
 };

@@ -1,5 +1,4 @@
-//! M3: every intact record of a corrupted log is scored, and every other one is quarantined and
-//! counted.
+//! M3: intact records of a corrupted log are scored, and the rest are quarantined and counted.
 
 use super::{CheckContext, CheckResult, Invariant};
 use crate::journal::JournalEvent;
@@ -21,7 +20,8 @@ fn check(case: &CheckContext<'_>) -> CheckResult {
             return Some(Ok(()));
         }
         Some(Err(format!(
-            "{whole} of {records} records were intact; {scored} scored, {quarantined} quarantined"
+            "a corrupted log had {records} records, {whole} of them intact, but {scored} were \
+             scored and {quarantined} quarantined"
         )))
     })
 }

@@ -19,7 +19,7 @@ fn check(case: &CheckContext<'_>) -> CheckResult {
         if let JournalEvent::Set { index, key, value } = entry.event {
             sets.entry(key).or_default().push((index, value));
             if written.insert(value, index).is_some() {
-                let message = format!("the write of {value} was applied again at index {index}");
+                let message = format!("one write was applied twice, again as log entry {index}");
                 return CheckResult::broken(entry.at, message, [pos]);
             }
         }
@@ -42,18 +42,20 @@ fn check(case: &CheckContext<'_>) -> CheckResult {
                 let index = match operation {
                     Operation::Write { value, .. } => match written.get(value) {
                         None => {
-                            return broken(format!("the acknowledged write of {value} was lost"));
+                            return broken(format!("acknowledged value {value} was lost"));
                         }
                         Some(index) if *index <= floor_index => {
                             return broken(format!(
-                                "a write got index {index} after {floor_index} was acknowledged"
+                                "a new write became log entry {index}, but entry {floor_index} \
+                                 was already acknowledged"
                             ));
                         }
                         Some(index) => *index,
                     },
                     Operation::Read { .. } if index < floor_index => {
                         return broken(format!(
-                            "a read saw index {index} after {floor_index} was acknowledged"
+                            "a read saw the log only up to entry {index}, but entry \
+                             {floor_index} was already acknowledged"
                         ));
                     }
                     Operation::Read { key } => {
@@ -61,7 +63,7 @@ fn check(case: &CheckContext<'_>) -> CheckResult {
                         let last = all.iter().rev().find(|(pos, _)| *pos <= index).map(|s| s.1);
                         if last != value {
                             return broken(format!(
-                                "key {key} was read as {value:?}, not {last:?}"
+                                "a read of key {key} returned {value:?}; expected {last:?}"
                             ));
                         }
                         index

@@ -1,12 +1,11 @@
-//! M2: every offered event is counted as accepted or shed, and finished batches release their
-//! capacity.
+//! M2: offered events are counted as accepted or shed, and finished batches release their capacity.
 
 use super::{CheckContext, CheckResult, Invariant};
 use crate::journal::JournalEvent;
 
 pub(super) const INVARIANT: Invariant = Invariant {
     id: "M2",
-    description: "offered events are counted as accepted or shed, and no capacity leaks",
+    description: "every event sent is counted as accepted or shed, and no queue capacity leaks",
     bound: None,
     check,
 };
@@ -18,9 +17,12 @@ fn check(case: &CheckContext<'_>) -> CheckResult {
         };
         let (held, in_flight) = rooms;
         Some(if offered != accepted + shed || counted != (offered, accepted, shed) {
-            Err(format!("offered {offered}, accepted {accepted}, shed {shed}; metrics {counted:?}"))
+            Err(format!(
+                "event counts disagree: {offered} offered, {accepted} accepted and {shed} shed; \
+                 the node's metrics for the same three are {counted:?}"
+            ))
         } else if held != in_flight {
-            Err(format!("capacity is reserved for {held} batches, but {in_flight} are in flight"))
+            Err(format!("{held} batches hold queue capacity, but {in_flight} are being processed"))
         } else {
             Ok(())
         })

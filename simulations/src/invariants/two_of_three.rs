@@ -5,7 +5,7 @@ use crate::journal::{Decider, JournalEvent};
 
 pub(super) const INVARIANT: Invariant = Invariant {
     id: "D3",
-    description: "the models decide if at least two detectors respond; otherwise the rules do",
+    description: "models score an event when two or more detectors vote; otherwise only rules do",
     bound: None,
     check,
 };
@@ -13,7 +13,8 @@ pub(super) const INVARIANT: Invariant = Invariant {
 fn check(case: &CheckContext<'_>) -> CheckResult {
     case.check_entries(|entry| match entry.event {
         JournalEvent::Verdict(verdict) if (verdict.by == Decider::Ml) != (verdict.voted >= 2) => {
-            Some(Err(format!("{:?} decided with {} detector votes", verdict.by, verdict.voted)))
+            let by = if verdict.by == Decider::Ml { "models" } else { "rules alone" };
+            Some(Err(format!("the {by} scored an event with {} detector votes", verdict.voted)))
         }
         JournalEvent::Verdict(_) => Some(Ok(())),
         _ => None,

@@ -46,8 +46,9 @@ fn difference(plan: &Plan, expanded: &Plan) -> String {
         ("workloads", plan.workloads != expanded.workloads),
     ];
     let names = differs.iter().filter(|(_, differs)| *differs).map(|(name, _)| (*name).to_owned());
-    let faults = faults.filter(|(one, other)| one != other).map(|(f, _)| format!("fault {f:?}"));
-    format!("cannot export the plan's {}", names.chain(faults).collect::<Vec<_>>().join(", "))
+    let faults = faults.filter(|(one, other)| one != other).map(|(f, _)| format!("fault {}", f.id));
+    let part = names.chain(faults).next().unwrap_or_else(|| "settings".into());
+    format!("an experiment file cannot reproduce this run's {part}")
 }
 
 const fn time(micros: Micros) -> Duration {

@@ -57,7 +57,7 @@ impl HostCapabilities {
                     Some("libfaketime is not installed (`apt-get install libfaketime`)".into())
                 }
                 FaultAction::Upgrade(..) if !has_older => {
-                    Some("specify the older binary with --upgrade-from".into())
+                    Some("no older binary to start from; specify one with --upgrade-from".into())
                 }
                 FaultAction::ActorKill(..) | FaultAction::ActorHang(..) => {
                     Some("`--world processes` does not support actor faults".into())
@@ -66,8 +66,8 @@ impl HostCapabilities {
             };
             let unobservable =
                 matches!(fault.when, FaultStart::On(Trigger::Vote | Trigger::Snapshot, ..));
-            let unobservable =
-                unobservable.then(|| "`--world processes` cannot detect its `on` event".into());
+            let hint = "`on = \"vote\"` and `on = \"snapshot\"` do not work with --world processes";
+            let unobservable = unobservable.then(|| hint.into());
             capabilities.missing.extend(reason.or(unobservable).map(|reason| (at, reason)));
         }
         capabilities
@@ -128,7 +128,7 @@ mod tests {
             HostCapabilities::probe(&expand(&Experiment::parse(text).unwrap(), 1), false);
         let missing: Vec<usize> = capabilities.missing.iter().map(|(at, _)| *at).collect();
         assert_eq!(missing, [1, 2, 3], "{capabilities:?}");
-        assert!(capabilities.missing[1].1.contains("cannot detect its `on` event"));
+        assert!(capabilities.missing[1].1.contains("do not work with --world processes"));
         assert!(!capabilities.disks && capabilities.environment(Path::new("."), "eu-1").is_empty());
     }
 }

@@ -178,7 +178,7 @@ pub fn inspect_disks(
             broken("X1", line.trim().to_owned());
         }
         let peak = shared.observed().nodes[index].memory.div_ceil(1 << 20);
-        let name = "resident memory, in MiB";
+        let name = "resident memory (MiB)";
         emit(Some(index), JournalEvent::Queue { name, peak, limit: MAX_MEMORY_MIB });
         let dir = node.disk.dir.clone();
         match node.namespace.run(move || read(&dir)).get()? {
@@ -225,7 +225,7 @@ fn record_histories(
     let first = merged.keys().next().copied().unwrap_or_default();
     let gap = merged.keys().zip(first..).find(|(is, should)| **is != *should);
     if merged.is_empty() || first > 1 || gap.is_some() {
-        let event = "the control log was compacted; shorten the run or lower its rate";
+        let event = "the control log was compacted too soon; use a shorter run or lower rate";
         return emit(None, JournalEvent::Inconclusive(event.into()));
     }
     let mut chains = BTreeMap::new();

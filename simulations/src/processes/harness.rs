@@ -142,7 +142,7 @@ impl<'a> Harness<'a> {
     pub fn run(&mut self) -> Result<(), Error> {
         for (fault, reason) in &self.missing {
             let id = &self.plan.faults[*fault].id;
-            let message = format!("fault {id} cannot be applied on this host: {reason}");
+            let message = format!("fault {id} cannot be injected: {reason}");
             self.record(None, JournalEvent::Inconclusive(message));
         }
         for node in 0..self.cluster.nodes.len() {

@@ -186,7 +186,7 @@ pub fn syncs() -> Result<(), String> {
         file.sync_all().map(|()| since.elapsed())
     };
     let took = namespace.run(sync).get().map_err(describe)?.map_err(|e| e.to_string())?;
-    if took >= time { Ok(()) } else { Err(format!("fsync took only {took:?}")) }
+    if took >= time { Ok(()) } else { Err(format!("a delayed fsync took only {took:?}")) }
 }
 
 /// Returns the path of a working libfaketime, if there is one.
@@ -211,7 +211,7 @@ fn check_faketime(library: &Path) -> Result<(), String> {
     let reported: u64 = String::from_utf8_lossy(&output.stdout).trim().parse().unwrap_or_default();
     let now = SystemTime::now().duration_since(UNIX_EPOCH).map_or(0, |d| d.as_secs());
     let off = reported.saturating_sub(now).abs_diff(SHIFT);
-    if off < 60 { Ok(()) } else { Err(format!("the clock was off by {off} s")) }
+    if off < 60 { Ok(()) } else { Err(format!("the test clock shift was off by {off} s")) }
 }
 
 /// Checks that a busy process can be throttled.
@@ -226,7 +226,7 @@ pub fn cores() -> Result<(), String> {
     let since = Instant::now();
     while seen.is_ok() && cores.throttled_periods() == 0 {
         if since.elapsed() > Duration::from_secs(2) {
-            seen = Err("a process exceeded its CPU limit".into());
+            seen = Err("a test process was not throttled by its CPU limit".into());
         }
         std::thread::sleep(Duration::from_millis(10));
     }

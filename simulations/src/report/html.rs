@@ -86,7 +86,7 @@ fn head(file: &RunReport) -> Markup {
                 (pluralize(file.plan.nodes.len(), "node")) " in "
                 (pluralize(file.plan.regions.len(), "region")) ", "
                 (seconds(file.plan.duration)) " with faults and " (seconds(file.plan.heal))
-                " of healing; " (file.events) " simulation events, "
+                " of fault-free recovery; " (file.events) " simulation events, "
                 // Runs on real processes are not deterministic, so they have no trace hash.
                 @if file.plan.world != WorldKind::Processes { "trace hash " (file.trace_hash) ", " }
                 "version " (file.version)
@@ -100,8 +100,8 @@ fn legend() -> Markup {
         p.soft {
             "Each row is a node: green is up, amber paused, grey down. The blue stripe marks the \
              Raft leader, and the green stripe shows the node's share of leased workloads. Bands \
-             are faults, the dashed line is the start of healing, and red pins are violations. \
-             Hover for details."
+             are faults, the dashed line is the end of all faults, and red pins are invariant \
+             violations. Hover for details."
         }
     }
 }
@@ -149,7 +149,7 @@ fn faults(file: &RunReport) -> Markup {
                         td.n {
                             @match fault.disturbed_ms {
                                 Some(ms) => { (ms) " ms" }
-                                None => { span.soft { "unaffected or not recovered" } }
+                                None => { span.soft { "not needed, or never completed" } }
                             }
                         }
                     }
@@ -164,8 +164,8 @@ fn numbers(file: &RunReport) -> Markup {
     let control = file.control.as_ref();
     let rows = [
         ("Successful operations", operations.ok, control.map(|c| c.operations.ok)),
-        ("Refused", operations.refused, control.map(|c| c.operations.refused)),
-        ("Failed", operations.failed, control.map(|c| c.operations.failed)),
+        ("Refused operations", operations.refused, control.map(|c| c.operations.refused)),
+        ("Failed operations", operations.failed, control.map(|c| c.operations.failed)),
         ("Outcome unknown", operations.unknown, control.map(|c| c.operations.unknown)),
     ];
     let measure = |name: &str, value: f64| match name {
