@@ -116,7 +116,7 @@ fn read_documents(dir: &Path, prefix: &str) -> Result<BTreeMap<String, Vec<u8>>>
 async fn print_adoption(cluster: &ClusterClient) -> Result<()> {
     let (nodes, missing) = cluster.wait_for_documents().await?;
     let using = nodes - missing.len();
-    eprintln!("active on {using} of {}", plural(nodes as u64, "node", "nodes"));
+    eprintln!("the change is active on {using} of {}", plural(nodes as u64, "node", "nodes"));
     for (name, reason) in missing {
         eprintln!("  pending on {name}: {}", visible(&reason));
     }

@@ -50,7 +50,7 @@ fn followed(paths: &[PathBuf]) -> Result<ExpandedInputs> {
             0 => String::new(),
             more => format!(" and {more} more"),
         };
-        eprintln!("watchfire: {first}{more}: not following rotated logs");
+        eprintln!("watchfire: {first}{more}: skipped: --follow ignores rotated logs");
     }
     Ok(expand(walked))
 }

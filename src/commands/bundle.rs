@@ -169,11 +169,11 @@ async fn step(args: &StepArgs, step: BundleStep) -> Result<()> {
 
 fn hint(stage: &str) -> &'static str {
     match stage {
-        "registered" => "\nnext: `watchfire bundle shadow`",
+        "registered" => "\nnext: `watchfire bundle shadow VERSION`",
         "shadow" => {
-            "\nnext: `watchfire bundle canary --region`, once a node in that region is ready"
+            "\nnext: `watchfire bundle canary VERSION --region NAME`, once a node there is ready"
         }
-        "canary" => "\nnext: `watchfire bundle activate`, or `rollback`",
+        "canary" => "\nnext: `watchfire bundle activate VERSION`, or `rollback VERSION`",
         "rolled back" => {
             "\nthe bundle was rolled back; restart its rollout with `watchfire bundle shadow`"
         }
@@ -192,7 +192,7 @@ fn describe_node(status: &RolloutStatus) -> String {
         Some(target) if status.uses != Some(target) => {
             let availability =
                 status.local_state.get(&target).map_or("not fetched", String::as_str);
-            format!("{uses}  LAGGING: assigned bundle {target} is {availability}")
+            format!("{uses}  LAGGING: should use bundle {target} (on this node: {availability})")
         }
         _ => uses,
     }
@@ -232,7 +232,7 @@ fn print(rollouts: &Rollouts) {
     }
     for (version, bundle) in &rollouts.latest.bundles {
         let region = bundle.region.as_ref().map(|r| format!(" in {r}")).unwrap_or_default();
-        let auto = if bundle.auto { ", automatic" } else { "" };
+        let auto = if bundle.auto { ", advances automatically" } else { "" };
         let (stage, ready, all) = (&bundle.stage, bundle.ready.len(), rollouts.nodes.len());
         println!("bundle {version}  {stage}{region}{auto}  {ready} of {all} nodes ready");
         for (stage, evidence) in &bundle.steps {

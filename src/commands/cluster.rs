@@ -223,7 +223,7 @@ async fn members(common: &ClusterArgs) -> Result<()> {
         let admitted = if m.admitted { "" } else { ", not admitted yet" };
         println!("{:12} {:8} {id:>4} {votes:7} {}{admitted}", m.name, m.region, m.address);
     }
-    println!("as seen by {}, applied up to index {}", s.name, s.applied);
+    println!("as seen by {}, which has applied the control log up to entry {}", s.name, s.applied);
     Ok(())
 }
 
@@ -239,7 +239,7 @@ async fn change(args: &MemberArgs, change: MembershipChange) -> Result<()> {
 
 async fn snapshot(args: &MemberArgs) -> Result<()> {
     let cluster = args.common.open()?;
-    let plan = format!("{} takes a snapshot and compacts its log", args.name);
+    let plan = format!("{} takes a snapshot and compacts its control log", args.name);
     if args.plan {
         cluster.require_member(&args.name).await?;
         return emit_field(args.common.output, "plan", &plan);

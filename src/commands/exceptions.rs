@@ -285,7 +285,10 @@ fn format_exception(one: &ExceptionStatus) -> String {
     let summary = match (verdicts, partly) {
         (0, 0) => "nothing suppressed yet".to_owned(),
         (_, 0) => format!("suppressed {all}"),
-        _ => format!("suppressed {all}, and some matches in {} more", number(partly)),
+        _ => format!(
+            "suppressed {all}; {} more were still reported for other reasons",
+            number(partly)
+        ),
     };
     let last =
         if verdicts + partly > 0 { format!(", last at {}", time(last)) } else { String::new() };

@@ -25,18 +25,18 @@ use std::path::{Path, PathBuf};
 use text::visible;
 
 const AFTER_HELP: &str = "\
-The table needs a header with the columns series, t and value. An optional origin column forecasts a
-series from several points. t is a UTC time or a step number. The forecast starts after the last row
-of each series and origin. It requires two days of history, and two weeks for full validation.
+The table needs a header with the columns series, t and value. t is a UTC time or a step number. A
+forecast starts after the last row of its series; with an optional origin column, each origin gets
+its own forecast. A series needs two days of history, and two weeks to fully validate the forecast.
 
 By default, rows are event counts: missing steps are 0, rows of the same step are summed, and
 negative or missing values are errors.
 
 The output has a line for each step: series,origin,t,mean,lo80,hi80,lo95,hi95. A step is critical
-when the upper bound of its 80% interval exceeds --above, or --times the median of that hour over
-the last four weeks. Critical steps close to one another are reported as one window, with the
-probability that any of them exceeds the threshold. A backtest also measures how accurate these
-windows were, compared with repeating the same hours of the week before.
+when hi80, the upper bound of its 80% interval, exceeds a threshold. The threshold is --above, or by
+default 3 (--times) times the median for that hour over the last four weeks. Nearby critical steps
+are reported as one window, with the probability that any of them exceeds the threshold. A backtest
+also measures how accurate the windows were, compared with simply repeating the previous week.
 
 --findings forecasts three days of events, attacks (flagged events) and new findings from a
 cluster's hourly counts: in total and by region, class and source. Any node can respond. With
@@ -220,7 +220,7 @@ pub fn run(arguments: &Arguments) -> Result<()> {
     if to_terminal {
         return output::print_forecasts(&results, all);
     }
-    eprintln!("{all} series forecast ({weak} with low confidence), {critical} critical windows");
+    eprintln!("forecast {all} series ({weak} with low confidence), {critical} critical windows");
     Ok(())
 }
 
@@ -282,10 +282,10 @@ fn run_backtest(
     }
     bar.finish_and_clear();
     let mut out = std::io::stdout().lock();
-    writeln!(out, "{} forecasts of {} series, one day apart", all.windows, all.series)?;
+    writeln!(out, "{} forecasts of {} series, started one day apart", all.windows, all.series)?;
     if !all.short.is_empty() {
         let names = all.short.iter().take(5).map(|n| visible(n)).collect::<Vec<_>>().join(", ");
-        writeln!(out, "too short: {} ({names})", all.short.len())?;
+        writeln!(out, "series too short to backtest: {} ({names})", all.short.len())?;
     }
     if all.series == 0 {
         bail!("no series is long enough: the minimum is two days plus {} steps", arguments.horizon);
@@ -305,7 +305,9 @@ fn run_backtest(
 }
 
 fn print_critical(out: &mut impl Write, scores: &WindowScores, grid: Grid) -> Result<()> {
-    writeln!(out, "\ncritical     correct/all   found/all     F1     lead steps P / R / F1")?;
+    writeln!(out, "\nCritical windows: predicted ones that were correct, real ones that were")?;
+    writeln!(out, "found, median advance warning (lead), and precision / recall / F1 by step")?;
+    writeln!(out, "method       correct/all   found/all     F1     lead steps P / R / F1")?;
     let share = |value: Option<f64>| value.map_or("-".into(), |v| format!("{v:.2}"));
     for (name, tally) in [("forecast", &scores.forecast), ("last season", &scores.last_season)] {
         let hours = f64::from(grid.step_secs()) / 3_600.0;

@@ -15,8 +15,9 @@ use pipeline::labels::LabelEffect;
 use text::{number, time, visible};
 
 const AFTER_HELP: &str = "\
-The events of a false positive become benign training data for the Bayes detector, and the threshold
-of their class rises slightly. A true positive prevents the threshold from rising above its score.
+A false positive label makes the finding's events benign training data for the Bayes detector, and
+slightly raises the detection threshold for that class of events. A true positive label keeps the
+threshold from rising above that finding's score.
 Labels apply to all later runs with the same state, or to all nodes of a cluster within seconds.
 Findings far above the threshold, and those from rules alone, are still reported.
 
@@ -120,11 +121,11 @@ async fn apply_label(
     let count =
         |kind| number(all.iter().filter(|r| r.classification() == Some(kind)).count() as u64);
     let effect = match findings {
-        FindingSource::Local(_) => "later runs with this state use them",
-        FindingSource::Cluster(..) => "all nodes use them within seconds",
+        FindingSource::Local(_) => "later runs with this state directory use these labels",
+        FindingSource::Cluster(..) => "all nodes use these labels within seconds",
     };
     println!(
-        "labels: {} true, {} false positives; {effect}",
+        "labelled so far: {} true positives, {} false positives; {effect}",
         count(Classification::TruePositive),
         count(Classification::FalsePositive)
     );

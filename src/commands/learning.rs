@@ -13,9 +13,9 @@ use serde_json::json;
 use std::time::Duration;
 
 const AFTER_HELP: &str = "\
-Daily, after drift and after enough new labels, one node trains new models on the last week of data
-from all nodes, and compares them with the active models on later events. Better models are rolled
-out through the shadow and canary stages; `watchfire bundle list` shows the progress.
+A training cycle starts daily, when the traffic changes (drift), or after enough new labels. One
+node trains new models on the last week of data from all nodes, and compares them with the active
+models on later events. Better models are rolled out in stages; see `watchfire bundle --help`.
 
 Examples:
   watchfire learning status             show pending labels and recent cycles

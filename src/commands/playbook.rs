@@ -197,8 +197,8 @@ async fn replay(args: &ReplayArgs) -> Result<()> {
             text += &format!("showing the latest {}\n", all.latest.len());
         }
         format!(
-            "{text}matched {} of {} findings in the last {days} days, {} labelled as false \
-             positives. No actions were run",
+            "{text}matched {} of {} findings in the last {days} days; {} of the matches are \
+             labelled as false positives. No actions were run",
             all.matched, all.findings, all.false_positives
         )
     })
@@ -211,7 +211,7 @@ async fn compare(names: [&String; 2], common: &ClusterArgs) -> Result<()> {
         let lines = all()
             .map(|(name, it)| format!("{name}: {} of {} runs succeeded\n", it.succeeded, it.runs));
         let better = all().find(|(_, arm)| arm.better).map_or("neither", |(name, _)| name);
-        format!("{}{better} is significantly better", lines.collect::<String>())
+        format!("{}{better} succeeds significantly more often", lines.collect::<String>())
     })
 }
 

@@ -17,8 +17,8 @@ maintenance. A drain, failover or isolation is stored in the control log as a di
 applies until `failback`, even if the leader changes.
 
 A new owner resumes from the previous owner's last checkpoint, usually at most ten seconds old.
-`status --output json` shows the age of each node's replicated checkpoints as `checkpoint_sent_ms`,
-which is null while one of the node's workloads has no replica.
+`status --output json` shows the age of each node's replicated checkpoints as `checkpoint_sent_ms`.
+The value is null if the node owns no workload, or if one of its workloads has no replica.
 
 Examples:
   watchfire region status                  show the health of each region
@@ -27,7 +27,7 @@ Examples:
   watchfire region failback us             resume the region; its workloads return
   watchfire region isolate us              fail over, and let its nodes own no workloads
 
-Exit codes: 0 done, 1 failed or not complete, or a region is unhealthy.";
+Exit codes: 0 done, 1 failed, moves are still pending, or a region is unhealthy.";
 
 #[derive(Subcommand)]
 #[command(after_help = AFTER_HELP)]
@@ -97,7 +97,8 @@ fn text(status: &RegionsStatus) -> String {
         "region     serving  durable   home owned  unserved last seen  directive\n".to_owned();
     text.extend(status.regions.iter().map(|(name, region)| format_region(name, region)));
     let leads = if status.leads { "the leader" } else { "which is not the leader" };
-    text += &format!("balance {}; as seen by {}, {leads}\n", status.balance, status.seen_by);
+    text +=
+        &format!("workload balance {}; as seen by {}, {leads}\n", status.balance, status.seen_by);
     for subject in &status.failed_names {
         text += &format!("{subject} has failed (confirmed by a quorum)\n");
     }
@@ -121,7 +122,7 @@ async fn apply_order(args: &RegionArgs, order: Option<RegionDirective>) -> Resul
     let code = show_moved(args.common.output, &moved)?;
     if args.common.output == Output::Text {
         let (done, count) = (moved.done.len(), moved.count());
-        print(&format!("the directive is in effect; {done} of {count} workloads have moved\n"))?;
+        print(&format!("the change is in effect; {done} of {count} workloads have moved\n"))?;
         if !moved.is_complete() {
             print("the remaining moves continue; `watchfire region status` shows the progress\n")?;
         }

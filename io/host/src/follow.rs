@@ -88,7 +88,7 @@ impl Follower {
                 f.newer_than(at.modified).or_else(ignore_missing_dir).map_err(f.io_error())?;
             if at.offset > 0 {
                 f.next += 1;
-                f.gap = Some("the last file read no longer exists; lines may be lost".into());
+                f.gap = Some("the previous file no longer exists; its end may be unread".into());
             }
         }
         Ok(f)

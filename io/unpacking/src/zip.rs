@@ -25,7 +25,7 @@ const HAS_DESCRIPTOR: u16 = 1 << 3;
 
 const ZIP64_FIELD: u16 = 1;
 
-const NO_SIZES: &str = "missing its member sizes: extract it first (unzip)";
+const NO_SIZES: &str = "missing the sizes of its files: extract it first (unzip)";
 
 enum Method {
     Stored,

@@ -71,7 +71,7 @@ pub fn run(args: &Arguments) -> Result<()> {
         if let [this, beside] = &all[..] {
             let ratio = |(a, b): (&Timing, &Timing)| [a[0] / b[0], a[1] / b[1]];
             let [wall, cpu] = medians(&this.iter().zip(beside).map(ratio).collect::<Vec<_>>());
-            println!("  this binary relative to --beside: {wall:.2} wall time, {cpu:.2} CPU time");
+            println!("  time relative to --beside: {wall:.2}x elapsed, {cpu:.2}x CPU");
         }
     }
     Ok(())

@@ -66,7 +66,7 @@ pub async fn run(it: &CompareArgs) -> Result<()> {
     let incidents = all.iter().map(|(_, [a, b], it)| json!({ "a": a, "b": b, "incident": it }));
     let value = json!({ "events": events, "incidents": incidents.collect::<Vec<_>>() });
     emit(it.common.output, &value, || {
-        let mut text = "found by    events A       B  incident\n".to_owned();
+        let mut text = "found by events in A    in B  incident\n".to_owned();
         for (found_by, [a, b], it) in &all {
             let (severity, title) = (it.severity.name(), visible(&it.title));
             text += &format!("{found_by:8} {a:11} {b:7}  {severity}: {title}\n");
@@ -75,8 +75,8 @@ pub async fn run(it: &CompareArgs) -> Result<()> {
             .map(|found_by| all.iter().filter(|it| it.0 == found_by).count());
         let events = number(events);
         format!(
-            "{text}{events} events; from A to B: {both} incidents in both, {gone} removed, {new} \
-             added"
+            "{text}{events} events analyzed; {both} incidents found by both bundles; with B \
+             instead of A, {gone} removed, {new} added"
         )
     })
 }

@@ -48,7 +48,7 @@ impl EvaluationOutcome<'_> {
         measure("ROC-AUC", |s| s.auc);
         measure("average precision", |s| s.precision);
         measure("TPR at FPR <= 1%", |s| s.hits_at_one_percent);
-        println!("calibrated threshold, from {} held-out benign samples:", self.scored.held_out);
+        println!("at the threshold set from {} held-out benign samples:", self.scored.held_out);
         for (name, class) in [("FPR", false), ("TPR", true)] {
             let of_class =
                 || positive.iter().zip(&self.scored.verdicts).filter(|(p, _)| **p == class);

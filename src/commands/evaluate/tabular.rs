@@ -30,11 +30,12 @@ inferred from the training file. Hosts, accounts, client ports, times, row numbe
 excluded unless named with --feature; the label is always excluded. The selected columns are
 printed. A table with Zeek's conn columns is read as a flow log, with the features of `detect`.
 
-The detectors train only on benign rows. If there are other labels, an additional detector trains on
-them, weighted by how well it generalizes to attacks held out by entity, name or row. Flagged rows
-are then classified with the most similar label, or `unknown`, and a confidence. The output has one
-line per test row: row,label,score,verdict and, for each detector, how rarely benign rows score as
-high. Higher scores are more anomalous. The threshold meets --budget on held-out benign rows.
+The detectors train only on benign rows. If the training table also has attacks, an extra detector
+trains on those. Its weight depends on how well it finds attacks that were left out of its training.
+Each flagged row then gets the most similar attack label, or `unknown`, and a confidence.
+The output has one line per test row: row,label,score,verdict and, for each detector, how rarely
+benign rows score as high. Higher scores are more anomalous. The threshold is set so that false
+positives on benign rows left out of training stay within --budget.
 
 Examples:
   watchfire evaluate tabular --train train.csv --test test.csv --label label --benign benign \\
@@ -70,7 +71,7 @@ pub struct Args {
     #[arg(long, value_name = "HTML")]
     report: Option<PathBuf>,
     /// Also check the explanations of flagged rows: contributions must add up, the score must fall
-    /// when the top features are set to typical values, and counterfactuals must flip the verdict
+    /// when the top features get typical values, and suggested changes must make a row benign
     #[arg(long)]
     reasons: bool,
     /// Use a column as a feature even if its name would exclude it, such as a host, port or time

@@ -15,10 +15,10 @@ const BLOCK_SIZE: usize = 100;
 const AFTER_HELP: &str = "\
 The directory contains one NAME.txt per account, with one command per line, in blocks of 100. The
 labels are CSV: `user,block,masquerader`. The first 50 blocks of each account are clean and used
-for training. Later blocks are scored in order, up to the account's last labelled block. Those that
-resemble the owner's are learned immediately, with any label or none. Only labelled blocks are
-reported, in rows named `user:block`. `score` is the mean evidence that another user typed the
-block. `users` is its rarity among clean blocks as -log10: 3 means 1 in 1,000.";
+for training. Later blocks are scored in order, up to the account's last labelled block. A block
+that resembles the owner's is added to the training data, whatever its label. Only labelled ones are
+reported, in rows named `user:block`. The higher `score` is, the more likely another user typed the
+block. `users` is how rarely clean blocks score as high: 3 means 1 in 10^3.";
 
 #[derive(clap::Args)]
 #[command(after_help = AFTER_HELP)]

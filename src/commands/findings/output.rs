@@ -61,7 +61,7 @@ pub fn details(r: &ReplicatedFinding, examples: &[Example]) -> String {
     }
     let by = |stamp: Option<Stamp>| {
         stamp.map_or_else(String::new, |s| {
-            format!(", since {} by node {}", time(s.wall), s.replica.node)
+            format!(", set at {} on node {}", time(s.wall), s.replica.node)
         })
     };
     let triage = r.triage().cloned().unwrap_or_default();

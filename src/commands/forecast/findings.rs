@@ -234,7 +234,7 @@ fn describe_costs(
         source(args.core_micros, measured.1, "measured: the node's CPU time per analyzed event");
     format!(
         "based on {} min per new finding ({minutes}), {} µs of CPU time per event ({micros}), {}% \
-         CPU utilization, and peaks of {} times the mean",
+         CPU utilization, and peaks of {} times the hourly mean event rate",
         format_compact(costs.minutes_per_finding),
         number(costs.core_micros.round() as u64),
         args.busy,

@@ -148,7 +148,7 @@ fn print_matches(summary: &MatchSummary, counted: &[(String, String)]) {
         println!("  and {} more", summary.matches - summary.first.len() as u64);
     }
     for (id, title) in counted {
-        println!("  correlated rule {title}: {} match", summary.counted.get(id).unwrap_or(&0));
+        println!("  records matching {title}: {}", summary.counted.get(id).unwrap_or(&0));
     }
     if !counted.is_empty() && summary.matches == 0 {
         println!("To see why too few records match, run this command for one of the rules above.");
@@ -232,7 +232,7 @@ fn print_mismatch(
     fields: &[String],
 ) {
     let mark = |holds| if holds { "ok" } else { "NO" };
-    println!("{} belong to the rule's log source, {}", summary.of_source, explanation.source);
+    println!("{} are from the rule's log source ({})", summary.of_source, explanation.source);
     println!("\nClosest record: line {} of {}, {}:", record.line, record.log, record.time);
     println!("  {}\n", record.text);
     println!("{}  log source: {}", mark(explanation.source_holds), explanation.source);

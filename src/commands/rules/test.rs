@@ -194,7 +194,7 @@ fn check_expectation(
         true => "none".to_owned(),
         false => others.into_iter().collect::<Vec<_>>().join(", "),
     };
-    Some(format!("{problem} on {events} records; other matches: {instead}"))
+    Some(format!("{problem} on {events} records; other rules that fired: {instead}"))
 }
 
 /// Returns the rules that have a case file but lack a positive or a negative case.

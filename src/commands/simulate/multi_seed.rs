@@ -362,7 +362,7 @@ pub fn mutants(arguments: &MutantsArgs) -> Result<RunVerdict> {
             let started = Instant::now();
             if let Some(small) = shrink::shrink(&run.plan, experiment, MAX_SHRINK_RUNS) {
                 println!(
-                    "{:24} {} of {} faults, {} operations, {} runs, {:.1} s",
+                    "{:24} to {} of {} faults and {} operations; took {} runs, {:.1} s",
                     "  shrunk",
                     small.plan.faults.len(),
                     run.plan.faults.len(),

@@ -98,7 +98,7 @@ pub fn run(
     multi_seed::print_summary(experiment, &campaign, verdict, &written, started.elapsed());
     let hours = started.elapsed().as_secs_f64() / 3_600.0;
     println!(
-        "  {:.0} runs per hour; setup {:.2} s, ready after another {:.1} s, teardown {:.2} s",
+        "  {:.0} runs per hour; mean setup {:.2} s, wait for nodes {:.1} s, teardown {:.2} s",
         campaign.seeds as f64 / hours,
         mean(&stats.set_up),
         mean(&stats.ready),
@@ -163,7 +163,7 @@ fn run_plan(
         }
         let (now, end) = (*now as f64 / 1e6, *end as f64 / 1e6);
         let faults = if faults.is_empty() { "-".to_owned() } else { faults.join(", ") };
-        bar.set_message(format!("seed {seed}: {phase}, {now:.0} of {end:.0} s, now: {faults}"));
+        bar.set_message(format!("seed {seed}: {phase}, {now:.0} of {end:.0} s, faults: {faults}"));
         bar.tick();
     };
     let executable = std::env::current_exe().unwrap_or_else(|_| "watchfire".into());

@@ -171,7 +171,7 @@ pub fn shrink(arguments: &ShrinkArgs) -> Result<RunVerdict> {
     };
     let run = Run::execute(&shrunk.plan, &file.experiment);
     println!(
-        "{} is still violated with {} of {} faults and {} operations; {} runs in {:.1} s",
+        "{} is still violated with only {} of {} faults and {} operations; took {} runs, {:.1} s",
         shrunk.invariant,
         shrunk.plan.faults.len(),
         file.plan.faults.len(),

@@ -40,7 +40,7 @@ impl ConfigFiles {
                 let previous = self.record.get(name).and_then(Value::as_table);
                 let (text, replaced) = merge(&existing, previous, &desired);
                 for change in replaced {
-                    eprintln!("watchfire: {}: the options of this run {change}", path.display());
+                    eprintln!("watchfire: {}: the options given to `up` {change}", path.display());
                 }
                 if text != existing {
                     write(&path, text.as_bytes(), false)?;

@@ -27,7 +27,7 @@ impl StoreView {
         let Some(stored) = self.txn.open_table(TABLE)?.get(hash)? else { return Ok(None) };
         let bytes = record::open_bytes("blobs", VERSION, &hash, stored.value())?;
         if blake3::hash(bytes).as_bytes() != &hash {
-            return Err(Error::Corrupt { detail: "a blob does not match its hash".into() });
+            return Err(Error::Corrupt { detail: "a stored file has the wrong hash".into() });
         }
         Ok(Some(bytes.to_vec()))
     }

@@ -46,7 +46,7 @@ impl Members {
                     // The archive itself failed, not just the member.
                     return Err(error);
                 }
-                self.diagnostics.skipped_member(&name, &format!("{error}; skipped the rest of it"));
+                self.diagnostics.skipped_member(&name, &format!("{error}; rest of file skipped"));
             }
             let Some(Member { name, packing }) = next? else { return Ok(false) };
             let opened = packing.map_err(str::to_owned).and_then(|packing| {

@@ -87,16 +87,17 @@ pub fn reasons(r: &Faithfulness) -> Result<String, std::fmt::Error> {
     writeln!(out, "explanations of {} flagged rows:", r.rows)?;
     writeln!(
         out,
-        "  {:.2}% of the scores is not attributed to any feature",
+        "  on average, {:.2}% of a score is not attributed to any feature",
         100.0 * r.unattributed
     )?;
     writeln!(
         out,
-        "  score falls by {:.2} without the top three features, {:.2} without three random ones",
+        "  the mean score falls by {:.2} when the top three features get typical values, and by \
+         {:.2} when three random ones do",
         r.named, r.random
     )?;
     let (stated, flipped) = (r.stated, r.flipped);
-    writeln!(out, "  counterfactuals: {stated} found, {flipped} flip the verdict")?;
+    writeln!(out, "  changes that should make a row benign: {stated} found, {flipped} worked")?;
     Ok(out)
 }
 
