@@ -69,7 +69,7 @@ pub enum Error {
     #[error(transparent)]
     Store(#[from] store::Error),
     /// The disk failed or the node is shutting down. The write may have been stored.
-    #[error("this node's finding store is closed after a disk failure or during shutdown")]
+    #[error("this node cannot store findings: its disk failed, or it is shutting down")]
     Stopped,
     /// Some records were dropped for lack of room or refused as invalid. The others are durable.
     #[error("{no_room} findings dropped (store full), {refused} rejected{}", format_cause(.first))]
@@ -86,7 +86,7 @@ pub enum Error {
     #[error("rejected by the peer: {0}")]
     Refused(String),
     /// Transient while both nodes apply a new garbage collection floor.
-    #[error("the peer has a different retention cutoff for findings until both nodes catch up")]
+    #[error("this node and its peer do not yet agree on which findings have expired (temporary)")]
     FloorMismatch,
     /// The peer sent an unexpected response, or did not accept all records.
     #[error("unexpected response from the peer")]

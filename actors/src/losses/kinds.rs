@@ -39,7 +39,7 @@ losses! {
         "detection windows cleared because event timestamps were far out of order",
         "sort logs by time before sending them, and correct wrong clocks";
     EntityStateEvicted, "entity_state_evicted",
-        "entries of entity history (hosts, addresses, accounts) evicted from full tables",
+        "history records of hosts, addresses and accounts dropped because their table is full",
         "expected during floods and scans; otherwise add nodes";
     CorrelationEvicted, "correlation_evicted",
         "partial matches of correlation rules dropped because the correlation table is full",
@@ -57,21 +57,21 @@ losses! {
         "event batches not fully analyzed because a detection component did not respond",
         "report this as a bug, with the node's log";
     FindingOverflow, "finding_overflow",
-        "events merged into a `many sources` finding because their class or sender exceeded \
-         its quota of open findings",
+        "events merged into a `many sources` finding because too many findings are open \
+         for the same kind of attack or sender",
         "review that finding, and add an exception for the noise";
     FindingTableFull, "finding_table_full",
         "matching events that got no finding because the limit of open findings was reached",
         "analyze fewer hours of logs at a time";
     FindingStoreCrowded, "finding_store_crowded",
-        "findings merged into a `many sources` finding because their class or sender exceeded \
-         its quota in the nearly full finding store",
+        "findings merged into a `many sources` finding because the nearly full finding store \
+         has too many for the same kind of attack or sender",
         "close triaged findings, or lower `retention_days`";
     FindingExampleDropped, "finding_example_dropped",
         "events not stored as examples because their finding reached its limit of examples",
         "read the original log for that entity and hour";
     IndicatorHitDropped, "indicator_hit_dropped",
-        "indicator hits dropped because one event had more than eight",
+        "indicator hits dropped because one event matched more than eight indicators",
         "the most severe hits are in the finding; read the original log for the others";
 
     // Findings
@@ -82,7 +82,7 @@ losses! {
         "findings from other nodes that this node rejected as invalid",
         "the node's log has the reason; compare the nodes' releases and clocks";
     FindingEvidenceEvicted, "finding_evidence_evicted",
-        "old findings removed with their example events from the full local store",
+        "old findings and their example events deleted because this node's store is full",
         "export findings that you must retain";
     FindingResumeLimit, "finding_resume_limit",
         "node restarts with more open findings than the node can resume",
@@ -91,24 +91,24 @@ losses! {
         "analyst labels that the models do not learn from",
         "remove outdated labels; the node's log shows any other cause";
     EntityCheckpointEvicted, "entity_checkpoint_evicted",
-        "entries of entity history evicted from a full checkpoint",
+        "history records of hosts, addresses and accounts left out of a full failover checkpoint",
         "expect the least recently active entities to be relearned after a failover";
     EntityCheckpointIncomplete, "entity_checkpoint_incomplete",
-        "checkpoints of entity history that arrived incomplete when taking over from a node",
+        "takeovers from another node in which host, address and account history arrived incomplete",
         "check the network within the region; recent entity history is relearned";
     EntityStateUnreadable, "entity_state_unreadable",
-        "entries of entity history that could not be restored",
+        "history records of hosts, addresses and accounts that could not be restored",
         "check that all nodes run the same release; these entities are relearned";
 
     // Notifications
     NotificationRejected, "notification_rejected",
-        "notifications dropped because the service rejects them while it accepts others",
+        "notifications dropped because the receiving service rejected those particular messages",
         "`watchfire notify log` shows the service's reason";
     MailRecipientRejected, "mail_recipient_rejected",
         "emails that did not reach all of their recipients",
         "`watchfire notify log` names the addresses to correct";
     NotificationSummarized, "notification_summarized",
-        "incidents notified only as a count, without details, because of the rate limit",
+        "incidents that were only counted in a summary notification because of the rate limit",
         "see `watchfire findings list --open`, or raise the channel's `--severity`";
 
     // Responses

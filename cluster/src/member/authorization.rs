@@ -30,7 +30,8 @@ pub(super) enum PeerKind {
 pub(super) fn classify(log: &ControlLog, caller: &Caller) -> Result<PeerKind, String> {
     let (id, identity) = (caller.node, &caller.identity);
     let barred = |flag: &str, name: &str| {
-        Err(format!("{identity} is on the deny list; undo: `watchfire cluster unbar {name}{flag}`"))
+        let command = format!("watchfire cluster unbar {name}{flag}");
+        Err(format!("{identity} is on the deny list; run `{command}` to restore access"))
     };
     match &identity.principal {
         Principal::Operator { name, .. } if log.barred().operators().contains(&**name) => {

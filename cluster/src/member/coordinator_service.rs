@@ -162,7 +162,8 @@ impl Inner {
         renewals: Vec<LeaseRenewal>,
     ) -> Result<(u64, Vec<(LeaseRenewal, RenewalDecision)>), HandlerError> {
         let Some(node) = self.member_id(caller).filter(|_| renewals.len() <= MAX_WORKLOADS) else {
-            return Err(HandlerError::Refused("not a member, or too many lease renewals".into()));
+            let reason = format!("only members can renew leases, at most {MAX_WORKLOADS} at once");
+            return Err(HandlerError::Refused(reason));
         };
         self.grant(node, &renewals).await
     }

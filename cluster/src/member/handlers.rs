@@ -467,7 +467,7 @@ impl Inner {
         let mut voters: BTreeSet<u64> = self.consensus.status().voters;
         let changed = if is_voter { voters.insert(id) } else { voters.remove(&id) };
         if voters.is_empty() {
-            return Err(HandlerError::Refused(format!("{name} is the only voter")));
+            return Err(HandlerError::Refused(format!("cannot demote {name}, the only voter")));
         }
         if changed || self.consensus.is_in_joint_consensus() {
             self.consensus.change_voters(voters).await?;
@@ -478,7 +478,7 @@ impl Inner {
     async fn remove(&self, name: &str) -> Result<(), HandlerError> {
         let id = self.find_member(name)?;
         if id == self.me.id {
-            let reason = format!("{name} is the leader; demote it first");
+            let reason = format!("{name} is the leader; first use `watchfire cluster demote`");
             return Err(HandlerError::Refused(reason));
         }
         if self.consensus.status().voters.contains(&id) {

@@ -72,7 +72,7 @@ pub enum Error {
     Refused(TokenRejection),
     #[error(
         "invitation cancelled after {MAX_WRONG_SECRETS} invalid tokens, possibly from an \
-         attacker; create a new one that only the new node can reach"
+         attacker; invite again on an address that only the new node can reach"
     )]
     Guessed,
     #[error(transparent)]

@@ -32,7 +32,7 @@ pub enum Error {
     #[error("the peer uses protocol version {found}, but this node uses {expected}")]
     Protocol { found: u16, expected: u16 },
     /// A frame exceeds the limit. No memory was allocated for it.
-    #[error("frame of {found} bytes exceeds the limit of {limit}")]
+    #[error("cluster message of {found} bytes exceeds the limit of {limit} bytes")]
     TooLarge { found: usize, limit: usize },
     #[error("malformed message: {0}")]
     Codec(#[from] domain::codec::Error),

@@ -64,7 +64,7 @@ impl Identity {
         let mut names = parsed.valid_uri_names();
         match (names.next(), names.next()) {
             (Some(name), None) => name.parse(),
-            _ => Err(Error::Certificate("expected exactly one URI name".into())),
+            _ => Err(Error::Certificate("expected exactly one spiffe:// name".into())),
         }
     }
 

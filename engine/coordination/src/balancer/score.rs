@@ -26,8 +26,8 @@ impl BalanceScore {
 impl Display for BalanceScore {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
         let [served, near, even] = [self.served, self.quick, self.even].map(|part| part * 100.0);
-        let load = format!("{served:.0}% served, {near:.0}% near its home, {even:.0}% even");
-        write!(f, "{:.3} of 1 (load: {load})", self.value())
+        write!(f, "{:.3} of 1 ({served:.0}% of the load is on healthy nodes; ", self.value())?;
+        write!(f, "of that, {near:.0}% is near its home region, {even:.0}% is evenly spread)")
     }
 }
 

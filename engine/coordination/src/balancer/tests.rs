@@ -60,10 +60,11 @@ fn moves_stay_in_the_region_while_it_has_room() {
     let round = balance(&bench, &situation);
     let moves: Vec<_> = round.moves.iter().map(|m| (m.workload, m.from, m.to)).collect();
     assert_eq!(moves, [(0, 1, 4)]);
-    let text = "balance 0.500 of 1 (load: 100% served, 100% near its home, 50% even)\n\
+    let text = "balance 0.500 of 1 (100% of the load is on healthy nodes; \
+                of that, 100% is near its home region, 50% is evenly spread)\n\
                 workload 0: node 1 -> node 4, balance +0.1667 (epoch 1)\n\
-                balance after moves 0.667 of 1 \
-                (load: 100% served, 100% near its home, 67% even)\n";
+                balance after moves 0.667 of 1 (100% of the load is on healthy nodes; \
+                of that, 100% is near its home region, 67% is evenly spread)\n";
     assert_eq!(round.to_string(), text);
 }
 

@@ -99,11 +99,10 @@ pub enum Rejection {
     #[error("{0} must not be empty")]
     Empty(ObjectKind),
     /// A text's length in bytes, or a number, exceeds its limit.
-    #[error("{0} is too large: {1} exceeds the limit of {2}")]
+    #[error("{0} is too large: {1}{unit} exceeds the limit of {2}{unit}", unit = size_unit(*.0))]
     TooLarge(ObjectKind, u64, u64),
     #[error("limit of {1} reached: {what}", what = describe_full(*.0, *.1))]
     Full(ObjectKind, u64),
-    /// A concurrent change won. Reread the state and retry.
     #[error("another change came first (stale epoch: expected {expected}, found {current}); retry")]
     StaleEpoch { expected: u64, current: u64 },
     #[error("the node's start number (incarnation) {given} is not newer than the recorded {known}")]
@@ -134,13 +133,12 @@ pub enum Rejection {
     #[error("the expiry time must be in the future")]
     AlreadyExpired,
     /// The cached reply is evicted. An earlier attempt may have been applied, but not this one.
-    #[error("request {sequence} is too old; its outcome is unknown")]
+    #[error("request {sequence} was retried too late; check whether the first attempt took effect")]
     Forgotten { sequence: u64 },
     /// The client is unknown and no newer than an evicted client.
     #[error("control log session {0:?} has expired; run the command again")]
     ForgottenClient(Client),
-    /// The client's `opened` index is ahead of the log.
-    #[error("client {0:?} is ahead of the control log")]
+    #[error("session {0:?} refers to a control log entry that does not exist yet")]
     FutureClient(Client),
     /// A concurrent change moved the workload. Reread the state and retry.
     #[error("the workload has moved to home region {home} and failover region {failover}")]
@@ -149,7 +147,6 @@ pub enum Rejection {
     Barred(Text),
     #[error("{0} {1} is managed by the cluster and cannot be set manually")]
     Own(ObjectKind, Text),
-    /// A concurrent change won. Reread the state and retry.
     #[error("{0} {1} was modified concurrently; retry")]
     Overtaken(ObjectKind, Text),
     #[error(transparent)]
@@ -160,6 +157,12 @@ pub enum Rejection {
     /// cannot decode this variant: it is neither stored nor sent.
     #[error("{0}")]
     Unsupported(Text),
+}
+
+/// Returns the unit of a size limit. A region's limit is on either its name or a count.
+const fn size_unit(kind: ObjectKind) -> &'static str {
+    use ObjectKind::{Quorum, Region, Shard};
+    if matches!(kind, Quorum | Region | Shard) { "" } else { " bytes" }
 }
 
 /// Describes a full collection, with advice. Replies are replicated state, so links and keys share

@@ -26,7 +26,7 @@ impl Display for MoveReason {
             Self::Failed(subject) => write!(f, "{subject} has failed"),
             Self::Draining(subject) => write!(f, "{subject} is being drained"),
             Self::Gone => f.write_str("its node left the cluster"),
-            Self::NoOwner => f.write_str("it has no node"),
+            Self::NoOwner => f.write_str("the workload has no owner"),
             Self::Home => f.write_str("home region is available again"),
         }
     }
@@ -75,7 +75,7 @@ impl Display for FailoverStep {
             write!(f, "; {failover} becomes its failover region")?;
         }
         if self.checkpoint_lag > 0 {
-            write!(f, "; its checkpoint there is {} events behind", self.checkpoint_lag)?;
+            write!(f, "; the checkpoint in {region} is {} events behind", self.checkpoint_lag)?;
         }
         write!(f, " (epoch {})", self.expected_epoch)
     }

@@ -228,7 +228,7 @@ impl ReplicatedFinding {
         } else if self.counts.len() > MAX_COUNTS
             || !self.counts.is_sorted_by(|a, b| log_key(a) < log_key(b))
         {
-            "source counts are unsorted or too many"
+            "its event counts per source are out of order or exceed the limit"
         } else if !(self.targets.is_valid() && self.rules.is_valid()) {
             "target or rule sample is malformed"
         } else if self.entity.with_text(str::len) > MAX_ENTITY_BYTES

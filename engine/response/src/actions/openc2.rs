@@ -223,7 +223,7 @@ fn parse_outcome(output: String) -> Progress<OpenC2Outcome> {
     // The HTTP status covers only the transport. The OpenC2 status covers the command.
     match response["status"].as_u64() {
         Some(200..=299) | None => {}
-        Some(102) => return Progress::Unknown("the integration has not finished yet".to_owned()),
+        Some(102) => return Progress::Unknown("the OpenC2 command is still running".to_owned()),
         Some(status) => {
             let text = super::one_line(response["status_text"].as_str().unwrap_or_default());
             return Progress::Failed(format!("OpenC2 status {status}: {text}"));

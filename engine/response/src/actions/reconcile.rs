@@ -42,10 +42,10 @@ pub(super) fn reconcile<S, T>(
         let conflicted =
             reconciler.read(before).is_ok_and(|before| reconciler.has_conflict(&before, &observed));
         if let IoReply::Lost(reason) = change {
-            return Progress::Unknown(format!("no response; no change seen yet: {reason}"));
+            return Progress::Unknown(format!("no reply, and the change is not visible: {reason}"));
         }
         let Some(reason) = change.error() else {
-            return Progress::Failed("the change reported success but had no effect".into());
+            return Progress::Failed("success was reported, but nothing changed".into());
         };
         if !conflicted || earlier.len() / 2 >= MAX_ATTEMPTS {
             return Progress::Failed(reason);

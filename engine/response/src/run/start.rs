@@ -26,7 +26,7 @@ pub enum Error {
     TooDeep(Id),
     #[error(transparent)]
     Value(#[from] values::Error),
-    #[error("cannot set variable {0}: declare it as external")]
+    #[error("cannot set variable {0}: the playbook must declare it as `external`")]
     NotExternal(String),
 }
 

@@ -60,9 +60,9 @@ impl Candidate {
             }
             None => Some("the playbook has no success estimate in playbook_extensions".to_owned()),
             Some(Err(error)) => Some(format!("invalid playbook estimates: {error}")),
-            Some(Ok(claims)) if is_invalid(claims) => {
-                Some("estimates need success 0 to 1, minutes > 0 and hours >= 0".to_owned())
-            }
+            Some(Ok(claims)) if is_invalid(claims) => Some(
+                "the playbook must estimate `success` 0-1, `minutes` > 0, `hours` >= 0".to_owned(),
+            ),
             Some(Ok(_)) => None,
         };
         let claims = claims.and_then(Result::ok).filter(|claims| !is_invalid(claims));
@@ -93,7 +93,7 @@ impl Candidate {
         } else if self.impact > limit {
             let (impact, criticality) = (self.impact, case.criticality);
             Some(format!(
-                "impact {impact} exceeds the limit of {limit} for {criticality} asset criticality"
+                "business impact is {impact} of 100; {criticality}-criticality assets allow {limit}"
             ))
         } else {
             None

@@ -154,7 +154,7 @@ fn ranking_lists_ineligible_playbooks_last_with_reason() {
     let order: Vec<&str> = ranked.iter().map(|w| w.playbook.as_str()).collect();
     assert_eq!(order, ["b", "c", "a", "d", "e", "f", "g"]);
     let reasons: Vec<String> = ranked[4..].iter().map(ToString::to_string).collect();
-    let impact = "impact 46 exceeds the limit of 45 for high asset criticality";
+    let impact = "business impact is 46 of 100; high-criticality assets allow 45";
     assert_eq!(reasons, [impact, "not applicable to this finding class", "no firewall"]);
 }
 

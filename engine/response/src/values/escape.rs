@@ -56,7 +56,7 @@ pub struct OneLine;
 impl Escaper for OneLine {
     fn escape(&mut self, _: &Variable, value: &str) -> Result<String, &'static str> {
         match value.contains(char::is_control) {
-            true => Err("it contains line breaks or control characters"),
+            true => Err("the value contains line breaks or control characters"),
             false => Ok(value.to_owned()),
         }
     }
@@ -68,7 +68,7 @@ pub struct Url;
 impl Escaper for Url {
     fn escape(&mut self, _: &Variable, value: &str) -> Result<String, &'static str> {
         if matches!(value, "." | "..") {
-            return Err("it would change the URL path");
+            return Err("the value would change the URL path");
         }
         let encode = |byte: u8| match byte.is_ascii_alphanumeric() || b"-._~:".contains(&byte) {
             true => char::from(byte).to_string(),

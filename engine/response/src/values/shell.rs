@@ -9,6 +9,9 @@ const INTERPRETERS: [&str; 24] = [
     "node", "perl", "php", "psql", "python", "python3", "ruby", "sed", "sh", "ssh", "su", "xargs",
 ];
 
+const UNQUOTABLE: &str =
+    "only letters, digits and ._:/@%+,=- are allowed after a backtick, `$(`, `$'`, `#` or `<<`";
+
 /// The lexical state at the current position in a shell command.
 #[derive(Default)]
 pub struct Shell {
@@ -27,7 +30,7 @@ impl Shell {
     pub fn new(command: &str) -> Self {
         let mut words = command.split(|c: char| !c.is_ascii_alphanumeric());
         let has_interpreter = words.any(|word| INTERPRETERS.contains(&word));
-        let unsafe_reason = "the command starts an interpreter that could run it as code";
+        let unsafe_reason = "only letters, digits and ._:/@%+,=- may be passed to an interpreter";
         Self { unsafe_reason: has_interpreter.then_some(unsafe_reason), ..Self::default() }
     }
 
@@ -41,16 +44,14 @@ impl Shell {
             (Some('\''), _) => {}
             _ if escaped => {}
             (_, '\\') => self.escaped = true,
-            (_, '`') => self.unsafe_reason = Some("it follows a command substitution"),
-            (_, '(') if before == '$' => {
-                self.unsafe_reason = Some("it follows a command substitution");
-            }
+            (_, '`') => self.unsafe_reason = Some(UNQUOTABLE),
+            (_, '(') if before == '$' => self.unsafe_reason = Some(UNQUOTABLE),
             (Some(_), '"') => self.quote = None,
             (Some(_), _) => {}
-            (None, '\'') if before == '$' => self.unsafe_reason = Some("it follows $'…'"),
+            (None, '\'') if before == '$' => self.unsafe_reason = Some(UNQUOTABLE),
             (None, '\'' | '"') => self.quote = Some(c),
-            (None, '#') if !self.in_word => self.unsafe_reason = Some("it follows a comment"),
-            (None, '<') if before == '<' => self.unsafe_reason = Some("it follows a here-document"),
+            (None, '#') if !self.in_word => self.unsafe_reason = Some(UNQUOTABLE),
+            (None, '<') if before == '<' => self.unsafe_reason = Some(UNQUOTABLE),
             (None, _) => {}
         }
         if blank && (self.in_word || ";&|(\n".contains(c)) {
@@ -78,17 +79,17 @@ impl Escaper for Shell {
         let starts_word =
             !self.in_word || (self.unsafe_reason.is_some() && self.last.is_whitespace());
         if value.starts_with('-') && starts_word && !number {
-            return Err("it starts with a hyphen and would be parsed as an option");
+            return Err("a value that starts with a hyphen would be parsed as an option");
         }
         if !self.in_arguments || (self.unsafe_reason.is_some() && "'\"`(;&|\n".contains(self.last))
         {
-            return Err("it would be the program name");
+            return Err("a variable must not supply the name of the program to run");
         }
         if self.last == '$' && self.quote != Some('\'') {
-            return Err("it would be a shell variable name");
+            return Err("directly after `$`, the value would be read as a shell variable name");
         }
         if value.contains('\0') {
-            return Err("it contains a NUL byte");
+            return Err("the value contains a NUL byte");
         }
         (self.in_word, self.last) = (true, 'x');
         if is_plain(value) && !self.escaped {
@@ -96,7 +97,7 @@ impl Escaper for Shell {
         }
         match (self.unsafe_reason, self.quote) {
             (Some(reason), _) => Err(reason),
-            _ if self.escaped => Err("it follows a backslash"),
+            _ if self.escaped => Err("a variable must not directly follow a backslash"),
             (None, None) => Ok(format!("'{}'", value.replace('\'', r"'\''"))),
             (None, Some('\'')) => Ok(value.replace('\'', r"'\''")),
             (None, Some(_)) => {

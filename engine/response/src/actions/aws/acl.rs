@@ -146,13 +146,17 @@ impl<'a> Acl<'a> {
             Some(number) if self.is_usable(number) => return Ok(self.create_call(number)),
             // Switching to another number would orphan the existing rule.
             Some(number) if self.delete_call(number).is_some() => {
-                return Err(format!("rule {number} of {id} conflicts with another rule"));
+                return Err(format!(
+                    "cannot block {network} with rule {number} of network ACL {id}: another rule \
+                     has the same number, or a lower-numbered rule allows the traffic"
+                ));
             }
             _ => {}
         }
         let Some(number) = self.choose(key, range) else {
             return Err(format!(
-                "{id} has no free rule number in {first}-{last} before rules that allow {network}"
+                "cannot block {network}: network ACL {id} has no free rule number from {first} to \
+                 {last} that comes before rules that allow this traffic"
             ));
         };
         let payload = &format!("{number} {network}");

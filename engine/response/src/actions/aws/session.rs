@@ -126,7 +126,7 @@ impl<'a> Ec2Session<'a> {
                     (_, Some(pause)) => self.run(vec!["sleep".into(), pause.into()], false)?,
                     (reason, None) => {
                         let reason = reason.as_deref().unwrap_or("AWS reported success");
-                        let reason = format!("{} has no visible effect: {reason}", change.0);
+                        let reason = format!("EC2 shows no change after {}: {reason}", change.0);
                         return Err(Interrupt::Unknown(reason));
                     }
                 };
