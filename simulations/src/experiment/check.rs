@@ -82,9 +82,11 @@ impl FromStr for Threshold {
             ));
         }
         let below = below.trim();
-        let below = match below.strip_suffix('%').map(str::parse) {
-            Some(percent) => percent.map_err(|_| format!("`{below}` is not a percentage"))?,
-            None => units::parse(below)?.as_micros() as f64,
+        let below = if measure == "failed_share" {
+            let percent = below.strip_suffix('%').and_then(|number| number.parse().ok());
+            percent.ok_or_else(|| format!("`{below}` is not a percentage, such as 1%"))?
+        } else {
+            units::parse(below)?.as_micros() as f64
         };
         Ok(Self { measure: measure.into(), below })
     }
@@ -148,5 +150,20 @@ impl InvariantConfig {
             }
         }
         Ok(())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn threshold_needs_the_unit_of_its_metric() {
+        for text in ["failed_share < 1%", "verdict_gap_max < 2s"] {
+            assert_eq!(text.parse::<Threshold>().unwrap().to_string(), text);
+        }
+        for text in ["failed_share < 2s", "verdict_gap_max < 5%"] {
+            assert!(text.parse::<Threshold>().is_err(), "{text}");
+        }
     }
 }
