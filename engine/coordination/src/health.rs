@@ -63,6 +63,7 @@ impl Vitals {
         let certificate = self.certificate.filter(ends).map(|(left, _)| {
             let ends = match left.as_secs() / DAY.as_secs() {
                 0 if left.is_zero() => "has expired".to_owned(),
+                0 | 1 => "expires within two days".to_owned(),
                 days => format!("expires in {days} days"),
             };
             format!(

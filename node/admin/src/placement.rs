@@ -117,7 +117,8 @@ impl PlacementSnapshot {
         let from = step.from.map_or("no owner", |id| self.name(id));
         let (to, region) = (self.name(step.to), self.region_of(step.to));
         let PlannedMove { workload, fill, reason, .. } = step;
-        let mut text = format!("workload {workload}: {from} -> {to} ({region}), {fill}% full");
+        let mut text =
+            format!("workload {workload}: {from} -> {to} ({region}, then at {fill}% load)");
         if let Some(failover) = &step.failover {
             text += &format!("; {failover} becomes its failover region");
         }

@@ -29,6 +29,20 @@ pub enum BundleStage {
     RolledBack,
 }
 
+impl BundleStage {
+    /// Returns the stage's name in messages and in JSON.
+    pub const fn name(&self) -> &'static str {
+        match self {
+            Self::Registered => "registered",
+            Self::Shadow => "shadow",
+            Self::Canary(_) => "canary",
+            Self::Active => "active",
+            Self::Former => "former",
+            Self::RolledBack => "rolled back",
+        }
+    }
+}
+
 /// The rollout record of a model bundle.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct BundleRecord {

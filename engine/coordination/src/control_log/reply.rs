@@ -118,7 +118,7 @@ pub enum Rejection {
     OutsideRegions(u64),
     #[error("shard {shard} belongs to workload {workload}")]
     ShardTaken { shard: u32, workload: u32 },
-    #[error("operation not allowed while bundle {version} is in stage {stage:?}")]
+    #[error("operation not allowed while bundle {version} is in stage `{}`", stage.name())]
     Stage { version: u64, stage: BundleStage },
     #[error("bundle {0} is already in the canary stage; activate it or roll it back first")]
     CanaryBusy(u64),

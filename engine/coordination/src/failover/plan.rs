@@ -70,7 +70,7 @@ impl Display for FailoverStep {
             None => f.write_str("unassigned")?,
         }
         let (node, region) = &self.to;
-        write!(f, " -> node {node} ({region}), {}% full; {}", self.fill, self.reason)?;
+        write!(f, " -> node {node} ({region}), {}% load; {}", self.fill, self.reason)?;
         if let Some((_, failover)) = &self.new_regions {
             write!(f, "; {failover} becomes its failover region")?;
         }

@@ -33,7 +33,8 @@ pub fn describe_evidence(stored: &str) -> String {
         };
     };
     let field = |label: &str, value: Value| match value {
-        Value::String(text) => format!("{label}: {text}"),
+        // A bundle's origin is part of its hash, so it keeps its released wording.
+        Value::String(text) => format!("{label}: {}", text.replace("what was watched", "events")),
         Value::Bool(true) => label.to_owned(),
         other => format!("{label}: {other}"),
     };

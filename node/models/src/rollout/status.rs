@@ -6,20 +6,9 @@ use coordination::control_log::{BundleRecord, BundleStage, ControlLog};
 use coordination::rollout::auto_flag;
 use text::hex;
 
-const fn stage_name(stage: &BundleStage) -> &'static str {
-    match stage {
-        BundleStage::Registered => "registered",
-        BundleStage::Shadow => "shadow",
-        BundleStage::Canary(_) => "canary",
-        BundleStage::Active => "active",
-        BundleStage::Former => "former",
-        BundleStage::RolledBack => "rolled back",
-    }
-}
-
 fn bundle_view(log: &ControlLog, version: u64, bundle: &BundleRecord) -> BundleView {
     let step = |(_, stage, evidence): &(u64, BundleStage, domain::Text)| {
-        (stage_name(stage).to_owned(), evidence.to_string())
+        (stage.name().to_owned(), evidence.to_string())
     };
     // Include the nodes' evidence only for bundles on trial, to bound the response size.
     let on_trial =
@@ -29,7 +18,7 @@ fn bundle_view(log: &ControlLog, version: u64, bundle: &BundleRecord) -> BundleV
     });
     BundleView {
         hash: hex(&bundle.hash),
-        stage: stage_name(&bundle.stage).into(),
+        stage: bundle.stage.name().into(),
         region: match &bundle.stage {
             BundleStage::Canary(region) => Some(region.to_string()),
             _ => None,
