@@ -50,7 +50,7 @@ fn false_positive_label_lowers_score_until_removed() {
         let line = printed.lines().find(|l| l.contains(line)).unwrap();
         line.split([' ', ',']).filter_map(|w| w.parse().ok()).collect()
     };
-    let (bayes, threshold) = (numbers("Bayes:"), numbers("detector threshold"));
+    let (bayes, threshold) = (numbers("Bayes detector score:"), numbers("detector threshold"));
     assert!(bayes[1] < bayes[0] && threshold[1] > threshold[0], "{printed}");
     assert!(run_ok(dir, &["label", "--list", "--state", "st"]).contains(finding.as_str()));
     let after = detect(dir, "after.ndjson");

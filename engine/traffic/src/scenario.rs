@@ -199,6 +199,6 @@ mod tests {
         assert!(message("campaign", "worm").contains("dns-tunnel"));
         assert!(message("campaign", "scan:quick").contains("vertical"));
         assert!(message("campaign", "beacon:period=0").contains("period must be"));
-        assert!(message("campaign", "scan:start=2h").contains("lasts 3600 s"));
+        assert!(message("campaign", "scan:start=2h").contains("lasts only 3600 s"));
     }
 }

@@ -255,8 +255,8 @@ mod tests {
             (ExperimentRequest { seeds: 0, ..defaults.clone() }, "1 to 10000"),
             (ExperimentRequest { seeds: 10_001, ..defaults.clone() }, "1 to 10000"),
             (ExperimentRequest { minutes: 61, ..defaults.clone() }, "1 to 60"),
-            (ExperimentRequest { first: 0, ..defaults.clone() }, "must be positive"),
-            (ExperimentRequest { first: u64::MAX, ..defaults.clone() }, "must be positive"),
+            (ExperimentRequest { first: 0, ..defaults.clone() }, "must be at least 1"),
+            (ExperimentRequest { first: u64::MAX, ..defaults.clone() }, "must be at least 1"),
         ] {
             let error = invalid.validate(&all).unwrap_err().to_string();
             assert!(error.contains(expected), "{error}");

@@ -75,7 +75,7 @@ fn failed_region_fails_over_and_back_after_catching_up() {
     conditions.recovering.clear();
     let home = plan(&bench.log, &conditions, policy);
     assert_eq!(home.steps[0].reason, MoveReason::Home);
-    assert!(home.to_string().contains("checkpoint 10000 events behind"));
+    assert!(home.to_string().contains(" is 10000 events behind"));
     apply(&mut bench, &home);
     assert_eq!(owner(&bench, 7), Some(1));
 }
