@@ -121,7 +121,7 @@ fn describe_counts(stats: &ImportReport) -> String {
 
 /// Describes the skipped entries, with the first example for each reason.
 fn describe_skipped(stats: &ImportReport) -> String {
-    stats.skipped_lines().map(|line| format!("  skipped: {}\n", visible(&line))).collect()
+    stats.skipped_lines(number).map(|line| format!("  skipped: {}\n", visible(&line))).collect()
 }
 
 /// Builds the indicator set for a run from `files`, which become lists named after the file, and

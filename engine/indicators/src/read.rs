@@ -58,11 +58,14 @@ impl ImportReport {
 
     /// Describes the skipped entries, with the first example for each reason. The reasons are
     /// stored keys, so the unclear ones are reworded here.
-    pub fn skipped_lines(&self) -> impl Iterator<Item = String> {
-        self.skipped.iter().map(|(key, SkippedEntries { count, first })| match key.as_str() {
-            reason::OTHER_TYPE => format!("{count} with an unsupported type (first: {first})"),
-            reason::PATTERN => format!("{count} with unsupported STIX patterns (first: {first})"),
-            _ => format!("{count} {key} (first: {first})"),
+    pub fn skipped_lines(&self, number: fn(u64) -> String) -> impl Iterator<Item = String> {
+        self.skipped.iter().map(move |(key, SkippedEntries { count, first })| {
+            let reason = match key.as_str() {
+                reason::OTHER_TYPE => "with an unsupported type",
+                reason::PATTERN => "with unsupported STIX patterns",
+                other => other,
+            };
+            format!("{} {reason} (first: {first})", number(*count))
         })
     }
 

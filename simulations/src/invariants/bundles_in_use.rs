@@ -43,8 +43,10 @@ fn check(case: &CheckContext<'_>) -> CheckResult {
                 if !ok {
                     let message = format!(
                         "bundle {} scored an event at {} µs, but region {region} was using \
-                         bundle {used}",
-                        verdict.bundle, verdict.dispatched
+                         bundle {used}{}",
+                        verdict.bundle,
+                        verdict.dispatched,
+                        ended.map_or(String::new(), |at| format!(" since {at} µs"))
                     );
                     return CheckResult::broken(entry.at, message, [pos]);
                 }

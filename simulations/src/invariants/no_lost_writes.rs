@@ -44,9 +44,10 @@ fn check(case: &CheckContext<'_>) -> CheckResult {
     let Some((last, acknowledged_at)) = last else { return CheckResult::Held(0) };
     let settled = case.settled_nodes();
     for (node, (index, pos)) in &ends {
-        if node.is_some_and(|w| settled.contains(&w)) && index < last {
-            let message =
-                format!("a node's log ends at entry {index}, but entry {last} was acknowledged");
+        if let Some(node) = node.filter(|node| settled.contains(node) && index < last) {
+            let message = format!(
+                "node {node}'s log ends at entry {index}, but entry {last} was acknowledged"
+            );
             return CheckResult::broken(case.plan.end(), message, [*acknowledged_at, *pos]);
         }
     }

@@ -39,7 +39,8 @@ fn check(case: &CheckContext<'_>) -> CheckResult {
                 let next = matches!(entry.event, JournalEvent::Installed { .. })
                     || before.is_none_or(|before| index == before + 1);
                 if !next {
-                    let message = format!("log entry {index} was applied out of order");
+                    let before = before.unwrap_or_default();
+                    let message = format!("log entry {index} was applied after entry {before}");
                     return CheckResult::broken(entry.at, message, [pos]);
                 }
                 let slot = index as usize;

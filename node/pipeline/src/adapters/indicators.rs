@@ -195,7 +195,8 @@ impl IndicatorLists {
         let mut all = Vec::new();
         let account = read(&source, &mut |indicator| all.push(indicator))?;
         if all.is_empty() {
-            let lines = account.skipped_lines().map(|line| format!("; skipped: {line}"));
+            let lines =
+                account.skipped_lines(text::number).map(|line| format!("; skipped: {line}"));
             return Err(Error::Empty(source, visible(&lines.collect::<String>())));
         }
         let updated = SystemClock::start().wall();
