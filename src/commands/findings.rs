@@ -257,7 +257,7 @@ async fn show(args: &ShowArgs) -> Result<()> {
     let (node, record) = findings.get(&parse_finding_id(&args.id)?).await?;
     let (examples, missing) = findings.examples(record.id).await?;
     for name in missing {
-        eprintln!("watchfire: {name} is unreachable, so its examples are missing");
+        eprintln!("watchfire: node {name} is unreachable, so the evidence may be incomplete");
     }
     if args.common.output == Output::Json {
         let mut view = json!(FindingView::from(&record));

@@ -298,7 +298,7 @@ falsepositives:
   - Network troubleshooting
 level: low
 ---
-title: 'Zeek notice: SSH logon from a mail, DNS or similar server'
+title: 'Zeek notice: SSH logon from a host named like a mail or DNS server'
 id: ca085f39-25b6-5b66-9a7c-5a2412d9e4ef
 status: test
 description: >

@@ -34,7 +34,7 @@ const PORTS: [Forms; 16] = [
     [" to an SMB or RPC port", " to SMB or RPC ports"],
     [" to a remote desktop port", " to remote desktop ports"],
     [" to a DHCP port", " to DHCP ports"],
-    [" to a local name resolution port", " to local name resolution ports"],
+    [" to a NetBIOS, LLMNR, mDNS or SSDP port", " to NetBIOS, LLMNR, mDNS or SSDP ports"],
     [" to a Kerberos or LDAP port", " to Kerberos or LDAP ports"],
     [" to a Telnet port", " to Telnet ports"],
     [" to another port below 1024", " to other ports below 1024"],

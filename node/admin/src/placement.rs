@@ -118,7 +118,7 @@ impl PlacementSnapshot {
         let (to, region) = (self.name(step.to), self.region_of(step.to));
         let PlannedMove { workload, fill, reason, .. } = step;
         let mut text =
-            format!("workload {workload}: {from} -> {to} ({region}, then at {fill}% load)");
+            format!("workload {workload}: {from} -> {to} in {region} (new load: {fill}%)");
         if let Some(failover) = &step.failover {
             text += &format!("; {failover} becomes its failover region");
         }

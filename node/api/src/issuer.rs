@@ -144,7 +144,7 @@ fn fetch_metadata(settings: &OidcConfig) -> Result<(DiscoveryDocument, Vec<Jwk>)
     let discovery: DiscoveryDocument =
         from_value(discovery).map_err(|error| format!("{url}: {error}"))?;
     if discovery.issuer != *issuer {
-        return Err(format!("set `issuer` under [api.openid] to {:?}", discovery.issuer));
+        return Err(format!("`issuer` differs from the provider's, {:?}", discovery.issuer));
     }
     let others = [
         &discovery.authorization_endpoint,
@@ -153,7 +153,7 @@ fn fetch_metadata(settings: &OidcConfig) -> Result<(DiscoveryDocument, Vec<Jwk>)
     ];
     for url in others.into_iter().flatten().chain([&discovery.jwks_uri]) {
         if !is_safe(url) || is_local(url) && !is_local(issuer) {
-            return Err(format!("the provider's endpoint {url:?} must be a remote HTTPS URL"));
+            return Err(format!("endpoint {url:?} must use HTTPS, and be remote if the issuer is"));
         }
     }
     let url = &discovery.jwks_uri;

@@ -68,7 +68,7 @@ impl ResponseService {
             Some(unfinished) if unfinished >= max_unfinished(is_automatic, awaits_person) => {
                 self.deps.losses.record(Loss::CommandOverLimit, 1);
                 Err(format!(
-                    "{unfinished} runs are unfinished, which is the limit for starting this kind \
+                    "{unfinished} runs are unfinished, which reaches the limit for this kind \
                      of run (manual runs that need no approval have the highest limit): answer or \
                      stop some runs (see `watchfire respond list`)"
                 ))

@@ -455,7 +455,7 @@ falsepositives:
   - Developer tools that install themselves
 level: medium
 ---
-title: Curl run with a proxy, cookies, custom user agent or no TLS check
+title: Curl run with a proxy, cookies, custom user agent or --insecure
 id: 49766a9e-c6c4-4dc9-8157-625f7416cbcd
 status: test
 description: >

@@ -307,7 +307,7 @@ fn collect_failures(
             parts.iter().for_each(|part| collect_failures(part, fractions, because));
         }
         ConditionExpr::Identifier(name) => because.push(format!("{name} does not match")),
-        ConditionExpr::Selector { .. } => because.push(format!("{condition} does not match")),
+        ConditionExpr::Selector { .. } => because.push(format!("`{condition}` is not satisfied")),
         ConditionExpr::Not(part) => {
             let mut names = Vec::new();
             if let ConditionExpr::Selector { pattern, .. } = &**part {

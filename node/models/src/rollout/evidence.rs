@@ -3,7 +3,7 @@
 use serde_json::{Map, Value};
 
 /// The stored keys that need a label, in the order of display. Other keys follow as they are.
-const LABELS: [(&str, &str); 16] = [
+const LABELS: [(&str, &str); 17] = [
     ("why", "reason"),
     ("auto", "automatic"),
     ("self_test", "self-test"),
@@ -18,6 +18,7 @@ const LABELS: [(&str, &str); 16] = [
     ("lacked", "before"),
     ("micros", "µs per event"),
     ("took", "before"),
+    ("batches", "batches"),
     ("late", "late batches"),
     ("classes", "event classes"),
 ];

@@ -342,7 +342,7 @@ fn agents_and_alerts() -> BTreeMap<&'static str, Case> {
         ("Zeek notice: threat intelligence match", zeek("Intel::Notice")),
         ("Zeek notice: traceroute", zeek("Traceroute::Detected")),
         (
-            "Zeek notice: SSH logon from a mail, DNS or similar server",
+            "Zeek notice: SSH logon from a host named like a mail or DNS server",
             zeek("SSH::Interesting_Hostname_Login"),
         ),
         ("Zeek notice: invalid TLS certificate", zeek("SSL::Invalid_Server_Cert")),
