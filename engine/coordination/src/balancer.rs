@@ -84,8 +84,8 @@ impl Move {
 impl Display for Move {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
         let Self { workload, from, to, expected_epoch, gain } = self;
-        write!(f, "workload {workload}: node {from} -> node {to}, balance +{gain:.4}")?;
-        write!(f, " (epoch {expected_epoch})")
+        write!(f, "workload {workload}: node {from} -> node {to} raises the balance score")?;
+        write!(f, " (0 to 1) by {gain:.4}; current epoch {expected_epoch}")
     }
 }
 

@@ -49,8 +49,8 @@ pub struct NodeConfig {
     /// `wan150`, by the longest round trip between voters.
     #[serde(default = "lan")]
     pub profile: String,
-    /// Makes the node advertise a lower feature level than its release has, which keeps the
-    /// cluster's level from rising.
+    /// Limits the feature level (the set of cluster features) that the node advertises. Set it
+    /// during a rolling upgrade to keep the cluster at the old level.
     pub feature_level: Option<FeatureLevel>,
     /// The certificates for mutual TLS between nodes.
     pub tls: TlsConfig,
@@ -143,7 +143,7 @@ impl Default for FindingsConfig {
 pub struct TlsConfig {
     /// The trusted CA certificates.
     pub authorities: PathBuf,
-    /// This party's certificate.
+    /// The certificate of this node or operator.
     pub certificate: PathBuf,
     /// The certificate's private key.
     pub key: PathBuf,

@@ -26,7 +26,7 @@ use std::time::{Duration, SystemTime};
 pub struct TracesConfig {
     /// The URL of an OTLP/HTTP collector, such as `http://127.0.0.1:4318`.
     pub endpoint: String,
-    /// The sampling ratio. Nodes with the same ratio sample the same traces.
+    /// The sampling ratio, from 0 to 1 (the default). Equal ratios sample the same traces.
     #[serde(default = "default_share")]
     pub share: f64,
 }

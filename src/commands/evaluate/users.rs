@@ -104,7 +104,7 @@ pub fn run(arguments: &Args) -> Result<()> {
     let keys: Vec<(String, usize)> =
         accounts.iter().flat_map(|a| a.test_blocks.iter().map(|b| (a.name.clone(), *b))).collect();
     if keys.len() < labels.len() {
-        bail!("{} labelled blocks are missing from the directory", labels.len() - keys.len());
+        bail!("{} labelled blocks are in missing or short files", labels.len() - keys.len());
     }
     let outcome = EvaluationOutcome {
         rows: keys.iter().map(|(user, block)| format!("{user}:{block}")).collect(),

@@ -20,7 +20,7 @@ pub fn print_forecasts(results: &[SeriesForecast], series_count: usize) -> Resul
     let shown = &results[..results.len().min(MAX_SERIES)];
     let names = shown.iter().map(|result| visible(&result.window.name()).chars().count());
     let width = names.max().unwrap_or_default().clamp(8, MAX_NAME_WIDTH);
-    writeln!(out, "{:<width$}      total       peak at                   methods", "series")?;
+    writeln!(out, "{:<width$} exp. total peak up to peak time            methods", "series")?;
     for result in shown {
         let forecast = &result.forecast;
         let total = forecast.sum(0..forecast.mean.len(), 0.0).expected;

@@ -83,7 +83,7 @@ fn read_archive(archive: impl Read + Send + 'static) -> Result<BTreeMap<String, 
     while let Some((path, content)) = files.next(MAX_FILE_BYTES, is_yaml)? {
         bytes += content.len();
         if found.len() >= MAX_FILES || bytes > MAX_TOTAL_BYTES {
-            bail!("too large: the limit is {MAX_FILES} rule files, {} MB", MAX_TOTAL_BYTES >> 20);
+            bail!("too large: the limit is {MAX_FILES} files and {} MiB", MAX_TOTAL_BYTES >> 20);
         }
         // Paths are displayed to users, so replace control characters.
         let path = path.replace(|c: char| c.is_control(), "\u{fffd}");

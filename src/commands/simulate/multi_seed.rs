@@ -317,7 +317,7 @@ pub fn print_summary(
     for (goal, description) in goals {
         match campaign.sometimes.get(goal) {
             Some(count) => println!("    {count:7} {goal}"),
-            None => println!("          - {goal}: never {description}"),
+            None => println!("          - {goal} (not reached): {description}"),
         }
     }
     for goal in campaign.missed_goals(experiment) {

@@ -81,7 +81,9 @@ fn configuration_page_is_current() {
                     `watchfire config check FILE` validates a node's file.\nFor `response.toml`, \
                     see [the response guide](../guides/respond.md).\n"
         .to_owned();
-    for (heading, name) in [("Nodes", "NodeConfig"), ("Operators", "OperatorConfig")] {
+    for (heading, name) in
+        [("Nodes", "NodeConfig"), ("The operator's file (`--cluster`)", "OperatorConfig")]
+    {
         writeln!(page, "\n## {heading}").unwrap();
         describe(&source, "", keys(&source, name).unwrap(), &mut page);
     }

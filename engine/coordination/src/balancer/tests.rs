@@ -62,7 +62,8 @@ fn moves_stay_in_the_region_while_it_has_room() {
     assert_eq!(moves, [(0, 1, 4)]);
     let text = "balance 0.500 of 1 (100% of the load is on healthy nodes; \
                 of that, 100% is near its home region, 50% is evenly spread)\n\
-                workload 0: node 1 -> node 4, balance +0.1667 (epoch 1)\n\
+                workload 0: node 1 -> node 4 raises the balance score (0 to 1) by 0.1667; \
+                current epoch 1\n\
                 balance after moves 0.667 of 1 (100% of the load is on healthy nodes; \
                 of that, 100% is near its home region, 67% is evenly spread)\n";
     assert_eq!(round.to_string(), text);

@@ -150,7 +150,7 @@
        Image: 'C:\Windows\system32\reg.exe',
        TargetObject: 'HKLM\System\CurrentControlSet\Control\Lsa\RunAsPPL',
        Details: 'DWORD (0x00000001)'}
-- rule: Credential protection setting deleted from the registry
+- rule: Registry entry of a security feature deleted
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 12, Computer: ws1.example,
        EventType: DeleteValue, Image: 'C:\WINDOWS\system32\reg.exe',

@@ -471,12 +471,12 @@ falsepositives:
   - Tests of legacy drivers
 level: high
 ---
-title: Credential protection setting deleted from the registry
+title: Registry entry of a security feature deleted
 id: 59f000fb-90bf-43f1-a41f-a06d2002d3fb
 status: test
 description: >
-  A registry entry for LSA protection, Credential Guard, an AMSI provider or a security service was
-  deleted, which turns that protection off.
+  A registry entry for LSA protection, Credential Guard, an AMSI provider, a security service or an
+  event log was deleted, which turns that protection off.
 author: Watchfire
 date: 2026-12-22
 tags:

@@ -203,7 +203,7 @@ fn problems(s: &SourceReport) -> Markup {
             h3 { "Problems in " code { (t(&s.name)) } }
             ul.troubles {
                 @if !s.counts.is_balanced() {
-                    li { "The counts do not add up. Please report this." }
+                    li { "The record counts do not add up. Please report this as a bug." }
                 }
                 @for p in &s.problems { li { (t(p)) } }
                 @for q in s.quarantined.iter().take(shown) {
