@@ -60,8 +60,8 @@ pub enum CaCommand {
 
 const ROTATE_HELP: &str = "\
 1. `watchfire ca rotate` writes a new ca.key and a ca.pem with both authorities. Copy ca.pem to all
-   nodes and send them SIGHUP, which reloads certificates without closing connections.
-2. Issue a new certificate for each node, copy it there and send SIGHUP.
+   nodes and operators. Send the nodes SIGHUP, which reloads it without closing connections.
+2. Issue a new certificate for each node and operator, copy it there and send the nodes SIGHUP.
 3. `watchfire ca rotate --finish` leaves only the new authority in ca.pem. Copy it, send SIGHUP.";
 
 const NO_AUTHORITY: &str = "no certificate authority found; create one with `watchfire ca init`";

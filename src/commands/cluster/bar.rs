@@ -12,6 +12,7 @@ Barring a name revokes its certificate before it expires. Nodes reject the name 
 receive the update, even on open connections, and no node can join under it. A barred node remains a
 member; `watchfire cluster remove NAME --bar` also removes it. To restore a node, issue a new
 certificate and key, unbar the name, delete the node's data directory and start it as a new node.
+Unbarring also readmits the old certificate, so give a stolen node's replacement a new name.
 
 Examples:
   watchfire cluster remove us-2 --bar    remove a stolen machine
