@@ -62,7 +62,9 @@ pub struct OidcConfig {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct GroupMapping {
+    /// The group's name at the issuer.
     pub name: String,
+    /// The role of the group's members.
     pub role: Role,
     /// The regions in which members may make changes. Empty, the default, means all.
     #[serde(default)]
