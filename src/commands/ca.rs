@@ -16,7 +16,7 @@ mod invite;
 mod serve;
 
 const AFTER_HELP: &str = "\
-ca.key grants the right to add nodes: store this directory on one machine outside the cluster. Add
+Anyone with ca.key can add nodes: store the CA directory on one machine outside the cluster. Add
 nodes with `ca invite`, or copy ca.pem and the node's certificate and key to each node.
 
 Examples:

@@ -48,7 +48,7 @@ pub async fn run(args: &Arguments) -> Result<()> {
         dir: dir.clone(),
         cluster: cluster.trim().to_owned(),
         nodes: operator_config(&config)
-            .context("specify an operator configuration with --cluster")?
+            .context("cannot load the operator configuration (select one with --cluster)")?
             .nodes,
         lifetime: Duration::from_secs(args.days * 24 * 3_600),
     };

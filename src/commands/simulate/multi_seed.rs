@@ -313,10 +313,13 @@ pub fn print_summary(
     let goals: Vec<_> =
         SOMETIMES.iter().filter(|(id, _)| is_observable(id, experiment.world)).collect();
     let reached = goals.iter().filter(|(id, _)| campaign.sometimes.contains_key(id)).count();
-    println!("  goals reached: {reached} of {}", goals.len());
+    println!(
+        "  coverage goals reached: {reached} of {} (`sometimes` lists the required ones)",
+        goals.len()
+    );
     for (goal, description) in goals {
         match campaign.sometimes.get(goal) {
-            Some(count) => println!("    {count:7} {goal}"),
+            Some(count) => println!("    {count:7} {goal}: seeds in which {description}"),
             None => println!("          - {goal} (not reached): {description}"),
         }
     }
