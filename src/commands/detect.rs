@@ -215,10 +215,13 @@ async fn run_with_progress(request: RunRequest, bar: ProgressBar) -> Result<(Run
             tokio::spawn(update_progress(progress, bar.clone()));
         }
     };
+    let state = request.state.clone().unwrap_or_default();
     let report = detect::run(request, stopped.clone(), show_progress).await;
     bar.finish_and_clear();
-    let interrupted = *stopped.borrow();
-    Ok((report?, interrupted))
+    match report {
+        Err(detect::Error::Store(error)) => Err(error).context(state.display().to_string()),
+        report => Ok((report?, *stopped.borrow())),
+    }
 }
 
 /// Returns a channel that becomes `true` on the first stop signal. A second signal exits the

@@ -20,6 +20,18 @@ fn detect_scan(dir: &Path) -> String {
 }
 
 #[test]
+fn corrupt_state_error_names_the_file() {
+    let temp = tempfile::tempdir().unwrap();
+    let dir = temp.path();
+    std::fs::write(dir.join("conn.log"), Conn::log(7, 0.2, false, 10)).unwrap();
+    std::fs::write(dir.join("state.redb"), "not a database\n".repeat(10_000)).unwrap();
+    let output = watchfire(dir).args(["detect", "conn.log", "--state", "."]).output().unwrap();
+    let error = String::from_utf8_lossy(&output.stderr);
+    assert_eq!(output.status.code(), Some(1), "{error}");
+    assert!(error.contains("state.redb: the state is corrupt"), "{error}");
+}
+
+#[test]
 fn threats_is_an_alias_of_findings() {
     let temp = tempfile::tempdir().unwrap();
     let dir = temp.path();
