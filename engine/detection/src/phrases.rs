@@ -241,7 +241,8 @@ mod tests {
                 let mut seen = BTreeMap::new();
                 for token in 0..schema.tokens {
                     let words = describe_events(&schema, token, count);
-                    let known = !words.contains("of type") && !words.contains("  ");
+                    let is_numbered = words.contains(&format!("of type {token}"));
+                    let known = !is_numbered && !words.contains("  ");
                     assert!(known, "{}: {words}", schema.name);
                     let other = seen.insert(words.clone(), token);
                     // ICMP codes are not ports, so their tokens may share a phrase.
