@@ -57,16 +57,16 @@ losses! {
         "event batches not fully analyzed because a detection component did not respond",
         "report this as a bug, with the node's log";
     FindingOverflow, "finding_overflow",
-        "events merged into a `many sources` finding because too many findings are open \
+        "events merged into a `many sources` finding because too many are in progress \
          for the same kind of attack or sender",
         "review that finding, and add an exception for the noise";
     FindingTableFull, "finding_table_full",
-        "matching events that got no finding because the limit of open findings was reached",
+        "matching events that got no finding because too many findings are in progress",
         "analyze fewer hours of logs at a time";
     FindingStoreCrowded, "finding_store_crowded",
         "findings merged into a `many sources` finding because the nearly full finding store \
          has too many for the same kind of attack or sender",
-        "close triaged findings, or lower `retention_days`";
+        "close triaged findings, and lower `retention_days` to delete them sooner";
     FindingExampleDropped, "finding_example_dropped",
         "events not stored as examples because their finding reached its limit of examples",
         "read the original log for that entity and hour";
@@ -77,7 +77,7 @@ losses! {
     // Findings
     FindingStoreFull, "finding_store_full",
         "findings or updates dropped because the finding store is full",
-        "close triaged findings, or lower `retention_days`";
+        "close triaged findings, and lower `retention_days` to delete them sooner";
     FindingReplicaInvalid, "finding_replica_invalid",
         "findings from other nodes that this node rejected as invalid",
         "the node's log has the reason; compare the nodes' releases and clocks";
@@ -85,7 +85,7 @@ losses! {
         "old findings and their example events deleted because this node's store is full",
         "export findings that you must retain";
     FindingResumeLimit, "finding_resume_limit",
-        "node restarts with more open findings than the node can resume",
+        "node restarts with more findings in progress than the node can resume",
         "expect the older findings to be reported again if their attacks continue";
     LabelNotLearned, "label_not_learned",
         "analyst labels that the models do not learn from",
