@@ -65,6 +65,7 @@ fn rolling_upgrade_enables_features_only_when_all_members_support_them() {
     expect_refusal(&world, "shipper", "the shipper role (feature level 3): ap-1 has level 2.");
 
     restart(&mut world, "ap-1", None);
+    world.wait_ready("ap-1");
     until("the leader records the level by itself", || {
         let has_logged = |name: &&str| world.output(name).contains("cluster feature level raised");
         NODE_NAMES.iter().any(has_logged).then_some(())
