@@ -66,12 +66,12 @@ async fn list(args: &Arguments) -> Result<()> {
     if args.common.output == crate::prompt::Output::Json {
         return print_json(&json!(lines));
     }
-    let line = |line: &AuditLine| {
-        let (principal, action, detail) =
-            (visible(&line.actor), visible(&line.action), visible(&line.detail));
-        format!("{:>6}  {}  {principal}  {action}  {detail}\n", line.number, line.time)
+    let line = |((_, entry, _), line): (&(_, _, _), &AuditLine)| {
+        let AuditLine { number, time, actor, action, detail, .. } = line;
+        let text = format!("{actor}  {action}  ({})  {detail}", console::changes::describe(entry));
+        format!("{number:>6}  {time}  {}\n", visible(&text))
     };
-    let text: String = lines.iter().map(line).collect();
+    let text: String = entries.iter().zip(&lines).map(line).collect();
     crate::prompt::print(if text.is_empty() { "no audit entries\n" } else { &text })
 }
 

@@ -12,7 +12,7 @@ mod actions;
 mod actors;
 mod attention;
 mod audit;
-mod changes;
+pub mod changes;
 mod chaos;
 mod cluster;
 mod cluster_cache;
