@@ -104,7 +104,10 @@ fn good_bundle_rolls_out_and_poisoned_bundle_rolls_back() {
     });
     until("all nodes use bundle 1 again", || (versions_in_use(dir) == [Some(1); 3]).then_some(()));
     let stdout = run(dir, &["bundle", "list"]).unwrap();
-    assert!(stdout.contains("reason: too many new alerts, events: "), "{stdout}");
+    // The reason depends on whether the shadow scores or the live verdicts are reported first.
+    let reasons =
+        ["reason: too many new alerts, events: ", "reason: more alerts than other regions"];
+    assert!(reasons.iter().any(|reason| stdout.contains(reason)), "{stdout}");
 
     std::fs::write(dir.join("isolate.json"), r#"{"type":"playbook"}"#).unwrap();
     let refused = run(dir, &["playbook", "publish", "isolate.json", "--plan"]).unwrap_err();
