@@ -173,7 +173,8 @@ impl Follower {
     /// Opens the next file. Returns `None` on success.
     fn open_next(&mut self) -> Result<Option<Step>, Error> {
         let file = match self.queued.take() {
-            Some(file) => file,
+            // It may have been rotated again since it was queued.
+            Some(file) => find_by_id(&self.path, file.id).ok().flatten().unwrap_or(file),
             None => match LogFile::at(&self.path) {
                 Ok(Some(file)) => file,
                 other => {

@@ -134,3 +134,19 @@ fn follows_recreated_file() {
     w.drain(&mut f);
     w.check();
 }
+
+#[test]
+fn rotation_between_two_segments_skips_no_file() {
+    let mut log = Fixture::new();
+    log.write(3);
+    let mut follower = log.follower();
+    log.drain(&mut follower);
+    log.rotate();
+    log.write(3);
+    // A shipper waits here until the finished segment is acknowledged.
+    while follower.poll(&mut log.received).unwrap() != (Step::NextSegment { gap: None }) {}
+    log.rotate();
+    log.write(3);
+    log.drain(&mut follower);
+    assert_eq!(log.received, log.written);
+}
