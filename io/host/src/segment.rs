@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 use std::fs::File;
 use std::io::{self, Read as _};
 use std::os::unix::fs::FileExt;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 use std::sync::Mutex;
 
 const CHECKPOINT_VERSION: u8 = 1;
@@ -80,11 +80,17 @@ impl Segment {
         format!("{}@{}", self.path, self.number)
     }
 
-    /// Returns the file's current path, or `None` if it was deleted or moved out of reach.
-    pub fn current_path(&self) -> Option<PathBuf> {
-        let path = Path::new(&self.path);
-        let here = LogFile::at(path).ok().flatten().filter(|file| file.id == self.id);
-        here.or_else(|| find_by_id(path, self.id).ok().flatten()).map(|file| file.path)
+    /// Calls `read` with the file's current path, or `None` if it is gone. Returns `None` if the
+    /// file was renamed meanwhile, because `read` may then have opened another file.
+    pub fn with_current_path<T>(&self, read: impl FnOnce(Option<&Path>) -> T) -> Option<T> {
+        let locate = || {
+            let log = Path::new(&self.path);
+            let here = LogFile::at(log).ok().flatten().filter(|file| file.id == self.id);
+            here.or_else(|| find_by_id(log, self.id).ok().flatten()).map(|file| file.path)
+        };
+        let path = locate();
+        let result = read(path.as_deref());
+        (locate() == path).then_some(result)
     }
 
     pub(crate) fn head(&self) -> Vec<u8> {

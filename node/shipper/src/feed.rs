@@ -7,7 +7,7 @@ use datapath::client::{LogBuffer, SendProgress};
 use host::follow::{POLL_INTERVAL, Step};
 use host::{ByteSource, Follower, InputLocation, Packing, Segment};
 use std::collections::BTreeSet;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::task::{JoinHandle, spawn_blocking};
@@ -280,11 +280,14 @@ impl Feed {
         let Some(Reader::Follow(follower, path)) = &mut self.reader else { return Ok(()) };
         let Some(segment) = follower.segment() else { return Ok(()) };
         let start = follower.offset() - bytes.len() as u64;
-        // Reading resumes here after a failure, or if the saved position differs.
+        // Reading resumes here after a failure or a rotation, or if the saved position differs.
         let mut from = start;
         let started = async {
-            let file = segment.current_path().unwrap_or_else(|| path.clone());
-            let mut position = ctx.positions.for_file(&file, path, None)?;
+            let find =
+                |file: Option<&Path>| ctx.positions.for_file(file.unwrap_or(path), path, None);
+            let Some(mut position) = segment.with_current_path(find).transpose()? else {
+                return Ok(None);
+            };
             from = position.at.offset;
             if from != start {
                 return Ok(None);

@@ -150,3 +150,20 @@ fn rotation_between_two_segments_skips_no_file() {
     log.drain(&mut follower);
     assert_eq!(log.received, log.written);
 }
+
+#[test]
+fn read_by_path_is_discarded_after_a_concurrent_rotation() {
+    let mut log = Fixture::new();
+    log.write(3);
+    let mut follower = log.follower();
+    log.drain(&mut follower);
+    let (segment, content) = (follower.segment().unwrap(), log.written.clone());
+    let read = |path: Option<&Path>| fs::read(path.unwrap()).unwrap();
+    let raced = segment.with_current_path(|path| {
+        log.rotate();
+        log.write(3);
+        read(path)
+    });
+    assert_eq!(raced, None);
+    assert_eq!(segment.with_current_path(read), Some(content));
+}
