@@ -50,7 +50,6 @@ fn head(last: Option<&ExperimentRun>) -> Markup {
     }
 }
 
-/// Summarizes a run's progress or result.
 fn outcome(run: &ExperimentRun) -> String {
     let (progress, requested) = (&run.progress, run.request.seeds);
     let done = plural(progress.done(), "seed", "seeds");

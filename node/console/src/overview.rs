@@ -373,7 +373,6 @@ fn regions(
     }
 }
 
-/// Renders the latest audit entries.
 fn recent_changes(api: &Console, now: Timestamp) -> Markup {
     let last = api.control.read(|log| {
         let (_, entries) =

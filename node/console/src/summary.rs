@@ -30,7 +30,6 @@ impl<'a> PeriodFindings<'a> {
         Self(all.filter(|record| record.last_seen >= from && record.last_seen < to).collect())
     }
 
-    /// Counts the findings per class.
     fn kinds(&self) -> BTreeMap<&'static str, u64> {
         let mut kinds = BTreeMap::new();
         self.0.iter().for_each(|record| *kinds.entry(record.class.title()).or_default() += 1);

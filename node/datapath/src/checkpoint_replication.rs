@@ -270,7 +270,6 @@ impl ReplicaClient {
         Ok(version)
     }
 
-    /// Sends the entries changed after `since`.
     async fn send_since(
         &self,
         local: &LocalCheckpoint,

@@ -101,7 +101,6 @@ pub(super) fn style(outlooks: &[Outlook]) -> &'static str {
     if outlooks.is_empty() { "" } else { PAGE_STYLE }
 }
 
-/// Summarizes the first forecast day.
 fn first_day_summary(result: &SeriesForecast) -> String {
     let day = result.series.grid().seasons().short;
     let level = result.forecast.bands.first().map_or(0.8, |band| band.level);

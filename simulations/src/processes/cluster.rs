@@ -245,7 +245,6 @@ async fn node_readiness(
     (ready, acts)
 }
 
-/// Writes a node's configuration and certificate.
 fn configure(plan: &Plan, index: usize, dir: &Path, key: &str) -> Result<(), Error> {
     let node = &plan.nodes[index];
     write_node_certificate(plan, index, dir, key)?;

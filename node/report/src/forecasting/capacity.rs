@@ -91,7 +91,6 @@ pub fn daily_capacity(
     Ok((0..steps).step_by(day).map(day_at).collect())
 }
 
-/// Returns the peak demand within `steps`.
 fn peak(need: &Demand, steps: Range<usize>) -> DemandEstimate {
     let band = need.bands.iter().find(|band| band.level == LEVEL).or(need.bands.first());
     let high = band.map_or(&need.mean, |band| &band.high);

@@ -4,7 +4,6 @@ use detection::quality::{QualityChange, QualityIssue};
 use domain::Timestamp;
 use text::{duration, number, percent, time, visible};
 
-/// Formats a fraction as a percentage.
 fn share(part: f64) -> String {
     percent((part * 1e6).round() as u64, 1_000_000)
 }

@@ -143,7 +143,6 @@ fn names<'a>(
     names
 }
 
-/// Renders the faults as labelled bands.
 fn bands(run: &Run, scale: &Scale, bottom: f64) -> Markup {
     let mut open: BTreeMap<usize, Micros> = BTreeMap::new();
     let mut spans: Vec<(usize, Micros, Micros)> = Vec::new();
