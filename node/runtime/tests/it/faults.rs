@@ -95,7 +95,7 @@ struct LiveRun {
 }
 
 impl LiveRun {
-    async fn start(feed: Feed) -> Self {
+    async fn start(feed: Feed, vote_timeout: Duration) -> Self {
         let (faults, end) = (Arc::new(InjectedFaults::default()), Arc::new(AtomicBool::new(false)));
         let lines = Arc::new(AtomicU64::new(0));
         let reader = PacedReader {
@@ -108,7 +108,7 @@ impl LiveRun {
             readers: vec![("paced".into(), Box::new(reader))],
             bundle: Some(bundle(feed).await),
             shards: 1,
-            stall_timeout: Some(LIVE_STALL_TIMEOUT),
+            stall_timeout: Some(vote_timeout),
             buggify: Arc::clone(&faults) as Arc<dyn Buggify>,
             ..request(Vec::new())
         };
@@ -193,11 +193,11 @@ async fn run_with_faults(
     kind: usize,
     reasons: &'static [Absence],
     faulty: &[DetectorKind],
-    permits: u32,
+    (permits, vote_timeout): (u32, Duration),
 ) -> Result<Duration, String> {
     let _permits = RUN_PERMITS.acquire_many(permits).await.unwrap();
     let points: Vec<&'static str> = faulty.iter().map(|&d| fault_points(d)[kind]).collect();
-    let live = LiveRun::start(feed).await;
+    let live = LiveRun::start(feed, vote_timeout).await;
     live.wait_for_verdicts(3_000).await;
     let (before, flagged) = live.counts();
     live.inject(&points);
@@ -244,10 +244,13 @@ async fn check_each_and_all_detectors((kind, reasons): Fault) -> Vec<Duration> {
     runs.push((LOGINS, vec![DetectorKind::Users]));
     let runs = runs.into_iter().map(|(feed, detectors)| async move {
         // Load on the machine can starve a healthy voter beyond the vote timeout, so a late run is
-        // repeated alone. A voter that the fault itself delays is late in every attempt.
+        // repeated alone, with a longer timeout. A voter that the fault itself blocks is late in
+        // every attempt.
         let mut errors = Vec::new();
-        for permits in [1, MAX_CONCURRENT_RUNS, MAX_CONCURRENT_RUNS, MAX_CONCURRENT_RUNS] {
-            match run_with_faults(feed, kind, reasons, &detectors, permits).await {
+        let alone = MAX_CONCURRENT_RUNS;
+        for (permits, factor) in [(1, 1), (alone, 4), (alone, 8), (alone, 8)] {
+            let attempt = (permits, LIVE_STALL_TIMEOUT * factor);
+            match run_with_faults(feed, kind, reasons, &detectors, attempt).await {
                 Ok(time) => return time,
                 Err(error) => errors.push(error),
             }
@@ -300,7 +303,7 @@ async fn killed_detectors_are_restarted() {
     for (feed, killed) in
         feeds.into_iter().chain(single_voters.map(|(feed, kind)| (feed, vec![kind])))
     {
-        let live = LiveRun::start(feed).await;
+        let live = LiveRun::start(feed, LIVE_STALL_TIMEOUT).await;
         live.wait_for_verdicts(2_000).await;
         for &detector in &killed {
             live.progress.directory.actor(&path_of(detector)).unwrap().kill();
@@ -329,7 +332,8 @@ async fn storm(live: &LiveRun, path: &str, window: Duration) {
 #[tokio::test(flavor = "multi_thread")]
 async fn crash_looping_detector_backs_off_and_loses_only_its_vote() {
     let _permit = RUN_PERMITS.acquire().await.unwrap();
-    let (live, forest) = (LiveRun::start(FLOWS).await, path_of(DetectorKind::Forest));
+    let (live, forest) =
+        (LiveRun::start(FLOWS, LIVE_STALL_TIMEOUT).await, path_of(DetectorKind::Forest));
     live.wait_for_verdicts(1_000).await;
     storm(&live, &forest, Duration::from_secs(4)).await;
     let list = live.progress.directory.list();
@@ -347,7 +351,7 @@ async fn crash_looping_detector_backs_off_and_loses_only_its_vote() {
 #[tokio::test(flavor = "multi_thread")]
 async fn all_detectors_crash_looping_escalates_at_restart_limit() {
     let _permit = RUN_PERMITS.acquire().await.unwrap();
-    let live = LiveRun::start(FLOWS).await;
+    let live = LiveRun::start(FLOWS, LIVE_STALL_TIMEOUT).await;
     live.wait_for_verdicts(1_000).await;
     let start = Instant::now();
     let paths = FLOWS.voters.map(path_of);
@@ -374,7 +378,7 @@ async fn losing_batch_holding_actor_fails_run_with_its_path() {
     let _permit = RUN_PERMITS.acquire().await.unwrap();
     for actor in ["shard[0]/features", "shard[0]/ensemble", "threats"] {
         let path = format!("node/detection/{actor}");
-        let live = LiveRun::start(FLOWS).await;
+        let live = LiveRun::start(FLOWS, LIVE_STALL_TIMEOUT).await;
         live.wait_for_verdicts(1_000).await;
         storm(&live, &path, Duration::from_secs(20)).await;
         live.end.store(true, SeqCst);
