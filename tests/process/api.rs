@@ -22,7 +22,7 @@ pub fn http_request(
     body: &Value,
 ) -> Option<(u16, String, Value)> {
     let mut stream = TcpStream::connect(("127.0.0.1", node + API_PORT_OFFSET)).ok()?;
-    stream.set_read_timeout(Some(Duration::from_secs(10))).unwrap();
+    stream.set_read_timeout(Some(Duration::from_secs(60))).unwrap();
     let body = if body.is_null() { String::new() } else { body.to_string() };
     let length = body.len();
     let head =
