@@ -65,6 +65,8 @@ pub struct Follower {
     next: u64,
     /// The next file to open, if it is not `path` itself.
     queued: Option<LogFile>,
+    /// The file that precedes `queued`. It stays open so that its inode is not reused.
+    finished: Option<OpenFile>,
     gap: Option<String>,
 }
 
@@ -73,7 +75,7 @@ impl Follower {
     pub fn new(path: &Path) -> Self {
         let name = path.display().to_string();
         let path = path.to_owned();
-        Self { path, name, current: None, next: 0, queued: None, gap: None }
+        Self { path, name, current: None, next: 0, queued: None, finished: None, gap: None }
     }
 
     /// Resumes from a checkpoint: first the rest of its file, wherever that was rotated to, and
@@ -172,9 +174,13 @@ impl Follower {
 
     /// Opens the next file. Returns `None` on success.
     fn open_next(&mut self) -> Result<Option<Step>, Error> {
+        let previous = self.finished.take().map(|file| file.segment.checkpoint(file.offset));
         let file = match self.queued.take() {
-            // It may have been rotated again since it was queued.
-            Some(file) => find_by_id(&self.path, file.id).ok().flatten().unwrap_or(file),
+            // It may have been rotated since it was queued, or compressed, which changes its inode.
+            Some(file) => previous
+                .and_then(|at| self.successor(&at).ok()?.filter(|next| next.compressed))
+                .or_else(|| find_by_id(&self.path, file.id).ok()?)
+                .unwrap_or(file),
             None => match LogFile::at(&self.path) {
                 Ok(Some(file)) => file,
                 other => {
@@ -269,7 +275,7 @@ impl Follower {
         if next.is_none() || !compressed && current.idle_polls < GRACE_POLLS {
             return Ok(Step::Idle);
         }
-        (self.queued, self.current) = (next, None);
+        (self.queued, self.finished) = (next, self.current.take());
         Ok(Step::NextSegment { gap: None })
     }
 

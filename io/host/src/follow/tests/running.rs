@@ -152,6 +152,23 @@ fn rotation_between_two_segments_skips_no_file() {
 }
 
 #[test]
+fn compression_between_two_segments_skips_no_file() {
+    let mut log = Fixture::new();
+    log.write(3);
+    let mut follower = log.follower();
+    log.drain(&mut follower);
+    log.rotate();
+    log.write(3);
+    while follower.poll(&mut log.received).unwrap() != (Step::NextSegment { gap: None }) {}
+    log.rotate();
+    log.compress("conn.log.2");
+    log.compress("conn.log.1");
+    log.write(3);
+    log.drain(&mut follower);
+    log.check();
+}
+
+#[test]
 fn read_by_path_is_discarded_after_a_concurrent_rotation() {
     let mut log = Fixture::new();
     log.write(3);
