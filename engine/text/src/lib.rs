@@ -86,6 +86,11 @@ pub fn percent(part: u64, whole: u64) -> String {
     }
 }
 
+/// Returns the display name of a rule hit's field, whose stored name is part of the JSON output.
+pub fn field_label(name: &str) -> &str {
+    if name == "list says" { "description" } else { name }
+}
+
 /// Sanitizes untrusted text for display. Control characters become Unicode control pictures;
 /// bidirectional controls and zero-width characters become code point escapes. Other characters are
 /// unchanged.

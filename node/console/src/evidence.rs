@@ -93,7 +93,8 @@ fn hit(hit: &RuleHit) -> Markup {
         li {
             b { (visible(&hit.title)) } " " (severity_tag(hit.severity))
             dl.facts { @for (field, value) in fields {
-                dt { (visible(field)) } dd { (visible(&truncate(value, MAX_VALUE_CHARS))) }
+                dt { (visible(text::field_label(field))) }
+                dd { (visible(&truncate(value, MAX_VALUE_CHARS))) }
             } }
         }
     }

@@ -11,7 +11,7 @@ use domain::technique;
 use domain::{Ballot, Contribution, Example, Finding, VerdictSource, Vote};
 use pipeline::explanation::{ExplainedVerdict, ModelExplanation};
 use std::fmt::{self, Write as _};
-use text::{number, time, value, visible};
+use text::{field_label, number, time, value, visible};
 
 /// Line width in characters, excluding the indent.
 const WIDTH: usize = 94;
@@ -94,7 +94,7 @@ fn write_example(out: &mut String, example: &Example) -> fmt::Result {
     }
     for hit in &verdict.rules {
         let fields: Vec<String> =
-            hit.fields.iter().map(|(k, v)| format!("{k}={}", visible(v))).collect();
+            hit.fields.iter().map(|(k, v)| format!("{}={}", field_label(k), visible(v))).collect();
         writeln!(out, "    rule       {} [{}]", hit.title, fields.join(", "))?;
     }
     example.contributions.iter().try_for_each(|c| write_contribution(out, c))

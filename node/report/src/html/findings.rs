@@ -252,7 +252,8 @@ fn rules(hits: &[RuleHit]) -> Markup {
                             td { (badge(h.severity)) }
                             td { @for (name, value) in &h.fields {
                                 span.pair {
-                                    (t(name)) " = " code { (t(&truncate(value, 120))) }
+                                    (t(text::field_label(name))) " = "
+                                    code { (t(&truncate(value, 120))) }
                                 } " "
                             } }
                         }
