@@ -21,7 +21,7 @@ pub fn render(outcomes: &[CaseOutcome]) -> String {
                     @if let Some(reason) = &outcome.failure {
                         failure message=(sanitize(reason)) {}
                     } @else if outcome.rule.is_none() {
-                        skipped message="rule not loaded" {}
+                        skipped message="not tested, because the rule did not load" {}
                     }
                 }
             }

@@ -126,7 +126,7 @@ pub enum Rejection {
     NotReady { version: u64, region: Text },
     #[error("playbook version {given} must be greater than the newest version, {newest}")]
     OldVersion { given: u64, newest: u64 },
-    #[error("the approval is already closed: {0:?}")]
+    #[error("the approval request has already been decided or has expired")]
     Decided(ApprovalState),
     #[error("requesters cannot approve their own requests")]
     OwnRequest,
@@ -136,9 +136,9 @@ pub enum Rejection {
     #[error("request {sequence} was retried too late; check whether the first attempt took effect")]
     Forgotten { sequence: u64 },
     /// The client is unknown and no newer than an evicted client.
-    #[error("control log session {0:?} has expired; run the command again")]
+    #[error("the control log session has expired; run the command again")]
     ForgottenClient(Client),
-    #[error("session {0:?} refers to a control log entry that does not exist yet")]
+    #[error("the client is ahead of the control log; run the command again")]
     FutureClient(Client),
     /// A concurrent change moved the workload. Reread the state and retry.
     #[error("the workload has moved to home region {home} and failover region {failover}")]
