@@ -9,7 +9,6 @@ use serde_json::json;
 use std::collections::BTreeMap;
 use std::path::PathBuf;
 use std::process::ExitCode;
-use text::visible;
 
 const AFTER_HELP: &str = "\
 API changes are logged before they are applied, with the user, action and content. Changes made with
@@ -67,9 +66,7 @@ async fn list(args: &Arguments) -> Result<()> {
         return print_json(&json!(lines));
     }
     let line = |((_, entry, _), line): (&(_, _, _), &AuditLine)| {
-        let AuditLine { number, time, actor, action, detail, .. } = line;
-        let text = format!("{actor}  {action}  ({})  {detail}", console::changes::describe(entry));
-        format!("{number:>6}  {time}  {}\n", visible(&text))
+        format!("{:>6}  {}  {}\n", line.number, line.time, console::changes::line(entry))
     };
     let text: String = entries.iter().zip(&lines).map(line).collect();
     crate::prompt::print(if text.is_empty() { "no audit entries\n" } else { &text })

@@ -186,11 +186,9 @@ fn bundles(snapshot: &Snapshot) -> Vec<Row> {
 }
 
 fn audit(snapshot: &Snapshot) -> Vec<Row> {
-    let line = |it: &api::adapters::audit::AuditLine| {
-        let (principal, action, detail) =
-            (visible(&it.actor), visible(&it.action), visible(&it.detail));
-        let text = format!("{:>6}  {:20}  {principal}  {action}  {detail}", it.number, it.time);
-        Row::new(Urgency::Normal, text)
+    let line = |(number, entry, _): &admin::NumberedAuditEntry| {
+        let (time, line) = (text::time(entry.at), console::changes::line(entry));
+        Row::new(Urgency::Normal, format!("{number:>6}  {time:20}  {line}"))
     };
     snapshot.audit.iter().map(line).collect()
 }

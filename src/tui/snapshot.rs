@@ -2,7 +2,6 @@
 
 use admin::actor_admin::message::{HealthView, NodeActors};
 use admin::{ClusterClient, Error, FindingSource, NodeResults, RegionStatus, Rollouts};
-use api::adapters::audit::AuditLine;
 use domain::{FindingId, Incident, Timestamp};
 use node::bootstrap::{FindingQuery, NodeStatus};
 use pipeline::findings::view::status_name;
@@ -26,7 +25,7 @@ pub struct Snapshot {
     pub actors: Vec<NodeActors>,
     pub bundles: Vec<BundleSummary>,
     /// The latest audit entries, newest first.
-    pub audit: Vec<AuditLine>,
+    pub audit: Vec<admin::NumberedAuditEntry>,
     /// An error message for each part that could not be fetched.
     pub missing: Vec<String>,
 }
@@ -96,10 +95,7 @@ impl Snapshot {
             let handled = list.records.iter().filter(|one| one.triage().is_some());
             handled.map(|one| (one.id, status_name(one.status()).to_owned())).collect()
         });
-        let audit = audit.map(|(_, entries)| {
-            let latest = entries.iter().rev().take(MAX_AUDIT_ENTRIES);
-            latest.map(|(number, entry, link)| AuditLine::new(*number, entry, link)).collect()
-        });
+        let audit = audit.map(|(_, all)| all.into_iter().rev().take(MAX_AUDIT_ENTRIES).collect());
         let bundles = bundles.map(|all| bundle_summaries(&all));
         Self {
             at: time(now),

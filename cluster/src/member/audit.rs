@@ -1,5 +1,9 @@
 //! Records operator changes in the node's log and the cluster's audit log.
 
+mod description;
+
+pub(super) use description::describe;
+
 use super::Inner;
 use coordination::control_log::Command;
 use coordination::control_log::access::AccessControl;
@@ -11,13 +15,13 @@ use std::sync::atomic::Ordering;
 impl Inner {
     /// Records a performed or denied change and its outcome.
     pub(super) async fn audit(&self, who: &str, change: &str, outcome: &str) {
-        tracing::info!(target: "audit", "audit: {who}: {change}: {outcome}");
+        let (action, detail) = split(change);
+        tracing::info!(target: "audit", action, "audit: {who}: {}: {outcome}", text::visible(detail));
         // Releases without an audit log cannot decode these entries. Once users or tokens exist, no
         // such node is a member.
         if self.consensus.read(|log| *log.access() == AccessControl::default()).1 {
             return;
         }
-        let (action, detail) = split(change);
         let detail = format!("{outcome}: {detail}");
         let end = detail.floor_char_boundary(MAX_AUDIT_ENTRY_BYTES - action.len());
         let (action, detail) = (Text::from(action), Text::from(&detail[..end]));
@@ -42,7 +46,7 @@ mod tests {
 
     #[test]
     fn split_separates_name_from_details() {
-        assert_eq!(split("SetFlag { name: 1 }"), ("SetFlag", "{ name: 1 }"));
+        assert_eq!(split("SetFlag clear flag a"), ("SetFlag", "clear flag a"));
         assert_eq!(split("Snapshot"), ("Snapshot", ""));
     }
 }

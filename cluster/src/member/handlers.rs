@@ -114,10 +114,7 @@ impl Inner {
     async fn control(&self, caller: &Caller, request: ControlRequest) -> ControlResponse {
         let needed = permissions::required(&request);
         let changes = caller.operator().filter(|_| needed != Permission::Read);
-        let change = changes.map(|name| match &request {
-            ControlRequest::Propose(request) => (name, format!("{:?}", request.command)),
-            request => (name, format!("{request:?}")),
-        });
+        let change = changes.map(|name| (name, super::audit::describe(&request)));
         let result = match self.authorize(caller, &request, needed) {
             Ok(()) => self.dispatch(caller, request).await,
             Err(reason) => Err(HandlerError::Refused(reason)),

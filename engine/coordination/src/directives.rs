@@ -12,8 +12,9 @@ use std::fmt::{self, Display, Formatter};
 /// It leaves 57 bytes of a flag name for the region; the control log rejects longer ones.
 const FLAG_PREFIX: &str = "region:";
 
-pub fn is_flag(name: &str) -> bool {
-    name.starts_with(FLAG_PREFIX)
+/// Returns the region whose directive a flag holds, if any.
+pub fn flag_region(name: &str) -> Option<&str> {
+    name.strip_prefix(FLAG_PREFIX)
 }
 
 /// An operator override for a region, in force until it is cleared.
@@ -52,7 +53,7 @@ impl Display for RegionDirective {
 pub fn all(settings: &ClusterSettings) -> BTreeMap<Text, RegionDirective> {
     let flags = settings.flags().iter();
     let directive = |(name, value): (&Text, &Text)| {
-        Some((Text::from(name.strip_prefix(FLAG_PREFIX)?), RegionDirective::parse(value)?))
+        Some((Text::from(flag_region(name)?), RegionDirective::parse(value)?))
     };
     flags.filter_map(directive).collect()
 }

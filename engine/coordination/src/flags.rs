@@ -8,7 +8,7 @@ use crate::rollout::{LEARNING_FLAG_PREFIX, is_auto_flag};
 /// Returns the resource that a flag controls. Some flags steer regions, models or responses.
 pub fn flag_resource(name: &str) -> Resource {
     match name {
-        _ if directives::is_flag(name) => Resource::Regions,
+        _ if directives::flag_region(name).is_some() => Resource::Regions,
         _ if is_auto_flag(name) || name.starts_with(LEARNING_FLAG_PREFIX) => Resource::Bundles,
         RESPONSES_STOPPED_FLAG => Resource::Approvals,
         _ => Resource::Flags,

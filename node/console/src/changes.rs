@@ -3,6 +3,15 @@
 use coordination::control_log::audit::AuditEntry;
 use serde_json::Value;
 
+/// Formats an audit entry as one line, for terminals.
+pub fn line(entry: &AuditEntry) -> String {
+    let AuditEntry { actor, action, detail, .. } = entry;
+    // The detail of a command is already a description.
+    let summary =
+        if action.contains(' ') { format!("({})  ", describe(entry)) } else { String::new() };
+    text::visible(&format!("{actor}  {action}  {summary}{detail}"))
+}
+
 /// Describes an audit entry as a phrase that follows the user's name.
 pub fn describe(entry: &AuditEntry) -> String {
     let (method, path) = entry.action.split_once(' ').unwrap_or(("", &entry.action));
@@ -64,21 +73,14 @@ pub fn describe(entry: &AuditEntry) -> String {
     }
 }
 
-/// Describes a command that an operator issued with a certificate. These are recorded under their
-/// command name, such as `AddPass`.
+/// Describes a command that an operator issued with a certificate. Its `detail` is the outcome and
+/// an imperative phrase, or the command's raw fields if version 0.1.0 recorded it.
 fn describe_command(command: &str, detail: &str) -> String {
-    let name = detail.split_once("name: \"").and_then(|(_, text)| text.split('"').next());
-    match (command, name, detail.starts_with("done")) {
-        ("AddPass" | "AddPassIn", Some(name), true) if detail.contains("kind: Link") => {
-            format!("invited {name}")
-        }
-        ("AddPass" | "AddPassIn", Some(name), true) => format!("created an API key for {name}"),
-        ("EndPass", _, true) => "revoked an API key or invitation".into(),
-        ("PutPerson" | "PutPersonIn", Some(name), true) => format!("updated user {name}"),
-        ("GiveDocument" | "PutDocument", _, true) => "updated rules, indicators or settings".into(),
-        ("Handle" | "HandleIf", _, true) => "triaged a finding".into(),
-        (_, Some(name), _) => format!("sent the command {command} for {name}"),
-        _ => format!("sent the command {command}"),
+    let is_phrase = |text: &str| text.starts_with(char::is_lowercase) && text.contains(' ');
+    match detail.strip_prefix("done: ") {
+        Some(phrase) if is_phrase(phrase) => format!("used the CLI to {phrase}"),
+        Some(_) => format!("sent the command {command}"),
+        None => format!("sent the command {command} ({detail})"),
     }
 }
 
@@ -125,9 +127,10 @@ mod tests {
         let unknown = description("PUT /api/v1/regions/ap/order", "outcome unknown: 503");
         assert_eq!(unknown, "request outcome unknown (503): PUT /api/v1/regions/ap/order");
         assert_eq!(description("PUT /api/v1/new", ""), "PUT /api/v1/new");
-        let pass = description("AddPass", r#"done: { pass: Pass { kind: Link, name: "ann" } }"#);
-        assert_eq!(pass, "invited ann");
-        let refused = description("AddPass", r#"refused, no: { kind: Link, name: "ann" }"#);
-        assert_eq!(refused, "sent the command AddPass for ann");
+        let drain = description("SetFlag", "done: drain region ap");
+        assert_eq!(drain, "used the CLI to drain region ap");
+        let refused = description("Remove", "refused, no permission: remove node eu-2");
+        assert_eq!(refused, "sent the command Remove (refused, no permission: remove node eu-2)");
+        assert_eq!(description("SetFlag", "done: { name: \"a\" }"), "sent the command SetFlag");
     }
 }

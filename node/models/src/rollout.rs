@@ -269,9 +269,9 @@ impl rpc::Service for Rollout {
 
     fn audit(request: &Self::Request) -> Option<String> {
         match &request.header {
-            ModelRequest::Register { .. } => Some("RegisterBundle".to_owned()),
-            ModelRequest::Publish { .. } => Some("PublishPlaybook".to_owned()),
-            ModelRequest::PutDocument { name, .. } => Some(format!("GiveDocument {name}")),
+            ModelRequest::Register { .. } => Some("RegisterBundle register a bundle".to_owned()),
+            ModelRequest::Publish { .. } => Some("PublishPlaybook publish a playbook".to_owned()),
+            ModelRequest::PutDocument { name, .. } => Some(format!("GiveDocument update {name}")),
             _ => None,
         }
     }

@@ -239,11 +239,13 @@ impl rpc::Service for ResponseService {
 
     fn audit(request: &PlaybookRequest) -> Option<String> {
         Some(match request {
-            PlaybookRequest::Start(start, _) => format!("RunPlaybook {}", start.playbook),
-            PlaybookRequest::Answer { run, reply, .. } => {
-                format!("AnswerRun {run} {}", reply.answer.name())
+            PlaybookRequest::Start(start, _) => {
+                format!("RunPlaybook run playbook {}", start.playbook)
             }
-            PlaybookRequest::Stop { run, .. } => format!("UndoRun {run}"),
+            PlaybookRequest::Answer { run, reply, .. } => {
+                format!("AnswerRun answer run {run} with `{}`", reply.answer.name())
+            }
+            PlaybookRequest::Stop { run, .. } => format!("UndoRun undo run {run}"),
             _ => return None,
         })
     }

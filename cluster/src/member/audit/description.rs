@@ -1,0 +1,145 @@
+//! Describes operators' requests for the audit log.
+
+use crate::control::ControlRequest;
+use coordination::control_log::access::{AccessToken, TokenKind};
+use coordination::control_log::{Command, RESPONSES_STOPPED_FLAG};
+use coordination::directives;
+use coordination::findings::{TriageStatus, TriageUpdate};
+use domain::{Classification, Text};
+use std::collections::BTreeSet;
+use text::{severity_key, time};
+
+/// Returns the request's name and an imperative phrase, such as `Promote make node eu-2 a voter`.
+pub fn describe(request: &ControlRequest) -> String {
+    let phrase = match request {
+        ControlRequest::Propose(request) => {
+            return with_name(&request.command, &describe_command(&request.command));
+        }
+        ControlRequest::Promote(node) => format!("make node {node} a voter"),
+        ControlRequest::Demote(node) => format!("make node {node} a learner"),
+        ControlRequest::Remove(node) => format!("remove node {node}"),
+        ControlRequest::Snapshot => "take a snapshot of the control log".into(),
+        ControlRequest::Handle { id, update } => {
+            format!("triage finding {id}: {}", describe_triage(update))
+        }
+        other => format!("send {other:?}"),
+    };
+    with_name(request, &phrase)
+}
+
+/// The variant's name is the entry's `what`, on which scripts filter.
+fn with_name(variant: &dyn std::fmt::Debug, phrase: &str) -> String {
+    format!("{} {phrase}", super::split(&format!("{variant:?}")).0)
+}
+
+fn describe_command(command: &Command) -> String {
+    let kind = |operator: &bool| if *operator { "operator" } else { "node" };
+    match command {
+        Command::AssignWorkload { workload, owner: Some(node), .. } => {
+            format!("assign workload {workload} to node {node}")
+        }
+        Command::RehomeWorkload { workload, home, failover, .. } => {
+            format!("move workload {workload} to region {home}, with failover to {failover}")
+        }
+        Command::ShadowBundle { version, .. } => format!("run bundle {version} in shadow mode"),
+        Command::CanaryBundle { version, region, .. } => {
+            format!("run bundle {version} as a canary in region {region}")
+        }
+        Command::ActivateBundle { version, .. } => format!("activate bundle {version}"),
+        Command::RollbackBundle { version, .. } => format!("roll back bundle {version}"),
+        Command::RetireBundle { version } => format!("retire bundle {version}"),
+        Command::ActivatePlaybook { name, version } => {
+            format!("activate version {version} of playbook {name}")
+        }
+        Command::SetFlag { name, value } => describe_flag(name, value.as_deref()),
+        Command::Bar { name, operator } => format!("bar {} {name}", kind(operator)),
+        Command::Unbar { name, operator } => format!("unbar {} {name}", kind(operator)),
+        Command::AddException(exception) => {
+            let (id, scope, until) = (exception.id(), exception.scope(), time(exception.until));
+            format!("add exception {id} for {scope} until {until} ({})", exception.reason)
+        }
+        Command::RemoveException(id) => format!("remove exception {id}"),
+        Command::PutPerson { name, role, locked, .. } => {
+            let state = if *locked { "locked" } else { "unlocked" };
+            format!("set user {name} to role {role}, {state}")
+        }
+        Command::SetPassword { name, .. } => format!("set the password of user {name}"),
+        Command::AddPass { id, pass } => format!("{} (ID {id})", describe_token(pass, None)),
+        Command::AddPassIn { id, pass, regions } => {
+            format!("{} (ID {id})", describe_token(pass, Some(regions)))
+        }
+        Command::EndPass(id) => format!("revoke API key or invitation {id}"),
+        Command::PutDocument { name, hash: Some(_), .. } => format!("update {name}"),
+        Command::PutDocument { name, hash: None, .. } => format!("remove {name}"),
+        // The CLI does not send the others, so they are recorded in full.
+        other => format!("send {other:?}"),
+    }
+}
+
+fn describe_flag(name: &str, value: Option<&str>) -> String {
+    match (directives::flag_region(name), name == RESPONSES_STOPPED_FLAG, value) {
+        (Some(region), _, Some("failover")) => format!("fail over region {region}"),
+        (Some(region), _, directive) => {
+            format!("{} region {region}", directive.unwrap_or("resume"))
+        }
+        (_, true, Some(_)) => "stop all response actions".into(),
+        (_, true, None) => "resume response actions".into(),
+        (.., Some(value)) => format!("set flag {name} to {value}"),
+        (.., None) => format!("clear flag {name}"),
+    }
+}
+
+fn describe_token(token: &AccessToken, regions: Option<&BTreeSet<Text>>) -> String {
+    let verb = if token.kind == TokenKind::Key { "create API key" } else { "invite" };
+    let scope: String = regions.into_iter().flatten().map(|it| format!(", region {it}")).collect();
+    format!("{verb} {} with role {}{scope}, until {}", token.name, token.role, time(token.until))
+}
+
+fn describe_triage(update: &TriageUpdate) -> String {
+    let status = update.status.map(|status| match status {
+        TriageStatus::Open => "reopen".into(),
+        TriageStatus::InProgress => "mark as in progress".into(),
+        TriageStatus::Closed => "close".into(),
+    });
+    let label = update.classification.map(|label| match label {
+        Some(Classification::TruePositive) => "label as true positive".into(),
+        Some(Classification::FalsePositive) => "label as false positive".into(),
+        None => "remove the label".into(),
+    });
+    let assignee = update.assignee.as_ref().map(|it| it.as_deref().unwrap_or("nobody"));
+    let severity = update.severity.map(|it| it.map_or("automatic", severity_key));
+    let assign = assignee.map(|name| format!("assign to {name}"));
+    let rate = severity.map(|severity| format!("set the severity to {severity}"));
+    [status, label, assign, rate].into_iter().flatten().collect::<Vec<String>>().join(", ")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use coordination::directives::RegionDirective;
+
+    #[test]
+    fn requests_are_described_after_their_name() {
+        assert_eq!(describe(&ControlRequest::Remove("eu-2".into())), "Remove remove node eu-2");
+        let update = TriageUpdate {
+            status: Some(TriageStatus::Closed),
+            assignee: Some(None),
+            ..TriageUpdate::default()
+        };
+        assert_eq!(describe_triage(&update), "close, assign to nobody");
+    }
+
+    #[test]
+    fn region_flags_are_described_by_their_effect() {
+        let phrase = |directive| describe_command(&directives::command("ap", directive));
+        assert_eq!(phrase(Some(RegionDirective::Drain)), "drain region ap");
+        assert_eq!(phrase(Some(RegionDirective::Failover)), "fail over region ap");
+        assert_eq!(phrase(None), "resume region ap");
+    }
+
+    #[test]
+    fn password_hash_is_not_recorded() {
+        let command = Command::SetPassword { name: "ann".into(), hash: "$h".into(), keep: None };
+        assert_eq!(describe_command(&command), "set the password of user ann");
+    }
+}
