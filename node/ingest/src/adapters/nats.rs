@@ -143,7 +143,7 @@ impl Consumer {
                 let mut messages = Vec::new();
                 let result = self.pull(request, count, &mut messages).await;
                 if !messages.is_empty() {
-                    return Ok(messages);
+                    return Ok(without_duplicates(messages));
                 }
                 result?;
             }
@@ -210,6 +210,13 @@ impl Consumer {
             let _ = self.client.publish(subject, verb.into()).await;
         }
     }
+}
+
+/// Drops repeated deliveries within one pull, which occur if it outlasts the consumer's `ack_wait`.
+fn without_duplicates(mut messages: Vec<NatsMessage>) -> Vec<NatsMessage> {
+    let mut seen = std::collections::BTreeSet::new();
+    messages.retain(|message| message.delivery().is_none_or(|(_, id)| seen.insert(id)));
+    messages
 }
 
 /// Calls JetStream's API, and turns an error response into an error.
@@ -284,6 +291,23 @@ fn parse_ack_subject(subject: &str) -> Option<(u64, MessageId)> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn message_delivered_twice_in_one_pull_is_returned_once() {
+        let message = |(count, sequence): (u64, u64)| {
+            NatsMessage(async_nats::Message {
+                subject: "logs.auth".into(),
+                reply: Some(format!("$JS.ACK.logs.c.{count}.{sequence}.40.999.0").into()),
+                payload: "line".into(),
+                headers: None,
+                status: None,
+                description: None,
+                length: 0,
+            })
+        };
+        let unique = without_duplicates([(1, 17), (1, 18), (2, 17)].map(message).into());
+        assert_eq!(unique.iter().map(|it| it.id().sequence).collect::<Vec<_>>(), [17, 18]);
+    }
 
     #[test]
     fn both_forms_of_the_ack_subject_are_parsed() {
