@@ -135,7 +135,7 @@ pub async fn trends(
     let steps = (end - start + hours - 1).div_euclid(hours);
     if !(1..=MAX_TREND_POINTS).contains(&steps) {
         let detail =
-            format!("timeRange spans {steps} steps of `granularity`; use 1 to {MAX_TREND_POINTS}");
+            format!("timeRange spans {steps} time buckets; it must span 1 to {MAX_TREND_POINTS}");
         return Err(Problem::invalid(detail));
     }
     let measures =

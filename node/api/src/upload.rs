@@ -94,7 +94,7 @@ impl FromRequest<Arc<ApiState>> for Upload {
         let (Some(uploads), Some(caller)) =
             (&api.uploads, parts.extensions.get::<AuthenticatedCaller>())
         else {
-            return Err(Problem::not_found("a standalone server cannot ingest logs; use a node"));
+            return Err(Problem::not_found("`detect --serve` cannot ingest logs; use a cluster"));
         };
         let mut upload = Self {
             records: Vec::new(),

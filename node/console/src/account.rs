@@ -10,7 +10,7 @@ pub async fn page(_: &Console, request: &PageRequest) -> PageContent {
     let writes: Vec<&str> = request.role.writes().iter().copied().map(resource_label).collect();
     let permissions = match writes.as_slice() {
         [] => "You have read-only access.".to_owned(),
-        all => format!("You can view everything and change {}.", all.join(", ")),
+        all => format!("You can view everything, and manage: {}.", all.join(", ")),
     };
     let head = html! {
         div.head #head {
@@ -57,15 +57,15 @@ pub async fn page(_: &Console, request: &PageRequest) -> PageContent {
 
 const fn resource_label(resource: Resource) -> &'static str {
     match resource {
-        Resource::Events => "logs",
-        Resource::Threats => "findings and exceptions",
-        Resource::Approvals => "approvals",
-        Resource::Playbooks => "rules and playbooks",
+        Resource::Events => "log ingestion",
+        Resource::Threats => "findings, exceptions",
+        Resource::Approvals => "response approvals",
+        Resource::Playbooks => "rules, playbooks",
         Resource::Bundles => "models",
-        Resource::Regions => "regions and chaos experiments",
-        Resource::Members => "members",
-        Resource::Flags => "flags",
-        Resource::Keys => "keys",
-        Resource::People => "users",
+        Resource::Regions => "regions, chaos experiments",
+        Resource::Members => "cluster members",
+        Resource::Flags => "cluster flags",
+        Resource::Keys => "cluster keys",
+        Resource::People => "users, API keys",
     }
 }

@@ -189,7 +189,6 @@ async fn undo_creation(path: &str, response: Response) -> Option<ApiCall> {
     Some(ApiCall::new("DELETE", path, Value::Null))
 }
 
-/// Extracts the error message from an API response.
 async fn error_detail(response: Response) -> String {
     let content_type = response.headers().get(CONTENT_TYPE);
     let is_problem = content_type.is_some_and(|kind| kind == PROBLEM_MEDIA_TYPE);
@@ -277,7 +276,6 @@ fn plan_remove_exception(form: &Form) -> ActionPlan {
         .confirmed_by("Exception removed")
 }
 
-/// Plans adding, testing or removing a notification channel.
 fn plan_channel(form: &Form) -> ActionPlan {
     let name = form.get("name").ok_or("a channel name is required")?;
     let path = format!("/api/v1/notify/targets/{}", url_encode(name));
@@ -360,9 +358,9 @@ fn plan_bundle_stage(form: &Form) -> ActionPlan {
 
 /// Plans starting or stopping a chaos experiment, or replaying a seed.
 fn plan_experiment(action: &str, form: &Form) -> ActionPlan {
-    let count = |name: &'static str| -> Result<u64, String> {
+    let count = |name: &'static str, label: &str| -> Result<u64, String> {
         let number = form.get(name).and_then(|text| text.trim().parse().ok());
-        number.ok_or_else(|| format!("{name} must be a whole number"))
+        number.ok_or_else(|| format!("{label} must be a whole number"))
     };
     let post =
         |path: &str, body| ApiCall::new("POST", format!("/api/v1/experiments/runs{path}"), body);
@@ -372,18 +370,18 @@ fn plan_experiment(action: &str, form: &Form) -> ActionPlan {
             let body = json!({
                 "experiment": name,
                 "world": form.get("world"),
-                "first": count("first")?,
-                "seeds": count("seeds")?,
-                "minutes": count("minutes")?,
+                "first": count("first", "the first seed")?,
+                "seeds": count("seeds", "the number of seeds")?,
+                "minutes": count("minutes", "the time limit")?,
             });
             post("", body).confirmed_by(format!("Started {name}"))
         }
         "stop-experiment" => {
-            let run = count("run")?;
+            let run = count("run", "the run number")?;
             post(&format!("/{run}/stop"), json!({})).confirmed_by(format!("Stopping run {run}"))
         }
         _ => {
-            let (run, seed) = (count("run")?, count("seed")?);
+            let (run, seed) = (count("run", "the run number")?, count("seed", "the seed")?);
             post(&format!("/{run}/replays"), json!({ "seed": seed }))
                 .confirmed_by(format!("Replaying seed {seed}"))
         }

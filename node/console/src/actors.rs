@@ -30,7 +30,6 @@ const MAX_BUSIEST: usize = 100;
 const STRIP_WIDTH: f64 = 274.0;
 const MAX_NODE_WIDTH: f64 = 24.0;
 
-/// An actor together with the name of its node.
 #[derive(Clone, Copy, Debug)]
 pub struct NodeActor<'a> {
     pub node: &'a str,
@@ -47,7 +46,6 @@ impl<'a> NodeActor<'a> {
         format!("{}/{}", self.node, self.actor.path)
     }
 
-    /// Returns the URL that selects the actor.
     pub fn url(&self) -> String {
         format!("/actors?on={}", url_encode(&self.key()))
     }
@@ -59,7 +57,6 @@ pub fn role(path: &str) -> String {
     steps.collect::<Vec<_>>().join("/")
 }
 
-/// A health problem of an actor.
 #[derive(Clone, Debug)]
 pub struct ActorProblem {
     /// Lower is more severe.

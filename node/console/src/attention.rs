@@ -12,7 +12,6 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use text::{list, plural, visible};
 
-/// An entry in the attention queue.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct AttentionItem {
     /// A DOM ID that is stable for as long as the item exists.
@@ -20,7 +19,6 @@ pub struct AttentionItem {
     pub icon: &'static str,
     pub class: &'static str,
     pub title: String,
-    /// The details below the title.
     pub text: String,
     /// The time that the item has been waiting.
     pub due: String,
@@ -66,7 +64,7 @@ fn region_items(survey: &ClusterSurvey, now: Timestamp) -> Vec<AttentionItem> {
         let (due, since) = silent.map(|from| waiting_time(from, now)).unwrap_or_default();
         let unserved = region.unserved.len() as u64;
         let impact = match unserved {
-            0 => "Each of the region's workloads runs on a node.".to_owned(),
+            0 => "All of the region's workloads are still running.".to_owned(),
             count => format!("{} not running.", plural(count, "workload is", "workloads are")),
         };
         let text = match names.as_slice() {

@@ -22,7 +22,7 @@ pub fn describe(entry: &AuditEntry) -> String {
         return format!("request failed ({status}): {method} {path}");
     }
     if let Some(status) = entry.detail.strip_prefix("outcome unknown: ") {
-        return format!("request outcome unknown ({status}): {method} {path}");
+        return format!("sent a request with unknown outcome ({status}): {method} {path}");
     }
     match (method, segments.as_slice()) {
         ("POST", ["findings", "changes"]) => describe_triage(&entry.detail, "findings"),
@@ -125,7 +125,10 @@ mod tests {
         let order = description("PUT /api/v1/regions/ap/order", r#"{"order":"drain"}"#);
         assert_eq!(order, "started drain of region ap");
         let unknown = description("PUT /api/v1/regions/ap/order", "outcome unknown: 503");
-        assert_eq!(unknown, "request outcome unknown (503): PUT /api/v1/regions/ap/order");
+        assert_eq!(
+            unknown,
+            "sent a request with unknown outcome (503): PUT /api/v1/regions/ap/order"
+        );
         assert_eq!(description("PUT /api/v1/new", ""), "PUT /api/v1/new");
         let drain = description("SetFlag", "done: drain region ap");
         assert_eq!(drain, "used the CLI to drain region ap");

@@ -370,7 +370,8 @@ fn orders(
 
 fn resume_form(region: &str, current: RegionDirective, can_write: bool) -> Markup {
     html! {
-        p { "Region " b { (region) } " is " b { (state(current)) } ". " (describe_order(current)) }
+        p { "Region " b { (region) } " is " b { (state(current)) } ". What this operation does: "
+            (describe_order(current)) }
         form.stack method="post" action="/do/end-order" {
             input type="hidden" name="region" value=(region);
             input type="hidden" name="back" value={ "/cluster?region=" (region) };
@@ -419,7 +420,8 @@ fn confirm_form(
             dl.facts {
                 dt { "Duration" } dd { "a few seconds; events are queued meanwhile" }
                 dt { "Data loss" } dd {
-                    "findings are safe; up to 10 s of host history may be lost if nodes are down" }
+                    "findings are safe; if nodes are down, detection may forget the last 10 s of \
+                     each host's activity" }
                 dt { "Undo" } dd { "resume the region" }
             }
             (reason_field("kernel upgrade"))

@@ -81,7 +81,6 @@ fn render_route(method: &str, path: &str, operation: &Value, spec: &Value) -> Ma
     }
 }
 
-/// Renders a schema's properties, if it has any.
 fn render_fields(schema: &Value, spec: &Value) -> Markup {
     let resolve = |schema: &Value| {
         let name = text(&schema["$ref"]).rsplit('/').next().unwrap_or_default().to_owned();

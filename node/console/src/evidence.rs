@@ -194,13 +194,13 @@ pub fn model_details(explained: &ExplainedVerdict) -> Markup {
             (FeatureValue::Number(from), FeatureValue::Number(to)) => {
                 format!("{} {} instead of {}", feature_name(feature), value(*to), value(*from))
             }
-            _ => format!("{} at its most common value", feature_name(feature)),
+            _ => format!("the most common value of {}", feature_name(feature)),
         }
     };
     html! {
         @match &dossier.counterfactual {
             Some(changes) if !changes.is_empty() => {
-                p.note { "The event would have scored as benign with: "
+                p.note { "The event would have scored as benign if it had: "
                     (changes.iter().map(change).collect::<Vec<_>>().join("; ")) "." }
             }
             Some(_) => { p.note { "The models alone score this event as benign." } }

@@ -65,7 +65,6 @@ fn draft_exception(
     (!exception.scope().is_empty()).then_some(exception)
 }
 
-/// Splits the rules field, which has one rule per line.
 pub fn parse_rules(text: &str) -> impl Iterator<Item = &str> {
     text.lines().map(str::trim).filter(|line| !line.is_empty())
 }

@@ -274,7 +274,7 @@ fn table_row(
             td.c-sev { (severity_tag(row.severity())) }
             th.c-what scope="row" {
                 a.name href={ "/threats/" (id) } { (first.class.title()) }
-                @if row.len() > 1 { " " i title="hours with findings" { "×" (row.len()) } }
+                @if row.len() > 1 { " " i title="findings, one per hour" { "×" (row.len()) } }
             }
             td.c-who.mono { (visible(&first.entity.to_string())) }
             td class={ "c-lane " (severity_key(row.severity())) } {

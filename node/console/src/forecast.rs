@@ -145,7 +145,7 @@ fn critical_windows(all: &[SeriesView<'_>], now: Timestamp) -> Markup {
                 "No unusually high counts are expected in the next few days." } }
             @else { div.scroll { table {
                 thead { tr { th scope="col" { "Series" } th scope="col" { "Time" }
-                    th.r scope="col" { "Probability" } th.r scope="col" { "Total, up to" } } }
+                    th.r scope="col" { "Chance of a spike" } th.r scope="col" { "Count, up to" } } }
                 tbody { @for (outlook, window) in windows.iter().take(MAX_WINDOWS) { tr {
                     th scope="row" { (visible(&series_label(outlook))) }
                     td { (short_time(window.start, now)) " to " (short_time(window.end, now)) }

@@ -195,7 +195,6 @@ fn explanation_panel(first: Option<&ExplanationResult>, incident: &Incident) -> 
     }
 }
 
-/// Summarizes the rules and model votes behind a verdict.
 fn decision_summary(example: &Example) -> String {
     let positive_votes = example.verdict.votes.iter();
     let positive_votes =
@@ -364,7 +363,6 @@ fn count_suffix(records: &[&ReplicatedFinding]) -> String {
     if records.len() > 1 { format!(" all {}", records.len()) } else { String::new() }
 }
 
-/// Returns the URL of the form that adds an exception for the finding.
 fn exception_url(records: &[&ReplicatedFinding]) -> String {
     records.first().map_or_else(String::new, |one| format!("/exceptions?finding={}", one.id))
 }
@@ -441,7 +439,7 @@ fn label(request: &PageRequest, records: &[&ReplicatedFinding], is_standalone: b
                     ul.for-none { li { "Select a label to see its effect." } }
                     ul.for-fp {
                         li { "The models learn the events of " (count) " as benign"
-                            @if is_standalone { " on the next run." } @else {
+                            @if is_standalone { " when you next run detect." } @else {
                                 ", on every node within seconds." } }
                         li { "Each label makes the models slightly less likely to report events \
                               with similar scores." }
@@ -455,8 +453,8 @@ fn label(request: &PageRequest, records: &[&ReplicatedFinding], is_standalone: b
                         li { "This label is not used for training." }
                     }
                     ul.for-tp {
-                        li { "False positive labels cannot raise an alert threshold so far that \
-                              these events would be missed." }
+                        li { "Keeps these events detected: false positive labels on other findings \
+                              cannot raise an alert threshold above their scores." }
                     }
                 }
                 div.acts { button.btn disabled[!can_write] {

@@ -21,10 +21,8 @@ const ICONS: PreEscaped<&str> = PreEscaped(include_str!("icons.svg"));
 const FLAME: &str = "M12 2c1 4 6 6.5 6 12a6 6 0 0 1-12 0c0-2.5 1.2-4.2 2.5-5.5.2 2 .9 3 2 3.5\
                      C10 8.5 10.5 5 12 2z";
 
-/// The size limit for an error body that is rendered as a page.
 const MAX_ERROR_BYTES: usize = 64 << 10;
 
-/// An entry in the navigation bar.
 pub struct NavItem {
     pub path: &'static str,
     pub name: &'static str,
@@ -47,7 +45,6 @@ const NAV_ITEMS: &[NavItem] = &[
     NavItem { path: "/audit", name: "Audit", icon: "ask", key: "u", standalone: true },
 ];
 
-/// Returns the navigation entries available on this node.
 pub fn nav_items(api: &Console) -> impl Iterator<Item = &'static NavItem> + Clone {
     let (in_cluster, has_experiments) =
         (api.findings().cluster().is_some(), api.experiments().is_some());

@@ -54,7 +54,7 @@ fn cycles(request: &PageRequest, status: &LearningStatus) -> Markup {
     let (can_write, state) = (request.can_write(Resource::Bundles), &status.state);
     let modes = [
         (LearningMode::On, "on", "Resume retraining"),
-        (LearningMode::Pinned, "pinned", "Pin current models"),
+        (LearningMode::Pinned, "pinned", "Pin models (retrain, but do not roll out)"),
         (LearningMode::Paused, "paused", "Pause retraining"),
     ];
     html! {

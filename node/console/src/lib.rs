@@ -121,7 +121,6 @@ impl PageRequest {
         self.query.get(name).map_or("", String::as_str)
     }
 
-    /// Returns whether the viewer's role may modify `resource`.
     fn can_write(&self, resource: Resource) -> bool {
         self.role.allows(Permission::Write(resource))
     }
@@ -133,7 +132,6 @@ struct PageContent {
     title: String,
     /// The CSS class that lays out the columns.
     class: &'static str,
-    /// The heading above the columns.
     head: Markup,
     left: Vec<Markup>,
     right: Vec<Markup>,

@@ -12,7 +12,6 @@ const BOX: (f64, f64) = (112.0, 48.0);
 /// With more regions than this, only the table is shown.
 pub const MAX_REGIONS: usize = 8;
 
-/// A region in the diagram.
 pub struct RegionBox<'a> {
     pub name: &'a str,
     pub note: String,
@@ -22,7 +21,6 @@ pub struct RegionBox<'a> {
 /// Whether each directed link is up, keyed by (from, to) region.
 pub type LinkStates<'a> = BTreeMap<(&'a str, &'a str), bool>;
 
-/// Returns the center of box `index` out of `count`.
 fn center(index: usize, count: usize) -> (f64, f64) {
     // Two boxes go side by side, and a third goes below them.
     const FEW: [(f64, f64); 3] = [(86.0, 34.0), (314.0, 34.0), (200.0, 174.0)];

@@ -163,10 +163,11 @@ fn evidence(version: u64, rollouts: &Rollouts, fresh: &Markup) -> Markup {
                     "No data yet. Events are compared only in the shadow and canary stages." } }
                 @else {
                     table.plain.gauges { tbody {
-                        (gauge("Newly alerting events", percent(share(pairs.new)),
+                        (gauge("Alerts only with this bundle", percent(share(pairs.new)),
                             share(pairs.new) / MIN_TOLERATED_ALARM_RATE,
                             format!("limit {}", percent(MIN_TOLERATED_ALARM_RATE))))
-                        (gauge("Extra missing scores", percent(more), more / MAX_EXTRA_MISSING_RATE,
+                        (gauge("Increase in events missing a detector's score", percent(more),
+                            more / MAX_EXTRA_MISSING_RATE,
                             format!("limit {}", percent(MAX_EXTRA_MISSING_RATE))))
                         (gauge("Time per event", format!("{:.0} µs", each(pairs.micros)),
                             each(pairs.micros) / slow, format!("limit {slow:.0} µs")))

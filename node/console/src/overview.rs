@@ -79,7 +79,7 @@ fn head(
                         None => { "Showing the findings of a standalone run. " }
                     }
                     @if known == 0 { "No findings yet." }
-                    @else { (plural(known, "finding", "findings")) " in total: "
+                    @else { (plural(known, "finding", "findings")) " in total. See the "
                         a href="/summary" { "weekly summary" } "." }
                 }
             }
@@ -88,7 +88,6 @@ fn head(
     }
 }
 
-/// Summarizes the detection status in one sentence.
 fn summary(regions: &RegionsStatus) -> Markup {
     let not_serving = failing_regions(regions, |region| region.serving);
     html! {
@@ -305,7 +304,8 @@ fn events(
             div.body {
                 dl.figures {
                     div { dt { "Now" } dd { (format_rate(sum(|rate| rate.events))) } }
-                    div { dt { "Flagged/min" } dd { (format_rate(sum(|rate| rate.flagged))) } }
+                    div { dt { "Flagged events/min" }
+                        dd { (format_rate(sum(|rate| rate.flagged))) } }
                     div { dt { "Queued messages" } dd { (number(waiting)) } }
                     div { dt { "Last 24 h" } dd { (day.map_or("–".into(), number)) } }
                 }

@@ -13,7 +13,6 @@ use text::{plural, visible};
 /// The number of runs shown with their steps: active ones first, then the latest finished.
 const MAX_DETAILED_RUNS: usize = 20;
 
-/// The headline when no run is active.
 const NONE_ACTIVE: &str = "No active responses";
 
 fn is_open(run: &RunSummary) -> bool {

@@ -86,7 +86,8 @@ fn head(
         div.head #head {
             div {
                 h1 { (headline) }
-                p.lede { (time_tag(from, now)) " to " (time_tag(now, now)) " UTC. " (change) " "
+                p.lede { (time_tag(from, now)) " to today " (time_tag(now, now)) " UTC. "
+                    (change) " "
                     b { (number(open)) } " still open, "
                     (number(count_labelled(Classification::TruePositive))) " true positive, "
                     (number(count_labelled(Classification::FalsePositive))) " false positive." }

@@ -35,7 +35,6 @@ pub fn severity_tag(severity: Severity) -> Markup {
     html! { span class={ "sev " (severity_key(severity)) } { (severity.name()) } }
 }
 
-/// Renders a severity as a badge for headings.
 pub fn badge(severity: Severity) -> Markup {
     html! { span class={ "badge " (severity_key(severity)) } { (severity.name()) } }
 }
@@ -122,7 +121,6 @@ pub fn assignee_tag(assignee: Option<&Text>, severity: Severity) -> Markup {
     }
 }
 
-/// Renders the placeholder for an empty panel.
 pub fn empty_state(mark: &str, class: &str, title: &str, details: &Markup) -> Markup {
     html! {
         div.empty { (icon(mark, class)) b { (title) } p { (details) } }
@@ -145,7 +143,6 @@ pub fn not_allowed(request: &PageRequest) -> Markup {
     html! { span.soft { "Your role " (request.role) " lacks permission; ask an analyst." } }
 }
 
-/// Renders the input for the reason that is recorded in the audit log.
 pub fn reason_field(example: &str) -> Markup {
     html! {
         label.field { span { "Reason (recorded in the audit log)" }
@@ -231,7 +228,6 @@ impl Lanes {
         html! { span.axis { span { (short_time(self.from, self.now)) } span { (end) } } }
     }
 
-    /// Renders one lane with its spans of activity.
     pub fn lane(&self, spans: impl Iterator<Item = (Timestamp, Timestamp)>) -> Markup {
         let length = self.to.since(self.from).max(1.0);
         let x = |at: Timestamp| (at.since(self.from) / length * 100.0).clamp(0.0, 100.0);

@@ -80,8 +80,8 @@ impl SourceCounters {
         let named = named.map(|(name, it)| format!("{} ({})", visible(name), number(it.recent)));
         (total > 0).then(|| {
             format!(
-                "{} not analyzed, because no parser or rule covers {}; add a Sigma rule, or \
-                 filter them at the sender",
+                "{} not analyzed, because no parser or rule covers logs from {}; add a Sigma \
+                 rule, or filter them at the sender",
                 plural(total, "record", "records"),
                 list(&named.collect::<Vec<_>>())
             )

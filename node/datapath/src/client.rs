@@ -33,7 +33,6 @@ const MAX_CONCURRENT_REQUESTS: usize = MAX_CONCURRENT_APPENDS / 2;
 /// each failure, so that older nodes are rarely retried.
 const MAX_FALLBACK_ROUNDS: u32 = 64;
 
-/// A failure to send logs.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
     #[error(transparent)]
@@ -47,7 +46,6 @@ pub enum Error {
     Message(#[from] message::Error),
 }
 
-/// The outcome of one round of requests.
 #[derive(Default)]
 pub struct RoundOutcome {
     /// The indices of the logs that advanced.

@@ -55,7 +55,6 @@ pub struct Engine {
     pub directory: Directory,
 }
 
-/// The dependencies of an [`Engine`].
 pub struct EngineDeps {
     /// The engine registers source names in `sources`.
     pub pipeline: PipelineDeps,
@@ -69,7 +68,6 @@ pub struct EngineDeps {
     pub deltas: mpsc::Sender<StateDelta>,
 }
 
-/// The reason the engine stopped.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
     /// The actors failed to start, or a failure escalated.

@@ -42,7 +42,6 @@ pub struct Ingest {
     pub in_flight: Mutex<BTreeMap<u64, Arc<Semaphore>>>,
 }
 
-/// The parameters of an append request.
 pub struct AppendRequest {
     pub source: Text,
     pub durability: Durability,
@@ -237,7 +236,7 @@ impl Ingest {
         match response {
             DataResponse::Analyzed => Ok(()),
             DataResponse::Retry(reason) | DataResponse::Refused(reason) => Err(reason),
-            DataResponse::NotOwner => Err("these events are not assigned to that node".into()),
+            DataResponse::NotOwner => Err("that node does not currently own these events".into()),
             other => Err(format!("unexpected response: {other:?}")),
         }
     }

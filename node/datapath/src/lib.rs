@@ -112,7 +112,6 @@ struct RunningState {
     threads: ThreadMode,
 }
 
-/// The dependencies of a [`DataPath`].
 pub struct DataPathDeps {
     /// The data path replaces the recorder in these with its own.
     pub pipeline: PipelineDeps,

@@ -198,7 +198,6 @@ pub enum DataResponse {
     Registers(Vec<Register>),
 }
 
-/// The outcome of an append.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct AppendOutcome {
     /// The acknowledged position, to be sent with the next request.
@@ -218,7 +217,6 @@ pub fn quarantine_samples(decoder: &parsers::Decoder) -> Vec<(u64, String, Strin
     samples.map(|q| (q.position.line, q.reason.to_string(), q.excerpt.to_string())).collect()
 }
 
-/// A failure to encode or decode a message.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
     #[error(transparent)]

@@ -70,9 +70,9 @@ pub fn inspect(
                     }
                     dt { "Restarts" } dd { (number(actor.restarts)) }
                     @if let Some(policy) = policy {
-                        dt { "On failure" } dd { (describe_strategy(policy.strategy)) @if
-                            policy.intensity.restarts == 0 {
-                            "; the node exits and its service manager restarts it" } @else {
+                        dt { "On failure" } dd { @if policy.intensity.restarts == 0 {
+                            "The node exits and its service manager restarts it" } @else {
+                            (describe_strategy(policy.strategy))
                             "; escalates to its supervisor after " (policy.intensity.restarts)
                             " restarts in " (coarse_duration(policy.intensity.window)) } }
                     }

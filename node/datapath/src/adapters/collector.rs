@@ -21,7 +21,6 @@ const EXPORT_TIMEOUT: Duration = Duration::from_secs(10);
 
 const SHUTDOWN_TIMEOUT: Duration = Duration::from_secs(1);
 
-/// A client of a trace collector.
 pub struct Collector {
     processor: Option<BatchSpanProcessor>,
     /// The free slots of the processor's queue. The SDK does not report the spans that it drops.
