@@ -128,7 +128,7 @@ impl Cycle<'_> {
         };
         // If all rows fit, every recipe draws the same sample.
         let trials = if rows.len() > MAX_TRAINING_ROWS { self.trials } else { 0 };
-        let stage = format!("tuning on {} events", class.name());
+        let stage = format!("tuning the training sample of {} events", class.name());
         let trial = |point| proceed(&stage).then(|| result(point).unwrap_or_default());
         maximise(SamplingRecipe::DEFAULT_POINT, trials, seed, trial).map(SamplingRecipe::from_point)
     }

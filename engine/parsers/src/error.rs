@@ -35,10 +35,8 @@ pub enum Error {
     NoTime,
     #[error("invalid timestamp `{0}`")]
     Time(String),
-    /// The day and month of a date are ambiguous.
     #[error("day and month of `{0}` are ambiguous; specify the date order (dmy or mdy)")]
     DateOrder(String),
-    /// A numeric field is NaN, infinite or negative.
     #[error("a numeric field is negative, infinite or NaN")]
     NotFinite,
     #[error("`{0}` is not a number")]
@@ -61,7 +59,7 @@ pub enum Error {
     Quote,
     #[error("invalid syslog message: {0}")]
     Syslog(&'static str),
-    #[error("source ended unexpectedly: {0}")]
+    #[error("the input ended unexpectedly: {0}")]
     Aborted(String),
 }
 

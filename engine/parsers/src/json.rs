@@ -158,7 +158,6 @@ impl<'de> Visitor<'de> for ValueVisitor<'_> {
     }
 }
 
-/// A visitor for one member name.
 struct KeyVisitor;
 
 impl<'de> DeserializeSeed<'de> for KeyVisitor {

@@ -10,7 +10,6 @@ pub const OVERSIZED_LEN: usize = domain::limits::MAX_RECORD_BYTES + 4_096;
 /// Number of lines by which an out-of-order line is delayed.
 const DELAY_LINES: usize = 5;
 
-/// A kind of damage.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Damage {
     /// The line is replaced with random binary data.

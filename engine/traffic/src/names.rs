@@ -101,7 +101,6 @@ pub(super) fn path(rng: &mut Rng) -> String {
     }
 }
 
-/// Picks a browser user agent.
 pub(super) fn user_agent(rng: &mut Rng, linux: bool) -> &'static str {
     const WINDOWS: [&str; 3] = [
         "Mozilla/5.0 (Windows NT 10.0; Win64; x64) AppleWebKit/537.36 (KHTML, like Gecko) \

@@ -4,7 +4,6 @@
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr};
 use ureq::http::Uri;
 
-/// The class of a destination address.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum AddressClass {
     Public,
@@ -78,7 +77,8 @@ impl EgressPolicy {
     pub fn check(self, address: IpAddr) -> Result<(), String> {
         match classify(address) {
             AddressClass::Forbidden => Err(format!(
-                "{address} is not an allowed destination: unroutable, link-local or cloud metadata"
+                "{address} is not an allowed destination: unroutable, link-local and cloud \
+                 metadata addresses are always blocked"
             )),
             AddressClass::Internal if !self.internal => Err(format!(
                 "{address} is a loopback or private address: add the channel with --internal to \

@@ -32,7 +32,6 @@ pub const GRACE_POLLS: u32 = 5;
 /// Files opened per poll before yielding to the caller.
 const MAX_OPENS_PER_POLL: usize = 4;
 
-/// A failure to follow a log.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
     #[error("{path}: {source}")]
@@ -90,7 +89,7 @@ impl Follower {
                 f.newer_than(at.modified).or_else(ignore_missing_dir).map_err(f.io_error())?;
             if at.offset > 0 {
                 f.next += 1;
-                f.gap = Some("the previous file no longer exists; its end may be unread".into());
+                f.gap = Some("the file last read no longer exists; lines may be lost".into());
             }
         }
         Ok(f)
@@ -255,7 +254,7 @@ impl Follower {
         }
         self.queued = self.next_in_chain(own).map_err(self.io_error())?;
         self.current = None;
-        let gap = Some("the file was truncated, and no copy was found; lines may be lost".into());
+        let gap = Some("truncated, and no rotated copy was found; lines may be lost".into());
         Ok(Some(Step::NextSegment { gap }))
     }
 

@@ -131,7 +131,7 @@ impl Walker {
         if self.out.inputs.len() < MAX_INPUTS {
             self.out.inputs.push(input);
         } else {
-            let reason = format!("more than {MAX_INPUTS} inputs: specify fewer paths");
+            let reason = format!("skipped: over the limit of {MAX_INPUTS} files: specify fewer");
             self.problem(input.location, reason);
         }
     }

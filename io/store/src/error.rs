@@ -33,7 +33,7 @@ pub enum Error {
     Limit { subject: &'static str, found: usize, limit: usize },
     /// A ledger entry partially overlaps the accounted range, which would count some events twice.
     /// Nothing was written.
-    #[error("source {name}: positions {start}..{end} overlap input already read up to {accounted}")]
+    #[error("source {name}: bytes {start}..{end} overlap input already counted up to {accounted}")]
     Overlap { name: String, start: u64, end: u64, accounted: u64 },
     /// A value could not be encoded. Nothing was written.
     #[error(transparent)]

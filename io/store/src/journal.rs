@@ -28,7 +28,6 @@ const HEADER_BYTES: usize = 24;
 
 const ZERO_FILL_BYTES: usize = 64 << 10;
 
-/// An open journal file.
 #[derive(Debug)]
 pub struct Journal {
     backend: Box<dyn StorageBackend>,

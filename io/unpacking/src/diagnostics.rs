@@ -90,7 +90,8 @@ impl Diagnostics {
             }
             messages.extend(counts.members.iter().cloned());
             if counts.more_members > 0 {
-                messages.push(format!("more archive members skipped: {}", counts.more_members));
+                messages
+                    .push(format!("other files skipped in the archive: {}", counts.more_members));
             }
             messages
         })

@@ -35,7 +35,8 @@ impl ZipFiles {
                 match self.0.read(&mut block)? {
                     0 => return Ok(Some((member.name, bytes))),
                     n if bytes.len() + n > max_bytes => {
-                        let reason = format!("{}: larger than {max_bytes} bytes", member.name);
+                        let reason =
+                            format!("{}: larger than the limit of {max_bytes} bytes", member.name);
                         return Err(io::Error::other(reason));
                     }
                     n => bytes.extend_from_slice(&block[..n]),

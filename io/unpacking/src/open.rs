@@ -32,7 +32,6 @@ const DOCUMENTS: &[(&str, &str)] = &[
     ("META-INF/", "a Java archive is not a log"),
 ];
 
-/// An error from opening a source.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
     #[error(transparent)]
@@ -42,7 +41,6 @@ pub enum Error {
     Unsupported(&'static str),
 }
 
-/// The input to unpack.
 pub enum Source {
     Stream(Box<dyn Read + Send>),
     File(Box<dyn Seekable>),

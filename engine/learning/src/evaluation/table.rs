@@ -40,10 +40,8 @@ pub enum ColumnHint {
     Excluded(&'static str),
 }
 
-/// User overrides for column selection.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct ColumnOverrides<'a> {
-    /// Columns to exclude.
     pub ignored: &'a [String],
     /// Columns to use as features regardless of their names.
     pub features: &'a [String],
@@ -151,9 +149,7 @@ fn number(cell: &str) -> Option<f32> {
 pub struct TableLayout {
     /// Numeric columns, then categorical ones.
     pub schema: Arc<Schema>,
-    /// Name of the time column.
     pub time: Option<String>,
-    /// Name of the entity column.
     pub entity: Option<String>,
     /// Excluded columns, with the reason for each.
     pub excluded: Vec<(String, &'static str)>,

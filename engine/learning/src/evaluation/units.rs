@@ -10,7 +10,6 @@ use detection::detectors::CATALOGUE;
 use domain::DetectorKind;
 use std::sync::Arc;
 
-/// An error from scoring units.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
     /// The detector is not in the catalogue, or it requires labels.
@@ -18,13 +17,12 @@ pub enum Error {
     NoDetector(&'static str),
     #[error(transparent)]
     Detector(#[from] detection::detector::Error),
-    #[error("not enough data for calibration: {0}")]
+    #[error(transparent)]
     Calibration(#[from] detection::calibration::Error),
     #[error("the data has {0} distinct event types, and the limit is about 65,500")]
     Alphabet(usize),
 }
 
-/// The scores and verdicts for a set of units.
 #[derive(Clone, Debug, PartialEq)]
 pub struct ScoredUnits {
     /// The detector's score for each unit.

@@ -273,7 +273,7 @@ fn split_relayed<'a>(
         match part {
             "F" => return Ok(Line { time, message, from_container: true, ..Line::default() }),
             "P" => {
-                return Err(Error::Syslog("partial line, split by the container runtime"));
+                return Err(Error::Syslog("fragment of a line that the container runtime split"));
             }
             _ => {}
         }

@@ -21,7 +21,6 @@ use names::{ColumnKind, classify, normalize};
 use std::borrow::Cow;
 use std::collections::BTreeSet;
 
-/// The maximum number of columns in a header.
 const MAX_COLUMNS: usize = 4_096;
 
 /// The number of bytes searched for a date that disambiguates day and month, a few thousand rows. A

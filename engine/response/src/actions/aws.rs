@@ -115,7 +115,7 @@ impl ActuatorDriver for Aws {
                 let acl = self.network_acl.clone().ok_or("deny without `network_acl`")?;
                 VpcChange::Deny { network: *network, acl }
             }
-            _ => return Err("run this command: it can only contain instances and deny networks"),
+            _ => return Err("run this command: it only isolates instances and blocks networks"),
         };
         Ok(Arc::new(VpcOperation { aws: self.clone(), change }))
     }

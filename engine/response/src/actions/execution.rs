@@ -8,7 +8,6 @@ use crate::action_request::ActionRequest;
 use crate::safety::EffectBudget;
 use domain::{Text, Timestamp};
 
-/// The mode in which an action request is executed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ExecutionMode {
     First,

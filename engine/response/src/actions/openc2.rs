@@ -16,7 +16,6 @@ const NUMBERED_PROFILES: [&str; 2] = ["pf", "slpf"];
 /// Extension target for an account, which OpenC2 does not define.
 const ACCOUNT: &str = "x-watchfire:account";
 
-/// A parsed OpenC2 command.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct OpenC2Command {
     pub action: OpenC2Action,
@@ -25,7 +24,6 @@ pub struct OpenC2Command {
     pub seconds: Option<u32>,
 }
 
-/// The action of an OpenC2 command.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum OpenC2Action {
     /// Blocks or locks the subject.
@@ -39,7 +37,6 @@ pub enum OpenC2Action {
     Other,
 }
 
-/// The target of an OpenC2 command.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum OpenC2Target {
     Traffic(Traffic),

@@ -29,7 +29,7 @@ pub enum Error {
     BashDisabled,
     #[error("no integration is configured for {0}")]
     NoActuator(String),
-    #[error("{actuator} cannot {operation}")]
+    #[error("integration {actuator} cannot {operation}")]
     Unsupported { actuator: String, operation: &'static str },
     #[error("{0}")]
     Invalid(String),

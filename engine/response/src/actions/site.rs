@@ -57,7 +57,7 @@ impl SiteConfig {
         for (category, names) in &self.categories {
             if let Some(name) = names.iter().find(|name| !self.actuators.contains_key(*name)) {
                 return Err(format!(
-                    "category `{category}` lists {name}, which is not in `actuators`"
+                    "category `{category}` lists integration {name}, but `actuators` lacks it"
                 ));
             }
         }
@@ -65,8 +65,8 @@ impl SiteConfig {
             let driver = actuator.driver();
             driver.check().map_err(|reason| format!("integration {name} {reason}"))?;
             let host = driver.endpoint().map(Endpoint::host);
-            if host.is_some_and(|host| host.parse::<ProtectedEntry>().is_err()) {
-                return Err(format!("{name} has an invalid host name or IP address: {host:?}"));
+            if let Some(host) = host.filter(|host| host.parse::<ProtectedEntry>().is_err()) {
+                return Err(format!("integration {name} has an invalid host or address: {host:?}"));
             }
         }
         Ok(())

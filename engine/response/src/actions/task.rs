@@ -11,7 +11,7 @@ use std::fmt;
 use std::sync::Arc;
 
 /// The failure of a timed operation that has no time left. It can still be undone.
-pub(super) const ALREADY_EXPIRED: &str = "the action expired before it could be applied";
+pub(super) const ALREADY_EXPIRED: &str = "the action's duration ended before it could start";
 
 /// An operation, or the end of the sentence "NAME cannot …".
 pub(super) type PlanResult = Result<Arc<dyn Operation>, &'static str>;
@@ -144,7 +144,7 @@ impl ActuatorTask {
         let attempt =
             UndoAttempt { key: &self.key, token: effect.map(|effect| &effect.undo_token) };
         self.operation.undo(&attempt, replies).unwrap_or_else(|| {
-            Progress::Failed(format!("the action on {} cannot be undone", self.actuator))
+            Progress::Failed(format!("this {} action cannot be undone", self.actuator))
         })
     }
 }

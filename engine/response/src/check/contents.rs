@@ -155,7 +155,7 @@ impl StepChecker<'_, '_> {
         self.check_declared("out_args", out_args);
         for name in out_args {
             if self.lookup(name).is_some_and(|variable| variable.constant) {
-                let text = format!("{name} is constant and cannot be set: remove its `constant`");
+                let text = format!("{name} is constant and cannot be set: set `constant` to false");
                 self.error(&["out_args"], text);
             }
         }
@@ -187,7 +187,7 @@ impl StepChecker<'_, '_> {
         };
         if !body.iter().any(sets) {
             let text = "the loop would not end because no step changes its condition: add a \
-                condition variable to the out_args of a step";
+                variable from the condition to the out_args of a step in the loop";
             self.add(self.diagnostics.schema_level, &["condition"], text);
         }
     }

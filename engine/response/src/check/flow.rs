@@ -12,7 +12,7 @@ pub fn check(playbook: &Playbook, diagnostics: &mut Diagnostics) {
             let text = match playbook.workflow.get(edge.to).map(|to| &to.kind) {
                 None => format!("unknown step {}: add it or fix the reference", edge.to),
                 Some(StepKind::Start) => {
-                    "no step may lead to a start step: point to the step after it".into()
+                    "no step may lead to a start step: point to the start step's successor".into()
                 }
                 _ => continue,
             };

@@ -31,7 +31,6 @@ pub struct StepTask {
     pub carried: Option<String>,
 }
 
-/// The phase of a task.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Phase {
     /// Waiting for the step's delay.
@@ -83,7 +82,6 @@ pub enum Transition {
     EndBranch { position: StepPosition, failure: Option<String> },
 }
 
-/// The position of a step within a run.
 #[derive(Clone)]
 pub struct StepPosition {
     scope: usize,

@@ -30,7 +30,6 @@ pub enum Error {
     NotExternal(String),
 }
 
-/// The parameters for starting a run.
 pub struct RunParams<'a> {
     /// Unique, permanent run ID. Action keys are derived from it.
     pub id: Text,

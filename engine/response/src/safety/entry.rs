@@ -17,7 +17,6 @@ pub enum ProtectedEntry {
     Host(Text),
 }
 
-/// The error for text that is not a valid entry.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("{0:?} is not a valid IP address, network or host name")]
 pub struct InvalidEntry(String);

@@ -61,7 +61,9 @@ impl Candidate {
             None => Some("the playbook has no success estimate in playbook_extensions".to_owned()),
             Some(Err(error)) => Some(format!("invalid playbook estimates: {error}")),
             Some(Ok(claims)) if is_invalid(claims) => Some(
-                "the playbook must estimate `success` 0-1, `minutes` > 0, `hours` >= 0".to_owned(),
+                "invalid playbook estimates: `success` must be 0 to 1, `minutes` above 0 and \
+                 `hours` at least 0"
+                    .to_owned(),
             ),
             Some(Ok(_)) => None,
         };
@@ -89,11 +91,12 @@ impl Candidate {
         if let Some(reason) = &self.obstacle {
             Some(reason.clone())
         } else if !self.is_for(case.class) {
-            Some("not applicable to this finding class".to_owned())
+            Some("the playbook does not handle this finding class".to_owned())
         } else if self.impact > limit {
             let (impact, criticality) = (self.impact, case.criticality);
             Some(format!(
-                "business impact is {impact} of 100; {criticality}-criticality assets allow {limit}"
+                "the playbook's business impact is {impact} of 100; the limit for \
+                 {criticality}-criticality assets is {limit}"
             ))
         } else {
             None

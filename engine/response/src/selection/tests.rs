@@ -154,8 +154,9 @@ fn ranking_lists_ineligible_playbooks_last_with_reason() {
     let order: Vec<&str> = ranked.iter().map(|w| w.playbook.as_str()).collect();
     assert_eq!(order, ["b", "c", "a", "d", "e", "f", "g"]);
     let reasons: Vec<String> = ranked[4..].iter().map(ToString::to_string).collect();
-    let impact = "business impact is 46 of 100; high-criticality assets allow 45";
-    assert_eq!(reasons, [impact, "not applicable to this finding class", "no firewall"]);
+    let impact =
+        "the playbook's business impact is 46 of 100; the limit for high-criticality assets is 45";
+    assert_eq!(reasons, [impact, "the playbook does not handle this finding class", "no firewall"]);
 }
 
 #[test]

@@ -9,7 +9,6 @@ use domain::Timestamp;
 use std::io::{self, Write};
 use std::net::IpAddr;
 
-/// The syslog format.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum SyslogFormat {
     /// `Mar  2 09:00:00 host sshd[123]: ...`

@@ -9,7 +9,7 @@ pub(crate) const TABLE: TableDefinition<[u8; 32], &[u8]> = TableDefinition::new(
 pub const VERSION: u8 = 1;
 
 pub(crate) fn write(txn: &WriteTransaction, bytes: &[u8]) -> Result<[u8; 32]> {
-    check_limit("blob size", bytes.len(), MAX_BLOB_BYTES)?;
+    check_limit("bytes in a stored file", bytes.len(), MAX_BLOB_BYTES)?;
     let hash = *blake3::hash(bytes).as_bytes();
     let sealed = record::seal_bytes(VERSION, &hash, bytes);
     txn.open_table(TABLE)?.insert(hash, sealed.as_slice())?;

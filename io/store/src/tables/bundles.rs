@@ -23,7 +23,7 @@ pub struct BundleEntry {
 }
 
 pub(crate) fn write(txn: &WriteTransaction, bundle: &BundleEntry) -> Result<()> {
-    check_limit("bundle metadata size", bundle.metadata.len(), MAX_METADATA_BYTES)?;
+    check_limit("bytes of model bundle metadata", bundle.metadata.len(), MAX_METADATA_BYTES)?;
     let sealed = record::seal(VERSION, &bundle.version.to_le_bytes(), bundle)?;
     txn.open_table(TABLE)?.insert(bundle.version, sealed.as_slice())?;
     Ok(())

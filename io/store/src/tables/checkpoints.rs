@@ -18,8 +18,8 @@ pub(crate) fn write(
         table.remove(name.as_str())?;
     }
     for (name, bytes) in put {
-        check_limit("checkpoint name length", name.len(), MAX_KEY_BYTES)?;
-        check_limit("checkpoint size", bytes.len(), MAX_CHECKPOINT_BYTES)?;
+        check_limit("bytes in a checkpoint name", name.len(), MAX_KEY_BYTES)?;
+        check_limit("bytes in a checkpoint", bytes.len(), MAX_CHECKPOINT_BYTES)?;
         let sealed = record::seal_bytes(VERSION, name.as_bytes(), bytes);
         table.insert(name.as_str(), sealed.as_slice())?;
     }

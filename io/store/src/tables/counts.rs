@@ -34,7 +34,7 @@ pub(crate) fn write(txn: &WriteTransaction, counts: &[SegmentCount]) -> Result<u
     let mut stale = 0;
     let mut table = txn.open_table(TABLE)?;
     for c in counts {
-        check_limit("segment name length", c.segment.len(), MAX_KEY_BYTES)?;
+        check_limit("bytes in a log file name", c.segment.len(), MAX_KEY_BYTES)?;
         let at = (c.finding.0, c.segment.as_str());
         let key = key_bytes(c.finding, &c.segment);
         let decode = |stored: &[u8]| record::open::<(u64, u64)>("counts", VERSION, &key, stored);

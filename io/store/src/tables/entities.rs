@@ -59,7 +59,7 @@ pub(crate) fn write(
     }
     let mut value = Vec::new();
     for state in put {
-        check_limit("entity state size", state.bytes.len(), MAX_ENTITY_BYTES)?;
+        check_limit("bytes in an entity's state", state.bytes.len(), MAX_ENTITY_BYTES)?;
         value.clear();
         for number in [state.epoch, state.sequence, state.owner] {
             value.extend(number.to_le_bytes());

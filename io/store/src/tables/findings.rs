@@ -33,7 +33,6 @@ impl FindingKey {
     }
 }
 
-/// The sort order of a list of findings.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum FindingOrder {
     /// Most severe first, then most recently seen.

@@ -54,7 +54,7 @@ fn update(
     apply: impl FnOnce(&mut HourCounts),
 ) -> Result<()> {
     for (source, _) in hour.counts.keys() {
-        check_limit("source name length", source.len(), MAX_KEY_BYTES)?;
+        check_limit("bytes in a source name", source.len(), MAX_KEY_BYTES)?;
     }
     let key = (hour.hour, hour.node);
     let mut entry = match table.get(key)? {

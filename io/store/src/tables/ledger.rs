@@ -95,7 +95,7 @@ pub(crate) fn write(txn: &WriteTransaction, entries: &[LedgerEntry]) -> Result<u
     let mut table = txn.open_table(TABLE)?;
     let mut heads = txn.open_table(HEADS)?;
     for e in entries {
-        check_limit("source name length", e.source.len(), MAX_KEY_BYTES)?;
+        check_limit("bytes in a source name", e.source.len(), MAX_KEY_BYTES)?;
         let mut h = head(&heads, &e.source)?.unwrap_or_default();
         if e.end <= h.end {
             stale += 1;

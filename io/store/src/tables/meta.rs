@@ -27,7 +27,6 @@ pub(crate) fn put(table: &mut redb::Table<&str, &[u8]>, name: &str, value: u64) 
 }
 
 impl StoreView {
-    /// Returns the file's schema version.
     pub fn schema(&self) -> Result<u64> {
         let missing = || Error::Corrupt { detail: format!("table meta has no {SCHEMA} entry") };
         get(&self.txn.open_table(TABLE)?, SCHEMA)?.ok_or_else(missing)

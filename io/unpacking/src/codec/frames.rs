@@ -13,9 +13,9 @@ const MAX_WINDOW_BYTES: usize = 128 << 20;
 /// The window size of a typical stream, that of `xz -6`.
 const TYPICAL_WINDOW_BYTES: usize = 8 << 20;
 
-const WINDOW_TOO_LARGE: &str = "compressed with a window over 128 MiB: decompress it first";
+const WINDOW_TOO_LARGE: &str = "unreadable (window over 128 MiB; decompress the file first)";
 
-const NEEDS_DICTIONARY: &str = "compressed with a dictionary: decompress it first (zstd -D)";
+const NEEDS_DICTIONARY: &str = "unreadable (needs a dictionary; decompress with zstd -D first)";
 
 /// An empty last block followed by a checksum.
 const LAST_BLOCK: [u8; 7] = [1, 0, 0, 0, 0, 0, 0];

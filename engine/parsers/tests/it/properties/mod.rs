@@ -189,7 +189,7 @@ fn aborted_source_is_quarantined_with_reason() {
     assert_eq!((batch.events.len(), batch.counts.quarantined), (1, 1));
     let q = &decoder.quarantine().records[0];
     assert_eq!((q.position.offset, q.position.line), (26, 2));
-    assert_eq!(q.reason, "source ended unexpectedly: gzip stream ends early");
+    assert_eq!(q.reason, "the input ended unexpectedly: gzip stream ends early");
     assert!(decoder.next_batch(true).is_none());
     let mut empty = new_decoder();
     empty.push(b"{\"time\":1767600000}\n");

@@ -125,7 +125,7 @@ impl<'a> Ec2Session<'a> {
                     (Some(reason), _) if is_final(&reason) => return Err(reason.into()),
                     (_, Some(pause)) => self.run(vec!["sleep".into(), pause.into()], false)?,
                     (reason, None) => {
-                        let reason = reason.as_deref().unwrap_or("AWS reported success");
+                        let reason = reason.as_deref().unwrap_or("the call itself succeeded");
                         let reason = format!("EC2 shows no change after {}: {reason}", change.0);
                         return Err(Interrupt::Unknown(reason));
                     }

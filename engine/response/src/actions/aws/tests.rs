@@ -83,7 +83,7 @@ fn command_with_duration_is_rejected() {
     for mut content in [contain("web1"), deny("203.0.113.7")] {
         content["args"] = json!({ "duration": 60_000 });
         let error = tasks(&action_request("one", &content), &site(&json!({})), NOW).err().unwrap();
-        assert!(error.to_string().starts_with("cloud cannot make timed changes"));
+        assert!(error.to_string().starts_with("integration cloud cannot make timed changes"));
     }
 }
 

@@ -57,7 +57,7 @@ impl Table {
         }
         let listing: Value = serde_json::from_str(reply.output()?)
             .map_err(|error| format!("cannot parse the nft output as JSON: {error}"))?;
-        let objects = listing["nftables"].as_array().ok_or("the nft output has no objects")?;
+        let objects = listing["nftables"].as_array().ok_or("nft returned no ruleset")?;
         let mut table = Self::default();
         for object in objects {
             table.rules += usize::from(object.get("rule").is_some());

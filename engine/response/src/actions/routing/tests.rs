@@ -74,11 +74,15 @@ fn category_resolves_to_configured_actuators() {
             "no integration is configured for security-category switch",
         ),
         (category("ips"), address(), "no integration is configured for gone"),
-        (category("aaa"), address(), "files cannot run this command: it can only lock accounts"),
+        (
+            category("aaa"),
+            address(),
+            "integration files cannot run this command: it can only lock accounts",
+        ),
         (
             category("firewall"),
             json!({ "domain_name": "a.example" }),
-            "edge cannot use this target: it supports only networks and connections",
+            "integration edge cannot use this target: it supports only networks and connections",
         ),
     ] {
         assert_eq!(deny(agent, target).err().unwrap().to_string(), words);
