@@ -25,7 +25,7 @@ const HAS_DESCRIPTOR: u16 = 1 << 3;
 
 const ZIP64_FIELD: u16 = 1;
 
-const NO_SIZES: &str = "missing the sizes of its files: extract it first (unzip)";
+const NO_SIZES: &str = "cannot find where a file in the archive ends: extract it first (unzip)";
 
 enum Method {
     Stored,
@@ -90,7 +90,6 @@ impl Zip {
         if is_valid { Ok(()) } else { Err(CorruptInput::damaged(Packing::Zip)) }
     }
 
-    /// Reads a local file header and prepares to read its content.
     fn read_file_header(&mut self) -> io::Result<Member> {
         let header: [u8; 26] = read_array(&mut self.packed, Packing::Zip)?;
         let u16_at = |at: usize| u16::from_le_bytes([header[at], header[at + 1]]);

@@ -52,7 +52,6 @@ pub struct ActorAdmin {
     rates: Mutex<BTreeMap<String, MailboxRate>>,
 }
 
-/// The node's identity and its handles to the cluster.
 struct NodeContext {
     local: LocalNode,
     view: ControlLogReader,
@@ -171,7 +170,7 @@ impl ActorAdmin {
                 directory.set_suspended(path, command == ActorCommand::Suspend)
             }
         };
-        if done { Ok(()) } else { Err(format!("{path} does not support this command")) }
+        if done { Ok(()) } else { Err(format!("actor {path} does not support this command")) }
     }
 
     async fn cluster_actors(
@@ -226,7 +225,7 @@ impl ActorAdmin {
             let Ok((id, mut node)) = result else { continue };
             match budget.checked_sub(encode(&node).map_or(0, |bytes| bytes.len())) {
                 Some(rest) => budget = rest,
-                None => node.actors = Err("response too large; query only this node".into()),
+                None => node.actors = Err("too much data; select it with --node".into()),
             }
             found.insert(id, node);
         }

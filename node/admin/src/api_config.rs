@@ -81,9 +81,6 @@ fn default_scopes() -> String {
 
 impl OidcConfig {
     /// Validates the configuration without contacting the issuer.
-    ///
-    /// # Errors
-    /// Returns a message that describes the problem and its fix.
     pub fn validate(&self) -> Result<(), String> {
         if !is_safe(&self.issuer) {
             let issuer = &self.issuer;
@@ -111,9 +108,6 @@ impl OidcConfig {
 impl ApiConfig {
     /// Returns the API's listen address for a node whose peer address is `node`, or `None` if the
     /// API is disabled.
-    ///
-    /// # Errors
-    /// Returns a message that describes the problem and its fix.
     pub fn address(&self, node: &str) -> Result<Option<SocketAddr>, String> {
         if self.certificate.is_some() != self.key.is_some() {
             return Err("`certificate` and `key` must be set together".into());

@@ -35,7 +35,6 @@ impl Rollouts {
         all.get(&version).ok_or_else(|| Error::unknown("bundle", version, all.keys()))
     }
 
-    /// Describes the effect of a rollout step.
     pub fn plan(&self, version: u64, step: &BundleStep) -> Result<String, Error> {
         let bundle = self.bundle(version)?;
         let reachable = || self.nodes.values().flatten();
@@ -55,14 +54,14 @@ impl Rollouts {
                 }
                 let ready = nodes.clone().filter(is_ready).count();
                 format!(
-                    "{} nodes in {region} switch to bundle {version} ({ready} ready); other \
-                     regions keep {active}",
+                    "{} nodes in {region} switch to bundle {version} ({ready} have fetched and \
+                     tested it); other regions keep {active}",
                     nodes.count()
                 )
             }
             BundleStep::Activate => format!(
-                "all nodes switch from {active} to bundle {version}; {} of {all} are ready, and \
-                 the others follow when ready",
+                "all nodes switch from {active} to bundle {version}; {} of {all} have fetched \
+                 and tested it, and the others switch once they have",
                 reachable().filter(is_ready).count()
             ),
             BundleStep::Rollback if bundle.stage == "active" => format!(
@@ -81,7 +80,6 @@ fn describe_version(version: Option<u64>) -> String {
 }
 
 impl ClusterClient {
-    /// Returns the state of bundles and playbooks on every member.
     pub async fn rollouts(&self) -> Result<Rollouts, Error> {
         let request = |node: NodeClient| async move {
             Ok(client::status(&node.transport, &node.address).await?)

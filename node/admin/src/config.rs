@@ -176,7 +176,6 @@ fn lan() -> String {
 }
 
 impl NodeConfig {
-    /// Parses and validates a configuration.
     pub fn parse(text: &str) -> Result<Self, Error> {
         let config: Self = toml::from_str(text)?;
         let value = |field, reason: String| Error::Value { field, reason };
@@ -248,12 +247,11 @@ impl OperatorConfig {
         )
     }
 
-    /// Parses and validates a configuration.
     pub fn parse(text: &str) -> Result<Self, Error> {
         let config: Self = toml::from_str(text)?;
         config.nodes.iter().try_for_each(|n| check_address("nodes", n))?;
         if config.nodes.is_empty() {
-            return Err(Error::Value { field: "nodes", reason: "must list a node".into() });
+            return Err(Error::Value { field: "nodes", reason: "add a node address".into() });
         }
         if config.tls.renew.is_some() {
             let reason = "remove this key; only node certificates can be renewed".into();
@@ -303,7 +301,7 @@ impl NodeConfigTemplate {
         };
         let days = FindingsConfig::default().retention_days;
         format!(
-            "# A node of a Watchfire cluster: `watchfire node --config THIS`\n\
+            "# A node of a Watchfire cluster: `watchfire node --config THIS_FILE`\n\
              cluster = {cluster:?}\n\
              region = {region:?}\n\
              name = {name:?}  # unique; must match the certificate\n\
@@ -311,7 +309,7 @@ impl NodeConfigTemplate {
              {advertise}\n\
              data = {data:?}  # data directory\n\
              seeds = {seeds:?}  # addresses of other members\n\
-             votes = {votes}  # three or five voters, in different regions\n\
+             votes = {votes}  # whether it is a Raft voter; use 3 or 5, in different regions\n\
              profile = {profile:?}  # lan, wan80 or wan150, by round trip between voters\n\
              {wan}\n\
              [tls]\n\

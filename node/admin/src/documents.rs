@@ -84,10 +84,10 @@ impl ClusterClient {
             let behind = |(name, result): (&String, &Result<Documents, Error>)| {
                 let reason = match result {
                     Err(error) => Some(error.to_string()),
-                    Ok(all) if all.keys().ne(expected.keys()) => Some("out of date".to_owned()),
+                    Ok(all) if all.keys().ne(expected.keys()) => Some("not loaded".to_owned()),
                     Ok(all) => all.iter().find_map(|(name, one)| match &one.problem {
                         Some(problem) => Some(format!("{name}: {problem}")),
-                        None if one.hash != expected[name].hash => Some("out of date".to_owned()),
+                        None if one.hash != expected[name].hash => Some("not loaded".to_owned()),
                         None => None,
                     }),
                 };

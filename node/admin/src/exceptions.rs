@@ -199,7 +199,6 @@ fn validate(exception: &Exception) -> Result<(), Error> {
     Ok(())
 }
 
-/// Returns the current wall-clock time.
 pub fn now() -> Timestamp {
     wall()
 }

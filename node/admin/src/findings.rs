@@ -345,7 +345,7 @@ fn finding_from_label(label: &Label) -> Finding {
     let seen = first.map_or(label.given, |example| example.time);
     Finding {
         id: label.finding,
-        entity: Entity::Source(first.map_or("no longer stored".into(), |e| (&*e.summary).into())),
+        entity: Entity::Source(first.map_or("(finding deleted)".into(), |e| (&*e.summary).into())),
         class: label.class,
         technique: None,
         severity: Severity::default(),

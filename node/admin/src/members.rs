@@ -64,13 +64,13 @@ impl fmt::Display for MembershipPlan {
         write!(
             f,
             "{} {effect}. Resulting voters: {}; the quorum is {quorum} of {count}, so the cluster \
-             tolerates the loss of {}",
+             tolerates {} of them failing",
             self.name,
             self.voters.join(", "),
             count.saturating_sub(quorum)
         )?;
         if count % 2 == 0 {
-            f.write_str("; one voter fewer would tolerate as many failures")?;
+            f.write_str("; an even number of voters adds no fault tolerance")?;
         }
         if !self.has_quorum() {
             let silent = self.silent.join(", ");
@@ -95,7 +95,6 @@ pub struct DenyList {
 }
 
 impl ClusterClient {
-    /// Plans a membership change without applying it.
     pub async fn plan_membership(
         &self,
         name: &str,

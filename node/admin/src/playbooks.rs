@@ -25,7 +25,6 @@ impl ClusterClient {
         Ok(self.rollouts().await?.latest.playbooks)
     }
 
-    /// Describes the effect of publishing a playbook.
     pub async fn plan_playbook(&self, bytes: &[u8]) -> Result<String, Error> {
         let name = playbook_name(bytes).map_err(Error::Declined)?;
         let all = self.rollouts().await?;
@@ -52,7 +51,6 @@ impl ClusterClient {
         Ok(PublishedPlaybook { name, version })
     }
 
-    /// Describes the effect of activating a playbook version.
     pub async fn plan_activation(&self, name: &str, version: u64) -> Result<String, Error> {
         let all = self.playbooks().await?;
         let playbook = all.get(name).ok_or_else(|| Error::unknown("playbook", name, all.keys()))?;

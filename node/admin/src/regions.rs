@@ -132,7 +132,7 @@ impl ClusterClient {
         let snapshot = PlacementSnapshot::fetch(self).await?;
         let first = match order {
             Some(order) => format!("record the operation in the control log: {order} {region}"),
-            None => format!("return {region} to service in the control log"),
+            None => format!("record in the control log that {region} is back in service"),
         };
         let steps = moves.steps.iter().map(|step| snapshot.describe_move(step));
         let mut to = BTreeMap::new();
@@ -226,7 +226,7 @@ fn move_outcome(snapshot: &PlacementSnapshot, to: &BTreeMap<u32, u64>) -> MoveOu
         let Some(workload) = snapshot.authoritative.workloads.get(number) else { continue };
         let owner = workload.owner.map_or("no owner", |owner| snapshot.name(owner));
         let served = snapshot.is_served(*number, workload);
-        let word = if served { "is active" } else { "is not active yet" };
+        let word = if served { "is active" } else { "is not processing it yet" };
         let text = format!("workload {number}: {owner} {word}, epoch {}", workload.epoch);
         if workload.owner == Some(*expected) && served {
             outcome.done.push(text);

@@ -11,7 +11,6 @@ const MAX_ATTEMPTS: usize = 4;
 type MoveSteps = Vec<(String, Command)>;
 
 impl ClusterClient {
-    /// Plans moving a workload to the named node.
     pub async fn plan_move(&self, workload: u32, to: &str) -> Result<MovePlan, Error> {
         let snapshot = PlacementSnapshot::fetch(self).await?;
         let steps = first_steps(&snapshot, workload, to)?;
@@ -84,7 +83,7 @@ fn steps(snapshot: &PlacementSnapshot, number: u32, to: u64) -> Result<MoveSteps
             expected_failover: current.failover.as_str().into(),
             expected_epoch: epoch,
         };
-        let text = format!("workload {number}: home {home} -> {region}, failover region {home}");
+        let text = format!("workload {number}: home region {home} -> {region}, failover to {home}");
         steps.push((text, command));
     }
     if current.owner != Some(to) {

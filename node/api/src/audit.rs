@@ -45,7 +45,7 @@ pub struct AuditEntries {
     path = "/api/v1/audit",
     tag = "access",
     params(AuditQuery),
-    responses((status = 200, description = "The audit entries after the given number.",
+    responses((status = 200, description = "The audit entries numbered above `after`.",
         body = AuditEntries)),
     extensions(("x-permission" = json!("*:read"))),
 )]

@@ -66,7 +66,6 @@ async fn normalize_error(response: Response) -> Response {
     Problem::new(status, String::from_utf8_lossy(&text)).into_response()
 }
 
-/// Returns 404 for unknown paths.
 pub async fn not_found(uri: Uri) -> Problem {
     Problem::not_found(format!("path {} not found", uri.path()))
 }

@@ -12,7 +12,6 @@ use serde_json::Value;
 use std::collections::BTreeMap;
 use utoipa::ToSchema;
 
-/// The number of top findings and incidents to return.
 const TOP_COUNT: usize = 10;
 
 const HOURS_PER_DAY: i64 = 24;

@@ -24,7 +24,6 @@ use utoipa::IntoParams;
 /// The reconnection delay advertised to clients.
 const RECONNECT_DELAY: Duration = Duration::from_secs(2);
 
-/// The topics that clients can subscribe to.
 const TOPICS: [&str; 2] = ["finding", "audit"];
 
 /// Selects the events of a stream.
@@ -63,7 +62,7 @@ impl StreamFilter {
         };
         let topics = split_list(&query.topics);
         if let Some(other) = topics.iter().flatten().find(|one| !TOPICS.contains(&one.as_str())) {
-            let known = TOPICS.join(" and ");
+            let known = TOPICS.join(" or ");
             return Err(Problem::bad_request(format!("unknown topic {other:?}; use {known}")));
         }
         let class = |name: String| {
@@ -139,7 +138,6 @@ impl StreamCursor {
         StreamMessage { id: api.hub.position(self.next, None).to_string(), name, data: data.into() }
     }
 
-    /// Returns the next message, if one is available.
     pub fn next_message(&mut self, api: &ApiState) -> Option<StreamMessage> {
         if let Some(first) = self.pending.take() {
             return Some(first);

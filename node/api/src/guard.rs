@@ -156,7 +156,6 @@ pub(super) fn require_permission(
 }
 
 impl Guard {
-    /// Returns 405 with the methods that `path` supports.
     fn method_not_allowed(&self, path: Option<&str>) -> Response {
         let methods = self.requirements.keys().filter(|(p, _)| Some(&**p) == path).map(|(_, m)| *m);
         let allow = methods.collect::<Vec<_>>().join(", ");

@@ -67,7 +67,7 @@ impl IdempotencyCache {
                     "the Idempotency-Key was used for a different request; use a new key",
                 )),
                 Some(cached) => Ok(CacheLookup::Completed(clone_response(cached))),
-                None => Err(Problem::conflict("the first attempt is still running; retry later")),
+                None => Err(Problem::conflict("this request is already running; retry later")),
             };
         }
         if entries.len() >= MAX_CACHED_RESPONSES {

@@ -92,7 +92,6 @@ impl Issuer {
         })
     }
 
-    /// Fetches the metadata unless it is already cached.
     pub async fn ensure_loaded(&self) {
         if self.discovery().is_err() {
             self.refresh(None).await;
@@ -153,7 +152,7 @@ fn fetch_metadata(settings: &OidcConfig) -> Result<(DiscoveryDocument, Vec<Jwk>)
     ];
     for url in others.into_iter().flatten().chain([&discovery.jwks_uri]) {
         if !is_safe(url) || is_local(url) && !is_local(issuer) {
-            return Err(format!("endpoint {url:?} must use HTTPS, and be remote if the issuer is"));
+            return Err(format!("{url:?} needs HTTPS; only a local issuer may use localhost"));
         }
     }
     let url = &discovery.jwks_uri;

@@ -112,7 +112,7 @@ pub async fn drift_detection(api: SharedState) -> Result<Json<Value>, Problem> {
     post,
     path = "/api/ml/retraining",
     tag = "learning",
-    responses((status = 202, description = "The cycle number, as `cycle`.", body = Object)),
+    responses((status = 202, description = "The retraining's number, in `cycle`.", body = Object)),
     extensions(("x-permission" = json!("bundles:write"))),
 )]
 pub async fn retraining(api: SharedState) -> Result<(StatusCode, Json<Value>), Problem> {

@@ -16,7 +16,6 @@ use monitor::Metrics;
 use pipeline::findings::view::severity_name;
 use serde_json::Value;
 
-/// The content type of the Prometheus text format.
 const TEXT_FORMAT: &str = "text/plain; version=0.0.4";
 
 fn write_node(metrics: &mut Metrics, status: &NodeStatus, (serving, durable): (bool, bool)) {
@@ -35,7 +34,7 @@ fn write_node(metrics: &mut Metrics, status: &NodeStatus, (serving, durable): (b
     metrics.one(("raft_applied_index", "gauge", help), status.applied as f64);
     let help = "Index of the last control log entry stored on the node.";
     metrics.one(("raft_last_log_index", "gauge", help), status.last_log as f64);
-    let help = "Refused peer connections, authenticated or not.";
+    let help = "Peer connections refused before or after authentication.";
     let refused = status.connections.refused as f64;
     metrics.one(("connections_refused_total", "counter", help), refused);
     let findings = &status.threats;
@@ -50,7 +49,8 @@ fn write_node(metrics: &mut Metrics, status: &NodeStatus, (serving, durable): (b
     let peers: Vec<_> =
         findings.peers.iter().map(|(id, peer)| ([("peer", name(id))], peer)).collect();
     let equal = peers.iter().map(|(label, peer)| (&label[..], gauge(peer.equal)));
-    metrics.add(("threats_equal", "gauge", "Whether a peer had the same findings."), equal);
+    let help = "Whether the peer's findings matched at the last sync.";
+    metrics.add(("threats_equal", "gauge", help), equal);
 }
 
 /// Adds the counts of open findings, which are the same on all nodes.
@@ -87,7 +87,7 @@ fn write_detectors(metrics: &mut Metrics, actors: &[ActorView]) {
         ([("detector", kind.name())], tripped as f64)
     });
     let shards = shards.iter().map(|(label, tripped)| (&label[..], *tripped));
-    let help = "Shards running without a detector because it failed or timed out.";
+    let help = "Shards (entity partitions) that skip this detector after failures or timeouts.";
     metrics.add(("detector_shards_out", "gauge", help), shards);
 }
 
@@ -110,7 +110,6 @@ fn write_actors(metrics: &mut Metrics, actors: &[ActorView]) {
 }
 
 impl ApiState {
-    /// Returns the number of open findings per severity.
     async fn count_open_findings(&self) -> Result<Vec<(String, u64)>, Problem> {
         let (mut all, mut more_severe) = (Vec::new(), 0);
         for severity in Severity::ALL.into_iter().rev() {
@@ -170,7 +169,7 @@ pub async fn read_metrics(
         }
     }
     if let Some(staleness) = api.control.staleness() {
-        let help = "Longest time since the last heartbeat from any member.";
+        let help = "Time since the last heartbeat of the member that has been silent longest.";
         metrics.one(("silence_seconds", "gauge", help), staleness as f64 / 1_000.0);
     }
     if let Some(free_bytes) = api.audit_file.as_ref().and_then(AuditFile::free_bytes) {

@@ -148,7 +148,7 @@ pub struct ForecastParams {
     path = "/api/v1/forecasts",
     tag = "cluster",
     params(ForecastParams),
-    responses((status = 200, description = "Hourly counts with intervals.", body = [Object])),
+    responses((status = 200, description = "Hourly forecasts with their ranges.", body = [Object])),
     extensions(("x-permission" = json!("*:read"))),
 )]
 pub async fn forecasts(

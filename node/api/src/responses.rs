@@ -80,7 +80,7 @@ pub struct ProposalQuery {
     get,
     path = "/api/v1/responses",
     tag = "responses",
-    responses((status = 200, description = "The results, newest first.", body = RunList)),
+    responses((status = 200, description = "The runs, newest first.", body = RunList)),
     extensions(("x-permission" = json!("*:read"))),
 )]
 pub async fn runs(api: SharedState) -> Result<Json<RunList>, Problem> {
@@ -133,7 +133,7 @@ pub async fn plan(
     path = "/api/v1/responses/replay",
     tag = "responses",
     request_body = ReplayRequest,
-    responses((status = 200, description = "The results, newest first.", body = ReplayReport)),
+    responses((status = 200, description = "The matches, newest first.", body = ReplayReport)),
     extensions(("x-permission" = json!("playbooks:write"))),
 )]
 pub async fn replay_playbook(

@@ -15,7 +15,6 @@ use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::{Duration, SystemTime};
 
-/// The name of a node's configuration file.
 pub const CONFIG: &str = "node.toml";
 
 /// Join attempts, since a response may be lost.
@@ -27,7 +26,7 @@ pub enum Error {
     #[error(transparent)]
     Joining(#[from] enrollment::Error),
     /// The token has expired, according to this host's clock.
-    #[error("the token expired {0} s ago ({1}); create a new token with `watchfire ca invite`")]
+    #[error("the token expired {0} s ago; create a new one with `watchfire ca invite`. Also: {1}")]
     Expired(u64, enrollment::Error),
     #[error(transparent)]
     Config(#[from] cluster_files::Error),
@@ -216,7 +215,7 @@ fn template(
     advertise: Option<String>,
 ) -> Result<NodeConfigTemplate, Error> {
     let Principal::Node { region, name } = &identity.principal else {
-        return Err(invalid_config(&format!("{identity} is not a node identity")));
+        return Err(invalid_config(&format!("the token is for {identity}, not for a node")));
     };
     Ok(NodeConfigTemplate {
         cluster: identity.cluster.clone(),

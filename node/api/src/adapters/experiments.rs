@@ -79,7 +79,8 @@ impl ExperimentRunner {
             let text = fs::read(entry.path().join(INDEX)).unwrap_or_default();
             if let Ok(mut run) = serde_json::from_slice::<ExperimentRun>(&text) {
                 if run.running {
-                    (run.running, run.abort_reason) = (false, Some("the node stopped".into()));
+                    run.running = false;
+                    run.abort_reason = Some("the node that ran this experiment stopped".into());
                 }
                 runs.insert(run.number, run);
             }
@@ -310,7 +311,7 @@ async fn supervise(
                 _ => break,
             },
             by = &mut stopped, if cut.is_none() => by.unwrap_or_default(),
-            () = sleep_until(deadline) => format!("stopped after {} minutes", limit.as_secs() / 60),
+            () = sleep_until(deadline) => format!("hit the {}-minute limit", limit.as_secs() / 60),
         };
         if cut.is_some() {
             // The grace period has expired.
@@ -368,7 +369,10 @@ mod tests {
             (runs.len(), runs[0].number, runs[0].running),
             (MAX_RETAINED_RUNS + 1, last, false)
         );
-        assert_eq!(runs[0].abort_reason.as_deref(), Some("the node stopped"));
+        assert_eq!(
+            runs[0].abort_reason.as_deref(),
+            Some("the node that ran this experiment stopped")
+        );
         let (next, _stop) = all.reserve(None).unwrap();
         assert_eq!(next, last + 1);
         assert!(matches!(all.reserve(None), Err(Error::Busy(active)) if active == next));

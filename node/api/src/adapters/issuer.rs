@@ -12,7 +12,6 @@ const REQUEST_TIMEOUT: Duration = Duration::from_secs(5);
 /// The largest response: a hundred keys with their certificates.
 const MAX_RESPONSE_BYTES: u64 = 512 << 10;
 
-/// The length to which an issuer's error code is truncated.
 const MAX_ERROR_CODE_CHARS: usize = 64;
 
 /// A failed request to an issuer.
