@@ -61,7 +61,6 @@ impl RowScore {
 /// does not apply to the block's class or has no model for it.
 pub type BatchScores = Vec<Option<Vec<RowScore>>>;
 
-/// Training options.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct TrainOptions {
     /// The same rows and seed produce a byte-identical model.
@@ -127,7 +126,6 @@ pub type UnsupervisedTrainFn = fn(&Block, &TrainOptions) -> Result<Arc<dyn Model
 /// A function that trains on encoded benign and attack rows. The second argument marks the attacks.
 pub type SupervisedTrainFn = fn(&Block, &[bool], &TrainOptions) -> Result<Arc<dyn Model>, Error>;
 
-/// A detector's training function.
 #[derive(Clone, Copy)]
 pub enum Trainer {
     /// Trains on benign rows only.
@@ -136,7 +134,6 @@ pub enum Trainer {
     Labelled(SupervisedTrainFn),
 }
 
-/// An entry in the detector catalogue.
 pub struct CatalogueEntry {
     pub kind: DetectorKind,
     pub summary: &'static str,

@@ -50,7 +50,7 @@ impl ObservedRow<'_> {
         let (name, there) = (self.name(column), self.format_encoded(column, code));
         let here = self.format_value(column);
         match self.category(column) {
-            None => format!("{name} {there} (this event: {here})"),
+            None => format!("{name} = {there} (this event: {here})"),
             Some(_) => format!("{name} seen in {there} of benign events (this event's: {here})"),
         }
     }

@@ -18,7 +18,7 @@ const PROTOCOLS: [Forms; 4] = [
     ["TCP connection", "TCP connections"],
     ["UDP flow", "UDP flows"],
     ["ICMP flow", "ICMP flows"],
-    ["flow over another protocol", "flows over other protocols"],
+    ["non-TCP/UDP/ICMP flow", "non-TCP/UDP/ICMP flows"],
 ];
 const TCP: Token = 0;
 const ICMP: Token = 2;
@@ -37,7 +37,7 @@ const PORTS: [Forms; 16] = [
     [" to a NetBIOS, LLMNR, mDNS or SSDP port", " to NetBIOS, LLMNR, mDNS or SSDP ports"],
     [" to a Kerberos or LDAP port", " to Kerberos or LDAP ports"],
     [" to a Telnet port", " to Telnet ports"],
-    [" to another port below 1024", " to other ports below 1024"],
+    [" to an unclassified port below 1024", " to unclassified ports below 1024"],
     [" to a registered port", " to registered ports"],
     [" to an ephemeral port", " to ephemeral ports"],
 ];
@@ -50,7 +50,7 @@ const QUERIES: [&str; 8] = [
     " of type TXT",
     " of type SRV",
     " of type CNAME",
-    " of another type",
+    " of an unclassified type",
 ];
 const ANSWERS: [&str; 4] = [
     " without a recorded response",

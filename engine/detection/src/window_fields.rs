@@ -75,7 +75,8 @@ window_fields! {
     AuthNewHostForUser "auth.new_host_for_user"
         "1 if the account has earlier logons, but none to this destination",
     AuthHourRarity "auth.hour_rarity"
-        "rarity of this hour of day for the account, in bits (3 is 1 logon in 8), or 0 if unknown",
+        "rarity of this hour of day for the account, in bits (3 means that 1 in 8 of its logons \
+         is in this hour), or 0 if unknown",
     AdminHosts1h "admin.hosts_1h"
         "distinct internal hosts that this internal source reached on administration ports in an \
          hour",
@@ -85,7 +86,8 @@ window_fields! {
     UploadRatio "upload.ratio"
         "bytes sent ÷ (bytes received + 1) by the client of this flow",
     PairRegularity "pair.regularity"
-        "fraction of recent intervals between `pair.count` events within about 33% of the median",
+        "fraction of recent intervals that are within about 33% of the median interval, for this \
+         source, destination and port",
     AuthAccountRisk "auth.account_risk"
         "the risk accumulated from the account's logons, including this one, with a half-life of \
          one day. It is 0 if this logon adds no risk",
@@ -99,7 +101,7 @@ window_fields! {
          gateway, 6 monitoring, 7 backup, 8 other server, 9 administration, 10 vulnerability \
          scanner, or 0 if unknown",
     SrcUsualFailures "src.usual_failures"
-        "1 if the source is internal and fails no more often than usual for its volume of traffic",
+        "1 if the source is internal and its share of failed connections is no higher than usual",
     DstFollowers "dst.followers"
         "fraction of internal hosts that contacted this external host within a day, or 0 if fewer \
          than four did",
@@ -114,7 +116,8 @@ window_fields! {
         "fraction of logons from an internal source that succeeded in 10 minutes, or 0 if unknown",
     PairBytes "pair.bytes" "approximate total bytes for this source, destination and port",
     ProcessNewOnHost "process.new_on_host"
-        "1 if this program did not run on the host within a day; needs 100 processes from the host",
+        "1 if this program did not run on the host within a day; 0 until the host has logged 100 \
+         process starts",
     ProcessFollowers "process.followers"
         "fraction of hosts that started this program within a day, or 0 if fewer than four did",
     AuthHabits "auth.habits"

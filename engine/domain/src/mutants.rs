@@ -85,7 +85,7 @@ mutants! {
     CountsAreAdded Medium Virtual "merging records sums the counts of the same source",
     ClosedRemovedEarly Medium Virtual "a closed finding is removed before it is replicated",
     OpenRemovedToo Medium Virtual "garbage collection removes open findings",
-    KeptNotLifted Medium Virtual "an unreplicated closed finding stays below the floor",
+    KeptNotLifted Medium Virtual "an unreplicated closed finding stays due for deletion",
     TombstonesForgotten Medium Virtual "removed findings leave no tombstone",
     ClockIgnoresOthers Medium Virtual "the hybrid clock ignores received timestamps",
     FieldNotJoined Medium Virtual "a finding's assignee is not merged",

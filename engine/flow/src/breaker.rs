@@ -57,7 +57,6 @@ impl Default for BreakerConfig {
     }
 }
 
-/// The state of a circuit breaker.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum BreakerState {
@@ -83,7 +82,6 @@ pub enum CallOutcome {
 #[must_use = "the outcome of a permitted call must be recorded"]
 pub struct Permit(u64);
 
-/// A state transition of a breaker.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Transition {
     /// The time since the node started.

@@ -22,7 +22,6 @@ pub const MAX_RECENT_FAILURES: usize = 16;
 /// The length limit of a failure message, because a panic message may contain a whole record.
 pub const MAX_REASON_CHARS: usize = 400;
 
-/// The reason a child exited.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum ExitReason {
@@ -91,7 +90,6 @@ pub enum SupervisionAction {
     Escalate { reason: String },
 }
 
-/// A recorded child failure.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ChildFailure {
     /// The time since the node started.

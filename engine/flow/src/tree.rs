@@ -6,7 +6,6 @@ use crate::supervision::{Restart, Strategy, SupervisorPolicy};
 use serde::{Deserialize, Serialize};
 use std::fmt;
 
-/// The kind of a tree node.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum NodeKind {
@@ -195,7 +194,7 @@ impl fmt::Display for TreeSpec {
                     Strategy::OneForAll => "one for all",
                 };
                 let limit = policy.intensity;
-                write!(f, " ({strategy}, {} in {:?})", limit.restarts, limit.window)?;
+                write!(f, " ({strategy}, max {} restarts in {:?})", limit.restarts, limit.window)?;
             }
             match spec.restart {
                 Restart::Permanent => {}
@@ -304,7 +303,8 @@ mod tests {
     fn spec_displays_as_indented_tree() {
         assert_eq!(
             declared().to_string(),
-            "node (rest for one, 5 in 10s)\n  store\n  detection (one for one, 5 in 10s)\n    \
+            "node (rest for one, max 5 restarts in 10s)\n  store\n  \
+             detection (one for one, max 5 restarts in 10s)\n    \
              shard[..]\n    tuner transient\n"
         );
     }

@@ -3,17 +3,15 @@
 use crate::forecast::{Band, Forecast};
 use serde::{Deserialize, Serialize};
 
-/// An error from estimating capacity.
 #[derive(Debug, Clone, PartialEq, thiserror::Error)]
 pub enum Error {
-    #[error("invalid {name} {value}: must be finite and {must}")]
+    #[error("{name} must be a finite number that is {must}, got {value}")]
     Cost { name: &'static str, value: f64, must: &'static str },
 }
 
 /// The cost of one event, for forecasts of events per step.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Costs {
-    /// Average number of incidents per event.
     pub incidents_per_event: f64,
     pub minutes_per_incident: f64,
     /// CPU seconds to score one event.

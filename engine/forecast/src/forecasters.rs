@@ -10,7 +10,6 @@ use crate::strength::Strength;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
-/// The forecast of a subject.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Outlook {
     pub subject: Subject,
@@ -37,7 +36,6 @@ struct SubjectState {
     error: Option<model::Error>,
 }
 
-/// The forecasters of all subjects.
 #[derive(Clone, Debug, Default)]
 pub struct Forecasters {
     settings: ForecastConfig,

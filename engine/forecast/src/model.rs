@@ -19,7 +19,6 @@ use crate::strength::{Strength, WEAK};
 use crate::validation::{Evaluation, MethodEvaluation, ScaledSeries, Validation};
 use serde::{Deserialize, Serialize};
 
-/// An error from fitting or forecasting.
 #[derive(Debug, Clone, PartialEq, thiserror::Error)]
 pub enum Error {
     #[error("not enough data: {found} time steps, but a forecast needs at least {min}")]

@@ -9,7 +9,6 @@ use crate::scale::Scale;
 use domain::Timestamp;
 use serde::{Deserialize, Serialize};
 
-/// An error from building a grid or series.
 #[derive(Debug, Clone, PartialEq, thiserror::Error)]
 pub enum Error {
     #[error("invalid step of {step_secs} s: use one day, or divide a day into 4 to 288 steps")]

@@ -63,6 +63,8 @@ impl ImportReport {
             let reason = match key.as_str() {
                 reason::OTHER_TYPE => "with an unsupported type",
                 reason::PATTERN => "with unsupported STIX patterns",
+                reason::UNREADABLE => "with no address, domain, URL or hash",
+                reason::WITHDRAWN => "withdrawn by the list's publisher",
                 other => other,
             };
             format!("{} {reason} (first: {first})", number(*count))
@@ -86,7 +88,6 @@ impl ImportReport {
     }
 }
 
-/// Reasons for skipping an entry.
 pub(crate) mod reason {
     pub const UNREADABLE: &str = "not an address, domain, URL or hash";
     pub const NOT_FOR_DETECTION: &str = "marked as not for detection";

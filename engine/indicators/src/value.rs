@@ -55,7 +55,6 @@ pub enum Rejection {
 }
 
 impl Rejection {
-    /// Returns a description of the rejected indicators.
     pub const fn description(self) -> &'static str {
         match self {
             Self::Private => "private or reserved addresses",

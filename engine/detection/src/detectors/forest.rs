@@ -47,7 +47,6 @@ pub const ENTRY: CatalogueEntry = CatalogueEntry {
     decode: |bytes| Ok(Arc::new(Forest::decode(bytes)?)),
 };
 
-/// A trained forest.
 #[derive(Debug)]
 pub struct Forest {
     width: usize,

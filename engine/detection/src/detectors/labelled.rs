@@ -281,14 +281,12 @@ impl Model for Labelled {
             if self.random {
                 let (here, trees) = (row.format_value(column), share(f64::from(change.abs())));
                 let seen = row.category(column).map(|_| format!("seen in {here} of benign events"));
-                let here = seen.unwrap_or(here);
+                let here = seen.unwrap_or_else(|| format!("= {here}"));
                 let side = if change > 0.0 { "attack" } else { "benign" };
-                return format!(
-                    "{name} {here}: suggests {side} (moves {trees} of the trees' vote)"
-                );
+                return format!("{name} {here}: suggests {side} (shifts the vote by {trees})");
             }
             let here = match row.category(column) {
-                None => row.format_value(column),
+                None => format!("= {}", row.format_value(column)),
                 Some(_) => format!(
                     "with an attack rate of {} in labelled events",
                     share(f64::from(values[column]))

@@ -30,7 +30,6 @@ const MAX_ENTRY_BYTES: usize = 4_096;
 /// shard or spans several whole shards.
 pub const GROUPS: usize = 64;
 
-/// An error from restoring a checkpoint entry.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
     #[error("unknown entity state kind {0}")]
@@ -137,7 +136,6 @@ pub fn group_bit(entity: EntityId) -> u64 {
     1 << entity.shard(GROUPS)
 }
 
-/// State that can be checkpointed.
 pub(super) trait Checkpointed: Serialize + DeserializeOwned {
     const KIND: StateKind;
 

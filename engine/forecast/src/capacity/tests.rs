@@ -30,7 +30,7 @@ fn steady_load_scales_by_costs() {
 fn invalid_costs_are_rejected() {
     let refused = |costs| estimate(&steady(), &costs).unwrap_err().to_string();
     let wrong = refused(Costs { minutes_per_incident: -1.0, ..COSTS });
-    assert_eq!(wrong, "invalid minutes per incident -1: must be finite and not negative");
+    assert_eq!(wrong, "minutes per incident must be a finite number that is not negative, got -1");
     assert!(refused(Costs { utilisation: 0.0, ..COSTS }).contains("above 0 and at most 1"));
     assert!(refused(Costs { peak_to_mean: f64::NAN, ..COSTS }).contains("at least 1"));
 }

@@ -29,7 +29,6 @@ pub enum DuplicatePolicy {
     Refuse,
 }
 
-/// The policy for negative values.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub enum NegativePolicy {
     Keep,
@@ -38,7 +37,6 @@ pub enum NegativePolicy {
     Refuse,
 }
 
-/// The policy for NaN values.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub enum NanPolicy {
     /// Treats the step as unobserved regardless of the gap policy. See [`GapPolicy::Unknown`].
@@ -159,7 +157,7 @@ fn join(group: &[(i64, f64, usize)], duplicates: DuplicatePolicy) -> Result<f64,
         DuplicatePolicy::Refuse if group.len() == 1 => Ok(sum),
         DuplicatePolicy::Refuse => {
             let later = group.iter().max_by_key(|r| r.2).unwrap_or(&group[0]);
-            let problem = "is in the same time step as another row";
+            let problem = "is a second value for the same time step";
             Err(Error::Row { row: later.2, value: later.1, problem })
         }
     }

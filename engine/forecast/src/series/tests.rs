@@ -39,7 +39,7 @@ fn rejected_value_error_names_row() {
     assert_eq!(refused(&[(0, f64::NAN)], default), "row 0: NaN is not a number");
     assert_eq!(refused(&[(0, f64::INFINITY)], default), "row 0: inf is not finite");
     let strict = RowPolicy { duplicates: DuplicatePolicy::Refuse, ..default };
-    let twice = "row 1: 2 is in the same time step as another row";
+    let twice = "row 1: 2 is a second value for the same time step";
     assert_eq!(refused(&[(0, 5.0), (0, 2.0)], strict), twice);
     assert_eq!(refused(&[], default), "no row of the series has a value");
     assert!(refused(&[(0, 1.0), (1_000_000, 1.0)], default).contains("at most 175200"));

@@ -235,7 +235,7 @@ impl Bayes {
         let group = share(self.mixture.weight[k]);
         let but = if differences.is_empty() { "" } else { "; this event differs in " };
         let differences = differences.join(", ");
-        Some(format!("the most similar group holds {group} of benign events{but}{differences}"))
+        Some(format!("the closest group of benign events holds {group} of them{but}{differences}"))
     }
 }
 
@@ -302,8 +302,8 @@ impl Model for Bayes {
             let name = row.name(column);
             let seen = if frequency > 0.0 { one_in(frequency) } else { "0%".to_owned() };
             let usual = one_in(f64::from(-self.mean_surprisal()).exp());
-            let usual = format!("a typical benign event's rarest value is seen in {usual}");
-            Some(format!("rarest value is the {name}: seen in {seen} of benign events ({usual})"))
+            let usual = format!("a typical benign event's rarest value: {usual}");
+            Some(format!("rarest value is the {name}: frequency {seen} in training ({usual})"))
         });
         self.describe_closest_component(row, &amounts).into_iter().chain(rarest).collect()
     }

@@ -14,10 +14,8 @@ pub const UNKNOWN: &str = "unknown";
 /// Maximum number of classes: several times the number of finding classes.
 pub const MAX_CLASSES: usize = 64;
 
-/// Maximum number of evidence features.
 pub const MAX_FEATURES: usize = 64;
 
-/// Maximum number of bins per evidence feature.
 pub const MAX_BINS: u32 = 4_096;
 
 /// Pseudo-count of each bin (Jeffreys prior).
@@ -32,10 +30,9 @@ const Z_95: f64 = 1.959_964;
 /// Probabilities stay this far from 0 and 1, so that their logit is finite.
 const PROBABILITY_EPSILON: f64 = 1e-12;
 
-/// An error from the supervised classifier.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
-    #[error("evidence has {got} features, expected {expected}")]
+    #[error("the attack classifier expects {expected} features per event, got {got}")]
     FeatureCount { expected: usize, got: usize },
     /// The class limit is reached, or the class is `unknown`, which cannot be trained.
     #[error("cannot train class {0:?}: the name is reserved or the class limit is reached")]
@@ -54,7 +51,6 @@ pub struct ClassProbability {
     pub high: f64,
 }
 
-/// The observation counts of one class.
 #[derive(Clone, Debug, PartialEq)]
 struct Counts {
     /// The count that determines the base rate.

@@ -51,7 +51,6 @@ pub(super) struct StoredTree {
     sizes: Vec<u16>,
 }
 
-/// One step on a row's path.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct PathStep {
     pub column: usize,

@@ -104,7 +104,6 @@ impl Vocabulary {
     }
 }
 
-/// A trained sequence model.
 #[derive(Clone, Debug)]
 pub struct Sequence {
     vocabulary: Vocabulary,

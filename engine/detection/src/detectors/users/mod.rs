@@ -76,14 +76,12 @@ const MAX_TOKEN_EVIDENCE: f64 = 2.0;
 /// Lower bound on one token's evidence: no command proves the user's identity.
 const MIN_TOKEN_EVIDENCE: f64 = -6.0;
 
-/// Upper bound on one column's evidence.
 const MAX_COLUMN_EVIDENCE: f64 = 8.0;
 
 /// Minimum training span in seconds before the hour and the weekday count as evidence.
 const MIN_SPAN_FOR_HOURS: f64 = 20.0 * 3_600.0;
 const MIN_SPAN_FOR_WEEKDAYS: f64 = 6.0 * 86_400.0;
 
-/// One account's profile and peer group.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 struct AccountProfile {
     /// Hash of the account name.
@@ -108,14 +106,12 @@ struct UsersParams {
     mean: f32,
 }
 
-/// A trained user behaviour model.
 #[derive(Clone, Debug)]
 pub struct Users {
     format: u8,
     params: UsersParams,
 }
 
-/// One column's evidence about a row.
 struct ColumnEvidence {
     /// Index among the categories.
     category: usize,
@@ -361,7 +357,7 @@ impl Model for Users {
                     (describe_count(e.own), describe_count(e.peers), describe_ratio(e.log_ratio));
                 let ratio = if e.habit { "now a habit of this account" } else { &ratio };
                 lines.push(format!(
-                    "{name}: value seen {own} for this account, {peers} for similar ones; {ratio}"
+                    "{name}: value seen {own} for this account, {peers} for peer accounts; {ratio}"
                 ));
             }
             if block.schema.tokens > 0 {
