@@ -46,7 +46,6 @@ mod exit {
     /// Interrupted before the end of the input.
     pub const INTERRUPTED: u8 = 130;
 
-    /// Returns success if `succeeded` is set, and [`FAILED`] otherwise.
     pub fn success_if(succeeded: bool) -> ExitCode {
         if succeeded { ExitCode::SUCCESS } else { FAILED.into() }
     }
@@ -78,8 +77,8 @@ Examples:
   watchfire label 3f2a9c fp                              mark it as a false positive
   watchfire forecast --input hourly.csv --horizon 72     forecast the next three days
 
-Exit codes: 0 completed, 1 failed, 2 usage error, 3 --fail-on met, 4 not verified,
-  130 interrupted.";
+Exit codes: 0 completed, 1 failed, 2 usage error, 3 --fail-on met,
+  4 `explain --verify` or `audit verify` failed, 130 interrupted.";
 
 const COMPLETIONS_HELP: &str = "\
 Examples:
@@ -296,7 +295,6 @@ fn runtime() -> std::io::Result<tokio::runtime::Runtime> {
     tokio::runtime::Builder::new_multi_thread().enable_all().build()
 }
 
-/// Runs `future` on a new runtime.
 fn block_on<T>(future: impl Future<Output = Result<T>>) -> Result<T> {
     runtime()?.block_on(future)
 }

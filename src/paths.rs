@@ -64,7 +64,6 @@ fn expand(walked: WalkResult) -> ExpandedInputs {
     (walked.inputs.into_iter().map(|i| (i.location, i.size)).collect(), problems)
 }
 
-/// Explains why none of `paths` yields a readable log.
 fn explain_no_input(paths: &[PathBuf]) -> String {
     let walked = walk(paths);
     let mut reasons = Vec::new();
@@ -72,7 +71,7 @@ fn explain_no_input(paths: &[PathBuf]) -> String {
         reasons.push(format!("empty files: {}", walked.empty.len()));
     }
     if walked.hidden > 0 {
-        reasons.push(format!("hidden files, which are read only when named: {}", walked.hidden));
+        reasons.push(format!("hidden files skipped (name one to read it): {}", walked.hidden));
     }
     if walked.special > 0 {
         reasons.push(format!("sockets, devices and pipes skipped: {}", walked.special));
@@ -135,7 +134,6 @@ pub fn read_text(path: &Path) -> Result<String> {
     read().with_context(|| path.display().to_string())
 }
 
-/// Reads and validates a bundle file.
 pub fn read_bundle(path: &Path) -> Result<Bundle> {
     let bytes = std::fs::read(path).with_context(|| path.display().to_string())?;
     Bundle::decode(&bytes).with_context(|| {

@@ -99,7 +99,6 @@ pub fn print(text: &str) -> Result<()> {
     Ok(std::io::stdout().lock().write_all(text.as_bytes())?)
 }
 
-/// Prints `value` or `text`, depending on the output format.
 pub fn emit(output: Output, value: &Value, text: impl FnOnce() -> String) -> Result<()> {
     match output {
         Output::Json => print_json(value),

@@ -26,7 +26,7 @@ Keys:
   j k, arrows    move; PageUp, PageDown, g and G move further
   Enter, Esc     open or close an incident's explanation
   /              filter rows
-  a t f c u      on an incident: in progress, true positive, false positive, close, undo
+  a t f e c u    on an incident: in progress, true positive, false positive, expected, close, undo
   z              pause updates
   ?  q           help; quit
 
@@ -53,7 +53,6 @@ pub struct Arguments {
     replay: Option<PathBuf>,
 }
 
-/// The source of the snapshots.
 enum SnapshotSource {
     Live(Box<LiveClient>, Option<Recorder>),
     Replay(Recording),

@@ -206,7 +206,7 @@ fn rotate(dir: &Path, finish: bool, local: &LocalChangeArgs) -> Result<()> {
         if !local.plan {
             write(&path, format!("{}\n", &trusted[..end]).as_bytes(), false)?;
         }
-        let plan = format!("{file} has only the new authority; the old one is no longer trusted");
+        let plan = format!("remove the old authority from {file}, so that it is no longer trusted");
         let next = "copy it to all nodes and send them SIGHUP";
         return local.report(&plan, json!({ "authorities": file, "next": next }), || {
             format!("{file} has only the new authority: {next}")
@@ -223,8 +223,8 @@ fn rotate(dir: &Path, finish: bool, local: &LocalChangeArgs) -> Result<()> {
         write(&path, format!("{}{trusted}", issued.certificate).as_bytes(), false)?;
         write(&dir.join("ca.key"), issued.key.as_bytes(), true)?;
     }
-    let plan = format!("{file} has both the new and the old authority, and ca.key is the new key");
+    let plan = format!("add a new authority to {file}, keep the old one, and replace ca.key");
     local.report(&plan, json!({ "authorities": file, "next": ROTATE_HELP }), || {
-        format!("{ROTATE_HELP}\nStep 1 is done in {}.", dir.display())
+        format!("{ROTATE_HELP}\nThe files of step 1 are written. Now copy {file}.")
     })
 }

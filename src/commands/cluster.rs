@@ -220,7 +220,7 @@ async fn members(common: &ClusterArgs) -> Result<()> {
     }
     for (id, m) in &s.members {
         let votes = if s.voters.contains(id) { "voter" } else { "learner" };
-        let admitted = if m.admitted { "" } else { ", not admitted yet" };
+        let admitted = if m.admitted { "" } else { ", cannot own workloads yet" };
         println!("{:12} {:8} {id:>4} {votes:7} {}{admitted}", m.name, m.region, m.address);
     }
     println!("as seen by {}, which has applied the control log up to entry {}", s.name, s.applied);
@@ -239,7 +239,7 @@ async fn change(args: &MemberArgs, change: MembershipChange) -> Result<()> {
 
 async fn snapshot(args: &MemberArgs) -> Result<()> {
     let cluster = args.common.open()?;
-    let plan = format!("{} takes a snapshot and compacts its control log", args.name);
+    let plan = format!("snapshot and compaction of the control log on {}", args.name);
     if args.plan {
         cluster.require_member(&args.name).await?;
         return emit_field(args.common.output, "plan", &plan);

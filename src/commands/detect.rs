@@ -30,7 +30,7 @@ const PROGRESS_INTERVAL: Duration = Duration::from_millis(100);
 const AFTER_HELP: &str = "\
 Reads Zeek (TSV and JSON), Suricata EVE, syslog with sshd, sudo and su, Windows events, OCSF, JSON
 Lines and CSV, in any combination. Malformed records are quarantined, counted and reported. Sigma
-rules apply from the first event. The models apply after training on 2,000 benign rows, or
+rules apply from the first event. The models apply after training on 2,000 benign events, or
 immediately with --baseline or --model.
 
 Examples:

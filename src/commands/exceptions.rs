@@ -32,7 +32,6 @@ Examples:
 /// Default lifetime of an exception. Exceptions expire so that they get reviewed.
 const DEFAULT_LIFETIME: &str = "30d";
 
-/// Maximum number of findings listed in the preview of an exception's effect.
 const MAX_PREVIEW_FINDINGS: usize = 5;
 
 #[derive(Subcommand)]
@@ -291,7 +290,7 @@ fn format_exception(one: &ExceptionStatus) -> String {
         ),
     };
     let last =
-        if verdicts + partly > 0 { format!(", last at {}", time(last)) } else { String::new() };
+        if verdicts + partly > 0 { format!(", last match {}", time(last)) } else { String::new() };
     let by = if exception.by.is_empty() { String::new() } else { format!(", by {}", exception.by) };
     format!(
         "{id}  {}\n  {}{}\n  {ends} {}; {summary}{last}\n",

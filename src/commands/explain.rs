@@ -18,7 +18,7 @@ use std::process::ExitCode;
 
 const AFTER_HELP: &str = "\
 Examples:
-  watchfire explain 3f2a9c            show votes, rules, features and what would make it benign
+  watchfire explain 3f2a9c            show scores, rules, features and what would make it benign
   watchfire explain --verify 3f2a9c   also reproduce the scores with the stored models
   watchfire explain 3f2a9c --cluster watchfire-cluster/operator.toml   a cluster's finding";
 

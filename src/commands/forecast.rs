@@ -220,7 +220,7 @@ pub fn run(arguments: &Arguments) -> Result<()> {
     if to_terminal {
         return output::print_forecasts(&results, all);
     }
-    eprintln!("forecast {all} series ({weak} with low confidence), {critical} critical windows");
+    eprintln!("{all} series forecast ({weak} with low confidence), {critical} critical windows");
     Ok(())
 }
 
@@ -307,7 +307,7 @@ fn run_backtest(
 fn print_critical(out: &mut impl Write, scores: &WindowScores, grid: Grid) -> Result<()> {
     writeln!(out, "\nCritical windows: predicted ones that were correct, real ones that were")?;
     writeln!(out, "found, median advance warning (lead), and precision / recall / F1 by step")?;
-    writeln!(out, "method       correct/all   found/all     F1     lead steps P / R / F1")?;
+    writeln!(out, "method       correct/all   found/all     F1     lead   by step: P / R / F1")?;
     let share = |value: Option<f64>| value.map_or("-".into(), |v| format!("{v:.2}"));
     for (name, tally) in [("forecast", &scores.forecast), ("last season", &scores.last_season)] {
         let hours = f64::from(grid.step_secs()) / 3_600.0;
@@ -315,7 +315,7 @@ fn print_critical(out: &mut impl Write, scores: &WindowScores, grid: Grid) -> Re
         let step_scores = [tally.step_precision(), tally.step_recall(), tally.step_f1()];
         writeln!(
             out,
-            "{name:<12} {:>11} {:>11} {:>6} {:>8} {:>16}",
+            "{name:<12} {:>11} {:>11} {:>6} {:>8} {:>21}",
             format!("{}/{}", tally.windows_right, tally.windows),
             format!("{}/{}", tally.episodes_found, tally.episodes),
             share(tally.f1()),

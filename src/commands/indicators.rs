@@ -70,7 +70,6 @@ pub struct ListStoreArgs {
 }
 
 impl ListStoreArgs {
-    /// Calls `edit` with the selected indicator lists.
     fn edit<T>(&self, edit: impl FnOnce(&IndicatorLists) -> Result<T>) -> Result<T> {
         self.store.edit(LISTS, |state| edit(&IndicatorLists::new(&state_dir(state))))
     }

@@ -137,7 +137,7 @@ fn print_change(change: &LabelEffect) {
     let describe = |j: Option<(f32, bool)>| match j {
         Some((score, true)) => format!("anomalous ({score:.2})"),
         Some((score, false)) => format!("benign ({score:.2})"),
-        None => "decided by rules".to_owned(),
+        None => "none (rules decide)".to_owned(),
     };
     println!(
         "    model result for this event alone: {} without labels, {} with labels",

@@ -25,7 +25,6 @@ Examples:
   watchfire learning set --hours 168    retrain once a week
   watchfire learning month              simulate a month, without a cluster";
 
-/// Interval between status requests while waiting for a cycle.
 const POLL_INTERVAL: Duration = Duration::from_millis(500);
 
 #[derive(Subcommand)]

@@ -52,6 +52,10 @@ pub fn show(bundle: &Value) {
     for (class, models) in bundle["classes"].as_object().into_iter().flatten() {
         let kinds: Vec<&str> =
             models["models"].as_array().into_iter().flatten().filter_map(Value::as_str).collect();
-        println!("  {class:15} {:>7} rows: {}", models["rows"], kinds.join(", "));
+        println!(
+            "  {class:15} {:>7} training rows; detectors: {}",
+            models["rows"],
+            kinds.join(", ")
+        );
     }
 }

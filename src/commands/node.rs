@@ -145,7 +145,7 @@ fn reloadable_rules(config: &NodeConfig) -> Result<ReloadableRules> {
         // Cluster-wide documents must not prevent a node from starting. Set them aside; they are
         // then validated again one by one.
         Err(reason) if DocumentStore::open(&config.data).quarantine_all()? > 0 => {
-            tracing::error!(%reason, "cannot load shared rules or indicators; set aside for now");
+            tracing::error!(%reason, "starting without shared rules and indicators: load failed");
             ReloadableRules::new(Box::new(load))
         }
         read => read,

@@ -351,7 +351,6 @@ fn warn_unreachable(missing: &std::collections::BTreeMap<String, String>) {
     }
 }
 
-/// Describes a channel in two or three lines.
 fn format_channel(view: &ChannelView) -> String {
     let (name, kind, destination) = (&view.name, &view.kind, visible(&view.destination));
     let severity = view.filter.severity.map_or_else(|| "any".into(), severity_name);
@@ -367,7 +366,7 @@ fn format_channel(view: &ChannelView) -> String {
         .last
         .as_deref()
         .map_or("no deliveries yet".into(), |at| format!("last delivery at {at}"));
-    _ = write!(text, "  {last}, by {}", status.node);
+    _ = write!(text, "  {last}; sending node: {}", status.node);
     if status.waiting > 0 {
         _ = write!(text, "; {} pending", status.waiting);
     }

@@ -25,7 +25,7 @@ Examples:
   watchfire region drain us --plan         preview the moves
   watchfire region drain us                empty the region before maintenance
   watchfire region failback us             resume the region; its workloads return
-  watchfire region isolate us              fail over, and let its nodes own no workloads
+  watchfire region isolate us              fail over, and deny its nodes all workloads
 
 Exit codes: 0 done, 1 failed, moves are still pending, or a region is unhealthy.";
 
@@ -72,7 +72,7 @@ fn format_region(region: &str, status: &RegionStatus) -> String {
     };
     let order = status.order.map_or_else(|| "-".into(), |order| order.to_string());
     format!(
-        "{region:10} {:8} {:8} {:>5} {:>5} {:>9} {last_contact:>9}  {order}\n",
+        "{region:10} {:8} {:8} {:>14} {:>5} {:>9} {last_contact:>9}  {order}\n",
         yes_no(status.serving),
         yes_no(status.durable),
         status.home,
@@ -94,7 +94,8 @@ async fn status(common: &ClusterArgs) -> Result<ExitCode> {
 
 fn text(status: &RegionsStatus) -> String {
     let mut text =
-        "region     serving  durable   home owned  unserved last seen  directive\n".to_owned();
+        "region     serving  durable  home workloads owned  unserved last seen  directive\n"
+            .to_owned();
     text.extend(status.regions.iter().map(|(name, region)| format_region(name, region)));
     let leads = if status.leads { "the leader" } else { "which is not the leader" };
     text +=

@@ -25,7 +25,7 @@ Examples:
   watchfire respond plan \"block address\" --finding ID   preview the actions
   watchfire respond run \"block address\" --finding ID
   watchfire respond list                 list runs and pending approvals
-  watchfire respond approve RUN          answer a prompt; also reject, done or again
+  watchfire respond approve RUN          approve a waiting step (other answers: reject, done, again)
   watchfire respond undo RUN             stop a run and undo its actions
   watchfire respond stop-all             stop all responses until `resume`";
 
@@ -273,7 +273,6 @@ fn format_run_details(run: &RunDetail) -> String {
     text
 }
 
-/// Formats a playbook's planned steps, one per line.
 pub fn format_plan(plan: &PlaybookPlan, indent: &str) -> String {
     let steps = plan.steps.iter().map(|step| format!("{indent}{}\n", visible(step)));
     let problems =

@@ -218,7 +218,8 @@ impl LogReport {
 
     fn print(&self) {
         let Self { log, durability, scored_by, unrecognised } = self;
-        let by: Vec<String> = scored_by.iter().map(|(n, events)| format!("{n} {events}")).collect();
+        let by: Vec<String> =
+            scored_by.iter().map(|(n, events)| format!("{events} on {n}")).collect();
         let now = match (log.analyzed(), log.duplicates) {
             (0, _) => "nothing new".to_owned(),
             (_, 0) => by.join(", "),

@@ -218,7 +218,6 @@ pub fn simulated_experiments() -> Vec<ExperimentInfo> {
     all.filter(|known| !known.worlds.is_empty()).collect()
 }
 
-/// Loads an experiment from a file or by built-in name.
 fn load_experiment(name_or_path: &str) -> Result<Experiment> {
     let text = match library::find(name_or_path) {
         Some(text) if !Path::new(name_or_path).exists() => text.to_owned(),

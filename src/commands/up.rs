@@ -81,7 +81,6 @@ fn parse_millis(text: &str) -> Result<u64, String> {
     if ms > 1_000 { Err("must be at most 1000ms".into()) } else { Ok(ms) }
 }
 
-/// The configuration and state of a node to start.
 struct PlannedNode {
     name: String,
     region: String,

@@ -55,11 +55,12 @@ async fn list(common: &ClusterArgs) -> Result<ExitCode> {
         print_json(&json!({ "workloads": all, "unreachable": status.unreachable }))?;
     } else {
         let mut text =
-            "workload shards home     failover owner           epoch active\n".to_owned();
+            "workload shards home region  failover region  owner           epoch active\n"
+                .to_owned();
         for (number, w) in all {
             let (owner, acts) = (w.owner.as_deref().unwrap_or("none"), yes_no(w.served));
             text += &format!(
-                "{number:>8} {:>6} {:8} {:8} {owner:12} {:>8} {acts}\n",
+                "{number:>8} {:>6} {:12} {:16} {owner:12} {:>8} {acts}\n",
                 w.shards, w.home, w.failover, w.epoch
             );
         }

@@ -18,7 +18,6 @@ pub enum UiCommand {
     Seek(PlaybackCommand),
 }
 
-/// The detail view of an incident.
 pub struct IncidentDetail {
     pub id: String,
     pub lines: Vec<String>,

@@ -17,7 +17,6 @@ use tokio::runtime::Runtime;
 use tokio::sync::mpsc::{UnboundedReceiver, UnboundedSender, unbounded_channel};
 use tokio::time::sleep;
 
-/// A request from the UI to the cluster.
 pub enum ConsoleRequest {
     Explain(FindingId),
     /// Apply a triage update to findings. The string describes the update for the status line.
@@ -26,7 +25,6 @@ pub enum ConsoleRequest {
     SetExceptions(Vec<FindingId>, bool, Box<ConsoleRequest>),
 }
 
-/// The response to a [`ConsoleRequest`].
 pub enum ConsoleResponse {
     /// The rendered explanation of a finding.
     Explanation(FindingId, String),

@@ -7,10 +7,8 @@ use std::io::{BufRead as _, BufReader, Write as _};
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
-/// Interval between snapshots during playback.
 const PLAYBACK_INTERVAL: Duration = Duration::from_millis(250);
 
-/// Appends snapshots to a recording.
 pub struct Recorder {
     path: PathBuf,
     file: File,

@@ -36,7 +36,6 @@ impl Row {
     }
 }
 
-/// Returns the column header and the rows of a page.
 pub fn rows(snapshot: &Snapshot, page: usize) -> (String, Vec<Row>) {
     match page {
         0 => ("Needs attention, most urgent first".into(), attention_queue(snapshot)),
@@ -49,12 +48,11 @@ pub fn rows(snapshot: &Snapshot, page: usize) -> (String, Vec<Row>) {
             let header = "node           region   role       serving   durable ";
             (header.into(), cluster(snapshot))
         }
-        4 => (" bundle stage         used by  last step".into(), bundles(snapshot)),
+        4 => (" bundle stage           nodes  last step".into(), bundles(snapshot)),
         _ => (format!("{:>6}  {:20}  user, action", "entry", "time"), audit(snapshot)),
     }
 }
 
-/// Summarizes the number of items that need attention.
 pub fn headline(snapshot: &Snapshot) -> (Urgency, String) {
     let all = attention_queue(snapshot);
     let count = |urgency| all.iter().filter(|row| row.urgency == urgency).count() as u64;

@@ -6,7 +6,6 @@ use learning::evaluation::units::ScoredUnits;
 use std::fmt::Write as _;
 use std::path::Path;
 
-/// Scored rows with their names and labels.
 pub struct EvaluationOutcome<'a> {
     pub rows: Vec<String>,
     /// Whether each row belongs to the positive (attack) class.
@@ -38,7 +37,8 @@ impl EvaluationOutcome<'_> {
     pub fn print(&self, seed: u64) -> Result<()> {
         let (scores, positive) = (self.scored.scores.as_slice(), self.positive.as_slice());
         let positives = positive.iter().filter(|p| **p).count();
-        println!("{} rows, {positives} of them {}", positive.len(), self.label);
+        let (rows, label) = (positive.len(), self.label);
+        println!("{rows} rows, {positives} labelled {label}; 95% confidence intervals in brackets");
         let estimate = RankingMetrics::from_scores(scores, positive)?;
         let (low, high) = bootstrap_interval(scores, positive, seed)?;
         let measure = |name: &str, selected: fn(&RankingMetrics) -> f64| {

@@ -10,9 +10,10 @@ use std::path::{Path, PathBuf};
 use std::time::Instant;
 
 const AFTER_HELP: &str = "\
-Each line is a session: event numbers or names, separated by spaces. Rows are numbered from 0,
-first the normal file and then the abnormal one. `score` measures how unexpected the session's least
-likely event is. `sequence` is how rarely normal sessions score as high: 3 means 1 in 10^3.";
+Each line is a session: event numbers or names, separated by spaces. The --scores file has a row per
+session, numbered from 0: first the normal file, then the abnormal one. Its `score` column measures
+how unexpected the session's least likely event is.
+The `sequence` column is how rarely normal sessions score as high: 3 means 1 in 10^3.";
 
 #[derive(clap::Args)]
 #[command(after_help = AFTER_HELP)]

@@ -224,7 +224,6 @@ fn classify(
     Ok(Some((0..scored.len()).map(name).collect::<Result<_, _>>()?))
 }
 
-/// Recognizes the benign label in a table's cells.
 struct BenignLabel<'a> {
     expected: &'a str,
     /// Whether the table contains the exact spelling, in which case other spellings are different
@@ -276,7 +275,6 @@ fn warn_non_numeric(path: &Path, lines: &[u64]) {
     }
 }
 
-/// The rows to score, as a feature block or as flow events.
 enum TestRows {
     Table(Box<Block>),
     Flows(Vec<Arc<EventBatch>>),

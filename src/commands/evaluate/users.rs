@@ -16,9 +16,9 @@ const AFTER_HELP: &str = "\
 The directory contains one NAME.txt per account, with one command per line, in blocks of 100. The
 labels are CSV: `user,block,masquerader`. The first 50 blocks of each account are clean and used
 for training. Later blocks are scored in order, up to the account's last labelled block. A block
-that resembles the owner's is added to the training data, whatever its label. Only labelled ones are
-reported, in rows named `user:block`. The higher `score` is, the more likely another user typed the
-block. `users` is how rarely clean blocks score as high: 3 means 1 in 10^3.";
+that resembles the owner's is added to the training data, whatever its label. The --scores file has
+a row `user:block` per labelled block. The higher its `score` column, the more likely another user
+typed the block. The `users` column is how rarely clean blocks score as high: 3 means 1 in 10^3.";
 
 #[derive(clap::Args)]
 #[command(after_help = AFTER_HELP)]

@@ -156,7 +156,7 @@ pub fn run(arguments: &Arguments, rule: &WindowRule) -> Result<()> {
         std::fs::write(path, text).with_context(|| path.display().to_string())?;
     }
     if arguments.output.is_none() {
-        println!("Forecast from the counts of {} before {}:", visible(&origin), time(end));
+        println!("Forecast from the counts stored in {} before {}:", visible(&origin), time(end));
         if !results.is_empty() {
             print_forecasts(&results, results.len())?;
         }
@@ -214,7 +214,6 @@ fn no_data_message(query: &OutlookQuery, origin: &str) -> String {
     )
 }
 
-/// Describes the inputs of the capacity calculation.
 fn describe_costs(
     args: &FindingForecastArgs,
     costs: &UnitCosts,

@@ -14,13 +14,16 @@ const MAX_NAME_WIDTH: usize = 48;
 
 const MAX_SERIES: usize = 40;
 
-/// Prints a table of the forecasts and their critical windows.
 pub fn print_forecasts(results: &[SeriesForecast], series_count: usize) -> Result<()> {
     let mut out = std::io::stdout().lock();
     let shown = &results[..results.len().min(MAX_SERIES)];
     let names = shown.iter().map(|result| visible(&result.window.name()).chars().count());
     let width = names.max().unwrap_or_default().clamp(8, MAX_NAME_WIDTH);
-    writeln!(out, "{:<width$} exp. total peak up to peak time            methods", "series")?;
+    writeln!(
+        out,
+        "{:<width$}  expected total  peak (upper bound)  peak time             methods",
+        "series"
+    )?;
     for result in shown {
         let forecast = &result.forecast;
         let total = forecast.sum(0..forecast.mean.len(), 0.0).expected;
@@ -31,7 +34,7 @@ pub fn print_forecasts(results: &[SeriesForecast], series_count: usize) -> Resul
         let at = result.window.format_time(result.series.grid(), forecast.time(peak));
         let [total, peak] =
             [total, high.get(peak).copied().unwrap_or_default()].map(format_compact);
-        writeln!(out, "{name:<width$} {total:>10} {peak:>10} {at:<20} {}", result.methods())?;
+        writeln!(out, "{name:<width$} {total:>15} {peak:>19}  {at:<20}  {}", result.methods())?;
         for note in notes(result) {
             writeln!(out, "  {note}")?;
         }
@@ -47,8 +50,8 @@ pub fn print_forecasts(results: &[SeriesForecast], series_count: usize) -> Resul
     }
     writeln!(
         out,
-        "\n{:<width$} {:<20} {:<20} {:>6} {:>9} {:>9}",
-        "critical", "from", "to", "prob.", "expected", "up to"
+        "\ncritical windows:\n{:<width$} {:<20} {:<20} {:>6} {:>9} {:>9}",
+        "series", "from", "to", "prob.", "expected", "up to"
     )?;
     for (result, window) in windows.iter().take(MAX_WINDOWS) {
         let (name, from, to) =

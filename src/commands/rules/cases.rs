@@ -41,7 +41,7 @@ pub enum CaseRecords {
 pub struct TestCase {
     /// The file that defines the case.
     pub file: String,
-    /// The name of the case within its file, such as `fires 2`.
+    /// The name of the case within its file, such as "`fires` case 2".
     pub name: String,
     /// The rule's title or ID.
     pub rule: String,
@@ -84,7 +84,7 @@ fn parse_cases(file: &str, text: &str) -> Result<Vec<TestCase>> {
         let kinds = [(Expectation::Fires, "fires", fires), (Expectation::Quiet, "quiet", quiet)];
         for (expected, word, items) in kinds {
             for (index, item) in items.iter().enumerate() {
-                let name = format!("{word} {}", index + 1);
+                let name = format!("`{word}` case {}", index + 1);
                 let text = expand_item(item).with_context(|| format!("{rule}: {name}"))?;
                 cases.push(TestCase {
                     file: file.to_owned(),
@@ -233,7 +233,10 @@ mod tests {
     fn invalid_case_error_names_its_location() {
         for (yaml, expected) in [
             ("- rule: a\n  fire: []\n", "unknown field `fire`"),
-            ("- rule: a\n  quiet: [{EventID: 1}, 7]\n", "a: quiet 2: a record must be a mapping"),
+            (
+                "- rule: a\n  quiet: [{EventID: 1}, 7]\n",
+                "a: `quiet` case 2: a record must be a mapping",
+            ),
             ("- rule: a\n  fires: [{times: 2, records: {}}]\n", "requires `record`"),
             ("- rule: a\n  fires: [{times: 900000, record: x}]\n", "more than 100000 records"),
         ] {

@@ -69,7 +69,6 @@ struct RecordExcerpt {
     fields: Vec<(String, String)>,
 }
 
-/// The record that has come closest to matching so far.
 struct ClosestRecord {
     closeness: f32,
     log: String,
@@ -151,7 +150,7 @@ fn print_matches(summary: &MatchSummary, counted: &[(String, String)]) {
         println!("  records matching {title}: {}", summary.counted.get(id).unwrap_or(&0));
     }
     if !counted.is_empty() && summary.matches == 0 {
-        println!("To see why too few records match, run this command for one of the rules above.");
+        println!("The correlation did not fire. Run this command for each rule listed above.");
     }
 }
 

@@ -17,7 +17,6 @@ const MAX_TITLES: usize = 5;
 
 const SHIPPED: &str = "shipped";
 
-/// Prefix of the file names of added rules.
 const ADDED_PREFIX: &str = "added:";
 
 pub struct RuleLibrary {
@@ -83,7 +82,6 @@ impl RuleLibrary {
         correlations.any(|it| self.rules.correlated_rules(it.id).any(|rule| rule.id == id))
     }
 
-    /// Returns the text of a loaded rule file.
     pub fn text(&self, file: &str) -> &str {
         let supplied = self.files.iter().map(|(name, text)| (name.as_str(), text.as_str()));
         let mut all = supplied.chain(PACK.iter().copied());

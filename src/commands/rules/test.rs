@@ -54,7 +54,6 @@ pub struct Arguments {
     json: bool,
 }
 
-/// The result of one test case.
 pub struct CaseOutcome {
     pub case: TestCase,
     /// The rule's title, or `None` if the rule was not found.
@@ -62,7 +61,6 @@ pub struct CaseOutcome {
     pub failure: Option<String>,
 }
 
-/// A rule set and its test cases.
 struct Suite {
     rules: RuleSet,
     cases: Vec<TestCase>,

@@ -21,7 +21,6 @@ use std::time::{Duration, Instant};
 
 const MAX_FAILURE_REPORTS: usize = 10;
 
-/// Interval between checks of an experiment's stop conditions.
 const STOP_CHECK_INTERVAL: Duration = Duration::from_millis(100);
 
 pub fn run(arguments: &Run) -> Result<RunVerdict> {
@@ -79,7 +78,6 @@ pub fn explore(arguments: &ExploreArgs) -> Result<RunVerdict> {
     })
 }
 
-/// Returns the built-in exploration experiment for `world`.
 fn exploration(world: WorldKind) -> Result<Experiment> {
     match world {
         WorldKind::Virtual => load_experiment("explore"),
@@ -314,7 +312,7 @@ pub fn print_summary(
         SOMETIMES.iter().filter(|(id, _)| is_observable(id, experiment.world)).collect();
     let reached = goals.iter().filter(|(id, _)| campaign.sometimes.contains_key(id)).count();
     println!(
-        "  coverage goals reached: {reached} of {} (`sometimes` lists the required ones)",
+        "  coverage goals reached: {reached} of {} (the `sometimes` setting makes a goal required)",
         goals.len()
     );
     for (goal, description) in goals {
@@ -342,7 +340,7 @@ pub fn mutants(arguments: &MutantsArgs) -> Result<RunVerdict> {
     let fits = |m: &&Mutant| m.name().to_lowercase().contains(&arguments.name.to_lowercase());
     let threads = std::thread::available_parallelism().map_or(1, usize::from);
     let (mut caught, mut all) = (0, 0);
-    println!("mutant                   class     seed of   max  by    description");
+    println!("mutant                   class    caught at seed  invariant  description");
     for mutant in Mutant::ALL.iter().filter(fits) {
         let max_seeds = arguments.seeds.unwrap_or_else(|| mutant.seeds());
         let experiment = match mutant.world() {
@@ -360,7 +358,7 @@ pub fn mutants(arguments: &MutantsArgs) -> Result<RunVerdict> {
             None => ("-".into(), "-"),
         };
         let (name, description) = (mutant.name(), mutant.description());
-        println!("{name:24} {class:7} {seed:>6} of {max_seeds:>5}  {by:5} {description}");
+        println!("{name:24} {class:7} {seed:>6} of {max_seeds:>5}  {by:10} {description}");
         if let Some((_, run)) = found.caught_by.as_ref().filter(|_| arguments.shrink) {
             let started = Instant::now();
             if let Some(small) = shrink::shrink(&run.plan, experiment, MAX_SHRINK_RUNS) {

@@ -114,7 +114,6 @@ pub fn run(
     Ok(verdict)
 }
 
-/// Runs a report's plan again.
 pub fn again(plan: &Plan, experiment: &Experiment, older: Option<PathBuf>) -> Result<One> {
     let older = older.as_deref().map(resolve_program).transpose()?;
     let unlimited = StopLimits {
@@ -126,7 +125,6 @@ pub fn again(plan: &Plan, experiment: &Experiment, older: Option<PathBuf>) -> Re
     Ok(check_run(plan, experiment, result, &mut HarnessStats::default()))
 }
 
-/// Returns a flag that is set when a stop signal arrives.
 fn interrupt_flag() -> Arc<AtomicBool> {
     let stop = Arc::new(AtomicBool::new(false));
     let flag = Arc::clone(&stop);
@@ -163,7 +161,7 @@ fn run_plan(
         }
         let (now, end) = (*now as f64 / 1e6, *end as f64 / 1e6);
         let faults = if faults.is_empty() { "-".to_owned() } else { faults.join(", ") };
-        bar.set_message(format!("seed {seed}: {phase}, {now:.0} of {end:.0} s, faults: {faults}"));
+        bar.set_message(format!("seed {seed}: {phase}, {now:.0} of {end:.0} s, active: {faults}"));
         bar.tick();
     };
     let executable = std::env::current_exe().unwrap_or_else(|_| "watchfire".into());
@@ -194,7 +192,6 @@ fn check_run(
     One::evaluate(plan, experiment, result.outcome)
 }
 
-/// Keeps a run's directory, unless the run passed.
 fn retain_unless_passed(dir: PathBuf, verdict: RunVerdict, stats: &mut HarnessStats) -> Result<()> {
     if verdict == RunVerdict::Pass {
         std::fs::remove_dir_all(&dir)
@@ -225,7 +222,6 @@ fn mean(all: &[Duration]) -> f64 {
     all.iter().sum::<Duration>().as_secs_f64() / all.len().max(1) as f64
 }
 
-/// Reports which faults this host supports.
 pub fn probe(json: bool) -> Result<RunVerdict> {
     let all = probe::all();
     if json {

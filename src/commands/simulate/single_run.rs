@@ -109,7 +109,6 @@ fn replay_real(file: &RunReport, arguments: &ReplayArgs) -> Result<RunVerdict> {
     Ok(verdict)
 }
 
-/// Prints the first entry of the report's timeline that differs in `run`.
 fn print_first_difference(file: &RunReport, run: &Run) {
     for line in &file.timeline {
         let now = run.journal.entries.get(line.index);
@@ -150,11 +149,11 @@ fn show(plan: &Plan, entries: &[JournalEntry], until: u64, arguments: &ReplayArg
 }
 
 fn show_states(states: &[NodeState]) {
-    println!("\nnode         state     term  applied  active findings");
+    println!("\nnode         state     term  applied  workloads  findings");
     for NodeState { name, lifecycle, term, applied, acting, findings, leads, .. } in states {
         let leader = if *leads { "  leader" } else { "" };
         println!(
-            "{name:12} {lifecycle:7} {term:>6} {applied:>8} {acting:>7} {findings:>8}{leader}"
+            "{name:12} {lifecycle:7} {term:>6} {applied:>8} {acting:>10} {findings:>9}{leader}"
         );
     }
 }

@@ -17,7 +17,6 @@ const RECORD: &str = ".up-options";
 /// The top-level keys that are derived from the options.
 const KEYS: [&str; 6] = ["listen", "seeds", "votes", "profile", "wan_ms", "nodes"];
 
-/// The configuration files in a cluster's directory.
 pub struct ConfigFiles {
     directory: PathBuf,
     record: Table,
@@ -40,7 +39,10 @@ impl ConfigFiles {
                 let previous = self.record.get(name).and_then(Value::as_table);
                 let (text, replaced) = merge(&existing, previous, &desired);
                 for change in replaced {
-                    eprintln!("watchfire: {}: the options given to `up` {change}", path.display());
+                    eprintln!(
+                        "watchfire: {}: your edit is lost: the options {change}",
+                        path.display()
+                    );
                 }
                 if text != existing {
                     write(&path, text.as_bytes(), false)?;

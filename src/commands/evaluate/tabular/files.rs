@@ -14,7 +14,6 @@ use std::sync::Arc;
 /// The columns that identify a table as a flow log.
 const FLOW_COLUMNS: [&str; 4] = ["ts", "id.orig_h", "id.resp_h", "proto"];
 
-/// A table file and its parsed cells.
 pub struct TableFile {
     bytes: Vec<u8>,
     pub sheet: Sheet,
@@ -140,10 +139,10 @@ pub fn events(table: &TableFile, path: &Path) -> Result<Vec<Arc<EventBatch>>> {
     let lines = batches.iter().flat_map(|b| &b.events).map(|e| e.position.line);
     let rows = (0..table.sheet.len()).map(|r| table.sheet.line(r));
     if let Some((_, row)) = lines.clone().zip(rows).find(|(event, row)| event != row) {
-        bail!("{}: line {row} is not a flow, but the table has Zeek conn columns", path.display());
+        bail!("{}: line {row} cannot be read as a Zeek conn record", path.display());
     }
     if lines.count() != table.sheet.len() {
-        bail!("{}: some rows are not flows, but the table has Zeek conn columns", path.display());
+        bail!("{}: some rows cannot be read as Zeek conn records", path.display());
     }
     Ok(batches)
 }

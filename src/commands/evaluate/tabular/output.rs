@@ -37,10 +37,10 @@ pub fn summary(e: &Evaluation) -> Result<String, std::fmt::Error> {
     writeln!(out, "{} rows: {benign} benign, {attacks} attacks", benign + attacks)?;
     writeln!(
         out,
-        "{:<10} {:>6} {:>15} {:>7} {:>10} | at {}: {:>7} {:>15} {:>7}",
+        "{:<10} {:>6} {:>15} {:>7} {:>10} | budget {}: {:>7} {:>15} {:>7}",
         "", "AUC", "95% interval", "PR-AUC", "TPR@1%FPR", e.budget, "FPR", "95% interval", "TPR"
     )?;
-    let pad = " ".repeat(e.budget.to_string().len() + 4);
+    let pad = " ".repeat(e.budget.to_string().len() + 8);
     for s in &e.scorers {
         let (low, high) = Confusion::wilson(s.confusion.false_alarms, s.confusion.benign);
         let ranking = match &s.ranking {
@@ -73,15 +73,14 @@ pub fn summary(e: &Evaluation) -> Result<String, std::fmt::Error> {
     if e.repeats != (0, 0) {
         writeln!(
             out,
-            "repeats: {} benign rows and {} attacks were not scored separately, because their \
-             source had already repeated them {REPEAT_LIMIT} times",
+            "repeats: {} benign rows and {} attacks were not scored separately, because each \
+             followed {REPEAT_LIMIT} or more similar rows from the same source",
             e.repeats.0, e.repeats.1
         )?;
     }
     Ok(out)
 }
 
-/// Formats the results of checking the explanations of flagged rows.
 pub fn reasons(r: &Faithfulness) -> Result<String, std::fmt::Error> {
     let mut out = String::new();
     writeln!(out, "explanations of {} flagged rows:", r.rows)?;
@@ -97,11 +96,10 @@ pub fn reasons(r: &Faithfulness) -> Result<String, std::fmt::Error> {
         r.named, r.random
     )?;
     let (stated, flipped) = (r.stated, r.flipped);
-    writeln!(out, "  changes that should make a row benign: {stated} found, {flipped} worked")?;
+    writeln!(out, "  {stated} suggest a change to make the row benign; {flipped} changes work")?;
     Ok(out)
 }
 
-/// Reports how many of the detected attacks were classified with their true label.
 pub fn classification_summary(
     names: &[Option<ClassProbability>],
     labels: &[&str],
@@ -116,8 +114,8 @@ pub fn classification_summary(
     let correct = detected.iter().filter(|(name, label)| name == label).count();
     let unknown = detected.iter().filter(|(name, _)| *name == UNKNOWN).count();
     format!(
-        "classified: {correct} of {} detected attacks got their true label, {unknown} are \
-         {UNKNOWN}\n",
+        "classified: {correct} of {} detected attacks got their true label, {unknown} got the \
+         label `{UNKNOWN}`\n",
         detected.len()
     )
 }
