@@ -44,7 +44,7 @@ impl TracesConfig {
             return Err(format!("invalid URL {:?}: expected http://HOST:4318", self.endpoint));
         }
         if !(0.0..=1.0).contains(&self.share) {
-            return Err(format!("`share` must be between 0 and 1, but is {}", self.share));
+            return Err(format!("`share` (sampling ratio) must be 0 to 1, not {}", self.share));
         }
         Ok(())
     }

@@ -32,7 +32,6 @@ use traffic::writers::{Writer, ZeekLog};
 /// Number of rows that the benchmark's models are trained on.
 const TRAINING_ROWS: usize = 20_000;
 
-/// An error that prevents a benchmark from completing.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
     #[error(transparent)]
@@ -43,7 +42,6 @@ pub enum Error {
     Io(#[from] std::io::Error),
 }
 
-/// Benchmark parameters.
 #[derive(Clone, Debug)]
 pub struct BenchConfig {
     /// Number of connection records.
@@ -60,7 +58,6 @@ pub struct BenchConfig {
     pub rate: Option<f64>,
 }
 
-/// Benchmark results.
 #[derive(Clone, Debug, Default)]
 pub struct BenchReport {
     pub events: usize,
@@ -79,7 +76,7 @@ pub struct BenchReport {
 
 impl fmt::Display for BenchReport {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        writeln!(f, "{} connections", self.events)?;
+        writeln!(f, "input: {} generated connection records", self.events)?;
         for (stage, nanos) in &self.stages {
             writeln!(f, "  {stage:28} {nanos:8.0} ns/event on one thread")?;
         }

@@ -45,7 +45,6 @@ pub const LIVE_STALL_TIMEOUT: Duration = Duration::from_millis(60);
 /// The longest a detector may stall on finite input. A busy machine must not cost a file its votes.
 pub const FILE_STALL_TIMEOUT: Duration = Duration::from_secs(2);
 
-/// A failure of a run.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
     #[error(transparent)]
@@ -63,7 +62,6 @@ pub enum Error {
     Terminated(String),
 }
 
-/// The parameters of a detection run.
 pub struct RunRequest {
     /// The inputs, each with its size if known.
     pub inputs: Vec<(InputLocation, Option<u64>)>,

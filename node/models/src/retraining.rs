@@ -42,7 +42,6 @@ use tokio::time::timeout;
 /// The interval between saves of the samples. Each writes a few MB; a crash loses 1% of a day.
 const SAVE_INTERVAL: Duration = Duration::from_secs(900);
 
-/// The dependencies of [`Retraining`].
 pub struct RetrainingDeps {
     pub transport: Arc<Transport>,
     pub view: ControlLogReader,

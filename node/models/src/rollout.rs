@@ -60,7 +60,6 @@ use store::Store;
 use tokio::sync::Notify;
 use uploads::UploadBuffers;
 
-/// The dependencies of a [`Rollout`].
 pub struct RolloutDeps {
     /// Holds blobs and bundles.
     pub store: Arc<Store>,
@@ -77,7 +76,6 @@ pub struct RolloutDeps {
     pub losses: Losses,
 }
 
-/// The reason the rollout service stopped.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
     /// The store failed, so the node must exit.
@@ -291,7 +289,8 @@ impl rpc::Service for Rollout {
                             || can_write(Resource::Bundles).is_ok() && is_bundle(log, hash)
                     };
                     if core.deps.view.read(is_readable) != Some(true) {
-                        let reason = "only nodes may download playbooks; bundles need write access";
+                        let reason = "download denied: bundles need write access to bundles, and \
+                                      playbooks are only for nodes";
                         return Err(rpc::Error::rejected(reason));
                     }
                     return core.blobs.serve(request).await;

@@ -34,8 +34,9 @@ impl ControlLogUsage {
         let Self { unfinished_runs: runs, keys, .. } = *self;
         let runs = (runs >= RUNS_HIGH_WATER).then(|| {
             format!(
-                "{runs} playbook runs are unfinished (limit {MAX_RUNS}), so automatic runs that \
-                 need approval do not start; approve or stop some (`watchfire respond list`)"
+                "{runs} playbook runs are unfinished (limit {MAX_RUNS}); at {RUNS_HIGH_WATER} or \
+                 more, automatic runs that need approval do not start; approve or stop some \
+                 (`watchfire respond list`)"
             )
         });
         let keys = (keys >= KEYS_HIGH_WATER)

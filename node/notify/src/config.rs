@@ -111,7 +111,7 @@ impl ChannelConfig {
         let config: Self =
             serde_json::from_slice(text).map_err(|error| describe_parse_error(&error))?;
         if config.name != name {
-            return Err("the configuration belongs to another channel".into());
+            return Err("the stored configuration names another channel: add this one again".into());
         }
         config.spec.check()?;
         Ok(config)

@@ -81,7 +81,6 @@ pub struct DeliveryState {
     gone: Option<i64>,
 }
 
-/// An update to a [`DeliveryState`].
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct DeliveryUpdate {
     #[serde(rename = "threats")]
@@ -90,7 +89,6 @@ pub struct DeliveryUpdate {
     pub gone: Option<i64>,
 }
 
-/// A failure to parse a state file.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
     #[error("format {0} is from a later release; this node supports format {FORMAT}")]

@@ -48,7 +48,7 @@ impl Reporter for Notifier {
                 ([("channel", name.as_str()), ("outcome", label)], *count.unwrap_or(&0) as f64)
             })
         });
-        let help = "Delivery attempts: sent, failed and retried, or refused and dropped.";
+        let help = "Delivery attempts by outcome: sent, failed (retried) or refused (dropped).";
         out.add(("notifications_total", "counter", help), attempts);
         let gauge = |value: fn(&ChannelStatus) -> f64| {
             channels.iter().map(move |(name, status)| ([("channel", name.as_str())], value(status)))

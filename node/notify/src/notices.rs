@@ -14,7 +14,6 @@ use text::{number, span, visible};
 /// The time after which people are reminded of an ongoing incident.
 const REMINDER_INTERVAL_MS: i64 = 24 * 3_600 * 1_000;
 
-/// The reason for a notice.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum NoticeReason {
     /// The incident is new, or still active after a day.
@@ -72,7 +71,9 @@ impl IncidentNotice {
                 format!("{severity} (was {}): {title}", before.name().to_lowercase())
             }
             NoticeReason::Closed => format!("Closed: {title}"),
-            NoticeReason::Overflow(more) => format!("{more} more incidents, up to {severity}"),
+            NoticeReason::Overflow(more) => {
+                format!("{more} more incidents, up to {severity} severity")
+            }
         }
     }
 

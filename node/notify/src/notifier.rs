@@ -25,7 +25,6 @@ use std::path::PathBuf;
 use std::sync::{Arc, Mutex};
 use tokio::sync::Notify;
 
-/// The dependencies of a [`Notifier`].
 pub struct NotifierDeps {
     pub transport: Arc<Transport>,
     /// The control log.

@@ -96,7 +96,6 @@ impl ChannelResponse {
     }
 }
 
-/// The outcome of sending a message.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum SendOutcome {
     Accepted,
@@ -110,13 +109,11 @@ pub enum SendOutcome {
     Gone,
 }
 
-/// The next step in delivering a message.
 pub enum DeliveryStep {
     Send(Payload),
     Done(SendOutcome),
 }
 
-/// The context of a delivery attempt.
 #[derive(Clone, Copy, Debug)]
 pub struct DeliveryContext<'a> {
     pub now: Timestamp,

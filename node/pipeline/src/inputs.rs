@@ -58,7 +58,6 @@ pub struct ReadyBatch {
     earlier: IntakeCounts,
 }
 
-/// The result of [`Input::advance`].
 pub enum InputPoll {
     Ready,
     Idle,

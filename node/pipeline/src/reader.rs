@@ -28,7 +28,6 @@ const NOT_A_LOG: &str = "not a log in a supported format (Zeek, Suricata EVE, sy
 /// The interval between barriers, and so the work that a crash repeats.
 pub const BARRIER_INTERVAL: Duration = Duration::from_millis(500);
 
-/// The progress of an [`InputReader`].
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct ReadProgress {
     pub counts: IntakeCounts,

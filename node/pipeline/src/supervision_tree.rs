@@ -321,7 +321,7 @@ impl Node {
             own.then(|| (last.at, format!("{} {}", listed.path, last.reason)))
         });
         let last = failures.max_by_key(|(at, _)| *at);
-        last.map_or_else(|| "the supervision tree stopped".into(), |(_, reason)| reason)
+        last.map_or_else(|| "no cause was recorded".into(), |(_, reason)| reason)
     }
 
     /// Stops all actors, children first, and waits for them to exit.

@@ -99,7 +99,7 @@ fn row(s: &ScorerMetrics) -> Markup {
                 td.r { (format!("{:.4}", at.hits_at_one_percent)) }
                 td.r.soft { (interval(low.hits_at_one_percent, high.hits_at_one_percent)) }
             } @else {
-                td.r.soft colspan="5" { "requires benign rows and attacks" }
+                td.r.soft colspan="5" { "needs both benign and attack rows in the test data" }
             }
             td.r { (format!("{:.4}", s.confusion.false_rate())) }
             td.r.soft { (interval(low, high)) }

@@ -27,7 +27,7 @@ pub fn text(finding: &Finding, explained: &[ExplainedVerdict]) -> Result<String,
         writeln!(out, "\nExample {} of {total}: {summary}", n + 1)?;
         write_example(&mut out, &item.example)?;
         match &item.models {
-            ModelExplanation::Learning => writeln!(out, "  no models voted: still learning")?,
+            ModelExplanation::Learning => writeln!(out, "  no score: models were still learning")?,
             ModelExplanation::Gone => {
                 writeln!(out, "  bundle {:016x} is no longer stored", item.example.verdict.bundle)?;
             }
@@ -166,7 +166,7 @@ pub fn describe_change(change: &FeatureChange, columns: &[String]) -> String {
 
 fn write_verification(out: &mut String, verified: &Verification) -> fmt::Result {
     for (detector, stored, now, same) in &verified.scores {
-        let now = now.map_or("none".to_owned(), |s| s.to_string());
+        let now = now.map_or("no score".to_owned(), |s| s.to_string());
         let word = if *same { "identical" } else { "DIFFERENT" };
         writeln!(out, "  verify {:10} stored {stored}, now {now}: {word}", detector.name())?;
     }

@@ -169,8 +169,8 @@ fn tiles(r: &RunReport) -> Markup {
             (tile("Events", &number(v.total), &speed))
             (tile("Flagged", &number(v.flagged), &format!("{} of events", percent(v.flagged,
                 v.total))))
-            (tile("Findings", &number(r.findings.len() as u64), "per entity, class and hour"))
-            (tile("Decided by rules", &number(v.by_rules), &format!("{} by detectors",
+            (tile("Findings", &number(r.findings.len() as u64), "one per entity, attack and hour"))
+            (tile("Events decided by rules", &number(v.by_rules), &format!("{} more by detectors",
                 number(v.by_voters))))
             (tile("Missing model scores", &number(missing), if missing == 0 { "none" } else {
                 "see the Run section" }))

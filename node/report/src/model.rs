@@ -67,7 +67,6 @@ impl SourceReport {
     }
 }
 
-/// A malformed record that was quarantined.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct QuarantineExample {
     /// 1-based line number.
@@ -86,7 +85,6 @@ pub enum RunState {
     Ready,
     /// There was too little data to train on, so only rules applied.
     Learning {
-        /// Rows seen so far.
         rows: u64,
         /// Rows needed to train the first bundle.
         needed: u64,
@@ -123,7 +121,6 @@ pub struct MissingVoter {
     pub verdicts: u64,
 }
 
-/// Verdict counts of a run.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct VerdictCounts {
     /// Total verdicts, one per event.
@@ -198,7 +195,6 @@ pub struct Histogram {
     pub flagged: Vec<u64>,
 }
 
-/// Event counts for one entity.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct EntityReport {
     pub entity: Text,

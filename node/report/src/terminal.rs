@@ -38,7 +38,6 @@ const MAX_EXCEPTIONS: usize = 5;
 /// Maximum quality changes listed per source. One corrupt log can affect many fields.
 pub const MAX_QUALITY_CHANGES: usize = 8;
 
-/// Terminal output settings.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct TerminalStyle {
     /// Whether to use color and bold text: stdout is a terminal and `NO_COLOR` is unset.
@@ -184,11 +183,11 @@ fn missing_detectors(page: &mut TextPage, r: &RunReport) {
 fn suppressed(page: &mut TextPage, r: &RunReport) {
     for by in r.hidden.by.iter().take(MAX_EXCEPTIONS) {
         let verdicts = match (by.verdicts, by.partly) {
-            (0, partly) => format!("some matches in {}", plural(partly, "event", "events")),
+            (0, partly) => format!("part of the evidence in {}", plural(partly, "event", "events")),
             (all, 0) => plural(all, "event", "events"),
             (all, partly) => {
                 let (all, partly) = (plural(all, "event", "events"), number(partly));
-                format!("{all} and some matches in {partly} more")
+                format!("{all}, and part of the evidence in {partly} more,")
             }
         };
         let (id, scope, reason) = (&by.exception, visible(&by.scope), visible(&by.reason));
@@ -283,7 +282,7 @@ fn recall(page: &mut TextPage, r: &RunReport) {
             format!("{} {found} of {rows} ({})", visible(label), percent(l.found, l.rows))
         })
         .collect();
-    page.note("Labels", &format!("flagged by label: {}", parts.join(" · ")));
+    page.note("Labels", &format!("flagged per label: {}", parts.join(" · ")));
 }
 
 fn next_steps(page: &mut TextPage, r: &RunReport) {

@@ -33,7 +33,6 @@ const SAMPLE_INTERVAL: Duration = Duration::from_secs(2);
 /// slightly.
 const MAX_GROWTH: f64 = 0.05;
 
-/// Soak test parameters.
 #[derive(Clone, Debug)]
 pub struct SoakConfig {
     /// Time during which the source produces lines.
@@ -45,7 +44,6 @@ pub struct SoakConfig {
     pub seed: u64,
 }
 
-/// A sample of the progress and memory use of a soak test.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct SoakSample {
     /// Time since the start.
@@ -57,7 +55,6 @@ pub struct SoakSample {
     pub memory: f64,
 }
 
-/// Soak test results.
 #[derive(Clone, Debug, Default)]
 pub struct SoakReport {
     /// Lines written, including malformed lines and the header.
@@ -102,7 +99,7 @@ impl SoakReport {
             problems.push(format!("got {} results for {} events", self.verdicts, counts.events));
         }
         if self.samples.last().is_none_or(|l| l.backpressure_stalls == 0) {
-            problems.push("backpressure never applied: the source was too slow".into());
+            problems.push("backpressure was not tested: the log generator was too slow".into());
         }
         let (early, late) = self.growth();
         if late.is_nan() || early.is_nan() {
@@ -128,7 +125,7 @@ impl fmt::Display for SoakReport {
         )?;
         writeln!(
             f,
-            "read {} = events {} + quarantined {} + comments {}; verdicts {}",
+            "read {} = events {} + quarantined {} + comments {}; events analyzed {}",
             counts.read, counts.events, counts.quarantined, counts.comments, self.verdicts
         )?;
         let (early, late) = self.growth();

@@ -136,7 +136,10 @@ impl Reader {
                     Ok(records) => drop(self.analyze(&batch, &records).await),
                     Err(error) => {
                         // Counting the messages twice is better than blocking the stream.
-                        let error = format!("redelivered messages may be counted twice: {error}");
+                        let error = format!(
+                            "redelivered messages may be counted twice: cannot reread their \
+                             original batch: {error}"
+                        );
                         self.gateway.stats().record_error(&self.source, &error);
                         continue;
                     }

@@ -23,7 +23,9 @@ pub fn status_lines(status: &LearningStatus) -> Vec<String> {
         schedule.labels
     );
     let mode = match state.mode {
-        LearningMode::On => format!("Retraining is on: better models replace {used}. {when}"),
+        LearningMode::On => {
+            format!("Retraining is on: using {used} until new models prove better. {when}")
+        }
         LearningMode::Pinned => format!("Models are pinned: using {used}. {when}"),
         LearningMode::Paused => format!("Retraining is paused: using {used}."),
     };
@@ -74,7 +76,8 @@ pub fn class_result(it: &ClassOutcome) -> (String, Vec<String>) {
     let [rows, labelled, suspected] =
         [it.rows, it.labelled, it.suspected].map(|n| number(n as u64));
     let mut details = vec![format!(
-        "trained on {rows} events ({labelled} labelled); excluded {suspected} as possible attacks"
+        "trained on {rows} events ({labelled} labelled as false positives); excluded {suspected} \
+         as possible attacks"
     )];
     for (change, names) in [("fewer alerts", &evidence.removed), ("new alerts", &evidence.added)] {
         let names: Vec<String> = names.iter().map(|name| visible(name)).collect();
@@ -100,8 +103,8 @@ pub fn drift(it: &ClassInsight) -> (String, Vec<String>) {
     let mut moved: Vec<_> = it.features.iter().filter(|feature| feature.p_value < 0.05).collect();
     moved.sort_by(|a, b| b.distance.total_cmp(&a.distance));
     let moved: Vec<_> =
-        moved.iter().take(MAX_LISTED).map(|f| format!("{} by {:.2}", f.name, f.distance)).collect();
-    let heading = "shifted features (0 is unchanged, 1 is completely different)";
+        moved.iter().take(MAX_LISTED).map(|f| format!("{} {:.2}", f.name, f.distance)).collect();
+    let heading = "change in features since training (0 is unchanged, 1 is completely different)";
     details.extend((!moved.is_empty()).then(|| format!("{heading}: {}", moved.join(", "))));
     (line, details)
 }

@@ -14,7 +14,6 @@ use store::Store;
 use tokio::sync::Semaphore;
 use tokio::task::JoinSet;
 
-/// A node's blob store.
 pub struct BlobStore {
     store: Arc<Store>,
     permits: Semaphore,
@@ -96,7 +95,7 @@ pub async fn pull(
                     download(transport, &peer, hash, length as usize).await
                 }
                 Ok((ModelResponse::BlobSize(length), _)) => {
-                    Err(format!("{length} bytes exceed the limit of {limit}"))
+                    Err(format!("the file has {length} bytes; the limit is {limit}"))
                 }
                 Ok((ModelResponse::NotFound, _)) => Err("file not found".into()),
                 Ok((other, _)) => Err(format!("{other:?}")),

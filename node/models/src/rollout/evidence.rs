@@ -5,7 +5,7 @@ use serde_json::{Map, Value};
 /// The stored keys that need a label, in the order of display. Other keys follow as they are.
 const LABELS: [(&str, &str); 17] = [
     ("why", "reason"),
-    ("auto", "automatic"),
+    ("auto", "decided automatically"),
     ("self_test", "self-test"),
     ("by", "uploaded by"),
     ("rows", "events"),
@@ -15,9 +15,9 @@ const LABELS: [(&str, &str); 17] = [
     ("gone", "alerts no longer raised"),
     ("alarms", "alerts"),
     ("lacking", "events with missing scores"),
-    ("lacked", "before"),
+    ("lacked", "with the previous models"),
     ("micros", "µs per event"),
-    ("took", "before"),
+    ("took", "with the previous models"),
     ("batches", "batches"),
     ("late", "late batches"),
     ("classes", "event classes"),
@@ -53,8 +53,8 @@ mod tests {
     #[test]
     fn json_fields_are_labelled_and_none_is_dropped() {
         let stored = r#"{"region":"eu","why":"scoring is slow","micros":90,"took":7,"auto":true}"#;
-        let expected =
-            "reason: scoring is slow, automatic, µs per event: 90, before: 7, region: eu";
+        let expected = "reason: scoring is slow, decided automatically, µs per event: 90, \
+             with the previous models: 7, region: eu";
         assert_eq!(describe_evidence(stored), expected);
     }
 

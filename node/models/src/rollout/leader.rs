@@ -20,7 +20,7 @@ impl RolloutCore {
         reports: Vec<TrialReport>,
     ) -> Result<(), String> {
         if reports.len() > MAX_TRIALS {
-            return Err(format!("too many reports: the limit is {MAX_TRIALS}"));
+            return Err(format!("a node may send at most {MAX_TRIALS} rollout reports at once"));
         }
         let id = self.deps.view.read(|log| {
             let mut present = log.nodes().members().iter();

@@ -30,7 +30,6 @@ const COMPACTION_SLACK: u64 = 1 << 20;
 /// channel is committed.
 const ORPHAN_GRACE: Duration = Duration::from_secs(600);
 
-/// A failure to read or write delivery state.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
     #[error("{path}: {error}", path = .path.display())]

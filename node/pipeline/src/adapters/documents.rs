@@ -137,7 +137,7 @@ impl DocumentStore {
         let io = |error| Error::Io { path: path.clone(), error };
         let is_private = is_private(name);
         if !is_valid_name(name) && !is_private {
-            return Err(Error::Content { path, reason: "not supported by this release".into() });
+            return Err(Error::Content { path, reason: "unsupported kind of file".into() });
         }
         let text = decompress(compressed).map_err(io)?;
         fs::create_dir_all(path.parent().unwrap_or(&self.dir)).map_err(io)?;

@@ -29,7 +29,6 @@ const DAMAGED: &str = "damaged or unreadable parts of the file";
 
 const MAX_NAME_BYTES: usize = 64;
 
-/// A failure to read or store an indicator list.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
     #[error("{path}: {source}")]
@@ -53,11 +52,10 @@ pub enum Error {
     #[error("list {0} not found{1}")]
     Unknown(String, String),
     /// The list was written by another release or by hand.
-    #[error("{0}: unsupported list format; add it again with `watchfire indicators`")]
+    #[error("{0}: unsupported list format; remove the list and add it again")]
     Format(PathBuf),
 }
 
-/// The metadata of a stored list.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct IndicatorListInfo {
     pub name: String,

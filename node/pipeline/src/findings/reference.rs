@@ -8,7 +8,6 @@ const MIN_PREFIX_DIGITS: usize = 6;
 
 const MAX_JSON_BYTES: usize = 1 << 20;
 
-/// A failure to parse a finding reference.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
     #[error(
@@ -24,7 +23,6 @@ pub enum Error {
     TooLong(usize),
 }
 
-/// A user's reference to a finding.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum FindingRef {
     Id(FindingId),

@@ -20,7 +20,6 @@ enum ReverseState {
     Active(ReverseReader),
 }
 
-/// The result of a step of reverse reading.
 pub enum ReverseStep {
     Forward,
     More,

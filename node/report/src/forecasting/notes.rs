@@ -25,7 +25,7 @@ pub fn notes(result: &SeriesForecast) -> Vec<String> {
     let earlier: Vec<String> = earlier.map(describe_shift).collect();
     if let [.., _] = &*earlier {
         let recent = earlier[earlier.len().saturating_sub(MAX_SHIFTS)..].join("; ");
-        notes.push(format!("Level shifts: {recent}."));
+        notes.push(format!("Shifts in typical values: {recent}."));
     }
     notes.extend(
         result.strength.map(|s| describe_strength(s, result.series.grid().seasons().short)),

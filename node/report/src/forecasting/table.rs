@@ -23,7 +23,6 @@ pub const MAX_ROW_BYTES: usize = 64 << 10;
 /// many steps.
 const MIN_NUMERIC_DATE: f64 = 10_000_000.0;
 
-/// An error reading a table.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
     #[error(transparent)]

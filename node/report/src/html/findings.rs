@@ -121,7 +121,7 @@ fn indicators(label: &str, set: &Indicators) -> Markup {
                     span.soft { "and " (number(more)) " more" @if set.overflow > 0 { ", " } }
                 }
                 @if set.overflow > 0 {
-                    span.soft { (plural(set.overflow, "event", "events")) " with other values" }
+                    span.soft { (plural(set.overflow, "event", "events")) " with unlisted values" }
                 }
             }
         }
@@ -270,7 +270,7 @@ fn contributions(all: &[Contribution]) -> Markup {
         @if !all.is_empty() {
             table.reasons {
                 caption { "Contributing features" }
-                (table_head(&[Left("Feature"), Right("Share"), Left(""), Right("Observed"),
+                (table_head(&[Left("Feature"), Right("Share of score"), Left(""), Right("Observed"),
                     Left("Observed vs. baseline"), Left("Baseline")]))
                 tbody {
                     @for c in all.iter().take(MAX_CONTRIBUTIONS) {

@@ -29,7 +29,7 @@ pub(super) fn entities(r: &RunReport) -> Markup {
             } @else {
                 div.scroll { table.entities {
                     (table_head(&[Left("Entity"), Left("Kind"), Right("Events"), Right("Flagged"),
-                        Left(""), Right("Share"), Right("Max score")]))
+                        Left(""), Right("% flagged"), Right("Max score")]))
                     tbody { @for e in shown { tr {
                         th scope="row" { code { (t(&e.entity)) } }
                         td { (t(&e.kind)) }
@@ -141,7 +141,7 @@ pub(super) fn labelled(r: &RunReport) -> Markup {
                 "The table shows how many rows of each label were flagged." }
             div.scroll { table {
                 (table_head(&[Left("Label"), Right("Rows"), Right("Flagged"), Left(""),
-                    Right("Share")]))
+                    Right("% flagged")]))
                 tbody { @for (label, l) in labels { tr {
                     th scope="row" { (t(label)) }
                     td.r { (number(l.rows)) }

@@ -19,7 +19,6 @@ const MAX_STEPS: usize = 8;
 
 const MAX_STEP_CHARS: usize = 160;
 
-/// Maximum number of incidents shown in full.
 pub const MAX_DETAILED_INCIDENTS: usize = 20;
 
 /// Maximum number of further incidents that get one line each. The rest are counted.
