@@ -36,7 +36,6 @@ impl<M> SendError<M> {
     }
 }
 
-/// The reason a call returned no response.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum CallError {
     /// The actor is down, so the request was not sent.

@@ -104,7 +104,6 @@ impl std::fmt::Debug for Observation {
     }
 }
 
-/// A recorded failure of an actor.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct ActorFailure {
     /// The time since the node started.

@@ -58,7 +58,6 @@ pub enum Error {
 #[error("{0}")]
 pub struct Fatal(pub String);
 
-/// A message to a running supervisor.
 #[derive(Debug)]
 pub enum SupervisorMessage {
     /// The backoff of the restart with this ticket has elapsed. The supervisor sends it to itself.
@@ -69,7 +68,6 @@ pub enum SupervisorMessage {
     Remove(String, oneshot::Sender<Result<(), Error>>),
 }
 
-/// The startup arguments of a supervisor.
 #[derive(Debug)]
 pub struct SupervisorArgs {
     /// The supervisor's path in the directory.

@@ -44,7 +44,6 @@ impl AbandonedThreads {
     }
 }
 
-/// The outcome of a job.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum JobOutcome<Resp> {
     Done(Resp),
@@ -58,11 +57,10 @@ pub enum SubmitError<Req> {
     #[error("the worker's queue is full")]
     Full(Req),
     /// Too many threads were abandoned, or the scorer could not be created.
-    #[error("the worker has no thread")]
+    #[error("the worker's thread is stuck or failed to start")]
     Dead(Req),
 }
 
-/// The status of a worker.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct WorkerStatus {
     pub name: String,
@@ -80,7 +78,6 @@ pub type Scorer<Req, Resp> = Box<dyn FnMut(Req) -> Resp + Send>;
 type Factory<Req, Resp> = Arc<dyn Fn() -> Scorer<Req, Resp> + Send + Sync>;
 type Deliver<Resp> = Arc<dyn Fn(JobOutcome<Resp>) + Send + Sync>;
 
-/// The configuration of a [`ScoringThread`].
 pub struct WorkerConfig<Req, Resp> {
     pub name: String,
     /// The queue capacity. Further jobs are refused.

@@ -207,7 +207,6 @@ pub struct ConnectionCounts {
     pub refused: u64,
 }
 
-/// The error of a control RPC.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
     #[error("no node is reachable: {0}")]

@@ -71,7 +71,6 @@ pub struct LocalNode {
     pub is_voter: bool,
 }
 
-/// The dependencies of a [`Member`].
 pub struct MemberDeps {
     pub transport: Arc<Transport>,
     pub listener: Box<dyn Listener>,

@@ -57,7 +57,6 @@ pub type ClusterViewFn = Box<dyn Fn() -> ClusterView + Send + Sync>;
 /// A callback that receives each collected finding with its last triage stamp.
 pub type GcObserver = Arc<dyn Fn(FindingId, Stamp) + Send + Sync>;
 
-/// The error of a replication operation.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
     #[error(

@@ -74,7 +74,6 @@ impl Message for Vec<u8> {
     }
 }
 
-/// A failed call.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
     /// No response arrived; see [`control::Error::may_have_arrived`].

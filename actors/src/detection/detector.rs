@@ -19,7 +19,6 @@ type Job = (u64, Arc<FeatureBatch>);
 /// A ticket and the result of scoring its batch.
 type JobResult = (u64, Result<BatchScores, Absence>);
 
-/// The actor that runs one detector.
 #[derive(Clone)]
 pub struct DetectorActor {
     pub kind: DetectorKind,

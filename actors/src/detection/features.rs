@@ -44,7 +44,6 @@ pub struct FeaturesActor {
     pub observed: Observed<FeaturesStatus>,
 }
 
-/// The state of a [`FeaturesActor`].
 pub struct FeaturesState {
     featurizer: Featurizer,
     status: FeaturesStatus,

@@ -30,7 +30,6 @@ const MAX_LATENCY_SAMPLES: usize = 6_000;
 /// The checkpoint of every source, by name, at a batch boundary.
 pub type Barrier = Arc<BTreeMap<String, Vec<u8>>>;
 
-/// A message to the findings actor.
 pub enum FindingsMessage {
     /// One shard's verdicts for a batch.
     Decided(Box<DecidedPart>),
@@ -108,7 +107,6 @@ pub struct FindingsActor {
     pub observed: Observed<FindingsStatus>,
 }
 
-/// The state of a [`FindingsActor`].
 pub struct FindingsState {
     aggregator: VerdictProcessor,
     /// The losses of `aggregator` that have already been counted.

@@ -57,15 +57,15 @@ losses! {
         "event batches not fully analyzed because a detection component did not respond",
         "report this as a bug, with the node's log";
     FindingOverflow, "finding_overflow",
-        "events merged into a `many sources` finding because too many are in progress \
-         for the same kind of attack or sender",
+        "events merged into a `many sources` finding because too many findings are held in \
+         memory for the same kind of attack or sender",
         "review that finding, and add an exception for the noise";
     FindingTableFull, "finding_table_full",
-        "matching events that got no finding because too many findings are in progress",
+        "matching events that got no finding because too many findings are held in memory",
         "analyze fewer hours of logs at a time";
     FindingStoreCrowded, "finding_store_crowded",
         "findings merged into a `many sources` finding because the nearly full finding store \
-         has too many for the same kind of attack or sender",
+         has too many findings for the same kind of attack or sender",
         "close triaged findings, and lower `retention_days` to delete them sooner";
     FindingExampleDropped, "finding_example_dropped",
         "events not stored as examples because their finding reached its limit of examples",
@@ -85,11 +85,11 @@ losses! {
         "old findings and their example events deleted because this node's store is full",
         "export findings that you must retain";
     FindingResumeLimit, "finding_resume_limit",
-        "node restarts with more findings in progress than the node can resume",
+        "node restarts with more findings held in memory than the node can restore",
         "expect the older findings to be reported again if their attacks continue";
     LabelNotLearned, "label_not_learned",
-        "analyst labels that the models do not learn from",
-        "remove outdated labels; the node's log shows any other cause";
+        "analyst labels not learned because of the label limit or an error",
+        "remove labels that you no longer need; the node's log shows any error";
     EntityCheckpointEvicted, "entity_checkpoint_evicted",
         "history records of hosts, addresses and accounts left out of a full failover checkpoint",
         "expect the least recently active entities to be relearned after a failover";

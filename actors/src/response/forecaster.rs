@@ -63,7 +63,6 @@ impl OutlookQuery {
     }
 }
 
-/// A message to the forecaster.
 #[derive(Debug)]
 pub enum ForecasterMessage {
     /// Sent once per minute.
@@ -100,7 +99,6 @@ pub struct ForecasterActor {
     pub observed: Observed<ForecasterStatus>,
 }
 
-/// The state of a [`ForecasterActor`].
 pub struct ForecasterState {
     forecasters: Forecasters,
     status: ForecasterStatus,
@@ -128,11 +126,11 @@ impl ForecasterActor {
                 }
                 ForecasterEvent::FellBack(day, kind) => {
                     state.status.fell_back += 1;
-                    let baseline = kind.name();
-                    tracing::info!(%subject, day = day + 1, baseline, "forecast uses a baseline");
+                    let (days_ahead, method) = (day + 1, kind.name());
+                    tracing::info!(%subject, days_ahead, method, "forecast uses a simpler method");
                 }
                 ForecasterEvent::Recovered(day) => {
-                    tracing::info!(%subject, day = day + 1, "forecast uses the model again");
+                    tracing::info!(%subject, days_ahead = day + 1, "forecast uses the model again");
                 }
             }
         }

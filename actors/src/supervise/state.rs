@@ -56,7 +56,6 @@ struct Slot {
     is_vacant: bool,
 }
 
-/// The state of a supervisor.
 pub struct SupervisorState {
     myself: ActorRef<SupervisorMessage>,
     path: String,
@@ -147,7 +146,7 @@ impl SupervisorState {
         for cell in self.directory().live_actors(&slot.path) {
             cell.kill();
             if cell.wait(Some(KILL_TIMEOUT)).await.is_err() {
-                return Err(format!("previous instance {} is still running", cell.get_id()));
+                return Err(format!("previous instance (ID {}) is still running", cell.get_id()));
             }
         }
         self.directory().declare(&slot.path, index, slot.child.supervisor);
@@ -235,9 +234,9 @@ impl SupervisorState {
         if drains && cell.drain_and_wait(Some(slot.child.drain_timeout)).await.is_ok() {
             return;
         }
-        let ended = cell.kill_and_wait(Some(KILL_TIMEOUT)).await.is_ok();
-        if drains || !ended {
-            tracing::warn!(path = slot.path, ended, "actor did not drain in time and was killed");
+        let exited = cell.kill_and_wait(Some(KILL_TIMEOUT)).await.is_ok();
+        if drains || !exited {
+            tracing::warn!(path = slot.path, exited, "actor did not drain in time and was killed");
         }
     }
 

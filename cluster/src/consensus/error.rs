@@ -2,7 +2,6 @@
 
 use super::types::NodeId;
 
-/// The error of a consensus operation.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
     /// Retry the same request on the leader.

@@ -15,7 +15,6 @@ use std::time::Duration;
 /// Minimum time between log messages about rejections. Peers reconnect every second.
 const LOG_INTERVAL: Duration = Duration::from_secs(10);
 
-/// The kind of an accepted peer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum PeerKind {
     /// A user or program.

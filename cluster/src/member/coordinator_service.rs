@@ -21,7 +21,6 @@ use tokio::sync::Notify;
 use tokio::task::JoinSet;
 use tokio::time::{MissedTickBehavior, interval, timeout};
 
-/// A member's coordination state.
 pub(super) struct CoordinationState {
     clock: Arc<dyn Clock>,
     coordinator: Mutex<Coordinator>,

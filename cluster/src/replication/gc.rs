@@ -28,7 +28,7 @@ impl Replication {
         shared.clock.advance_past(floor.at);
         let GcStats { collected, lifted, .. } = shared.state.gc_stats();
         let (collected, lifted) = (collected - before.collected, lifted - before.lifted);
-        tracing::info!(collected, deferred = lifted, "removed expired closed findings");
+        tracing::info!(removed = collected, postponed = lifted, "removed expired closed findings");
         drop(shared);
         if let Some(observer) = &self.observer {
             removed.into_iter().for_each(|(id, last)| observer(id, last));

@@ -126,7 +126,6 @@ enum EnrollResponse {
     Refused(TokenRejection),
 }
 
-/// The parameters of an invitation.
 pub struct Invitation {
     /// The trusted authorities as PEM, with the signing one first.
     pub authorities: String,

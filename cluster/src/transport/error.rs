@@ -3,7 +3,6 @@
 use rustls::{AlertDescription, CertificateError};
 use std::io;
 
-/// The error of a transport operation.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
     /// The text is not a valid node or operator identity.

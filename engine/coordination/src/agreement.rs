@@ -58,13 +58,13 @@ pub struct FailureReport {
 /// The reason why a report or a voter set was rejected.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum Error {
-    #[error("{0} is not a voter")]
+    #[error("ignored a failure report from {0}, which does not vote on failures")]
     NotAVoter(Subject),
-    #[error("report {given:?} of {voter} is not newer than {known:?}")]
+    #[error("failure report {given:?} from {voter} is not newer than its last one, {known:?}")]
     Stale { voter: Subject, given: (u64, u64), known: (u64, u64) },
-    #[error("failure report lists {0} subjects; the limit is {MAX_SUBJECTS}")]
+    #[error("failure report lists {0} nodes or regions; the limit is {MAX_SUBJECTS}")]
     TooMany(usize),
-    #[error("too many voters: {0}; the limit is {MAX_VOTERS}")]
+    #[error("{0} nodes or regions would vote on failures; the limit is {MAX_VOTERS}")]
     Voters(usize),
 }
 

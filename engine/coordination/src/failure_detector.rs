@@ -27,7 +27,6 @@ pub enum Liveness {
     Dead,
 }
 
-/// Failure detector thresholds.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 pub struct FailureDetectorConfig {
     /// The heartbeat interval.
@@ -63,7 +62,6 @@ impl Default for FailureDetectorConfig {
     }
 }
 
-/// A change in a peer's liveness.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 pub struct LivenessChange {
     pub peer: u64,

@@ -96,7 +96,7 @@ impl Artifact {
         if model.kind() == self.kind {
             Ok(model)
         } else {
-            let reason = format!("the {detector} entry holds a {} model", model.kind().name());
+            let reason = format!("the {detector} entry holds the {} model", model.kind().name());
             Err(Error::Class { class, reason })
         }
     }

@@ -78,7 +78,8 @@ fn expired_or_stale_reports_are_ignored() {
     assert_eq!(agreement.tally(at(ttl)).silent, regions("abc"));
     let mut report = FailureReport { voter: region("a"), number: (1, 1), dead: regions("") };
     let old = agreement.record(at(5), report.clone()).unwrap_err();
-    assert_eq!(old.to_string(), "report (1, 1) of region a is not newer than (1, 1)");
+    let text = "failure report (1, 1) from region a is not newer than its last one, (1, 1)";
+    assert_eq!(old.to_string(), text);
     assert_eq!((agreement.rejected(), agreement.failed(at(5))), (1, regions("c")));
     report.number = (2, 0);
     agreement.record(at(5), report.clone()).unwrap();

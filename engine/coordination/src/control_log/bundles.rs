@@ -13,7 +13,6 @@ use domain::mutants::{Mutant, is_live};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
-/// The rollout stage of a bundle.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum BundleStage {
     /// Registered but not in use.

@@ -138,10 +138,10 @@ pub enum Rejection {
     /// The client is unknown and no newer than an evicted client.
     #[error("the control log session has expired; run the command again")]
     ForgottenClient(Client),
-    #[error("the client is ahead of the control log; run the command again")]
+    #[error("this command's session is newer than the cluster's state; run the command again")]
     FutureClient(Client),
     /// A concurrent change moved the workload. Reread the state and retry.
-    #[error("the workload has moved to home region {home} and failover region {failover}")]
+    #[error("another change moved the workload (home region {home}, failover {failover}); retry")]
     Placed { home: Text, failover: Text },
     #[error("{0} is on the deny list; run `watchfire cluster unbar {0}` to restore access")]
     Barred(Text),
@@ -177,7 +177,7 @@ fn describe_full(kind: ObjectKind, limit: u64) -> String {
         ObjectKind::Run => {
             "unfinished playbook runs. Approve or stop some; see `watchfire respond list`"
         }
-        _ => return kind.to_string(),
+        _ => return format!("cannot add another {kind}"),
     }
     .to_owned()
 }

@@ -6,7 +6,6 @@ use domain::Text;
 use std::collections::BTreeMap;
 use std::fmt::{self, Display, Formatter};
 
-/// The reason for moving a workload.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum MoveReason {
     /// The owner or its whole region has failed.
@@ -70,7 +69,7 @@ impl Display for FailoverStep {
             None => f.write_str("unassigned")?,
         }
         let (node, region) = &self.to;
-        write!(f, " -> node {node} ({region}), {}% load; {}", self.fill, self.reason)?;
+        write!(f, " -> node {node} ({region}) at {}% capacity; {}", self.fill, self.reason)?;
         if let Some((_, failover)) = &self.new_regions {
             write!(f, "; {failover} becomes its failover region")?;
         }

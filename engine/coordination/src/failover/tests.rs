@@ -43,7 +43,8 @@ fn failed_node_is_replaced_in_home_region() {
     let (bench, mut conditions) = bench();
     conditions.failed.insert(Subject::Node(1));
     let first = plan(&bench.log, &conditions, FailoverPolicy::default());
-    let text = "workload 7: node 1 (a) -> node 2 (a), 60% load; node 1 has failed (epoch 1)\n";
+    let text =
+        "workload 7: node 1 (a) -> node 2 (a) at 60% capacity; node 1 has failed (epoch 1)\n";
     assert_eq!(first.to_string(), text);
     // If home lacks the state, the failover region takes over.
     conditions.checkpoints = [((7, "b".into()), MAX_CHECKPOINT_LAG + 1)].into();
@@ -57,7 +58,8 @@ fn failed_region_fails_over_and_back_after_catching_up() {
     conditions.failed.insert(region("a"));
     let policy = FailoverPolicy::default();
     let away = plan(&bench.log, &conditions, policy);
-    let text = "workload 7: node 1 (a) -> node 3 (b), 60% load; region a has failed (epoch 1)\n";
+    let text =
+        "workload 7: node 1 (a) -> node 3 (b) at 60% capacity; region a has failed (epoch 1)\n";
     assert_eq!(away.to_string(), text);
     apply(&mut bench, &away);
     assert!(plan(&bench.log, &conditions, policy).is_empty());

@@ -230,7 +230,7 @@ impl ReplicatedFinding {
         {
             "its event counts per source are out of order or exceed the limit"
         } else if !(self.targets.is_valid() && self.rules.is_valid()) {
-            "target or rule sample is malformed"
+            "its list of targets or rules is malformed"
         } else if self.entity.with_text(str::len) > MAX_ENTITY_BYTES
             || self.technique.as_ref().is_some_and(|t| t.len() > MAX_TEXT_BYTES)
         {

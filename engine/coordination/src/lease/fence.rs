@@ -8,14 +8,13 @@ use std::collections::BTreeMap;
 /// Maximum number of tracked workloads: all that can exist, and as many removed ones.
 pub const MAX_FENCED: usize = 2 * MAX_WORKLOADS;
 
-/// The reason why the fence rejected an effect.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum FenceError {
     /// A later owner exists.
     #[error("stale epoch {given} for workload {workload}; the current epoch is {known}")]
     Stale { workload: u32, given: u64, known: u64 },
     /// The workload is unknown and cannot be tracked. The fence fails closed.
-    #[error("cannot fence workload {0}: already tracking {MAX_FENCED} workloads")]
+    #[error("cannot check the owner of workload {0}: already tracking {MAX_FENCED} workloads")]
     Full(u32),
 }
 

@@ -10,7 +10,6 @@ use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-/// The serialized form of one class.
 #[derive(Serialize, Deserialize)]
 pub(super) struct StoredClass {
     schema: Schema,
