@@ -37,7 +37,7 @@ impl BackendArgs {
     /// local state, so that the IDs printed by `detect` work next to a running cluster.
     pub async fn select(&self, finding: Option<&str>) -> Backend {
         self.try_select(finding).await.unwrap_or_else(|_| {
-            eprintln!("watchfire: cannot reach ./watchfire-cluster; using the local state");
+            eprintln!("watchfire: cannot reach ./watchfire-cluster; using `detect`'s state");
             Backend::Local(None)
         })
     }
@@ -58,7 +58,7 @@ impl BackendArgs {
             && state_file(None).exists()
             && let Err(Error::FindingNotFound { .. }) = cluster.get(&id).await
         {
-            eprintln!("watchfire: no such finding in ./watchfire-cluster; using the local state");
+            eprintln!("watchfire: no such finding in ./watchfire-cluster; using `detect`'s state");
             return Ok(Backend::Local(None));
         }
         Ok(Backend::Cluster(LOCAL_CLUSTER.into()))

@@ -40,7 +40,6 @@ pub const MAX_NODES: usize = 64;
 
 pub const MAX_DURATION: Duration = Duration::from_secs(24 * 3_600);
 
-/// An error in an experiment file.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
     /// The file does not match the format. The message includes line and column.
@@ -71,7 +70,6 @@ pub enum WorldKind {
     All,
 }
 
-/// A range of seeds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct SeedRange {
@@ -112,7 +110,6 @@ impl SwarmConfig {
     }
 }
 
-/// A family of faults.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum FaultFamily {
@@ -160,7 +157,6 @@ impl Default for ReportConfig {
     }
 }
 
-/// A parsed experiment file.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Experiment {
@@ -254,7 +250,7 @@ impl Experiment {
         }
         if self.duration.is_zero() || self.duration + self.heal > MAX_DURATION {
             let reason =
-                format!("must be positive and, including `heal`, at most {MAX_DURATION:?}");
+                format!("must be positive, and `duration` plus `heal` at most {MAX_DURATION:?}");
             return Err(Error::invalid("duration", reason));
         }
         self.topology.validate()?;

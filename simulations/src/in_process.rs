@@ -61,7 +61,6 @@ const RESTART_DELAY: Micros = SECOND;
 /// repository's `.cargo/config.toml`.
 pub const IS_DETERMINISTIC: bool = cfg!(tokio_unstable);
 
-/// A scheduled simulation event.
 #[derive(Clone, Copy, Debug)]
 enum ScheduledEvent {
     Fault(schedule::FaultEvent),
@@ -72,7 +71,6 @@ enum ScheduledEvent {
     Attempt(usize),
 }
 
-/// The state of one run in the in-process world.
 pub struct InProcessWorld {
     env: SharedEnv,
     hosts: Vec<Host>,

@@ -56,7 +56,6 @@ pub enum Error {
     Certificate(String),
     #[error("node {name} exited before the run started: {last_line}")]
     NodeExited { name: String, last_line: String },
-    /// The cluster did not become ready in time.
     #[error(
         "the cluster did not become ready: {ready} of {count} nodes are ready and {acting} \
          workloads have an active owner; use --keep to retain the node logs"
@@ -78,7 +77,6 @@ impl Error {
     }
 }
 
-/// A progress report for a running experiment.
 #[derive(Debug)]
 pub struct Progress<'a> {
     pub seed: u64,
@@ -92,7 +90,6 @@ pub struct Progress<'a> {
     pub memory: u64,
 }
 
-/// Options for a run in the process world.
 pub struct ProcessOptions<'a> {
     pub executable: PathBuf,
     /// The binary that nodes run until they are upgraded, if any.
@@ -105,7 +102,6 @@ pub struct ProcessOptions<'a> {
     pub on_progress: &'a dyn Fn(&Progress<'_>),
 }
 
-/// The result of a run in the process world.
 #[derive(Debug)]
 pub struct ProcessRun {
     /// The outcome. Its step count is the number of delivered packets. It has no trace hash,

@@ -21,7 +21,6 @@ pub enum RunVerdict {
     Fail,
 }
 
-/// Operation counts by result.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct OperationCounts {
     pub ok: u64,
@@ -157,7 +156,7 @@ fn inconclusive_reasons(plan: &Plan, journal: &Journal, experiment: &Experiment)
                 let is_cpu_limit = matches!(missed.action, FaultAction::CpuLimit(..));
                 let is_idle = is_cpu_limit && started.contains(fault);
                 let problem = if is_idle { "throttled no node" } else { "had no target" };
-                reasons.push(format!("fault {} {problem}", missed.id));
+                reasons.push(format!("fault `{}` {problem}", missed.id));
             }
             _ => {}
         }
@@ -177,9 +176,9 @@ fn inconclusive_reasons(plan: &Plan, journal: &Journal, experiment: &Experiment)
             continue;
         }
         if !started.contains(&at) {
-            reasons.push(format!("fault {} never started", fault.id));
+            reasons.push(format!("fault `{}` never started", fault.id));
         } else if !took_effect {
-            reasons.push(format!("fault {} had no effect", fault.id));
+            reasons.push(format!("fault `{}` had no effect", fault.id));
         }
     }
     for probe in &experiment.steady_state.probes {
@@ -294,6 +293,6 @@ mod tests {
         journal.record(6_000_000, None, JournalEvent::FaultMissed { fault: 0 });
         let run =
             Run::evaluate(&plan, &experiment, RunOutcome { journal, ..RunOutcome::default() });
-        assert_eq!(run.inconclusive_reasons, ["fault starved throttled no node"]);
+        assert_eq!(run.inconclusive_reasons, ["fault `starved` throttled no node"]);
     }
 }

@@ -51,7 +51,6 @@ pub const START_TIME: i64 = 1_790_000_000_000_000;
 /// run.
 const MAX_EVENT_RATE: u64 = 20_000;
 
-/// The state of one run in the virtual world.
 pub struct VirtualWorld<'a> {
     plan: &'a Plan,
     now: Micros,

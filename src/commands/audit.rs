@@ -20,9 +20,9 @@ Examples:
   watchfire audit                                    show the latest entries
   watchfire audit --after 120 --output json          show the entries after number 120
   watchfire audit verify                             verify the latest entries
-  watchfire audit verify --file data/audit.jsonl     also verify and compare a node's file
+  watchfire audit verify --file data/audit.jsonl     also check a node's file against the cluster
 
-Exit codes: 0 done, 1 failed, 4 not verified.";
+Exit codes: 0 done, 1 failed, 4 `verify` found a modified or missing entry.";
 
 #[derive(Args)]
 #[command(after_help = AFTER_HELP)]

@@ -160,7 +160,7 @@ async fn step(args: &StepArgs, step: BundleStep) -> Result<()> {
     match cluster.step_bundle(version, step, &args.why, &rollouts.latest).await {
         Err(Error::Refused(refusal)) => bail!("refused: {refusal}{}", hint(stage)),
         Ok(CommitOutcome::Unchanged) => emit(output, &json!({ "unchanged": plan }), || {
-            format!("unchanged: bundle {version} is already {stage}")
+            format!("unchanged: bundle {version} is already in stage `{stage}`")
         }),
         Ok(CommitOutcome::Applied) => emit_field(output, "done", &plan),
         Err(error) => Err(error.into()),
@@ -192,7 +192,7 @@ fn describe_node(status: &RolloutStatus) -> String {
         Some(target) if status.uses != Some(target) => {
             let availability =
                 status.local_state.get(&target).map_or("not fetched", String::as_str);
-            format!("{uses}  LAGGING: should use bundle {target} (on this node: {availability})")
+            format!("{uses}  LAGGING: should use bundle {target} (local copy: {availability})")
         }
         _ => uses,
     }

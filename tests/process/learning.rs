@@ -134,7 +134,7 @@ fn retrained_bundle_rolls_out_despite_kills() {
     started.extend(drive_rollout(dir, version));
     let compare =
         |more| run_line(dir, &format!("bundle compare {version} {version} --on day/dns.log{more}"));
-    assert!(compare("").contains(", 0 removed, 0 added"));
+    assert!(compare("").contains(&format!("; 0 only by A ({version}), 0 only by B")));
     let looser = compare(" --budget-b 1%");
     assert!(looser.contains("B only") && !looser.contains("A only"), "{looser}");
     check_model_api(dir, port, &cookie, version);

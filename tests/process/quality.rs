@@ -100,8 +100,10 @@ fn quality_change_appears_in_summary_and_report() {
     let output = watchfire(temp.path()).args(arguments).output().unwrap();
     let summary = String::from_utf8(output.stdout).unwrap();
     let summary = summary.split_whitespace().collect::<Vec<_>>().join(" ");
-    let sentence = "`orig_bytes` missing in 100% of flow records that used to have it since 20";
-    assert!(summary.contains(&format!("conn.log: {sentence}")), "{summary}");
+    let sentence = " in 100% of the flow records that normally have it";
+    assert!(summary.contains("conn.log: `orig_bytes` missing since 20"), "{summary}");
+    assert!(summary.contains(sentence), "{summary}");
     let page = std::fs::read_to_string(temp.path().join("r.html")).unwrap();
     assert!(page.contains("Data quality changes in") && page.contains(sentence));
+    assert!(page.contains("`orig_bytes` missing since 20"));
 }

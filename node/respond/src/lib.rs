@@ -68,7 +68,6 @@ pub const FINDING_CHANNEL_CAPACITY: usize = 256;
 /// Broadcasts the findings that changed on this node.
 pub type FindingChanges = broadcast::Sender<Arc<Vec<ReplicatedFinding>>>;
 
-/// The dependencies of the response service.
 pub struct ResponseDeps {
     pub control_log: ControlLogReader,
     /// Shard ownership.

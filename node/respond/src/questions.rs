@@ -40,7 +40,7 @@ pub fn parse_answer(question: &Question, reply: &AnswerRequest) -> Result<UserAn
     let AnswerRequest { answer, reason, values, .. } = reply.clone();
     if !valid_answers(question).contains(&answer) {
         let all: Vec<&str> = valid_answers(question).iter().map(|choice| choice.name()).collect();
-        return Err(format!("invalid answer for this question: use {}", all.join(" or ")));
+        return Err(format!("invalid answer for this question: use `{}`", all.join("` or `")));
     }
     Ok(match (answer, &question.prompt) {
         (AnswerKind::Approve, _) => UserAnswer::Agreed,
@@ -54,7 +54,10 @@ pub fn parse_answer(question: &Question, reply: &AnswerRequest) -> Result<UserAn
 /// Phrases an approval as a question that names the first planned action and its object.
 fn approval_text(plan: &[String], missing_approvals: usize) -> String {
     let action = plan.first().map_or("Run this step", |action| action.trim_end_matches('.'));
-    let more = if plan.len() > 1 { format!(" (and {} more)", plan.len() - 1) } else { "".into() };
+    let more = match plan.len() {
+        0 | 1 => String::new(),
+        count => format!(" (first of {count} actions)"),
+    };
     match missing_approvals {
         0 | 1 => format!("{action}{more}?"),
         missing => format!("{action}{more}? {missing} more approvals are required"),

@@ -66,7 +66,7 @@ impl ResponseService {
                 questions.iter().find(|question| questions::question_id(stored, question) == *name)
             }
             None if questions.len() > 1 => {
-                return Err("the run has several pending questions: specify one".into());
+                return Err("the run has several pending questions: choose with --question".into());
             }
             None => questions.first(),
         };
@@ -154,7 +154,7 @@ impl ResponseService {
             (Some(RunOutcome::Stopped { by, .. }), _) => {
                 let note =
                     if has_remaining_effects { "; some actions were not undone" } else { "" };
-                ("stopped", format!("by {by}{note}"))
+                ("stopped", format!("stopped by {by}{note}"))
             }
             (None, Some(question_text)) => ("waiting", question_text),
             (None, None) => ("running", String::new()),

@@ -68,9 +68,9 @@ impl ResponseService {
             Some(unfinished) if unfinished >= max_unfinished(is_automatic, awaits_person) => {
                 self.deps.losses.record(Loss::CommandOverLimit, 1);
                 Err(format!(
-                    "{unfinished} runs are unfinished, which reaches the limit for this kind \
-                     of run (manual runs that need no approval have the highest limit): answer or \
-                     stop some runs (see `watchfire respond list`)"
+                    "too many unfinished playbook runs ({unfinished}): answer or stop some (see \
+                     `watchfire respond list`). The remaining capacity is reserved for more \
+                     urgent runs, such as manual ones that need no approval"
                 ))
             }
             _ => Ok(()),

@@ -53,7 +53,6 @@ pub struct StoredRun {
     pub effects: BTreeMap<ActionKey, Vec<AppliedEffect>>,
 }
 
-/// An error from storing a run.
 #[derive(Debug)]
 pub enum Error {
     /// The run was modified concurrently.

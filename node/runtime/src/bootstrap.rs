@@ -54,14 +54,13 @@ fn restored_incarnation(before: u64) -> u64 {
     now.as_secs().max(before + 1)
 }
 
-/// A failure to start a node.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
     #[error(transparent)]
     Config(#[from] cluster_files::Error),
     #[error(transparent)]
     Files(#[from] files::Error),
-    #[error("the certificate belongs to {found}, but the configuration specifies {expected}")]
+    #[error("the certificate belongs to node {found}, but the configuration names {expected}")]
     IdentityMismatch { found: String, expected: String },
     #[error("cannot listen on {address}: {error}")]
     Listen { address: String, error: std::io::Error },
@@ -70,7 +69,6 @@ pub enum Error {
          to create a new cluster, start the node once with --found"
     )]
     NoSeeds(String),
-    /// `--found` was given, but a seed already belongs to a cluster.
     #[error(
         "{seed} already belongs to a cluster ({detail}), so --found would create a second one. \
          Start {name} without --found to join. If it was a member and lost its disk, remove it \
@@ -79,20 +77,19 @@ pub enum Error {
     ClusterExists { name: String, seed: String, detail: String },
     #[error("{0}. If this is the first node of a new cluster, start it once with --found")]
     SeedsUnreachable(member::Error),
-    /// `--found` was given to a node that has started before.
     #[error("{0} is already initialized: use --found only for the first start of a new cluster")]
     AlreadyInitialized(String),
     #[error(
         "raft.redb, raft.journal or state.redb in {dir} is corrupt ({detail}): this node's Raft \
-         state is lost, so it must rejoin as a new member. Remove it from another node \
-         (`watchfire cluster remove {name}`), move the directory aside, and start it again",
+         state is lost, so it must rejoin as a new member. Run `watchfire cluster remove \
+         {name}`, move the directory aside, and start the node again",
         dir = .dir.display()
     )]
     ConsensusCorrupt { dir: PathBuf, name: String, detail: String },
     #[error(
         "{path} is corrupt ({detail}). Move it aside and restart the node, which creates an \
          empty one. Results for events sent with durability `local` exist only in that file; \
-         other nodes have those sent with `region` or `global`",
+         other nodes have the results for events sent with `region` or `global`",
         path = .path.display()
     )]
     EventStoreCorrupt { path: PathBuf, detail: String },
@@ -106,7 +103,6 @@ pub enum Error {
     Output { path: PathBuf, error: std::io::Error },
 }
 
-/// The way a node starts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum StartMode {
     /// Resumes its membership, or joins through its seeds.

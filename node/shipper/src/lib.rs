@@ -67,7 +67,6 @@ pub enum Error {
     ContentMismatch { name: String, offset: u64 },
 }
 
-/// The configuration of a [`LogShipper`].
 pub struct ShipperConfig {
     /// Preferred node, by name or address.
     pub to: Option<String>,
@@ -86,7 +85,6 @@ pub struct ShipperConfig {
     pub warn: Box<dyn Fn(&str) + Send + Sync>,
 }
 
-/// The outcome of shipping one log.
 #[derive(Clone, Debug, Default)]
 pub struct ShipOutcome {
     /// The path, or `-` for standard input.
@@ -128,7 +126,6 @@ impl ShipOutcome {
     }
 }
 
-/// A progress report from a [`LogShipper`].
 pub struct ShipProgress<'a> {
     pub bytes: u64,
     pub stall_reason: Option<&'a str>,
@@ -189,7 +186,6 @@ impl ShipperContext {
     }
 }
 
-/// Ships logs to a cluster.
 pub struct LogShipper {
     ctx: ShipperContext,
     waiting: VecDeque<InputLocation>,

@@ -25,7 +25,6 @@ const ACK_TIMEOUT: Duration = Duration::from_secs(60);
 /// The interval between scans for new logs, and the delay before a retry.
 const RESCAN_INTERVAL: Duration = Duration::from_secs(10);
 
-/// The service that follows a node's logs.
 #[derive(Clone)]
 pub struct LogFollowService {
     pub transport: Arc<Transport>,

@@ -19,11 +19,11 @@ pub const SOMETIMES: [(&str, &str); 18] = [
     ("renewal-refused", "a lease renewal from a non-owner was rejected"),
     ("snapshot-installed", "a lagging node installed a snapshot"),
     ("shed", "events were shed under overload"),
-    ("known-record-told-again", "gossip delivered a known record again"),
+    ("known-record-told-again", "gossip delivered a finding that the node already had"),
     ("difference-repaired", "anti-entropy repaired a difference"),
     ("closed-threat-collected", "a closed finding was garbage-collected"),
     ("removed-threat-closed-again", "a garbage-collected finding reappeared and was closed again"),
-    ("gossip-of-another-floor-refused", "gossip with another cleanup cutoff was rejected"),
+    ("gossip-of-another-floor-refused", "gossip was rejected: the peer's GC cutoff time differed"),
     ("event-known-by-its-offset", "redelivered events were deduplicated"),
     ("supervisor-escalated", "a supervisor escalated and was restarted"),
     ("disk-error-ended-node", "a node exited after a disk failure"),
@@ -136,7 +136,7 @@ impl InvariantConfig {
         for (id, bound) in &self.liveness {
             if !LIVENESS_INVARIANTS.contains(&id.as_str()) {
                 let all = LIVENESS_INVARIANTS.join(", ");
-                let reason = format!("`{id}` takes no time limit; expected one of {all}");
+                let reason = format!("`{id}` takes no time limit; only these invariants do: {all}");
                 return Err(Error::invalid("invariants.liveness", reason));
             }
             units::parse(bound)

@@ -118,7 +118,7 @@ impl FaultOptions {
         }
         if self.kind.is_instant() == self.lasts.is_some() {
             let needs = if self.lasts.is_some() { "does not accept" } else { "needs" };
-            return invalid(format!("{} {needs} `for`", self.kind.name()));
+            return invalid(format!("{} {needs} a duration (the `for` key)", self.kind.name()));
         }
         self.check_options().or_else(&invalid)?;
         self.check_names(topology).or_else(invalid)

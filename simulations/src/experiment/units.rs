@@ -51,7 +51,6 @@ pub fn format(duration: Duration) -> String {
     }
 }
 
-/// Serde adapter for `Duration` fields.
 pub mod duration {
     use super::{Deserialize, Deserializer, Duration, Serializer, de};
 
@@ -72,7 +71,6 @@ pub struct ValueRange<T> {
     pub to: T,
 }
 
-/// A range of durations.
 pub type DurationRange = ValueRange<Duration>;
 
 impl DurationRange {

@@ -4,7 +4,6 @@ use super::Error;
 use super::units::Rate;
 use serde::{Deserialize, Serialize};
 
-/// A kind of client workload.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum WorkloadKind {
@@ -18,7 +17,6 @@ pub enum WorkloadKind {
     Responses,
 }
 
-/// A client workload.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Workload {

@@ -16,7 +16,6 @@ const ROT_STREAM: u64 = 130;
 /// Number of bytes in which bit rot flips a bit.
 const CORRUPT_BYTES: usize = 3;
 
-/// Tracks lost and corrupted disks.
 #[derive(Debug, Default)]
 pub struct SimDiskFaults {
     /// Nodes that have lost their disk, or may have to replace it.

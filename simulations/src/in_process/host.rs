@@ -55,7 +55,6 @@ pub struct Host {
     pub fault_points: Arc<FaultPoints>,
 }
 
-/// The environment shared by all hosts.
 pub struct SharedEnv {
     pub plan: Arc<Plan>,
     pub net: SharedNetwork,
@@ -277,7 +276,6 @@ impl Host {
         (self.id, self.process) = (None, Arc::default());
     }
 
-    /// Returns all findings that this node knows.
     pub fn findings(&self) -> Vec<ReplicatedFinding> {
         let Some((runtime, handle)) = self.runtime.as_ref().zip(self.process.handle()) else {
             return Vec::new();

@@ -28,7 +28,10 @@ fn check(case: &CheckContext<'_>) -> CheckResult {
             JournalEvent::Uses { region, version, epoch } => {
                 let before = current.insert(region, (version, epoch)).unwrap_or_default();
                 if epoch < before.1 {
-                    let message = format!("bundle epoch fell from {} to {epoch}", before.1);
+                    let message = format!(
+                        "a region's model activation epoch fell from {} to {epoch}",
+                        before.1
+                    );
                     return CheckResult::broken(entry.at, message, [pos]);
                 }
                 until.insert((region, before.0), entry.at);

@@ -36,7 +36,7 @@ fn check(case: &CheckContext<'_>) -> CheckResult {
         // floors.
         let (first, before) = *digests.entry(floor).or_insert((digest, pos));
         if first != digest {
-            let message = format!("two nodes have different findings ({findings} in total on one)");
+            let message = format!("two nodes have different findings (one has {findings})");
             return CheckResult::broken(entry.at, message, [before, pos]);
         }
     }

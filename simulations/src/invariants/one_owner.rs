@@ -56,7 +56,7 @@ fn check(case: &CheckContext<'_>) -> CheckResult {
     if let Some((since, now)) =
         shortfall.filter(|(since, _)| since + HANDOVER_TIMEOUT < case.plan.end())
     {
-        let message = format!("only {now} of {all} workloads still have an active owner");
+        let message = format!("workloads lost their owner for too long: {now} of {all} have one");
         return CheckResult::broken(since, message, []);
     }
     if peak >= all {

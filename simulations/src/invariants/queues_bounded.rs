@@ -9,7 +9,7 @@ pub(super) const INVARIANT: Invariant =
 fn check(case: &CheckContext<'_>) -> CheckResult {
     case.check_entries(|entry| match entry.event {
         JournalEvent::Queue { name, peak, limit } if peak > limit => {
-            Some(Err(format!("{name} peaked at {peak}, above its limit of {limit}")))
+            Some(Err(format!("queue `{name}` peaked at {peak}, above its limit of {limit}")))
         }
         JournalEvent::Queue { .. } => Some(Ok(())),
         _ => None,

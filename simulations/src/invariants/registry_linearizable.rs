@@ -19,7 +19,7 @@ fn check(case: &CheckContext<'_>) -> CheckResult {
         if let JournalEvent::Set { index, key, value } = entry.event {
             sets.entry(key).or_default().push((index, value));
             if written.insert(value, index).is_some() {
-                let message = format!("value {value} was written again by log entry {index}");
+                let message = format!("log entry {index} repeats an earlier write (value {value})");
                 return CheckResult::broken(entry.at, message, [pos]);
             }
         }

@@ -19,7 +19,7 @@ fn check(case: &CheckContext<'_>) -> CheckResult {
         Some(if offered != accepted + shed || counted != (offered, accepted, shed) {
             Err(format!(
                 "event counts disagree: {offered} offered, {accepted} accepted and {shed} shed; \
-                 the node's metrics for the same three are {counted:?}"
+                 the node's metrics show (offered, accepted, shed) = {counted:?}"
             ))
         } else if held != in_flight {
             Err(format!("{held} batches hold queue capacity, but {in_flight} are being processed"))

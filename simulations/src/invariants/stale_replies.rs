@@ -12,7 +12,9 @@ pub(super) const INVARIANT: Invariant = Invariant {
 
 fn check(case: &CheckContext<'_>) -> CheckResult {
     case.check_entries(|entry| match entry.event {
-        JournalEvent::StaleReply { used: true } => Some(Err("used a dead actor's reply".into())),
+        JournalEvent::StaleReply { used: true } => {
+            Some(Err("an event was scored with a reply from an actor that had exited".into()))
+        }
         JournalEvent::StaleReply { used: false } => Some(Ok(())),
         _ => None,
     })

@@ -42,13 +42,14 @@ fn difference(plan: &Plan, expanded: &Plan) -> String {
     let faults = plan.faults.iter().zip(&expanded.faults);
     let differs = [
         ("nodes", plan.nodes != expanded.nodes || plan.regions != expanded.regions),
-        ("links", plan.links != expanded.links),
+        ("network links", plan.links != expanded.links),
         ("workloads", plan.workloads != expanded.workloads),
     ];
     let names = differs.iter().filter(|(_, differs)| *differs).map(|(name, _)| (*name).to_owned());
-    let faults = faults.filter(|(one, other)| one != other).map(|(f, _)| format!("fault {}", f.id));
+    let faults =
+        faults.filter(|(one, other)| one != other).map(|(f, _)| format!("fault `{}`", f.id));
     let part = names.chain(faults).next().unwrap_or_else(|| "settings".into());
-    format!("an experiment file cannot reproduce this run's {part}")
+    format!("cannot write this run as an experiment file: its {part} would differ")
 }
 
 const fn time(micros: Micros) -> Duration {
@@ -62,7 +63,8 @@ const fn span(micros: Micros) -> DurationRange {
 fn topology(plan: &Plan) -> Result<Topology, String> {
     let mut topology = Topology::default();
     for node in &plan.nodes {
-        let region = plan.regions.get(node.region).ok_or("a node has an unknown region")?;
+        let region =
+            plan.regions.get(node.region).ok_or("a node's region is not in the run's plan")?;
         *topology.regions.entry(region.clone()).or_default() += 1;
         *topology.voters.entry(region.clone()).or_default() += u32::from(node.voter);
     }

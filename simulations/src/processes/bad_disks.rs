@@ -12,7 +12,6 @@ use std::sync::Arc;
 
 const ROT_STREAM: u64 = 130;
 
-/// Tracks lost and corrupted disks.
 #[derive(Debug, Default)]
 pub struct DiskFaults {
     /// Nodes that have lost their disk, or may have to replace it.

@@ -5,7 +5,6 @@ use crate::experiment::Trigger;
 use crate::plan::{FaultAction, FaultStart, Plan};
 use std::path::{Path, PathBuf};
 
-/// The host capabilities that a run uses.
 #[derive(Clone, Debug, Default)]
 pub struct HostCapabilities {
     /// Whether nodes get their own file systems.

@@ -41,7 +41,6 @@ impl ClientRuntime {
         self.handle.spawn(task)
     }
 
-    /// Runs `task` on the runtime and blocks until it completes.
     pub fn block_on<T: Send + 'static>(
         &self,
         task: impl Future<Output = T> + Send + 'static,

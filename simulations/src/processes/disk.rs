@@ -28,7 +28,6 @@ const CORRUPT_BITS: usize = 64;
 /// Number of attempts to unmount a directory that an exiting process may still hold.
 const MAX_UNMOUNT_ATTEMPTS: u32 = 50;
 
-/// A node's disk.
 pub struct Disk {
     /// The data directory, which is also the mount point.
     pub dir: PathBuf,

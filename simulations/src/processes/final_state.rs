@@ -225,7 +225,8 @@ fn record_histories(
     let first = merged.keys().next().copied().unwrap_or_default();
     let gap = merged.keys().zip(first..).find(|(is, should)| **is != *should);
     if merged.is_empty() || first > 1 || gap.is_some() {
-        let event = "the control log was compacted too soon; use a shorter run or lower rate";
+        let event =
+            "the control log was compacted before the check; shorten the run or lower `rate`";
         return emit(None, JournalEvent::Inconclusive(event.into()));
     }
     let mut chains = BTreeMap::new();

@@ -45,7 +45,6 @@ pub enum HarnessEvent {
     Heal,
 }
 
-/// The state of a run in progress.
 pub struct Harness<'a> {
     pub plan: &'a Plan,
     pub options: &'a ProcessOptions<'a>,

@@ -32,7 +32,6 @@ const SHIFT: u64 = 86_400;
 /// Memory and disk space needed for a run with nine nodes, in MiB.
 const REQUIRED_MIB: (u64, u64) = (2_048, 2_048);
 
-/// The result of probing one host capability.
 #[derive(Clone, Debug, Serialize)]
 pub struct Capability {
     pub ability: &'static str,
@@ -91,9 +90,9 @@ pub fn all() -> Vec<Capability> {
             "cpu-limit",
             "a writable /sys/fs/cgroup with the `cpu` controller",
         ),
-        capability("system call tracing", traces(), "nothing yet", "`apt-get install strace`"),
-        capability("free memory", memory(), every, "free 2 GiB, enough for nine nodes"),
-        capability("free disk", disk_space(), every, "free 2 GiB in TMPDIR"),
+        capability("system call tracing", traces(), "no experiments", "`apt-get install strace`"),
+        capability("free memory", memory(), every, "free up 2 GiB, enough for nine nodes"),
+        capability("free disk", disk_space(), every, "free up 2 GiB in TMPDIR"),
     ]
 }
 

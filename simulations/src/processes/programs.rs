@@ -36,7 +36,6 @@ impl Harness<'_> {
         self.after(SHUTDOWN_TIMEOUT.as_micros() as Micros, deadline);
     }
 
-    /// Checks that a node has exited after `SIGTERM`.
     pub(super) fn check_exited(&mut self, node: usize, incarnation: u32) {
         if !self.cluster.nodes[node].is_running_as(incarnation) {
             return;

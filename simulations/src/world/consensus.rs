@@ -16,7 +16,6 @@ use domain::entropy::mix64;
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
-/// The origin of a request.
 #[derive(Clone, Copy, Debug)]
 pub enum Requester {
     /// A node that forwarded a client's request, with its ticket.

@@ -19,8 +19,8 @@ const SHUTDOWN_TIMEOUT: Duration = Duration::from_secs(20);
 const JOBS: [(&str, &str); 4] = [
     ("mixed logs, training while reading", "detect mixed --no-state --quiet"),
     ("mixed logs with a trained bundle", "detect mixed --no-state --quiet --model MODEL"),
-    ("three new nodes: mixed logs", "send ../mixed --durability region --quiet"),
-    ("three new nodes: one connection log", "send ../busy/conn.log --durability region --quiet"),
+    ("mixed logs sent to three new nodes", "send ../mixed --durability region --quiet"),
+    ("one conn.log sent to three new nodes", "send ../busy/conn.log --durability region --quiet"),
 ];
 
 /// A `watchfire` binary and its working directory.

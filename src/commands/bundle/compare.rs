@@ -75,8 +75,10 @@ pub async fn run(it: &CompareArgs) -> Result<()> {
             .map(|found_by| all.iter().filter(|it| it.0 == found_by).count());
         let events = number(events);
         format!(
-            "{text}{events} events analyzed; {both} incidents found by both bundles; with B \
-             instead of A, {gone} removed, {new} added"
+            "{text}{events} events analyzed; {both} incidents found by both bundles; {gone} only \
+             by A ({}), {new} only by B ({})",
+            visible(&it.a),
+            visible(&it.b)
         )
     })
 }

@@ -43,12 +43,13 @@ pub fn quality(note: &QualityIssue) -> String {
         QualityChange::Missing { before } => {
             let usual = share(*before);
             format!(
-                "{field} missing in {now} of {records} that used to have it {during} (before: \
-                 {usual})"
+                "{field} missing {during} in {now} of the {records} that normally have it \
+                 (before: {usual} missing)"
             )
         }
         QualityChange::Vanished { before } => format!(
-            "{field} missing in {now} of {records} that often had it {during} (before: {})",
+            "{field} missing {during} in {now} of the {records} that often had it (before: {} \
+             missing)",
             share(*before)
         ),
         QualityChange::Outside { low, high, now_low, now_high } => {
@@ -166,8 +167,8 @@ mod tests {
         let cases = [
             (
                 note(Some("orig_bytes"), QualityChange::Missing { before: 0.002 }),
-                "`orig_bytes` missing in 41.0% of flow records that used to have it since \
-                 2026-01-05T08:03:00Z (before: 0.2%)",
+                "`orig_bytes` missing since 2026-01-05T08:03:00Z in 41.0% of the flow records \
+                 that normally have it (before: 0.2% missing)",
             ),
             (
                 note(

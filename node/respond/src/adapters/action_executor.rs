@@ -71,7 +71,7 @@ pub fn perform(request: &IoRequest) -> IoReply {
 
 fn run_program(argv: &[String], input: &str) -> IoReply {
     let Some((program, arguments)) = argv.split_first() else {
-        return IoReply::Unsent("the command is empty".into());
+        return IoReply::Unsent("the action names no program to run".into());
     };
     let mut command = Command::new(program);
     command.args(arguments).stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped());
