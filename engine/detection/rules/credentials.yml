@@ -235,7 +235,7 @@ falsepositives:
   - Configuration management and backups over SSH
 level: medium
 ---
-title: SSH session with an unknown outcome
+title: SSH logon attempt with an unknown result
 id: c8f4372d-d6cd-529a-9593-ae872b056667
 name: ssh_session
 status: test

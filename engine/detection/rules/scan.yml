@@ -200,7 +200,7 @@ falsepositives:
   - Peer-to-peer software with stale peers
 level: medium
 ---
-title: Fast service scan
+title: Fast service scan of 100 or more host and port pairs in a minute
 id: 0edb08b4-e354-5d9e-a770-0616f903d692
 status: test
 description: >

@@ -96,7 +96,7 @@
   quiet:
   - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /opt/john.sh, CommandLine: /opt/john.sh,
     User: root}
-- rule: Backup copy of /etc/shadow created
+- rule: /etc/shadow copied to /root or /var/backups
   fires:
   - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /usr/bin/cp,
      CommandLine: cp -p /etc/shadow /root/shadow.before, User: root}

@@ -55,7 +55,7 @@ falsepositives:
   - Migration of accounts to another host
 level: medium
 ---
-title: Backup copy of /etc/shadow created
+title: /etc/shadow copied to /root or /var/backups
 id: 94b1d596-12ed-5b39-b67d-547910f43102
 status: test
 description: >

@@ -345,7 +345,7 @@ falsepositives:
   - Provisioning from an in-house server with a public address
 level: medium
 ---
-title: Download to a hidden directory or shared memory
+title: Download to /dev/shm or a hidden temporary directory
 id: bb3788f7-a305-4079-88b1-7f25ae875af9
 status: test
 description: >
@@ -397,7 +397,7 @@ falsepositives:
   - Installers of developer tools
 level: medium
 ---
-title: Execution from shared memory or a hidden temporary directory
+title: Execution from /dev/shm or a hidden temporary directory
 id: fd005cb8-95a1-41f0-a479-08cf882051c7
 status: test
 description: >

@@ -24,7 +24,7 @@
       -c crontab -l > /root/crontab.bak, User: root}
   - 'Dec 22 09:00:00 web1 CRON[77]: (alice) CMD (curl -fsS https://status.example/ping >/dev/null)'
 
-- rule: Linux job scheduled with the at command
+- rule: Linux job scheduled with at(1) or batch(1)
   fires:
   - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /usr/bin/at, CommandLine: at
       now + 5 minutes, User: alice}

@@ -79,7 +79,7 @@ falsepositives:
   - Unlikely
 level: high
 ---
-title: Linux job scheduled with the at command
+title: Linux job scheduled with at(1) or batch(1)
 id: c68027d2-90fd-4911-b92e-42e3f9a01259
 status: test
 description: >

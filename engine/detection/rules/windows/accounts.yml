@@ -170,7 +170,7 @@ falsepositives:
   - Computer provisioning
 level: medium
 ---
-title: Account deleted, disabled or reset from the command line
+title: Account deletion, disabling or password reset from the command line
 id: 70ada0f9-b551-4676-94f3-20414143106f
 status: test
 description: >

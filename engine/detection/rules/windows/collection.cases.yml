@@ -91,7 +91,7 @@
        Image: 'C:\Windows\system32\svchost.exe',
        TargetObject: 'HKLM\System\CurrentControlSet\Control\CrashControl\DumpFile',
        Details: '%SystemRoot%\MEMORY.DMP'}
-- rule: Memory dump or credential database archived
+- rule: Archive created from a memory dump or credential database
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Program Files\7-Zip\7z.exe', ParentImage: 'C:\Windows\System32\cmd.exe',

@@ -37,7 +37,7 @@ falsepositives:
   - Backup scripts
 level: low
 ---
-title: Memory dump or credential database archived
+title: Archive created from a memory dump or credential database
 id: 05cc288e-ec55-5b27-924b-f808356f2557
 status: test
 description: >

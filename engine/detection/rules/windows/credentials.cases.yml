@@ -295,7 +295,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\netsh.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: netsh interface ip show config}
-- rule: Application or service passwords extracted
+- rule: IIS, Veeam, LAPS or service account passwords extracted
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\inetsrv\appcmd.exe',
@@ -308,7 +308,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\inetsrv\appcmd.exe',
        ParentImage: 'C:\Windows\System32\cmd.exe', CommandLine: appcmd.exe list site}
-- rule: Forced NTLM authentication or relay tool
+- rule: NTLM coercion or relay command executed
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\rpcping.exe', ParentImage: 'C:\Windows\System32\cmd.exe',

@@ -1186,7 +1186,7 @@ falsepositives:
   - Network troubleshooting
 level: low
 ---
-title: Application or service passwords extracted
+title: IIS, Veeam, LAPS or service account passwords extracted
 id: 5fd355cd-887d-4987-a2b6-969b09ff6b3b
 status: test
 description: >
@@ -1242,7 +1242,7 @@ falsepositives:
   - Administrators looking up a local password
 level: high
 ---
-title: Forced NTLM authentication or relay tool
+title: NTLM coercion or relay command executed
 id: ded5aa5b-bc7c-4e44-a9ca-617a35501055
 status: test
 description: >

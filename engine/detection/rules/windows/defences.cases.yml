@@ -354,7 +354,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\reg.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: 'reg add HKCU\Software\App /v Theme /d dark'}
-- rule: Registry import or export
+- rule: Registry import or export with regedit, reg or regini
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\regedit.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -372,7 +372,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Tools\Sysmon64.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: Sysmon64.exe -s}
-- rule: Desktop security setting weakened in the registry
+- rule: Explorer, browser or Office security setting weakened in the registry
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
        Image: 'C:\Windows\system32\reg.exe',
@@ -403,7 +403,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 23, Computer: ws1.example,
        Image: 'C:\Windows\explorer.exe',
        TargetFilename: 'C:\Users\ann\Downloads\a.exe:Zone.Identifier'}
-- rule: Mass service shutdown
+- rule: Many services stopped or disabled on one host
   fires:
     - - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
          Image: 'C:\Windows\System32\net.exe', ParentImage: 'C:\Windows\System32\cmd.exe',

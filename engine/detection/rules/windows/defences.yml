@@ -1254,7 +1254,7 @@ falsepositives:
   - Computer setup scripts
 level: medium
 ---
-title: Registry import or export
+title: Registry import or export with regedit, reg or regini
 id: 21f5f09b-abe9-47c0-bae0-d4aa28db3a4e
 status: test
 description: >
@@ -1311,7 +1311,7 @@ falsepositives:
   - Configuration updates
 level: low
 ---
-title: Desktop security setting weakened in the registry
+title: Explorer, browser or Office security setting weakened in the registry
 id: f7eb0562-d441-49ce-833e-65aadf8b823e
 status: test
 description: >
@@ -1432,7 +1432,7 @@ falsepositives:
   - Users who unblock files
 level: low
 ---
-title: Mass service shutdown
+title: Many services stopped or disabled on one host
 id: b376728f-49c9-49ff-a8ae-ac5239a2a2ba
 status: test
 description: >

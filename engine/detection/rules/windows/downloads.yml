@@ -392,7 +392,7 @@ falsepositives:
   - Developers who share files through these services
 level: medium
 ---
-title: Download from a code hosting site with a built-in tool
+title: Download from GitHub or a similar site with a built-in Windows tool
 id: 09d3a003-0ff3-443e-96d3-e0c3591ab79f
 status: test
 description: >
@@ -483,7 +483,7 @@ falsepositives:
   - Tests of servers without a valid certificate
 level: low
 ---
-title: Curl accessing local files, cookies or NTLM credentials
+title: Curl used file:// URLs, stored cookies or the user's NTLM credentials
 id: 4fc46b8e-4812-460b-b8f2-e55107649618
 status: test
 description: >

@@ -319,7 +319,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\wsl.exe', ParentImage: 'C:\Windows\explorer.exe',
        CommandLine: wsl.exe --status}
-- rule: Malicious package install script
+- rule: Node or Python ran a command typical of a malicious package install script
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\cmd.exe', ParentImage: 'C:\Program Files\nodejs\node.exe',
@@ -345,7 +345,7 @@
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
        Image: 'C:\Windows\System32\certutil.exe', TargetFilename: 'C:\Temp\root.cer'}
-- rule: Risky file type saved from a download or mail
+- rule: File type used in phishing (.msc, .xll) saved to a download or mail directory
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
        Image: 'C:\Program Files\Google\Chrome\Application\chrome.exe',

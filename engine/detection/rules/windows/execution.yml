@@ -1196,7 +1196,7 @@ falsepositives:
   - Developers who use WSL
 level: low
 ---
-title: Malicious package install script
+title: Node or Python ran a command typical of a malicious package install script
 id: 7d541d5a-bf3f-4304-ad48-ac4886b1e731
 status: test
 description: >
@@ -1357,7 +1357,7 @@ falsepositives:
   - Deployment scripts that use these tools
 level: medium
 ---
-title: Risky file type saved from a download or mail
+title: File type used in phishing (.msc, .xll) saved to a download or mail directory
 id: ba1cc121-7674-49a4-8141-51be732dfcfc
 status: test
 description: >

@@ -30,7 +30,7 @@
   quiet:
     - {Channel: Security, EventID: 4741, Computer: dc1.example, SubjectUserName: kim,
        TargetUserName: WS9$}
-- rule: Computer account created by a user
+- rule: Computer account created by a user account
   fires:
     - {Channel: Security, EventID: 4741, Computer: dc1.example, SubjectUserName: kim,
        TargetUserName: WS9$}
@@ -67,14 +67,14 @@
   quiet:
     - {Channel: Security, EventID: 4725, Computer: dc1.example, SubjectUserName: kim,
        TargetUserName: lee}
-- rule: Account disabled, deleted or reset
+- rule: Account disabled or deleted, or its password reset
   fires:
     - {Channel: Security, EventID: 4725, Computer: dc1.example, SubjectUserName: kim,
        TargetUserName: lee}
   quiet:
     - {Channel: Security, EventID: 4725, Computer: dc1.example, SubjectUserName: DC1$,
        TargetUserName: lee}
-- rule: Many accounts disabled, deleted or reset by one account
+- rule: Mass account disabling, deletion or password reset by one account
   fires:
     - - {Channel: Security, EventID: 4725, Computer: dc1.example, SubjectUserSid: S-99,
          TargetSid: S-1}

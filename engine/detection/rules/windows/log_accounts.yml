@@ -111,7 +111,7 @@ falsepositives:
   - Domain trust accounts
 level: high
 ---
-title: Computer account created by a user
+title: Computer account created by a user account
 id: a0cded68-2a9e-4893-8d78-b3836699eb6a
 status: test
 description: >
@@ -231,7 +231,7 @@ falsepositives:
   - Employees who leave
 level: informational
 ---
-title: Account disabled, deleted or reset
+title: Account disabled or deleted, or its password reset
 id: a44ae1fa-f0cb-4c1d-b715-aa7921f0de9c
 name: windows_account_taken
 status: test
@@ -259,7 +259,7 @@ falsepositives:
   - Employees who leave or forget their password
 level: informational
 ---
-title: Many accounts disabled, deleted or reset by one account
+title: Mass account disabling, deletion or password reset by one account
 id: 710bfc38-7955-4c91-b3df-87db95955f9c
 status: test
 description: >

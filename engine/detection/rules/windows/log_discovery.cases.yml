@@ -12,7 +12,7 @@
   quiet:
     - {Channel: Security, EventID: 4661, Computer: dc1.example, SubjectUserName: DC1$,
        ObjectType: SAM_ALIAS, ObjectName: S-1-5-32-544}
-- rule: Local group enumeration through SAMR
+- rule: Enumeration of many local groups through SAMR
   fires:
     - - {Channel: Security, EventID: 4661, Computer: dc1.example, SubjectUserName: lee,
          ObjectType: SAM_ALIAS, ObjectName: S-1}
@@ -44,7 +44,7 @@
   quiet:
     - {Channel: Security, EventID: 4661, Computer: dc1.example, SubjectUserName: DC1$,
        ObjectType: SAM_USER, ObjectName: S-1-5-21-1-2-3-1101}
-- rule: Account enumeration through SAMR
+- rule: Enumeration of many accounts through SAMR
   fires:
     - - {Channel: Security, EventID: 4661, Computer: dc1.example, SubjectUserName: lee,
          ObjectType: SAM_USER, ObjectName: S-1}
@@ -215,7 +215,7 @@
     - {Channel: Security, EventID: 4799, Computer: dc1.example, SubjectUserName: lee,
        TargetSid: S-1-5-32-544, CallerProcessId: '0x9c',
        CallerProcessName: 'C:\Windows\System32\mmc.exe'}
-- rule: Local account group membership enumerated
+- rule: Groups of a local account enumerated by a shell or script
   fires:
     - {Channel: Security, EventID: 4798, Computer: dc1.example, SubjectUserName: lee,
        TargetUserName: Administrator, CallerProcessName: 'C:\Windows\System32\net1.exe'}

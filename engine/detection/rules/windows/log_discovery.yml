@@ -56,7 +56,7 @@ falsepositives:
   - Permission listings
 level: informational
 ---
-title: Local group enumeration through SAMR
+title: Enumeration of many local groups through SAMR
 id: 7a3e59a3-3d0b-4c38-8a32-60897b9aa791
 status: test
 description: >
@@ -108,7 +108,7 @@ falsepositives:
   - Administrators
 level: informational
 ---
-title: Account enumeration through SAMR
+title: Enumeration of many accounts through SAMR
 id: 70d03a00-3ef4-42ee-953d-dec8397e83ba
 status: test
 description: >
@@ -338,7 +338,7 @@ falsepositives:
   - Inventory tools
 level: low
 ---
-title: Local account group membership enumerated
+title: Groups of a local account enumerated by a shell or script
 id: d81ee9c4-eed4-4374-98d3-4b375b58286e
 status: test
 description: >

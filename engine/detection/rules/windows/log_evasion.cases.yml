@@ -10,7 +10,7 @@
   quiet:
     - {Channel: System, EventID: 105, Computer: fs1.example,
        Provider_Name: Microsoft-Windows-Eventlog}
-- rule: Audit policy disabled
+- rule: Audit policy disabled for an event category
   fires:
     - {Channel: Security, EventID: 4719, Computer: fs1.example, SubjectUserName: kim,
        AuditPolicyChanges: '%%8448, %%8450'}
@@ -61,7 +61,7 @@
     - {Channel: Microsoft-Windows-Windows Firewall With Advanced Security/Firewall, EventID: 2003,
        Computer: fs1.example, Profiles: 1, SettingType: 1, SettingValue: '01000000',
        SettingValueString: 'Yes'}
-- rule: Windows Firewall profile toggled by a user
+- rule: Windows Firewall profile turned on or off by a user
   fires:
     - {Channel: Microsoft-Windows-Windows Firewall With Advanced Security/Firewall, EventID: 2003,
        Computer: fs1.example, SettingType: 1, SettingValue: '01000000',

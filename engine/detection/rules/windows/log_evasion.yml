@@ -45,7 +45,7 @@ falsepositives:
   - Troubleshooting
 level: medium
 ---
-title: Audit policy disabled
+title: Audit policy disabled for an event category
 id: 3a357143-7b7f-411d-ac08-03559b11334d
 status: test
 description: >
@@ -256,7 +256,7 @@ falsepositives:
   - Troubleshooting
 level: medium
 ---
-title: Windows Firewall profile toggled by a user
+title: Windows Firewall profile turned on or off by a user
 id: 27cd0275-c417-479b-99f9-591d0ef59611
 status: test
 description: >

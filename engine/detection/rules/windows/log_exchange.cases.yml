@@ -26,7 +26,7 @@
   quiet:
     - {Channel: MSExchange Management, EventID: 1, Computer: mail1.example,
        Data: [Set-Mailbox, '-Identity "lee" -DisplayName "Lee"']}
-- rule: Exchange mailbox exported or searched
+- rule: Exchange mailbox exported or searched in bulk
   fires:
     - {Channel: MSExchange Management, EventID: 1, Computer: mail1.example,
        Data: [New-MailboxExportRequest, '-Mailbox "lee" -FilePath "\\fs1\x\lee.pst"']}

@@ -111,7 +111,7 @@ falsepositives:
   - Mailboxes of former employees
 level: medium
 ---
-title: Exchange mailbox exported or searched
+title: Exchange mailbox exported or searched in bulk
 id: ee930f4c-7d7a-4007-bbae-3f53cc0d6c9d
 status: test
 description: >

@@ -77,7 +77,7 @@
   quiet:
     - {Channel: Security, EventID: 4769, Computer: dc1.example, TargetUserName: 'kim@EXAMPLE',
        ServiceName: krbtgt, Status: '0x20'}
-- rule: 'Possible golden ticket: RC4 ticket for a computer'
+- rule: 'Possible golden ticket: RC4 service ticket for access to a computer or krbtgt'
   fires:
     - {Channel: Security, EventID: 4769, Computer: dc1.example, TargetUserName: 'kim@EXAMPLE',
        ServiceName: FS1$, TicketEncryptionType: '0x17', Status: '0x0'}

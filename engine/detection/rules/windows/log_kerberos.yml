@@ -200,7 +200,7 @@ falsepositives:
   - The hours after a krbtgt password reset
 level: medium
 ---
-title: 'Possible golden ticket: RC4 ticket for a computer'
+title: 'Possible golden ticket: RC4 service ticket for access to a computer or krbtgt'
 id: b5069027-66e6-4131-afe8-5b2d8b72145f
 status: test
 description: >

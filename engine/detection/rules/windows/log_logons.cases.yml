@@ -52,7 +52,7 @@
   quiet:
     - {Channel: Microsoft-Windows-TerminalServices-RemoteConnectionManager/Operational,
        EventID: 261, Computer: fs1.example}
-- rule: RDP logons to many hosts
+- rule: RDP logons to many hosts by one user
   fires:
     - - {Channel: Microsoft-Windows-TerminalServices-RemoteConnectionManager/Operational,
          EventID: 1149, Param1: lee, Param3: 10.0.0.9, Computer: a}

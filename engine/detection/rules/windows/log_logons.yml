@@ -232,7 +232,7 @@ falsepositives:
   - Any use of Remote Desktop
 level: informational
 ---
-title: RDP logons to many hosts
+title: RDP logons to many hosts by one user
 id: 6217501b-b6d5-4d15-a386-a68fd886d78d
 status: test
 description: >

@@ -152,7 +152,7 @@
   quiet:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: 'icacls C:\x'}
-- rule: Exchange transport agent or xp_cmdshell used from PowerShell
+- rule: Exchange transport agent installed or xp_cmdshell used in PowerShell
   fires:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: 'Invoke-Sqlcmd "EXEC xp_cmdshell ''whoami''"'}

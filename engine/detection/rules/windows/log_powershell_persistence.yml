@@ -794,7 +794,7 @@ falsepositives:
   - Software installation
 level: low
 ---
-title: Exchange transport agent or xp_cmdshell used from PowerShell
+title: Exchange transport agent installed or xp_cmdshell used in PowerShell
 id: 5cb65445-9822-49e1-a819-02fc561f3637
 status: test
 description: >

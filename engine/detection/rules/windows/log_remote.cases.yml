@@ -21,7 +21,7 @@
   quiet:
     - {Channel: Security, EventID: 5140, Computer: fs1.example, SubjectUserName: WS1$,
        ShareName: '\\*\SYSVOL'}
-- rule: Share enumeration across many hosts
+- rule: 'Share enumeration: one account accessed shares on many hosts'
   fires:
     - - {Channel: Security, EventID: 5140, Computer: a, IpAddress: 10.0.0.9, SubjectUserName: lee}
       - {Channel: Security, EventID: 5140, Computer: b, IpAddress: 10.0.0.9, SubjectUserName: lee}
@@ -127,7 +127,7 @@
   quiet:
     - {Channel: Security, EventID: 5145, Computer: fs1.example, SubjectUserName: lee,
        ShareName: '\\*\ADMIN$', RelativeTargetName: SYSTEM32\drivers\etc\hosts}
-- rule: Credential database accessed over SMB
+- rule: NTDS.dit, registry hive or LSASS dump accessed over SMB
   fires:
     - {Channel: Security, EventID: 5145, Computer: fs1.example, SubjectUserName: lee,
        ShareName: '\\*\C$', RelativeTargetName: Windows\NTDS\ntds.dit}
@@ -194,14 +194,14 @@
   quiet:
     - {Channel: Security, EventID: 4648, Computer: fs1.example, SubjectUserName: lee,
        ProcessId: '0x4', TargetServerName: fs1.example, IpAddress: 10.0.0.9}
-- rule: Network printer connected
+- rule: Connection to a shared printer added
   fires:
     - {Channel: Security, EventID: 6416, Computer: fs1.example, DeviceId: 'SWD\PRINTENUM\{1}',
        DeviceDescription: \\print.example\Second floor}
   quiet:
     - {Channel: Security, EventID: 6416, Computer: fs1.example, DeviceId: 'SWD\PRINTENUM\{1}',
        DeviceDescription: Print to file}
-- rule: Printer connected from an internet host
+- rule: Printer added from a print server on the internet
   fires:
     - - {Channel: Security, EventID: 4648, Computer: fs1.example, SubjectUserName: lee,
          ProcessId: '0x4', TargetServerName: print.example.net, IpAddress: 203.0.113.7}

@@ -92,7 +92,7 @@ falsepositives:
   - Any use of a file server
 level: informational
 ---
-title: Share enumeration across many hosts
+title: 'Share enumeration: one account accessed shares on many hosts'
 id: 9ea8c99b-8059-4212-a9af-2c13e532a397
 status: test
 description: >
@@ -448,7 +448,7 @@ falsepositives:
   - Unlikely
 level: high
 ---
-title: Credential database accessed over SMB
+title: NTDS.dit, registry hive or LSASS dump accessed over SMB
 id: 400210ea-37f6-4234-aabe-d21afc1140c2
 status: test
 description: >
@@ -724,7 +724,7 @@ falsepositives:
   - Shares at a hosting provider
 level: medium
 ---
-title: Network printer connected
+title: Connection to a shared printer added
 id: 2dec37ef-ec40-4221-b89f-0517a5768152
 name: windows_printer_connected
 status: test
@@ -749,7 +749,7 @@ falsepositives:
   - Ordinary printing
 level: informational
 ---
-title: Printer connected from an internet host
+title: Printer added from a print server on the internet
 id: 560d026b-e854-43ca-bf6c-9f80254b4f5f
 status: test
 description: >

@@ -57,7 +57,7 @@
   quiet:
     - {Channel: System, Provider_Name: Service Control Manager, EventID: 7045,
        Computer: fs1.example, ServiceName: Agent, ImagePath: 'C:\Program Files\Agent\a.exe'}
-- rule: PsExec service state changed
+- rule: PsExec service started or stopped
   fires:
     - {Channel: System, Provider_Name: Service Control Manager, EventID: 7036,
        Computer: fs1.example, param1: PSEXESVC, param2: running}

@@ -235,7 +235,7 @@ falsepositives:
   - Administrators
 level: low
 ---
-title: PsExec service state changed
+title: PsExec service started or stopped
 id: 6300c569-fc2d-455f-98f9-b15963eb2d53
 status: test
 description: >

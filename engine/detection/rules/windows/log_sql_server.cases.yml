@@ -5,7 +5,7 @@
   quiet:
     - {Channel: Application, Provider_Name: MSSQLSERVER, EventID: 15457, Computer: sql1.example,
        Data: [max degree of parallelism, '0', '4']}
-- rule: SQL Server query executed a command
+- rule: SQL Server query ran OS commands or accessed the registry
   fires:
     - {Channel: Application, Provider_Name: MSSQLSERVER, EventID: 33205, Computer: sql1.example,
        Data: "action_id:EX  \nstatement:EXEC xp_cmdshell 'whoami'\n"}

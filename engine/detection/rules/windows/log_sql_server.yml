@@ -28,7 +28,7 @@ falsepositives:
   - Setup of software that needs these options
 level: high
 ---
-title: SQL Server query executed a command
+title: SQL Server query ran OS commands or accessed the registry
 id: bb9e2b5a-a1b8-4ec5-9d81-e1157590edb2
 status: test
 description: >

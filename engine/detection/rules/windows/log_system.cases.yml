@@ -63,7 +63,7 @@
   quiet:
     - {Channel: Security, Provider_Name: VSSAudit, EventID: 8222, Computer: dc1.example,
        Data: [S-1-5-18, NT AUTHORITY\SYSTEM, '0x9c', 'C:\Program Files\Backup\agent.exe']}
-- rule: Volume Shadow Copy Service used by a user account
+- rule: Volume Shadow Copy Service used by a non-machine account
   fires:
     - {Channel: Security, EventID: 4904, Computer: dc1.example, SubjectUserName: kim,
        AuditSourceName: VSSAudit, ProcessName: 'C:\Windows\System32\VSSVC.exe'}
@@ -91,7 +91,7 @@
   quiet:
     - {Channel: Microsoft-Windows-AppLocker/EXE and DLL, EventID: 8002, Computer: fs1.example,
        FilePath: '%PROGRAMFILES%\A\A.EXE'}
-- rule: Revoked driver or executable loaded
+- rule: Driver or executable with a revoked signature loaded
   fires:
     - {Channel: Microsoft-Windows-CodeIntegrity/Operational, EventID: 3023, Computer: fs1.example,
        FileNameBuffer: \Device\HarddiskVolume2\x\gdrv.sys}

@@ -251,7 +251,7 @@ falsepositives:
   - Backup scripts
 level: low
 ---
-title: Volume Shadow Copy Service used by a user account
+title: Volume Shadow Copy Service used by a non-machine account
 id: 728766e7-9ca1-4129-a469-d406c71d208c
 status: test
 description: >
@@ -350,7 +350,7 @@ falsepositives:
   - Users who try their own software
 level: low
 ---
-title: Revoked driver or executable loaded
+title: Driver or executable with a revoked signature loaded
 id: 43c963e8-db5b-4a8c-b957-4e80392555d8
 status: test
 description: >

@@ -1,4 +1,4 @@
-- rule: Scheduled task created by a user
+- rule: Scheduled task created by a non-system account
   fires:
     - {Channel: Security, EventID: 4698, Computer: fs1.example, SubjectUserName: kim,
        TaskName: \nightly, TaskContent: '<Command>C:\tools\a.exe</Command>'}
@@ -41,7 +41,7 @@
     - {Channel: Security, EventID: 4699, Computer: fs1.example, SubjectUserName: kim, TaskName: \x}
   quiet:
     - {Channel: Security, EventID: 4698, Computer: fs1.example, SubjectUserName: kim, TaskName: \x}
-- rule: Short-lived scheduled task
+- rule: Scheduled task created and deleted within a minute
   fires:
     - - {Channel: Security, EventID: 4698, Computer: fs1.example, SubjectUserName: kim,
          TaskName: \x}
@@ -52,7 +52,7 @@
          TaskName: \x}
       - {Channel: Security, EventID: 4699, Computer: fs1.example, SubjectUserName: kim,
          TaskName: \y}
-- rule: Scheduled task modified by a user
+- rule: Scheduled task modified by a non-system account
   fires:
     - {Channel: Security, EventID: 4702, Computer: fs1.example, SubjectUserName: kim,
        TaskName: \nightly}
@@ -66,7 +66,7 @@
   quiet:
     - {Channel: Security, EventID: 4701, Computer: fs1.example, SubjectUserName: WS1$,
        TaskName: \Microsoft\Windows\Windows Defender\Windows Defender Scheduled Scan}
-- rule: Non-standard task registered by a user (Task Scheduler log)
+- rule: Task registered by a non-system account (Task Scheduler log)
   fires:
     - {Channel: Microsoft-Windows-TaskScheduler/Operational, EventID: 106, Computer: fs1.example,
        TaskName: \nightly, UserContext: EXAMPLE\kim}
@@ -87,7 +87,7 @@
   quiet:
     - {Channel: Microsoft-Windows-TaskScheduler/Operational, EventID: 106, Computer: fs1.example,
        TaskName: \x}
-- rule: Short-lived task (Task Scheduler log)
+- rule: Task registered and deleted within a minute (Task Scheduler log)
   fires:
     - - {Channel: Microsoft-Windows-TaskScheduler/Operational, EventID: 106, Computer: fs1.example,
          TaskName: \x, UserContext: EXAMPLE\kim}

@@ -1,5 +1,5 @@
 # Scheduled tasks in the Security and Task Scheduler logs.
-title: Scheduled task created by a user
+title: Scheduled task created by a non-system account
 id: 6fd3264b-593c-4b38-8983-a71db24876d5
 status: test
 description: >
@@ -195,7 +195,7 @@ falsepositives:
   - Every uninstalled program
 level: informational
 ---
-title: Short-lived scheduled task
+title: Scheduled task created and deleted within a minute
 id: 8f3c607a-a6a7-4e47-b46b-f9c43d943deb
 status: test
 description: >
@@ -219,7 +219,7 @@ falsepositives:
   - Installers that run a step as a task
 level: medium
 ---
-title: Scheduled task modified by a user
+title: Scheduled task modified by a non-system account
 id: f1a91dcf-3d56-4c32-bca2-8212d58f74fe
 status: test
 description: >
@@ -285,7 +285,7 @@ falsepositives:
   - Administrators tuning a host
 level: medium
 ---
-title: Non-standard task registered by a user (Task Scheduler log)
+title: Task registered by a non-system account (Task Scheduler log)
 id: c120394e-74be-4cb4-bc4e-950b96ac3fd2
 status: test
 description: >
@@ -374,7 +374,7 @@ falsepositives:
   - Every uninstalled program
 level: informational
 ---
-title: Short-lived task (Task Scheduler log)
+title: Task registered and deleted within a minute (Task Scheduler log)
 id: 5e34cbdf-3d54-47d7-a8d7-6b33042c751d
 status: test
 description: >

@@ -121,7 +121,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\cmd.exe', ParentImage: 'C:\Windows\explorer.exe',
        CommandLine: 'cmd.exe /c ..\build.bat'}
-- rule: 'Phantom DLL hijacking: DLL that Windows looks for was planted'
+- rule: 'Phantom DLL hijacking: file created with the name of a missing system DLL'
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
        Image: 'C:\Windows\System32\cmd.exe', TargetFilename: 'C:\Windows\System32\WLBSCTRL.dll'}

@@ -676,7 +676,7 @@ falsepositives:
   - Build scripts
 level: medium
 ---
-title: 'Phantom DLL hijacking: DLL that Windows looks for was planted'
+title: 'Phantom DLL hijacking: file created with the name of a missing system DLL'
 id: 5214cf3e-26c7-4c40-b053-7e67a0b8068c
 status: test
 description: >

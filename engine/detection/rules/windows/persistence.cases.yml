@@ -211,7 +211,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
        Image: 'C:\Windows\WinSxS\TiWorker.exe',
        TargetFilename: 'C:\Windows\apppatch\sysmain.sdb'}
-- rule: File association queried or changed
+- rule: File association queried or changed from the command line
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\cmd.exe', ParentImage: 'C:\Windows\System32\cmd.exe',

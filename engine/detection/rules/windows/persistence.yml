@@ -802,7 +802,7 @@ falsepositives:
   - Compatibility packages for legacy software
 level: medium
 ---
-title: File association queried or changed
+title: File association queried or changed from the command line
 id: c5f5d431-71bd-4960-b6cd-6b63bd7bdab2
 status: test
 description: >

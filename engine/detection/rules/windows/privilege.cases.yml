@@ -115,7 +115,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\splwow64.exe', ParentImage: 'C:\Windows\System32\spoolsv.exe',
        CommandLine: splwow64.exe 8192}
-- rule: Printer added from an external host
+- rule: Printer or driver installed from an external print server
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\rundll32.exe', ParentImage: 'C:\Windows\System32\cmd.exe',

@@ -543,7 +543,7 @@ falsepositives:
   - Printer drivers that call scripts
 level: high
 ---
-title: Printer added from an external host
+title: Printer or driver installed from an external print server
 id: b820b743-8b04-441e-9f06-3e21b7af6cde
 status: test
 description: >

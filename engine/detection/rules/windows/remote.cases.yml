@@ -38,7 +38,7 @@
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 17, Computer: ws1.example,
        Image: 'C:\Windows\System32\svchost.exe', PipeName: '\wkssvc'}
-- rule: Remote process creation through WMI
+- rule: WMI command run to create a process on a remote host
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\wbem\WMIC.exe',
@@ -273,7 +273,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 22, Computer: ws1.example,
        Image: 'C:\Program Files\Google\Chrome\Application\chrome.exe',
        QueryName: www.anydesk.com, QueryStatus: '0'}
-- rule: Suspicious process connected to an administration port
+- rule: Suspicious process connected to an RDP, SMB, WinRM, Kerberos or LDAP port
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 3, Computer: ws1.example,
        Image: 'C:\Users\Public\a.exe', Initiated: 'true', DestinationIp: '10.1.1.1',
@@ -319,7 +319,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\telnet.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: telnet srv1}
-- rule: Insecure or remote access Windows feature enabled
+- rule: Risky Windows feature enabled (Telnet, SMBv1, PowerShell Web Access)
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe',

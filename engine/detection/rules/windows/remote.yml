@@ -152,7 +152,7 @@ falsepositives:
   - Administrators
 level: low
 ---
-title: Remote process creation through WMI
+title: WMI command run to create a process on a remote host
 id: c920c27d-e9df-460a-9cdd-4963e35f88d5
 status: test
 description: >
@@ -1036,7 +1036,7 @@ falsepositives:
   - Support staff
 level: low
 ---
-title: Suspicious process connected to an administration port
+title: Suspicious process connected to an RDP, SMB, WinRM, Kerberos or LDAP port
 id: 2a481269-a87a-495e-a332-3475b50581e5
 status: test
 description: >
@@ -1273,7 +1273,7 @@ falsepositives:
   - Network administrators
 level: high
 ---
-title: Insecure or remote access Windows feature enabled
+title: Risky Windows feature enabled (Telnet, SMBv1, PowerShell Web Access)
 id: 0057ef46-005e-40e0-a49e-a1ed4693c389
 status: test
 description: >

@@ -17,7 +17,7 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\sc.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: 'sc create a binPath= "C:\Program Files\App\a.exe"'}
-- rule: Service binary changed from the command line
+- rule: Service binary path or failure command changed from the command line
   fires:
     - {Channel: Security, EventID: 4688, Computer: ws1.example,
        NewProcessName: 'C:\Windows\System32\sc.exe',

@@ -85,7 +85,7 @@ falsepositives:
   - In-house deployment scripts
 level: high
 ---
-title: Service binary changed from the command line
+title: Service binary path or failure command changed from the command line
 id: ceaa347c-b0c2-43ec-92c2-3143d70a8388
 status: test
 description: >

@@ -30,7 +30,7 @@
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\a\app.exe', ParentImage: 'C:\Windows\System32\cmd.exe', CommandLine: app.exe}
-- rule: First use of a Sysinternals tool
+- rule: Sysinternals tool EULA accepted in the registry
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
        Image: 'C:\Users\ann\Downloads\PsService.exe',
@@ -155,7 +155,7 @@
        Image: 'C:\Windows\System32\cmd.exe',
        ParentImage: 'C:\Program Files\VMware\VMware Tools\vmtoolsd.exe',
        CommandLine: 'cmd /c "C:\Program Files\VMware\VMware Tools\poweron-vm-default.bat"'}
-- rule: Dual-use administration tool executed
+- rule: Dual-use administration tool executed (Process Hacker, NirCmd, Sysinternals)
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\a\ProcessHacker.exe', ParentImage: 'C:\Windows\explorer.exe',

@@ -251,7 +251,7 @@ falsepositives:
   - Administrators who use these tools
 level: high
 ---
-title: First use of a Sysinternals tool
+title: Sysinternals tool EULA accepted in the registry
 id: d4ecfd4f-60d0-4a69-b8a4-e4a26ce00c7f
 status: test
 description: >
@@ -803,7 +803,7 @@ falsepositives:
   - Users who open scripts inside archives
 level: medium
 ---
-title: Dual-use administration tool executed
+title: Dual-use administration tool executed (Process Hacker, NirCmd, Sysinternals)
 id: b18fb394-e484-4f1c-8834-990a0773c4c5
 status: test
 description: >

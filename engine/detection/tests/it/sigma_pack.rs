@@ -80,7 +80,7 @@ fn custom_filter_refers_to_rule_by_previous_title() {
 fn every_stateless_rule_fires_on_its_attack() {
     let (set, _) = RuleSet::load(true, &[]);
     let attacks = attacks();
-    let base = ["Failed connection attempt", "SSH session with an unknown outcome"];
+    let base = ["Failed connection attempt", "SSH logon attempt with an unknown result"];
     // Rules in subdirectories have their own case files.
     let is_top_level = |r: &RuleInfo<'_>| !r.correlation && !r.file.contains('/');
     for rule in set.rules().filter(|r| is_top_level(r) && !base.contains(&r.title)) {
@@ -113,7 +113,7 @@ fn site_baseline_suppresses_rule() {
         ("Possible exfiltration: over 1 GB uploaded, far above baseline", W::SrcRole, 7.0),
         ("Lateral movement: remote administration of 30 or more hosts", W::SrcRole, 7.0),
         ("Port scan of one host", W::SrcUsualFailures, 1.0),
-        ("Fast service scan", W::SrcRole, 10.0),
+        ("Fast service scan of 100 or more host and port pairs in a minute", W::SrcRole, 10.0),
         ("Brute force: repeated failed logons from one source", W::SrcRole, 10.0),
         ("Password spraying from one source", W::AuthSuccessRatioSrc10m, 0.8),
     ] {

@@ -136,7 +136,7 @@ fn scans() -> BTreeMap<&'static str, Case> {
             ),
         ),
         (
-            "Fast service scan",
+            "Fast service scan of 100 or more host and port pairs in a minute",
             flow_case(inside, 81, S0, &[(W::SrcPorts1m, 200.0), (W::SrcFailedRatio1m, 0.9)]),
         ),
         (
