@@ -126,11 +126,11 @@ impl ForecasterActor {
                 }
                 ForecasterEvent::FellBack(day, kind) => {
                     state.status.fell_back += 1;
-                    let (days_ahead, method) = (day + 1, kind.name());
-                    tracing::info!(%subject, days_ahead, method, "forecast uses a simpler method");
+                    let (day, method) = (day + 1, kind.name());
+                    tracing::info!(%subject, day, method, "forecast uses a simpler method");
                 }
                 ForecasterEvent::Recovered(day) => {
-                    tracing::info!(%subject, days_ahead = day + 1, "forecast uses the model again");
+                    tracing::info!(%subject, day = day + 1, "forecast uses the model again");
                 }
             }
         }

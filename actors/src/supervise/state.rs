@@ -234,9 +234,9 @@ impl SupervisorState {
         if drains && cell.drain_and_wait(Some(slot.child.drain_timeout)).await.is_ok() {
             return;
         }
-        let exited = cell.kill_and_wait(Some(KILL_TIMEOUT)).await.is_ok();
-        if drains || !exited {
-            tracing::warn!(path = slot.path, exited, "actor did not drain in time and was killed");
+        let ended = cell.kill_and_wait(Some(KILL_TIMEOUT)).await.is_ok();
+        if drains || !ended {
+            tracing::warn!(path = slot.path, ended, "actor did not drain in time and was killed");
         }
     }
 

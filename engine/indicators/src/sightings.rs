@@ -102,7 +102,7 @@ impl SightingKind {
             Self::Executed => "Execution of listed file",
             Self::Connected => "Connection to listed host",
             Self::Requested => "Request to listed URL",
-            Self::File => "Sighting of listed file",
+            Self::File => "Listed file observed",
             Self::Logon => "Logon from listed address",
             Self::Attempted => "Connection attempt to listed host",
             Self::Lookup => "DNS query for listed domain",

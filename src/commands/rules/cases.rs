@@ -84,7 +84,7 @@ fn parse_cases(file: &str, text: &str) -> Result<Vec<TestCase>> {
         let kinds = [(Expectation::Fires, "fires", fires), (Expectation::Quiet, "quiet", quiet)];
         for (expected, word, items) in kinds {
             for (index, item) in items.iter().enumerate() {
-                let name = format!("`{word}` case {}", index + 1);
+                let name = format!("{word} {}", index + 1);
                 let text = expand_item(item).with_context(|| format!("{rule}: {name}"))?;
                 cases.push(TestCase {
                     file: file.to_owned(),
@@ -233,10 +233,7 @@ mod tests {
     fn invalid_case_error_names_its_location() {
         for (yaml, expected) in [
             ("- rule: a\n  fire: []\n", "unknown field `fire`"),
-            (
-                "- rule: a\n  quiet: [{EventID: 1}, 7]\n",
-                "a: `quiet` case 2: a record must be a mapping",
-            ),
+            ("- rule: a\n  quiet: [{EventID: 1}, 7]\n", "a: quiet 2: a record must be a mapping"),
             ("- rule: a\n  fires: [{times: 2, records: {}}]\n", "requires `record`"),
             ("- rule: a\n  fires: [{times: 900000, record: x}]\n", "more than 100000 records"),
         ] {
