@@ -82,5 +82,16 @@ impl Flusher {
 }
 
 fn thread_gone() -> Error {
-    Error::Corrupt { detail: "the Raft journal flusher thread has exited".into() }
+    redb::Error::Io(std::io::Error::other("the Raft journal flusher thread has exited")).into()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// Operators are told to discard corrupt Raft data.
+    #[test]
+    fn exited_thread_is_fatal_but_not_corruption() {
+        assert!(matches!(thread_gone(), Error::Fatal(_)));
+    }
 }
