@@ -33,7 +33,7 @@ pub fn write(path: &Path, content: &[u8], secret: bool) -> Result<(), Error> {
     write_with(path, secret, |_| Ok(content.to_vec()))
 }
 
-/// Like [`write`], for content that depends on the newly created file.
+/// Like [`write()`], for content that depends on the newly created file.
 pub fn write_with(
     path: &Path,
     secret: bool,

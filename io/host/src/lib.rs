@@ -3,7 +3,7 @@
 //! This crate makes no decisions about events. Decompression is in `unpacking`, and I/O that only
 //! one subsystem needs is in that subsystem's `adapters` module.
 //!
-//! Start with [`walk`] (input discovery), then [`read`], [`follow`] and [`datagrams`] (reading).
+//! Start with [`mod@walk`] (discovery), then [`read`], [`follow`] and [`datagrams`] (reading).
 //! [`paths`] locates state directories, and [`clock`] provides the time.
 
 pub mod address;

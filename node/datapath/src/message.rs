@@ -70,7 +70,7 @@ pub enum DataRequest {
         /// Whether these are the source's final bytes.
         last: bool,
     },
-    /// Forwards the events in the payload to their owner (see [`super::events`]).
+    /// Forwards the events in the payload to their owner.
     Part { source: Text, durability: Durability },
     /// Stores copies of another node's verdicts.
     Replicate(VerdictCopies),

@@ -1,7 +1,7 @@
 //! Isolation forest (Liu, Ting and Zhou, "Isolation Forest", ICDM 2008): rows that random splits
 //! isolate early are anomalous.
 //!
-//! The score is 1 + log2 of the paper's s, that is, 1 − E[h]/c(ψ). It ranks rows as s does, is 0 at
+//! The score is 1 + log2 of the paper's s, or `1 − E[h]/c(ψ)`. It ranks rows as s does, is 0 at
 //! average depth and always below 1. It is linear in the path lengths, so column contributions sum
 //! to it exactly. Trees have a fixed, pointer-free shape of eight levels, which makes scoring
 //! branchless. `tree` grows and traverses a single tree.

@@ -160,7 +160,7 @@ fn file_fingerprint(file: &fs::Metadata) -> String {
 /// Returns `None` for a new directory.
 ///
 /// # Errors
-/// Returns [`Error::ConsensusStateLost`] if a Raft file is missing, and [`Error::Content`] if the
+/// Returns [`Error::ConsensusStateLost`] if a Raft file is missing, and [`Error::File`] if the
 /// directory belongs to another node.
 pub fn load_identity(config: &NodeConfig) -> Result<Option<(NodeIdentity, bool)>, Error> {
     let path = config.data.join(IDENTITY_FILE);
