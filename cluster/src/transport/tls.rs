@@ -70,7 +70,7 @@ pub fn verify_certificate(
         Ok(_) => Ok(()),
         // A cluster's authorities share a name, so a wrong one may fail as a bad signature.
         Err(rustls::Error::InvalidCertificate(UnknownIssuer | BadSignature)) => {
-            Err(Error::certificate("signed by another authority than the cluster's CA"))
+            Err(Error::certificate("signed by another authority, not the cluster's CA"))
         }
         Err(error) => Err(Error::certificate(error)),
     }

@@ -35,7 +35,7 @@ pub enum Error {
     #[error("the attack classifier expects {expected} features per event, got {got}")]
     FeatureCount { expected: usize, got: usize },
     /// The class limit is reached, or the class is `unknown`, which cannot be trained.
-    #[error("cannot train class {0:?}: the name is reserved or the class limit is reached")]
+    #[error("cannot learn label {0:?}: use at most {MAX_CLASSES} labels, none named `unknown`")]
     Class(String),
     /// The shape exceeds [`MAX_FEATURES`] or [`MAX_BINS`], or a feature has no bins.
     #[error("the model supports at most {MAX_FEATURES} features with 1 to {MAX_BINS} bins each")]
