@@ -98,7 +98,7 @@ fn retrained_bundle_rolls_out_despite_kills() {
     let (dir, port) = (&temp.path().canonicalize().unwrap(), reserve_ports());
     let up = TestCluster::start(dir, port, &[]);
     let cookie = admin_session(dir, port);
-    assert!(run_line(dir, "learning run").contains("not enough benign events in any class"));
+    assert!(run_line(dir, "learning run").contains("not enough benign events of any one type"));
     activate_manually(dir);
     assert_eq!(status(dir)["mode"], "pinned", "manual activation must pin the bundle");
     run_line(dir, "learning resume");

@@ -113,9 +113,10 @@ async fn wait_applied(inner: &Inner, index: u64) -> bool {
 }
 
 fn warn_waiting(me: &str, unreachable: &BTreeMap<String, String>) {
+    let voters: Vec<_> = unreachable.iter().map(|(name, why)| format!("{name} ({why})")).collect();
     tracing::warn!(
         node = me,
-        ?unreachable,
+        unreachable = voters.join(", "),
         "node was restored from a backup and may lack acknowledged writes, so it does not vote \
          until the other voters form a quorum. Start them. If they are permanently lost, start \
          this node once with --restored, which loses the writes that only they had"

@@ -251,8 +251,8 @@ fn tree(
                 tbody { @for (role, actors) in &roles { (row(role, actors, nodes)) } }
             } }
             div.foot { ul.key { li { i.v {} "bar height: queued messages" } li { i.w {}
-                "unhealthy" }
-                li { i.n {} "unreachable" } } }
+                "actor unhealthy" }
+                li { i.n {} "node unreachable" } } }
         }
     }
 }

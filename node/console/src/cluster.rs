@@ -307,12 +307,13 @@ const fn state(order: RegionDirective) -> &'static str {
 const fn describe_order(order: RegionDirective) -> &'static str {
     match order {
         RegionDirective::Drain => {
-            "Moves the region's workloads away one at a time while its nodes keep running. Use \
-             this for maintenance."
+            "A drain moves the region's workloads away one at a time while its nodes keep \
+             running. Use it for maintenance."
         }
-        RegionDirective::Failover => "Treats the region as failed: other regions take over.",
+        RegionDirective::Failover => "In a failover, other regions take over the workloads.",
         RegionDirective::Isolate => {
-            "Like a failover, but the region's nodes stop work even if no other node can take over."
+            "Isolation is a failover in which the region's nodes stop work even if no other node \
+             can take over."
         }
     }
 }

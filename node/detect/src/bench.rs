@@ -81,13 +81,13 @@ impl fmt::Display for BenchReport {
             writeln!(f, "  {stage:28} {nanos:8.0} ns/event on one thread")?;
         }
         let (wall, cpu) = self.direct;
-        writeln!(f, "engine only     {wall:8.0} events/s, {cpu:8.0} per CPU second")?;
+        writeln!(f, "detection only  {wall:8.0} events/s, {cpu:8.0} per CPU second")?;
         let (wall, cpu) = self.actors;
-        writeln!(f, "actor pipeline  {wall:8.0} events/s, {cpu:8.0} per CPU second")?;
+        writeln!(f, "whole pipeline  {wall:8.0} events/s, {cpu:8.0} per CPU second")?;
         let share = 100.0 * self.actors.1 / self.direct.1;
         writeln!(
             f,
-            "the actor pipeline reaches {share:.0}% of the engine's throughput per CPU second"
+            "per CPU second, the whole pipeline is {share:.0}% as fast as detection alone"
         )?;
         writeln!(f, "peak memory {:.0} MiB", self.memory)?;
         let (rate, Latency { p50, p95, p99, max }) = self.latency;

@@ -53,8 +53,8 @@ pub fn evaluation(e: &Evaluation, inputs: &EvaluationInputs) -> String {
                         (e.budget.to_string()) "."
                         @if e.repeats != (0, 0) {
                             " In the test data, " (number(e.repeats.0 as u64)) " benign rows and "
-                            (number(e.repeats.1 as u64)) " attacks are frequent repeats from the \
-                                 same source and are not scored separately."
+                            (number(e.repeats.1 as u64)) " attacks are not scored separately, \
+                                 because each follows many similar rows from the same source."
                         } }
                 } }
                 main {

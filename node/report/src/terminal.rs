@@ -86,7 +86,7 @@ fn state(page: &mut TextPage, r: &RunReport) {
         RunState::Learning { rows, needed } => {
             let (rows, needed) = (number(rows), number(needed));
             let text =
-                format!("learning: {rows} of {needed} rows seen; only rules apply until then");
+                format!("learning: {rows} of {needed} events seen; only rules apply until then");
             page.note("State", &text);
         }
         RunState::Ready => {

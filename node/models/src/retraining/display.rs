@@ -47,7 +47,7 @@ pub fn cycle_line(cycle: &CycleRecord) -> String {
     let outcome = match (&cycle.problem, cycle.bundle) {
         (Some(problem), _) => format!("failed: {}", visible(problem)),
         (_, Some(version)) => format!("produced bundle {version}"),
-        _ if cycle.classes.is_empty() => "not enough benign events in any class yet".into(),
+        _ if cycle.classes.is_empty() => "not enough benign events of any one type yet".into(),
         _ => "no improvement".into(),
     };
     let without = match cycle.missing as u64 {

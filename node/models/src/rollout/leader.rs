@@ -2,7 +2,7 @@
 
 use super::limits::{MAX_REPORT_AGE, MAX_TRIALS, STEP_INTERVAL};
 use super::{Error, RolloutCore, lock};
-use coordination::control_log::CommandReply;
+use coordination::control_log::{Command, CommandReply};
 use coordination::rollout::{RolloutConfig, RolloutController, TrialReport, TrialReports};
 use std::collections::BTreeMap;
 use std::convert::Infallible;
@@ -54,7 +54,17 @@ impl RolloutCore {
             };
             let step = self.deps.view.read(|log| controller.step(now, log, &reports));
             for command in step.ok_or(Error::Shutdown)? {
-                let description = format!("{command:?}");
+                let description = match &command {
+                    Command::ShadowBundle { version, .. } => format!("shadow bundle {version}"),
+                    Command::CanaryBundle { version, region, .. } => {
+                        format!("run bundle {version} as a canary in region {region}")
+                    }
+                    Command::ActivateBundle { version, .. } => format!("activate bundle {version}"),
+                    Command::RollbackBundle { version, evidence, .. } => {
+                        format!("roll back bundle {version}: {evidence}")
+                    }
+                    other => format!("{other:?}"),
+                };
                 match self.deps.view.propose(command).await {
                     // A concurrent change won. The next step sees the new state.
                     Ok(CommandReply::Refused(refusal)) => {

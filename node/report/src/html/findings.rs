@@ -192,7 +192,7 @@ fn decided_by(verdict: &Verdict) -> &'static str {
     match verdict.source {
         VerdictSource::Rules => "rules",
         VerdictSource::Ml if positive_votes < 2 && !verdict.rules.is_empty() => {
-            "rules, without a detector majority"
+            "rules (fewer than two detectors flagged it)"
         }
         VerdictSource::Ml => "detectors",
     }
@@ -206,7 +206,7 @@ fn votes(r: &RunReport, e: &Example) -> Markup {
     });
     html! {
         table.votes {
-            caption { "Votes (a tail of 3 means that 1 in 1,000 benign events scores as high)" }
+            caption { "Votes. Tail is how rare the score is: 3 means 1 in 1,000 benign events" }
             (table_head(&[Left("Detector"), Right("Score"), Right("Tail"), Right("Threshold"),
                 Left("Tail vs. threshold"), Left("Vote")]))
             tbody {
