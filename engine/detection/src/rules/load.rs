@@ -191,7 +191,8 @@ impl ParsedRules {
         for (mut filter, file) in std::mem::take(&mut self.filters) {
             let unknown = self.resolve_filter(&mut filter, indices);
             if !unknown.is_empty() {
-                self.warn(&file, format!("{}: refers to unknown rules: {unknown:?}", filter.title));
+                let unknown = unknown.join(", ");
+                self.warn(&file, format!("{}: refers to unknown rules: {unknown}", filter.title));
             }
             if let Err(e) = engine.apply_filter(&filter) {
                 self.problem(&file, format!("{}: {e}", filter.title));
