@@ -236,7 +236,8 @@ impl SupervisorState {
         }
         let ended = cell.kill_and_wait(Some(KILL_TIMEOUT)).await.is_ok();
         if drains || !ended {
-            tracing::warn!(path = slot.path, ended, "actor did not drain in time and was killed");
+            let outcome = if ended { "was killed" } else { "is still running after being killed" };
+            tracing::warn!(path = slot.path, ended, "actor did not drain in time and {outcome}");
         }
     }
 

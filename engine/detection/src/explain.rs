@@ -27,7 +27,7 @@ pub const MAX_RAW_BYTES: usize = 2_048;
 /// An error from re-scoring stored inputs.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
-    #[error("the model bundle has no models for {0:?} events")]
+    #[error("the model bundle has no models for {} events", .0.name())]
     NoModels(EventClass),
     #[error("the event was stored with {got} features, but the model bundle expects {expected}")]
     Shape { expected: usize, got: usize },

@@ -120,7 +120,7 @@ impl PlacementSnapshot {
         let mut text =
             format!("workload {workload}: {from} -> {to} in {region} (new load: {fill}%)");
         if let Some(failover) = &step.failover {
-            text += &format!("; {failover} becomes its failover region");
+            text += &format!("; {failover} becomes the workload's failover region");
         }
         if step.behind > 0 {
             text += &format!("; the checkpoint in {region} is {} events behind", step.behind);

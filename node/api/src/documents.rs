@@ -27,7 +27,7 @@ pub struct DocumentSummary {
     get,
     path = "/api/v1/documents",
     tag = "cluster",
-    responses((status = 200, description = "The files, by name.",
+    responses((status = 200, description = "A summary of each file, keyed by file name.",
                body = BTreeMap<String, DocumentSummary>)),
     extensions(("x-permission" = json!("*:read"))),
 )]

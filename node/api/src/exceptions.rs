@@ -99,7 +99,7 @@ pub async fn except(
     };
     if let Some(finding) = &new.finding {
         if conditions != Exception::default() {
-            return Err(Problem::invalid("use `finding` without host, account, address or rules"));
+            return Err(Problem::invalid("`finding` excludes host, account, address and rules"));
         }
         let finding = parse_finding_id(finding).map_err(Problem::invalid)?;
         conditions = api.findings.exception_for(&api.findings.get(&finding).await?.1)?;

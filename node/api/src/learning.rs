@@ -67,7 +67,7 @@ pub async fn post_model_status(api: SharedState) -> Result<Json<Value>, Problem>
     get,
     path = "/api/ml/feature-importance",
     tag = "learning",
-    responses((status = 200, description = "The results by event class.", body = Object)),
+    responses((status = 200, description = "The features of each event class.", body = Object)),
     extensions(("x-permission" = json!("*:read"))),
 )]
 pub async fn feature_importance(api: SharedState) -> Result<Json<Value>, Problem> {
@@ -92,7 +92,7 @@ pub async fn feature_importance(api: SharedState) -> Result<Json<Value>, Problem
     get,
     path = "/api/ml/drift-detection",
     tag = "learning",
-    responses((status = 200, description = "The results by event class.", body = Object)),
+    responses((status = 200, description = "The drift status of each event class.", body = Object)),
     extensions(("x-permission" = json!("*:read"))),
 )]
 pub async fn drift_detection(api: SharedState) -> Result<Json<Value>, Problem> {

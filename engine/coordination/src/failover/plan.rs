@@ -71,7 +71,7 @@ impl Display for FailoverStep {
         let (node, region) = &self.to;
         write!(f, " -> node {node} ({region}) at {}% capacity; {}", self.fill, self.reason)?;
         if let Some((_, failover)) = &self.new_regions {
-            write!(f, "; {failover} becomes its failover region")?;
+            write!(f, "; {failover} becomes the workload's failover region")?;
         }
         if self.checkpoint_lag > 0 {
             write!(f, "; the checkpoint in {region} is {} events behind", self.checkpoint_lag)?;

@@ -122,7 +122,7 @@ fn third_region_is_used_only_if_policy_allows() {
     let none = plan(&bench.log, &conditions, policy);
     assert_eq!(none.unplaced, [(7, MoveReason::Failed(region("a")))].into());
     let away = plan(&bench.log, &conditions, FailoverPolicy::default());
-    assert!(away.to_string().contains("c becomes its failover region"), "{away}");
+    assert!(away.to_string().contains("c becomes the workload's failover region"), "{away}");
     apply(&mut bench, &away);
     assert_eq!(owner(&bench, 7), Some(5));
     assert_eq!(bench.log.workloads().all()[&7].failover, "c");

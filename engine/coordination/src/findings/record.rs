@@ -27,7 +27,7 @@ pub const MAX_COUNTS: usize = 256;
 /// The reason why a record or an update was rejected.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
-    #[error("finding {id} has the ID of another entity, class or hour")]
+    #[error("finding {id} has the ID of another finding (different entity, class or hour)")]
     IdMismatch { id: FindingId },
     #[error("invalid finding {id}: {reason}")]
     Invalid { id: FindingId, reason: &'static str },

@@ -331,7 +331,8 @@ fn order_correlations(
     }
     for (rule, file) in pending {
         let missing: Vec<_> = rule.rules.iter().filter(|r| !names.contains_key(*r)).collect();
-        let reason = format!("{}: refers to unknown rules or to itself: {missing:?}", rule.title);
+        let problem = "refers to rules that are not loaded or that refer back to it";
+        let reason = format!("{}: {problem}: {missing:?}", rule.title);
         loaded.problems.push(LoadProblem { file, reason, loaded: false });
     }
 }

@@ -88,7 +88,7 @@ impl Operation for ShellCommand {
     fn describe(&self, _: &str) -> String {
         let command = super::redact_urls(&self.text);
         match &self.host {
-            ExecutionHost::Here => format!("Run `{command}` on the cluster node"),
+            ExecutionHost::Here => format!("Run `{command}` on the node that runs the playbook"),
             ExecutionHost::Ssh(login) => format!("Run `{command}` on {login}"),
         }
     }
