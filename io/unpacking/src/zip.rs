@@ -25,7 +25,7 @@ const HAS_DESCRIPTOR: u16 = 1 << 3;
 
 const ZIP64_FIELD: u16 = 1;
 
-const NO_SIZES: &str = "cannot find where a file in the archive ends: extract it first (unzip)";
+const NO_SIZES: &str = "unreadable (file sizes are missing; extract it first with unzip)";
 
 enum Method {
     Stored,

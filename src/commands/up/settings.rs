@@ -40,7 +40,7 @@ impl ConfigFiles {
                 let (text, replaced) = merge(&existing, previous, &desired);
                 for change in replaced {
                     eprintln!(
-                        "watchfire: {}: your edit is lost: the options {change}",
+                        "watchfire: {}: overwritten: the options of `up` {change}",
                         path.display()
                     );
                 }
