@@ -24,7 +24,7 @@ pub enum SendError<M> {
     #[error("the component's queue is full")]
     NoCredit(M),
     /// The actor is down but may be restarted.
-    #[error("the component is down")]
+    #[error("an internal component is stopped or restarting; retry, or see `watchfire actors`")]
     Down(M),
 }
 
@@ -39,7 +39,7 @@ impl<M> SendError<M> {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum CallError {
     /// The actor is down, so the request was not sent.
-    #[error("the component is down")]
+    #[error("an internal component is stopped or restarting; retry, or see `watchfire actors`")]
     Down,
     /// The actor stopped or dropped the request before responding.
     #[error("the component dropped the request without responding")]

@@ -58,7 +58,9 @@ impl RolloutCore {
         let describe = |state: &BundleState| match state {
             BundleState::Ready(_) => "ready".to_owned(),
             BundleState::Stored => "stored".to_owned(),
-            BundleState::Missing(reason) => format!("missing: {reason}"),
+            BundleState::Missing(reason) => {
+                format!("missing: download from peers failed ({reason})")
+            }
             BundleState::Rejected(reason) => format!("refused: {reason}"),
         };
         status.local_state =
