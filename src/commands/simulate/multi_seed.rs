@@ -340,7 +340,7 @@ pub fn mutants(arguments: &MutantsArgs) -> Result<RunVerdict> {
     let fits = |m: &&Mutant| m.name().to_lowercase().contains(&arguments.name.to_lowercase());
     let threads = std::thread::available_parallelism().map_or(1, usize::from);
     let (mut caught, mut all) = (0, 0);
-    println!("mutant                   class    caught at seed  invariant  description");
+    println!("mutant                   caught at    seed limit  invariant  description");
     for mutant in Mutant::ALL.iter().filter(fits) {
         let max_seeds = arguments.seeds.unwrap_or_else(|| mutant.seeds());
         let experiment = match mutant.world() {
@@ -350,15 +350,15 @@ pub fn mutants(arguments: &MutantsArgs) -> Result<RunVerdict> {
         let found = mutants::hunt(experiment, *mutant, max_seeds, threads);
         all += 1;
         caught += u64::from(found.caught_by.is_some());
-        let class = format!("{:?}", mutant.class()).to_lowercase();
         let (seed, by) = match &found.caught_by {
-            Some((seed, run)) => {
-                (seed.to_string(), run.first_violation().map(|(id, _)| id).unwrap_or_default())
-            }
-            None => ("-".into(), "-"),
+            Some((seed, run)) => (
+                format!("seed {seed}"),
+                run.first_violation().map(|(id, _)| id).unwrap_or_default(),
+            ),
+            None => ("not caught".into(), "-"),
         };
         let (name, description) = (mutant.name(), mutant.description());
-        println!("{name:24} {class:7} {seed:>6} of {max_seeds:>5}  {by:10} {description}");
+        println!("{name:24} {seed:10} {max_seeds:>12}  {by:10} {description}");
         if let Some((_, run)) = found.caught_by.as_ref().filter(|_| arguments.shrink) {
             let started = Instant::now();
             if let Some(small) = shrink::shrink(&run.plan, experiment, MAX_SHRINK_RUNS) {
