@@ -20,7 +20,10 @@ pub enum Error {
     #[error("disk failure in the state directory, the process must exit: {0}")]
     Fatal(#[source] Box<redb::Error>),
     /// The data is corrupt. **Exit the process.** A node must wipe its state and rejoin as new.
-    #[error("the state is corrupt ({detail}): move this file aside to start with an empty one")]
+    #[error(
+        "the state is corrupt ({detail}): for `detect`, move the state directory aside; for a \
+         node, follow \"Disk failures\" in docs/operations/cluster.md"
+    )]
     Corrupt { detail: String },
     /// The file's schema version is above the newest that this build knows.
     #[error("{NEWER} (schema {found}, this build supports {known}): {NEWER_ADVICE}")]

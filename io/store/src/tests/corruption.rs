@@ -102,7 +102,7 @@ fn bit_flip_in_closed_file_is_detected_on_open() {
     }
     let error = Store::with_backend(disk.backend()).unwrap_err();
     assert!(matches!(error, Error::Corrupt { .. }), "{error}");
-    assert!(error.to_string().contains("move this file aside"), "{error}");
+    assert!(error.to_string().contains("directory aside"), "{error}");
 }
 
 #[test]
