@@ -290,7 +290,7 @@ pub fn print_summary(
     );
     for (id, count) in &campaign.broken {
         let description = CATALOGUE.iter().find(|i| i.id == *id).map_or("", |i| i.description);
-        println!("  {id} violated in {count} seeds: {description}");
+        println!("  {id} violated in {count} of the seeds; expected: {description}");
         for (seed, run) in campaign.failures.get(id).into_iter().flatten() {
             if let Some((_, CheckResult::Broken { at, message: detail, .. })) =
                 run.first_violation()
@@ -300,7 +300,7 @@ pub fn print_summary(
         }
     }
     for (doubt, count) in campaign.inconclusive_reasons.iter().take(5) {
-        println!("  in {count} seeds: {doubt}");
+        println!("  in {count} of the seeds: {doubt}");
     }
     if let Some(limit) = &campaign.aborted_by {
         println!("  stopped early: {limit}");
