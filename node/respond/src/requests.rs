@@ -154,7 +154,7 @@ impl ResponseService {
             (Some(RunOutcome::Stopped { by, .. }), _) => {
                 let note =
                     if has_remaining_effects { "; some actions were not undone" } else { "" };
-                ("stopped", format!("stopped by {by}{note}"))
+                ("stopped", format!("by {by}{note}"))
             }
             (None, Some(question_text)) => ("waiting", question_text),
             (None, None) => ("running", String::new()),
