@@ -70,6 +70,7 @@ pub enum WorldKind {
     All,
 }
 
+/// A range of seeds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct SeedRange {

@@ -9,6 +9,7 @@ use std::time::{Duration, Instant};
 
 const PLAYBACK_INTERVAL: Duration = Duration::from_millis(250);
 
+/// Appends snapshots to a recording.
 pub struct Recorder {
     path: PathBuf,
     file: File,

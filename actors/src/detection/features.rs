@@ -44,6 +44,7 @@ pub struct FeaturesActor {
     pub observed: Observed<FeaturesStatus>,
 }
 
+/// The state of a [`FeaturesActor`].
 pub struct FeaturesState {
     featurizer: Featurizer,
     status: FeaturesStatus,

@@ -99,6 +99,7 @@ pub struct ForecasterActor {
     pub observed: Observed<ForecasterStatus>,
 }
 
+/// The state of a [`ForecasterActor`].
 pub struct ForecasterState {
     forecasters: Forecasters,
     status: ForecasterStatus,

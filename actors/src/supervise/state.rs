@@ -56,6 +56,7 @@ struct Slot {
     is_vacant: bool,
 }
 
+/// The state of a supervisor.
 pub struct SupervisorState {
     myself: ActorRef<SupervisorMessage>,
     path: String,

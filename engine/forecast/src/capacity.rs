@@ -3,6 +3,7 @@
 use crate::forecast::{Band, Forecast};
 use serde::{Deserialize, Serialize};
 
+/// An error from estimating capacity.
 #[derive(Debug, Clone, PartialEq, thiserror::Error)]
 pub enum Error {
     #[error("{name} must be a finite number that is {must}, got {value}")]

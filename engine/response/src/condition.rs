@@ -64,6 +64,7 @@ pub(crate) struct Operand {
     quoted: bool,
 }
 
+/// A parsed condition.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Condition(Expression);
 

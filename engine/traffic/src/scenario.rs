@@ -22,6 +22,7 @@ pub const MAX_RATE: f64 = 100_000.0;
 /// Maximum campaigns per scenario. IDs are 16 bits, and the label table should stay readable.
 pub const MAX_CAMPAIGNS: usize = 256;
 
+/// An invalid scenario.
 #[derive(Clone, Debug, PartialEq, thiserror::Error)]
 pub enum Error {
     #[error(

@@ -14,6 +14,7 @@ use unpacking::{CorruptInput, Error as Refusal, Packing, Source, Unpacked};
 /// The read size: large enough to amortize system calls, and small enough to stay in the L2 cache.
 pub const CHUNK_BYTES: usize = 128 << 10;
 
+/// The location of an input.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum InputLocation {
     Stdin,

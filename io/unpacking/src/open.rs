@@ -41,6 +41,7 @@ pub enum Error {
     Unsupported(&'static str),
 }
 
+/// The input to unpack.
 pub enum Source {
     Stream(Box<dyn Read + Send>),
     File(Box<dyn Seekable>),

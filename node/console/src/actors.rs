@@ -30,6 +30,7 @@ const MAX_BUSIEST: usize = 100;
 const STRIP_WIDTH: f64 = 274.0;
 const MAX_NODE_WIDTH: f64 = 24.0;
 
+/// An actor together with the name of its node.
 #[derive(Clone, Copy, Debug)]
 pub struct NodeActor<'a> {
     pub node: &'a str,

@@ -12,6 +12,7 @@ const BOX: (f64, f64) = (112.0, 48.0);
 /// With more regions than this, only the table is shown.
 pub const MAX_REGIONS: usize = 8;
 
+/// A region in the diagram.
 pub struct RegionBox<'a> {
     pub name: &'a str,
     pub note: String,

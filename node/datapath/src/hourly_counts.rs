@@ -25,6 +25,7 @@ const FORECASTERS_KEY: &str = "forecasters";
 /// The format version of that checkpoint. With any other version, forecasting starts afresh.
 const VERSION: u8 = 1;
 
+/// The hourly counts in a node's store.
 pub struct HourlyCounts {
     store: Arc<Store>,
     transport: Arc<Transport>,

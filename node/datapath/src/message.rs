@@ -217,6 +217,7 @@ pub fn quarantine_samples(decoder: &parsers::Decoder) -> Vec<(u64, String, Strin
     samples.map(|q| (q.position.line, q.reason.to_string(), q.excerpt.to_string())).collect()
 }
 
+/// A failure to encode or decode a message.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
     #[error(transparent)]

@@ -32,6 +32,7 @@ use traffic::writers::{Writer, ZeekLog};
 /// Number of rows that the benchmark's models are trained on.
 const TRAINING_ROWS: usize = 20_000;
 
+/// An error that prevents a benchmark from completing.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
     #[error(transparent)]

@@ -90,6 +90,7 @@ struct SyslogCounters {
     too_long: AtomicU64,
 }
 
+/// The service that ingests syslog.
 pub struct SyslogIngest {
     pub gateway: Arc<Gateway>,
     pub listeners: Vec<SyslogConfig>,

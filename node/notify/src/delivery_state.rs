@@ -89,6 +89,7 @@ pub struct DeliveryUpdate {
     pub gone: Option<i64>,
 }
 
+/// A failure to parse a state file.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
     #[error("format {0} is from a later release; this node supports format {FORMAT}")]

@@ -109,6 +109,7 @@ pub enum SendOutcome {
     Gone,
 }
 
+/// The next step in delivering a message.
 pub enum DeliveryStep {
     Send(Payload),
     Done(SendOutcome),

@@ -58,6 +58,7 @@ pub struct ReadyBatch {
     earlier: IntakeCounts,
 }
 
+/// The result of [`Input::advance`].
 pub enum InputPoll {
     Ready,
     Idle,

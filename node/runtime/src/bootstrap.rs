@@ -54,6 +54,7 @@ fn restored_incarnation(before: u64) -> u64 {
     now.as_secs().max(before + 1)
 }
 
+/// A failure to start a node.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
     #[error(transparent)]

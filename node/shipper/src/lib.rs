@@ -126,6 +126,7 @@ impl ShipOutcome {
     }
 }
 
+/// A progress report from a [`LogShipper`].
 pub struct ShipProgress<'a> {
     pub bytes: u64,
     pub stall_reason: Option<&'a str>,

@@ -15,6 +15,7 @@ pub struct Namespace {
     thread: Option<JoinHandle<()>>,
 }
 
+/// The pending result of a job.
 pub struct JobHandle<T>(mpsc::Receiver<T>);
 
 impl<T> JobHandle<T> {

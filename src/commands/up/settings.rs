@@ -17,6 +17,7 @@ const RECORD: &str = ".up-options";
 /// The top-level keys that are derived from the options.
 const KEYS: [&str; 6] = ["listen", "seeds", "votes", "profile", "wan_ms", "nodes"];
 
+/// The configuration files in a cluster's directory.
 pub struct ConfigFiles {
     directory: PathBuf,
     record: Table,

@@ -29,6 +29,7 @@ pub enum DuplicatePolicy {
     Refuse,
 }
 
+/// The policy for negative values.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub enum NegativePolicy {
     Keep,

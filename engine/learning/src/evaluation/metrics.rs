@@ -15,6 +15,7 @@ pub const RESAMPLES: usize = 200;
 /// Maximum number of points on a curve. Finer steps would be smaller than a pixel.
 pub const CURVE_POINTS: usize = 512;
 
+/// An error from computing metrics.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub enum Error {
     #[error("cannot compute metrics: expected one score for each of {rows} rows, got {scores}")]

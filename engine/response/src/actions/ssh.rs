@@ -10,6 +10,7 @@ use crate::document::Target;
 use crate::safety::{PolicyViolation, SafetyPolicy};
 use std::fmt;
 
+/// A shell command and the machine to run it on.
 #[derive(Clone, PartialEq, Eq)]
 pub struct ShellCommand {
     pub host: ExecutionHost,

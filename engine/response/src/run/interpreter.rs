@@ -82,6 +82,7 @@ pub enum Transition {
     EndBranch { position: StepPosition, failure: Option<String> },
 }
 
+/// The position of a step within a run.
 #[derive(Clone)]
 pub struct StepPosition {
     scope: usize,

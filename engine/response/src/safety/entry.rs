@@ -17,6 +17,7 @@ pub enum ProtectedEntry {
     Host(Text),
 }
 
+/// The error for text that is not a valid entry.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("{0:?} is not a valid IP address, network or host name")]
 pub struct InvalidEntry(String);

@@ -51,6 +51,7 @@ const fn columns(log: ZeekLog) -> (&'static str, &'static str) {
     }
 }
 
+/// Writes one Zeek log as TSV.
 #[derive(Clone, Debug)]
 pub struct ZeekTsv {
     log: ZeekLog,

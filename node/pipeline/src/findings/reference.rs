@@ -8,6 +8,7 @@ const MIN_PREFIX_DIGITS: usize = 6;
 
 const MAX_JSON_BYTES: usize = 1 << 20;
 
+/// A failure to parse a finding reference.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
     #[error(

@@ -20,6 +20,7 @@ enum ReverseState {
     Active(ReverseReader),
 }
 
+/// The result of a step of reverse reading.
 pub enum ReverseStep {
     Forward,
     More,

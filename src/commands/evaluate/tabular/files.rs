@@ -14,6 +14,7 @@ use std::sync::Arc;
 /// The columns that identify a table as a flow log.
 const FLOW_COLUMNS: [&str; 4] = ["ts", "id.orig_h", "id.resp_h", "proto"];
 
+/// A table file and its parsed cells.
 pub struct TableFile {
     bytes: Vec<u8>,
     pub sheet: Sheet,

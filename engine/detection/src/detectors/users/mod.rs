@@ -106,6 +106,7 @@ struct UsersParams {
     mean: f32,
 }
 
+/// A trained user behaviour model.
 #[derive(Clone, Debug)]
 pub struct Users {
     format: u8,
