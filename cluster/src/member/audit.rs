@@ -16,7 +16,8 @@ impl Inner {
     /// Records a performed or denied change and its outcome.
     pub(super) async fn audit(&self, who: &str, change: &str, outcome: &str) {
         let (action, detail) = split(change);
-        tracing::info!(target: "audit", action, "audit: {who}: {}: {outcome}", text::visible(detail));
+        let phrase = text::visible(detail);
+        tracing::info!(target: "audit", action, "audit: {who}: {phrase}: {outcome}");
         // Releases without an audit log cannot decode these entries. Once users or tokens exist, no
         // such node is a member.
         if self.consensus.read(|log| *log.access() == AccessControl::default()).1 {
