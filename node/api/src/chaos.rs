@@ -117,7 +117,7 @@ impl ExperimentRequest {
         }
         match self.first.checked_add(self.seeds - 1) {
             Some(last) if self.first > 0 => Ok((world, format!("{}..{last}", self.first))),
-            _ => invalid("`first` (the first seed) must be 1 to 2^64 minus `seeds`".into()),
+            _ => invalid("`first` must be at least 1, and the last seed below 2^64".into()),
         }
     }
 }
