@@ -2,7 +2,7 @@
 
 use super::limits::{
     BUDGET_FACTOR, MAX_EXTRA_LATE_RATE, MAX_EXTRA_MISSING_RATE, MAX_SLOWDOWN, MIN_BATCHES,
-    MIN_ROWS, MIN_TOLERATED_ALARM_RATE, NEW_TO_GONE_RATIO, SLOW_MICROS, Z_SCORE,
+    MIN_ROWS, MIN_TOLERATED_ALARM_RATE, NEW_TO_GONE_RATIO, SLOW_MICROS, STALL_MICROS, Z_SCORE,
 };
 use serde::{Deserialize, Serialize};
 
@@ -164,7 +164,7 @@ pub fn find_regression(
         }
         // There may be no baseline, in which case its time is zero.
         let before = took.max(rows.saturating_mul(SLOW_MICROS) / MAX_SLOWDOWN);
-        if micros > before.saturating_mul(MAX_SLOWDOWN) {
+        if micros.saturating_sub(STALL_MICROS) > before.saturating_mul(MAX_SLOWDOWN) {
             return paired_evidence("scoring is slow");
         }
     }

@@ -33,6 +33,10 @@ pub const MAX_SLOWDOWN: u64 = 5;
 /// ms, half of the p99 verdict latency target.
 pub const SLOW_MICROS: u64 = 200;
 
+/// Scoring time, in microseconds, that is discounted from a candidate's total. The time is
+/// wall-clock time, so on a busy node one preemption would otherwise dominate a small sample.
+pub const STALL_MICROS: u64 = 250_000;
+
 /// Tolerated excess in the canary region's fraction of late batches over other regions.
 pub const MAX_EXTRA_LATE_RATE: f64 = 0.2;
 

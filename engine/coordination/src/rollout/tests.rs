@@ -129,7 +129,7 @@ fn regression_rolls_back_from_every_stage() {
         ),
         (
             "scoring is slow",
-            PairedCounts { rows: 60, micros: 60_000, took: 6_000, ..PairedCounts::default() },
+            PairedCounts { rows: 500, micros: 900_000, took: 50_000, ..PairedCounts::default() },
         ),
     ];
     for (reason, pairs) in cases {
@@ -161,6 +161,12 @@ fn regression_rolls_back_from_every_stage() {
             assert!(bench.log.settings().flags().is_empty());
         }
     }
+}
+
+#[test]
+fn preempted_scoring_of_a_small_sample_is_not_a_regression() {
+    let pairs = PairedCounts { rows: 145, micros: 30_885, took: 725, ..PairedCounts::default() };
+    assert_eq!(find_regression(&CONFIG, &pairs, None), None);
 }
 
 #[test]
