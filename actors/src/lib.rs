@@ -8,9 +8,12 @@
 //! ractor's named spawns, process groups and registry are process-global and are never used. Each
 //! node registers its actors in its own [`observe::Directory`].
 //!
-//! Start reading at [`supervise`] and [`mailbox`], then see [`detection`] for the pipeline.
+//! Start reading at [`supervise`] and [`mailbox`], then see [`behavior`] for writing an actor and
+//! [`detection`] for the pipeline.
 
+pub mod behavior;
 pub mod detection;
+pub mod gate;
 pub mod losses;
 pub mod mailbox;
 pub mod observe;
@@ -18,4 +21,5 @@ pub mod ports;
 pub mod response;
 pub mod service;
 pub mod supervise;
+pub mod timings;
 pub mod worker;

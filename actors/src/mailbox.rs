@@ -10,10 +10,11 @@ mod credited;
 pub use credited::{Credit, CreditedRef};
 
 use domain::lock;
-use ractor::ActorRef;
+use prometheus_client::metrics::histogram::Histogram;
+use ractor::{ActorRef, ActorStatus};
 use serde::Serialize;
 use std::sync::atomic::{AtomicU64, AtomicUsize, Ordering::Relaxed};
-use std::sync::{Arc, Mutex};
+use std::sync::{Arc, Mutex, OnceLock};
 use std::time::Duration;
 use tokio::sync::{oneshot, watch};
 use tokio::time::Instant;
@@ -54,13 +55,21 @@ pub enum CallError {
 pub struct Envelope<M> {
     message: M,
     guard: MessageGuard,
+    sent_at: Instant,
 }
+
+/// An envelope never leaves its node, so it is not serializable.
+impl<M: Send + 'static> ractor::Message for Envelope<M> {}
 
 impl<M> Envelope<M> {
     /// Returns the message and its guard. Hold the guard until the message is handled, because
     /// dropping it returns the sender's credit.
     pub fn open(mut self) -> (M, MessageGuard) {
-        self.guard.opened_at = Some(Instant::now());
+        let now = Instant::now();
+        if let Some(wait) = self.guard.counters.wait.get() {
+            wait.observe((now - self.sent_at).as_secs_f64());
+        }
+        self.guard.opened_at = Some(now);
         (self.message, self.guard)
     }
 }
@@ -91,9 +100,17 @@ struct MailboxCounters {
     lost: AtomicU64,
     /// Nanoseconds.
     busy: AtomicU64,
+    /// The time that messages spend queued, once the actor is in a supervision tree.
+    wait: OnceLock<Histogram>,
 }
 
 impl MailboxCounters {
+    fn enqueue(self: &Arc<Self>, credit: Option<credited::Permit>) -> MessageGuard {
+        let depth = self.depth.fetch_add(1, Relaxed) + 1;
+        self.high_water.fetch_max(depth, Relaxed);
+        MessageGuard { counters: Arc::clone(self), credit, opened_at: None }
+    }
+
     fn metrics(&self) -> MailboxMetrics {
         MailboxMetrics {
             depth: self.depth.load(Relaxed),
@@ -102,6 +119,24 @@ impl MailboxCounters {
             lost: self.lost.load(Relaxed),
             busy: Duration::from_nanos(self.busy.load(Relaxed)),
         }
+    }
+}
+
+/// Mailbox metrics for work that does not arrive through an [`Inbox`], such as HTTP requests.
+#[derive(Clone, Debug, Default)]
+pub struct Meter(Arc<MailboxCounters>);
+
+impl Meter {
+    /// Counts a message as being handled until the guard is dropped.
+    pub fn start(&self) -> MessageGuard {
+        let mut guard = self.0.enqueue(None);
+        self.0.sent.fetch_add(1, Relaxed);
+        guard.opened_at = Some(Instant::now());
+        guard
+    }
+
+    pub fn metrics(&self) -> MailboxMetrics {
+        self.0.metrics()
     }
 }
 
@@ -130,7 +165,7 @@ impl MailboxMetrics {
 type Target<M> = Option<ActorRef<Envelope<M>>>;
 
 /// The maximum number of messages buffered for a suspended actor. Credited senders have a few each,
-/// and the others send once per second.
+/// and a timer has one.
 const MAX_SUSPENDED_MESSAGES: usize = 4_096;
 
 /// The messages buffered for a suspended actor, or `None` if it is not suspended.
@@ -179,17 +214,21 @@ impl<M: Send + 'static> Inbox<M> {
         self.send_with(message, None).map_err(|(message, _)| SendError::Down(message))
     }
 
-    /// Sends `make()` now and once per `period` until the actor is down. Missed ticks are skipped.
+    /// Sends `make()` now and once per `period`, until the current incarnation stops. A tick is
+    /// skipped while the previous one is queued, so ticks never pile up behind a busy or suspended
+    /// actor.
     pub fn tick(&self, period: Duration, make: impl Fn() -> M + Send + 'static) {
-        let inbox = self.clone();
+        let Some(actor) = self.target.borrow().clone() else { return };
+        let ticks = self.credited(1);
         tokio::spawn(async move {
             let mut timer = tokio::time::interval(period);
             timer.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Skip);
             loop {
                 timer.tick().await;
-                if inbox.send(make()).is_err() {
+                if actor.get_status() > ActorStatus::Upgrading {
                     break;
                 }
+                let _skipped = ticks.try_send(make());
             }
         });
     }
@@ -208,6 +247,11 @@ impl<M: Send + 'static> Inbox<M> {
 
     pub fn metrics(&self) -> MailboxMetrics {
         self.counters.metrics()
+    }
+
+    /// Records in `histogram` how long each message is queued. Only the first call has an effect.
+    pub(crate) fn record_wait_in(&self, histogram: Histogram) {
+        let _ = self.counters.wait.set(histogram);
     }
 
     /// Returns a function that reads the metrics without holding a reference to the actor.
@@ -232,6 +276,9 @@ impl<M: Send + 'static> Inbox<M> {
                 // The guard of an undeliverable message counts it as lost.
                 let _ = target.as_ref().map(|actor| actor.send_message(envelope));
             }
+            drop((target, held));
+            // Wake the senders that found the buffer full.
+            inbox.target.send_modify(|_| ());
         }
     }
 
@@ -248,16 +295,14 @@ impl<M: Send + 'static> Inbox<M> {
         if held.as_ref().is_some_and(|held| held.len() >= MAX_SUSPENDED_MESSAGES) {
             return Err((message, credit));
         }
-        let depth = self.counters.depth.fetch_add(1, Relaxed) + 1;
-        self.counters.high_water.fetch_max(depth, Relaxed);
-        let credit = credit.map(credited::Permit::mark_sent);
-        let guard = MessageGuard { counters: Arc::clone(&self.counters), credit, opened_at: None };
+        let guard = self.counters.enqueue(credit.map(credited::Permit::mark_sent));
+        let envelope = Envelope { message, guard, sent_at: Instant::now() };
         if let Some(held) = &mut *held {
             self.counters.sent.fetch_add(1, Relaxed);
-            held.push(Envelope { message, guard });
+            held.push(envelope);
             return Ok(());
         }
-        match actor.send_message(Envelope { message, guard }) {
+        match actor.send_message(envelope) {
             Ok(()) => {
                 self.counters.sent.fetch_add(1, Relaxed);
                 Ok(())

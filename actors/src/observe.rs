@@ -6,8 +6,10 @@
 //! actor only adds its observation. Observations are not rendered here: they serialize into the
 //! format that the reader chooses.
 
+use crate::gate::Gate;
 use crate::mailbox::MailboxMetrics;
 use crate::ports::Clock;
+use crate::timings::Timings;
 use domain::lock;
 use flow::supervision::{ExitReason, MAX_RECENT_FAILURES};
 use flow::tree::{LifecycleStatus, LiveTree};
@@ -139,7 +141,7 @@ struct Entry {
     mailbox: Option<Arc<dyn Fn() -> MailboxMetrics + Send + Sync>>,
     /// Suspends or resumes message delivery.
     suspender: Option<Arc<dyn Fn(bool) + Send + Sync>>,
-    is_suspended: bool,
+    gate: Gate,
     /// Whether an operator stopped the actor, so that its supervisor must not restart it.
     is_stopped: bool,
 }
@@ -151,7 +153,7 @@ impl Entry {
         match self.status {
             _ if self.is_stopped && !running => LifecycleStatus::Stopped,
             LifecycleStatus::Up if !running => LifecycleStatus::Restarting,
-            LifecycleStatus::Up if self.is_suspended => LifecycleStatus::Suspended,
+            LifecycleStatus::Up if self.gate.is_suspended() => LifecycleStatus::Suspended,
             ref registered => registered.clone(),
         }
     }
@@ -161,6 +163,7 @@ impl Entry {
 #[derive(Clone, Default)]
 pub struct Directory {
     entries: Arc<Mutex<BTreeMap<String, Entry>>>,
+    timings: Timings,
 }
 
 impl std::fmt::Debug for Directory {
@@ -172,6 +175,10 @@ impl std::fmt::Debug for Directory {
 impl Directory {
     pub fn new() -> Self {
         Self::default()
+    }
+
+    pub const fn timings(&self) -> &Timings {
+        &self.timings
     }
 
     fn lock(&self) -> std::sync::MutexGuard<'_, BTreeMap<String, Entry>> {
@@ -193,6 +200,10 @@ impl Directory {
                 LifecycleStatus::Restarting
             };
         } else if entries.len() < MAX_DIRECTORY_PATHS {
+            // A child that joins a suspended supervisor is suspended with it.
+            let parent = path.rsplit_once('/').and_then(|(parent, _)| entries.get(parent));
+            let gate = Gate::default();
+            gate.set_suspended(parent.is_some_and(|parent| parent.gate.is_suspended()));
             entries.insert(
                 path.to_owned(),
                 Entry {
@@ -205,7 +216,7 @@ impl Directory {
                     observed: None,
                     mailbox: None,
                     suspender: None,
-                    is_suspended: false,
+                    gate,
                     is_stopped: false,
                 },
             );
@@ -252,6 +263,30 @@ impl Directory {
         self.lock().retain(|p, _| p != path && !p.starts_with(&prefix));
     }
 
+    /// Removes the children of `path`, with their descendants, unless `keep` accepts their name.
+    pub(crate) fn retain_children(&self, path: &str, keep: impl Fn(&str) -> bool) {
+        let prefix = format!("{path}/");
+        self.lock().retain(|other, _| {
+            other.strip_prefix(&prefix).and_then(|rest| rest.split('/').next()).is_none_or(&keep)
+        });
+    }
+
+    /// Returns whether the actor at `path` is running or will be started.
+    pub(crate) fn is_supervised(&self, path: &str) -> bool {
+        let is_final = |status| matches!(status, LifecycleStatus::Down | LifecycleStatus::Finished);
+        self.lock().get(path).is_some_and(|entry| !is_final(entry.status()))
+    }
+
+    /// Returns the status of the actor at `path`.
+    pub fn status(&self, path: &str) -> Option<LifecycleStatus> {
+        self.lock().get(path).map(Entry::status)
+    }
+
+    /// Returns the suspension switch of the actor at `path`.
+    pub(crate) fn gate(&self, path: &str) -> Gate {
+        self.lock().get(path).map(|entry| entry.gate.clone()).unwrap_or_default()
+    }
+
     /// Returns the actors at or below `path` that have not stopped.
     pub(crate) fn live_actors(&self, path: &str) -> Vec<ActorCell> {
         let prefix = format!("{path}/");
@@ -287,24 +322,31 @@ impl Directory {
         self.update(path, |entry| entry.mailbox = Some(Arc::new(read)));
     }
 
-    /// Attaches the function that suspends and resumes an actor's message delivery.
-    pub(crate) fn attach_suspender(
-        &self,
-        path: &str,
-        suspender: impl Fn(bool) + Send + Sync + 'static,
-    ) {
+    /// Attaches a function that is called when the actor is suspended or resumed.
+    pub fn attach_suspender(&self, path: &str, suspender: impl Fn(bool) + Send + Sync + 'static) {
+        if self.gate(path).is_suspended() {
+            suspender(true);
+        }
         self.update(path, |entry| entry.suspender = Some(Arc::new(suspender)));
     }
 
-    /// Suspends or resumes delivery. Returns `false` if the actor is unknown or has no inbox.
+    /// Suspends or resumes an actor and its descendants: their messages are buffered, and their
+    /// background work pauses. Returns `false` if the actor is unknown.
     pub fn set_suspended(&self, path: &str, is_suspended: bool) -> bool {
-        let suspender = self.lock().get_mut(path).and_then(|entry| {
-            let suspender = entry.suspender.clone()?;
-            entry.is_suspended = is_suspended;
-            Some(suspender)
-        });
-        // Call it outside the lock, which the delivery of released messages may need.
-        suspender.map(|suspender| suspender(is_suspended)).is_some()
+        let prefix = format!("{path}/");
+        let affected: Vec<_> = {
+            let entries = self.lock();
+            let affected = entries.iter().filter(|(p, _)| *p == path || p.starts_with(&prefix));
+            affected.map(|(_, entry)| (entry.gate.clone(), entry.suspender.clone())).collect()
+        };
+        // Outside the lock, which the delivery of released messages may need.
+        for (gate, suspender) in &affected {
+            if let Some(suspender) = suspender {
+                suspender(is_suspended);
+            }
+            gate.set_suspended(is_suspended);
+        }
+        !affected.is_empty()
     }
 
     /// Kills an actor and holds its restart, or allows it again. Returns `false` if it is unknown.

@@ -1,14 +1,17 @@
-//! Runs an async loop as a supervised actor that receives no messages.
+//! The parts from which subsystems assemble a node's supervision tree.
 //!
-//! The loop runs inside the actor, so the supervisor sees its return, error or panic as an exit of
-//! that actor. Each incarnation gets a new loop from a factory, and state that must survive a
-//! restart belongs in the factory's captures. A loop that owns its state can start only once and
-//! belongs under a supervisor that escalates.
+//! A [`Service`] is an actor with a [`Behavior`], a supervisor, or a loop that pulls its own work
+//! from a socket or queue. A loop runs inside an actor, so the supervisor sees its return, error or
+//! panic as an exit of that actor. Each incarnation comes from a factory, and state that must
+//! survive a restart belongs in the factory's captures. A loop that owns its state can start only
+//! once and belongs under a supervisor that escalates.
 
-use crate::mailbox::MailboxMetrics;
+use crate::behavior::{Behavior, BehaviorActor};
+use crate::mailbox::{Inbox, MailboxMetrics};
 use crate::ports::BoxFuture;
 use crate::supervise::{Child, ChildContext};
 use domain::lock;
+use flow::supervision::SupervisorPolicy;
 use ractor::{Actor, ActorProcessingErr, ActorRef};
 use serde::Serialize;
 use std::fmt;
@@ -20,11 +23,13 @@ use tokio::sync::mpsc;
 /// also stops its supervisor.
 pub type ServiceLoop = BoxFuture<'static, Result<(), ActorProcessingErr>>;
 
-/// A named loop that a supervisor can start. Cheap to clone.
+type LoopFactory = Arc<dyn Fn(&ChildContext) -> ServiceLoop + Send + Sync>;
+
+/// A named, reusable child specification. Cheap to clone.
 #[derive(Clone)]
 pub struct Service {
     name: String,
-    factory: Arc<dyn Fn(&ChildContext) -> ServiceLoop + Send + Sync>,
+    child: Arc<dyn Fn(&str) -> Child + Send + Sync>,
 }
 
 impl fmt::Debug for Service {
@@ -34,15 +39,62 @@ impl fmt::Debug for Service {
 }
 
 impl Service {
-    /// Creates a restartable service. State captured by `factory` survives restarts.
+    fn from_fn(
+        name: impl Into<String>,
+        child: impl Fn(&str) -> Child + Send + Sync + 'static,
+    ) -> Self {
+        Self { name: name.into(), child: Arc::new(child) }
+    }
+
+    /// Creates a restartable loop. State captured by `factory` survives restarts.
     pub fn new(
         name: impl Into<String>,
         factory: impl Fn(&ChildContext) -> ServiceLoop + Send + Sync + 'static,
     ) -> Self {
-        Self { name: name.into(), factory: Arc::new(factory) }
+        let factory: LoopFactory = Arc::new(factory);
+        Self::from_fn(name, move |name| {
+            let factory = Arc::clone(&factory);
+            let start: crate::supervise::ChildFactory = Box::new(move |child| {
+                child.context.directory.attach_mailbox(&child.path, MailboxMetrics::default);
+                let service = ServiceActor(Arc::clone(&factory), child.clone());
+                Box::pin(async move {
+                    let (actor, _) = child.supervisor.spawn_linked(None, service, ()).await?;
+                    Ok(actor.get_cell())
+                })
+            });
+            Child::new(name, start).drain_timeout(Duration::ZERO)
+        })
     }
 
-    /// Creates a service that can start only once, because its state is lost when it ends.
+    /// Creates an actor that receives the messages sent to `inbox`. Stopping kills it immediately,
+    /// so its handler must leave durable state consistent at every await point.
+    pub fn actor<B: Behavior>(
+        name: impl Into<String>,
+        inbox: &Inbox<B::Message>,
+        make: impl Fn(&ChildContext) -> B + Send + Sync + 'static,
+    ) -> Self {
+        let (inbox, make) = (inbox.clone(), Arc::new(make));
+        Self::from_fn(name, move |name| {
+            let (own, make) = (inbox.clone(), Arc::clone(&make));
+            Child::worker(name, &inbox, move |child| BehaviorActor::new(make(child), &own, child))
+                .drain_timeout(Duration::ZERO)
+        })
+    }
+
+    /// Creates a supervisor. More children can be added through a
+    /// [`Group`](crate::supervise::Group).
+    pub fn supervisor(
+        name: impl Into<String>,
+        policy: SupervisorPolicy,
+        children: Vec<Self>,
+    ) -> Self {
+        Self::from_fn(name, move |name| {
+            let children = children.clone();
+            Child::supervisor(name, policy, move || children.iter().map(Self::child).collect())
+        })
+    }
+
+    /// Creates a loop that can start only once, because its state is lost when it ends.
     pub fn once(name: impl Into<String>, future: ServiceLoop) -> Self {
         let future = Mutex::new(Some(future));
         Self::new(name, move |_| {
@@ -54,24 +106,15 @@ impl Service {
     /// Adds a hook that attaches observations to the directory on each start.
     #[must_use]
     pub fn with_observer(self, attach: impl Fn(&ChildContext) + Send + Sync + 'static) -> Self {
-        let factory = self.factory;
-        Self::new(self.name, move |child| {
-            attach(child);
-            factory(child)
+        let (child, attach) = (self.child, Arc::new(attach));
+        Self::from_fn(self.name, move |name| {
+            let attach = Arc::clone(&attach);
+            child(name).on_start(move |context| attach(context))
         })
     }
 
-    /// Returns the child specification. Without a mailbox to drain, stopping kills it immediately.
     pub fn child(&self) -> Child {
-        let factory = Arc::clone(&self.factory);
-        let start: crate::supervise::ChildFactory = Box::new(move |child| {
-            let service = ServiceActor(Arc::clone(&factory), child.clone());
-            Box::pin(async move {
-                let (actor, _) = child.supervisor.spawn_linked(None, service, ()).await?;
-                Ok(actor.get_cell())
-            })
-        });
-        Child::new(self.name.clone(), start).drain_timeout(Duration::ZERO)
+        (self.child)(&self.name)
     }
 }
 
@@ -86,25 +129,34 @@ pub fn observe_state<T: Serialize>(
     }
 }
 
+/// Returns a hook that exposes the metrics of a loop's work as those of its mailbox.
+pub fn observe_work(
+    read: impl Fn() -> MailboxMetrics + Send + Sync + 'static,
+) -> impl Fn(&ChildContext) + Send + Sync {
+    let read = Arc::new(read);
+    move |child| {
+        let read = Arc::clone(&read);
+        child.context.directory.attach_mailbox(&child.path, move || read());
+    }
+}
+
 /// Returns a hook that exposes the depth of the loop's work queue as its mailbox depth.
 pub fn observe_queue<T: Send + 'static>(
     queue: &mpsc::Sender<T>,
 ) -> impl Fn(&ChildContext) + Send + Sync + use<T> {
     // Hold a weak sender, because the loop may end when the last strong one is dropped.
     let queue = queue.downgrade();
-    move |child| {
-        let queue = queue.clone();
-        let waiting = move || queue.upgrade().map_or(0, |q| q.max_capacity() - q.capacity());
-        let read = move || MailboxMetrics { depth: waiting(), ..MailboxMetrics::default() };
-        child.context.directory.attach_mailbox(&child.path, read);
-    }
+    let waiting = move || queue.upgrade().map_or(0, |q| q.max_capacity() - q.capacity());
+    observe_work(move || MailboxMetrics { depth: waiting(), ..MailboxMetrics::default() })
 }
 
-/// One incarnation of a service.
-struct ServiceActor(Arc<dyn Fn(&ChildContext) -> ServiceLoop + Send + Sync>, ChildContext);
+/// One incarnation of a loop.
+struct ServiceActor(LoopFactory, ChildContext);
 
-/// The uninhabited message type of a service.
+/// The uninhabited message type of a loop.
 enum NoMessage {}
+
+impl ractor::Message for NoMessage {}
 
 impl Actor for ServiceActor {
     type Msg = NoMessage;
@@ -121,7 +173,8 @@ impl Actor for ServiceActor {
         (): &mut (),
     ) -> Result<(), ActorProcessingErr> {
         // Here the loop's panic is the actor's, and a kill cancels it at any await point.
-        (self.0)(&self.1).await?;
+        let Self(factory, child) = self;
+        child.context.directory.gate(&child.path).run(factory(child)).await?;
         Err("service exited unexpectedly".into())
     }
 }

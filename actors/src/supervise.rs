@@ -7,9 +7,11 @@
 //! it starts.
 
 mod child;
+mod group;
 mod state;
 
 pub use child::{Child, ChildContext, ChildFactory, DRAIN_TIMEOUT};
+pub use group::{Group, member_name};
 pub use state::{ChildStatus, SupervisorStatus};
 
 use crate::observe::{ActorFailure, Directory};
@@ -32,6 +34,9 @@ pub const KILL_TIMEOUT: Duration = Duration::from_secs(1);
 /// The maximum number of children per supervisor, including those added at runtime.
 pub const MAX_CHILDREN: usize = 4_096;
 
+/// The prefix of the stop reason of an actor whose background task panicked.
+pub(crate) const TASK_PANICKED: &str = "a background task panicked";
+
 /// The context shared by all actors of a node.
 #[derive(Clone, Debug)]
 pub struct ActorContext {
@@ -51,6 +56,8 @@ pub enum Error {
     /// The supervisor already has [`MAX_CHILDREN`] children.
     #[error("supervisor has reached the limit of {MAX_CHILDREN} children")]
     TooMany,
+    #[error("the supervisor is not running")]
+    Down,
 }
 
 /// An unrecoverable actor error, which the supervisor escalates without a restart.
@@ -67,6 +74,8 @@ pub enum SupervisorMessage {
     /// Drains and removes the named child.
     Remove(String, oneshot::Sender<Result<(), Error>>),
 }
+
+impl ractor::Message for SupervisorMessage {}
 
 #[derive(Debug)]
 pub struct SupervisorArgs {
@@ -120,6 +129,7 @@ impl Actor for Supervisor {
         message: SupervisorMessage,
         state: &mut SupervisorState,
     ) -> Result<(), ActorProcessingErr> {
+        let _guard = state.meter.start();
         let outcome = match message {
             SupervisorMessage::RestartDue { ticket } => state.restart_due(ticket).await,
             SupervisorMessage::Add(child, reply) => {
@@ -141,6 +151,7 @@ impl Actor for Supervisor {
         event: SupervisionEvent,
         state: &mut SupervisorState,
     ) -> Result<(), ActorProcessingErr> {
+        let _guard = state.meter.start();
         let (cell, reason) = match event {
             SupervisionEvent::ActorFailed(cell, error) if error.is::<Fatal>() => {
                 (cell, ExitReason::Fatal(error.to_string()))
@@ -152,6 +163,9 @@ impl Actor for Supervisor {
                 let exit = match reason.as_deref() {
                     Some("killed") => ExitReason::Killed,
                     Some("actor_task_cancelled") => ExitReason::Cancelled,
+                    Some(text) if text.starts_with(TASK_PANICKED) => {
+                        ExitReason::Failed(text.into())
+                    }
                     _ => ExitReason::Normal,
                 };
                 (cell, exit)

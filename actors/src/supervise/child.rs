@@ -63,8 +63,11 @@ impl Child {
         A: Actor<Msg = Envelope<M>>,
         M: Send + 'static,
     {
-        let inbox = inbox.clone();
+        let (name, inbox) = (name.into(), inbox.clone());
+        let kind = name.split('[').next().unwrap_or_default().to_owned();
         let start: ChildFactory = Box::new(move |child| {
+            let wait = &child.context.directory.timings().mailbox_wait;
+            inbox.record_wait_in(wait.with_labels(&[("actor", &kind)]));
             let built = catch_unwind(AssertUnwindSafe(|| make(&child)));
             let inbox = inbox.clone();
             child.context.directory.attach_mailbox(&child.path, inbox.metrics_reader());
@@ -102,6 +105,18 @@ impl Child {
     pub const fn restart(mut self, restart: Restart) -> Self {
         self.restart = restart;
         self
+    }
+
+    /// Calls `hook` on each start, after the child has attached its own observations.
+    #[must_use]
+    pub fn on_start(self, hook: impl Fn(&ChildContext) + Send + Sync + 'static) -> Self {
+        let inner = self.start;
+        let start: ChildFactory = Box::new(move |child| {
+            let starting = inner(child.clone());
+            hook(&child);
+            starting
+        });
+        Self { start, ..self }
     }
 
     /// Overrides [`DRAIN_TIMEOUT`]. With a zero timeout, the child is killed immediately.

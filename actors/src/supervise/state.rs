@@ -5,6 +5,7 @@ use super::{
     ActorContext, Child, ChildContext, Error, KILL_TIMEOUT, MAX_CHILDREN, START_TIMEOUT,
     SupervisorArgs, SupervisorMessage,
 };
+use crate::mailbox::Meter;
 use crate::observe::{ActorFailure, Directory, Observed};
 use domain::entity::hash_bytes;
 use flow::supervision::{
@@ -20,20 +21,21 @@ use std::time::Duration;
 #[derive(Clone, Debug, Serialize)]
 pub struct SupervisorStatus {
     pub policy: SupervisorPolicy,
-    /// The children, in start order.
+    /// The children, in start order. They are listed individually, so they are not serialized.
+    #[serde(skip)]
     pub children: Vec<ChildStatus>,
     /// Restarts within the policy's window, at the time of publication.
     pub recent_restarts: usize,
     /// The most recent child failures, oldest first.
+    #[serde(skip)]
     pub failures: Vec<ChildFailure>,
     pub escalated: bool,
 }
 
 /// The status of a child within its supervisor.
-#[derive(Clone, Debug, Serialize)]
+#[derive(Clone, Debug)]
 pub struct ChildStatus {
     pub name: String,
-    #[serde(rename = "standing")]
     pub state: ChildState,
     /// Unrequested exits under this incarnation of the supervisor.
     pub exits: u64,
@@ -65,6 +67,8 @@ pub struct SupervisorState {
     slots: Vec<Slot>,
     tickets: u64,
     observed: Observed<SupervisorStatus>,
+    /// Counts messages and the exits of children.
+    pub(super) meter: Meter,
 }
 
 impl SupervisorState {
@@ -72,10 +76,18 @@ impl SupervisorState {
         let SupervisorArgs { path, policy, children, context } = arguments;
         let named = children.iter().map(|c| (c.name.clone(), c.restart));
         let machine = Supervision::new(policy, named, context.seed ^ hash_bytes(path.as_bytes()));
-        let slots = children.into_iter().map(|child| Slot::new(&path, child, false)).collect();
+        let slots: Vec<_> =
+            children.into_iter().map(|child| Slot::new(&path, child, false)).collect();
         let observed =
             Observed::new(context.clock.clone(), status(&machine, &[], context.clock.now()));
-        let state = Self { myself, path, context, machine, slots, tickets: 0, observed };
+        let meter = Meter::default();
+        let metered = meter.clone();
+        context.directory.attach_mailbox(&path, move || metered.metrics());
+        // The children that were added to the previous incarnation are gone.
+        context.directory.retain_children(&path, |child| {
+            slots.iter().any(|slot: &Slot| slot.child.name == child)
+        });
+        let state = Self { myself, path, context, machine, slots, tickets: 0, observed, meter };
         state.context.directory.attach(&state.path, state.observed.clone());
         state
     }

@@ -13,8 +13,12 @@ const ROUNDS: u32 = 200_000;
 
 struct Plain;
 
+struct Count(Option<oneshot::Sender<u64>>);
+
+impl ractor::Message for Count {}
+
 impl Actor for Plain {
-    type Msg = Option<oneshot::Sender<u64>>;
+    type Msg = Count;
     type State = u64;
     type Arguments = ();
 
@@ -25,7 +29,7 @@ impl Actor for Plain {
     async fn handle(
         &self,
         _: ActorRef<Self::Msg>,
-        reply: Self::Msg,
+        Count(reply): Self::Msg,
         state: &mut u64,
     ) -> Result<(), ActorProcessingErr> {
         *state += 1;
@@ -56,12 +60,12 @@ async fn measure(runtime: &str) {
     let (plain, _) = Actor::spawn(None, Plain, ()).await.unwrap();
     bench(&format!("{runtime}: plain ractor round trip"), || async {
         let (reply, response) = oneshot::channel();
-        plain.send_message(Some(reply)).unwrap();
+        plain.send_message(Count(Some(reply))).unwrap();
         response.await.unwrap();
     })
     .await;
     bench(&format!("{runtime}: plain ractor cast"), || async {
-        plain.send_message(None).unwrap();
+        plain.send_message(Count(None)).unwrap();
     })
     .await;
 
