@@ -72,22 +72,9 @@ impl Coordinator {
         Self { me, incarnation, ready: true, ..Self::default() }
     }
 
-    /// Sets whether the node accepts new workloads.
-    pub fn set_ready(&mut self, ready: bool) {
-        self.ready = ready;
-    }
-
-    pub fn set_load(&mut self, load: NodeLoad) {
-        self.load = load.bounded();
-    }
-
-    /// Marks a node for draining before its removal, or clears the mark.
-    pub fn set_leaving(&mut self, node: u64, leaving: bool) {
-        if leaving {
-            self.leaving.insert(node)
-        } else {
-            self.leaving.remove(&node)
-        };
+    /// Sets the nodes that are being drained before their removal.
+    pub fn set_leaving(&mut self, nodes: &BTreeSet<u64>) {
+        self.leaving.clone_from(nodes);
     }
 
     /// Updates the coordinator from the applied state. The Raft `voters` also vote on failures.

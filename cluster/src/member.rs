@@ -41,6 +41,7 @@ use std::time::Duration;
 use tokio::sync::{Mutex, watch};
 use tokio::time::{Instant, sleep};
 
+pub use coordinator_service::{CoordinatorEvents, CoordinatorMessage, RegionCoordinator};
 pub use reader::ControlLogReader;
 pub use services::MemberService;
 

@@ -345,6 +345,15 @@ impl Consensus {
         }
     }
 
+    /// Waits until Raft has stopped, after a shutdown or an internal failure.
+    pub fn stopped(&self) -> BoxFuture<'static, ()> {
+        let mut metrics = self.raft.metrics();
+        Box::pin(async move {
+            // The channel closes if the Raft task panics.
+            let _stopped = metrics.wait_for(|metrics| metrics.running_state.is_err()).await.is_ok();
+        })
+    }
+
     /// Triggers a snapshot without waiting for it.
     pub fn snapshot(&self) -> BoxFuture<'_, Result<(), Error>> {
         Box::pin(async move { self.raft.trigger().snapshot().await.map_err(|_| Error::Stopped) })

@@ -13,6 +13,7 @@ use coordination::features::FeatureLevel;
 use domain::mutants::{Mutant, is_live};
 use domain::{FindingId, Text};
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::atomic::Ordering;
 use tokio::time::{Instant, sleep, timeout};
 
 impl RequestHandler for Inner {
@@ -23,6 +24,8 @@ impl RequestHandler for Inner {
     ) -> BoxFuture<'a, Vec<u8>> {
         Box::pin(async move {
             match caller.lane {
+                // The peer cannot decode an empty response, and treats this node as unreachable.
+                Lane::Raft if self.links.is_suspended.load(Ordering::Relaxed) => Vec::new(),
                 Lane::Raft => self.raft_handler.handle_request(caller.node, &request).await,
                 Lane::Control => {
                     let response = match control::decode(&request) {
@@ -240,8 +243,10 @@ impl Inner {
             ControlRequest::LeaderRegions => {
                 ControlResponse::Regions(Box::new(self.placement_status()))
             }
-            ControlRequest::WouldMove { region, order } => self.preview_moves(&region, order),
-            ControlRequest::Release(released) => self.on_release(caller, &released),
+            ControlRequest::WouldMove { region, order } => {
+                self.preview_moves(region, order).await?
+            }
+            ControlRequest::Release(released) => self.on_release(caller, released),
             ControlRequest::Renew(renewals) => {
                 let (index, decisions) = self.on_renew(caller, renewals).await?;
                 ControlResponse::Renewed(index, decisions)

@@ -5,6 +5,7 @@ use crate::consensus::{RaftPeer, RaftTransport, RaftTransportError, ResponseFutu
 use crate::transport::{Error, Lane, Transport};
 use domain::lock;
 use std::collections::BTreeMap;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
@@ -12,11 +13,13 @@ use std::time::Duration;
 pub(super) struct RaftLinks {
     transport: Arc<Transport>,
     addresses: Mutex<BTreeMap<u64, String>>,
+    /// Whether an operator has suspended consensus, so that no Raft RPC is sent or answered.
+    pub is_suspended: AtomicBool,
 }
 
 impl RaftLinks {
     pub(super) fn new(transport: Arc<Transport>) -> Self {
-        Self { transport, addresses: Mutex::default() }
+        Self { transport, addresses: Mutex::default(), is_suspended: AtomicBool::new(false) }
     }
 
     /// Tracks addresses in the control log until consensus stops.
@@ -43,6 +46,9 @@ impl RaftTransport for RaftLinks {
         timeout: Duration,
     ) -> ResponseFuture<'a> {
         Box::pin(async move {
+            if self.is_suspended.load(Ordering::Relaxed) {
+                return Err(RaftTransportError::Unreachable("consensus is suspended".into()));
+            }
             let known = lock(&self.addresses).get(&to.id).cloned();
             let address = known.as_ref().unwrap_or(&to.address);
             let response = self.transport.call(address, to.id, Lane::Raft, request, timeout).await;

@@ -5,6 +5,7 @@ use crate::BoxFuture;
 use crate::consensus::Error;
 use crate::control::NodeStatus;
 use crate::coordinator;
+use crate::transport::ServerStats;
 use coordination::control_log::{Command, CommandReply, ControlLog};
 use coordination::features::Feature;
 use std::sync::Weak;
@@ -42,6 +43,24 @@ impl ControlLogReader {
         Some(self.0.upgrade()?.placement_status())
     }
 
+    /// Like [`Self::placement_status`], but through the coordinator's mailbox. It waits while the
+    /// coordinator is suspended, so the caller needs a timeout.
+    pub async fn query_coordinator(&self) -> Option<coordinator::PlacementStatus> {
+        self.0.upgrade()?.query_coordinator().await
+    }
+
+    /// Cuts this node off from Raft, or reconnects it. Raft treats that as a partition.
+    pub fn set_consensus_suspended(&self, is_suspended: bool) {
+        if let Some(inner) = self.0.upgrade() {
+            inner.links.is_suspended.store(is_suspended, Ordering::Relaxed);
+        }
+    }
+
+    /// Returns the counters of the peer listener.
+    pub fn listener_stats(&self) -> Option<ServerStats> {
+        Some(self.0.upgrade()?.server.get()?.upgrade()?.stats())
+    }
+
     /// Returns how many audit entries this node failed to commit since its start.
     pub fn failed_audit_entries(&self) -> u64 {
         self.0.upgrade().map_or(0, |inner| inner.failed_audit_entries.load(Ordering::Relaxed))
@@ -54,8 +73,7 @@ impl ControlLogReader {
 
     /// Returns how many connections this node closed at a limit since its start.
     pub fn dropped_connections(&self) -> u64 {
-        let server = self.0.upgrade().and_then(|inner| inner.server.get()?.upgrade());
-        server.map(|server| server.stats()).map_or(0, |stats| stats.evicted + stats.over_limit)
+        self.listener_stats().map_or(0, |stats| stats.evicted + stats.over_limit)
     }
 
     pub fn is_leader(&self) -> bool {

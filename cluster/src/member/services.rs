@@ -1,7 +1,7 @@
 //! A member's background loops. The caller runs them; in a node, the supervision tree does and
 //! restarts them on failure. Their state lives in the member, so a restart loses nothing.
 
-use super::{Inner, Member, coordinator_service, gossip, join};
+use super::{Inner, Member, gossip, join};
 use crate::BoxFuture;
 use std::future::pending;
 use std::sync::Arc;
@@ -27,31 +27,39 @@ impl MemberService {
 impl Member {
     /// Returns the background loops, without which the member only serves requests:
     ///
+    /// - `consensus` returns when Raft stops;
+    /// - `listener` accepts the connections of peers and operators;
     /// - `membership` joins the cluster and tracks peer addresses;
     /// - `replication` replicates findings;
-    /// - `coordinator` detects failures, renews leases and, on the leader, moves workloads.
-    pub fn services(&self) -> [MemberService; 3] {
+    /// - `coordinator` runs a [`RegionCoordinator`](super::RegionCoordinator) without a mailbox.
+    pub fn services(&self) -> [MemberService; 5] {
+        let coordinator = self.coordinator_factory();
         [
+            self.service("consensus", |inner| inner.consensus.stopped()),
+            self.service("listener", |inner| {
+                let server = inner.server.get().and_then(std::sync::Weak::upgrade);
+                server.map_or_else(|| Box::pin(pending()) as _, |server| server.take_accept_loop())
+            }),
             self.service("membership", |inner| Box::pin(join::run(inner))),
             self.service("replication", |inner| Box::pin(gossip::run(inner))),
-            self.service("coordinator", |inner| Box::pin(coordinator_service::run(inner))),
+            self.service("coordinator", move |_| Box::pin(coordinator().run())),
         ]
     }
 
     fn service(
         &self,
         name: &'static str,
-        run: fn(Arc<Inner>) -> BoxFuture<'static, ()>,
+        run: impl Fn(Arc<Inner>) -> BoxFuture<'static, ()> + Send + Sync + 'static,
     ) -> MemberService {
         let (inner, open) = (Arc::downgrade(&self.inner), self.open.subscribe());
         let start: StartFn = Arc::new(move || {
-            let (inner, mut open) = (inner.clone(), open.clone());
+            let (running, mut open) = (inner.upgrade().map(&run), open.clone());
             Box::pin(async move {
-                if let Some(inner) = inner.upgrade() {
+                if let Some(running) = running {
                     tokio::select! {
                         biased;
                         _closed = open.changed() => {}
-                        () = run(inner) => return,
+                        () = running => return,
                     }
                 }
                 // The member is shutting down. Wait for the supervisor to stop too.

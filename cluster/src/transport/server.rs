@@ -29,7 +29,7 @@ pub trait RequestHandler: Send + Sync + 'static {
 }
 
 /// Connection counters since the server started.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, serde::Serialize)]
 pub struct ServerStats {
     pub accepted: u64,
     /// Connections that completed the hello exchange.
@@ -49,8 +49,28 @@ pub struct ServerStats {
 #[derive(Debug)]
 pub struct TransportServer {
     inner: Arc<Inner>,
-    /// The accept loop, which owns the connection tasks.
-    _task: JoinSet<()>,
+    acceptor: Arc<Acceptor>,
+    /// The accept loop, until a supervisor takes it over.
+    task: AbortHandle,
+}
+
+/// The state of the accept loop. Established connections outlive a restart of the loop.
+struct Acceptor {
+    listener: tokio::sync::Mutex<Box<dyn Listener>>,
+    connections: Mutex<JoinSet<()>>,
+}
+
+impl std::fmt::Debug for Acceptor {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.debug_struct("Acceptor").finish_non_exhaustive()
+    }
+}
+
+impl Drop for TransportServer {
+    fn drop(&mut self) {
+        self.task.abort();
+        lock(&self.acceptor.connections).abort_all();
+    }
 }
 
 struct Inner {
@@ -88,9 +108,17 @@ impl TransportServer {
             half_open: Mutex::default(),
             nodes: Mutex::default(),
         });
-        let mut task = JoinSet::new();
-        task.spawn(accept(Arc::clone(&inner), listener));
-        Self { inner, _task: task }
+        let acceptor =
+            Arc::new(Acceptor { listener: listener.into(), connections: Mutex::default() });
+        let task = tokio::spawn(accept(Arc::clone(&inner), Arc::clone(&acceptor))).abort_handle();
+        Self { inner, acceptor, task }
+    }
+
+    /// Ends the server's own accept loop, and returns one for the caller to run and restart. It
+    /// must be dropped together with the server.
+    pub fn take_accept_loop(&self) -> BoxFuture<'static, ()> {
+        self.task.abort();
+        Box::pin(accept(Arc::clone(&self.inner), Arc::clone(&self.acceptor)))
     }
 
     pub fn stats(&self) -> ServerStats {
@@ -98,18 +126,21 @@ impl TransportServer {
     }
 }
 
-async fn accept(inner: Arc<Inner>, mut listener: Box<dyn Listener>) {
-    let mut connections = JoinSet::new();
-    let mut number = 0;
+async fn accept(inner: Arc<Inner>, acceptor: Arc<Acceptor>) {
+    let mut listener = acceptor.listener.lock().await;
     loop {
-        while connections.try_join_next().is_some() {}
         let Ok(stream) = listener.accept().await else {
             lock(&inner.stats).accept_errors += 1;
             sleep(ACCEPT_RETRY_DELAY).await;
             continue;
         };
-        lock(&inner.stats).accepted += 1;
-        number += 1;
+        let number = {
+            let mut stats = lock(&inner.stats);
+            stats.accepted += 1;
+            stats.accepted
+        };
+        let mut connections = lock(&acceptor.connections);
+        while connections.try_join_next().is_some() {}
         let mut half_open = lock(&inner.half_open);
         if half_open.len() >= MAX_HALF_OPEN
             && let Some((_, oldest)) = half_open.pop_front()

@@ -43,6 +43,10 @@ pub enum Feature {
     Runs,
     Negotiation,
     ShipperRole,
+    RemoteActors,
+    TraceContext,
+    ModelSwitch,
+    BestPlaybook,
 }
 
 impl Feature {
@@ -50,7 +54,12 @@ impl Feature {
         FeatureLevel(match self {
             Self::Base => 1,
             Self::Exceptions | Self::Access | Self::Documents | Self::Runs => 2,
-            Self::Negotiation | Self::ShipperRole => 3,
+            Self::Negotiation
+            | Self::ShipperRole
+            | Self::RemoteActors
+            | Self::TraceContext
+            | Self::ModelSwitch
+            | Self::BestPlaybook => 3,
         })
     }
 
@@ -69,6 +78,10 @@ impl fmt::Display for Feature {
             Self::Runs => "playbook runs",
             Self::Negotiation => "feature negotiation",
             Self::ShipperRole => "the shipper role",
+            Self::RemoteActors => "remote actor references",
+            Self::TraceContext => "trace propagation",
+            Self::ModelSwitch => "turning models off",
+            Self::BestPlaybook => "automatic playbook selection",
         })
     }
 }
