@@ -18,6 +18,7 @@ pub mod tcp;
 #[cfg(any(test, feature = "sim"))]
 pub mod testing;
 pub mod topology;
+pub mod trace;
 pub mod transport;
 
 /// A boxed future, compiled once in the crate that creates it. The future of an `async fn`, with

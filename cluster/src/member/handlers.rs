@@ -7,6 +7,7 @@ use crate::consensus;
 use crate::control::{self, ControlRequest, ControlResponse, UNDECODABLE};
 use crate::replication::{self, FindingPage, TriageUpdate};
 use crate::rpc::legacy;
+use crate::trace;
 use crate::transport::{Caller, Lane, Permission, Principal, RequestHandler, Resource};
 use coordination::control_log::{Command, CommandReply, CommandRequest, ControlLog, Rejection};
 use coordination::features::FeatureLevel;
@@ -15,6 +16,7 @@ use domain::{FindingId, Text};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::atomic::Ordering;
 use tokio::time::{Instant, sleep, timeout};
+use tracing::{Instrument as _, info_span};
 
 impl RequestHandler for Inner {
     fn handle_request<'a>(
@@ -146,7 +148,11 @@ impl Inner {
         caller: &Caller,
         body: &[u8],
     ) -> Result<Vec<u8>, HandlerError> {
-        let handled = self.services.dispatch(service, caller, body).await;
+        // Nodes poll each other constantly, so only an operator's call starts a trace.
+        let make = || info_span!(target: trace::TARGET, "call", service, caller = %caller.identity);
+        let span = if caller.operator().is_some() { make() } else { trace::child_span(make) };
+        let handled = self.services.dispatch(service, caller, body).instrument(span.clone()).await;
+        handled.result.as_ref().err().inspect(|error| trace::record_error(&span, error));
         // An unknown outcome keeps its prefix, by which the client recognizes it.
         let result = handled.result.map_err(|error| error.to_string());
         if let Some((operator, change)) = caller.operator().zip(handled.change) {

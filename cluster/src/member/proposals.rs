@@ -4,12 +4,14 @@ use super::negotiation::UNSUPPORTED;
 use super::{COMMIT_TIMEOUT, Inner, RETRY_DELAY};
 use crate::consensus;
 use crate::control::{self, ControlRequest, ControlResponse};
+use crate::trace;
 use coordination::control_log::{Client, Command, CommandReply, CommandRequest, Rejection};
 use domain::entropy::mix64;
 use domain::lock;
 use std::sync::Mutex;
 use std::sync::atomic::{AtomicU64, Ordering};
 use tokio::time::{Instant, sleep, timeout};
+use tracing::{Instrument as _, Span, info_span};
 
 /// This node's identity as a control log client, which makes its retries idempotent.
 pub(super) struct ProposalClient {
@@ -60,6 +62,15 @@ impl Inner {
         &self,
         request: CommandRequest,
     ) -> Result<CommandReply, consensus::Error> {
+        let span = proposal_span(&request.command);
+        let reply = self.propose_with_retries(request).instrument(span.clone()).await;
+        reply.inspect_err(|error| trace::record_error(&span, error))
+    }
+
+    async fn propose_with_retries(
+        &self,
+        request: CommandRequest,
+    ) -> Result<CommandReply, consensus::Error> {
         let deadline = Instant::now() + COMMIT_TIMEOUT;
         loop {
             let left = deadline.saturating_duration_since(Instant::now());
@@ -98,4 +109,10 @@ impl Inner {
             sleep(RETRY_DELAY).await;
         }
     }
+}
+
+/// Returns the span of a proposal. It has only the command's name, because fields may be secret.
+pub(super) fn proposal_span(command: &Command) -> Span {
+    let name = || format!("{command:?}").split([' ', '(']).next().unwrap_or_default().to_owned();
+    info_span!(target: trace::TARGET, "raft proposal", command = name())
 }

@@ -14,6 +14,7 @@ use super::stream::{BoxStream, Connector};
 use super::tls::Credentials;
 use super::writer;
 use crate::BoxFuture;
+use crate::trace::{self, TraceContext};
 use domain::entropy::Rng;
 use domain::lock;
 use std::collections::BTreeMap;
@@ -26,6 +27,7 @@ use tokio::io::ReadHalf;
 use tokio::sync::{mpsc, oneshot};
 use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep_until, timeout};
+use tracing::info_span;
 
 /// Artificial latency toward a region, for emulating several datacenters on one machine. Both sides
 /// apply it, so a round trip takes twice as long.
@@ -41,6 +43,8 @@ pub(super) struct TransportState {
     connector: Arc<dyn Connector>,
     delay: Option<Arc<dyn RegionDelay>>,
     authorizer: OnceLock<Box<dyn PeerAuthorizer>>,
+    /// Returns whether all peers understand a request with a trace context.
+    can_propagate: OnceLock<Box<dyn Fn() -> bool + Send + Sync>>,
 }
 
 impl TransportState {
@@ -80,6 +84,7 @@ struct QueuedRequest {
     body: Vec<u8>,
     /// The expected node id, or 0 for any.
     expected: u64,
+    trace: Option<TraceContext>,
     reply_tx: oneshot::Sender<Result<Vec<u8>, Error>>,
 }
 
@@ -112,8 +117,9 @@ impl Transport {
         seed: u64,
     ) -> Self {
         let credentials = RwLock::new(authenticator);
-        let (node, authorizer) = (AtomicU64::new(0), OnceLock::new());
-        let shared = TransportState { node, credentials, connector, delay, authorizer };
+        let (node, authorizer, can_propagate) = Default::default();
+        let shared =
+            TransportState { node, credentials, connector, delay, authorizer, can_propagate };
         let (queues, tasks) = (BTreeMap::new(), JoinSet::new());
         let links = Links { queues, tasks, rng: Rng::fork(seed, "fabric") };
         Self { shared: Arc::new(shared), links: Mutex::new(links) }
@@ -130,6 +136,11 @@ impl Transport {
     /// Without one, any valid certificate is accepted, which is how operators run.
     pub fn set_authorizer(&self, authorizer: Box<dyn PeerAuthorizer>) {
         let _ = self.shared.authorizer.set(authorizer);
+    }
+
+    /// Sends trace contexts whenever `is_supported` holds. Only the first call has an effect.
+    pub fn propagate_traces_if(&self, is_supported: impl Fn() -> bool + Send + Sync + 'static) {
+        let _ = self.shared.can_propagate.set(Box::new(is_supported));
     }
 
     /// Uses these credentials for new connections; existing ones stay.
@@ -160,14 +171,20 @@ impl Transport {
         Box::pin(async move {
             frame::check_body(&body, MAX_FRAME_BYTES)?;
             let queue = self.queue(address, lane)?;
+            let span = trace::child_span(
+                || info_span!(target: trace::TARGET, "rpc", otel.kind = "client", ?lane, address),
+            );
+            let can_propagate = || self.shared.can_propagate.get().is_some_and(|it| it());
+            let trace = TraceContext::from_span(&span).filter(|_| can_propagate());
             let (reply_tx, reply_rx) = oneshot::channel();
             let exchange = async {
                 let closed = || Error::NotConnected("this node is shutting down".into());
-                let request = QueuedRequest { body, expected, reply_tx };
+                let request = QueuedRequest { body, expected, trace, reply_tx };
                 queue.send(request).await.map_err(|_| closed())?;
                 reply_rx.await.map_err(|_| closed())?
             };
-            timeout(within, exchange).await.unwrap_or(Err(Error::Timeout))
+            let response = timeout(within, exchange).await.unwrap_or(Err(Error::Timeout));
+            response.inspect_err(|error| trace::record_error(&span, error))
         })
     }
 
@@ -261,7 +278,7 @@ impl Link {
         let (mut next, mut number, mut last) = (Some(first), 0, Instant::now());
         let mut liveness_check = pin!(sleep_until(last + SILENCE_TIMEOUT));
         loop {
-            if let Some(QueuedRequest { body, expected, reply_tx }) = next.take() {
+            if let Some(QueuedRequest { body, expected, trace, reply_tx }) = next.take() {
                 if expected != 0 && expected != caller.node {
                     let _ = reply_tx.send(Err(Error::OtherNode { found: caller.node, expected }));
                     // The peer may have been replaced silently, so reconnect if the link is stale.
@@ -273,7 +290,8 @@ impl Link {
                 } else {
                     (number, last) = (number + 1, Instant::now());
                     lock(&pending).insert(number, reply_tx);
-                    if frames.send((last, Frame { number, body })).await.is_err() {
+                    let frame = Frame::request(number, body, trace, MAX_FRAME_BYTES);
+                    if frames.send((last, frame)).await.is_err() {
                         break;
                     }
                 }

@@ -1,6 +1,7 @@
 //! Length-prefixed frames. The four-byte length is checked before any memory is allocated.
 
 use super::error::Error;
+use crate::trace::{TRACEPARENT_BYTES, TraceContext};
 use std::io;
 use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt};
 
@@ -12,6 +13,35 @@ pub(super) struct Frame {
 }
 
 pub(super) const RESPONSE_BIT: u64 = 1 << 63;
+
+/// Set in the number of a request whose body is followed by a `traceparent`.
+const TRACED_BIT: u64 = 1 << 62;
+
+impl Frame {
+    /// Creates a request. The context is left out if the frame would exceed `limit` with it.
+    pub(super) fn request(
+        mut number: u64,
+        mut body: Vec<u8>,
+        trace: Option<TraceContext>,
+        limit: usize,
+    ) -> Self {
+        if let Some(trace) = trace.filter(|_| check_body(&body, limit - TRACEPARENT_BYTES).is_ok())
+        {
+            body.extend_from_slice(trace.to_string().as_bytes());
+            number |= TRACED_BIT;
+        }
+        Self { number, body }
+    }
+
+    /// Removes and returns the trace context of a request.
+    pub(super) fn take_trace(&mut self) -> Option<TraceContext> {
+        if self.number & TRACED_BIT == 0 {
+            return None;
+        }
+        self.number &= !TRACED_BIT;
+        TraceContext::parse(&self.body.split_off(self.body.len().saturating_sub(TRACEPARENT_BYTES)))
+    }
+}
 
 /// Size of the number that precedes the body of a [`Frame`].
 const NUMBER_BYTES: usize = 8;

@@ -14,12 +14,14 @@ use super::stream::{BoxStream, Listener};
 use super::writer;
 use crate::BoxFuture;
 use crate::log_throttle::LogThrottle;
+use crate::trace;
 use domain::lock;
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::{Arc, Mutex};
 use tokio::sync::{Semaphore, mpsc};
 use tokio::task::{AbortHandle, JoinSet};
 use tokio::time::{Instant, sleep, timeout};
+use tracing::{Instrument as _, Span, info_span};
 
 /// A handler of requests from nodes and operators.
 pub trait RequestHandler: Send + Sync + 'static {
@@ -221,7 +223,8 @@ impl Inner {
         loop {
             let read =
                 timeout(SERVER_IDLE_TIMEOUT, frame::read(&mut read_half, MAX_FRAME_BYTES)).await;
-            let Ok(Ok(Some(Frame { number, body }))) = read else { return };
+            let Ok(Ok(Some(mut request))) = read else { return };
+            let (parent, Frame { number, body }) = (request.take_trace(), request);
             let Ok(permit) = Arc::clone(&busy).acquire_owned().await else { return };
             if number & RESPONSE_BIT != 0 || frames.is_closed() {
                 return;
@@ -235,7 +238,8 @@ impl Inner {
             let (handler, caller) = (Arc::clone(&self.handler), Arc::clone(&caller));
             let frames = frames.clone();
             tasks.spawn(async move {
-                let body = handler.handle_request(&caller, body).await;
+                let span = parent.map_or_else(Span::none, |parent| parent.adopt(rpc_span(&caller)));
+                let body = handler.handle_request(&caller, body).instrument(span).await;
                 // An oversized response is dropped, and the caller sees a timeout.
                 if frame::check_body(&body, MAX_FRAME_BYTES).is_ok() {
                     let frame = Frame { number: number | RESPONSE_BIT, body };
@@ -245,4 +249,8 @@ impl Inner {
             });
         }
     }
+}
+
+fn rpc_span(Caller { identity, lane, .. }: &Caller) -> Span {
+    info_span!(target: trace::TARGET, "rpc", otel.kind = "server", ?lane, caller = %identity)
 }
