@@ -8,7 +8,7 @@ use crate::control::{self, ControlRequest, ControlResponse, UNDECODABLE};
 use crate::replication::{self, FindingPage, TriageUpdate};
 use crate::rpc::legacy;
 use crate::trace;
-use crate::transport::{Caller, Lane, Permission, Principal, RequestHandler, Resource};
+use crate::transport::{BoxStream, Caller, Lane, Permission, Principal, RequestHandler, Resource};
 use coordination::control_log::{Command, CommandReply, CommandRequest, ControlLog, Rejection};
 use coordination::features::FeatureLevel;
 use domain::mutants::{Mutant, is_live};
@@ -44,8 +44,14 @@ impl RequestHandler for Inner {
                 Lane::Data => self.data.handle_request(caller, request).await,
                 Lane::Gossip => self.replication.handle_request(caller, &request).await,
                 Lane::Bulk => self.bulk.handle_request(caller, request).await,
+                // This lane carries no requests.
+                Lane::Actors => Vec::new(),
             }
         })
+    }
+
+    fn handle_stream(&self, caller: Caller, stream: BoxStream) {
+        self.services.accept_stream(caller, stream);
     }
 }
 
@@ -224,7 +230,7 @@ impl Inner {
             ControlRequest::Capabilities => ControlResponse::Capabilities(self.capabilities()),
             ControlRequest::Snapshot => done(self.consensus.snapshot().await?),
             ControlRequest::Beat(beat) => self.on_heartbeat(caller, *beat),
-            ControlRequest::Regions => ControlResponse::Regions(Box::new(self.placement_status())),
+            ControlRequest::Regions => self.regions(),
             _ if self.consensus.leader_term().is_none() => self.redirect(),
             ControlRequest::Flags { .. } => {
                 let read = self.consensus.read_linearizable(COMMIT_TIMEOUT, flags).await?;
@@ -246,9 +252,7 @@ impl Inner {
             ControlRequest::Demote(name) => done(self.set_voter(&name, false).await?),
             ControlRequest::Remove(name) => done(self.remove(&name).await?),
             ControlRequest::Barred => self.barred(),
-            ControlRequest::LeaderRegions => {
-                ControlResponse::Regions(Box::new(self.placement_status()))
-            }
+            ControlRequest::LeaderRegions => self.regions(),
             ControlRequest::WouldMove { region, order } => {
                 self.preview_moves(region, order).await?
             }
@@ -258,6 +262,10 @@ impl Inner {
                 ControlResponse::Renewed(index, decisions)
             }
         })
+    }
+
+    fn regions(&self) -> ControlResponse {
+        ControlResponse::Regions(Box::new(self.placement_status()))
     }
 
     /// Serves a service call in the legacy encoding, which nests it in a rollout request.

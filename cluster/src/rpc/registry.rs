@@ -2,24 +2,39 @@
 
 use super::{Error, Message as _, Service};
 use crate::BoxFuture;
-use crate::transport::Caller;
+use crate::transport::{BoxStream, Caller};
 use domain::lock;
 use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex};
+use std::sync::{Arc, Mutex, OnceLock};
 
 /// The services of a node, by name. A node joins its cluster before its services exist, so they
 /// are added while the registry is in use.
 #[derive(Default)]
-pub struct Registry(Mutex<BTreeMap<&'static str, Arc<dyn Handler>>>);
+pub struct Registry {
+    services: Mutex<BTreeMap<&'static str, Arc<dyn Handler>>>,
+    streams: OnceLock<Box<dyn Fn(Caller, BoxStream) + Send + Sync>>,
+}
 
 impl Registry {
     /// Adds a service, in place of any earlier one with its name.
     pub fn register<S: Service>(&self, service: &Arc<S>) {
-        lock(&self.0).insert(S::NAME, Arc::<S>::clone(service));
+        lock(&self.services).insert(S::NAME, Arc::<S>::clone(service));
+    }
+
+    /// Sets the receiver of the connections that peers open for remote actor references. Only the
+    /// first call has an effect.
+    pub fn register_streams(&self, accept: impl Fn(Caller, BoxStream) + Send + Sync + 'static) {
+        let _ = self.streams.set(Box::new(accept));
+    }
+
+    pub(crate) fn accept_stream(&self, peer: Caller, stream: BoxStream) {
+        if let Some(accept) = self.streams.get() {
+            accept(peer, stream);
+        }
     }
 
     pub(crate) async fn dispatch(&self, service: &str, caller: &Caller, body: &[u8]) -> Handled {
-        let handler = lock(&self.0).get(service).cloned();
+        let handler = lock(&self.services).get(service).cloned();
         let Some(handler) = handler else {
             let reason = format!("service {service} is unavailable or still starting; retry");
             return Handled { change: None, result: Err(Error::Rejected(reason)) };

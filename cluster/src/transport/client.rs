@@ -188,6 +188,31 @@ impl Transport {
         })
     }
 
+    /// Opens a connection on [`Lane::Actors`] to node `expected`, and returns its stream. The
+    /// caller must end it once [`Self::rejection_reason`] returns a reason.
+    pub fn open_stream<'a>(
+        &'a self,
+        address: &'a str,
+        expected: u64,
+    ) -> BoxFuture<'a, Result<(BoxStream, Caller), Error>> {
+        Box::pin(async move {
+            let (shared, address) = (Arc::clone(&self.shared), address.to_owned());
+            let link = Link { shared, address, lane: Lane::Actors };
+            let (stream, peer) =
+                timeout(CONNECT_TIMEOUT, link.connect()).await.unwrap_or(Err(Error::Timeout))?;
+            if peer.node != expected {
+                return Err(Error::OtherNode { found: peer.node, expected });
+            }
+            self.rejection_reason(&peer)
+                .map_or(Ok((stream, peer)), |it| Err(Error::PeerRejected(it)))
+        })
+    }
+
+    /// Returns the reason why the authorizer currently rejects `peer`, if it does.
+    pub fn rejection_reason(&self, peer: &Caller) -> Option<String> {
+        self.shared.rejection_reason(peer)
+    }
+
     pub(super) const fn shared(&self) -> &Arc<TransportState> {
         &self.shared
     }

@@ -16,6 +16,8 @@ pub enum Lane {
     Data,
     /// Large blobs, such as model bundles.
     Bulk,
+    /// A session of remote actor references. It carries a byte stream instead of requests.
+    Actors,
 }
 
 impl Lane {

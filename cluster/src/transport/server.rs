@@ -28,6 +28,9 @@ pub trait RequestHandler: Send + Sync + 'static {
     /// Returns the response to a request from an authenticated peer.
     fn handle_request<'a>(&'a self, caller: &'a Caller, request: Vec<u8>)
     -> BoxFuture<'a, Vec<u8>>;
+
+    /// Takes over a connection on [`Lane::Actors`]. By default it is closed.
+    fn handle_stream(&self, _caller: Caller, _stream: BoxStream) {}
 }
 
 /// Connection counters since the server started.
@@ -182,6 +185,9 @@ impl Inner {
             return;
         };
         lock(&self.stats).established += 1;
+        if caller.lane == Lane::Actors {
+            return self.handler.handle_stream(caller, stream);
+        }
         let key = (caller.identity.clone(), caller.lane);
         if matches!(caller.identity.principal, Principal::Node { .. })
             && let Some((_, previous)) = lock(&self.nodes).insert(key.clone(), (number, task))
