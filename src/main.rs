@@ -23,7 +23,6 @@ mod commands;
 mod dates;
 mod documents;
 mod help;
-mod log;
 mod paths;
 mod prompt;
 mod tui;
@@ -62,9 +61,17 @@ struct Cli {
     #[arg(short, long, action = clap::ArgAction::Count, global = true)]
     verbose: u8,
     /// Format of the log on standard error
-    #[arg(long, value_enum, value_name = "FORMAT", default_value_t = log::LogFormat::Text)]
+    #[arg(long, value_enum, value_name = "FORMAT", default_value_t = LogFormat::Text)]
     #[arg(global = true)]
-    log_format: log::LogFormat,
+    log_format: LogFormat,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, clap::ValueEnum)]
+enum LogFormat {
+    /// Human-readable text
+    Text,
+    /// One JSON object per line
+    Json,
 }
 
 const AFTER_HELP: &str = "\
@@ -191,7 +198,7 @@ fn main() -> ExitCode {
         let _ = error.print();
         std::process::exit(code.into())
     });
-    log::init(default_log_filter(&cli), cli.log_format);
+    telemetry::logging::init(default_log_filter(&cli), cli.log_format == LogFormat::Json);
     run(cli.command, cli.verbose > 0).unwrap_or_else(|error| {
         // A closed pipe (`watchfire … | head`) is not an error.
         let pipe = error.downcast_ref::<std::io::Error>();

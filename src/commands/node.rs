@@ -99,17 +99,7 @@ pub async fn run(arguments: &Arguments) -> Result<ExitCode> {
                 // With `--while-stdin`, the parent process issues the first invitation. An
                 // existing cluster gets none either, since its nodes may run an older release
                 // that cannot read invitations.
-                let link = match arguments.found && !while_stdin {
-                    true => running.api.create_bootstrap_link().await,
-                    false => None,
-                };
-                match link {
-                    Some(link) => {
-                        println!("single-use admin link: {address}{link}")
-                    }
-                    None if running.api.has_no_users() => println!("{INVITE_HINT}"),
-                    None => {}
-                }
+                print_invitation(&running, &address, arguments.found && !while_stdin).await;
             }
             std::future::pending::<()>().await;
         }
@@ -132,9 +122,20 @@ pub async fn run(arguments: &Arguments) -> Result<ExitCode> {
         eprintln!("warning: {error}");
     }
     drop((data, rollout));
+    telemetry::export::shutdown();
     ended?;
     println!("{} has stopped", status.name);
     Ok(if was_ready.get() { ExitCode::SUCCESS } else { crate::exit::INTERRUPTED.into() })
+}
+
+/// Prints the first administrator's link if `create` is set, or else how to invite a first user.
+async fn print_invitation(running: &RunningNode, address: &str, create: bool) {
+    let link = if create { running.api.create_bootstrap_link().await } else { None };
+    match link {
+        Some(link) => println!("single-use admin link: {address}{link}"),
+        None if running.api.has_no_users() => println!("{INVITE_HINT}"),
+        None => {}
+    }
 }
 
 /// Returns the node's rules, which are reloaded when the cluster's rules change.

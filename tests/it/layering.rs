@@ -16,7 +16,7 @@ const LAYERS: &[&[&str]] = &[
     &["learning", "host"],
     &["store"],
     &["actors", "cluster"],
-    &["monitor", "pipeline"],
+    &["monitor", "pipeline", "telemetry"],
     &["report"],
     &["detect"],
     &["datapath", "notify", "respond", "models"],

@@ -5,13 +5,13 @@ use cluster::consensus::TimingProfile;
 use cluster::replication::limits::RETENTION;
 use cluster::transport::Identity;
 use coordination::features::FeatureLevel;
-use datapath::traces;
 use detection::calibration::Budget;
 use host::timezone::Timezone;
 use ingest::{nats, syslog};
 use serde::{Deserialize, Serialize};
 use std::path::PathBuf;
 use std::time::Duration;
+use telemetry::export;
 
 /// The longest simulated round trip, in milliseconds: that of a satellite link.
 const MAX_WAN_MS: u64 = 1_000;
@@ -74,7 +74,7 @@ pub struct NodeConfig {
     #[serde(default)]
     pub nats: Vec<nats::NatsConfig>,
     /// The trace exporter. None by default.
-    pub traces: Option<traces::TracesConfig>,
+    pub traces: Option<export::TracesConfig>,
     /// The HTTP API and web console.
     #[serde(default)]
     pub api: ApiConfig,

@@ -25,6 +25,7 @@ use domain::Text;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use text::visible;
+use tracing::Instrument as _;
 use utoipa::openapi::OpenApi;
 
 pub const PERMISSION_EXTENSION: &str = "x-permission";
@@ -139,7 +140,7 @@ pub async fn authorize(
     }
     // Spawn the write so that it runs to completion even if the client disconnects.
     let change = async move { guard.run_write(&caller, parts, body, next).await };
-    tokio::spawn(change).await.unwrap_or_else(|_| {
+    tokio::spawn(change.in_current_span()).await.unwrap_or_else(|_| {
         Err(Problem::internal("the request failed and may be partly applied; see the node log"))
     })
 }

@@ -29,6 +29,7 @@ pub mod guard;
 mod health;
 mod hub;
 mod idempotency;
+mod instrumentation;
 mod issuer;
 mod learning;
 pub mod limits;
@@ -54,6 +55,8 @@ mod tokens;
 mod trends;
 mod upload;
 
+use actors::mailbox::Meter;
+use actors::timings::Latencies;
 use admin::api_config::ApiConfig;
 pub use control::ControlLogHandle;
 pub use problem::PROBLEM_MEDIA_TYPE;
@@ -72,7 +75,6 @@ use cluster::tcp::PeerListener;
 use coordination::control_log::ControlLog;
 use coordination::control_log::access::TokenKind;
 use coordination::roles::Role;
-use datapath::traces::Tracer;
 use guard::Guard;
 use host::clock::SystemClock;
 use host::{entropy, files, web};
@@ -93,6 +95,7 @@ use serde_json::Value;
 use std::net::SocketAddr;
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
+use telemetry::FindingTraces;
 use tokio::sync::watch;
 use tokio::time::sleep;
 use tokio_rustls::TlsAcceptor;
@@ -164,6 +167,9 @@ pub struct ApiState {
     experiments: OnceLock<Arc<ExperimentRunner>>,
     /// The losses, warnings and metrics of the node's subsystems.
     pub monitor: Arc<Monitor>,
+    /// The requests in progress and handled.
+    requests: Meter,
+    request_times: Latencies,
 }
 
 impl ApiState {
@@ -199,6 +205,8 @@ impl ApiState {
             issuer: None,
             experiments: OnceLock::new(),
             monitor,
+            requests: Meter::default(),
+            request_times: Latencies::default(),
         }
     }
 
@@ -332,10 +340,15 @@ impl Api {
     }
 
     /// Forwards changes of replicated findings to event streams, the console, traces and `changed`.
-    pub fn follow_findings(&self, findings: &Replication, traces: Tracer, changed: FindingChanges) {
+    pub fn follow_findings(
+        &self,
+        findings: &Replication,
+        traces: Arc<FindingTraces>,
+        changed: FindingChanges,
+    ) {
         let (state, frontend) = (Arc::clone(&self.state), self.frontend.clone());
         findings.set_listener(Box::new(move |records| {
-            traces.findings_changed(&records);
+            traces.on_published(&records);
             if changed.receiver_count() > 0 {
                 // The last receiver may have just been dropped.
                 let _ = changed.send(Arc::new(records.clone()));
@@ -464,6 +477,7 @@ impl Api {
             .fallback(common::not_found)
             .layer(DefaultBodyLimit::max(MAX_FILE_BYTES))
             .layer(middleware::from_fn_with_state(losses, common::wrap_request))
+            .layer(middleware::from_fn_with_state(Arc::clone(&self.state), instrumentation::record))
             .layer(CompressionLayer::new().quality(CompressionLevel::Fastest)))
     }
 }

@@ -7,17 +7,19 @@ mod sources;
 
 use super::checkpoint_replication::StateDelta;
 use super::checkpoints::CheckpointStore;
-use super::job::Job;
+use super::job::{Job, JobOrigin};
 use super::ledger::Ledger;
 use super::limits::{CLAIM_INTERVAL, MAX_JOBS_PER_COMMIT, MAX_QUEUED_JOBS, MAX_TRACKED_SOURCES};
 use super::message::{Durability, OwnerBatch, Share};
 use super::verdict_writer::{CompletedJob, JOB_KEY, VerdictWriter};
 use actors::observe::Directory;
+use actors::ports::Clock;
 use actors::service::observe_queue;
 use actors::supervise::ChildContext;
 use cluster::BoxFuture;
 use cluster::replication::Replication;
 use cluster::topology::ClusterView;
+use cluster::trace::TraceContext;
 use cluster::transport::Transport;
 use domain::{EventBatch, SourceId, SourceNames, Text};
 use pipeline::dispatcher::ShardDispatcher;
@@ -35,6 +37,7 @@ pub struct AnalyzeRequest {
     pub durability: Durability,
     /// The events, by source. Each share becomes one job.
     pub shares: Vec<Share>,
+    pub origin: JobOrigin,
     pub reply: oneshot::Sender<Admission>,
 }
 
@@ -53,6 +56,7 @@ pub enum Admission {
 pub struct Engine {
     requests: mpsc::Sender<AnalyzeRequest>,
     pub directory: Directory,
+    pub clock: Arc<dyn Clock>,
 }
 
 pub struct EngineDeps {
@@ -88,7 +92,7 @@ impl Engine {
         let (models, clock) = (deps.pipeline.models.clone(), Arc::clone(&deps.pipeline.clock));
         let rules = Arc::clone(&deps.pipeline.rules);
         let dispatch_loop = DispatchLoop {
-            dispatcher: ShardDispatcher::new(shards, findings, models, rules, false, clock),
+            dispatcher: ShardDispatcher::new(shards, findings, models, rules, false, clock.clone()),
             names: deps.pipeline.sources.clone(),
             deps,
             sources: SourceTable::new(MAX_TRACKED_SOURCES),
@@ -98,7 +102,7 @@ impl Engine {
             claimed: BTreeMap::new(),
             owned: BTreeMap::new(),
         };
-        (Self { requests, directory: actors.directory.clone() }, dispatch_loop.run(jobs))
+        (Self { requests, directory: actors.directory.clone(), clock }, dispatch_loop.run(jobs))
     }
 
     pub fn queue_gauge(&self) -> impl Fn(&ChildContext) + Send + Sync + use<> {
@@ -110,7 +114,14 @@ impl Engine {
         Box::pin(async move {
             let gone = || Admission::Refused("this node is shutting down".into());
             let (reply, response) = oneshot::channel();
-            if self.requests.send(AnalyzeRequest { durability, shares, reply }).await.is_err() {
+            let origin =
+                JobOrigin { received_at: self.clock.now(), trace: TraceContext::current() };
+            if self
+                .requests
+                .send(AnalyzeRequest { durability, shares, origin, reply })
+                .await
+                .is_err()
+            {
                 return gone();
             }
             response.await.unwrap_or_else(|_| gone())
@@ -205,7 +216,7 @@ impl DispatchLoop {
 
     async fn handle_request(
         &mut self,
-        AnalyzeRequest { durability, shares, reply }: AnalyzeRequest,
+        AnalyzeRequest { durability, shares, origin, reply }: AnalyzeRequest,
     ) -> Result<(), Error> {
         // The work proceeds even if the caller has gone away.
         let Some(admitted) = self.admit(durability, &shares).await? else {
@@ -234,8 +245,16 @@ impl DispatchLoop {
                 known.job = self.jobs;
             }
             self.open.insert(source.clone());
-            let job =
-                Job { source, id, range, events: events.collect(), durability, copies, reply };
+            let job = Job {
+                source,
+                id,
+                range,
+                events: events.collect(),
+                durability,
+                copies,
+                origin,
+                reply,
+            };
             self.deps.writer.register(self.jobs, job);
             let batch = |batch: OwnerBatch| EventBatch { source: id, ..batch.into_batch() };
             queues.push(batches.into_iter().map(batch).collect());

@@ -15,12 +15,12 @@ use super::message::{self, AppendOutcome, DataResponse, Durability, Share, encod
 use super::split::{Portion, Route, group_by_part, parts, split};
 use crate::accounting::{IngestStats, Tally};
 use crate::client::decoder;
-use crate::traces::{TraceKey, TraceStage, Tracer};
 use actors::detection::provider::ValueProvider;
 use cluster::topology::{ClusterView, Owner};
+use cluster::trace;
 use cluster::transport::Transport;
 use detection::rules::RuleSet;
-use domain::{EventBatch, Text, Timestamp, lock};
+use domain::{EventBatch, Text, lock};
 use parsers::{Checkpoint, Decoder, DecoderOptions};
 use pipeline::recognition::UntypedCounts;
 use std::collections::{BTreeMap, BTreeSet};
@@ -28,13 +28,13 @@ use std::sync::{Arc, Mutex};
 use tokio::sync::Semaphore;
 use tokio::task::JoinSet;
 use tokio::time::{sleep, timeout};
+use tracing::{Instrument as _, Span, info_span};
 
 /// Decodes sources and routes their events.
 pub struct Ingest {
     pub engine: Engine,
     pub transport: Arc<Transport>,
     pub view: Arc<dyn ClusterView>,
-    pub traces: Tracer,
     pub stats: Arc<IngestStats>,
     /// The rules, which decide whether a program's records are supported.
     pub rules: Arc<dyn ValueProvider<RuleSet>>,
@@ -166,12 +166,14 @@ impl Ingest {
         durability: Durability,
         batches: &[(EventBatch, u64)],
     ) -> Result<BTreeMap<u64, u64>, String> {
-        let started = self.traces.start();
-        let delivery = Delivery::new(self, source, durability);
-        let in_time = timeout(APPEND_TIMEOUT, delivery.run(batches)).await.is_ok();
-        delivery.trace(started);
-        let analyzed = std::mem::take(&mut *lock(&delivery.analyzed));
-        if in_time { Ok(analyzed) } else { Err(delivery.reasons()) }
+        let (delivery, span) =
+            (Delivery::new(self, source, durability), ingest_span(batches.iter()));
+        if timeout(APPEND_TIMEOUT, delivery.run(batches)).instrument(span.clone()).await.is_err() {
+            let reasons = delivery.reasons();
+            trace::record_error(&span, &reasons);
+            return Err(reasons);
+        }
+        Ok(std::mem::take(&mut *lock(&delivery.analyzed)))
     }
 
     fn permits_for(&self, node: u64) -> Arc<Semaphore> {
@@ -186,19 +188,13 @@ impl Ingest {
         durability: Durability,
         shares: Vec<Share>,
     ) -> DataResponse {
-        let started = self.traces.start();
-        let span = |(source, batches): &Share| {
-            let events = batches.iter().map(|batch| batch.events.len() as u64).sum();
-            (TraceKey::new(source, batches.last().map_or(0, |batch| batch.end)), events)
-        };
-        let spans: Vec<(TraceKey, u64)> = shares.iter().map(span).collect();
-        let response = self.submit_and_wait(durability, shares).await;
-        let reason = match &response {
-            DataResponse::Retry(reason) | DataResponse::Refused(reason) => Some(reason.as_str()),
-            _ => None,
-        };
-        for (trace_key, events) in spans {
-            self.traces.end(started, TraceStage::Analyze, trace_key, events, reason);
+        let events =
+            || shares.iter().flat_map(|it| &it.1).map(|it| it.events.len() as i64).sum::<i64>();
+        let span =
+            trace::child_span(|| info_span!(target: trace::TARGET, "analyze", events = events()));
+        let response = self.submit_and_wait(durability, shares).instrument(span.clone()).await;
+        if let DataResponse::Retry(reason) | DataResponse::Refused(reason) = &response {
+            trace::record_error(&span, reason);
         }
         response
     }
@@ -239,6 +235,15 @@ impl Ingest {
             DataResponse::NotOwner => Err("that node does not currently own these events".into()),
             other => Err(format!("unexpected response: {other:?}")),
         }
+    }
+}
+
+fn ingest_span<'a>(batches: impl Iterator<Item = &'a (EventBatch, u64)>) -> Span {
+    let events: usize = batches.map(|(batch, _)| batch.events.len()).sum();
+    // A sender that follows a quiet log would otherwise start a trace with each poll.
+    match events {
+        0 => Span::none(),
+        _ => info_span!(target: trace::TARGET, "ingest", events = events as i64),
     }
 }
 
@@ -287,15 +292,13 @@ struct Delivery<'a> {
     source: &'a Text,
     durability: Durability,
     analyzed: Mutex<BTreeMap<u64, u64>>,
-    /// The number of analyzed events, by the end offset of their message.
-    ends: Mutex<BTreeMap<u64, u64>>,
     reasons: Mutex<BTreeMap<String, String>>,
 }
 
 impl<'a> Delivery<'a> {
     fn new(ingest: &'a Arc<Ingest>, source: &'a Text, durability: Durability) -> Self {
-        let (analyzed, ends, reasons) = (Mutex::default(), Mutex::default(), Mutex::default());
-        Self { ingest, source, durability, analyzed, ends, reasons }
+        let (analyzed, reasons) = Default::default();
+        Self { ingest, source, durability, analyzed, reasons }
     }
 
     /// Retries until all events have verdicts with the requested durability.
@@ -351,26 +354,22 @@ impl<'a> Delivery<'a> {
                     continue;
                 }
             };
-            tasks.spawn(async move {
-                let mut ends = Vec::new();
+            let send = async move {
+                let mut events = 0;
                 // Send sequentially, so that a source's events are analyzed in order.
-                for (count, end, message) in messages {
+                for (count, message) in messages {
                     if let Err(reason) = ingest.send_to_owner(&owner, durability, message).await {
                         return (node, Err(reason));
                     }
-                    ends.push((end, count as u64));
+                    events += count as u64;
                 }
-                (node, Ok(ends))
-            });
+                (node, Ok(events))
+            };
+            tasks.spawn(send.in_current_span());
         }
         while let Some(result) = tasks.join_next().await {
             match result {
-                Ok((node, Ok(ends))) => {
-                    for (end, events) in ends {
-                        *lock(&self.analyzed).entry(node).or_default() += events;
-                        *lock(&self.ends).entry(end).or_default() += events;
-                    }
-                }
+                Ok((node, Ok(events))) => *lock(&self.analyzed).entry(node).or_default() += events,
                 Ok((node, Err(reason))) => {
                     self.record_failure(format!("node {node}"), reason);
                     failed.insert(node);
@@ -382,33 +381,24 @@ impl<'a> Delivery<'a> {
         Some(failed)
     }
 
-    /// Builds the messages for an owner, each with its event count and end offset.
+    /// Builds the messages for an owner, each with its event count.
     fn messages(
         &self,
         node: u64,
         portions: Vec<Portion<'_>>,
         parts: &[(u64, u64)],
-    ) -> Result<Vec<(usize, u64, OwnerMessage)>, message::Error> {
+    ) -> Result<Vec<(usize, OwnerMessage)>, message::Error> {
         let is_local = node == self.ingest.view.node_id();
         let message = |portions: Vec<Portion<'_>>| {
             let count = portions.iter().map(Portion::len).sum();
-            let end = portions.last().map_or(0, Portion::end);
             let message = if is_local {
                 OwnerMessage::Local(vec![share(self.source, &portions)])
             } else {
                 OwnerMessage::Remote(encode_part(self.source, self.durability, &portions)?)
             };
-            Ok((count, end, message))
+            Ok((count, message))
         };
         group_by_part(portions, parts).into_iter().map(message).collect()
-    }
-
-    /// Emits a span for each analyzed part, with the timing of the whole request.
-    fn trace(&self, started: Option<Timestamp>) {
-        for (end, events) in &*lock(&self.ends) {
-            let trace_key = TraceKey::new(self.source, *end);
-            self.ingest.traces.end(started, TraceStage::Ingest, trace_key, *events, None);
-        }
     }
 
     fn record_failure(&self, target: String, reason: String) {

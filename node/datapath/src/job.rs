@@ -1,7 +1,9 @@
 //! The unit of work that the engine hands to the verdict writer.
 
 use super::message::{Durability, VerdictCopies};
+use cluster::trace::TraceContext;
 use domain::{SourceId, Text};
+use std::time::Duration;
 use tokio::sync::oneshot;
 
 /// A job that awaits its verdicts.
@@ -16,5 +18,14 @@ pub struct Job {
     pub durability: Durability,
     /// Earlier results for retried events, whose replication may have failed.
     pub copies: VerdictCopies,
+    pub origin: JobOrigin,
     pub reply: oneshot::Sender<Result<(), String>>,
+}
+
+/// The arrival of a job's events at this node.
+#[derive(Clone, Copy, Debug)]
+pub struct JobOrigin {
+    /// On the node's monotonic clock.
+    pub received_at: Duration,
+    pub trace: Option<TraceContext>,
 }

@@ -17,7 +17,6 @@
 //! `engine` and `verdict_writer`.
 
 pub mod accounting;
-pub mod adapters;
 mod checkpoint_fetch;
 mod checkpoint_replication;
 mod checkpoints;
@@ -35,7 +34,6 @@ pub mod limits;
 pub mod message;
 pub mod registers;
 mod split;
-pub mod traces;
 mod triage_time;
 mod verdict_replication;
 mod verdict_writer;
@@ -46,7 +44,6 @@ pub use message::events::read as read_events;
 pub use split::{Portion, Route, group_by_part, parts, split};
 
 use crate::accounting::IngestStats;
-use crate::traces::Tracer;
 use actors::mailbox::Inbox;
 use actors::observe::Directory;
 use actors::ports::ThreadMode;
@@ -81,6 +78,7 @@ use registers::Registers;
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 use store::Store;
+use telemetry::FindingTraces;
 use tokio::sync::{Semaphore, mpsc, oneshot};
 use tokio::task::JoinError;
 use verdict_writer::{VerdictWriter, WriterHandle};
@@ -120,7 +118,7 @@ pub struct DataPathDeps {
     pub transport: Arc<Transport>,
     pub view: Arc<dyn ClusterView>,
     pub findings: Arc<Replication>,
-    pub traces: Tracer,
+    pub traces: Arc<FindingTraces>,
     /// The remaining children of the `cluster` branch.
     pub services: Vec<Service>,
     /// The children of the `learning` branch.
@@ -162,7 +160,7 @@ impl DataPath {
                 Arc::clone(&findings),
                 Arc::clone(&view),
                 deps.output,
-                completed_tx,
+                (completed_tx, traces),
                 (threads, Arc::clone(&pipeline.clock)),
             ));
             writer.resume(&pipeline.restored_findings);
@@ -196,8 +194,7 @@ impl DataPath {
             let node = start_all(pipeline, actors, Some(cluster_services)).await;
             let node = node.map_err(|error| Error::Terminated(error.to_string()))?;
             let (stats, in_flight) = (Arc::clone(&self.stats), Default::default());
-            let ingest =
-                Arc::new(Ingest { engine, transport, view, traces, stats, rules, in_flight });
+            let ingest = Arc::new(Ingest { engine, transport, view, stats, rules, in_flight });
             let running = RunningState {
                 registers: Registers::new(Arc::clone(&store), &ingest, threads, clock).into(),
                 ingest,

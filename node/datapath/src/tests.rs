@@ -17,7 +17,6 @@ use super::ledger::ledger_key;
 use super::message::Durability;
 use super::*;
 use crate::client::{SendProgress, SingleLogSender};
-use crate::traces::Tracer;
 use ::coordination::clock::Replica;
 use ::detection::bundle::Bundle;
 use actors::detection::models::ModelHost;
@@ -172,7 +171,7 @@ impl TestCluster {
         );
         let (view, shared) = (Arc::new(view), Arc::clone(&findings));
         let deps = DataPathDeps {
-            traces: Tracer::default(),
+            traces: Arc::default(),
             pipeline,
             store,
             output: None,

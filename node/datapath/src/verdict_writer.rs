@@ -6,6 +6,7 @@ use super::ledger::Ledger;
 use super::message::{Durability, VerdictCopies};
 use actors::detection::recorder::{BatchReceipt, DetectionRecord, Recorder};
 use actors::ports::{BoxFuture, Clock, Error, ThreadMode};
+use actors::timings::Latencies;
 use cluster::replication::{self, Replication};
 use cluster::topology::ClusterView;
 use coordination::findings::{ReplicatedFinding, TriageStatus, TriageUpdate};
@@ -16,6 +17,7 @@ use std::collections::BTreeMap;
 use std::sync::atomic::AtomicU64;
 use std::sync::atomic::Ordering::Relaxed;
 use std::sync::{Arc, Mutex};
+use telemetry::FindingTraces;
 use tokio::sync::{mpsc, oneshot, watch};
 
 /// The time for which events may still be in flight when a finding is closed, in seconds.
@@ -43,6 +45,10 @@ pub struct VerdictWriter {
     recorded: watch::Sender<u64>,
     /// The number of events with durable verdicts.
     events: AtomicU64,
+    traces: Arc<FindingTraces>,
+    clock: Arc<dyn Clock>,
+    /// The time from the arrival of a job until the findings that it changed are durable.
+    pub finding_latency: Latencies,
 }
 
 struct WriterState {
@@ -58,16 +64,33 @@ impl VerdictWriter {
         findings: Arc<Replication>,
         view: Arc<dyn ClusterView>,
         output: Option<FindingsOutput>,
-        completed: mpsc::Sender<CompletedJob>,
+        (completed, traces): (mpsc::Sender<CompletedJob>, Arc<FindingTraces>),
         (threads, clock): (ThreadMode, Arc<dyn Clock>),
     ) -> Self {
-        let hours =
-            HourlyCounter { node: view.node_id(), region: view.region(), clock: Some(clock) };
+        let hours = HourlyCounter {
+            node: view.node_id(),
+            region: view.region(),
+            clock: Some(clock.clone()),
+        };
         let commits = CommitBuilder::new(ReportingMode::Streaming, writers(output), hours);
         let state = WriterState { commits, jobs: BTreeMap::new() };
         let recorded = watch::Sender::new(0);
         let (state, events) = (Mutex::new(state), AtomicU64::new(0));
-        Self { ledger, findings, state, completed, threads, recorded, events }
+        let finding_latency = Latencies::default();
+        // The series exists from the start.
+        finding_latency.with_labels(&[]);
+        Self {
+            ledger,
+            findings,
+            state,
+            completed,
+            threads,
+            recorded,
+            events,
+            traces,
+            clock,
+            finding_latency,
+        }
     }
 
     pub fn analyzed_events(&self) -> u64 {
@@ -116,11 +139,18 @@ impl VerdictWriter {
         &self,
         record: &DetectionRecord,
     ) -> Result<Vec<Vec<ReplicatedFinding>>, Error> {
+        let mut arrivals = Vec::new();
         let shared: Vec<Vec<ReplicatedFinding>> = {
             let state = lock(&self.state);
             let of_job = |(job, accounted): (&Job, &[BatchReceipt])| {
                 let (hits, log) = (finding_hits(job, accounted), (&*job.source, job.range.1));
-                finding_counts::records(&record.findings, &hits, log, &self.findings)
+                let changed = finding_counts::records(&record.findings, &hits, log, &self.findings);
+                arrivals.extend((!changed.is_empty()).then_some(job.origin.received_at));
+                job.origin
+                    .trace
+                    .into_iter()
+                    .for_each(|trace| self.traces.announce(trace, &changed));
+                changed
             };
             split(state.jobs_of(record), &record.receipts).map(of_job).collect()
         };
@@ -135,6 +165,8 @@ impl VerdictWriter {
             Ok(()) | Err(replication::Error::NotAccepted { .. }) => {}
             Err(error) => return Err(Error::Storage(error.to_string())),
         }
+        let (now, latency) = (self.clock.now(), self.finding_latency.with_labels(&[]));
+        arrivals.iter().for_each(|at| latency.observe(now.saturating_sub(*at).as_secs_f64()));
         for before in closed {
             self.reopen(&before).await;
         }

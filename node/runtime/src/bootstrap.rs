@@ -16,12 +16,12 @@ use cluster::coordinator::BootClock;
 use cluster::member::{self, LocalNode, MemberDeps};
 use cluster::rpc::Registry;
 use cluster::tcp::{PeerListener, TcpConnector};
+use cluster::topology::cluster_view;
 use cluster::transport::{Credentials, RegionDelay, Transport};
 use cluster::{BoxFuture, replication};
 use console::Console;
 use datapath::DataPath;
-use datapath::traces::Tracer;
-use host::clock::{self, SystemClock};
+use host::clock;
 use host::entropy::{self, random};
 use host::files;
 use ingest::gateway::Gateway;
@@ -32,6 +32,7 @@ use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
 use store::Store;
+use telemetry::FindingTraces;
 
 pub use pipeline::{PipelineFuture, prepare_pipeline};
 pub use services::services;
@@ -136,7 +137,7 @@ pub struct RunningNode {
     pub actor_admin: Arc<ActorAdmin>,
     pub api: Arc<Api>,
     pub transport: Arc<Transport>,
-    pub traces: Tracer,
+    pub traces: Arc<FindingTraces>,
     pub changed: FindingChanges,
     pub monitor: Arc<Monitor>,
     registry: Arc<Registry>,
@@ -223,8 +224,10 @@ pub fn start(
         let monitor = Arc::clone(&shared.monitor);
         let api =
             Arc::new(Api::new(shared, config.api.clone(), api_address).with_frontend(Console::new));
-        let (traces, changed) =
-            (traces(config, &monitor), FindingChanges::new(FINDING_CHANNEL_CAPACITY));
+        let (traces, changed) = (
+            start_tracing(config, &member, &transport, &monitor),
+            FindingChanges::new(FINDING_CHANNEL_CAPACITY),
+        );
         api.follow_findings(member.replication(), traces.clone(), changed.clone());
         Ok(RunningNode {
             events,
@@ -277,11 +280,18 @@ fn mark_restored(
     }
 }
 
-fn traces(config: &NodeConfig, monitor: &Monitor) -> Tracer {
-    config.traces.as_ref().map_or_else(Tracer::default, |settings| {
-        let clock = Arc::new(SystemClock::start());
-        Tracer::new(settings, &config.name, &config.region, clock, monitor.losses().clone())
-    })
+/// Starts the export of traces, if it is configured.
+fn start_tracing(
+    config: &NodeConfig,
+    member: &Member,
+    transport: &Arc<Transport>,
+    monitor: &Monitor,
+) -> Arc<FindingTraces> {
+    if let Some(traces) = &config.traces {
+        telemetry::export::start(traces, &config.name, &config.region, monitor.losses().clone());
+    }
+    let cluster = Arc::new(cluster_view(member));
+    Arc::new(FindingTraces::new(member.replication(), Arc::clone(transport), cluster))
 }
 
 /// Builds the API's state. The API queries this node through the same requests as remote clients.

@@ -21,7 +21,6 @@ use cluster::member::Member;
 use cluster::rpc::Registry;
 use cluster::topology::{ClusterView, cluster_view};
 use cluster::transport::Transport;
-use datapath::traces::Tracer;
 use datapath::{DataPath, DataPathDeps};
 use detection::bundle::Bundle;
 use detection::calibration::Budget;
@@ -146,7 +145,7 @@ impl DetectionDeps {
                 transport,
                 view,
                 findings: Arc::clone(member.replication()),
-                traces: Tracer::default(),
+                traces: Arc::default(),
                 // This world has no model rollouts, actor admin, feedback or health checks.
                 services: services(member, &Arc::default(), &Arc::default(), unused),
                 learning: LEARNING.map(idle),

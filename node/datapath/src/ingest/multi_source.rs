@@ -4,16 +4,18 @@
 //! The request is attempted once and acknowledged in full or not at all. On failure the sender
 //! retries each source separately, which waits for owners and is compatible with older nodes.
 
-use super::{Decoded, Ingest, OwnerMessage, acknowledged, check_names, portions, share};
+use super::{
+    Decoded, Ingest, OwnerMessage, acknowledged, check_names, ingest_span, portions, share,
+};
 use crate::limits::{APPEND_TIMEOUT, MAX_MESSAGE_BYTES, MAX_MESSAGE_WEIGHT, MAX_PART_EVENTS};
 use crate::message::{DataResponse, Durability, SourceSection, encode_parts};
 use crate::split::{Portion, Route, group_by_part};
-use crate::traces::{TraceKey, TraceStage};
 use domain::Text;
 use futures_util::future::try_join_all;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use tokio::time::timeout;
+use tracing::Instrument as _;
 
 /// A source's event count, by the node that analyzed the events.
 type AnalyzedBy = BTreeMap<u64, u64>;
@@ -27,21 +29,19 @@ impl Ingest {
         pieces: Vec<SourceSection>,
         bytes: &[u8],
     ) -> DataResponse {
-        let started = self.traces.start();
         let all = match decode_all(pieces, bytes) {
             Ok(all) => all,
             Err(reason) => return DataResponse::Refused(reason),
         };
-        let analyzed = match timeout(APPEND_TIMEOUT, self.analyze_many(durability, &all)).await {
+        let span = ingest_span(all.iter().flat_map(|(_, it)| &it.batches));
+        let analysis = self.analyze_many(durability, &all).instrument(span);
+        let analyzed = match timeout(APPEND_TIMEOUT, analysis).await {
             Ok(Ok(analyzed)) => analyzed,
             Ok(Err(reason)) => return DataResponse::Retry(reason),
             Err(_) => return DataResponse::Retry("timed out waiting for analysis".into()),
         };
         let rules = self.rules.current();
-        let results = all.iter().zip(analyzed).map(|((source, it), analyzed_by)| {
-            let trace_key = TraceKey::new(source, it.decoder.checkpoint().offset);
-            let events = analyzed_by.values().sum();
-            self.traces.end(started, TraceStage::Ingest, trace_key, events, None);
+        let results = all.iter().zip(analyzed).map(|((_, it), analyzed_by)| {
             self.stats.record(sender, &it.tally(&rules));
             acknowledged(&it.decoder, analyzed_by)
         });

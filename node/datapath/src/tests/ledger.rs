@@ -2,7 +2,7 @@
 //! messages.
 
 use super::*;
-use crate::job::Job;
+use crate::job::{Job, JobOrigin};
 use actors::detection::recorder::{BatchReceipt, DetectionRecord};
 use proptest::prelude::*;
 use store::Commit;
@@ -63,6 +63,7 @@ fn job(range: (u64, u64), events: Vec<(u32, u64)>) -> (Job, DetectionRecord) {
     let job = Job {
         source: "log".into(),
         id: domain::SourceId(0),
+        origin: JobOrigin { received_at: Duration::ZERO, trace: None },
         range,
         events: vec![events],
         durability: Durability::Region,

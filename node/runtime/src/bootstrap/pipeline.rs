@@ -121,6 +121,7 @@ pub fn prepare_pipeline<'a>(
         running.registry.register(&notifications);
         running.registry.register(&responses);
         running.registry.register(&retraining);
+        running.registry.register(&running.traces);
         Ok(Arc::clone(&running.data).run(deps))
     })
 }

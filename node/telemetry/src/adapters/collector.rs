@@ -21,6 +21,7 @@ const EXPORT_TIMEOUT: Duration = Duration::from_secs(10);
 
 const SHUTDOWN_TIMEOUT: Duration = Duration::from_secs(1);
 
+/// The queue and client through which spans reach a collector.
 pub struct Collector {
     processor: Option<BatchSpanProcessor>,
     /// The free slots of the processor's queue. The SDK does not report the spans that it drops.
@@ -75,10 +76,9 @@ impl Collector {
             Err(_) => self.losses.record(Loss::TraceSpanDropped, 1),
         }
     }
-}
 
-impl Drop for Collector {
-    fn drop(&mut self) {
+    /// Exports the queued spans and ends the export.
+    pub fn shutdown(&self) {
         if let Some(processor) = &self.processor {
             // Spans that are not exported in time are lost.
             let _ = processor.shutdown_with_timeout(SHUTDOWN_TIMEOUT);

@@ -1,0 +1,50 @@
+//! Middleware that traces and times each request.
+
+use super::ApiState;
+use super::health::is_probe;
+use axum::extract::{MatchedPath, Request, State};
+use axum::http::Method;
+use axum::middleware::Next;
+use axum::response::Response;
+use cluster::trace::{self, TraceContext};
+use std::sync::Arc;
+use tracing::field::Empty;
+use tracing::{Instrument as _, Span, info_span};
+
+const KNOWN_METHODS: [Method; 6] =
+    [Method::GET, Method::HEAD, Method::POST, Method::PUT, Method::PATCH, Method::DELETE];
+
+/// Runs a request in a span that continues its `traceparent`, and records its duration.
+pub async fn record(State(api): State<Arc<ApiState>>, request: Request, next: Next) -> Response {
+    // Clients choose the method and the path, so only known ones become labels.
+    let matched = request.extensions().get::<MatchedPath>().cloned();
+    let route = matched.as_ref().map_or("unmatched", MatchedPath::as_str);
+    let method = KNOWN_METHODS.into_iter().find(|known| known == request.method());
+    let method = method.as_ref().map_or("other", Method::as_str);
+    let span = match is_probe(route) || route == "/metrics" {
+        true => Span::none(),
+        false => info_span!(
+            target: trace::TARGET,
+            "request",
+            otel.name = format!("{method} {route}"),
+            otel.kind = "server",
+            http.request.method = method,
+            http.route = route,
+            http.response.status_code = Empty,
+        ),
+    };
+    let parent = request.headers().get(trace::HEADER);
+    let span = match parent.and_then(|header| TraceContext::parse(header.as_bytes())) {
+        Some(parent) => parent.adopt(span),
+        None => span,
+    };
+    let durations = api.request_times.with_labels(&[("method", method), ("route", route)]);
+    let (started, _in_progress) = (api.now(), api.requests.start());
+    let response = next.run(request).instrument(span.clone()).await;
+    durations.observe(api.now().saturating_sub(started).as_secs_f64());
+    span.record("http.response.status_code", i64::from(response.status().as_u16()));
+    if response.status().is_server_error() {
+        trace::record_error(&span, response.status());
+    }
+    response
+}

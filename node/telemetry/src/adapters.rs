@@ -1,0 +1,3 @@
+//! Access to the host: the network and the environment.
+
+pub mod collector;

@@ -1,0 +1,122 @@
+//! Exports spans to an OpenTelemetry collector.
+//!
+//! The subscriber is installed before the configuration is read, so its layer consults a static.
+//! Until [`start`] is called, spans are disabled at their call sites.
+
+use crate::adapters::collector::Collector;
+use actors::losses::Losses;
+use opentelemetry::trace::{Link, SpanKind, TraceId, TracerProvider as _};
+use opentelemetry::{Context, KeyValue};
+use opentelemetry_sdk::error::OTelSdkResult;
+use opentelemetry_sdk::trace::{
+    Sampler, SamplingResult, SdkTracerProvider, ShouldSample, Span, SpanData, SpanProcessor,
+};
+use serde::{Deserialize, Serialize};
+use std::sync::OnceLock;
+use std::time::Duration;
+use tracing::Subscriber;
+use tracing_subscriber::Layer;
+use tracing_subscriber::filter::{LevelFilter, filter_fn};
+use tracing_subscriber::registry::LookupSpan;
+
+static EXPORT: OnceLock<(Collector, Box<dyn ShouldSample>)> = OnceLock::new();
+
+/// The `[traces]` section of a node's configuration.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct TracesConfig {
+    /// The URL of an OTLP/HTTP collector, such as `http://127.0.0.1:4318`.
+    pub endpoint: String,
+    /// The share of the traces that start on this node to sample, from 0 to 1 (the default).
+    #[serde(default = "default_share")]
+    pub share: f64,
+}
+
+fn default_share() -> f64 {
+    1.0
+}
+
+impl TracesConfig {
+    /// Validates the settings without contacting the collector.
+    pub fn check(&self) -> Result<(), String> {
+        let rest =
+            ["http://", "https://"].iter().find_map(|scheme| self.endpoint.strip_prefix(scheme));
+        if rest.is_none_or(str::is_empty) {
+            return Err(format!("invalid URL {:?}: expected http://HOST:4318", self.endpoint));
+        }
+        if !(0.0..=1.0).contains(&self.share) {
+            return Err(format!("`share` (sampling ratio) must be 0 to 1, not {}", self.share));
+        }
+        Ok(())
+    }
+}
+
+/// Enables spans and exports them. Only the first call has an effect.
+pub fn start(config: &TracesConfig, node: &str, region: &str, losses: Losses) {
+    EXPORT.get_or_init(|| {
+        let sampler = Sampler::parent_based(Sampler::TraceIdRatioBased(config.share));
+        (Collector::new(&config.endpoint, node, region, losses), Box::new(sampler))
+    });
+    tracing::callsite::rebuild_interest_cache();
+}
+
+/// Exports the remaining spans before the process exits.
+pub fn shutdown() {
+    if let Some((collector, _)) = EXPORT.get() {
+        collector.shutdown();
+    }
+}
+
+pub(crate) fn layer<S: Subscriber + for<'a> LookupSpan<'a>>() -> impl Layer<S> {
+    let provider = SdkTracerProvider::builder()
+        .with_sampler(Configured)
+        .with_span_processor(Configured)
+        .build();
+    let is_exported = |it: &tracing::Metadata<'_>| {
+        it.is_span() && it.target() == cluster::trace::TARGET && EXPORT.get().is_some()
+    };
+    tracing_opentelemetry::layer()
+        .with_tracer(provider.tracer("watchfire"))
+        .with_location(false)
+        .with_threads(false)
+        .with_target(false)
+        .with_tracked_inactivity(false)
+        .with_filter(filter_fn(is_exported).with_max_level_hint(LevelFilter::INFO))
+}
+
+/// Delegates to the sampler and collector of [`EXPORT`].
+#[derive(Clone, Debug)]
+struct Configured;
+
+impl ShouldSample for Configured {
+    fn should_sample(
+        &self,
+        parent: Option<&Context>,
+        trace: TraceId,
+        name: &str,
+        kind: &SpanKind,
+        attributes: &[KeyValue],
+        links: &[Link],
+    ) -> SamplingResult {
+        let sampler = EXPORT.get().map_or(&Sampler::AlwaysOff as &dyn ShouldSample, |it| &*it.1);
+        sampler.should_sample(parent, trace, name, kind, attributes, links)
+    }
+}
+
+impl SpanProcessor for Configured {
+    fn on_start(&self, _: &mut Span, _: &Context) {}
+
+    fn on_end(&self, span: SpanData) {
+        if let Some((collector, _)) = EXPORT.get().filter(|_| span.span_context.is_sampled()) {
+            collector.send(span);
+        }
+    }
+
+    fn force_flush(&self) -> OTelSdkResult {
+        Ok(())
+    }
+
+    fn shutdown_with_timeout(&self, _: Duration) -> OTelSdkResult {
+        Ok(())
+    }
+}
