@@ -12,6 +12,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::process::ExitCode;
 
 mod bar;
+mod ml;
 
 const AFTER_HELP: &str = "\
 The --cluster file lists node addresses and the operator's certificate. `watchfire up` writes one:
@@ -44,6 +45,9 @@ pub enum ClusterCommand {
     /// Show, set or clear cluster-wide flags
     #[command(after_help = FLAG_HELP)]
     Flag(FlagArgs),
+    /// Turn the learned models off or on, for one model or all, in one region or everywhere
+    #[command(after_help = ml::AFTER_HELP)]
+    Ml(ml::MlArgs),
     /// Make a member take a snapshot and compact its control log now
     Snapshot(MemberArgs),
 }
@@ -106,6 +110,7 @@ pub async fn run(command: &ClusterCommand) -> Result<ExitCode> {
         }
         ClusterCommand::Bar(args) => bar::bar(args).await?,
         ClusterCommand::Unbar(args) => bar::unbar(args).await?,
+        ClusterCommand::Ml(args) => ml::run(args).await?,
         ClusterCommand::Snapshot(args) => snapshot(args).await?,
     }
     Ok(ExitCode::SUCCESS)

@@ -3,6 +3,7 @@
 
 use super::findings::FindingsMessage;
 use super::messages::{DecidedPart, DetectorMessage, EnsembleMessage, FeaturizedPart};
+use super::provider::ValueProvider;
 use crate::mailbox::{Envelope, Inbox};
 use crate::observe::Observed;
 use crate::ports::Clock;
@@ -10,6 +11,7 @@ use detection::calibration::Budget;
 use detection::detector::BatchScores;
 use detection::ensemble::{DetectorResults, Ensemble, voters};
 use domain::DetectorKind;
+use domain::verdict::Absence;
 use flow::breaker;
 use flow::gather::{Gather, GatherEffect, GatherInput};
 use ractor::{Actor, ActorProcessingErr, ActorRef};
@@ -45,6 +47,8 @@ pub struct EnsembleActor {
     /// The configuration of each detector's circuit breaker.
     pub breaker: breaker::BreakerConfig,
     pub detectors: BTreeMap<DetectorKind, Inbox<DetectorMessage>>,
+    /// The detectors that an operator has turned off.
+    pub disabled: Arc<dyn ValueProvider<BTreeSet<DetectorKind>>>,
     /// The recipient of the verdicts.
     pub findings: Inbox<FindingsMessage>,
     pub clock: Arc<dyn Clock>,
@@ -55,7 +59,8 @@ pub struct EnsembleActor {
 pub struct EnsembleState {
     gather: Gather<DetectorKind, BatchScores>,
     ensemble: Ensemble,
-    parts: BTreeMap<u64, FeaturizedPart>,
+    /// The parts that await scores, each with the detectors that were off when it arrived.
+    parts: BTreeMap<u64, (FeaturizedPart, Arc<BTreeSet<DetectorKind>>)>,
     /// The deadline for which a wake-up is scheduled, if any.
     next_wakeup: Option<Duration>,
     inbox: Inbox<EnsembleMessage>,
@@ -87,7 +92,7 @@ impl EnsembleActor {
                         }
                     }
                     GatherEffect::Completed { ticket, results } => {
-                        self.decide(state, ticket, &results)?
+                        self.decide(state, ticket, results)?
                     }
                 }
             }
@@ -112,7 +117,8 @@ impl EnsembleActor {
     }
 
     fn call(&self, state: &EnsembleState, ticket: u64, voter: DetectorKind) -> bool {
-        let (Some(part), Some(detector)) = (state.parts.get(&ticket), self.detectors.get(&voter))
+        let (Some((part, _)), Some(detector)) =
+            (state.parts.get(&ticket), self.detectors.get(&voter))
         else {
             return false;
         };
@@ -124,12 +130,13 @@ impl EnsembleActor {
         &self,
         state: &mut EnsembleState,
         ticket: u64,
-        answers: &DetectorResults,
+        mut answers: DetectorResults,
     ) -> Result<(), ActorProcessingErr> {
-        let Some(part) = state.parts.remove(&ticket) else { return Ok(()) };
+        let Some((part, disabled)) = state.parts.remove(&ticket) else { return Ok(()) };
+        answers.extend(disabled.iter().map(|&kind| (kind, Err(Absence::Disabled))));
         let FeaturizedPart { features, matched, parts, read_at, guard } = part;
         let (hits, correlations) = matched.into_iter().map(|m| (m.hits, m.correlation)).unzip();
-        let verdicts = state.ensemble.decide(&features, answers, hits);
+        let verdicts = state.ensemble.decide(&features, &answers, hits);
         state.status.decided += 1;
         let decided = DecidedPart { features, verdicts, correlations, parts, read_at, guard };
         let decided = FindingsMessage::Decided(Box::new(decided));
@@ -178,8 +185,9 @@ impl Actor for EnsembleActor {
         let input = match message {
             EnsembleMessage::Decide(part) => {
                 let ticket = part.features.batch.sequence;
-                let voters = required_detectors(&part);
-                state.parts.insert(ticket, *part);
+                let (mut voters, disabled) = (required_detectors(&part), self.disabled.current());
+                voters.retain(|voter| !disabled.contains(voter));
+                state.parts.insert(ticket, (*part, disabled));
                 GatherInput::Submit { ticket, voters }
             }
             EnsembleMessage::Scored { ticket, detector, result } => {

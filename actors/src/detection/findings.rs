@@ -132,7 +132,9 @@ pub struct FindingsState {
 /// Returns whether only the rules decided on an event because detectors were late, down or failing.
 fn lacks_models(verdict: &Verdict) -> bool {
     verdict.source == VerdictSource::Rules
-        && verdict.missing().any(|(_, reason)| reason != Absence::Learning)
+        && verdict
+            .missing()
+            .any(|(_, reason)| !matches!(reason, Absence::Learning | Absence::Disabled))
 }
 
 impl FindingsActor {

@@ -4,7 +4,8 @@ use std::sync::Arc;
 
 /// A provider of the latest version of a value.
 pub trait ValueProvider<T>: Send + Sync {
-    /// Returns the latest value, which is the same `Arc` until it changes. Called once per batch.
+    /// Returns the latest value. It is called once per batch, so a value that is costly to apply,
+    /// such as the rules, must be the same `Arc` until it changes.
     fn current(&self) -> Arc<T>;
 }
 

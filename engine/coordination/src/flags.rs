@@ -2,6 +2,7 @@
 
 use crate::control_log::RESPONSES_STOPPED_FLAG;
 use crate::directives;
+use crate::model_switch::ModelScope;
 use crate::roles::Resource;
 use crate::rollout::{LEARNING_FLAG_PREFIX, is_auto_flag};
 
@@ -10,6 +11,7 @@ pub fn flag_resource(name: &str) -> Resource {
     match name {
         _ if directives::flag_region(name).is_some() => Resource::Regions,
         _ if is_auto_flag(name) || name.starts_with(LEARNING_FLAG_PREFIX) => Resource::Bundles,
+        _ if ModelScope::from_flag(name).is_some() => Resource::Bundles,
         RESPONSES_STOPPED_FLAG => Resource::Approvals,
         _ => Resource::Flags,
     }

@@ -28,6 +28,7 @@ pub mod flags;
 pub mod gossip;
 pub mod health;
 pub mod lease;
+pub mod model_switch;
 pub mod peer_time;
 pub mod placement;
 pub mod roles;

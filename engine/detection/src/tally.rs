@@ -181,6 +181,7 @@ const fn absence_name(absence: Absence) -> &'static str {
         Absence::Failed => "failed",
         Absence::NotANumber => "not a number",
         Absence::BreakerOpen => "breaker open",
+        Absence::Disabled => "turned off",
     }
 }
 

@@ -60,6 +60,8 @@ pub enum Absence {
     Failed,
     NotANumber,
     BreakerOpen,
+    /// An operator has turned the detector off.
+    Disabled,
 }
 
 /// One voter's result for an event.

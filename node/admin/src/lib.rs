@@ -27,6 +27,7 @@ mod hours;
 mod learning;
 mod logs;
 mod members;
+mod model_switch;
 pub mod node_health;
 mod notify;
 mod placement;
@@ -63,6 +64,7 @@ pub use survey::{ClusterSurvey, MemberSummary, NodeReport};
 pub use triage::{FindingList, describe_changes};
 
 pub use ::coordination::control_log::access::TokenKind;
+pub use ::coordination::model_switch::ModelScope;
 
 /// The outcome of a change that the control log committed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

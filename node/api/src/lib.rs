@@ -36,6 +36,7 @@ pub mod limits;
 mod logs;
 mod members;
 mod metrics;
+mod model_switch;
 mod nodes;
 mod notify;
 pub mod openapi;
@@ -560,6 +561,7 @@ fn api_routes(in_cluster: bool, has_experiments: bool) -> OpenApiRouter<Arc<ApiS
 fn learning_and_response_routes() -> OpenApiRouter<Arc<ApiState>> {
     OpenApiRouter::new()
         .routes(routes!(learning::model_status, learning::post_model_status))
+        .routes(routes!(model_switch::switch_models))
         .routes(routes!(learning::feature_importance))
         .routes(routes!(learning::drift_detection))
         .routes(routes!(learning::retraining))

@@ -152,6 +152,7 @@ impl TestCluster {
                 .unwrap(),
             evict_expired: true,
             models: ModelHost::new(self.bundle.clone()),
+            disabled_models: Arc::new(FixedValue::default()),
             learner: None,
             exceptions: Arc::new(FixedValue::default()),
             recorder: Arc::new(pipeline::recorder::NullRecorder),

@@ -337,6 +337,7 @@ fn pipeline_deps(
         exceptions: Arc::new(FixedValue(Arc::clone(&request.exceptions))),
         recorder: Arc::new(recorder.clone()),
         watch: Arc::new(NoopObserver),
+        disabled_models: Arc::new(FixedValue::default()),
         forecasts: None,
         losses: request.losses.clone(),
         buggify: Arc::clone(&request.buggify),

@@ -57,7 +57,7 @@ use flow::breaker;
 use flow::supervision::{Backoff, ExitReason, RestartIntensity, Strategy, SupervisorPolicy};
 use flow::tree::{NodeKind, TreeSpec};
 use ractor::ActorRef;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::task::JoinHandle;
@@ -159,6 +159,8 @@ pub struct PipelineDeps {
     /// Whether findings are evicted from memory once their hour has passed.
     pub evict_expired: bool,
     pub models: ModelHost,
+    /// The detectors that an operator has turned off.
+    pub disabled_models: Arc<dyn ValueProvider<BTreeSet<DetectorKind>>>,
     /// Learns from observed events; `None` disables learning.
     pub learner: Option<Learner>,
     pub exceptions: Arc<dyn ValueProvider<Exceptions>>,
@@ -421,6 +423,7 @@ fn ensemble_child(
             progress_timeout: deps.stall_timeout,
             breaker: breaker::BreakerConfig::default(),
             detectors: shard.detectors.clone(),
+            disabled: Arc::clone(&deps.disabled_models),
             findings: findings.clone(),
             clock: Arc::clone(&deps.clock),
             observed,

@@ -29,6 +29,7 @@ pub const fn absence(a: Absence) -> &'static str {
         Absence::Failed => "failed",
         Absence::NotANumber => "the score was not a number",
         Absence::BreakerOpen => "paused after repeated failures",
+        Absence::Disabled => "turned off by an operator",
     }
 }
 

@@ -2,6 +2,7 @@
 
 mod exceptions;
 mod first_start;
+mod model_switch;
 mod pipeline;
 mod services;
 

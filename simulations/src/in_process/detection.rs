@@ -124,6 +124,7 @@ impl DetectionDeps {
             restored_findings,
             evict_expired: true,
             models: ModelHost::new(self.models),
+            disabled_models: Arc::new(FixedValue::default()),
             learner: None,
             // The data path substitutes its own exceptions.
             exceptions: Arc::new(FixedValue::default()),

@@ -9,6 +9,7 @@
 
 use crate::control_log::Command;
 use crate::control_log::access::{AccessToken, TokenKind};
+use crate::model_switch::ModelScope;
 use crate::roles::Role;
 use serde::{Deserialize, Serialize};
 use std::fmt;
@@ -90,6 +91,10 @@ impl Command {
     /// Returns the newest feature that a node needs to decode and apply this command.
     pub fn feature(&self) -> Feature {
         match self {
+            // An older node would store the flag and keep using its models.
+            Self::SetFlag { name, value: Some(_) } if ModelScope::from_flag(name).is_some() => {
+                Feature::ModelSwitch
+            }
             Self::AddRegion { .. }
             | Self::RemoveRegion { .. }
             | Self::JoinNode { .. }

@@ -1,6 +1,7 @@
 //! Wires up a cluster node's detection pipeline and services.
 
 use super::exceptions::ClusterExceptions;
+use super::model_switch::DisabledModels;
 use super::{Error, RunningNode, services};
 use actors::detection::models::{Learner, ModelHost};
 use actors::ports::{Clock, NoFaults, ThreadMode};
@@ -79,6 +80,10 @@ pub fn prepare_pipeline<'a>(
             restored_findings: recorder::load_open_findings(&store, running.monitor.losses())?,
             evict_expired: true,
             models,
+            disabled_models: Arc::new(DisabledModels {
+                view: running.member.reader(),
+                region: config.region.clone(),
+            }),
             // The feedback service applies labels on top of these models.
             learner: Some(Learner {
                 host,
