@@ -13,10 +13,12 @@ pub mod month;
 mod new_devices;
 mod scoring;
 mod trainer;
+mod training;
 
 use crate::adapters::recent;
 use actors::detection::models::ModelHost;
 use actors::detection::observer::VerdictObserver;
+use actors::mailbox::Inbox;
 use actors::ports::Clock;
 use actors::service::{Service, observe_state};
 use cluster::member::{ControlLogReader, LocalNode};
@@ -38,6 +40,7 @@ use store::Store;
 use tokio::sync::{Notify, Semaphore, watch};
 use tokio::task::spawn_blocking;
 use tokio::time::timeout;
+use trainer::{Trainer, TrainerMessage};
 
 /// The interval between saves of the samples. Each writes a few MB; a crash loses 1% of a day.
 const SAVE_INTERVAL: Duration = Duration::from_secs(900);
@@ -56,6 +59,13 @@ pub struct RetrainingDeps {
     pub clock: Arc<dyn Clock>,
 }
 
+#[derive(serde::Serialize)]
+struct SamplerStatus {
+    /// Whether the samples on disk have been read.
+    loaded: bool,
+    samples: usize,
+}
+
 /// A node's sampling and training services.
 pub struct Retraining {
     deps: RetrainingDeps,
@@ -65,7 +75,7 @@ pub struct Retraining {
     loaded: watch::Sender<bool>,
     /// Triggers a save when a cycle starts, so that its samples survive a restart.
     save: Notify,
-    current_step: Mutex<Option<String>>,
+    trainer: Inbox<TrainerMessage>,
     insights: tokio::sync::Mutex<Option<(Duration, ModelInsights)>>,
     /// Serializes ad hoc scoring requests.
     scoring: Arc<Semaphore>,
@@ -73,17 +83,21 @@ pub struct Retraining {
 
 impl Retraining {
     pub fn new(deps: RetrainingDeps) -> Arc<Self> {
-        let (recent, new_devices, loaded, save, current_step, insights) = Default::default();
+        let (recent, new_devices, loaded, save, trainer, insights) = Default::default();
         let scoring = Arc::new(Semaphore::new(1));
-        Arc::new(Self { deps, recent, new_devices, loaded, save, current_step, insights, scoring })
+        Arc::new(Self { deps, recent, new_devices, loaded, save, trainer, insights, scoring })
     }
 
     pub fn services(self: &Arc<Self>) -> [Service; 2] {
-        let [sampler, training, published] = [self; 3].map(Arc::clone);
-        let trainer = Service::new("trainer", move |_| Box::pin(Arc::clone(&training).train()));
+        let [sampler, training, observed] = [self; 3].map(Arc::clone);
+        let status = move || SamplerStatus {
+            loaded: *observed.loaded.borrow(),
+            samples: lock(&observed.recent).keys().len(),
+        };
         [
-            Service::new("sampler", move |_| Box::pin(Arc::clone(&sampler).persist_samples())),
-            trainer.with_observer(observe_state(move || lock(&published.current_step).clone())),
+            Service::new("sampler", move |_| Box::pin(Arc::clone(&sampler).persist_samples()))
+                .with_observer(observe_state(status)),
+            Service::actor("trainer", &self.trainer, move |_| Trainer::new(Arc::clone(&training))),
         ]
     }
 

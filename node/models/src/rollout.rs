@@ -35,9 +35,9 @@ pub use evidence::describe_evidence;
 use actors::detection::models::ModelHost;
 use actors::detection::observer::VerdictObserver;
 use actors::losses::{Loss, Losses};
+use actors::mailbox::{CreditedRef, Inbox};
 use actors::ports::Clock;
 use actors::service::{Service, observe_state};
-use actors::supervise::Fatal;
 use blobs::BlobStore;
 use cluster::BoxFuture;
 use cluster::member::{ControlLogReader, LocalNode};
@@ -47,7 +47,7 @@ use coordination::control_log::{ControlLog, Hash};
 use detection::bundle::Bundle;
 use detection::calibration::Budget;
 use domain::lock;
-use leader::NodeReports;
+use leader::{RolloutActor, RolloutMessage};
 use message::{Framed, ModelRequest, ModelResponse};
 use monitor::Reporter;
 use monitor::control_log::ControlLogUsage;
@@ -90,6 +90,7 @@ pub enum Error {
 pub struct Rollout {
     core: OnceLock<RolloutCore>,
     uploads: UploadBuffers,
+    inbox: Inbox<RolloutMessage>,
 }
 
 #[derive(Clone, Debug)]
@@ -110,7 +111,8 @@ struct RolloutCore {
     /// The cluster bundle that this node uses.
     active: Mutex<Option<(u64, Arc<Bundle>)>>,
     shadow: Arc<Shadowing>,
-    reports: Mutex<NodeReports>,
+    /// The mailbox of the rollout controller.
+    controller: CreditedRef<RolloutMessage>,
     /// Signalled after each fetch.
     fetched: Notify,
 }
@@ -156,7 +158,7 @@ impl Rollout {
             bundles: Mutex::default(),
             active: Mutex::default(),
             shadow: Arc::clone(&shadow),
-            reports: Mutex::default(),
+            controller: self.inbox.credited(limits::MAX_QUEUED_REPORTS),
             fetched: Notify::new(),
             deps,
         };
@@ -165,8 +167,8 @@ impl Rollout {
         shadow
     }
 
-    /// Follows the control log, and drives rollouts while this node is the leader.
-    pub fn run(&self) -> BoxFuture<'_, Result<Infallible, Error>> {
+    /// Follows the control log: fetches, tests and measures bundles, and reports to the leader.
+    fn run(&self) -> BoxFuture<'_, Result<Infallible, Error>> {
         Box::pin(async move {
             let Some(core) = self.core.get() else { return std::future::pending().await };
             tokio::select! {
@@ -174,28 +176,18 @@ impl Rollout {
                 result = core.follow() => result,
                 result = core.announce_readiness() => result,
                 result = core.report() => result,
-                result = core.lead() => result,
                 () = core.shadow.run() => Err(Error::Shutdown),
             }
         })
     }
 
-    /// Wraps [`Self::run`] in a service whose state survives restarts. A store failure is fatal.
+    /// Returns the rollout actor. Its bundles survive restarts, and a store failure is fatal.
     pub fn service(self: &Arc<Self>) -> Service {
         let (rollout, published) = (Arc::clone(self), Arc::clone(self));
-        let run = move || {
-            let rollout = Arc::clone(&rollout);
-            Box::pin(async move {
-                match rollout.run().await {
-                    Err(Error::Store(error)) => Err(Fatal(error.to_string()).into()),
-                    // Shutdown is not a failure of this service.
-                    Err(Error::Shutdown) => std::future::pending().await,
-                }
-            })
-        };
-        Service::new("rollout", move |_| run()).with_observer(observe_state(move || {
-            published.core.get().and_then(RolloutCore::status)
-        }))
+        Service::actor("rollout", &self.inbox, move |_| RolloutActor::new(Arc::clone(&rollout)))
+            .with_observer(observe_state(move || {
+                published.core.get().and_then(RolloutCore::status)
+            }))
     }
 
     fn core(&self) -> Result<&RolloutCore, rpc::Error> {

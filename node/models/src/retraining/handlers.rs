@@ -2,6 +2,7 @@
 
 use super::cluster_state::LearningState;
 use super::message::{LearningRequest, LearningStatus, ModelInsights, ScoreRequest, ScoreResponse};
+use super::trainer::TrainerMessage;
 use super::{Retraining, scoring};
 use cluster::transport::{Caller, Principal};
 use cluster::{BoxFuture, rpc};
@@ -17,6 +18,9 @@ use tokio::task::spawn_blocking;
 
 /// The time to wait for the training node before answering from local state.
 const FORWARD_TIMEOUT: Duration = Duration::from_secs(5);
+
+/// The wait for the trainer, after which a status omits the current step.
+const STEP_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// The maximum age of cached insights. Computing them takes up to a second.
 const MAX_INSIGHT_AGE: Duration = Duration::from_secs(60);
@@ -69,7 +73,12 @@ impl Retraining {
         Ok(LearningStatus {
             state,
             node: self.deps.me.name.clone(),
-            current_step: lock(&self.current_step).clone(),
+            current_step: self
+                .trainer
+                .call(STEP_TIMEOUT, TrainerMessage::Step)
+                .await
+                .ok()
+                .flatten(),
             false_positives: count(FalsePositive),
             true_positives: count(TruePositive),
         })

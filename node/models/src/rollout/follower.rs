@@ -174,7 +174,7 @@ impl RolloutCore {
                 continue;
             }
             if self.deps.view.is_leader() {
-                self.record_own_reports(reports);
+                self.send_reports(self.deps.me.id, reports);
                 continue;
             }
             let Some(leader) = self.deps.view.leader_address() else { continue };

@@ -1,19 +1,99 @@
-//! Drives rollouts on the leader: collects the nodes' measurements and proposes the next stage.
+//! The rollout controller. On the leader, it collects the nodes' measurements and proposes the next
+//! stage of each bundle.
 
 use super::limits::{MAX_REPORT_AGE, MAX_TRIALS, STEP_INTERVAL};
-use super::{Error, RolloutCore, lock};
+use super::{Error, Rollout, RolloutCore};
+use actors::behavior::{Behavior, Context, Handled};
+use actors::supervise::Fatal;
+use cluster::trace;
 use coordination::control_log::{Command, CommandReply};
 use coordination::rollout::{RolloutConfig, RolloutController, TrialReport, TrialReports};
 use std::collections::BTreeMap;
-use std::convert::Infallible;
+use std::sync::Arc;
 use std::time::Duration;
-use tokio::time::sleep;
+use tracing::{Instrument as _, Span, info_span};
 
-/// Each node's latest reports, with their arrival time.
-pub type NodeReports = BTreeMap<u64, (Duration, Vec<TrialReport>)>;
+#[derive(Debug)]
+pub(super) enum RolloutMessage {
+    /// Decides whether a bundle moves to another stage.
+    Step,
+    /// A node's cumulative measurements of the bundles on trial.
+    Reports { node: u64, received_at: Duration, reports: Vec<TrialReport> },
+    /// The tasks that follow the control log have ended.
+    FollowerFailed(Error),
+}
+
+pub(super) struct RolloutActor {
+    rollout: Arc<Rollout>,
+    /// Exists while this node is the leader.
+    controller: Option<RolloutController>,
+    /// Each node's latest reports, with their arrival time.
+    reports: BTreeMap<u64, (Duration, Vec<TrialReport>)>,
+}
+
+impl RolloutActor {
+    pub(super) const fn new(rollout: Arc<Rollout>) -> Self {
+        Self { rollout, controller: None, reports: BTreeMap::new() }
+    }
+
+    async fn step(&mut self) {
+        let Some(core) = self.rollout.core.get().filter(|core| core.deps.view.is_leader()) else {
+            self.controller = None;
+            return self.reports.clear();
+        };
+        let (now, budget) = (core.deps.clock.now(), core.deps.budget.probability(None));
+        self.reports.retain(|_, (at, _)| now.saturating_sub(*at) < MAX_REPORT_AGE);
+        let reports: TrialReports =
+            self.reports.iter().map(|(node, (_, reports))| (*node, reports.clone())).collect();
+        let controller =
+            self.controller.get_or_insert_with(|| RolloutController::new(RolloutConfig { budget }));
+        let commands = core.deps.view.read(|log| controller.step(now, log, &reports));
+        for command in commands.unwrap_or_default() {
+            let step = describe(&command);
+            let span = info_span!(target: trace::TARGET, "rollout step", step);
+            core.propose_step(command, &step).instrument(span).await;
+        }
+    }
+}
+
+impl Behavior for RolloutActor {
+    type Message = RolloutMessage;
+    /// The status of the whole rollout is read from [`Rollout`] instead.
+    type Status = ();
+
+    fn start(&mut self, cx: &mut Context<RolloutMessage>) {
+        let rollout = Arc::clone(&self.rollout);
+        cx.inbox().tick(STEP_INTERVAL, || RolloutMessage::Step);
+        cx.run(async move {
+            let Err(error) = rollout.run().await;
+            RolloutMessage::FollowerFailed(error)
+        });
+    }
+
+    async fn handle(
+        &mut self,
+        message: RolloutMessage,
+        _: &mut Context<RolloutMessage>,
+    ) -> Handled {
+        match message {
+            RolloutMessage::Step => self.step().await,
+            RolloutMessage::Reports { node, received_at, reports } => {
+                self.reports.insert(node, (received_at, reports));
+            }
+            RolloutMessage::FollowerFailed(Error::Store(error)) => {
+                return Err(Fatal(error.to_string()).into());
+            }
+            // Shutdown is not a failure of this actor.
+            RolloutMessage::FollowerFailed(Error::Shutdown) => {}
+        }
+        Ok(())
+    }
+
+    fn status(&self) {}
+}
 
 impl RolloutCore {
-    /// Records the reports of the node `name`, which comes from its certificate.
+    /// Forwards the reports of the node `name`, which comes from its certificate.
     pub(super) fn record_reports(
         &self,
         name: &str,
@@ -27,55 +107,42 @@ impl RolloutCore {
             present.find(|(_, n)| n.name == *name).map(|(id, _)| *id)
         });
         let id = id.flatten().ok_or_else(|| format!("{name} is not a cluster member"))?;
-        lock(&self.reports).insert(id, (self.deps.clock.now(), reports));
+        self.send_reports(id, reports);
         Ok(())
     }
 
-    pub(super) fn record_own_reports(&self, reports: Vec<TrialReport>) {
-        lock(&self.reports).insert(self.deps.me.id, (self.deps.clock.now(), reports));
+    pub(super) fn send_reports(&self, node: u64, reports: Vec<TrialReport>) {
+        let received_at = self.deps.clock.now();
+        // The node reports again within a second.
+        let _dropped =
+            self.controller.try_send(RolloutMessage::Reports { node, received_at, reports });
     }
 
-    /// Runs the rollout controller while this node is the leader.
-    pub(super) async fn lead(&self) -> Result<Infallible, Error> {
-        let settings = RolloutConfig { budget: self.deps.budget.probability(None) };
-        let mut controller = RolloutController::new(settings);
-        loop {
-            sleep(STEP_INTERVAL).await;
-            if !self.deps.view.is_leader() {
-                controller = RolloutController::new(settings);
-                lock(&self.reports).clear();
-                continue;
+    async fn propose_step(&self, command: Command, step: &str) {
+        match self.deps.view.propose(command).await {
+            // A concurrent change won. The next step sees the new state.
+            Ok(CommandReply::Refused(refusal)) => {
+                tracing::info!(%refusal, step, "rollout step rejected");
             }
-            let now = self.deps.clock.now();
-            let reports: TrialReports = {
-                let mut latest = lock(&self.reports);
-                latest.retain(|_, (at, _)| now.saturating_sub(*at) < MAX_REPORT_AGE);
-                latest.iter().map(|(node, (_, reports))| (*node, reports.clone())).collect()
-            };
-            let step = self.deps.view.read(|log| controller.step(now, log, &reports));
-            for command in step.ok_or(Error::Shutdown)? {
-                let description = match &command {
-                    Command::ShadowBundle { version, .. } => format!("shadow bundle {version}"),
-                    Command::CanaryBundle { version, region, .. } => {
-                        format!("run bundle {version} as a canary in region {region}")
-                    }
-                    Command::ActivateBundle { version, .. } => format!("activate bundle {version}"),
-                    Command::RollbackBundle { version, evidence, .. } => {
-                        format!("roll back bundle {version}: {evidence}")
-                    }
-                    other => format!("{other:?}"),
-                };
-                match self.deps.view.propose(command).await {
-                    // A concurrent change won. The next step sees the new state.
-                    Ok(CommandReply::Refused(refusal)) => {
-                        tracing::info!(%refusal, step = description, "rollout step rejected")
-                    }
-                    Ok(_) => tracing::info!(step = description, "rollout step committed"),
-                    Err(error) => {
-                        tracing::warn!(%error, step = description, "rollout step outcome unknown")
-                    }
-                }
+            Ok(_) => tracing::info!(step, "rollout step committed"),
+            Err(error) => {
+                trace::record_error(&Span::current(), &error);
+                tracing::warn!(%error, step, "rollout step outcome unknown");
             }
         }
+    }
+}
+
+fn describe(command: &Command) -> String {
+    match command {
+        Command::ShadowBundle { version, .. } => format!("shadow bundle {version}"),
+        Command::CanaryBundle { version, region, .. } => {
+            format!("run bundle {version} as a canary in region {region}")
+        }
+        Command::ActivateBundle { version, .. } => format!("activate bundle {version}"),
+        Command::RollbackBundle { version, evidence, .. } => {
+            format!("roll back bundle {version}: {evidence}")
+        }
+        other => format!("{other:?}"),
     }
 }

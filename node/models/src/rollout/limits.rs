@@ -54,3 +54,6 @@ pub const PAUSE_FACTOR: u32 = 9;
 
 /// The counts of shadow-scored rows at which a node reports its readiness and measurements again.
 pub const EVIDENCE_MILESTONES: [u64; 3] = [0, 500, 5_000];
+
+/// The reports that may wait for the controller. Reports are cumulative, so others can be dropped.
+pub const MAX_QUEUED_REPORTS: usize = 256;

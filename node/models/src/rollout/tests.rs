@@ -110,11 +110,25 @@ impl TestCluster {
         });
         let bundles_used = Arc::new(Mutex::default());
         let scoring = score_forever(me.id, host.clone(), watch, Arc::clone(&bundles_used));
-        let service = Arc::clone(&rollout);
-        let tasks =
-            vec![tokio::spawn(scoring), tokio::spawn(async move { drop(service.run().await) })];
+        let tasks = vec![tokio::spawn(scoring), tokio::spawn(supervise(rollout.service()))];
         TestNode { rules, running, rollout, host, tasks, bundles_used }
     }
+}
+
+/// Runs a service until the future is dropped.
+async fn supervise(service: Service) {
+    struct KillOnDrop(ractor::ActorCell);
+    impl Drop for KillOnDrop {
+        fn drop(&mut self) {
+            self.0.kill();
+        }
+    }
+    let clock = Arc::new(SystemClock::start());
+    let context = actors::supervise::ActorContext { clock, directory: Default::default(), seed: 1 };
+    let policy = pipeline::supervision_tree::CLUSTER_POLICY;
+    let root = actors::supervise::spawn_root("node", policy, vec![service.child()], context);
+    let _root = KillOnDrop(root.await.unwrap().0.get_cell());
+    std::future::pending().await
 }
 
 /// Scores benign batches continuously with the host's current bundle.
