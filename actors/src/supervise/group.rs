@@ -23,6 +23,12 @@ impl Group {
         self.directory.is_supervised(&format!("{}/{name}", self.path))
     }
 
+    /// Returns the names of the children.
+    pub fn members(&self) -> Vec<String> {
+        let children = self.directory.tree(&self.path).map(|tree| tree.children);
+        children.into_iter().flatten().map(|child| child.name).collect()
+    }
+
     pub async fn add(&self, child: Child) -> Result<(), Error> {
         self.call(|reply| SupervisorMessage::Add(child, reply)).await
     }

@@ -7,14 +7,15 @@ use super::config::ChannelConfig;
 use super::delivery_state::{DeliveryEntry, DeliveryState, DeliveryUpdate};
 use super::limits::{
     GROUPING_INTERVAL, INITIAL_BACKOFF, MAX_BACKOFF, MAX_CHANGES_PER_SCAN, MAX_GROUPED_FINDINGS,
-    MAX_MESSAGES, MAX_RETRY_AFTER_SECS, PAUSE_FACTOR, RATE_WINDOW, REFRESH_INTERVAL,
-    REPLICATION_INTERVAL, SCAN_INTERVAL,
+    MAX_MESSAGES, MAX_RETRY_AFTER_SECS, PAUSE_FACTOR, RATE_WINDOW, REPLICATION_INTERVAL,
+    SCAN_INTERVAL,
 };
 use super::message::{DeliveryLogEntry, DeliveryOutcome};
 use super::notices::{self, IncidentNotice, TrackedFinding, group, rate_limit};
 use super::notifier::Notifier;
 use super::protocol::{
-    ChannelDriver, DeliveryContext, DeliveryStep, HumanChannel, MachineChannel, SendOutcome,
+    ChannelDriver, DeliveryContext, DeliveryStep, HumanChannel, MachineChannel, Payload,
+    SendOutcome,
 };
 use super::redaction::Redactor;
 use super::rejections::{RejectionDecision, Rejections};
@@ -22,6 +23,7 @@ use super::test_message;
 use crate::adapters::outgoing::ChannelClient;
 use actors::losses::Loss;
 use cluster::replication::{FindingRank, ReplicatedFinding};
+use cluster::trace::{self, TraceContext};
 use domain::{FindingId, Timestamp};
 use host::entropy::random;
 use std::collections::{BTreeMap, BTreeSet};
@@ -29,7 +31,7 @@ use std::sync::Arc;
 use std::time::Duration;
 use text::{time, visible};
 use tokio::task::JoinHandle;
-use tokio::time::sleep;
+use tracing::{Instrument as _, info_span};
 
 struct RoundFailure {
     reason: String,
@@ -66,39 +68,17 @@ pub struct DeliveryLoop {
 }
 
 impl DeliveryLoop {
-    pub async fn run(notifier: Arc<Notifier>, config: ChannelConfig) {
-        let (config, name) = (Arc::new(config.clone()), config.name);
-        loop {
-            while !notifier.is_sender(&name) {
-                sleep(SCAN_INTERVAL).await;
-            }
-            let state = match notifier.merged_state(&name).await {
-                Ok(state) => state,
-                Err(error) => {
-                    notifier
-                        .update_status(&name, |status| status.problem = Some(error.to_string()));
-                    sleep(SCAN_INTERVAL).await;
-                    continue;
-                }
-            };
-            notifier.update_status(&name, |status| status.problem = None);
-            let mut delivery = Self::new(Arc::clone(&notifier), Arc::clone(&config), state);
-            let until = notifier.deps.clock.now() + REFRESH_INTERVAL;
-            while notifier.is_sender(&name) && notifier.deps.clock.now() < until {
-                let pause = delivery.round().await;
-                tokio::select! {
-                    () = sleep(pause) => {}
-                    () = notifier.tested.notified() => delivery.rejections.retry_now(),
-                }
-            }
-            notifier.replicate(&name, std::mem::take(&mut delivery.unreplicated)).await;
-            if !notifier.is_sender(&name) {
-                notifier.clear_status(&name);
-            }
-        }
+    /// Replicates the remaining updates, before another node or a fresh state takes over.
+    pub async fn finish(self) {
+        self.notifier.replicate(&self.config.name, self.unreplicated).await;
     }
 
-    fn new(notifier: Arc<Notifier>, config: Arc<ChannelConfig>, state: DeliveryState) -> Self {
+    /// Lets the next round retry the messages that were rejected.
+    pub fn retry_now(&mut self) {
+        self.rejections.retry_now();
+    }
+
+    pub fn new(notifier: Arc<Notifier>, config: Arc<ChannelConfig>, state: DeliveryState) -> Self {
         Self {
             client: new_client(&notifier, &config),
             notifier,
@@ -118,7 +98,7 @@ impl DeliveryLoop {
     }
 
     /// Delivers pending notifications and returns the pause before the next round.
-    async fn round(&mut self) -> Duration {
+    pub async fn round(&mut self) -> Duration {
         self.replicate();
         let (config, notifier) = (Arc::clone(&self.config), Arc::clone(&self.notifier));
         if self.state.gone() == Some(config.added) {
@@ -181,7 +161,8 @@ impl DeliveryLoop {
             self.batch = self.batch.clamp(1, channel.max_batch());
             let (now, later) = rest.split_at(self.batch.min(rest.len()));
             let (id, summary) = (first.id(), title(&first.record));
-            let outcome = match self.deliver(|ctx| channel.step(now, ctx)).await {
+            let findings = now.iter().map(|change| change.record.id).collect();
+            let outcome = match self.deliver(findings, |ctx| channel.step(now, ctx)).await {
                 // With no document accepted, the index may be at fault.
                 SendOutcome::Partial(mut all) if all.len() == now.len() => {
                     SendOutcome::Refused(all.swap_remove(0).1)
@@ -291,7 +272,8 @@ impl DeliveryLoop {
                 continue;
             }
             let (id, summary) = (notice.id(), notice.title());
-            match self.deliver(|ctx| channel.step(&notice, ctx)).await {
+            let findings = notice.marks.iter().map(|(id, _)| *id).collect();
+            match self.deliver(findings, |ctx| channel.step(&notice, ctx)).await {
                 SendOutcome::Accepted => self.record_notice(&notice, None),
                 SendOutcome::Partial(mut rejected) => {
                     self.record_notice(&notice, rejected.pop().map(|(_, reason)| reason))
@@ -348,11 +330,23 @@ impl DeliveryLoop {
         best.into_values().map(|known| (known.0.id, known)).collect()
     }
 
+    /// Sends one message, within the trace of the `findings` that it reports.
     async fn deliver(
         &self,
+        findings: Vec<FindingId>,
         step: impl Fn(DeliveryContext<'_>) -> DeliveryStep + Send,
     ) -> SendOutcome {
-        deliver(&self.notifier, &self.client, &self.config.spec.target, step).await
+        let (channel, target) = (&*self.config.name, &self.config.spec.target);
+        let span = info_span!(
+            target: trace::TARGET, "deliver", otel.kind = "client", channel, kind = target.kind()
+        );
+        let span = self.notifier.deps.traces.adopt(span, findings);
+        let outcome =
+            deliver(&self.notifier, &self.client, target, step).instrument(span.clone()).await;
+        if let SendOutcome::Refused(reason) | SendOutcome::Retry(reason, _) = &outcome {
+            trace::record_error(&span, reason);
+        }
+        outcome
     }
 
     /// Records a rejection. Returns whether the message is dropped.
@@ -488,11 +482,14 @@ async fn deliver(
     let (mut responses, mut redactor) = (Vec::new(), Redactor::new(target));
     loop {
         let (now, node) = (notifier.deps.clock.wall(), &notifier.deps.me.name);
-        let payload = match step(DeliveryContext { now, node, responses: &responses }) {
+        let mut payload = match step(DeliveryContext { now, node, responses: &responses }) {
             DeliveryStep::Done(outcome) => return redactor.apply(outcome),
             DeliveryStep::Send(payload) => payload,
         };
         redactor.add_request(&payload);
+        if let (Payload::Http(request), Some(trace)) = (&mut payload, TraceContext::current()) {
+            request.headers.push((trace::HEADER, trace.to_string()));
+        }
         match Arc::clone(client).send_detached(payload).await {
             Ok(response) => responses.push(response),
             Err(reason) => return redactor.apply(SendOutcome::Retry(reason, None)),

@@ -1,14 +1,16 @@
-//! The state that the service and the delivery loops share: channel configurations, statuses and
+//! The state that the service and the channel actors share: channel configurations, statuses and
 //! replicated delivery state.
 
 use super::config::ChannelConfig;
 use super::delivery_state::{DeliveryState, DeliveryUpdate};
 use super::limits::{MAX_CHANNELS, PAGE_SIZE, PEER_TIMEOUT, PRUNE_AFTER_MS};
+use super::mailbox::NotifierMessage;
 use super::message::{
     ChannelStatus, DeliveryLogEntry, DeliveryOutcome, NotifyRequest, NotifyResponse,
 };
 use crate::adapters::delivery_store::{DeliveryStore, Error};
 use actors::losses::Losses;
+use actors::mailbox::Inbox;
 use actors::ports::Clock;
 use cluster::member::{ControlLogReader, LocalNode};
 use cluster::replication::Replication;
@@ -23,7 +25,7 @@ use pipeline::adapters::documents::{DocumentStore, channel_document, channel_of_
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
 use std::sync::{Arc, Mutex};
-use tokio::sync::Notify;
+use telemetry::FindingTraces;
 
 pub struct NotifierDeps {
     pub transport: Arc<Transport>,
@@ -35,6 +37,7 @@ pub struct NotifierDeps {
     pub data: PathBuf,
     /// Counts dropped notifications.
     pub losses: Losses,
+    pub traces: Arc<FindingTraces>,
     pub clock: Arc<dyn Clock>,
 }
 
@@ -47,19 +50,23 @@ pub struct Notifier {
     pub(super) deliveries: Mutex<BTreeMap<String, BTreeMap<DeliveryOutcome, u64>>>,
     /// Snapshots of delivery state that peers are reading page by page.
     snapshots: Mutex<BTreeMap<String, Arc<DeliveryState>>>,
-    /// Signalled after a channel test, so that its pending notifications are retried immediately.
-    pub(super) tested: Notify,
+    pub(super) inbox: Inbox<NotifierMessage>,
 }
 
 impl Notifier {
     pub fn new(deps: NotifierDeps) -> Arc<Self> {
         let store = DeliveryStore::new(&deps.data);
         let (statuses, deliveries, snapshots) = Default::default();
-        Arc::new(Self { deps, store, statuses, deliveries, snapshots, tested: Notify::new() })
+        Arc::new(Self { deps, store, statuses, deliveries, snapshots, inbox: Inbox::new() })
     }
 
     /// Returns the committed channels, each with its document's hash and author.
     pub(super) fn committed_channels(&self) -> BTreeMap<String, (String, String)> {
+        self.try_committed_channels().unwrap_or_default()
+    }
+
+    /// Like [`Self::committed_channels`], but returns `None` after shutdown.
+    pub(super) fn try_committed_channels(&self) -> Option<BTreeMap<String, (String, String)>> {
         let visit = |log: &ControlLog| {
             let all = log.documents().all().iter();
             let channels = all.filter_map(|(name, document)| {
@@ -68,7 +75,7 @@ impl Notifier {
             });
             channels.take(MAX_CHANNELS).collect()
         };
-        self.deps.view.read(visit).unwrap_or_default()
+        self.deps.view.read(visit)
     }
 
     /// Returns a channel's committed configuration, if its document is present and valid.

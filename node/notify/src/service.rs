@@ -1,75 +1,21 @@
-//! Runs one delivery loop per channel, and serves requests from operators and peers.
+//! Serves requests from operators and peers.
 
 use super::config::ChannelConfig;
-use super::delivery::{DeliveryLoop, send_test};
 use super::delivery_state::{DeliveryEntry, DeliveryUpdate};
-use super::limits::{MAX_CHANNELS, MAX_LOG_ENTRIES, PAGE_SIZE, SCAN_INTERVAL, TEST_TIMEOUT};
-use super::message::{
-    ChannelView, DeliveryLogEntry, DeliveryOutcome, NotifyRequest, NotifyResponse,
-};
+use super::limits::{MAX_CHANNELS, MAX_LOG_ENTRIES, PAGE_SIZE, TEST_TIMEOUT};
+use super::mailbox::NotifierMessage;
+use super::message::{ChannelView, NotifyRequest, NotifyResponse};
 use super::notifier::Notifier;
 use crate::adapters::delivery_store::Error;
 use actors::losses::Loss;
-use actors::service::Service;
+use actors::mailbox::CallError;
 use cluster::transport::{Caller, Permission, Principal, Resource};
 use cluster::{BoxFuture, rpc};
 use domain::lock;
 use pipeline::adapters::documents::{DocumentOwner, channel_of_document, is_channel_name};
-use ractor::ActorProcessingErr;
-use std::collections::BTreeMap;
 use std::sync::Arc;
-use text::time;
-use tokio::task::{AbortHandle, JoinSet};
-use tokio::time::{sleep, timeout};
 
 impl Notifier {
-    pub fn service(self: &Arc<Self>) -> Service {
-        let notifier = Arc::clone(self);
-        Service::new("notify", move |_| Box::pin(Arc::clone(&notifier).run()))
-    }
-
-    /// Runs one task per channel, following changes in the control log.
-    async fn run(self: Arc<Self>) -> Result<(), ActorProcessingErr> {
-        let Some(mut changes) = self.deps.view.changes() else {
-            return std::future::pending().await;
-        };
-        let (mut tasks, mut running) = (JoinSet::new(), BTreeMap::<_, (_, AbortHandle)>::new());
-        loop {
-            changes.mark_unchanged();
-            let channels = self.committed_channels();
-            running.retain(|name, (hash, task)| {
-                let is_unchanged = channels.get(name).is_some_and(|(known, _)| known == hash);
-                if !is_unchanged {
-                    task.abort();
-                    lock(&self.statuses).remove(name);
-                }
-                is_unchanged
-            });
-            for (name, (hash, _)) in &channels {
-                if !running.contains_key(name)
-                    && let Some(config) = self.config(name, hash)
-                {
-                    let task = tasks.spawn(DeliveryLoop::run(Arc::clone(&self), config));
-                    running.insert(name.clone(), (hash.clone(), task));
-                }
-            }
-            lock(&self.deliveries).retain(|name, _| channels.contains_key(name));
-            self.store.retain(|name| channels.contains_key(name));
-            tokio::select! {
-                changed = changes.changed() => if changed.is_err() {
-                    // The node is shutting down.
-                    return std::future::pending().await;
-                },
-                // A committed document takes a moment to arrive.
-                () = sleep(SCAN_INTERVAL), if running.len() < channels.len() => {}
-                Some(ended) = tasks.join_next() => match ended {
-                    Err(error) if error.is_panic() => return Err(error.into()),
-                    _ => {}
-                },
-            }
-        }
-    }
-
     /// Prepares a channel before it is committed, by marking existing findings as delivered. A
     /// reconfigured channel keeps its pending notifications.
     async fn prepare_channel(self: &Arc<Self>, name: &str) -> Result<(), String> {
@@ -149,30 +95,15 @@ impl Notifier {
         if !self.is_sender(name) {
             return NotifyResponse::NotSender;
         }
-        let channels = self.committed_channels();
-        let Some(config) = channels.get(name).and_then(|(hash, _)| self.config(name, hash)) else {
-            return NotifyResponse::NotSender;
-        };
-        let (notifier, channel) = (Arc::clone(self), name.to_owned());
-        let testing = tokio::spawn(async move {
-            let tested = send_test(&notifier, &config).await;
-            notifier.tested.notify_waiters();
-            let outcome =
-                if tested.is_ok() { DeliveryOutcome::Sent } else { DeliveryOutcome::Failed };
-            let (at, node) = (time(notifier.deps.clock.wall()), notifier.deps.me.name.clone());
-            let (id, summary, reason) =
-                ("test".into(), "Test message".into(), tested.clone().err());
-            notifier.log(&[DeliveryLogEntry { at, channel, node, id, summary, outcome, reason }]);
-            tested
-        });
-        match timeout(TEST_TIMEOUT, testing).await {
-            Ok(Ok(Ok(()))) => NotifyResponse::Done,
-            Ok(Ok(Err(reason))) => NotifyResponse::Failed(reason),
-            Ok(Err(_)) => NotifyResponse::Failed("the test task failed".into()),
-            Err(_) => NotifyResponse::Failed(
-                "no response yet: check `watchfire notify log` for the result".into(),
-            ),
-        }
+        let test = |reply| NotifierMessage::Test(name.to_owned(), reply);
+        self.inbox.call(TEST_TIMEOUT, test).await.unwrap_or_else(|error| {
+            NotifyResponse::Failed(match error {
+                CallError::Timeout => {
+                    "no response yet: check `watchfire notify log` for the result".into()
+                }
+                other => other.to_string(),
+            })
+        })
     }
 }
 

@@ -131,6 +131,7 @@ impl TestNode {
             cluster: Arc::new(cluster_view(member)),
             findings: Arc::clone(member.replication()),
             data: dir.path().to_owned(),
+            traces: Arc::default(),
             losses: Default::default(),
             clock: Arc::new(SystemClock::start()),
         });

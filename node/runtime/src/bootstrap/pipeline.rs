@@ -198,6 +198,7 @@ fn notifier(
         cluster: Arc::clone(view),
         findings: Arc::clone(running.member.replication()),
         data: config.data.clone(),
+        traces: Arc::clone(&running.traces),
         losses: running.monitor.losses().clone(),
         clock: Arc::clone(clock),
     });

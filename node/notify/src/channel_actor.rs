@@ -1,0 +1,117 @@
+//! The actor of one notification channel. It runs on every node, and delivers on one at a time.
+
+use super::config::ChannelConfig;
+use super::delivery::{DeliveryLoop, send_test};
+use super::limits::{REFRESH_INTERVAL, SCAN_INTERVAL};
+use super::mailbox::ChannelMessage;
+use super::message::{ChannelStatus, DeliveryLogEntry, DeliveryOutcome, NotifyResponse};
+use super::notifier::Notifier;
+use actors::behavior::{Behavior, Context, Handled};
+use domain::lock;
+use serde::Serialize;
+use std::sync::Arc;
+use std::time::Duration;
+use text::time;
+
+/// The published status of a [`ChannelActor`].
+#[derive(Clone, Serialize)]
+pub struct ChannelActorStatus {
+    kind: String,
+    is_sender: bool,
+    #[serde(flatten)]
+    delivery: Option<ChannelStatus>,
+}
+
+/// Owns a channel's delivery state while this node is its sender.
+pub struct ChannelActor {
+    notifier: Arc<Notifier>,
+    config: Arc<ChannelConfig>,
+    /// The delivery state, and the time at which it is merged with that of the peers again.
+    delivery: Option<(DeliveryLoop, Duration)>,
+}
+
+impl ChannelActor {
+    pub const fn new(notifier: Arc<Notifier>, config: Arc<ChannelConfig>) -> Self {
+        Self { notifier, config, delivery: None }
+    }
+
+    /// Takes over, serves or gives up the channel. Returns the pause before the next round.
+    async fn deliver(&mut self) -> Duration {
+        let (notifier, name) = (&self.notifier, &self.config.name);
+        let (is_sender, now) = (notifier.is_sender(name), notifier.deps.clock.now());
+        if let Some((ended, _)) = self.delivery.take_if(|(_, until)| !is_sender || now >= *until) {
+            ended.finish().await;
+        }
+        if !is_sender {
+            notifier.clear_status(name);
+            return SCAN_INTERVAL;
+        }
+        if let Some((delivery, _)) = &mut self.delivery {
+            return delivery.round().await;
+        }
+        let state = notifier.merged_state(name).await;
+        let problem = state.as_ref().err().map(ToString::to_string);
+        notifier.update_status(name, |status| status.problem = problem);
+        let Ok(state) = state else { return SCAN_INTERVAL };
+        let delivery = DeliveryLoop::new(Arc::clone(notifier), Arc::clone(&self.config), state);
+        self.delivery = Some((delivery, now + REFRESH_INTERVAL));
+        Duration::ZERO
+    }
+}
+
+impl Behavior for ChannelActor {
+    type Message = ChannelMessage;
+    type Status = ChannelActorStatus;
+
+    fn start(&mut self, cx: &mut Context<ChannelMessage>) {
+        cx.schedule(Duration::ZERO, ChannelMessage::Deliver);
+    }
+
+    async fn handle(
+        &mut self,
+        message: ChannelMessage,
+        cx: &mut Context<ChannelMessage>,
+    ) -> Handled {
+        match message {
+            ChannelMessage::Deliver => {
+                let pause = self.deliver().await;
+                cx.schedule(pause, ChannelMessage::Deliver);
+            }
+            ChannelMessage::Test(reply) => {
+                let (notifier, config) = (Arc::clone(&self.notifier), Arc::clone(&self.config));
+                cx.run(async move {
+                    let _gone = reply.send(test(&notifier, &config).await);
+                    ChannelMessage::Tested
+                });
+            }
+            ChannelMessage::Tested => {
+                self.delivery.iter_mut().for_each(|(delivery, _)| delivery.retry_now());
+                cx.schedule(Duration::ZERO, ChannelMessage::Deliver);
+            }
+        }
+        Ok(())
+    }
+
+    fn status(&self) -> ChannelActorStatus {
+        ChannelActorStatus {
+            kind: self.config.spec.target.kind(),
+            is_sender: self.delivery.is_some(),
+            delivery: lock(&self.notifier.statuses).get(&self.config.name).cloned(),
+        }
+    }
+}
+
+/// Sends a test message and logs the result, which the caller may not wait for.
+async fn test(notifier: &Notifier, config: &ChannelConfig) -> NotifyResponse {
+    let tested = send_test(notifier, config).await;
+    notifier.log(&[DeliveryLogEntry {
+        at: time(notifier.deps.clock.wall()),
+        channel: config.name.clone(),
+        node: notifier.deps.me.name.clone(),
+        id: "test".into(),
+        summary: "Test message".into(),
+        outcome: if tested.is_ok() { DeliveryOutcome::Sent } else { DeliveryOutcome::Failed },
+        reason: tested.clone().err(),
+    }]);
+    tested.map_or_else(NotifyResponse::Failed, |()| NotifyResponse::Done)
+}

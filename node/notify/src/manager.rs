@@ -1,0 +1,120 @@
+//! The actor that keeps one channel actor running for each committed channel.
+
+use super::channel_actor::ChannelActor;
+use super::limits::SCAN_INTERVAL;
+use super::mailbox::{ChannelMessage, NotifierMessage};
+use super::message::NotifyResponse;
+use super::notifier::Notifier;
+use actors::behavior::{Behavior, Context, Handled};
+use actors::mailbox::Inbox;
+use actors::service::Service;
+use actors::supervise::{Group, member_name};
+use domain::lock;
+use serde::Serialize;
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+/// The name of the supervisor of the channel actors.
+const GROUP: &str = "channels";
+
+#[derive(Clone, Serialize)]
+struct ManagerStatus {
+    channels: Vec<String>,
+}
+
+struct ChannelManager {
+    notifier: Arc<Notifier>,
+    /// The actor of each channel, with the hash of the configuration that it was started with.
+    running: BTreeMap<String, (String, Inbox<ChannelMessage>)>,
+    /// The channels for which stored state was last retained.
+    retained: Option<Vec<String>>,
+}
+
+impl Notifier {
+    /// Returns the actor that fills its sibling, the supervisor `channels`.
+    pub fn service(self: &Arc<Self>) -> Service {
+        let notifier = Arc::clone(self);
+        Service::actor("notify", &self.inbox, move |_| ChannelManager {
+            notifier: Arc::clone(&notifier),
+            running: BTreeMap::new(),
+            retained: None,
+        })
+    }
+}
+
+impl ChannelManager {
+    async fn reconcile(&mut self, group: &Group) {
+        // During shutdown the log lists no channels, which must not delete their state.
+        let Some(channels) = self.notifier.try_committed_channels() else { return };
+        self.running.retain(|name, (hash, _)| {
+            group.contains(&member_name("channel", name))
+                && channels.get(name).is_some_and(|(committed, _)| committed == hash)
+        });
+        let current: Vec<_> =
+            self.running.keys().map(|name| member_name("channel", name)).collect();
+        for outdated in group.members().iter().filter(|member| !current.contains(member)) {
+            // A supervisor that is down has no members.
+            let _down = group.remove(outdated).await;
+        }
+        for (name, (hash, _)) in &channels {
+            // A committed document takes a moment to arrive.
+            if !self.running.contains_key(name)
+                && let Some(config) = self.notifier.config(name, hash)
+            {
+                self.notifier.clear_status(name);
+                let (notifier, config) = (Arc::clone(&self.notifier), Arc::new(config));
+                let make =
+                    move |_: &_| ChannelActor::new(Arc::clone(&notifier), Arc::clone(&config));
+                let inbox = Inbox::new();
+                let actor = Service::actor(member_name("channel", name), &inbox, make);
+                if group.add(actor.child()).await.is_ok() {
+                    self.running.insert(name.clone(), (hash.clone(), inbox));
+                }
+            }
+        }
+        let names: Vec<String> = channels.keys().cloned().collect();
+        if self.retained.as_ref() != Some(&names) {
+            lock(&self.notifier.statuses).retain(|name, _| channels.contains_key(name));
+            lock(&self.notifier.deliveries).retain(|name, _| channels.contains_key(name));
+            self.notifier.store.retain(|name| channels.contains_key(name));
+            self.retained = Some(names);
+        }
+    }
+}
+
+impl Behavior for ChannelManager {
+    type Message = NotifierMessage;
+    type Status = ManagerStatus;
+
+    fn start(&mut self, cx: &mut Context<NotifierMessage>) {
+        cx.inbox().tick(SCAN_INTERVAL, || NotifierMessage::Reconcile);
+        let Some(mut changes) = self.notifier.deps.view.changes() else { return };
+        let mailbox = cx.inbox().credited(1);
+        cx.spawn(async move {
+            while changes.changed().await.is_ok() {
+                mailbox.send(NotifierMessage::Reconcile).await;
+            }
+        });
+    }
+
+    async fn handle(
+        &mut self,
+        message: NotifierMessage,
+        cx: &mut Context<NotifierMessage>,
+    ) -> Handled {
+        // Also before a test, so that it uses the latest configuration.
+        self.reconcile(&cx.sibling_group(GROUP)).await;
+        if let NotifierMessage::Test(name, reply) = message {
+            match self.running.get(&name) {
+                // If the actor is down, the caller sees its request dropped.
+                Some((_, channel)) => drop(channel.send(ChannelMessage::Test(reply))),
+                None => drop(reply.send(NotifyResponse::NotSender)),
+            }
+        }
+        Ok(())
+    }
+
+    fn status(&self) -> ManagerStatus {
+        ManagerStatus { channels: self.running.keys().cloned().collect() }
+    }
+}
