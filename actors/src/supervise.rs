@@ -11,7 +11,7 @@ mod group;
 mod state;
 
 pub use child::{Child, ChildContext, ChildFactory, DRAIN_TIMEOUT};
-pub use group::{Group, member_name};
+pub use group::{Group, member_name, member_names};
 pub use state::{ChildStatus, SupervisorStatus};
 
 use crate::observe::{ActorFailure, Directory};

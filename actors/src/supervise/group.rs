@@ -50,6 +50,17 @@ impl Group {
     }
 }
 
+/// Returns a [`member_name`] for each key. Repeated ones get a number, such as `source[a#2]`.
+pub fn member_names(kind: &str, keys: impl IntoIterator<Item = String>) -> Vec<String> {
+    let mut names: Vec<String> = Vec::new();
+    for (key, number) in keys.into_iter().zip(1..) {
+        let name = member_name(kind, &key);
+        let is_taken = names.contains(&name);
+        names.push(if is_taken { member_name(kind, &format!("{key}#{number}")) } else { name });
+    }
+    names
+}
+
 /// Returns the name `kind[key]` of one of many children. Characters that have a meaning in paths or
 /// graphs are replaced.
 pub fn member_name(kind: &str, key: &str) -> String {

@@ -61,6 +61,8 @@ struct SourceCounters {
     rejected: BTreeMap<RejectReason, Counter>,
     programs: BTreeMap<String, Counter>,
     errors: Counter,
+    /// For a listener or stream: whether it is open, or the reason why not.
+    connection: Option<Result<(), String>>,
 }
 
 impl SourceCounters {
@@ -163,10 +165,18 @@ impl IngestStats {
         }
     }
 
-    /// Ends the warning about a source's last failure, because the source has recovered.
-    pub fn clear_error(&self, source: &str) {
-        bounded_entry(&mut lock(&self.sources), source, MAX_SOURCES).errors.warn_until =
-            Duration::ZERO;
+    /// Records that a listener or stream is open, which ends the warning about its last failure.
+    pub fn record_connected(&self, source: &str) {
+        let mut sources = lock(&self.sources);
+        let counters = bounded_entry(&mut sources, source, MAX_SOURCES);
+        (counters.errors.warn_until, counters.connection) = (Duration::ZERO, Some(Ok(())));
+    }
+
+    /// Like [`Self::record_error`], for a failure that leaves a listener or stream closed.
+    pub fn record_disconnected(&self, source: &str, error: &str) {
+        self.record_error(source, error);
+        bounded_entry(&mut lock(&self.sources), source, MAX_SOURCES).connection =
+            Some(Err(visible(error)));
     }
 }
 

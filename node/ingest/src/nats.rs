@@ -8,16 +8,17 @@ mod reader;
 pub use crate::adapters::nats::NatsConfig;
 
 use crate::gateway::Gateway;
-use actors::service::{Service, observe_state};
+use actors::mailbox::Inbox;
+use actors::service::Service;
+use actors::supervise::member_names;
 use reader::Reader;
 use serde::Serialize;
 use std::sync::Arc;
 use std::sync::atomic::AtomicU64;
-use tokio::task::JoinSet;
 
 /// The counters shown as the actor's state.
 #[derive(Debug, Default, Serialize)]
-struct NatsCounters {
+pub(crate) struct NatsCounters {
     messages: AtomicU64,
     events: AtomicU64,
     set_aside: AtomicU64,
@@ -30,26 +31,16 @@ pub struct NatsIngest {
 }
 
 impl NatsIngest {
-    /// Returns a service that reads the streams for the life of the node.
-    pub fn service(self) -> Service {
-        let (all, counts) = (Arc::new(self), Arc::<NatsCounters>::default());
-        let published = Arc::clone(&counts);
-        let service = Service::new("nats", move |_| {
-            let (all, counts) = (Arc::clone(&all), Arc::clone(&counts));
-            Box::pin(async move {
-                let mut readers = JoinSet::new();
-                for settings in all.streams.clone() {
-                    let (gateway, counts) = (Arc::clone(&all.gateway), Arc::clone(&counts));
-                    readers.spawn(Reader::new(settings, gateway, counts).run());
-                }
-                // A reader ends only by panicking. The supervisor then restarts all of them.
-                match readers.join_next().await {
-                    Some(ended) => Ok(ended?),
-                    None => std::future::pending().await,
-                }
+    /// Returns one actor per stream.
+    pub fn services(self) -> Vec<Service> {
+        let names = member_names("source", self.streams.iter().map(|it| it.stream.clone()));
+        let service = |(name, settings): (String, NatsConfig)| {
+            let (gateway, counts) = (Arc::clone(&self.gateway), Arc::<NatsCounters>::default());
+            Service::actor(name, &Inbox::new(), move |_| {
+                Reader::new(settings.clone(), Arc::clone(&gateway), Arc::clone(&counts))
             })
-        });
-        service.with_observer(observe_state(move || Arc::clone(&published)))
+        };
+        names.into_iter().zip(self.streams.clone()).map(service).collect()
     }
 }
 

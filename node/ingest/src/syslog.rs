@@ -6,7 +6,10 @@
 mod framing;
 
 use crate::gateway::{Gateway, IngestPosition, PushRequest};
-use actors::service::{Service, observe_state};
+use actors::behavior::{Behavior, Context, Handled};
+use actors::mailbox::{CreditedRef, Inbox};
+use actors::service::Service;
+use actors::supervise::member_names;
 use cluster::tcp::PeerListener;
 use cluster::transport::{BoxStream, Listener as _};
 use datapath::accounting::RejectReason;
@@ -22,7 +25,7 @@ use std::sync::atomic::AtomicU64;
 use std::sync::atomic::Ordering::Relaxed;
 use std::time::Duration;
 use tokio::io::{AsyncRead, AsyncReadExt as _};
-use tokio::sync::{Semaphore, mpsc};
+use tokio::sync::{Mutex, Semaphore, mpsc};
 use tokio::task::JoinSet;
 use tokio::time::{sleep, timeout};
 use tokio_rustls::TlsAcceptor;
@@ -97,35 +100,81 @@ pub struct SyslogIngest {
 }
 
 impl SyslogIngest {
-    /// Returns a service that listens for the life of the node.
-    pub fn service(self) -> Service {
-        let (all, counts) = (Arc::new(self), Arc::<SyslogCounters>::default());
-        let published = Arc::clone(&counts);
-        let service = Service::new("syslog", move |_| {
-            let (all, counts) = (Arc::clone(&all), Arc::clone(&counts));
-            Box::pin(async move {
-                let mut tasks = JoinSet::new();
-                for settings in all.listeners.clone() {
-                    let (queue, records) = mpsc::channel(MAX_QUEUED_CHUNKS);
-                    let listener = Arc::new(Listener {
-                        source: format!("syslog:{}", settings.listen),
-                        settings,
-                        gateway: Arc::clone(&all.gateway),
-                        counts: Arc::clone(&counts),
-                        queue,
-                    });
-                    tasks.spawn(Arc::clone(&listener).listen());
-                    tasks.spawn(listener.analyze(records));
-                }
-                // The tasks end only by panicking. The supervisor then restarts all listeners.
-                match tasks.join_next().await {
-                    Some(ended) => Ok(ended?),
-                    None => std::future::pending().await,
-                }
-            })
-        });
-        service.with_observer(observe_state(move || Arc::clone(&published)))
+    /// Returns one actor per listener.
+    pub fn services(self) -> Vec<Service> {
+        let names = member_names("source", self.listeners.iter().map(|it| it.listen.clone()));
+        let service = |(name, settings): (String, SyslogConfig)| {
+            let (inbox, (queue, chunks)) = (Inbox::new(), mpsc::channel(MAX_QUEUED_CHUNKS));
+            let position = IngestPosition::new("syslog");
+            let listener = Arc::new(Listener {
+                source: format!("syslog:{}", settings.listen),
+                settings,
+                gateway: Arc::clone(&self.gateway),
+                counts: Arc::default(),
+                queue,
+                backlog: Mutex::new(Backlog { chunks, batch: Vec::new(), position }),
+                // One message is being handled, and the other covers whatever arrives meanwhile.
+                mailbox: inbox.credited(2),
+            });
+            Service::actor(name, &inbox, move |_| SyslogSource(Arc::clone(&listener)))
+        };
+        names.into_iter().zip(self.listeners.clone()).map(service).collect()
     }
+}
+
+enum SyslogMessage {
+    /// Opens the socket.
+    Bind,
+    /// Analyzes the next batch of queued records.
+    Received,
+}
+
+/// The actor of one listener.
+struct SyslogSource(Arc<Listener>);
+
+impl Behavior for SyslogSource {
+    type Message = SyslogMessage;
+    type Status = Arc<SyslogCounters>;
+
+    fn start(&mut self, cx: &mut Context<SyslogMessage>) {
+        cx.schedule(Duration::ZERO, SyslogMessage::Bind);
+        // The previous incarnation may have left a backlog.
+        cx.run(async { SyslogMessage::Received });
+    }
+
+    async fn handle(&mut self, message: SyslogMessage, cx: &mut Context<SyslogMessage>) -> Handled {
+        let listener = &self.0;
+        match message {
+            SyslogMessage::Bind => match listener.bind().await {
+                Ok((socket, tls)) => drop(cx.spawn(Arc::clone(listener).listen(socket, tls))),
+                Err(error) => {
+                    let error = format!("cannot listen: {error}");
+                    listener.gateway.stats().record_disconnected(&listener.source, &error);
+                    cx.schedule(RETRY_DELAY, SyslogMessage::Bind);
+                }
+            },
+            SyslogMessage::Received => {
+                if listener.analyze_batch().await {
+                    // A full mailbox already holds the next message.
+                    let _full = listener.mailbox.try_send(SyslogMessage::Received);
+                }
+            }
+        }
+        Ok(())
+    }
+
+    fn status(&self) -> Arc<SyslogCounters> {
+        Arc::clone(&self.0.counts)
+    }
+}
+
+/// The records that were received but not yet analyzed. Senders cannot repeat them, so they survive
+/// a restart of the actor.
+struct Backlog {
+    chunks: mpsc::Receiver<Vec<u8>>,
+    /// The batch in progress. Only these records may be sent at `position` again.
+    batch: Vec<u8>,
+    position: IngestPosition,
 }
 
 struct Listener {
@@ -135,31 +184,39 @@ struct Listener {
     gateway: Arc<Gateway>,
     counts: Arc<SyslogCounters>,
     queue: mpsc::Sender<Vec<u8>>,
+    backlog: Mutex<Backlog>,
+    mailbox: CreditedRef<SyslogMessage>,
 }
 
 impl Listener {
-    /// Analyzes the queued records in the order of their arrival.
-    async fn analyze(self: Arc<Self>, mut queue: mpsc::Receiver<Vec<u8>>) {
+    /// Tries to analyze the oldest queued records. Returns whether any remain.
+    async fn analyze_batch(&self) -> bool {
         let (source, timezone) = (&*self.source, &self.settings.timezone);
-        let mut position = IngestPosition::new("syslog");
-        while let Some(mut batch) = queue.recv().await {
+        let Backlog { chunks, batch, position } = &mut *self.backlog.lock().await;
+        if batch.is_empty() {
             while batch.len() < BATCH_BYTES
-                && let Ok(more) = queue.try_recv()
+                && let Ok(more) = chunks.try_recv()
             {
                 batch.extend(more);
             }
-            let request =
-                PushRequest { source, records: &batch, timezone, durability: Durability::Local };
-            let outcome = loop {
-                match self.gateway.append(request, &position, &mut |_, _| ()).await {
-                    Ok(outcome) => break outcome,
-                    Err(error) => tracing::warn!(source, %error, "ingest delayed"),
-                }
+        }
+        if batch.is_empty() {
+            return false;
+        }
+        let request =
+            PushRequest { source, records: batch, timezone, durability: Durability::Local };
+        match self.gateway.append(request, position, &mut |_, _| ()).await {
+            Ok(outcome) => {
+                self.counts.events.fetch_add(outcome.counts.events, Relaxed);
+                self.counts.set_aside.fetch_add(outcome.counts.quarantined, Relaxed);
+                (*batch, *position) = (Vec::new(), outcome.end);
+                !chunks.is_empty()
+            }
+            Err(error) => {
+                tracing::warn!(source, %error, "ingest delayed");
                 sleep(RETRY_DELAY).await;
-            };
-            self.counts.events.fetch_add(outcome.counts.events, Relaxed);
-            self.counts.set_aside.fetch_add(outcome.counts.quarantined, Relaxed);
-            position = outcome.end;
+                true
+            }
         }
     }
 
@@ -167,18 +224,14 @@ impl Listener {
         self.gateway.stats().record_error(&self.source, error);
     }
 
-    async fn listen(self: Arc<Self>) {
-        let (mut socket, tls) = loop {
-            let socket =
-                PeerListener::bind(&self.settings.listen).await.map_err(|error| error.to_string());
-            let tls = self.settings.tls().map_err(|error| error.to_string());
-            match socket.and_then(|socket| Ok((socket, tls?))) {
-                Ok(ready) => break ready,
-                Err(error) => self.report(&format!("cannot listen: {error}")),
-            }
-            sleep(RETRY_DELAY).await;
-        };
-        self.gateway.stats().clear_error(&self.source);
+    async fn bind(&self) -> Result<(PeerListener, Option<TlsAcceptor>), String> {
+        let socket =
+            PeerListener::bind(&self.settings.listen).await.map_err(|it| it.to_string())?;
+        Ok((socket, self.settings.tls().map_err(|error| error.to_string())?))
+    }
+
+    async fn listen(self: Arc<Self>, mut socket: PeerListener, tls: Option<TlsAcceptor>) {
+        self.gateway.stats().record_connected(&self.source);
         tracing::info!(target: "logs", address = self.settings.listen, "listening for syslog");
         let (permits, mut open) = (Arc::new(Semaphore::new(MAX_CONNECTIONS)), JoinSet::new());
         loop {
@@ -236,7 +289,11 @@ impl Listener {
             self.counts.too_long.fetch_add(too_long, Relaxed);
             let example = "a syslog message exceeds 64 KiB";
             stats.reject(source, RejectReason::Oversized, too_long, example);
-            if !records.is_empty() && self.queue.send(records).await.is_err() || read == 0 {
+            // The queue cannot close, because `self` owns the receiver.
+            if !records.is_empty() && self.queue.send(records).await.is_ok() {
+                let _full = self.mailbox.try_send(SyslogMessage::Received);
+            }
+            if read == 0 {
                 return;
             }
         }

@@ -2,22 +2,23 @@
 
 use super::{Error, LogShipper, ShipperConfig};
 use crate::adapters::positions::PositionStore;
+use actors::behavior::{Behavior, Context, Handled};
+use actors::mailbox::Inbox;
 use actors::service::Service;
+use actors::supervise::member_names;
 use admin::ClusterClient;
 use cluster::transport::Transport;
 use datapath::accounting::IngestStats;
 use datapath::message::Durability;
-use futures_util::future::join_all;
 use host::clock::set_reference_date;
 use host::timezone::Timezone;
 use host::{Clock as _, InputLocation, SystemClock, WalkProblem, walk_followable};
 use parsers::DecoderOptions;
+use serde::Serialize;
 use std::path::PathBuf;
-use std::pin::pin;
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::sync::watch;
-use tokio::time::sleep;
 
 /// The time without an acknowledgement after which a warning is logged.
 const ACK_TIMEOUT: Duration = Duration::from_secs(60);
@@ -41,31 +42,31 @@ pub struct LogFollowService {
 }
 
 impl LogFollowService {
-    /// Returns a service that follows the logs for the life of the node, despite errors in them.
-    pub fn service(self) -> Service {
-        Service::new("logs", move |_| {
-            let all = self.clone();
-            Box::pin(async move {
-                let mut zones: Vec<&Timezone> = Vec::new();
-                for (_, zone) in &all.paths {
-                    if !zones.contains(&zone) {
-                        zones.push(zone);
-                    }
-                }
-                join_all(zones.into_iter().map(|zone| all.follow_forever(zone))).await;
-                // There are no logs to follow.
-                std::future::pending().await
-            })
-        })
-    }
-
-    async fn follow_forever(&self, zone: &Timezone) {
-        loop {
-            if let Err(error) = self.follow(zone).await {
-                self.stats.record_error(&self.source, &format!("cannot follow logs: {error}"));
+    /// Returns one actor per time zone. The logs of a zone are merged by time, so they are one
+    /// source.
+    pub fn services(self) -> Vec<Service> {
+        let mut zones: Vec<&(PathBuf, Timezone)> = Vec::new();
+        for entry in &self.paths {
+            if zones.iter().all(|(_, zone)| *zone != entry.1) {
+                zones.push(entry);
             }
-            sleep(RESCAN_INTERVAL).await;
         }
+        let first_file = |(path, _): &&(PathBuf, Timezone)| {
+            path.file_name().unwrap_or_default().to_string_lossy().into_owned()
+        };
+        let service = |(name, (_, zone)): (String, &&(PathBuf, Timezone))| {
+            let (logs, zone) = (self.clone(), zone.clone());
+            Service::actor(name, &Inbox::new(), move |_| LogSource {
+                logs: logs.clone(),
+                zone: zone.clone(),
+                following: None,
+            })
+        };
+        member_names("source", zones.iter().map(first_file))
+            .into_iter()
+            .zip(&zones)
+            .map(service)
+            .collect()
     }
 
     /// Returns the existing logs of a time zone, and the problems with any others.
@@ -75,8 +76,8 @@ impl LogFollowService {
         (found.inputs.into_iter().map(|input| input.location).collect(), found.problems)
     }
 
-    /// Follows the existing logs of a time zone, until others appear or its offset changes.
-    async fn follow(&self, zone: &Timezone) -> Result<(), Error> {
+    /// Starts to follow the existing logs of a time zone.
+    fn follow(&self, zone: &Timezone, cx: &mut Context<LogMessage>) -> Following {
         let (inputs, problems) = self.logs(zone);
         for problem in problems {
             tracing::warn!(%problem, "cannot follow a log");
@@ -108,16 +109,69 @@ impl LogFollowService {
         let (stop, stopped) = watch::channel(false);
         let shipper =
             LogShipper::new(cluster, PositionStore::load(self.positions_dir.clone()), settings);
-        let mut shipper = pin!(shipper.run(inputs.clone(), stopped, |_| {}));
-        loop {
-            tokio::select! {
-                done = &mut shipper => return done.map(drop),
-                () = sleep(RESCAN_INTERVAL) => {}
+        let followed = inputs.clone();
+        cx.run(
+            async move { LogMessage::Ended(shipper.run(followed, stopped, |_| {}).await.err()) },
+        );
+        Following { inputs, offset, stop }
+    }
+}
+
+enum LogMessage {
+    /// Starts following, or stops it if other logs have appeared or the zone's offset has changed.
+    Rescan,
+    Ended(Option<Error>),
+}
+
+struct Following {
+    inputs: Vec<InputLocation>,
+    /// The zone's offset from UTC, in seconds.
+    offset: i32,
+    stop: watch::Sender<bool>,
+}
+
+/// The actor that follows the logs of one time zone, despite errors in them.
+struct LogSource {
+    logs: LogFollowService,
+    zone: Timezone,
+    following: Option<Following>,
+}
+
+#[derive(Clone, Serialize)]
+struct LogSourceStatus {
+    files: usize,
+}
+
+impl Behavior for LogSource {
+    type Message = LogMessage;
+    type Status = LogSourceStatus;
+
+    fn start(&mut self, cx: &mut Context<LogMessage>) {
+        cx.schedule(Duration::ZERO, LogMessage::Rescan);
+    }
+
+    async fn handle(&mut self, message: LogMessage, cx: &mut Context<LogMessage>) -> Handled {
+        let Self { logs, zone, following } = self;
+        match (message, &*following) {
+            (LogMessage::Rescan, None) => *following = Some(logs.follow(zone, cx)),
+            (LogMessage::Rescan, Some(Following { inputs, offset, stop })) => {
+                let has_new = logs.logs(zone).0.iter().any(|input| !inputs.contains(input));
+                if has_new || zone.offset_at(SystemClock::start().wall()) != *offset {
+                    stop.send_replace(true);
+                }
             }
-            let has_new = self.logs(zone).0.iter().any(|input| !inputs.contains(input));
-            if has_new || zone.offset_at(clock.wall()) != offset {
-                stop.send_replace(true);
+            (LogMessage::Ended(error), _) => {
+                *following = None;
+                if let Some(error) = error {
+                    logs.stats.record_error(&logs.source, &format!("cannot follow logs: {error}"));
+                }
             }
         }
+        cx.schedule(RESCAN_INTERVAL, LogMessage::Rescan);
+        Ok(())
+    }
+
+    fn status(&self) -> LogSourceStatus {
+        LogSourceStatus { files: self.following.as_ref().map_or(0, |it| it.inputs.len()) }
     }
 }

@@ -17,9 +17,8 @@ const MAX_BATCH_MESSAGES: usize = 1_000;
 /// The total size of those messages.
 const MAX_BATCH_BYTES: usize = 8 << 20;
 
-/// The time a pull request stays open at the server. The server sends heartbeats meanwhile.
-const PULL_EXPIRY: Duration = Duration::from_secs(30);
-const HEARTBEAT_INTERVAL: Duration = Duration::from_secs(3);
+/// The time a pull request stays open at the server. It bounds the delay of a suspension.
+const PULL_EXPIRY: Duration = Duration::from_secs(2);
 
 /// The silence after which a pull request is considered lost with its server.
 const IDLE_TIMEOUT: Duration = Duration::from_secs(8);
@@ -125,7 +124,7 @@ impl Consumer {
         Ok(Self { client, stream: stream.clone(), next, inbox, messages, pulls: 0 })
     }
 
-    /// Waits for the next messages.
+    /// Returns the next messages, or none if none arrive within [`PULL_EXPIRY`].
     ///
     /// No pull request stays open afterwards. Otherwise messages would wait here unnoticed while
     /// the caller is busy, and the server would deliver them a second time. Fails if the connection
@@ -134,20 +133,16 @@ impl Consumer {
         let available =
             json!({ "batch": MAX_BATCH_MESSAGES, "max_bytes": MAX_BATCH_BYTES, "no_wait": true });
         // Without `max_bytes`, so that a larger message cannot block the stream.
-        let first = json!({
-            "batch": 1, "expires": PULL_EXPIRY.as_nanos() as u64,
-            "idle_heartbeat": HEARTBEAT_INTERVAL.as_nanos() as u64,
-        });
-        loop {
-            for (request, count) in [(&available, MAX_BATCH_MESSAGES), (&first, 1)] {
-                let mut messages = Vec::new();
-                let result = self.pull(request, count, &mut messages).await;
-                if !messages.is_empty() {
-                    return Ok(without_duplicates(messages));
-                }
-                result?;
+        let first = json!({ "batch": 1, "expires": PULL_EXPIRY.as_nanos() as u64 });
+        for (request, count) in [(&available, MAX_BATCH_MESSAGES), (&first, 1)] {
+            let mut messages = Vec::new();
+            let result = self.pull(request, count, &mut messages).await;
+            if !messages.is_empty() {
+                return Ok(without_duplicates(messages));
             }
+            result?;
         }
+        Ok(Vec::new())
     }
 
     async fn pull(
@@ -167,7 +162,6 @@ impl Consumer {
             match message.status {
                 None | Some(StatusCode::OK) => messages.push(NatsMessage(message)),
                 Some(_) if message.subject.as_str() != reply => {}
-                Some(StatusCode::IDLE_HEARTBEAT) => {}
                 Some(StatusCode::NOT_FOUND | StatusCode::TIMEOUT) => break,
                 // Status 409 also marks the regular end of a batch.
                 Some(_) if description.contains("MaxBytes") => break,

@@ -8,6 +8,7 @@
 use super::{NatsConfig, NatsCounters};
 use crate::adapters::nats::{Consumer, MessageId, NatsMessage};
 use crate::gateway::{Gateway, IngestPosition, PENDING_LIFETIME, PushRequest};
+use actors::behavior::{Behavior, Context, Handled};
 use datapath::message::Durability;
 use datapath::registers::WaitFor;
 use serde::{Deserialize, Serialize};
@@ -32,6 +33,14 @@ struct Batch {
     messages: Vec<(MessageId, usize)>,
 }
 
+pub(super) enum NatsSourceMessage {
+    Connect,
+    /// Pulls, analyzes and acknowledges one batch. A suspension never separates these steps, so
+    /// the actor holds no message that the server may meanwhile give to another node.
+    Pull(Box<Consumer>),
+}
+
+/// The actor of one stream.
 pub(super) struct Reader {
     settings: NatsConfig,
     gateway: Arc<Gateway>,
@@ -56,40 +65,36 @@ impl Reader {
         Self { settings, gateway, counts, source, position, completed: VecDeque::new() }
     }
 
-    /// Reads the stream forever, and reconnects after errors.
-    pub async fn run(mut self) {
-        loop {
-            let Err(error) = self.read().await;
-            let error = format!("cannot read from {}: {error}", self.settings.display_address());
-            self.gateway.stats().record_error(&self.source, &error);
-            sleep(RETRY_INTERVAL).await;
-        }
-    }
-
-    async fn read(&mut self) -> Result<std::convert::Infallible, String> {
-        let mut consumer = Consumer::open(&self.settings).await?;
-        self.gateway.stats().clear_error(&self.source);
+    async fn connect(&self) -> Result<Box<Consumer>, String> {
+        let consumer = Consumer::open(&self.settings).await?;
+        self.gateway.stats().record_connected(&self.source);
         let (stream, server) = (&self.settings.stream, self.settings.display_address());
         tracing::info!(target: "logs", stream, server, "reading NATS stream");
-        loop {
-            let messages = consumer.next().await?;
-            let keep_alive = async {
-                let mut ticks = interval(PROGRESS_INTERVAL);
-                ticks.tick().await;
-                loop {
-                    ticks.tick().await;
-                    consumer.extend(&messages).await;
-                }
-            };
-            tokio::select! {
-                () = self.process(&consumer, &messages) => {}
-                () = keep_alive => {}
-            }
-            // The register of a stream holds its last batch, which must stay if it may come again.
-            if !consumer.acknowledge(&messages).await {
-                self.position = IngestPosition::new(&self.source);
-            }
+        Ok(Box::new(consumer))
+    }
+
+    async fn pull(&mut self, mut consumer: Box<Consumer>) -> Result<Box<Consumer>, String> {
+        let messages = consumer.next().await?;
+        if messages.is_empty() {
+            return Ok(consumer);
         }
+        let keep_alive = async {
+            let mut ticks = interval(PROGRESS_INTERVAL);
+            ticks.tick().await;
+            loop {
+                ticks.tick().await;
+                consumer.extend(&messages).await;
+            }
+        };
+        tokio::select! {
+            () = self.process(&consumer, &messages) => {}
+            () = keep_alive => {}
+        }
+        // The register of a stream holds its last batch, which must stay if it may come again.
+        if !consumer.acknowledge(&messages).await {
+            self.position = IngestPosition::new(&self.source);
+        }
+        Ok(consumer)
     }
 
     async fn process(&mut self, consumer: &Consumer, messages: &[NatsMessage]) {
@@ -180,6 +185,36 @@ impl Reader {
 
     fn register_prefix(&self) -> String {
         format!("nats/{}/{}/", self.settings.stream, self.settings.consumer)
+    }
+}
+
+impl Behavior for Reader {
+    type Message = NatsSourceMessage;
+    type Status = Arc<NatsCounters>;
+
+    fn start(&mut self, cx: &mut Context<NatsSourceMessage>) {
+        cx.schedule(Duration::ZERO, NatsSourceMessage::Connect);
+    }
+
+    async fn handle(&mut self, message: Self::Message, cx: &mut Context<Self::Message>) -> Handled {
+        let consumer = match message {
+            NatsSourceMessage::Connect => self.connect().await,
+            NatsSourceMessage::Pull(consumer) => self.pull(consumer).await,
+        };
+        match consumer {
+            Ok(consumer) => drop(cx.run(async { NatsSourceMessage::Pull(consumer) })),
+            Err(error) => {
+                let error =
+                    format!("cannot read from {}: {error}", self.settings.display_address());
+                self.gateway.stats().record_disconnected(&self.source, &error);
+                cx.schedule(RETRY_INTERVAL, NatsSourceMessage::Connect);
+            }
+        }
+        Ok(())
+    }
+
+    fn status(&self) -> Arc<NatsCounters> {
+        Arc::clone(&self.counts)
     }
 }
 
