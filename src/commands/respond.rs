@@ -5,8 +5,8 @@ use admin::CommitOutcome;
 use anyhow::{Context, Result};
 use clap::{Args, Subcommand};
 use respond::message::{
-    AnswerKind, AnswerRequest, PlaybookPlan, PlaybookProposal, RunDetail, RunSummary,
-    StartRunRequest,
+    AnswerKind, AnswerRequest, PlaybookPlan, PlaybookProposal, QueuedResponse, RunDetail,
+    RunSummary, StartRunRequest,
 };
 use serde_json::json;
 use std::fmt::Write as _;
@@ -22,6 +22,7 @@ Examples:
   watchfire playbook sample block-address > block.json
   watchfire playbook publish block.json && watchfire playbook activate \"block address\" 1
   watchfire respond propose ID                            recommend playbooks for a finding
+  watchfire respond queue --hours 4                       order the responses for four hours
   watchfire respond plan \"block address\" --finding ID   preview the actions
   watchfire respond run \"block address\" --finding ID
   watchfire respond list                 list runs and pending approvals
@@ -40,6 +41,14 @@ pub enum RespondCommand {
     Propose {
         /// Finding ID
         finding: String,
+        #[command(flatten)]
+        common: ClusterArgs,
+    },
+    /// Order the proposed responses to all open findings for the available analyst hours
+    Queue {
+        /// Available analyst hours
+        #[arg(long, default_value_t = 8.0)]
+        hours: f64,
         #[command(flatten)]
         common: ClusterArgs,
     },
@@ -133,6 +142,7 @@ pub async fn run(command: &RespondCommand) -> Result<()> {
     match command {
         RespondCommand::Setup(args) => setup(args).await,
         RespondCommand::Propose { finding, common } => propose(finding, common).await,
+        RespondCommand::Queue { hours, common } => queue(*hours, common).await,
         RespondCommand::Plan(args) => plan(args).await,
         RespondCommand::Run(args) => start(args).await,
         RespondCommand::List(common) => list(common).await,
@@ -194,6 +204,32 @@ async fn propose(finding: &str, common: &ClusterArgs) -> Result<()> {
             true => "no active playbooks; see `watchfire playbook sample --help`".into(),
             false => all.iter().map(one).collect::<String>() + &next.unwrap_or_default(),
         }
+    })
+}
+
+async fn queue(hours: f64, common: &ClusterArgs) -> Result<()> {
+    let queue = common.open()?.response_queue(hours).await?;
+    emit(common.output, &json!(queue), || {
+        let line = |it: &QueuedResponse| {
+            let QueuedResponse { finding, severity, hours, .. } = it;
+            let (entity, playbook) = (visible(&it.entity), visible(&it.playbook));
+            let success = 100.0 * it.success;
+            format!("\n  {finding} {severity:8} {entity:24} {playbook} ({success:.0}%, {hours} h)")
+        };
+        let mut text =
+            format!("scheduled, {:.2} of {hours} analyst hours:", queue.allocated_hours());
+        text.extend(queue.scheduled.iter().map(line));
+        if !queue.deferred.is_empty() {
+            text += "\ndeferred for lack of hours:";
+            text.extend(queue.deferred.iter().map(line));
+        }
+        for (count, label) in [
+            (queue.without_playbook, "open findings without a suitable playbook"),
+            (queue.omitted, "less urgent findings that were not considered"),
+        ] {
+            text.extend((count > 0).then(|| format!("\n{label}: {count}")));
+        }
+        text
     })
 }
 

@@ -4,6 +4,7 @@
 //! The probability starts at the author's estimate and is updated with the outcomes of earlier
 //! runs. Selection is purely greedy, because exploration lost more than it gained in simulations.
 
+mod allocation;
 mod candidate;
 mod duration;
 mod experience;
@@ -12,6 +13,7 @@ mod simulation_tests;
 #[cfg(test)]
 mod tests;
 
+pub use allocation::{ResponseOption, allocate};
 pub use candidate::{AuthorEstimates, Candidate};
 pub use duration::DurationEstimate;
 pub use experience::{Experience, OutcomeRecord, SuccessEstimate};

@@ -10,7 +10,8 @@ use pipeline::adapters::documents::RESPONSE_CONFIG;
 use respond::ResponseService;
 use respond::message::{
     AnswerRequest, ComparisonArm, PlaybookPlan, PlaybookProposal, PlaybookRequest,
-    PlaybookResponse, ReplayReport, ReplayRequest, RunDetail, RunSummary, StartRunRequest,
+    PlaybookResponse, ReplayReport, ReplayRequest, ResponseQueue, RunDetail, RunSummary,
+    StartRunRequest,
 };
 
 /// These operations fail with [`Error::Declined`] if the run, finding, prompt or active playbook
@@ -60,6 +61,18 @@ impl ClusterClient {
     pub async fn proposals(&self, finding: &str) -> Result<Vec<PlaybookProposal>, Error> {
         match self.playbook_request(&PlaybookRequest::Propose(finding.to_owned())).await? {
             PlaybookResponse::Proposals(proposals) => Ok(proposals),
+            other => unexpected(&other),
+        }
+    }
+
+    /// Orders the proposed responses to the open findings for this many analyst hours.
+    pub async fn response_queue(&self, hours: f64) -> Result<ResponseQueue, Error> {
+        // JSON cannot carry these.
+        if !hours.is_finite() {
+            return Err(Error::Declined("the analyst hours must be a finite number".into()));
+        }
+        match self.playbook_request(&PlaybookRequest::Queue(hours)).await? {
+            PlaybookResponse::Queue(queue) => Ok(queue),
             other => unexpected(&other),
         }
     }

@@ -569,6 +569,7 @@ fn learning_and_response_routes() -> OpenApiRouter<Arc<ApiState>> {
         .routes(routes!(learning::custom_scoring))
         .routes(routes!(responses::runs, responses::begin_run))
         .routes(routes!(responses::proposals))
+        .routes(routes!(responses::response_queue))
         .routes(routes!(responses::plan))
         .routes(routes!(responses::replay_playbook))
         .routes(routes!(responses::stop_all))

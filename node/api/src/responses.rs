@@ -8,8 +8,8 @@ use axum::http::StatusCode;
 use axum::{Extension, Json};
 use coordination::control_log::access::AuthenticatedCaller;
 use respond::message::{
-    AnswerRequest, PlaybookPlan, PlaybookProposal, ReplayReport, ReplayRequest, RunDetail,
-    RunSummary, StartRunRequest,
+    AnswerRequest, PlaybookPlan, PlaybookProposal, ReplayReport, ReplayRequest, ResponseQueue,
+    RunDetail, RunSummary, StartRunRequest,
 };
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
@@ -104,6 +104,32 @@ pub async fn proposals(
 ) -> Result<Json<ProposalList>, Problem> {
     let proposals = api.cluster()?.proposals(&query.finding).await.map_err(not_found)?;
     Ok(Json(ProposalList { proposals }))
+}
+
+/// The analysts' capacity.
+#[derive(Deserialize, IntoParams)]
+pub struct QueueQuery {
+    /// The available analyst hours.
+    hours: f64,
+}
+
+/// Order the proposed responses for the available analyst hours
+///
+/// Chooses at most one playbook for each open finding, so that the expected benefit is greatest.
+/// No run is started.
+#[utoipa::path(
+    get,
+    path = "/api/v1/responses/queue",
+    tag = "responses",
+    params(QueueQuery),
+    responses((status = 200, description = "The ordered responses.", body = ResponseQueue)),
+    extensions(("x-permission" = json!("*:read"))),
+)]
+pub async fn response_queue(
+    api: SharedState,
+    Query(query): Query<QueueQuery>,
+) -> Result<Json<ResponseQueue>, Problem> {
+    Ok(Json(api.cluster()?.response_queue(query.hours).await?))
 }
 
 /// Dry-run a playbook

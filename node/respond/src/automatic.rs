@@ -1,6 +1,7 @@
 //! Starts playbooks automatically for new findings, as the site has configured.
 
 use super::cache::ActivePlaybook;
+use super::config::{AutomaticRule, BEST, DEFAULT_MIN_SUCCESS};
 use super::message::{RunSummary, StartRunRequest};
 use super::{RETRY_DELAY, ResponseService};
 use actors::losses::Loss;
@@ -68,26 +69,56 @@ impl ResponseService {
         let playbooks = self.active_playbooks().await;
         for automatic in config.automatic.iter().filter(|rule| rule.applies_to(record)) {
             let name = automatic.arm(record.entity.id());
-            let Some(active) = playbooks.iter().find(|candidate| *candidate.name == *name) else {
-                tracing::warn!(playbook = name, "automatic playbook has no active version");
-                self.deps.losses.record(Loss::AutomaticResponseFailed, 1);
+            // The ID names the rule's choice, so a new ranking cannot start a second playbook.
+            let id = format!("{}-{}", record.id, &blake3::hash(name.as_bytes()).to_hex()[..8]);
+            if self.version(&id).is_some() {
                 continue;
+            }
+            let active = match playbooks.iter().find(|candidate| *candidate.name == *name) {
+                Some(active) => Ok(Some(active.clone())),
+                None if name == BEST => self.select(record, automatic).await,
+                None => Err("the playbook has no active version".into()),
             };
-            self.start_once(record.id, active, automatic.approval).await;
+            match active {
+                Ok(Some(active)) => {
+                    self.start_once(id, record.id, &active, automatic.approval).await
+                }
+                Ok(None) => {
+                    tracing::info!(finding = %record.id, "no playbook reaches `min_success`")
+                }
+                Err(reason) => {
+                    tracing::warn!(playbook = name, reason, "automatic response failed");
+                    self.deps.losses.record(Loss::AutomaticResponseFailed, 1);
+                }
+            }
         }
+    }
+
+    /// Returns the highest-ranked playbook that can run and is likely enough to succeed.
+    async fn select(
+        &self,
+        record: &ReplicatedFinding,
+        rule: &AutomaticRule,
+    ) -> Result<Option<ActivePlaybook>, String> {
+        let min_success = rule.min_success.unwrap_or(DEFAULT_MIN_SUCCESS);
+        for ranking in self.rank(vec![self.case(record)]).await?.into_iter().flatten() {
+            if ranking.ranked.odds.is_ok_and(|odds| odds.chance.mean >= min_success)
+                && self.can_run(&ranking.active, record.id).await
+            {
+                return Ok(Some(ranking.active));
+            }
+        }
+        Ok(None)
     }
 
     /// Starts a playbook for a finding. The run ID is deterministic, so this is idempotent.
     async fn start_once(
         self: &Arc<Self>,
+        id: String,
         finding: FindingId,
         active: &ActivePlaybook,
         approval: bool,
     ) {
-        let id = format!("{finding}-{}", &blake3::hash(active.name.as_bytes()).to_hex()[..8]);
-        if self.runs().contains_key(&*id) {
-            return;
-        }
         let hour_ago = self.deps.clock.wall().plus_secs(-MAX_FINDING_AGE_SECS);
         let is_recent =
             |run: &RunSummary| run.by == AUTOMATIC_INITIATOR && run.started > time(hour_ago);

@@ -9,6 +9,12 @@ use response::selection::Criticality;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
+/// Stands for the playbook that the selector ranks highest, unless a playbook has this name.
+pub const BEST: &str = "best";
+
+/// The default of `min_success`: a playbook must be more likely to succeed than to fail.
+pub const DEFAULT_MIN_SUCCESS: f64 = 0.5;
+
 /// The contents of `response.toml`.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
@@ -26,8 +32,11 @@ pub struct ResponseConfig {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct AutomaticRule {
-    /// Name of the playbook. Its active version is run.
+    /// Name of the playbook, whose active version is run, or [`BEST`].
     pub playbook: String,
+    /// With [`BEST`], the lowest estimated success probability at which a playbook starts.
+    #[serde(default)]
+    pub min_success: Option<f64>,
     /// The playbook that half of all entities get instead, for an A/B test of success rates.
     #[serde(default)]
     pub against: Option<String>,
@@ -60,6 +69,7 @@ impl ResponseConfig {
         }
         for automatic in &config.automatic {
             automatic.severity()?;
+            automatic.check_min_success()?;
             let known = FindingClass::ALL.map(|class| class.name());
             if let Some(name) =
                 automatic.classes.iter().find(|name| !known.contains(&name.as_str()))
@@ -88,6 +98,18 @@ impl AutomaticRule {
         found.ok_or_else(|| {
             format!("invalid severity {:?}: use medium, high or critical", self.severity)
         })
+    }
+
+    fn check_min_success(&self) -> Result<(), String> {
+        match self.min_success {
+            Some(_) if self.playbook != BEST && self.against.as_deref() != Some(BEST) => {
+                Err(format!("`min_success` requires playbook = \"{BEST}\""))
+            }
+            Some(value) if !(0.0..=1.0).contains(&value) => {
+                Err(format!("`min_success` must be a probability from 0 to 1, not {value}"))
+            }
+            _ => Ok(()),
+        }
     }
 
     /// Returns the playbook for an entity. The assignment is stable, so that neither playbook

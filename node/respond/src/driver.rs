@@ -1,21 +1,25 @@
-//! Drives a run while this node owns it. Progress is committed before any effect is performed.
+//! The actor that drives a run while this node owns it. Progress is committed before any effect is
+//! performed, so a restarted actor resumes from the control log.
 
 use super::executor::{ActionContext, ActionResult};
 use super::stored::{Error, StoredRun};
 use super::{POLL_INTERVAL, RETRY_DELAY, ResponseService};
-use domain::Timestamp;
+use actors::behavior::{Behavior, Context, Handled};
+use cluster::trace;
+use domain::{Text, Timestamp};
 use response::action_request::{ActionKey, ActionRequest};
 use response::run::{RunEffect, RunInput, Undo};
 use response::safety::{EffectBudget, SafetyPolicy};
+use serde::Serialize;
 use std::collections::BTreeSet;
 use std::sync::Arc;
-use tokio::task::JoinSet;
 use tokio::time::sleep;
+use tracing::{Instrument as _, Span, info_span};
 
 /// The actions and undos in flight for a run.
 #[derive(Default)]
 struct InFlight {
-    tasks: JoinSet<((ActionKey, bool), ActionResult)>,
+    /// Each key with whether it is an undo.
     keys: BTreeSet<(ActionKey, bool)>,
     wake: Option<Timestamp>,
 }
@@ -42,109 +46,157 @@ struct PendingWork {
     undoing: Vec<(Undo, bool)>,
 }
 
-impl ResponseService {
-    /// Drives a run until it ends or moves to another node.
-    pub(super) async fn drive(self: &Arc<Self>, id: &str) {
-        let restarted = || ActionResult::from(RunInput::Restarted);
-        let (mut in_flight, mut next_result) = (InFlight::default(), Some(restarted()));
-        // The last version processed here, and whether actions are on hold until responses resume.
-        let (mut last_version, mut held) = (None, false);
-        while self.owns(id) {
-            let Some(version) = self.version(id) else { return };
-            let Some(mut result) = next_result.take() else {
-                // A user changed the run, or the held actions may proceed.
-                let is_new = last_version != Some(version) || held && self.can_act();
-                next_result =
-                    if is_new { Some(restarted()) } else { self.next_event(&mut in_flight).await };
-                continue;
-            };
-            let mut stored = match self.load(id) {
-                Some((_, Ok(stored))) => stored,
-                Some((_, Err(reason))) => {
-                    tracing::error!(run = id, %reason, "cannot decode playbook run");
-                    return sleep(RETRY_DELAY).await;
-                }
-                None => return,
-            };
-            // Otherwise a concurrent user change may have produced effects not seen here.
-            let is_current = last_version == Some(version) || result.input == RunInput::Restarted;
-            let before = stored.clone();
-            if let RunInput::Done { key, .. } = &result.input {
-                stored.effects.insert(key.clone(), result.effects.clone());
-            }
-            let now = self.deps.clock.wall();
-            let effects = match result.input {
-                // No in-flight work was lost, so leave the deadlines unchanged.
-                RunInput::Restarted if !in_flight.has_lost(&stored) => resume(&mut stored, now),
-                _ => stored.run.step(now, result.input.clone()),
-            };
-            let budget_guard = self.budget_lock.lock().await;
-            held = !self.can_act() && !stored.run.is_stopping();
-            let work = match held {
-                true => PendingWork::default(),
-                false => self.claim_work(&mut stored, &effects, &in_flight, now),
-            };
-            let saved = match stored == before {
-                true => Ok(version),
-                false => self.save(Some(version), &stored).await,
-            };
-            drop(budget_guard);
-            match saved {
-                Ok(version) => last_version = is_current.then_some(version),
-                Err(error) => {
-                    match (error, &mut result.input) {
-                        (Error::Conflict, _) => sleep(POLL_INTERVAL / 10).await,
-                        // The action succeeded, but its output made the state too large.
-                        (Error::Refused(_), RunInput::Done { output, .. })
-                            if !output.is_empty() =>
-                        {
-                            output.clear();
-                        }
-                        (Error::Unavailable(reason) | Error::Refused(reason), _) => {
-                            tracing::warn!(run = id, %reason, "cannot save playbook run; retrying");
-                            sleep(RETRY_DELAY).await;
-                        }
-                    }
-                    // Apply the same input to the current state.
-                    next_result = Some(result);
-                    continue;
-                }
-            }
-            let is_over = stored.run.outcome().is_some() && work.actions.is_empty();
-            if is_over && in_flight.keys.is_empty() || !self.owns(id) {
-                return;
-            }
-            self.spawn_work(&stored, effects, work, &mut in_flight);
-        }
+pub(super) enum RunMessage {
+    /// Checks for a change by a user, a deadline or the loss of the lease.
+    Poll,
+    /// An action or undo has ended.
+    Finished((ActionKey, bool), ActionResult),
+}
+
+#[derive(Clone, Serialize)]
+pub(super) struct RunStatus {
+    version: Option<u64>,
+    actions_in_flight: usize,
+    is_held: bool,
+}
+
+pub(super) struct RunActor {
+    service: Arc<ResponseService>,
+    id: Text,
+    in_flight: InFlight,
+    /// The last version processed here.
+    version: Option<u64>,
+    /// Whether actions are on hold until responses resume.
+    is_held: bool,
+}
+
+impl Behavior for RunActor {
+    type Message = RunMessage;
+    type Status = RunStatus;
+
+    fn start(&mut self, cx: &mut Context<RunMessage>) {
+        cx.inbox().tick(POLL_INTERVAL, || RunMessage::Poll);
     }
 
+    async fn handle(&mut self, message: RunMessage, cx: &mut Context<RunMessage>) -> Handled {
+        let mut next = match message {
+            RunMessage::Poll => None,
+            RunMessage::Finished(key, result) => {
+                self.in_flight.keys.remove(&key);
+                Some(result)
+            }
+        };
+        while self.service.owns(&self.id)
+            && let Some(version) = self.service.version(&self.id)
+        {
+            if next.is_none() && !self.has_due_input(version) {
+                return Ok(());
+            }
+            let Some((version, stored)) = self.service.load(&self.id) else { break };
+            let stored = stored.map_err(|reason| format!("cannot decode the run: {reason}"))?;
+            let mut result = next.take().unwrap_or_else(|| self.take_due_input(version).into());
+            match self.step(version, stored, &result, cx).await {
+                Ok(true) => break,
+                Ok(false) => {}
+                Err(error) => {
+                    self.prepare_retry(error, &mut result).await;
+                    // Apply the same input to the current state.
+                    next = Some(result);
+                }
+            }
+        }
+        cx.stop();
+        Ok(())
+    }
+
+    fn status(&self) -> RunStatus {
+        let actions_in_flight = self.in_flight.keys.len();
+        RunStatus { version: self.version, actions_in_flight, is_held: self.is_held }
+    }
+}
+
+impl RunActor {
+    pub(super) fn new(service: Arc<ResponseService>, id: Text) -> Self {
+        Self { service, id, in_flight: InFlight::default(), version: None, is_held: false }
+    }
+
+    /// Returns whether a user has changed the run, or the held actions may proceed.
+    fn has_changed(&self, version: u64) -> bool {
+        self.version != Some(version) || self.is_held && self.service.can_act()
+    }
+
+    fn has_due_input(&self, version: u64) -> bool {
+        let now = self.service.deps.clock.wall();
+        self.has_changed(version) || self.in_flight.wake.is_some_and(|at| at <= now)
+    }
+
+    fn take_due_input(&mut self, version: u64) -> RunInput {
+        if self.has_changed(version) {
+            return RunInput::Restarted;
+        }
+        self.in_flight.wake = None;
+        RunInput::Woken
+    }
+
+    /// Applies an input, commits the run and starts its effects. Returns whether the run is over.
+    async fn step(
+        &mut self,
+        version: u64,
+        mut stored: StoredRun,
+        result: &ActionResult,
+        cx: &mut Context<RunMessage>,
+    ) -> Result<bool, Error> {
+        let (service, in_flight) = (&self.service, &mut self.in_flight);
+        // Otherwise a concurrent user change may have produced effects not seen here.
+        let is_current = self.version == Some(version) || result.input == RunInput::Restarted;
+        let before = stored.clone();
+        if let RunInput::Done { key, .. } = &result.input {
+            stored.effects.insert(key.clone(), result.effects.clone());
+        }
+        let now = service.deps.clock.wall();
+        let effects = match result.input {
+            // No in-flight work was lost, so leave the deadlines unchanged.
+            RunInput::Restarted if !in_flight.has_lost(&stored) => resume(&mut stored, now),
+            _ => stored.run.step(now, result.input.clone()),
+        };
+        let budget_guard = service.budget_lock.lock().await;
+        self.is_held = !service.can_act() && !stored.run.is_stopping();
+        let work = match self.is_held {
+            true => PendingWork::default(),
+            false => service.claim_work(&mut stored, &effects, in_flight, now),
+        };
+        let saved = match stored == before {
+            true => Ok(version),
+            false => service.save(Some(version), &stored).await,
+        };
+        drop(budget_guard);
+        self.version = is_current.then_some(saved?);
+        let is_over = stored.run.outcome().is_some() && work.actions.is_empty();
+        if is_over && in_flight.keys.is_empty() || !service.owns(&self.id) {
+            return Ok(true);
+        }
+        service.spawn_work(&stored, effects, work, in_flight, cx);
+        Ok(false)
+    }
+
+    async fn prepare_retry(&self, error: Error, result: &mut ActionResult) {
+        match (error, &mut result.input) {
+            (Error::Conflict, _) => sleep(POLL_INTERVAL / 10).await,
+            // The action succeeded, but its output made the state too large.
+            (Error::Refused(_), RunInput::Done { output, .. }) if !output.is_empty() => {
+                output.clear();
+            }
+            (Error::Unavailable(reason) | Error::Refused(reason), _) => {
+                tracing::warn!(run = %self.id, %reason, "cannot save playbook run; retrying");
+                sleep(RETRY_DELAY).await;
+            }
+        }
+    }
+}
+
+impl ResponseService {
     fn can_act(&self) -> bool {
         !self.is_halted() && self.config().is_some()
-    }
-
-    /// Waits up to one poll interval for an action result or a wake-up.
-    async fn next_event(&self, in_flight: &mut InFlight) -> Option<ActionResult> {
-        let now = self.deps.clock.wall();
-        if in_flight.wake.is_some_and(|at| at <= now) {
-            in_flight.wake = None;
-            return Some(RunInput::Woken.into());
-        }
-        tokio::select! {
-            Some(result) = in_flight.tasks.join_next() => match result {
-                Ok((key, result)) => {
-                    in_flight.keys.remove(&key);
-                    Some(result)
-                }
-                Err(error) => {
-                    // The failed action is unknown, so reissue all unanswered ones.
-                    tracing::error!(%error, "response action task failed");
-                    in_flight.tasks.shutdown().await;
-                    in_flight.keys.clear();
-                    Some(RunInput::Restarted.into())
-                }
-            },
-            () = sleep(POLL_INTERVAL) => None,
-        }
     }
 
     /// Selects the actions and undos that are not yet in flight, and records them in `stored`.
@@ -206,12 +258,26 @@ impl ResponseService {
         budget
     }
 
+    /// Returns the span of an action or its undo, within the trace of the run's finding.
+    fn step_span(&self, stored: &StoredRun, action: &ActionRequest, is_undo: bool) -> Span {
+        let span = info_span!(
+            target: trace::TARGET,
+            "playbook step",
+            playbook = stored.metadata.playbook,
+            run = stored.run.id(),
+            command = action.command.kind(),
+            is_undo,
+        );
+        self.deps.traces.adopt(span, stored.metadata.finding)
+    }
+
     fn spawn_work(
         self: &Arc<Self>,
         stored: &StoredRun,
         effects: Vec<RunEffect>,
         work: PendingWork,
         in_flight: &mut InFlight,
+        cx: &mut Context<RunMessage>,
     ) {
         let context = |is_undo| ActionContext {
             run: stored.run.id().into(),
@@ -222,12 +288,15 @@ impl ResponseService {
             let (service, key) = (Arc::clone(self), (action.key.clone(), false));
             let context = context(false);
             in_flight.keys.insert(key.clone());
-            in_flight.tasks.spawn(async move {
+            let span = self.step_span(stored, &action, false);
+            cx.run(async move {
                 let result = match is_retry {
-                    Ok(is_retry) => service.execute(&context, &action, is_retry).await,
+                    Ok(is_retry) => {
+                        service.execute(&context, &action, is_retry).instrument(span).await
+                    }
                     Err(reason) => RunInput::Failed { key: action.key, reason }.into(),
                 };
-                (key, result)
+                RunMessage::Finished(key, result)
             });
         }
         for (undo, is_retry) in work.undoing {
@@ -235,9 +304,11 @@ impl ResponseService {
             let (service, applied) = (Arc::clone(self), stored.effects.get(&key.0).cloned());
             let context = context(true);
             in_flight.keys.insert(key.clone());
-            in_flight.tasks.spawn(async move {
-                let applied = applied.unwrap_or_default();
-                (key, service.undo_action(&context, &undo, applied, is_retry).await.into())
+            let span = self.step_span(stored, &undo.action, true);
+            cx.run(async move {
+                let undoing =
+                    service.undo_action(&context, &undo, applied.unwrap_or_default(), is_retry);
+                RunMessage::Finished(key, undoing.instrument(span).await.into())
             });
         }
         for effect in effects {

@@ -2,13 +2,17 @@
 
 use super::{POLL_INTERVAL, ResponseService};
 use actors::losses::Loss;
+use cluster::trace::{self, TraceContext};
+use domain::lock;
 use response::action_request::{ActionKey, ActionRequest};
 use response::actions::{
-    ActionExecution, AppliedEffect, ExecutionMode, ExecutionStep, IoReply, SiteConfig,
+    ActionExecution, AppliedEffect, ExecutionMode, ExecutionStep, IoReply, IoRequest, SiteConfig,
+    redact_urls,
 };
 use response::run::{RunInput, Undo};
 use response::safety::EffectBudget;
 use tokio::time::sleep;
+use tracing::Span;
 
 /// Maximum agent output stored in variables, which limits the size of a run's state.
 const MAX_OUTPUT_BYTES: usize = 8 << 10;
@@ -117,16 +121,40 @@ impl ResponseService {
             while !self.owns(&context.run) {
                 sleep(POLL_INTERVAL).await;
             }
-            let request = match execution.step(reply.take(), site, &mut budget, now) {
+            let mut request = match execution.step(reply.take(), site, &mut budget, now) {
                 ExecutionStep::Request(request) => request,
-                end => return end,
+                end => {
+                    if let ExecutionStep::Failed(reason) | ExecutionStep::Unknown(reason) = &end {
+                        trace::record_error(&Span::current(), redact_urls(reason));
+                    }
+                    return end;
+                }
             };
+            if let (IoRequest::Http { headers, .. }, Some(trace)) =
+                (&mut request, TraceContext::current())
+            {
+                headers.push((trace::HEADER.into(), trace.to_string()));
+            }
             if request.is_mutating() && !context.is_undo && !refused && self.is_halted() {
                 refused = true;
                 reply = Some(IoReply::Unsent("all responses are stopped".into()));
             } else {
-                reply = Some(self.deps.io.perform(request).await);
+                let response = reply.insert(self.deps.io.perform(request).await);
+                if let Some(actuator) = execution.actuator() {
+                    lock(&self.actuators).insert(actuator.to_owned(), reachability(response));
+                }
             }
         }
+    }
+}
+
+/// Returns the error if a reply shows that the actuator itself is unusable. Other failures, such as
+/// a rule that does not exist, are routine.
+fn reachability(reply: &IoReply) -> Result<(), String> {
+    match reply {
+        IoReply::Lost(_) | IoReply::Unsent(_) | IoReply::Http { status: 401 | 403 | 500.., .. } => {
+            Err(redact_urls(&reply.error().unwrap_or_default()))
+        }
+        _ => Ok(()),
     }
 }

@@ -1,11 +1,11 @@
-//! Run outcomes for playbook selection, stored as one line per run in the control log.
+//! A/B comparisons of playbooks, from the outcomes that runs leave in the control log.
 
 use super::ResponseService;
 use super::message::ComparisonArm;
 use super::start::find_active;
 use super::stored::outcome::decode_outcome;
 use learning::gate::{E_VALUE_THRESHOLD, EProcess};
-use response::selection::{Experience, OutcomeRecord};
+use response::selection::OutcomeRecord;
 use std::collections::BTreeMap;
 
 impl ResponseService {
@@ -13,14 +13,6 @@ impl ResponseService {
         let lines =
             self.deps.control_log.read(|log| log.runs().outcomes().clone()).unwrap_or_default();
         lines.iter().filter_map(|line| decode_outcome(line)).collect()
-    }
-
-    pub(super) fn experience(&self) -> Experience {
-        let mut experience = Experience::default();
-        for outcome in self.outcomes() {
-            experience.record(outcome);
-        }
-        experience
     }
 
     pub(super) async fn compare(&self, [a, b]: &[String; 2]) -> Result<[ComparisonArm; 2], String> {

@@ -9,7 +9,8 @@
 //! polls.
 //!
 //! Playbook semantics, the safety policy and the actuator protocols are left to `response`. Start
-//! with [`ResponseService`], then see `driver` for the life of a run.
+//! with [`ResponseService`], then see `driver` for the life of a run and `selector` for the
+//! choice of playbooks.
 
 pub mod adapters;
 mod automatic;
@@ -21,19 +22,24 @@ mod experience;
 mod graph;
 mod io;
 pub mod message;
+mod optimizer;
 mod plan;
 mod proposals;
 mod questions;
 mod replay;
 mod requests;
+mod runs;
+mod selector;
 mod start;
 mod stored;
 
 pub use io::ResponseIo;
+pub use selector::SelectorStatus;
 
 use actors::losses::Losses;
+use actors::mailbox::Inbox;
 use actors::ports::Clock;
-use actors::service::{Service, observe_state};
+use actors::service::Service;
 use cache::PlaybookCache;
 use cluster::BoxFuture;
 use cluster::member::ControlLogReader;
@@ -41,24 +47,26 @@ use cluster::replication::{ReplicatedFinding, Replication};
 use cluster::topology::ClusterView;
 use config::ResponseConfig;
 use coordination::control_log::{ControlLog, Hash, RESPONSES_STOPPED_FLAG};
+use coordination::features::Feature;
 use domain::entity::hash_bytes;
 use domain::{Text, lock};
-use futures_util::FutureExt as _;
+use optimizer::{Optimizer, OptimizerMessage};
 use pipeline::adapters::documents::{DocumentOwner, RESPONSE_CONFIG};
 use response::actions::SiteConfig;
 use response::safety::ProtectedEntry;
-use std::collections::{BTreeMap, BTreeSet};
-use std::panic::AssertUnwindSafe;
+use runs::RunManager;
+use selector::{Selector, SelectorMessage};
+use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
+use telemetry::FindingTraces;
 use tokio::sync::broadcast;
-use tokio::task::JoinSet;
-use tokio::time::sleep;
 
 /// Interval for polling run ownership and changes made by users.
 const POLL_INTERVAL: Duration = Duration::from_millis(150);
 
-const RESOLVE_INTERVAL: Duration = Duration::from_secs(60);
+/// The wait for the selector or the optimizer: less than a remote caller waits.
+const CALL_TIMEOUT: Duration = Duration::from_secs(3);
 
 const RETRY_DELAY: Duration = Duration::from_secs(1);
 
@@ -76,6 +84,7 @@ pub struct ResponseDeps {
     pub changed: FindingChanges,
     /// Counts responses that fail to start and outputs that are dropped.
     pub losses: Losses,
+    pub traces: Arc<FindingTraces>,
     pub io: Arc<dyn ResponseIo>,
     pub clock: Arc<dyn Clock>,
 }
@@ -89,49 +98,41 @@ pub struct ResponseService {
     protected_addresses: Mutex<Vec<ProtectedEntry>>,
     /// Serializes charges against the hourly effect budget.
     budget_lock: tokio::sync::Mutex<()>,
+    selector: Inbox<SelectorMessage>,
+    optimizer: Inbox<OptimizerMessage>,
+    /// Whether the last request to each actuator reached it, or the reason why not.
+    actuators: Mutex<BTreeMap<String, Result<(), String>>>,
 }
 
 impl ResponseService {
     pub fn new(deps: ResponseDeps) -> Arc<Self> {
         let (playbook_cache, config, protected_addresses, budget_lock) = Default::default();
-        Arc::new(Self { deps, playbook_cache, config, protected_addresses, budget_lock })
+        let (selector, optimizer, actuators) = Default::default();
+        Arc::new(Self {
+            deps,
+            playbook_cache,
+            config,
+            protected_addresses,
+            budget_lock,
+            selector,
+            optimizer,
+            actuators,
+        })
     }
 
-    /// Returns the two actors: one drives runs, and the other starts playbooks automatically.
-    pub fn services(self: &Arc<Self>) -> [Service; 2] {
-        let [runner, observed, watcher] = [self; 3].map(Arc::clone);
-        let runs = Service::new("responses", move |_| Box::pin(Arc::clone(&runner).run().map(Ok)));
-        let selector =
-            Service::new("selector", move |_| Box::pin(Arc::clone(&watcher).watch().map(Ok)));
-        [runs.with_observer(observe_state(move || observed.own_runs())), selector]
-    }
-
-    /// Runs one task per owned run. A task that panics restarts from the committed state without
-    /// affecting the others.
-    async fn run(self: Arc<Self>) {
-        let (mut tasks, mut driven) = (JoinSet::new(), BTreeSet::new());
-        let mut resolved_at = None;
-        loop {
-            let now = self.deps.clock.now();
-            if resolved_at.is_none_or(|at| now.saturating_sub(at) > RESOLVE_INTERVAL) {
-                self.resolve_protected().await;
-                resolved_at = Some(now);
-            }
-            for id in self.own_runs().into_iter().filter(|id| driven.insert(id.clone())) {
-                let service = Arc::clone(&self);
-                tasks.spawn(async move {
-                    if AssertUnwindSafe(service.drive(&id)).catch_unwind().await.is_err() {
-                        tracing::error!(run = %id, "playbook run panicked; restarting");
-                        sleep(RETRY_DELAY).await;
-                    }
-                    id
-                });
-            }
-            tokio::select! {
-                () = sleep(POLL_INTERVAL) => {}
-                Some(Ok(id)) = tasks.join_next() => drop(driven.remove(&id)),
-            }
-        }
+    /// Returns the actor that fills its sibling, the supervisor `runs`, then the selector and the
+    /// optimizer.
+    pub fn services(self: &Arc<Self>) -> [Service; 3] {
+        let [runs, selector, optimizer] = [self; 3].map(Arc::clone);
+        [
+            Service::actor("responses", &Inbox::new(), move |_| RunManager::new(Arc::clone(&runs))),
+            Service::actor("selector", &self.selector, move |_| {
+                Selector::new(Arc::clone(&selector))
+            }),
+            Service::actor("optimizer", &self.optimizer, move |_| {
+                Optimizer::new(Arc::clone(&optimizer))
+            }),
+        ]
     }
 
     fn own_runs(&self) -> Vec<Text> {
@@ -210,6 +211,14 @@ impl DocumentOwner for ResponseService {
         _: &'a str,
         text: &'a [u8],
     ) -> BoxFuture<'a, Result<(), String>> {
-        Box::pin(async move { ResponseConfig::parse(text).map(drop) })
+        Box::pin(async move {
+            let selects =
+                ResponseConfig::parse(text)?.automatic.iter().any(|it| it.min_success.is_some());
+            // An older node would reject the whole document, and then run no action.
+            if selects && !self.deps.control_log.supports(Feature::BestPlaybook) {
+                return Err("`min_success` requires that all members are upgraded".into());
+            }
+            Ok(())
+        })
     }
 }

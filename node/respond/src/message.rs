@@ -15,6 +15,8 @@ pub enum PlaybookRequest {
     Plan(StartRunRequest),
     Replay(ReplayRequest),
     Compare([String; 2]),
+    /// Orders the proposed responses for this many analyst hours.
+    Queue(f64),
     /// Starts a playbook. The user name is trusted only if a node forwards the request.
     #[serde(rename = "Begin")]
     Start(StartRunRequest, String),
@@ -42,6 +44,7 @@ pub enum PlaybookResponse {
     Plan(PlaybookPlan),
     Replayed(ReplayReport),
     Compared([ComparisonArm; 2]),
+    Queue(ResponseQueue),
     /// The ID of the started run.
     #[serde(rename = "Begun")]
     Started(String),
@@ -319,6 +322,45 @@ pub struct ComparisonArm {
     pub succeeded: usize,
     /// Whether it succeeds significantly more often than the other playbook.
     pub better: bool,
+}
+
+/// The proposed responses to the open findings, ordered for the available analyst hours.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct ResponseQueue {
+    /// The available analyst hours.
+    pub hours: f64,
+    /// The responses that together achieve the most within those hours, most valuable first.
+    pub scheduled: Vec<QueuedResponse>,
+    /// The best response to each finding for which no hours remain, most urgent first.
+    pub deferred: Vec<QueuedResponse>,
+    /// Number of findings for which no playbook can run or is worth its cost.
+    pub without_playbook: usize,
+    /// Number of findings beyond the 100 most urgent, which were not considered.
+    pub omitted: usize,
+}
+
+impl ResponseQueue {
+    pub fn allocated_hours(&self) -> f64 {
+        self.scheduled.iter().fold(0.0, |sum, response| sum + response.hours)
+    }
+}
+
+/// A playbook that is proposed for an open finding.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+pub struct QueuedResponse {
+    /// Finding ID.
+    pub finding: String,
+    /// The finding's entity.
+    pub entity: String,
+    /// The finding's severity.
+    pub severity: String,
+    /// Name of the playbook.
+    pub playbook: String,
+    /// Estimated success probability, from 0 to 1.
+    pub success: f64,
+    /// Analyst hours that a run needs.
+    pub hours: f64,
 }
 
 impl JsonMessage for PlaybookRequest {}

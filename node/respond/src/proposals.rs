@@ -1,9 +1,12 @@
 //! Proposes playbooks for a finding, with a rationale for each.
 
 use super::ResponseService;
+use super::cache::ActivePlaybook;
 use super::message::{PlaybookPlan, PlaybookProposal, StartRunRequest};
+use super::selector::Ranking;
 use cluster::replication::ReplicatedFinding;
-use response::selection::{Candidate, Criticality, ResponseCase, rank};
+use domain::FindingId;
+use response::selection::{Criticality, ResponseCase};
 
 /// Number of proposals that include a plan: the best one and its closest alternatives.
 const MAX_PLANS: usize = 3;
@@ -20,18 +23,19 @@ impl ResponseService {
         ResponseCase { class: record.class, criticality, region }
     }
 
+    /// Returns whether a playbook has the variables and integrations that it needs for a finding,
+    /// and the safety policy allows its actions.
+    pub(super) async fn can_run(&self, active: &ActivePlaybook, finding: FindingId) -> bool {
+        let (playbook, finding) = (active.name.to_string(), Some(finding.to_string()));
+        let request = StartRunRequest { playbook, finding, ..StartRunRequest::default() };
+        self.plan(request).await.is_ok_and(|plan| plan.problems.is_empty())
+    }
+
     /// Ranks the active playbooks for a finding, best first and ineligible ones last.
     pub(super) async fn propose(&self, finding: &str) -> Result<Vec<PlaybookProposal>, String> {
-        let (record, now) = (self.finding(finding).await?, self.deps.clock.wall());
-        let (case, playbooks) = (self.case(&record), self.active_playbooks().await);
-        let candidates: Vec<Candidate> =
-            playbooks.iter().map(|entry| Candidate::new(&entry.playbook, now)).collect();
+        let case = self.case(&self.finding(finding).await?);
         let mut proposals = Vec::new();
-        for ranked in rank(&case, &candidates, &self.experience(), now) {
-            let Some(active) = playbooks.iter().find(|entry| entry.playbook.id == ranked.playbook)
-            else {
-                continue;
-            };
+        for Ranking { active, ranked, .. } in self.rank(vec![case]).await?.into_iter().flatten() {
             let mut proposal = PlaybookProposal {
                 playbook: active.name.to_string(),
                 version: active.version,

@@ -35,6 +35,7 @@ impl ResponseService {
             PlaybookRequest::Compare(names) => {
                 PlaybookResponse::Compared(self.compare(&names).await?)
             }
+            PlaybookRequest::Queue(hours) => PlaybookResponse::Queue(self.queue(hours).await?),
             PlaybookRequest::Replay(replay) => {
                 PlaybookResponse::Replayed(self.replay(replay).await?)
             }

@@ -91,6 +91,7 @@ impl DetectionDeps {
                 findings: Arc::clone(member.replication()),
                 changed: respond::FindingChanges::new(1),
                 losses: Default::default(),
+                traces: Arc::default(),
                 io: Arc::new(Actuators { node: self.node, observer: Arc::clone(&self.observer) }),
                 clock,
             });

@@ -100,6 +100,12 @@ impl ActionExecution {
         }
     }
 
+    /// Returns the name of the actuator that the last [`ExecutionStep::Request`] is for.
+    pub fn actuator(&self) -> Option<&str> {
+        let index = if self.undoing.is_some() { self.done.checked_sub(1)? } else { self.done };
+        Some(self.tasks.get(index)?.actuator())
+    }
+
     /// Advances the current task. Returns `None` if the caller should loop again immediately.
     fn advance(
         &mut self,

@@ -219,6 +219,7 @@ fn responses(
         findings: Arc::clone(running.member.replication()),
         changed: running.changed.clone(),
         losses: running.monitor.losses().clone(),
+        traces: Arc::clone(&running.traces),
         io: Arc::new(executor),
         clock: Arc::clone(clock),
     })
