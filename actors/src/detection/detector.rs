@@ -11,6 +11,7 @@ use detection::scorers::Scorers;
 use domain::DetectorKind;
 use domain::limits::SHARD_CREDITS;
 use domain::verdict::Absence;
+use prometheus_client::metrics::histogram::Histogram;
 use ractor::{Actor, ActorProcessingErr, ActorRef};
 use std::sync::Arc;
 
@@ -32,6 +33,8 @@ pub struct DetectorActor {
     pub abandoned: Arc<AbandonedThreads>,
     pub buggify: Arc<dyn Buggify>,
     pub threads: ThreadMode,
+    /// Records the time to score each batch.
+    pub inference: Histogram,
     pub observed: Observed<Option<WorkerStatus>>,
 }
 
@@ -44,6 +47,7 @@ impl DetectorActor {
         let (kind, buggify) = (self.kind, Arc::clone(&self.buggify));
         let (ensemble, inbox) = (self.ensemble.clone(), Inbox::new());
         inbox.connect(myself);
+        let (clock, inference) = (Arc::clone(&self.clock), self.inference.clone());
         let start = match self.threads {
             ThreadMode::Dedicated => ScoringThread::start,
             ThreadMode::Inline => ScoringThread::inline,
@@ -54,9 +58,13 @@ impl DetectorActor {
             capacity: SHARD_CREDITS + 1,
             factory: Arc::new(move || {
                 let mut scorers = Scorers::new(kind);
-                let buggify = Arc::clone(&buggify);
+                let (buggify, clock, inference) =
+                    (Arc::clone(&buggify), Arc::clone(&clock), inference.clone());
                 Box::new(move |(ticket, features): Job| {
-                    (ticket, score(&mut scorers, &features, buggify.as_ref()))
+                    let started = clock.now();
+                    let scores = score(&mut scorers, &features, buggify.as_ref());
+                    inference.observe(clock.now().saturating_sub(started).as_secs_f64());
+                    (ticket, scores)
                 })
             }),
             deliver: Arc::new(move |outcome| {

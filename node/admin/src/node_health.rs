@@ -1,7 +1,7 @@
 //! Periodic health checks that log warnings about impending problems on this node.
 
 use crate::renewal::CertificateRenewer;
-use actors::service::Service;
+use actors::service::{Service, observe_state};
 use cluster::replication::Replication;
 use cluster::transport::Transport;
 use coordination::health::{Vitals, WarningThrottle};
@@ -65,7 +65,7 @@ impl HealthChecker {
 
     /// Returns a service that runs the checks for the lifetime of the node.
     pub fn service(self: &Arc<Self>) -> Service {
-        let health = Arc::clone(self);
+        let (health, observed) = (Arc::clone(self), Arc::clone(self));
         Service::new("health", move |child| {
             let (health, clock) = (Arc::clone(&health), Arc::clone(&child.context.clock));
             Box::pin(async move {
@@ -81,5 +81,6 @@ impl HealthChecker {
                 }
             })
         })
+        .with_observer(observe_state(move || observed.view()))
     }
 }

@@ -2,11 +2,14 @@
 
 use super::ApiState;
 use super::health::is_probe;
+use actors::mailbox::MailboxMetrics;
+use actors::supervise::ChildContext;
 use axum::extract::{MatchedPath, Request, State};
 use axum::http::Method;
 use axum::middleware::Next;
 use axum::response::Response;
 use cluster::trace::{self, TraceContext};
+use serde_json::json;
 use std::sync::Arc;
 use tracing::field::Empty;
 use tracing::{Instrument as _, Span, info_span};
@@ -47,4 +50,18 @@ pub async fn record(State(api): State<Arc<ApiState>>, request: Request, next: Ne
         trace::record_error(&span, response.status());
     }
     response
+}
+
+/// Shows the requests as the state and mailbox of the actor `api`. They never wait in a queue.
+pub fn observe(api: &Arc<ApiState>, actor: &ChildContext) {
+    let (state, requests) = (Arc::downgrade(api), api.requests.clone());
+    actor.context.directory.attach_reader(&actor.path, move || {
+        let api = state.upgrade()?;
+        let (requests, streams) = (api.requests.metrics().depth, api.hub.open_streams());
+        Some(json!({ "requests_in_progress": requests, "event_streams": streams }))
+    });
+    actor.context.directory.attach_mailbox(&actor.path, move || {
+        let metrics = requests.metrics();
+        MailboxMetrics { sent: metrics.handled(), busy: metrics.busy, ..MailboxMetrics::default() }
+    });
 }

@@ -393,7 +393,8 @@ impl Api {
     /// Returns a service that serves requests for the lifetime of the node.
     pub fn service(self: &Arc<Self>) -> Service {
         let api = Arc::clone(self);
-        Service::new("api", move |_| {
+        Service::new("api", move |child| {
+            instrumentation::observe(&api.state, child);
             let api = Arc::clone(&api);
             Box::pin(async move {
                 if let Err(error) = api.run().await {

@@ -2,7 +2,7 @@
 
 use super::SharedState;
 use super::body::Object;
-use super::problem::{Problem, unprocessable};
+use super::problem::Problem;
 use admin::ModelScope;
 use axum::Json;
 use axum::http::StatusCode;
@@ -40,7 +40,7 @@ pub async fn switch_models(
     Json(Object(request)): Json<Object<ModelSwitchRequest>>,
 ) -> Result<StatusCode, Problem> {
     let model = request.model.as_deref().map(ModelScope::parse_model).transpose();
-    let scope = ModelScope { model: model.map_err(unprocessable)?, region: request.region };
+    let scope = ModelScope { model: model.map_err(Problem::invalid)?, region: request.region };
     api.cluster()?.switch_models(&scope, request.enabled).await?;
     Ok(StatusCode::NO_CONTENT)
 }

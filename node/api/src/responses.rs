@@ -129,7 +129,7 @@ pub async fn response_queue(
     api: SharedState,
     Query(query): Query<QueueQuery>,
 ) -> Result<Json<ResponseQueue>, Problem> {
-    Ok(Json(api.cluster()?.response_queue(query.hours).await?))
+    Ok(Json(api.cluster()?.response_queue(query.hours).await.map_err(unprocessable)?))
 }
 
 /// Dry-run a playbook

@@ -87,7 +87,12 @@ impl CheckpointReplicator {
     /// Returns a restartable service that consumes `deltas`. A store failure is fatal to the node.
     pub fn service(self, deltas: mpsc::Receiver<StateDelta>) -> Service {
         let queue = Arc::new(Mutex::new(DeltaQueue { deltas, next: None }));
-        Service::new("checkpoints", move |_| {
+        Service::new("checkpoints", move |child| {
+            let checkpoints = Arc::downgrade(&self.checkpoints);
+            child.context.directory.attach_reader(&child.path, move || {
+                let stored = checkpoints.upgrade().map_or(0, |it| it.versions().len());
+                BTreeMap::from([("stored_workloads", stored)])
+            });
             let (this, queue) = (self.clone(), Arc::clone(&queue));
             Box::pin(async move {
                 let done = this.run(&mut *queue.lock().await).await;

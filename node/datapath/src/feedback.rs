@@ -58,7 +58,13 @@ pub struct FeedbackService {
 impl FeedbackService {
     /// Returns a service that resumes from the stored labels. A store failure is fatal to the node.
     pub fn service(self: Arc<Self>) -> Service {
-        Service::new("teacher", move |_| {
+        Service::new("teacher", move |child| {
+            let host = self.host.clone();
+            child.context.directory.attach_reader(&child.path, move || {
+                let [base, used] =
+                    [host.base(), host.current()].map(|it| Some(format!("{:016x}", it?.id())));
+                BTreeMap::from([("base_bundle", base), ("bundle_with_labels", used)])
+            });
             let feedback = Arc::clone(&self);
             Box::pin(async move {
                 match feedback.run().await {

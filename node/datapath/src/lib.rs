@@ -48,7 +48,7 @@ use actors::mailbox::Inbox;
 use actors::observe::Directory;
 use actors::ports::ThreadMode;
 use actors::response::forecaster::{ForecasterMessage, OutlookQuery};
-use actors::service::{Service, observe_queue};
+use actors::service::{Service, observe_queue, observe_state};
 use checkpoint_replication::CheckpointReplicator;
 use checkpoints::CheckpointStore;
 use cluster::BoxFuture;
@@ -119,6 +119,7 @@ pub struct DataPathDeps {
     pub view: Arc<dyn ClusterView>,
     pub findings: Arc<Replication>,
     pub traces: Arc<FindingTraces>,
+    pub consensus: Service,
     /// The remaining children of the `cluster` branch.
     pub services: Vec<Service>,
     /// The children of the `learning` branch.
@@ -184,9 +185,11 @@ impl DataPath {
             let actors = ActorHandles::new(pipeline.shards);
             let (engine, dispatch_loop) = Engine::new(engine_deps, &actors);
             let cluster_services = ClusterServices {
+                consensus: deps.consensus,
                 cluster: deps.services.into_iter().chain([copies, replicator]).collect(),
                 dispatcher: Service::once("dealer", Box::pin(async { Ok(dispatch_loop.await?) }))
-                    .with_observer(engine.queue_gauge()),
+                    .with_observer(engine.queue_gauge())
+                    .with_observer(observe_state(writer.progress_reader())),
                 learning: deps.learning,
                 edge: deps.edge,
             };

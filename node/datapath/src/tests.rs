@@ -30,7 +30,7 @@ use detection::calibration::Budget;
 use detection::rules::RuleSet;
 use domain::{EventBatch, SourceNames};
 use host::{ReadError, SystemClock};
-use pipeline::supervision_tree::{EDGE, LEARNING};
+use pipeline::supervision_tree::{EDGE, LEARNING, idle};
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
 use std::path::PathBuf;
@@ -179,9 +179,10 @@ impl TestCluster {
             transport,
             view,
             findings: shared,
+            consensus: idle("consensus"),
             services: Vec::new(),
-            learning: LEARNING.map(|name| Service::new(name, |_| Box::pin(std::future::pending()))),
-            edge: EDGE.map(|name| Service::new(name, |_| Box::pin(std::future::pending()))),
+            learning: LEARNING.map(idle),
+            edge: EDGE.map(idle),
             checkpoint_interval: interval,
             cpu_time: || Duration::from_secs(1),
         };

@@ -9,6 +9,7 @@ use super::limits::{
 };
 use super::message::{DataRequest, DataResponse, Durability, VerdictCopies, encode};
 use super::verdict_writer::CompletedJob;
+use actors::observe::Observed;
 use actors::service::Service;
 use cluster::replication::{Replication, split_batches};
 use cluster::topology::{ClusterView, Peer};
@@ -27,6 +28,13 @@ struct VerdictReplicator {
     tasks: JoinSet<()>,
 }
 
+/// The jobs that did and did not reach their requested durability.
+#[derive(Clone, Copy, Default, serde::Serialize)]
+struct CopyStatus {
+    acknowledged_jobs: u64,
+    failed_jobs: u64,
+}
+
 /// Returns a restartable service that replicates the jobs from `completed`.
 pub fn service(
     transport: &Arc<Transport>,
@@ -37,7 +45,9 @@ pub fn service(
     let (transport, view, findings) =
         (Arc::clone(transport), Arc::clone(view), Arc::clone(findings));
     let completed = Arc::new(Mutex::new(completed));
-    Service::new("copies", move |_| {
+    Service::new("copies", move |child| {
+        let observed = Observed::new(Arc::clone(&child.context.clock), CopyStatus::default());
+        child.context.directory.attach(&child.path, observed.clone());
         let completed = Arc::clone(&completed);
         let replicator = VerdictReplicator {
             transport: Arc::clone(&transport),
@@ -47,7 +57,7 @@ pub fn service(
             tasks: JoinSet::new(),
         };
         Box::pin(async move {
-            replicator.run(&mut *completed.lock().await).await;
+            replicator.run(&mut *completed.lock().await, &observed).await;
             // The queue only closes when the node is already shutting down.
             std::future::pending().await
         })
@@ -62,7 +72,12 @@ struct ReplicationOutcome {
 
 impl VerdictReplicator {
     /// Replicates jobs until the queue closes. On cancellation, senders get no reply and retry.
-    async fn run(mut self, completed: &mut mpsc::Receiver<CompletedJob>) {
+    async fn run(
+        mut self,
+        completed: &mut mpsc::Receiver<CompletedJob>,
+        observed: &Observed<CopyStatus>,
+    ) {
+        let mut status = CopyStatus::default();
         let mut chunk: Vec<CompletedJob> = Vec::new();
         while completed.recv_many(&mut chunk, MAX_COMPLETED_JOBS).await > 0 {
             while self.tasks.try_join_next().is_some() {}
@@ -87,9 +102,12 @@ impl VerdictReplicator {
                     Durability::Region => shared.clone().and(outcome.region.clone()),
                     Durability::Global => shared.clone().and(outcome.global.clone()),
                 };
+                status.acknowledged_jobs += u64::from(result.is_ok());
+                status.failed_jobs += u64::from(result.is_err());
                 // The caller may have gone away.
                 let _gone = reply.send(result);
             }
+            observed.publish(status);
         }
     }
 

@@ -51,6 +51,13 @@ pub struct VerdictWriter {
     pub finding_latency: Latencies,
 }
 
+/// The work that has become durable since the node started.
+#[derive(serde::Serialize)]
+pub struct Progress {
+    committed_jobs: u64,
+    committed_events: u64,
+}
+
 struct WriterState {
     commits: CommitBuilder,
     /// Dispatched jobs, each with the empty jobs queued behind it.
@@ -95,6 +102,16 @@ impl VerdictWriter {
 
     pub fn analyzed_events(&self) -> u64 {
         self.events.load(Relaxed)
+    }
+
+    /// Returns a reader of the analysis progress, which does not keep the store open.
+    pub fn progress_reader(self: &Arc<Self>) -> impl Fn() -> Option<Progress> + use<> {
+        let writer = Arc::downgrade(self);
+        move || {
+            let writer = writer.upgrade()?;
+            let jobs = *writer.recorded.borrow();
+            Some(Progress { committed_jobs: jobs, committed_events: writer.analyzed_events() })
+        }
     }
 
     /// Restores the findings that an earlier process reported.

@@ -2,7 +2,8 @@
 //!
 //! ```text
 //! node
-//! ├─ cluster         (cluster mode) ── membership, replication, coordinator, rollout, …
+//! ├─ consensus       (cluster mode)
+//! ├─ cluster         (cluster mode) ── listener, membership, replication, coordinator, …
 //! ├─ detection
 //! │  ├─ threats
 //! │  └─ shard[i]
@@ -15,19 +16,19 @@
 //! ├─ dealer          (cluster mode)
 //! └─ edge            (cluster mode)
 //!    ├─ api
+//!    ├─ channels ── channel[name]
 //!    ├─ notify
-//!    ├─ syslog
-//!    ├─ nats
-//!    ├─ responses
-//!    └─ selector
+//!    ├─ syslog, nats ── source[name]
+//!    ├─ runs ── run[id]
+//!    └─ responses, selector, optimizer
 //! ```
 //!
 //! Cluster services keep their state outside the actors, so it survives a restart. A detector can
 //! also be restarted, because it holds neither entity state nor in-flight batches. The `features`,
 //! `ensemble`, `threats` and `dealer` actors hold events that have no verdict yet, so their
 //! failures escalate immediately: the node exits and resumes from the last barrier on its next
-//! start. Actors that only consume or serve findings must never stop detection, so they are
-//! restarted indefinitely.
+//! start. So does a failure of `consensus`, because Raft can only resume from its log. Actors that
+//! only consume or serve findings must never stop detection, so they are restarted indefinitely.
 
 use actors::detection::detector::DetectorActor;
 use actors::detection::ensemble::EnsembleActor;
@@ -54,7 +55,9 @@ use detection::rules::RuleSet;
 use domain::limits::SHARD_CREDITS;
 use domain::{DetectorKind, Finding, SourceNames};
 use flow::breaker;
-use flow::supervision::{Backoff, ExitReason, RestartIntensity, Strategy, SupervisorPolicy};
+use flow::supervision::{
+    Backoff, ExitReason, Restart, RestartIntensity, Strategy, SupervisorPolicy,
+};
 use flow::tree::{NodeKind, TreeSpec};
 use ractor::ActorRef;
 use std::collections::{BTreeMap, BTreeSet};
@@ -93,7 +96,8 @@ pub const CLUSTER_POLICY: SupervisorPolicy = SupervisorPolicy {
 };
 
 /// The children of the `cluster` branch, in start order.
-pub const SERVICES: [&str; 10] = [
+pub const SERVICES: [&str; 11] = [
+    "listener",
     "membership",
     "replication",
     "coordinator",
@@ -110,7 +114,17 @@ pub const SERVICES: [&str; 10] = [
 pub const LEARNING: [&str; 2] = ["sampler", "trainer"];
 
 /// The children of the `edge` branch, in start order.
-pub const EDGE: [&str; 6] = ["api", "notify", "syslog", "nats", "responses", "selector"];
+pub const EDGE: [&str; 9] =
+    ["api", "channels", "notify", "syslog", "nats", "runs", "responses", "selector", "optimizer"];
+
+/// The supervisors that have any number of children, each with their kind and restart rule.
+const GROUPS: [(&str, &str, Restart); 5] = [
+    ("logs", "source", Restart::Permanent),
+    ("syslog", "source", Restart::Permanent),
+    ("nats", "source", Restart::Permanent),
+    ("channels", "channel", Restart::Permanent),
+    ("runs", "run", Restart::Transient),
+];
 
 /// Restarts indefinitely: the backoff is too long for the restart limit to be reached. Each restart
 /// resumes from the state persisted in the previous hour.
@@ -128,6 +142,7 @@ pub const RESTART_FOREVER: SupervisorPolicy = SupervisorPolicy {
 
 /// The services that a cluster node runs alongside detection.
 pub struct ClusterServices {
+    pub consensus: Service,
     /// One per name in [`SERVICES`].
     pub cluster: Vec<Service>,
     /// Model training, one per name in [`LEARNING`].
@@ -199,15 +214,40 @@ pub fn tree_spec(shards: usize, in_cluster: bool) -> TreeSpec {
     let branches = match in_cluster {
         false => vec![detection],
         true => vec![
-            TreeSpec::supervisor("cluster", CLUSTER_POLICY, SERVICES.map(TreeSpec::worker)),
+            TreeSpec::worker("consensus"),
+            TreeSpec::supervisor("cluster", CLUSTER_POLICY, SERVICES.map(service_spec)),
             detection,
             TreeSpec::supervisor("response", RESTART_FOREVER, [TreeSpec::worker("forecaster")]),
             TreeSpec::supervisor("learning", RESTART_FOREVER, LEARNING.map(TreeSpec::worker)),
             TreeSpec::worker("dealer"),
-            TreeSpec::supervisor("edge", RESTART_FOREVER, EDGE.map(TreeSpec::worker)),
+            TreeSpec::supervisor("edge", RESTART_FOREVER, EDGE.map(service_spec)),
         ],
     };
     TreeSpec::supervisor("node", ESCALATE, branches)
+}
+
+fn service_spec(name: &str) -> TreeSpec {
+    match GROUPS.iter().find(|(group, ..)| *group == name) {
+        Some(&(_, kind, restart)) => TreeSpec::supervisor(
+            name,
+            RESTART_FOREVER,
+            [TreeSpec::worker(kind).many().restart(restart)],
+        ),
+        None => TreeSpec::worker(name),
+    }
+}
+
+/// Returns a supervisor that restarts its members indefinitely.
+pub fn group(name: &str, members: Vec<Service>) -> Service {
+    Service::supervisor(name, RESTART_FOREVER, members)
+}
+
+/// Returns a service of the declared kind that does nothing, for a node without that subsystem.
+pub fn idle(name: &str) -> Service {
+    match service_spec(name).kind {
+        NodeKind::Supervisor(_) => group(name, Vec::new()),
+        NodeKind::Worker => Service::new(name, |_| Box::pin(std::future::pending())),
+    }
 }
 
 /// Returns the declared policy of the supervisor of the actor at `path`.
@@ -295,20 +335,20 @@ pub fn start_all(
         };
         let response = deps.forecasts.clone().map(|forecasts| response_branch(forecasts, &deps));
         let (cluster, others) = services
-            .map(|ClusterServices { cluster, learning, dispatcher, edge }| {
-                let branch = |name, policy, all: Vec<Service>| {
-                    Child::supervisor(name, policy, move || {
-                        all.iter().map(Service::child).collect()
-                    })
-                };
-                let learning = branch("learning", RESTART_FOREVER, learning.into());
-                let edge = branch("edge", RESTART_FOREVER, edge.into());
-                (branch("cluster", CLUSTER_POLICY, cluster), [learning, dispatcher.child(), edge])
+            .map(|ClusterServices { consensus, cluster, learning, dispatcher, edge }| {
+                let cluster = Service::supervisor("cluster", CLUSTER_POLICY, cluster);
+                let (learning, edge) =
+                    (group("learning", learning.into()), group("edge", edge.into()));
+                (
+                    [consensus, cluster].map(|it| it.child()),
+                    [learning, dispatcher, edge].map(|it| it.child()),
+                )
             })
             .unzip();
         // Children stop in reverse order, so the cluster services outlive the last verdict.
         let others = others.into_iter().flatten();
-        let branches = cluster.into_iter().chain([detection]).chain(response).chain(others);
+        let branches =
+            cluster.into_iter().flatten().chain([detection]).chain(response).chain(others);
         let (root, terminated) = spawn_root("node", ESCALATE, branches.collect(), context).await?;
         Ok(Node { directory, shards: shard_inputs, findings, abandoned, root, terminated })
     })
@@ -467,6 +507,12 @@ fn detector_child(
             abandoned: Arc::clone(&abandoned),
             buggify: Arc::clone(&deps.buggify),
             threads: deps.threads,
+            inference: ctx
+                .context
+                .directory
+                .timings()
+                .inference
+                .with_labels(&[("model", kind.name())]),
             observed,
         };
         (actor, ())

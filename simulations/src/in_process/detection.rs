@@ -29,7 +29,7 @@ use detection::rules::RuleSet;
 use domain::{Ballot, SourceNames, Timestamp, Verdict, lock};
 use node::bootstrap::services;
 use pipeline::recorder;
-use pipeline::supervision_tree::{EDGE, LEARNING, PipelineDeps};
+use pipeline::supervision_tree::{EDGE, LEARNING, PipelineDeps, idle};
 use respond::ResponseService;
 use std::collections::BTreeMap;
 use std::sync::atomic::Ordering;
@@ -95,9 +95,9 @@ impl DetectionDeps {
                 io: Arc::new(Actuators { node: self.node, observer: Arc::clone(&self.observer) }),
                 clock,
             });
-            let [.., runs, selector] = &mut edge;
+            let [.., runs, selector, optimizer] = &mut edge;
             self.registry.register(&responses);
-            [*runs, *selector] = responses.services();
+            [*runs, *selector, *optimizer] = responses.services();
         }
         edge
     }
@@ -139,7 +139,9 @@ impl DetectionDeps {
             clock,
         });
         if let Ok(pipeline) = pipeline {
+            // This world has no model rollouts, actor admin, feedback or health checks.
             let unused = ["teacher", "health", "logs"].map(idle);
+            let (consensus, services) = services(member, &Arc::default(), &Arc::default(), unused);
             let deps = DataPathDeps {
                 pipeline,
                 store: self.store,
@@ -148,8 +150,8 @@ impl DetectionDeps {
                 view,
                 findings: Arc::clone(member.replication()),
                 traces: Arc::default(),
-                // This world has no model rollouts, actor admin, feedback or health checks.
-                services: services(member, &Arc::default(), &Arc::default(), unused),
+                consensus,
+                services,
                 learning: LEARNING.map(idle),
                 edge,
                 checkpoint_interval: self.checkpoint_every,
@@ -230,8 +232,4 @@ impl VerdictObserver for VerdictRecorder {
             seen.record(self.node, JournalEvent::Verdict(record));
         }
     }
-}
-
-fn idle(name: &str) -> Service {
-    Service::new(name, |_| Box::pin(std::future::pending()))
 }

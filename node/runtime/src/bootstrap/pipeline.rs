@@ -26,7 +26,7 @@ use pipeline::adapters::documents::{DocumentOwner, DocumentStore};
 use pipeline::adapters::output::{FindingsOutput, checkpoint_name};
 use pipeline::recorder::{self, Bundles};
 use pipeline::rules::ReloadableRules;
-use pipeline::supervision_tree::{EDGE, PipelineDeps};
+use pipeline::supervision_tree::{EDGE, PipelineDeps, group};
 use respond::ResponseService;
 use respond::adapters::action_executor::HostExecutor;
 use shipper::LogFollowService;
@@ -104,7 +104,10 @@ pub fn prepare_pipeline<'a>(
         };
         let feedback = Arc::new(feedback_service(running, &store, &view, &pipeline)).service();
         let health = Arc::new(health(config, running));
-        let own = [feedback, health.service(), log_follower(config, running).service()];
+        let own =
+            [feedback, health.service(), group("logs", log_follower(config, running).services())];
+        let (consensus, services) =
+            services(&running.member, &running.rollout, &running.actor_admin, own);
         let deps = DataPathDeps {
             pipeline,
             output: open_output(config, &store)?,
@@ -113,7 +116,8 @@ pub fn prepare_pipeline<'a>(
             view,
             findings: Arc::clone(running.member.replication()),
             traces: running.traces.clone(),
-            services: services(&running.member, &running.rollout, &running.actor_admin, own),
+            consensus,
+            services,
             learning: retraining.services(),
             edge: edge_services(config, running, &notifications, &responses),
             checkpoint_interval: datapath::limits::CHECKPOINT_INTERVAL,
@@ -141,9 +145,18 @@ fn edge_services(
     let nats = NatsIngest { gateway: Arc::clone(&running.gateway), streams: config.nats.clone() };
     let syslog =
         SyslogIngest { gateway: Arc::clone(&running.gateway), listeners: config.syslog.clone() };
-    let (api, syslog, nats) = (running.api.service(), syslog.service(), nats.service());
-    let [runs, selector] = responses.services();
-    [api, notifications.service(), syslog, nats, runs, selector]
+    let [runs, selector, optimizer] = responses.services();
+    [
+        running.api.service(),
+        group("channels", Vec::new()),
+        notifications.service(),
+        group("syslog", syslog.services()),
+        group("nats", nats.services()),
+        group("runs", Vec::new()),
+        runs,
+        selector,
+        optimizer,
+    ]
 }
 
 fn rollout_deps(

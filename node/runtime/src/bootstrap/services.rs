@@ -1,32 +1,98 @@
 //! Adapts a node's cluster services to its supervision tree.
 
-use actors::service::{Service, observe_state};
+use actors::behavior::{Behavior, Context, Handled};
+use actors::mailbox::{Inbox, MailboxMetrics};
+use actors::service::{Service, observe_state, observe_work};
 use admin::actor_admin::ActorAdmin;
-use cluster::member::{self, Member};
+use cluster::control::NodeStatus;
+use cluster::member::{
+    ControlLogReader, CoordinatorMessage, Member, MemberService, RegionCoordinator,
+};
 use models::rollout::Rollout;
+use serde::Serialize;
 use std::sync::Arc;
 
-/// Returns the cluster services, except the data path's, in order. `local` starts with feedback.
+/// The messages in the coordinator's mailbox. Further requests wait in the member's bounded queue.
+const COORDINATOR_CREDITS: usize = 64;
+
+/// Returns the `consensus` service, and the children of the `cluster` branch in order, except the
+/// data path's. `local` starts with feedback.
 pub fn services(
     member: &Member,
     rollout: &Arc<Rollout>,
     actor_admin: &Arc<ActorAdmin>,
     local: [Service; 3],
-) -> Vec<Service> {
-    let [membership, replication, coordinator] = member.services().map(service);
-    let (view, findings, regions) = (member.reader(), member.reader(), member.reader());
+) -> (Service, Vec<Service>) {
+    let [consensus, listener, membership, replication, _without_mailbox] =
+        member.services().map(service);
+    let coordinator = member.coordinator_factory();
+    let coordinator =
+        Service::actor("coordinator", &Inbox::new(), move |_| Coordinator(coordinator()));
+    let view = member.reader();
+    let accepted = read(&view, |view| {
+        let sent = view.listener_stats().map_or(0, |stats| stats.accepted);
+        MailboxMetrics { sent, ..MailboxMetrics::default() }
+    });
     let shared = [
-        membership.with_observer(observe_state(move || view.status())),
+        listener
+            .with_observer(observe_state(read(&view, ControlLogReader::listener_stats)))
+            .with_observer(observe_work(accepted)),
+        membership.with_observer(observe_state(read(&view, ControlLogReader::status))),
         replication
-            .with_observer(observe_state(move || findings.status().map(|status| status.threats))),
-        coordinator.with_observer(observe_state(move || regions.placement_status())),
+            .with_observer(observe_state(read(&view, |view| view.status().map(|it| it.threats))))
+            .with_observer(observe_work(queued(&view, |status| status.threats.unsent))),
+        coordinator.with_observer(observe_state(read(&view, ControlLogReader::placement_status))),
         rollout.service(),
         actor_admin.service(),
     ];
-    shared.into_iter().chain(local).collect()
+    (observe_consensus(consensus, view), shared.into_iter().chain(local).collect())
 }
 
-fn service(inner: member::MemberService) -> Service {
+#[derive(Serialize)]
+struct ConsensusStatus {
+    role: String,
+    term: u64,
+    leader: Option<u64>,
+    last_log: u64,
+    applied: u64,
+}
+
+fn observe_consensus(consensus: Service, view: ControlLogReader) -> Service {
+    let status = read(&view, |view| {
+        let NodeStatus { role, term, leader, last_log, applied, .. } = view.status()?;
+        Some(ConsensusStatus { role, term, leader, last_log, applied })
+    });
+    consensus
+        .with_observer(observe_state(status))
+        .with_observer(observe_work(queued(&view, |it| it.last_log.saturating_sub(it.applied))))
+        .with_observer(move |child| {
+            let view = view.clone();
+            let suspend = move |is_suspended| view.set_consensus_suspended(is_suspended);
+            child.context.directory.attach_suspender(&child.path, suspend);
+        })
+}
+
+fn read<T>(
+    view: &ControlLogReader,
+    read: fn(&ControlLogReader) -> T,
+) -> impl Fn() -> T + Send + Sync + use<T> {
+    let view = view.clone();
+    move || read(&view)
+}
+
+/// Returns a reader of the length of a backlog, as the depth of a mailbox.
+fn queued(
+    view: &ControlLogReader,
+    length: fn(&NodeStatus) -> u64,
+) -> impl Fn() -> MailboxMetrics + Send + Sync + use<> {
+    let view = view.clone();
+    move || {
+        let depth = view.status().as_ref().map_or(0, length) as usize;
+        MailboxMetrics { depth, ..MailboxMetrics::default() }
+    }
+}
+
+fn service(inner: MemberService) -> Service {
     Service::new(inner.name, move |_| {
         let running = inner.start();
         Box::pin(async move {
@@ -34,4 +100,34 @@ fn service(inner: member::MemberService) -> Service {
             Ok(())
         })
     })
+}
+
+/// Gives the region coordinator its mailbox.
+struct Coordinator(RegionCoordinator);
+
+impl Behavior for Coordinator {
+    type Message = CoordinatorMessage;
+    /// The placement status is costly, so it is computed only when it is read.
+    type Status = ();
+
+    fn start(&mut self, cx: &mut Context<CoordinatorMessage>) {
+        let (events, mailbox) = (self.0.start(), cx.inbox().credited(COORDINATOR_CREDITS));
+        cx.spawn(async move {
+            let Some(mut events) = events.await else { return };
+            while let Some(message) = events.next().await {
+                mailbox.send(message).await;
+            }
+        });
+    }
+
+    async fn handle(
+        &mut self,
+        message: CoordinatorMessage,
+        _: &mut Context<Self::Message>,
+    ) -> Handled {
+        self.0.handle(message);
+        Ok(())
+    }
+
+    fn status(&self) {}
 }
