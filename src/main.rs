@@ -158,7 +158,7 @@ enum Command {
     Workload(workload::WorkloadCommand),
     /// Monitor a cluster in the terminal: alerts, findings, actors and nodes
     Console(tui::Arguments),
-    /// Show the health of each node's internal components (actors) as a supervision tree
+    /// Show, suspend and restart each node's internal components (actors)
     Actors(actors::Arguments),
     /// Manage HTTP API access: users, sign-in links and API keys
     #[command(subcommand)]
@@ -191,6 +191,7 @@ enum Command {
 }
 
 fn main() -> ExitCode {
+    host::http::install_crypto_provider();
     let cli = Cli::try_parse().unwrap_or_else(|error| {
         let is_simulate = std::env::args_os().nth(1).is_some_and(|first| first == "simulate");
         let is_misuse = is_simulate && error.use_stderr();

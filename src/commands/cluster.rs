@@ -12,6 +12,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::process::ExitCode;
 
 mod bar;
+mod log_level;
 mod ml;
 
 const AFTER_HELP: &str = "\
@@ -48,6 +49,8 @@ pub enum ClusterCommand {
     /// Turn the learned models off or on, for one model or all, in one region or everywhere
     #[command(after_help = ml::AFTER_HELP)]
     Ml(ml::MlArgs),
+    /// Show or change the log level of running nodes, until they restart
+    LogLevel(log_level::LogLevelArgs),
     /// Make a member take a snapshot and compact its control log now
     Snapshot(MemberArgs),
 }
@@ -111,6 +114,7 @@ pub async fn run(command: &ClusterCommand) -> Result<ExitCode> {
         ClusterCommand::Bar(args) => bar::bar(args).await?,
         ClusterCommand::Unbar(args) => bar::unbar(args).await?,
         ClusterCommand::Ml(args) => ml::run(args).await?,
+        ClusterCommand::LogLevel(args) => return log_level::run(args).await,
         ClusterCommand::Snapshot(args) => snapshot(args).await?,
     }
     Ok(ExitCode::SUCCESS)

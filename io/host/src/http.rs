@@ -11,6 +11,13 @@ use ureq::typestate::AgentScope;
 use ureq::unversioned::resolver::{DefaultResolver, ResolvedSocketAddrs, Resolver};
 use ureq::unversioned::transport::{DefaultConnector, NextTimeout};
 
+/// Makes `ring` the process's TLS provider. Dependencies enable two, so rustls has no default, and
+/// a library that relies on one would panic.
+pub fn install_crypto_provider() {
+    // It fails only if a provider is already installed.
+    let _ = rustls::crypto::ring::default_provider().install_default();
+}
+
 /// Starts configuring a client that follows no redirects and returns error statuses as responses.
 pub fn client(timeout: Duration) -> ConfigBuilder<AgentScope> {
     ureq::Agent::config_builder()

@@ -1,33 +1,84 @@
 //! Operations to inspect and control the actors on nodes.
 
+use super::client::{member, unexpected};
 use super::{ClusterClient, Error};
-use crate::actor_admin::message::{ActorAdminRequest, ActorCommand, NodeActors};
+use crate::actor_admin::message::{
+    ActorAdminRequest, ActorAdminResponse, ActorCommand, NodeActors, NodeRequest, QueryTarget,
+};
 use crate::actor_admin::{ActorAdmin, fetch_actors};
-use cluster::rpc;
+use cluster::{control, rpc};
+use coordination::features::Feature;
+use serde_json::Value;
 use std::time::Duration;
 
 /// Allows for the contacted node's own wait for its peers.
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(4);
 
 impl ClusterClient {
+    /// Has the named node execute a request, through the first node that responds. `user` is the
+    /// name of the user of this node's API.
+    async fn forward(
+        &self,
+        node: &str,
+        user: Option<&str>,
+        request: NodeRequest,
+    ) -> Result<ActorAdminResponse, Error> {
+        let (first, status) = self.first_reachable().await?;
+        let target = member(&status, node)?.address.clone();
+        let level = control::capabilities(&self.transport, &first, 0, REQUEST_TIMEOUT).await?.level;
+        let (address, request) = match request {
+            request if level >= Feature::RemoteActors.level() => {
+                let (node, user) = (node.to_owned(), user.map(str::to_owned));
+                (first, ActorAdminRequest::Forward { node, user, request })
+            }
+            // An older node forwards nothing.
+            NodeRequest::Command { path, command } if command != ActorCommand::Kill => {
+                (target, ActorAdminRequest::Command { path, act: command })
+            }
+            _ => return Err(Error::Declined(format!("{} must be upgraded first", status.name))),
+        };
+        match rpc::call::<ActorAdmin>(&self.transport, &address, &request, REQUEST_TIMEOUT).await {
+            // A command whose response is lost or late may have been carried out.
+            Err(rpc::Error::Transport(error)) if error.may_have_arrived() => {
+                Err(Error::OutcomeUnknown(error.to_string()))
+            }
+            result => Ok(result?),
+        }
+    }
+
     /// Sends a command to the actor at `path` on the named node.
     pub async fn send_actor_command(
         &self,
         node: &str,
         path: &str,
-        act: ActorCommand,
+        command: ActorCommand,
+        user: Option<&str>,
     ) -> Result<(), Error> {
-        let node = self.node(Some(node)).await?;
-        let request = ActorAdminRequest::Command { path: path.to_owned(), act };
-        match rpc::call::<ActorAdmin>(&node.transport, &node.address, &request, REQUEST_TIMEOUT)
+        self.forward(node, user, NodeRequest::Command { path: path.to_owned(), command })
             .await
-        {
-            Ok(_) => Ok(()),
-            // A command whose response is lost or late may have been carried out.
-            Err(rpc::Error::Transport(error)) if error.may_have_arrived() => {
-                Err(Error::OutcomeUnknown(error.to_string()))
+            .map(drop)
+    }
+
+    /// Requests the state of an actor on the named node through its mailbox.
+    pub async fn query_actor(&self, node: &str, target: QueryTarget) -> Result<Value, Error> {
+        match self.forward(node, None, NodeRequest::Query(target)).await? {
+            ActorAdminResponse::Text(state) => {
+                serde_json::from_str(&state).map_err(|error| Error::Unexpected(error.to_string()))
             }
-            Err(error) => Err(error.into()),
+            other => unexpected(&other),
+        }
+    }
+
+    /// Returns the named node's log filter, after applying `level` to it if that is given.
+    pub async fn log_level(
+        &self,
+        node: &str,
+        level: Option<&str>,
+        user: Option<&str>,
+    ) -> Result<String, Error> {
+        match self.forward(node, user, NodeRequest::LogLevel(level.map(str::to_owned))).await? {
+            ActorAdminResponse::Text(filter) => Ok(filter),
+            other => unexpected(&other),
         }
     }
 

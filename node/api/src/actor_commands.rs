@@ -1,12 +1,15 @@
-//! Endpoint for actor commands.
+//! Endpoints that control and query the actors and the log of any node.
 
 use super::SharedState;
 use super::body::Object;
-use super::problem::Problem;
-use admin::actor_admin::message::ActorCommand;
-use axum::Json;
+use super::problem::{Problem, unprocessable};
+use admin::actor_admin::message::{ActorCommand, QueryTarget};
+use axum::extract::Path;
 use axum::http::StatusCode;
-use serde::Deserialize;
+use axum::{Extension, Json};
+use coordination::control_log::access::AuthenticatedCaller;
+use serde::{Deserialize, Serialize};
+use serde_json::Value;
 use utoipa::ToSchema;
 
 /// A command for one actor.
@@ -21,7 +24,8 @@ pub struct ActorCommandRequest {
     #[schema(example = "node/detection/shard[0]/detectors/forest")]
     path: String,
     /// The command: `suspend` queues the actor's messages, `resume` delivers them, `restart` makes
-    /// its supervisor restart it, and `stop` keeps it stopped until `start`.
+    /// its supervisor restart it, and `stop` keeps it stopped until `start`. `kill` is like
+    /// `restart`, but is also accepted if it makes the node exit.
     act: ActorCommand,
     /// The reason, recorded in the audit log with the request body.
     #[serde(default)]
@@ -29,9 +33,9 @@ pub struct ActorCommandRequest {
     reason: Option<String>,
 }
 
-/// Suspend, resume, restart, stop or start an actor
+/// Suspend, resume, restart, kill, stop or start an actor
 ///
-/// Commands that would terminate the node are rejected.
+/// Only `kill` may terminate the node.
 #[utoipa::path(
     post,
     path = "/api/v1/actors/acts",
@@ -42,8 +46,61 @@ pub struct ActorCommandRequest {
 )]
 pub async fn act(
     api: SharedState,
+    Extension(caller): Extension<AuthenticatedCaller>,
     Json(Object(ActorCommandRequest { node, path, act, .. })): Json<Object<ActorCommandRequest>>,
 ) -> Result<StatusCode, Problem> {
-    api.cluster()?.send_actor_command(&node, &path, act).await?;
+    api.cluster()?.send_actor_command(&node, &path, act, Some(&caller.name)).await?;
     Ok(StatusCode::NO_CONTENT)
+}
+
+/// Query a node's coordinator or selector
+///
+/// The request passes through the actor's mailbox, so it fails while the actor is suspended.
+#[utoipa::path(
+    get,
+    path = "/api/v1/members/{name}/actors/{actor}",
+    tag = "cluster",
+    params(
+        ("name" = String, Path, description = "The node name."),
+        ("actor" = inline(QueryTarget), Path, description = "The actor."),
+    ),
+    responses((status = 200, description = "The actor's state.", body = Object)),
+    extensions(("x-permission" = json!("*:read"))),
+)]
+pub async fn query_actor(
+    api: SharedState,
+    Path((node, target)): Path<(String, QueryTarget)>,
+) -> Result<Json<Value>, Problem> {
+    Ok(Json(api.cluster()?.query_actor(&node, target).await?))
+}
+
+/// A node's log level.
+#[derive(Serialize, Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub struct LogLevel {
+    /// A level, a list such as `info,notify=debug`, or `default` for the level at start-up.
+    #[schema(example = "debug")]
+    level: String,
+}
+
+/// Change a node's log level
+///
+/// The change lasts until the node restarts.
+#[utoipa::path(
+    put,
+    path = "/api/v1/members/{name}/log-level",
+    tag = "cluster",
+    params(("name" = String, Path, description = "The node name.")),
+    request_body = LogLevel,
+    responses((status = 200, description = "The whole filter that is now in use.", body = LogLevel)),
+    extensions(("x-permission" = json!("members:write"))),
+)]
+pub async fn set_log_level(
+    api: SharedState,
+    Extension(caller): Extension<AuthenticatedCaller>,
+    Path(node): Path<String>,
+    Json(Object(LogLevel { level })): Json<Object<LogLevel>>,
+) -> Result<Json<LogLevel>, Problem> {
+    let changed = api.cluster()?.log_level(&node, Some(&level), Some(&caller.name)).await;
+    Ok(Json(LogLevel { level: changed.map_err(unprocessable)? }))
 }

@@ -555,6 +555,8 @@ fn api_routes(in_cluster: bool, has_experiments: bool) -> OpenApiRouter<Arc<ApiS
         .routes(routes!(notify::messages))
         .routes(routes!(nodes::actors))
         .routes(routes!(actor_commands::act))
+        .routes(routes!(actor_commands::query_actor))
+        .routes(routes!(actor_commands::set_log_level))
         .routes(routes!(nodes::forecasts))
         .merge(learning_and_response_routes())
 }

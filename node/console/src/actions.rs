@@ -248,6 +248,7 @@ fn plan_actor_command(form: &Form) -> ActionPlan {
         "resume" => ("resumed", Some("suspend")),
         "stop" => ("stopped", Some("start")),
         "start" => ("started", None),
+        "kill" => ("killed", None),
         _ => ("restarted", None),
     };
     let message = format!("{} on {node} {word}", super::actors::display_path(path));

@@ -3,8 +3,10 @@
 pub use crate::node_health::HealthView;
 
 use cluster::rpc::{Error, Message};
+use coordination::roles::{Permission, Resource};
 use domain::codec;
 use flow::tree::LifecycleStatus;
+use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
@@ -24,6 +26,44 @@ pub enum ActorAdminRequest {
     /// Sends a command to one of the receiving node's actors.
     #[serde(rename = "Act")]
     Command { path: String, act: ActorCommand },
+    /// Has the named member, which may be the receiver, execute a request. `user` is the name of
+    /// the user of a node's API.
+    Forward { node: String, user: Option<String>, request: NodeRequest },
+}
+
+/// A request that one node executes for a caller anywhere in the cluster.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum NodeRequest {
+    List {
+        states: bool,
+    },
+    Command {
+        path: String,
+        command: ActorCommand,
+    },
+    /// Requests an actor's state through its mailbox.
+    Query(QueryTarget),
+    /// Returns the log filter, after applying these directives if there are any.
+    LogLevel(Option<String>),
+}
+
+impl NodeRequest {
+    pub const fn permission(&self) -> Permission {
+        match self {
+            Self::Command { .. } | Self::LogLevel(Some(_)) => Permission::Write(Resource::Members),
+            Self::List { .. } | Self::Query(_) | Self::LogLevel(None) => Permission::Read,
+        }
+    }
+}
+
+/// An actor that answers queries.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[serde(rename_all = "snake_case")]
+pub enum QueryTarget {
+    /// The region coordinator: leases, peers and workloads.
+    Coordinator,
+    /// The playbook selector: success statistics.
+    Selector,
 }
 
 /// A command for an actor.
@@ -31,7 +71,7 @@ pub enum ActorAdminRequest {
 #[serde(rename_all = "snake_case")]
 #[schema(as = Act)]
 pub enum ActorCommand {
-    /// Stops delivering messages to the actor. They queue up and none is lost.
+    /// Pauses the actor and its descendants. Their messages queue up and none is lost.
     Suspend,
     /// Resumes delivery, starting with the queued messages.
     Resume,
@@ -41,6 +81,22 @@ pub enum ActorCommand {
     Stop,
     /// Makes the supervisor start a stopped actor.
     Start,
+    /// Like `restart`, but also for an actor without which the node exits. The node then recovers
+    /// from its last commit once its service manager restarts it.
+    Kill,
+}
+
+impl ActorCommand {
+    pub const fn name(self) -> &'static str {
+        match self {
+            Self::Suspend => "suspend",
+            Self::Resume => "resume",
+            Self::Restart => "restart",
+            Self::Stop => "stop",
+            Self::Start => "start",
+            Self::Kill => "kill",
+        }
+    }
 }
 
 /// A response from a node's actor administration.
@@ -51,6 +107,8 @@ pub enum ActorAdminResponse {
     Refused(String),
     Health(HealthView),
     Done,
+    /// The answer to a query as JSON, or the log filter.
+    Text(String),
 }
 
 /// The actors of a node.
@@ -105,13 +163,17 @@ pub fn encode<T: Serialize>(message: &T) -> Result<Vec<u8>, codec::Error> {
     codec::encode(VERSION, message)
 }
 
+pub fn decode<T: DeserializeOwned>(bytes: &[u8]) -> Result<T, Error> {
+    codec::decode(VERSION, bytes).map_err(Error::malformed)
+}
+
 impl Message for ActorAdminRequest {
     fn encode(&self) -> Result<Vec<u8>, Error> {
         encode(self).map_err(Error::malformed)
     }
 
     fn decode(bytes: &[u8]) -> Result<Self, Error> {
-        codec::decode(VERSION, bytes).map_err(Error::malformed)
+        decode(bytes)
     }
 }
 
@@ -121,7 +183,7 @@ impl Message for ActorAdminResponse {
     }
 
     fn decode(bytes: &[u8]) -> Result<Self, Error> {
-        codec::decode(VERSION, bytes).map_err(Error::malformed)
+        decode(bytes)
     }
 }
 

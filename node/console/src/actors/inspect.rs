@@ -96,8 +96,6 @@ pub fn inspect(
 /// Renders the available commands, each with its consequences.
 fn command_forms(request: &PageRequest, at: NodeActor<'_>) -> Markup {
     let path = &at.actor.path;
-    // Only these actors are driven by messages; the others are loops that pull their own work.
-    let gets_messages = path.contains("/detection/") || path.contains("/response/");
     let is_detector = path.contains("/detectors/");
     let suspended = "Pauses message handling. Messages are queued and none is lost.";
     let impact = match (is_detector, is_restartable(path)) {
@@ -110,12 +108,17 @@ fn command_forms(request: &PageRequest, at: NodeActor<'_>) -> Markup {
         all.push(("start", "Start", vec!["Starts the component within a second."]));
     } else if at.actor.status == LifecycleStatus::Suspended {
         all.push(("resume", "Resume", vec!["Handles the queued messages in order."]));
-    } else if gets_messages && at.actor.mailbox.is_some() {
+    } else {
         all.push(("suspend", "Suspend", vec![suspended, impact]));
     }
     if is_restartable(path) && at.actor.status != LifecycleStatus::Stopped {
         let effect = "Restarts only this component, within a second.";
         all.push(("restart", "Restart", vec![effect, "The message in progress is lost."]));
+    }
+    if !is_restartable(path) {
+        let exits = "Makes the node exit. Other nodes take over its workloads.";
+        let recovers = "No acknowledged event is lost. The node's service manager must restart it.";
+        all.push(("kill", "Kill", vec![exits, recovers]));
     }
     if is_stoppable(path) && at.actor.status != LifecycleStatus::Stopped {
         let until = "Stops the component until you start it or the node restarts.";

@@ -6,6 +6,7 @@ use super::{Error, RunningNode, services};
 use actors::detection::models::{Learner, ModelHost};
 use actors::ports::{Clock, NoFaults, ThreadMode};
 use actors::service::Service;
+use admin::actor_admin::ActorAdminDeps;
 use admin::config::NodeConfig;
 use admin::node_health::HealthChecker;
 use admin::renewal::CertificateRenewer;
@@ -123,9 +124,7 @@ pub fn prepare_pipeline<'a>(
             checkpoint_interval: datapath::limits::CHECKPOINT_INTERVAL,
             cpu_time: usage::cpu_time,
         };
-        let (me, view) = (running.member.me().clone(), running.member.reader());
-        running.actor_admin.init(me, view, Arc::clone(&running.transport), health);
-        running.registry.register(&running.actor_admin);
+        init_admin(running, health, &responses);
         running.registry.register(&running.rollout);
         running.registry.register(&notifications);
         running.registry.register(&responses);
@@ -133,6 +132,17 @@ pub fn prepare_pipeline<'a>(
         running.registry.register(&running.traces);
         Ok(Arc::clone(&running.data).run(deps))
     })
+}
+
+fn init_admin(running: &RunningNode, health: Arc<HealthChecker>, responses: &Arc<ResponseService>) {
+    let deps = ActorAdminDeps {
+        local: running.member.me().clone(),
+        view: running.member.reader(),
+        transport: Arc::clone(&running.transport),
+        health,
+        responses: Arc::clone(responses),
+    };
+    running.actor_admin.init(deps, &running.registry);
 }
 
 /// Returns the services of the `edge` branch: API, notifications, listeners and responses.

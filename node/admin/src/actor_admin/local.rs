@@ -1,0 +1,233 @@
+//! Executes administration requests on this node, however they arrived.
+
+use super::ActorAdmin;
+use super::endpoint::AdminCall;
+use super::message::{
+    ActorAdminResponse, ActorCommand, ActorView, FailureView, MailboxStats, NodeActors,
+    NodeRequest, QueryTarget,
+};
+use actors::observe::{ActorListing, Directory};
+use actors::ports::Clock;
+use actors::supervise::ActorContext;
+use cluster::rpc::Error;
+use domain::lock;
+use flow::tree::LifecycleStatus;
+use monitor::{Metrics, Reporter};
+use pipeline::supervision_tree::{is_restartable, is_stoppable};
+use std::collections::BTreeMap;
+use std::sync::{Arc, Mutex};
+use std::time::Duration;
+use telemetry::logging;
+use tokio::time::{sleep, timeout};
+
+/// The window for mailbox rates: long enough for an actor that gets one message per second.
+pub(super) const RATE_WINDOW: Duration = Duration::from_secs(5);
+
+/// The most actors reported per node. The limits on shards, channels and runs allow half of this.
+const MAX_ACTORS: usize = 1_024;
+
+/// The total size of the actor states that one node reports. One state takes a few hundred bytes.
+const MAX_STATE_BYTES: usize = 128 << 10;
+
+/// The wait for a queried actor, which is less than the caller waits for this node.
+const QUERY_TIMEOUT: Duration = Duration::from_secs(1);
+
+/// The delay of a kill that ends the session or the node, so that its response leaves first.
+const KILL_DELAY: Duration = Duration::from_millis(200);
+
+/// The actors of this node.
+pub(super) struct LocalActors {
+    directory: Directory,
+    clock: Arc<dyn Clock>,
+    /// The path of the actor that owns the sessions.
+    steward: String,
+    rates: Mutex<BTreeMap<String, MailboxRate>>,
+}
+
+/// An actor's totals at the last sample, and its rates between the last two samples.
+#[derive(Clone, Copy, Debug, Default)]
+struct MailboxRate {
+    handled: u64,
+    busy: Duration,
+    per_second: f64,
+    handling_ms: f64,
+}
+
+impl ActorAdmin {
+    /// Executes a call whose caller has been authorized.
+    pub(super) async fn execute(&self, call: AdminCall) -> Result<ActorAdminResponse, Error> {
+        let (deps, AdminCall { caller, user, request, .. }) = (self.deps()?, call);
+        let actors = self.actors.get().ok_or_else(|| "the actors are still starting".to_owned());
+        Ok(match request {
+            NodeRequest::List { states } => ActorAdminResponse::Actors(vec![NodeActors {
+                node: deps.local.name.clone(),
+                region: deps.local.region.clone(),
+                actors: actors.map(|actors| actors.list(states)),
+            }]),
+            NodeRequest::Command { path, command } => {
+                tracing::warn!(path, ?command, caller, user, "actor command received");
+                actors?.command(&path, command)?;
+                ActorAdminResponse::Done
+            }
+            NodeRequest::Query(target) => {
+                let query = async {
+                    match target {
+                        QueryTarget::Coordinator => {
+                            serde_json::to_string(&deps.view.query_coordinator().await?)
+                        }
+                        QueryTarget::Selector => {
+                            serde_json::to_string(&deps.responses.query_selector().await.ok()?)
+                        }
+                    }
+                    .ok()
+                };
+                let state = timeout(QUERY_TIMEOUT, query).await.ok().flatten();
+                let silent =
+                    "the actor did not respond; see whether it is up in `watchfire actors`";
+                ActorAdminResponse::Text(state.ok_or_else(|| Error::rejected(silent))?)
+            }
+            NodeRequest::LogLevel(level) => {
+                if let Some(level) = level {
+                    logging::set_filter(&level).map_err(Error::rejected)?;
+                    tracing::warn!(filter = level, caller, user, "log level changed");
+                }
+                ActorAdminResponse::Text(logging::filter().unwrap_or_default())
+            }
+        })
+    }
+}
+
+impl LocalActors {
+    pub(super) fn new(context: &ActorContext, steward: &str) -> Self {
+        let (directory, clock) = (context.directory.clone(), Arc::clone(&context.clock));
+        Self { directory, clock, steward: steward.to_owned(), rates: Mutex::default() }
+    }
+
+    /// Updates the mailbox rates. Call it once per [`RATE_WINDOW`].
+    pub(super) fn measure(&self) {
+        let mut rates = lock(&self.rates);
+        let before = std::mem::take(&mut *rates);
+        for listing in self.directory.list() {
+            let Some(mailbox) = listing.mailbox else { continue };
+            let last = before.get(&listing.path).copied().unwrap_or_default();
+            let (handled, busy) = (mailbox.handled(), mailbox.busy);
+            let more = handled.saturating_sub(last.handled) as f64;
+            let per_second = more / RATE_WINDOW.as_secs_f64();
+            let took = busy.saturating_sub(last.busy).as_secs_f64() * 1e3;
+            let handling_ms = if more > 0.0 { took / more } else { 0.0 };
+            rates.insert(listing.path, MailboxRate { handled, busy, per_second, handling_ms });
+        }
+    }
+
+    fn list(&self, states: bool) -> Vec<ActorView> {
+        let (now, mut budget) = (self.clock.now(), if states { MAX_STATE_BYTES } else { 0 });
+        let rates = lock(&self.rates).clone();
+        let all = self.directory.list().into_iter().take(MAX_ACTORS);
+        all.map(|listing| actor_view(listing, &rates, now, &mut budget)).collect()
+    }
+
+    fn command(&self, path: &str, command: ActorCommand) -> Result<(), String> {
+        let directory = &self.directory;
+        if directory.status(path).is_none() {
+            return Err(format!(
+                "actor {path} not found; `watchfire actors --output json` lists the paths"
+            ));
+        }
+        let actor = || directory.actor(path).ok_or_else(|| format!("actor {path} is not running"));
+        match command {
+            ActorCommand::Stop | ActorCommand::Start if !is_stoppable(path) => {
+                return Err(format!("cannot stop or start {path}: the node requires this actor"));
+            }
+            ActorCommand::Stop => {
+                directory.set_suspended(path, false);
+                directory.set_stopped(path, true);
+            }
+            ActorCommand::Start => _ = directory.set_stopped(path, false),
+            ActorCommand::Restart if !is_restartable(path) => {
+                return Err(format!("cannot restart {path}: the whole node would exit"));
+            }
+            ActorCommand::Restart | ActorCommand::Kill => {
+                let actor = actor()?;
+                directory.set_suspended(path, false);
+                let ends_session = format!("{}/", self.steward).starts_with(&format!("{path}/"));
+                if ends_session || !is_restartable(path) {
+                    tokio::spawn(async move {
+                        sleep(KILL_DELAY).await;
+                        actor.kill();
+                    });
+                } else {
+                    actor.kill();
+                }
+            }
+            ActorCommand::Suspend => {
+                actor()?;
+                directory.set_suspended(path, true);
+            }
+            ActorCommand::Resume => _ = directory.set_suspended(path, false),
+        }
+        Ok(())
+    }
+}
+
+impl Reporter for ActorAdmin {
+    fn metrics(&self, out: &mut Metrics) {
+        let Some(local) = self.actors.get() else { return };
+        let mut actors = local.list(false);
+        // Run IDs would be labels without bound.
+        actors.retain(|actor| !actor.path.contains("/run["));
+        let all = |value: fn(&ActorView) -> Option<f64>| {
+            actors.iter().filter_map(move |actor| Some(([("actor", &*actor.path)], value(actor)?)))
+        };
+        let up = all(|actor| Some(f64::from(actor.status == LifecycleStatus::Up)));
+        out.add(("actor_up", "gauge", "Whether the actor is running."), up);
+        let restarts = all(|actor| Some(actor.restarts as f64));
+        out.add(("actor_restarts_total", "counter", "Restarts of the actor."), restarts);
+        let waiting = all(|actor| Some(actor.mailbox?.depth as f64));
+        out.add(("actor_mailbox_messages", "gauge", "Messages queued for the actor."), waiting);
+        let handled = all(|actor| Some(actor.mailbox?.handled as f64));
+        out.add(("actor_messages_total", "counter", "Messages handled by the actor."), handled);
+        let time = all(|actor| Some(actor.mailbox?.handling_ms / 1_000.0));
+        out.add(
+            ("actor_handling_seconds", "gauge", "Recent mean time to handle one message."),
+            time,
+        );
+        let help = "Time that messages are queued, by kind of actor.";
+        out.histograms("actor_mailbox_wait_seconds", help, &local.directory.timings().mailbox_wait);
+    }
+}
+
+/// Builds an actor's view, including its state if that fits into `budget` bytes.
+fn actor_view(
+    listing: ActorListing,
+    rates: &BTreeMap<String, MailboxRate>,
+    now: Duration,
+    budget: &mut usize,
+) -> ActorView {
+    let rate = rates.get(&listing.path).copied().unwrap_or_default();
+    let ms = |time: Duration| time.as_millis() as u64;
+    let mailbox = listing.mailbox.map(|mailbox| MailboxStats {
+        depth: mailbox.depth as u64,
+        max_depth: mailbox.high_water as u64,
+        handled: mailbox.handled(),
+        lost: mailbox.lost,
+        per_second: rate.per_second,
+        handling_ms: rate.handling_ms,
+    });
+    let failures = listing.failures.iter().rev().map(|failure| FailureView {
+        ms_ago: ms(now.saturating_sub(failure.at)),
+        reason: failure.reason.to_string(),
+    });
+    let observation = listing.observation.filter(|_| *budget > 0);
+    let state = observation.as_ref().and_then(|o| serde_json::to_string(&*o.value).ok());
+    let state = state.filter(|state| state.len() <= *budget);
+    *budget -= state.as_ref().map_or(0, String::len);
+    ActorView {
+        status: listing.status,
+        restarts: listing.restarts,
+        failures: failures.collect(),
+        mailbox,
+        state,
+        state_age_ms: observation.map_or(0, |o| ms(o.age)),
+        path: listing.path,
+    }
+}
