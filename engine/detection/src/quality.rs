@@ -124,6 +124,18 @@ impl Default for QualityMonitor {
 
 impl QualityMonitor {
     pub fn observe(&mut self, batch: &EventBatch) {
+        self.observe_events(batch);
+        self.observe_malformed(batch.counts);
+    }
+
+    /// Counts the malformed records of a request that was decoded on its own. Its batches must be
+    /// passed to [`Self::observe_events`].
+    pub fn observe_request(&mut self, counts: IntakeCounts) {
+        self.counts = None;
+        self.observe_malformed(counts);
+    }
+
+    pub fn observe_events(&mut self, batch: &EventBatch) {
         for event in &batch.events {
             let number = self.clock.records;
             self.advance_time(event.time);
@@ -132,7 +144,6 @@ impl QualityMonitor {
                 .get_or_insert_with(|| Box::new(ClassMonitor::new(event.class())))
                 .observe(event, number, &mut self.issues);
         }
-        self.observe_malformed(batch.counts);
     }
 
     fn advance_time(&mut self, time: Timestamp) {

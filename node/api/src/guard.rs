@@ -2,6 +2,7 @@
 //! permission as `x-permission` in its OpenAPI description.
 
 use super::body::read_body;
+use super::health::is_probe;
 use super::idempotency::CacheLookup;
 use super::limits::{
     MAX_AUDIT_TEXT_BYTES, MAX_BODY_BYTES, MAX_FILE_BYTES, MAX_UNAUTHENTICATED_BYTES,
@@ -100,7 +101,9 @@ pub async fn authorize(
         check_same_origin(request.headers())?;
     }
     let Requirement::Permission(permission) = *requirement else {
-        guard.state.rate_limiter.acquire("")?;
+        if !path.as_deref().is_some_and(is_probe) {
+            guard.state.rate_limiter.acquire("")?;
+        }
         let (parts, body) = request.into_parts();
         let body = read_body(body, MAX_UNAUTHENTICATED_BYTES).await?;
         return Ok(next.run(Request::from_parts(parts, Body::from(body))).await);

@@ -1,25 +1,50 @@
-//! The health check endpoint.
+//! The health check endpoints.
 
-use super::SharedState;
+use super::problem::Problem;
+use super::{ApiState, SharedState};
 use axum::Json;
-use axum::http::StatusCode;
+use axum::http::{HeaderMap, StatusCode};
+use monitor::health::HealthDetails;
 use serde::Serialize;
 use utoipa::ToSchema;
+
+/// Returns whether a route is a probe of an orchestrator. Probes are not rate limited, so that a
+/// flood of anonymous requests cannot get the node restarted.
+pub fn is_probe(route: &str) -> bool {
+    matches!(route, "/livez" | "/readyz")
+}
 
 /// The node's health. The two flags are separate because a node can serve requests without a
 /// quorum.
 #[derive(Debug, Serialize, ToSchema)]
 pub struct Health {
+    /// `ok`, `degraded` if a part or a dependency does not work, or `unavailable` if the node is
+    /// not ready.
+    status: &'static str,
     /// Whether the node serves requests.
     serving: bool,
     /// Whether a quorum of voters is available to make writes durable.
     durable: bool,
+    /// Only for an authenticated caller.
+    #[serde(flatten)]
+    details: Option<HealthDetails>,
+}
+
+impl ApiState {
+    /// Returns the reason why the node should receive no logs, if there is one.
+    fn unready_reason(&self, details: &HealthDetails) -> Option<&'static str> {
+        match self.control.health() {
+            (false, _) => Some("the node is not serving"),
+            (_, false) => Some("no quorum is available"),
+            _ => (!details.can_analyze()).then_some("a required actor is not up"),
+        }
+    }
 }
 
 /// Check the node's health
 ///
-/// Intended for load balancers and monitoring. It requires no authentication and reveals nothing
-/// else.
+/// Without credentials, only `status`, `serving` and `durable` are returned. A caller who may read
+/// also gets the state of each model, circuit breaker and dependency.
 #[utoipa::path(
     get,
     path = "/api/v1/health",
@@ -30,8 +55,46 @@ pub struct Health {
     ),
     extensions(("x-permission" = json!("none"))),
 )]
-pub async fn health(api: SharedState) -> (StatusCode, Json<Health>) {
-    let (serving, durable) = api.control.health();
+pub async fn health(api: SharedState, headers: HeaderMap) -> (StatusCode, Json<Health>) {
+    let ((serving, durable), details) = (api.control.health(), api.monitor.health());
+    let status = match api.unready_reason(&details) {
+        Some(_) => "unavailable",
+        None if details.is_degraded() => "degraded",
+        None => "ok",
+    };
+    let details = api.can_read(&headers).then_some(details);
     let code = if serving { StatusCode::OK } else { StatusCode::SERVICE_UNAVAILABLE };
-    (code, Json(Health { serving, durable }))
+    (code, Json(Health { status, serving, durable, details }))
+}
+
+/// Check that the process is alive
+///
+/// For a liveness probe. A node exits by itself after a failure that a restart would repair, so
+/// this fails only by not responding.
+#[utoipa::path(
+    get,
+    path = "/livez",
+    tag = "node",
+    responses((status = 200, description = "The process responds.", body = String,
+               content_type = "text/plain")),
+    extensions(("x-permission" = json!("none"))),
+)]
+pub async fn liveness() -> &'static str {
+    "ok\n"
+}
+
+/// Check that the node is ready for logs
+///
+/// For a readiness probe or a load balancer. The node must be a member, reach a quorum, and have
+/// the actors that analysis needs. A failing model or dependency does not make it unready.
+#[utoipa::path(
+    get,
+    path = "/readyz",
+    tag = "node",
+    responses((status = 200, description = "The node is ready.", body = String,
+               content_type = "text/plain")),
+    extensions(("x-permission" = json!("none"))),
+)]
+pub async fn readiness(api: SharedState) -> Result<&'static str, Problem> {
+    api.unready_reason(&api.monitor.health()).map_or(Ok("ok\n"), |it| Err(Problem::unavailable(it)))
 }

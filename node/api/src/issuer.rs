@@ -17,6 +17,7 @@ use domain::lock;
 use host::http::{is_local, is_safe};
 use jsonwebtoken::jwk::{Jwk, PublicKeyUse};
 use jsonwebtoken::{DecodingKey, Header};
+use monitor::health::{DependencyKind, HealthDetails};
 use serde::Deserialize;
 use serde_json::{Value, from_value};
 use std::sync::{Arc, Mutex};
@@ -31,6 +32,8 @@ pub struct Issuer {
     /// Lets one task refresh on behalf of all waiters.
     refresh_lock: tokio::sync::Mutex<()>,
     cache: Mutex<IssuerCache>,
+    /// The result of the last fetch.
+    last_contact: Mutex<Option<Result<(), String>>>,
 }
 
 /// The result of the last successful fetch; empty before the first.
@@ -64,8 +67,16 @@ impl Issuer {
             RateLimiter::new(Arc::clone(&clock), ISSUER_FETCHES_PER_SECOND, ISSUER_FETCH_BURST);
         let exchange_limiter =
             RateLimiter::new(Arc::clone(&clock), CODE_EXCHANGES_PER_SECOND, CODE_EXCHANGE_BURST);
-        let (refresh_lock, cache) = (tokio::sync::Mutex::default(), Mutex::default());
-        Arc::new(Self { settings, clock, fetch_limiter, exchange_limiter, refresh_lock, cache })
+        let (refresh_lock, cache, last_contact) = Default::default();
+        Arc::new(Self {
+            settings,
+            clock,
+            fetch_limiter,
+            exchange_limiter,
+            refresh_lock,
+            cache,
+            last_contact,
+        })
     }
 
     /// Returns the signing key named by a token's header, if the issuer has one for that algorithm.
@@ -124,7 +135,9 @@ impl Issuer {
         }
         let settings = self.settings.clone();
         let fetched = ThreadMode::default().run_blocking(move || fetch_metadata(&settings)).await;
-        match fetched.unwrap_or_else(|error| Err(error.to_string())) {
+        let fetched = fetched.unwrap_or_else(|error| Err(error.to_string()));
+        *lock(&self.last_contact) = Some(fetched.as_ref().map(drop).map_err(String::clone));
+        match fetched {
             Ok((discovery, keys)) => {
                 let fetched_at = Some(self.clock.now());
                 *lock(&self.cache) = IssuerCache { keys, discovery: Some(discovery), fetched_at };
@@ -133,6 +146,13 @@ impl Issuer {
                 tracing::warn!(issuer = self.settings.issuer, error, "OIDC discovery failed")
             }
         }
+    }
+}
+
+impl monitor::Reporter for Issuer {
+    fn health(&self, out: &mut HealthDetails) {
+        let state = lock(&self.last_contact).clone();
+        out.add_dependency(DependencyKind::IdentityProvider, &self.settings.issuer, state);
     }
 }
 

@@ -289,6 +289,7 @@ impl Api {
     ) -> Self {
         let issuer = settings.openid.clone();
         state.issuer = issuer.map(|issuer| Issuer::new(issuer, Arc::clone(&state.clock)));
+        state.issuer.iter().for_each(|issuer| state.monitor.register_weak(issuer));
         Self {
             state: Arc::new(state),
             frontend: None,
@@ -489,6 +490,8 @@ impl Api {
 fn api_routes(in_cluster: bool, has_experiments: bool) -> OpenApiRouter<Arc<ApiState>> {
     let routes = OpenApiRouter::new()
         .routes(routes!(health::health))
+        .routes(routes!(health::liveness))
+        .routes(routes!(health::readiness))
         .routes(routes!(sessions::sign_in))
         .routes(routes!(openid::begin))
         .routes(routes!(sessions::sign_out))
@@ -553,12 +556,17 @@ fn api_routes(in_cluster: bool, has_experiments: bool) -> OpenApiRouter<Arc<ApiS
         .routes(routes!(notify::put_target, notify::remove_target))
         .routes(routes!(notify::test_target))
         .routes(routes!(notify::messages))
+        .routes(routes!(nodes::forecasts))
+        .merge(actor_routes())
+        .merge(learning_and_response_routes())
+}
+
+fn actor_routes() -> OpenApiRouter<Arc<ApiState>> {
+    OpenApiRouter::new()
         .routes(routes!(nodes::actors))
         .routes(routes!(actor_commands::act))
         .routes(routes!(actor_commands::query_actor))
         .routes(routes!(actor_commands::set_log_level))
-        .routes(routes!(nodes::forecasts))
-        .merge(learning_and_response_routes())
 }
 
 fn learning_and_response_routes() -> OpenApiRouter<Arc<ApiState>> {

@@ -5,16 +5,15 @@ use super::problem::Problem;
 use super::{ApiState, SharedState};
 use crate::adapters::audit::AuditFile;
 use admin::FindingSource;
-use admin::actor_admin::message::{ActorView, HealthView, event_counts};
+use admin::actor_admin::message::HealthView;
 use axum::http::HeaderName;
 use axum::http::header::CONTENT_TYPE;
 use cluster::control::NodeStatus;
 use cluster::replication::FindingQuery;
-use domain::{DetectorKind, Severity, Timestamp};
+use domain::{Severity, Timestamp};
 use host::usage::{cpu_time, memory_mib};
 use monitor::Metrics;
 use pipeline::findings::view::severity_name;
-use serde_json::Value;
 
 const TEXT_FORMAT: &str = "text/plain; version=0.0.4";
 
@@ -73,42 +72,6 @@ fn write_health(metrics: &mut Metrics, health: &HealthView, now: Timestamp) {
     }
 }
 
-/// Adds, for each detector, the number of shards on which its circuit breaker is not closed.
-fn write_detectors(metrics: &mut Metrics, actors: &[ActorView]) {
-    let ensembles = actors.iter().filter(|actor| actor.path.ends_with("/ensemble"));
-    let states: Vec<Value> =
-        ensembles.filter_map(|actor| serde_json::from_str(actor.state.as_deref()?).ok()).collect();
-    // A breaker exists only after its detector's first call.
-    let is_tripped = |state: &&Value, detector: &str| {
-        state["breakers"][detector]["state"].as_str().is_some_and(|state| state != "closed")
-    };
-    let shards = DetectorKind::ALL.map(|kind| {
-        let tripped = states.iter().filter(|state| is_tripped(state, kind.name())).count();
-        ([("detector", kind.name())], tripped as f64)
-    });
-    let shards = shards.iter().map(|(label, tripped)| (&label[..], *tripped));
-    let help = "Shards (entity partitions) that skip this detector after failures or timeouts.";
-    metrics.add(("detector_shards_out", "gauge", help), shards);
-}
-
-fn write_actors(metrics: &mut Metrics, actors: &[ActorView]) {
-    let labels: Vec<_> = actors.iter().map(|actor| ([("actor", &*actor.path)], actor)).collect();
-    let all = |value: fn(&ActorView) -> Option<f64>| {
-        labels.iter().filter_map(move |(label, actor)| Some((&label[..], value(actor)?)))
-    };
-    let up = all(|actor| Some(f64::from(u8::from(actor.status.name() == "up"))));
-    metrics.add(("actor_up", "gauge", "Whether the actor is running."), up);
-    let restarts = all(|actor| Some(actor.restarts as f64));
-    metrics.add(("actor_restarts_total", "counter", "Restarts of the actor."), restarts);
-    let waiting = all(|actor| Some(actor.mailbox?.depth as f64));
-    metrics.add(("actor_mailbox_messages", "gauge", "Messages queued for the actor."), waiting);
-    let handled = all(|actor| Some(actor.mailbox?.handled as f64));
-    metrics.add(("actor_messages_total", "counter", "Messages handled by the actor."), handled);
-    let help = "Recent mean time to handle one message.";
-    let time = all(|actor| Some(actor.mailbox?.handling_ms / 1_000.0));
-    metrics.add(("actor_handling_seconds", "gauge", help), time);
-}
-
 impl ApiState {
     async fn count_open_findings(&self) -> Result<Vec<(String, u64)>, Problem> {
         let (mut all, mut more_severe) = (Vec::new(), 0);
@@ -143,8 +106,7 @@ pub async fn read_metrics(
     api: SharedState,
 ) -> Result<([(HeaderName, &'static str); 1], String), Problem> {
     let mut metrics = Metrics::default();
-    if let (Some(status), FindingSource::Cluster(cluster, local)) =
-        (api.control.status(), &api.findings)
+    if let (Some(status), FindingSource::Cluster(_, local)) = (api.control.status(), &api.findings)
     {
         write_node(&mut metrics, &status, api.control.health());
         write_open(&mut metrics, &api.count_open_findings().await?);
@@ -156,16 +118,6 @@ pub async fn read_metrics(
         metrics.one(("workloads_ownerless", "gauge", "Unowned workloads."), ownerless as f64);
         if let Ok(health) = local.health().await {
             write_health(&mut metrics, &health, api.clock.wall());
-        }
-        for node in cluster.actors(Some(&status.name), true).await? {
-            if let Some((events, attacks)) = event_counts(&node) {
-                metrics.one(("events_total", "counter", "Events analyzed."), events as f64);
-                let help = "Events classified as malicious.";
-                metrics.one(("attacks_total", "counter", help), attacks as f64);
-            }
-            let actors = node.actors.as_deref().unwrap_or_default();
-            write_actors(&mut metrics, actors);
-            write_detectors(&mut metrics, actors);
         }
     }
     if let Some(staleness) = api.control.staleness() {
@@ -182,6 +134,8 @@ pub async fn read_metrics(
     metrics.one(("memory_bytes", "gauge", help), memory_mib() * 1_048_576.0);
     let help = "CPU time used.";
     metrics.one(("cpu_seconds_total", "counter", help), cpu_time().as_secs_f64());
+    let help = "Time until the response to an API request starts.";
+    metrics.histograms("api_request_seconds", help, &api.request_times);
     api.monitor.metrics(&mut metrics);
     Ok(([(CONTENT_TYPE, TEXT_FORMAT)], metrics.finish()))
 }

@@ -5,8 +5,10 @@ mod tally;
 
 pub use tally::{RejectReason, Tally};
 
+use crate::quality::SourceQuality;
 use domain::lock;
 use host::clock::{Clock, SystemClock};
+use monitor::health::{DependencyKind, HealthDetails};
 use monitor::{Metrics, Reporter};
 use pipeline::recognition::is_routine;
 use std::cmp::Reverse;
@@ -108,11 +110,16 @@ fn describe(reason: RejectReason, counter: &Counter) -> Option<String> {
 pub struct IngestStats {
     clock: Arc<dyn Clock>,
     sources: Mutex<BTreeMap<String, SourceCounters>>,
+    pub quality: Arc<SourceQuality>,
 }
 
 impl Default for IngestStats {
     fn default() -> Self {
-        Self { clock: Arc::new(SystemClock::start()), sources: Mutex::default() }
+        Self {
+            clock: Arc::new(SystemClock::start()),
+            sources: Mutex::default(),
+            quality: Arc::default(),
+        }
     }
 }
 
@@ -188,6 +195,13 @@ impl Reporter for IngestStats {
             counters.warnings(now).into_iter().map(move |text| format!("source {source}: {text}"))
         };
         lock(&self.sources).iter().flat_map(source_warnings).collect()
+    }
+
+    fn health(&self, out: &mut HealthDetails) {
+        for (name, counters) in lock(&self.sources).iter().filter(|(_, it)| it.connection.is_some())
+        {
+            out.add_dependency(DependencyKind::Stream, name, counters.connection.clone());
+        }
     }
 
     fn metrics(&self, out: &mut Metrics) {

@@ -150,6 +150,7 @@ impl Ingest {
                 return DataResponse::Appended(Box::new(unacknowledged(at.map(|at| *at), reason)));
             }
         };
+        self.stats.quality.observe_log(sender, &source, &decoded.batches);
         self.stats.record(sender, &decoded.tally(&self.rules.current()));
         let mut appended = acknowledged(&decoded.decoder, analyzed_by);
         // Without a reason, the sender would treat a source's final bytes as acknowledged.

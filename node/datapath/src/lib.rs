@@ -32,6 +32,8 @@ mod lane;
 mod ledger;
 pub mod limits;
 pub mod message;
+mod monitoring;
+pub mod quality;
 pub mod registers;
 mod split;
 mod triage_time;
@@ -104,6 +106,7 @@ struct RunningState {
     checkpoints: Arc<CheckpointStore>,
     writer: Arc<VerdictWriter>,
     cpu_time: fn() -> Duration,
+    pipeline: PipelineDeps,
     forecaster: Inbox<ForecasterMessage>,
     forecasts: Semaphore,
     explanations: Arc<Semaphore>,
@@ -194,7 +197,7 @@ impl DataPath {
                 edge: deps.edge,
             };
             let (rules, clock) = (Arc::clone(&pipeline.rules), Arc::clone(&pipeline.clock));
-            let node = start_all(pipeline, actors, Some(cluster_services)).await;
+            let node = start_all(pipeline.clone(), actors, Some(cluster_services)).await;
             let node = node.map_err(|error| Error::Terminated(error.to_string()))?;
             let (stats, in_flight) = (Arc::clone(&self.stats), Default::default());
             let ingest = Arc::new(Ingest { engine, transport, view, stats, rules, in_flight });
@@ -207,6 +210,7 @@ impl DataPath {
                 checkpoints,
                 writer,
                 cpu_time: deps.cpu_time,
+                pipeline,
                 forecaster,
                 forecasts: Semaphore::new(MAX_CONCURRENT_FORECASTS),
                 explanations: Arc::new(Semaphore::new(MAX_CONCURRENT_EXPLANATIONS)),

@@ -175,6 +175,7 @@ impl Gateway {
         on_rejection: OnRejection<'_>,
     ) -> Result<PushOutcome, Error> {
         let outcome = self.process(request, position, true, on_rejection).await?;
+        self.stats.quality.observe_request(request.source, outcome.counts);
         self.stats().record(request.source, &outcome.tally);
         Ok(outcome)
     }
@@ -205,6 +206,7 @@ impl Gateway {
                 batches.iter().for_each(|(batch, _)| kinds.observe(batch));
                 if analyzes {
                     data.analyze(&stream, request.durability, &batches).await?;
+                    self.stats.quality.observe_pushed(request.source, &batches);
                 }
             }
             for (line, error) in decoder.take_rejections() {

@@ -1,14 +1,17 @@
-//! Collects a node's losses, warnings and metrics for `cluster status` and `/metrics`.
+//! Collects a node's losses, warnings, metrics and health for `cluster status` and the API.
 //!
 //! Each subsystem detects its own problems and implements [`Reporter`]. The kinds of loss are
 //! declared in `actors`, and the HTTP endpoint is in `api`. Start with [`Monitor`].
 
 pub mod control_log;
+pub mod health;
 mod metrics;
 
 use actors::losses::{Loss, Losses};
 use cluster::replication::Replication;
+use coordination::failure_detector::Liveness;
 use domain::lock;
+use health::{DependencyKind, HealthDetails};
 pub use metrics::{Family, Metrics};
 use std::sync::{Arc, Mutex, Weak};
 use store::Store;
@@ -24,6 +27,8 @@ pub trait Reporter: Send + Sync {
     }
 
     fn metrics(&self, _out: &mut Metrics) {}
+
+    fn health(&self, _out: &mut HealthDetails) {}
 }
 
 /// The loss counters and the reporters of one node.
@@ -63,6 +68,12 @@ impl Monitor {
         current.chain(self.losses.warnings()).collect()
     }
 
+    pub fn health(&self) -> HealthDetails {
+        let (reporters, mut health) = (lock(&self.reporters).clone(), HealthDetails::default());
+        reporters.iter().for_each(|reporter| reporter.health(&mut health));
+        health
+    }
+
     pub fn metrics(&self, out: &mut Metrics) {
         let reporters = self.poll();
         // Every series exists from the start: `increase` misses the first value of a new one.
@@ -89,6 +100,12 @@ impl<T: Reporter> Reporter for Weak<T> {
             reporter.metrics(out);
         }
     }
+
+    fn health(&self, out: &mut HealthDetails) {
+        if let Some(reporter) = self.upgrade() {
+            reporter.health(out);
+        }
+    }
 }
 
 impl Reporter for Store {
@@ -110,5 +127,17 @@ impl Reporter for cluster::member::ControlLogReader {
         losses.raise_to(Loss::AuditEntryNotCommitted, self.failed_audit_entries());
         losses.raise_to(Loss::PeerConnectionDropped, self.dropped_connections());
         losses.record(Loss::CommandOverLimit, self.take_commands_over_limit());
+    }
+
+    fn health(&self, out: &mut HealthDetails) {
+        let Some((status, placement)) = self.status().zip(self.placement_status()) else { return };
+        for (id, member) in status.members.iter().filter(|(id, _)| **id != status.id) {
+            let state = placement.links.get(id).map(|link| match (link.state, link.heard_ms) {
+                (Liveness::Alive, Some(_)) => Ok(()),
+                (_, Some(ms)) => Err(format!("no heartbeat for {:.1} s", ms as f64 / 1e3)),
+                (_, None) => Err("no heartbeat since this node started".into()),
+            });
+            out.add_dependency(DependencyKind::Peer, &member.name, state);
+        }
     }
 }

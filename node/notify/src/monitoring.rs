@@ -3,6 +3,7 @@
 use super::message::{ChannelStatus, DeliveryOutcome};
 use super::notifier::Notifier;
 use domain::lock;
+use monitor::health::{DependencyKind, HealthDetails};
 use monitor::{Metrics, Reporter};
 
 const OUTCOMES: [(DeliveryOutcome, &str); 3] = [
@@ -38,6 +39,13 @@ impl Reporter for Notifier {
             ))
         };
         self.channels().into_iter().filter_map(warning).collect()
+    }
+
+    fn health(&self, out: &mut HealthDetails) {
+        for (name, status) in self.channels() {
+            let state = status.problem.map(Err).or(status.last.map(|_| Ok(())));
+            out.add_dependency(DependencyKind::Channel, &name, state);
+        }
     }
 
     fn metrics(&self, out: &mut Metrics) {

@@ -274,6 +274,13 @@ pub fn is_stoppable(path: &str) -> bool {
     is_restartable(path) && (is_detector || path.starts_with("node/response/"))
 }
 
+/// Returns whether the node needs the actor at `path` in order to analyze and acknowledge events.
+pub fn is_required(path: &str) -> bool {
+    let service = path.strip_prefix("node/cluster/");
+    !is_restartable(path)
+        || matches!(service, Some("listener" | "coordinator" | "copies" | "checkpoints"))
+}
+
 /// The inboxes of one shard. They outlive actor restarts.
 #[derive(Clone)]
 struct ShardInboxes {

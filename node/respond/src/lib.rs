@@ -50,6 +50,7 @@ use coordination::control_log::{ControlLog, Hash, RESPONSES_STOPPED_FLAG};
 use coordination::features::Feature;
 use domain::entity::hash_bytes;
 use domain::{Text, lock};
+use monitor::health::{DependencyKind, HealthDetails};
 use optimizer::{Optimizer, OptimizerMessage};
 use pipeline::adapters::documents::{DocumentOwner, RESPONSE_CONFIG};
 use response::actions::SiteConfig;
@@ -198,6 +199,16 @@ impl ResponseService {
 
     fn runs(&self) -> BTreeMap<Text, coordination::control_log::RunRecord> {
         self.deps.control_log.read(|log| log.runs().all().clone()).unwrap_or_default()
+    }
+}
+
+impl monitor::Reporter for ResponseService {
+    fn health(&self, out: &mut HealthDetails) {
+        let Some(config) = self.config() else { return };
+        let contacted = lock(&self.actuators);
+        for name in config.site.actuators.keys() {
+            out.add_dependency(DependencyKind::Actuator, name, contacted.get(name).cloned());
+        }
     }
 }
 

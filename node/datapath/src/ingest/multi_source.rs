@@ -41,7 +41,8 @@ impl Ingest {
             Err(_) => return DataResponse::Retry("timed out waiting for analysis".into()),
         };
         let rules = self.rules.current();
-        let results = all.iter().zip(analyzed).map(|((_, it), analyzed_by)| {
+        let results = all.iter().zip(analyzed).map(|((source, it), analyzed_by)| {
+            self.stats.quality.observe_log(sender, source, &it.batches);
             self.stats.record(sender, &it.tally(&rules));
             acknowledged(&it.decoder, analyzed_by)
         });

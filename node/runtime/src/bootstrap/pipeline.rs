@@ -64,7 +64,7 @@ pub fn prepare_pipeline<'a>(
         let models = ModelHost::with_learning(trained.clone());
         models.set_trained(trained);
         let clock: Arc<dyn Clock> = Arc::new(SystemClock::start());
-        let host = models.clone();
+        let (host, region) = (models.clone(), config.region.clone());
         let view: Arc<dyn ClusterView> = Arc::new(cluster_view(&running.member));
         let notifications = notifier(config, running, &view, &clock);
         let responses = responses(config, running, &view, &clock);
@@ -81,10 +81,7 @@ pub fn prepare_pipeline<'a>(
             restored_findings: recorder::load_open_findings(&store, running.monitor.losses())?,
             evict_expired: true,
             models,
-            disabled_models: Arc::new(DisabledModels {
-                view: running.member.reader(),
-                region: config.region.clone(),
-            }),
+            disabled_models: Arc::new(DisabledModels { view: running.member.reader(), region }),
             // The feedback service applies labels on top of these models.
             learner: Some(Learner {
                 host,
@@ -196,7 +193,9 @@ fn health(config: &NodeConfig, running: &RunningNode) -> HealthChecker {
     running.monitor.register_weak(running.member.replication());
     running.monitor.register_weak(&running.events);
     running.monitor.register(Arc::new(running.member.reader()));
+    running.monitor.register_weak(&running.data);
     running.monitor.register_weak(running.data.stats());
+    running.monitor.register_weak(&running.data.stats().quality);
     running.monitor.register_weak(&running.rollout);
     HealthChecker {
         monitor: Arc::clone(&running.monitor),
@@ -236,7 +235,7 @@ fn responses(
     clock: &Arc<dyn Clock>,
 ) -> Arc<ResponseService> {
     let executor = HostExecutor { store: Arc::clone(&running.events), data: config.data.clone() };
-    ResponseService::new(respond::ResponseDeps {
+    let responses = ResponseService::new(respond::ResponseDeps {
         control_log: running.member.reader(),
         cluster: Arc::clone(view),
         findings: Arc::clone(running.member.replication()),
@@ -245,7 +244,9 @@ fn responses(
         traces: Arc::clone(&running.traces),
         io: Arc::new(executor),
         clock: Arc::clone(clock),
-    })
+    });
+    running.monitor.register_weak(&responses);
+    responses
 }
 
 fn retraining(

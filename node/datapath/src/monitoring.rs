@@ -1,0 +1,122 @@
+//! The metrics and health of a node's detection, read from what its actors publish.
+
+use super::{DataPath, RunningState};
+use actors::detection::ensemble::EnsembleStatus;
+use actors::detection::findings::FindingsStatus;
+use actors::observe::Directory;
+use domain::DetectorKind;
+use flow::breaker::{BreakerMetrics, BreakerState};
+use flow::tree::LifecycleStatus;
+use monitor::health::{BreakerHealth, HealthDetails, ImpairedActor, ModelHealth, ModelStatus};
+use monitor::{Metrics, Reporter};
+use pipeline::supervision_tree::is_required;
+
+impl RunningState {
+    fn directory(&self) -> &Directory {
+        &self.ingest.engine.directory
+    }
+
+    /// Returns a detector's circuit breaker in each shard. One exists after the first call.
+    fn breakers(&self, kind: DetectorKind) -> impl Iterator<Item = Option<BreakerMetrics>> {
+        (0..self.pipeline.shards).map(move |shard| {
+            let path = format!("node/detection/shard[{shard}]/ensemble");
+            self.directory().read::<EnsembleStatus>(&path)?.0.breakers.get(&kind).cloned()
+        })
+    }
+
+    fn model_status(&self, kind: DetectorKind) -> ModelStatus {
+        let is_up = |shard| {
+            let path = format!("node/detection/shard[{shard}]/detectors/{}", kind.name());
+            self.directory().status(&path) == Some(LifecycleStatus::Up)
+        };
+        let bundle = self.pipeline.models.current();
+        let mut classes = bundle.iter().flat_map(|bundle| bundle.classes.values());
+        if self.pipeline.disabled_models.current().contains(&kind) {
+            ModelStatus::Disabled
+        } else if !(0..self.pipeline.shards).all(is_up) {
+            ModelStatus::Down
+        } else if self.breakers(kind).flatten().any(|it| it.state == BreakerState::Open) {
+            ModelStatus::BreakerOpen
+        } else if classes.any(|models| models.model(kind).is_some()) {
+            ModelStatus::Available
+        } else {
+            ModelStatus::Untrained
+        }
+    }
+
+    fn breaker_health(
+        &self,
+        kind: DetectorKind,
+        shard: usize,
+        breaker: Option<&BreakerMetrics>,
+    ) -> BreakerHealth {
+        let clock = &self.pipeline.clock;
+        let age = breaker.and_then(|it| it.last_failure).map(|at| clock.now().saturating_sub(at));
+        BreakerHealth {
+            model: kind.name(),
+            shard,
+            state: match breaker.map(|it| it.state) {
+                None | Some(BreakerState::Closed) => "closed",
+                Some(BreakerState::Open) => "open",
+                Some(BreakerState::HalfOpen) => "half_open",
+            },
+            failure_rate: breaker.map_or(0.0, |it| it.failure_rate),
+            response_time: breaker.map_or(0.0, |it| it.mean_response.as_secs_f64() * 1e3),
+            last_failure: age.map(|age| text::time(clock.wall().plus_secs(-age.as_secs_f64()))),
+        }
+    }
+}
+
+impl Reporter for DataPath {
+    fn warnings(&self) -> Vec<String> {
+        let disabled = self.running.get().map(|it| it.pipeline.disabled_models.current());
+        let names: Vec<_> =
+            disabled.iter().flat_map(|it| it.iter().map(|kind| kind.name())).collect();
+        let warning =
+            || format!("models are turned off: {}; see `watchfire cluster ml`", names.join(", "));
+        (!names.is_empty()).then(warning).into_iter().collect()
+    }
+
+    fn metrics(&self, out: &mut Metrics) {
+        let Some(running) = self.running.get() else { return };
+        let counts = running.directory().read::<FindingsStatus>("node/detection/threats");
+        let counts = counts.map(|(status, _)| *status).unwrap_or_default();
+        out.one(("events_total", "counter", "Events analyzed."), counts.events as f64);
+        let help = "Events classified as malicious.";
+        out.one(("attacks_total", "counter", help), counts.flagged as f64);
+        let tripped = DetectorKind::ALL.map(|kind| {
+            let tripped =
+                running.breakers(kind).flatten().filter(|it| it.state != BreakerState::Closed);
+            ([("detector", kind.name())], tripped.count() as f64)
+        });
+        let help = "Shards (entity partitions) that skip this detector after failures or timeouts.";
+        out.add(("detector_shards_out", "gauge", help), tripped);
+        let help = "Time that a model takes to score one batch of events.";
+        out.histograms("model_inference_seconds", help, &running.directory().timings().inference);
+        let help =
+            "Time from the arrival of events at their owner until their findings are stored.";
+        out.histograms("ingest_to_finding_seconds", help, &running.writer.finding_latency);
+    }
+
+    fn health(&self, out: &mut HealthDetails) {
+        let Some(running) = self.running.get() else {
+            let (path, status) = ("node".into(), LifecycleStatus::Starting.name());
+            return out.impaired_actors.push(ImpairedActor { path, status, required: true });
+        };
+        for kind in DetectorKind::ALL {
+            let status = running.model_status(kind);
+            let available = status == ModelStatus::Available;
+            out.models.push(ModelHealth { name: kind.name(), available, status });
+            for (shard, breaker) in running.breakers(kind).enumerate() {
+                out.circuit_breakers.push(running.breaker_health(kind, shard, breaker.as_ref()));
+            }
+        }
+        // Runs and channels start routinely.
+        let is_impaired =
+            |it: &LifecycleStatus| !matches!(it, LifecycleStatus::Up | LifecycleStatus::Starting);
+        for actor in running.directory().list().into_iter().filter(|it| is_impaired(&it.status)) {
+            let (required, status) = (is_required(&actor.path), actor.status.name());
+            out.impaired_actors.push(ImpairedActor { path: actor.path, status, required });
+        }
+    }
+}
