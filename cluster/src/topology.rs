@@ -49,6 +49,13 @@ pub trait ClusterView: Send + Sync {
     /// Returns the epoch of every workload for which this node currently holds the lease.
     fn leased_workloads(&self) -> BTreeMap<u32, u64>;
 
+    /// Returns the epoch of this node's lease on the workload that `name` hashes to. It differs
+    /// after any other node has held that lease.
+    fn lease_for(&self, name: &str) -> Option<u64> {
+        let shard = domain::entity::hash_bytes(name.as_bytes()) % self.shards().max(1) as u64;
+        self.leased_workloads().get(&self.owner(shard as usize)?.workload).copied()
+    }
+
     /// Returns the home and failover regions of a workload.
     fn regions_of(&self, workload: u32) -> Option<(String, String)>;
 

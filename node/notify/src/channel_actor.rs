@@ -28,21 +28,25 @@ pub struct ChannelActor {
     config: Arc<ChannelConfig>,
     /// The delivery state, and the time at which it is merged with that of the peers again.
     delivery: Option<(DeliveryLoop, Duration)>,
+    /// The epoch of the lease at the last round.
+    lease: Option<u64>,
 }
 
 impl ChannelActor {
     pub const fn new(notifier: Arc<Notifier>, config: Arc<ChannelConfig>) -> Self {
-        Self { notifier, config, delivery: None }
+        Self { notifier, config, delivery: None, lease: None }
     }
 
     /// Takes over, serves or gives up the channel. Returns the pause before the next round.
     async fn deliver(&mut self) -> Duration {
         let (notifier, name) = (&self.notifier, &self.config.name);
-        let (is_sender, now) = (notifier.is_sender(name), notifier.deps.clock.now());
-        if let Some((ended, _)) = self.delivery.take_if(|(_, until)| !is_sender || now >= *until) {
+        let (lease, now) = (notifier.deps.cluster.lease_for(name), notifier.deps.clock.now());
+        // Another node may have delivered while this actor was suspended.
+        let has_moved = std::mem::replace(&mut self.lease, lease) != lease;
+        if let Some((ended, _)) = self.delivery.take_if(|(_, until)| has_moved || now >= *until) {
             ended.finish().await;
         }
-        if !is_sender {
+        if lease.is_none() {
             notifier.clear_status(name);
             return SCAN_INTERVAL;
         }
@@ -77,13 +81,6 @@ impl Behavior for ChannelActor {
                 let pause = self.deliver().await;
                 cx.schedule(pause, ChannelMessage::Deliver);
             }
-            ChannelMessage::Test(reply) => {
-                let (notifier, config) = (Arc::clone(&self.notifier), Arc::clone(&self.config));
-                cx.run(async move {
-                    let _gone = reply.send(test(&notifier, &config).await);
-                    ChannelMessage::Tested
-                });
-            }
             ChannelMessage::Tested => {
                 self.delivery.iter_mut().for_each(|(delivery, _)| delivery.retry_now());
                 cx.schedule(Duration::ZERO, ChannelMessage::Deliver);
@@ -102,7 +99,7 @@ impl Behavior for ChannelActor {
 }
 
 /// Sends a test message and logs the result, which the caller may not wait for.
-async fn test(notifier: &Notifier, config: &ChannelConfig) -> NotifyResponse {
+pub async fn test(notifier: &Notifier, config: &ChannelConfig) -> NotifyResponse {
     let tested = send_test(notifier, config).await;
     notifier.log(&[DeliveryLogEntry {
         at: time(notifier.deps.clock.wall()),

@@ -7,7 +7,7 @@ use tokio::sync::oneshot;
 pub enum NotifierMessage {
     /// Matches the channel actors to the committed channels.
     Reconcile,
-    /// Forwards a test to the named channel.
+    /// Sends a test message through the named channel, without waiting for its deliveries.
     Test(String, oneshot::Sender<NotifyResponse>),
 }
 
@@ -15,8 +15,6 @@ pub enum NotifierMessage {
 pub enum ChannelMessage {
     /// Delivers the pending notifications, if this node is the channel's sender.
     Deliver,
-    /// Sends a test message.
-    Test(oneshot::Sender<NotifyResponse>),
     /// A test has ended, so the pending notifications are retried immediately.
     Tested,
 }

@@ -1,6 +1,6 @@
 //! The actor that keeps one channel actor running for each committed channel.
 
-use super::channel_actor::ChannelActor;
+use super::channel_actor::{ChannelActor, test};
 use super::limits::SCAN_INTERVAL;
 use super::mailbox::{ChannelMessage, NotifierMessage};
 use super::message::NotifyResponse;
@@ -31,7 +31,7 @@ struct ChannelManager {
 }
 
 impl Notifier {
-    /// Returns the actor that fills its sibling, the supervisor `channels`.
+    /// Returns the manager, which adds channel actors to the `channels` supervisor.
     pub fn service(self: &Arc<Self>) -> Service {
         let notifier = Arc::clone(self);
         Service::actor("notify", &self.inbox, move |_| ChannelManager {
@@ -105,11 +105,17 @@ impl Behavior for ChannelManager {
         // Also before a test, so that it uses the latest configuration.
         self.reconcile(&cx.sibling_group(GROUP)).await;
         if let NotifierMessage::Test(name, reply) = message {
-            match self.running.get(&name) {
-                // If the actor is down, the caller sees its request dropped.
-                Some((_, channel)) => drop(channel.send(ChannelMessage::Test(reply))),
-                None => drop(reply.send(NotifyResponse::NotSender)),
-            }
+            let found = self.running.get(&name).and_then(|(hash, channel)| {
+                Some((self.notifier.config(&name, hash)?, channel.clone()))
+            });
+            let notifier = Arc::clone(&self.notifier);
+            cx.spawn(async move {
+                let Some((config, channel)) = found else {
+                    return drop(reply.send(NotifyResponse::NotSender));
+                };
+                let _gone = reply.send(test(&notifier, &config).await);
+                let _down = channel.send(ChannelMessage::Tested);
+            });
         }
         Ok(())
     }

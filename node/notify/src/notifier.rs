@@ -18,7 +18,6 @@ use cluster::rpc;
 use cluster::topology::ClusterView;
 use cluster::transport::Transport;
 use coordination::control_log::ControlLog;
-use domain::entity::hash_bytes;
 use domain::{FindingId, lock};
 use futures_util::future::join_all;
 use pipeline::adapters::documents::{DocumentStore, channel_document, channel_of_document};
@@ -92,9 +91,7 @@ impl Notifier {
 
     /// Returns whether this node delivers to a channel.
     pub(super) fn is_sender(&self, name: &str) -> bool {
-        let cluster = &self.deps.cluster;
-        let shard = hash_bytes(name.as_bytes()) % cluster.shards().max(1) as u64;
-        cluster.owner(shard as usize).is_some_and(|owner| cluster.has_lease(owner.workload))
+        self.deps.cluster.lease_for(name).is_some()
     }
 
     pub(super) fn update_status(&self, name: &str, change: impl FnOnce(&mut ChannelStatus)) {

@@ -84,7 +84,7 @@ impl ResponseService {
                     self.start_once(id, record.id, &active, automatic.approval).await
                 }
                 Ok(None) => {
-                    tracing::info!(finding = %record.id, "no playbook reaches `min_success`")
+                    tracing::debug!(finding = %record.id, "no eligible playbook")
                 }
                 Err(reason) => {
                     tracing::warn!(playbook = name, reason, "automatic response failed");

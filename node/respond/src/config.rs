@@ -100,9 +100,13 @@ impl AutomaticRule {
         })
     }
 
+    pub(crate) fn names_best(&self) -> bool {
+        self.playbook == BEST || self.against.as_deref() == Some(BEST)
+    }
+
     fn check_min_success(&self) -> Result<(), String> {
         match self.min_success {
-            Some(_) if self.playbook != BEST && self.against.as_deref() != Some(BEST) => {
+            Some(_) if !self.names_best() => {
                 Err(format!("`min_success` requires playbook = \"{BEST}\""))
             }
             Some(value) if !(0.0..=1.0).contains(&value) => {

@@ -13,8 +13,12 @@ use response::safety::{EffectBudget, SafetyPolicy};
 use serde::Serialize;
 use std::collections::BTreeSet;
 use std::sync::Arc;
+use std::time::Duration;
 use tokio::time::sleep;
 use tracing::{Instrument as _, Span, info_span};
+
+/// A gap between two messages that only a suspension explains.
+const PAUSE_THRESHOLD: Duration = Duration::from_secs(2);
 
 /// The actions and undos in flight for a run.
 #[derive(Default)]
@@ -63,6 +67,12 @@ pub(super) struct RunStatus {
 pub(super) struct RunActor {
     service: Arc<ResponseService>,
     id: Text,
+    /// The epoch of the lease under which this incarnation acts.
+    lease: Option<u64>,
+    /// The end of the last message, on the monotonic clock.
+    handled_at: Duration,
+    /// Whether the deadlines of the actions in flight must be extended after a suspension.
+    was_paused: bool,
     in_flight: InFlight,
     /// The last version processed here.
     version: Option<u64>,
@@ -79,6 +89,8 @@ impl Behavior for RunActor {
     }
 
     async fn handle(&mut self, message: RunMessage, cx: &mut Context<RunMessage>) -> Handled {
+        let idle = self.service.deps.clock.now().saturating_sub(self.handled_at);
+        self.was_paused |= idle > PAUSE_THRESHOLD && !self.in_flight.keys.is_empty();
         let mut next = match message {
             RunMessage::Poll => None,
             RunMessage::Finished(key, result) => {
@@ -86,10 +98,11 @@ impl Behavior for RunActor {
                 Some(result)
             }
         };
-        while self.service.owns(&self.id)
+        while self.has_lease()
             && let Some(version) = self.service.version(&self.id)
         {
             if next.is_none() && !self.has_due_input(version) {
+                self.handled_at = self.service.deps.clock.now();
                 return Ok(());
             }
             let Some((version, stored)) = self.service.load(&self.id) else { break };
@@ -117,12 +130,20 @@ impl Behavior for RunActor {
 
 impl RunActor {
     pub(super) fn new(service: Arc<ResponseService>, id: Text) -> Self {
-        Self { service, id, in_flight: InFlight::default(), version: None, is_held: false }
+        let (lease, handled_at) = (service.deps.cluster.lease_for(&id), service.deps.clock.now());
+        let (in_flight, version, was_paused, is_held) = Default::default();
+        Self { service, id, lease, handled_at, was_paused, in_flight, version, is_held }
     }
 
-    /// Returns whether a user has changed the run, or the held actions may proceed.
+    /// Returns whether the lease is still the first one. Otherwise another node may have continued
+    /// the run while this actor was suspended.
+    fn has_lease(&self) -> bool {
+        self.lease.is_some() && self.service.deps.cluster.lease_for(&self.id) == self.lease
+    }
+
+    /// Returns whether a user has changed the run, or paused or held actions may proceed.
     fn has_changed(&self, version: u64) -> bool {
-        self.version != Some(version) || self.is_held && self.service.can_act()
+        self.version != Some(version) || self.was_paused || self.is_held && self.service.can_act()
     }
 
     fn has_due_input(&self, version: u64) -> bool {
@@ -156,7 +177,9 @@ impl RunActor {
         let now = service.deps.clock.wall();
         let effects = match result.input {
             // No in-flight work was lost, so leave the deadlines unchanged.
-            RunInput::Restarted if !in_flight.has_lost(&stored) => resume(&mut stored, now),
+            RunInput::Restarted if !in_flight.has_lost(&stored) && !self.was_paused => {
+                resume(&mut stored, now)
+            }
             _ => stored.run.step(now, result.input.clone()),
         };
         let budget_guard = service.budget_lock.lock().await;
@@ -171,11 +194,12 @@ impl RunActor {
         };
         drop(budget_guard);
         self.version = is_current.then_some(saved?);
+        self.was_paused &= result.input != RunInput::Restarted;
         let is_over = stored.run.outcome().is_some() && work.actions.is_empty();
-        if is_over && in_flight.keys.is_empty() || !service.owns(&self.id) {
+        if is_over && self.in_flight.keys.is_empty() || !self.has_lease() {
             return Ok(true);
         }
-        service.spawn_work(&stored, effects, work, in_flight, cx);
+        service.spawn_work(&stored, self.lease, effects, work, &mut self.in_flight, cx);
         Ok(false)
     }
 
@@ -274,6 +298,7 @@ impl ResponseService {
     fn spawn_work(
         self: &Arc<Self>,
         stored: &StoredRun,
+        lease: Option<u64>,
         effects: Vec<RunEffect>,
         work: PendingWork,
         in_flight: &mut InFlight,
@@ -282,6 +307,7 @@ impl ResponseService {
         let context = |is_undo| ActionContext {
             run: stored.run.id().into(),
             playbook: stored.metadata.playbook.clone(),
+            lease,
             is_undo,
         };
         for (action, is_retry) in work.actions {

@@ -33,6 +33,8 @@ impl From<RunInput> for ActionResult {
 pub(super) struct ActionContext {
     pub run: String,
     pub playbook: String,
+    /// The epoch of the lease under which the action started.
+    pub lease: Option<u64>,
     /// Whether this is an undo, which proceeds even while responses are halted.
     pub is_undo: bool,
 }
@@ -118,14 +120,15 @@ impl ResponseService {
         loop {
             // Actuators do not check fencing tokens. A paused node may have lost the run, in which
             // case this task is about to be dropped.
-            while !self.owns(&context.run) {
+            while self.deps.cluster.lease_for(&context.run) != context.lease {
                 sleep(POLL_INTERVAL).await;
             }
             let mut request = match execution.step(reply.take(), site, &mut budget, now) {
                 ExecutionStep::Request(request) => request,
                 end => {
-                    if let ExecutionStep::Failed(reason) | ExecutionStep::Unknown(reason) = &end {
-                        trace::record_error(&Span::current(), redact_urls(reason));
+                    // The reason may quote a response, so it stays in the run.
+                    if matches!(end, ExecutionStep::Failed(_) | ExecutionStep::Unknown(_)) {
+                        trace::record_error(&Span::current(), "the action did not succeed");
                     }
                     return end;
                 }
@@ -152,9 +155,11 @@ impl ResponseService {
 /// a rule that does not exist, are routine.
 fn reachability(reply: &IoReply) -> Result<(), String> {
     match reply {
-        IoReply::Lost(_) | IoReply::Unsent(_) | IoReply::Http { status: 401 | 403 | 500.., .. } => {
+        IoReply::Lost(_) | IoReply::Unsent(_) => {
             Err(redact_urls(&reply.error().unwrap_or_default()))
         }
+        // The body may echo a credential.
+        IoReply::Http { status: status @ (401 | 403 | 500..), .. } => Err(format!("HTTP {status}")),
         _ => Ok(()),
     }
 }

@@ -46,9 +46,9 @@ use cluster::member::ControlLogReader;
 use cluster::replication::{ReplicatedFinding, Replication};
 use cluster::topology::ClusterView;
 use config::ResponseConfig;
+use config::{AutomaticRule, BEST};
 use coordination::control_log::{ControlLog, Hash, RESPONSES_STOPPED_FLAG};
 use coordination::features::Feature;
-use domain::entity::hash_bytes;
 use domain::{Text, lock};
 use monitor::health::{DependencyKind, HealthDetails};
 use optimizer::{Optimizer, OptimizerMessage};
@@ -121,12 +121,14 @@ impl ResponseService {
         })
     }
 
-    /// Returns the actor that fills its sibling, the supervisor `runs`, then the selector and the
-    /// optimizer.
+    /// Returns the run manager, which adds run actors to the `runs` supervisor, then the selector
+    /// and the optimizer.
     pub fn services(self: &Arc<Self>) -> [Service; 3] {
-        let [runs, selector, optimizer] = [self; 3].map(Arc::clone);
+        let [manager, selector, optimizer] = [self; 3].map(Arc::clone);
         [
-            Service::actor("responses", &Inbox::new(), move |_| RunManager::new(Arc::clone(&runs))),
+            Service::actor("responses", &Inbox::new(), move |_| {
+                RunManager::new(Arc::clone(&manager))
+            }),
             Service::actor("selector", &self.selector, move |_| {
                 Selector::new(Arc::clone(&selector))
             }),
@@ -147,9 +149,7 @@ impl ResponseService {
 
     /// Returns whether this node owns the given run or finding ID.
     fn owns(&self, name: &str) -> bool {
-        let cluster = &self.deps.cluster;
-        let shard = hash_bytes(name.as_bytes()) % cluster.shards().max(1) as u64;
-        cluster.owner(shard as usize).is_some_and(|owner| cluster.has_lease(owner.workload))
+        self.deps.cluster.lease_for(name).is_some()
     }
 
     /// Returns the site's response configuration. No action runs until it is committed and has
@@ -223,11 +223,15 @@ impl DocumentOwner for ResponseService {
         text: &'a [u8],
     ) -> BoxFuture<'a, Result<(), String>> {
         Box::pin(async move {
+            let rules = ResponseConfig::parse(text)?.automatic;
+            let is_keyword = !self.active_playbooks().await.iter().any(|it| it.name == BEST);
             let selects =
-                ResponseConfig::parse(text)?.automatic.iter().any(|it| it.min_success.is_some());
-            // An older node would reject the whole document, and then run no action.
-            if selects && !self.deps.control_log.supports(Feature::BestPlaybook) {
-                return Err("`min_success` requires that all members are upgraded".into());
+                |it: &AutomaticRule| it.min_success.is_some() || is_keyword && it.names_best();
+            // An older node would reject the whole document, or find no such playbook.
+            if rules.iter().any(selects) && !self.deps.control_log.supports(Feature::BestPlaybook) {
+                return Err(format!(
+                    "playbook = \"{BEST}\" requires that all members are upgraded"
+                ));
             }
             Ok(())
         })
