@@ -13,6 +13,7 @@ pub use evidence::{
 };
 
 use crate::control_log::{BundleRecord, BundleStage, Command, ControlLog};
+use crate::model_switch::ModelScope;
 use domain::Text;
 use limits::{CANARY_ROWS, CANARY_TIME, SHADOW_ROWS, SHADOW_TIME, WATCH_TIME};
 use std::collections::BTreeMap;
@@ -134,8 +135,10 @@ impl Trial<'_> {
     }
 
     fn promote(&self) -> Option<Command> {
-        let version = self.version;
-        if !self.log.settings().flags().contains_key(&auto_flag(version)) {
+        let (version, flags) = (self.version, self.log.settings().flags());
+        // A model that is turned off raises no alarms, so the trial would prove nothing.
+        let is_ml_off = flags.keys().any(|name| ModelScope::from_flag(name).is_some());
+        if is_ml_off || !flags.contains_key(&auto_flag(version)) {
             return None;
         }
         match &self.bundle.stage {

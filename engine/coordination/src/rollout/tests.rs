@@ -120,6 +120,16 @@ fn no_promotion_without_auto_flag() {
 }
 
 #[test]
+fn no_promotion_while_a_model_is_off() {
+    let (mut bench, mut controller) = (bench(), RolloutController::new(CONFIG));
+    register(&mut bench, 1, true);
+    for (value, expected) in [(Some("1".into()), 0), (None, 1)] {
+        bench.run(Command::SetFlag { name: "ml-off.forest@ap".into(), value });
+        assert_eq!(step(&mut controller, 0, &mut bench, &TrialReports::new()), expected);
+    }
+}
+
+#[test]
 fn regression_rolls_back_from_every_stage() {
     let cases: [(&str, PairedCounts); 3] = [
         ("too many new alerts", alarming(40)),

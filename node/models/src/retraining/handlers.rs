@@ -75,7 +75,7 @@ impl Retraining {
             node: self.deps.me.name.clone(),
             current_step: self
                 .trainer
-                .call(STEP_TIMEOUT, TrainerMessage::Step)
+                .call(STEP_TIMEOUT, TrainerMessage::GetStep)
                 .await
                 .ok()
                 .flatten(),

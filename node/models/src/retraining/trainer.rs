@@ -25,7 +25,7 @@ pub(super) enum TrainerMessage {
     Progress(String),
     CycleEnded(Handled),
     /// Returns the step of the running cycle.
-    Step(oneshot::Sender<Option<String>>),
+    GetStep(oneshot::Sender<Option<String>>),
 }
 
 #[derive(Clone, Default, Serialize)]
@@ -103,7 +103,7 @@ impl Behavior for Trainer {
                 (self.is_busy, self.status.step) = (false, None);
                 self.status.cycles += 1;
             }
-            TrainerMessage::Step(reply) => {
+            TrainerMessage::GetStep(reply) => {
                 let _gone = reply.send(self.status.step.clone());
                 return Ok(());
             }

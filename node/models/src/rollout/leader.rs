@@ -27,13 +27,14 @@ pub(super) struct RolloutActor {
     rollout: Arc<Rollout>,
     /// Exists while this node is the leader.
     controller: Option<RolloutController>,
+    last_step: Duration,
     /// Each node's latest reports, with their arrival time.
     reports: BTreeMap<u64, (Duration, Vec<TrialReport>)>,
 }
 
 impl RolloutActor {
     pub(super) const fn new(rollout: Arc<Rollout>) -> Self {
-        Self { rollout, controller: None, reports: BTreeMap::new() }
+        Self { rollout, controller: None, last_step: Duration::ZERO, reports: BTreeMap::new() }
     }
 
     async fn step(&mut self) {
@@ -42,6 +43,10 @@ impl RolloutActor {
             return self.reports.clear();
         };
         let (now, budget) = (core.deps.clock.now(), core.deps.budget.probability(None));
+        // Time without reports, as during a suspension, must not count towards a trial.
+        if now.saturating_sub(std::mem::replace(&mut self.last_step, now)) > MAX_REPORT_AGE {
+            self.controller = None;
+        }
         self.reports.retain(|_, (at, _)| now.saturating_sub(*at) < MAX_REPORT_AGE);
         let reports: TrialReports =
             self.reports.iter().map(|(node, (_, reports))| (*node, reports.clone())).collect();
