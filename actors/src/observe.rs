@@ -283,7 +283,7 @@ impl Directory {
     }
 
     /// Returns the suspension switch of the actor at `path`.
-    pub(crate) fn gate(&self, path: &str) -> Gate {
+    pub fn gate(&self, path: &str) -> Gate {
         self.lock().get(path).map(|entry| entry.gate.clone()).unwrap_or_default()
     }
 
@@ -323,7 +323,11 @@ impl Directory {
     }
 
     /// Attaches a function that is called when the actor is suspended or resumed.
-    pub fn attach_suspender(&self, path: &str, suspender: impl Fn(bool) + Send + Sync + 'static) {
+    pub(crate) fn attach_suspender(
+        &self,
+        path: &str,
+        suspender: impl Fn(bool) + Send + Sync + 'static,
+    ) {
         if self.gate(path).is_suspended() {
             suspender(true);
         }

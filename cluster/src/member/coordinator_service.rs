@@ -20,6 +20,7 @@ use domain::lock;
 use std::collections::BTreeSet;
 use std::sync::{Arc, Mutex};
 use tokio::sync::{Notify, mpsc, oneshot};
+use tokio::time::timeout;
 
 /// The requests that may wait for the coordinator: several rounds of the largest cluster.
 const MAX_QUEUED_REQUESTS: usize = 1_024;
@@ -62,15 +63,19 @@ impl CoordinationState {
         let _full = self.requests.try_send(message);
     }
 
-    /// Sends a request and waits for the response. The caller supplies the timeout.
+    /// Sends a request and waits for the response, but not so long that peers' retries pile up.
     async fn call<R>(
         &self,
         make: impl FnOnce(oneshot::Sender<R>) -> CoordinatorMessage,
     ) -> Result<R, HandlerError> {
         let (reply, response) = oneshot::channel();
-        // A failed send drops `reply`.
-        let _ = self.requests.send(make(reply)).await;
-        response.await.map_err(|_| HandlerError::Refused("the coordinator restarted; retry".into()))
+        let request = async {
+            self.requests.send(make(reply)).await.ok()?;
+            response.await.ok()
+        };
+        let response = timeout(LeaseTerms::default().length, request).await.ok().flatten();
+        response
+            .ok_or_else(|| HandlerError::Refused("the coordinator did not respond; retry".into()))
     }
 }
 

@@ -14,7 +14,6 @@ use coordination::features::FeatureLevel;
 use domain::mutants::{Mutant, is_live};
 use domain::{FindingId, Text};
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::atomic::Ordering;
 use tokio::time::{Instant, sleep, timeout};
 use tracing::{Instrument as _, info_span};
 
@@ -27,7 +26,7 @@ impl RequestHandler for Inner {
         Box::pin(async move {
             match caller.lane {
                 // The peer cannot decode an empty response, and treats this node as unreachable.
-                Lane::Raft if self.links.is_suspended.load(Ordering::Relaxed) => Vec::new(),
+                Lane::Raft if self.links.is_paused() => Vec::new(),
                 Lane::Raft => self.raft_handler.handle_request(caller.node, &request).await,
                 Lane::Control => {
                     let response = match control::decode(&request) {

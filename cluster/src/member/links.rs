@@ -5,21 +5,26 @@ use crate::consensus::{RaftPeer, RaftTransport, RaftTransportError, ResponseFutu
 use crate::transport::{Error, Lane, Transport};
 use domain::lock;
 use std::collections::BTreeMap;
-use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
+
+type PauseCondition = Box<dyn Fn() -> bool + Send>;
 
 /// The Raft transport. It looks addresses up in the control log, because they can change.
 pub(super) struct RaftLinks {
     transport: Arc<Transport>,
     addresses: Mutex<BTreeMap<u64, String>>,
-    /// Whether an operator has suspended consensus, so that no Raft RPC is sent or answered.
-    pub is_suspended: AtomicBool,
+    /// The named conditions under which no Raft RPC is sent or answered.
+    pub pauses: Mutex<BTreeMap<&'static str, PauseCondition>>,
 }
 
 impl RaftLinks {
     pub(super) fn new(transport: Arc<Transport>) -> Self {
-        Self { transport, addresses: Mutex::default(), is_suspended: AtomicBool::new(false) }
+        Self { transport, addresses: Mutex::default(), pauses: Mutex::default() }
+    }
+
+    pub fn is_paused(&self) -> bool {
+        lock(&self.pauses).values().any(|is_met| is_met())
     }
 
     /// Tracks addresses in the control log until consensus stops.
@@ -46,7 +51,7 @@ impl RaftTransport for RaftLinks {
         timeout: Duration,
     ) -> ResponseFuture<'a> {
         Box::pin(async move {
-            if self.is_suspended.load(Ordering::Relaxed) {
+            if self.is_paused() {
                 return Err(RaftTransportError::Unreachable("consensus is suspended".into()));
             }
             let known = lock(&self.addresses).get(&to.id).cloned();

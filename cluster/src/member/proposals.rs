@@ -71,6 +71,10 @@ impl Inner {
         &self,
         request: CommandRequest,
     ) -> Result<CommandReply, consensus::Error> {
+        // A paused leader cannot commit. Refusing lets a forwarding peer retry with the next one.
+        if self.links.is_paused() && self.consensus.status().voters.len() > 1 {
+            return Err(consensus::Error::NotLeader { leader: None, address: None });
+        }
         let deadline = Instant::now() + COMMIT_TIMEOUT;
         loop {
             let left = deadline.saturating_duration_since(Instant::now());

@@ -43,16 +43,20 @@ impl ControlLogReader {
         Some(self.0.upgrade()?.placement_status())
     }
 
-    /// Like [`Self::placement_status`], but through the coordinator's mailbox. It waits while the
-    /// coordinator is suspended, so the caller needs a timeout.
+    /// Like [`Self::placement_status`], but through the coordinator's mailbox.
     pub async fn query_coordinator(&self) -> Option<coordinator::PlacementStatus> {
         self.0.upgrade()?.query_coordinator().await
     }
 
-    /// Cuts this node off from Raft, or reconnects it. Raft treats that as a partition.
-    pub fn set_consensus_suspended(&self, is_suspended: bool) {
+    /// Cuts this node off from Raft whenever `is_met` holds, which Raft treats as a partition.
+    /// Replaces the previous condition with this name.
+    pub fn pause_consensus_while(
+        &self,
+        name: &'static str,
+        is_met: impl Fn() -> bool + Send + 'static,
+    ) {
         if let Some(inner) = self.0.upgrade() {
-            inner.links.is_suspended.store(is_suspended, Ordering::Relaxed);
+            domain::lock(&inner.links.pauses).insert(name, Box::new(is_met));
         }
     }
 

@@ -80,7 +80,7 @@ impl CoordinatorEvents {
             // A fixed order keeps simulations deterministic.
             biased;
             _closed = self.open.changed() => None,
-            changed = self.changes.changed() => changed.ok().map(|()| CoordinatorMessage::LogChanged),
+            open = self.changes.changed() => open.ok().map(|()| CoordinatorMessage::LogChanged),
             _ = self.tick.tick() => Some(CoordinatorMessage::Tick),
             _ = self.beat.tick() => Some(CoordinatorMessage::SendHeartbeat),
             request = self.requests.recv() => request,
@@ -162,7 +162,7 @@ impl RegionCoordinator {
             }
             CoordinatorMessage::LogChanged => self.observe(&inner),
             CoordinatorMessage::Heartbeat { from, beat, received_at } => {
-                // One that waited out a suspension says nothing about the peer's liveness now.
+                // A heartbeat that waited out a suspension does not show that the peer is alive.
                 let is_fresh = now.saturating_sub(received_at) < HEARTBEAT_TIMEOUT;
                 if is_fresh && lock(&state.coordinator).on_heartbeat(now, from, beat) {
                     state.replan.notify_one();

@@ -152,7 +152,7 @@ fn edge_services(
     let nats = NatsIngest { gateway: Arc::clone(&running.gateway), streams: config.nats.clone() };
     let syslog =
         SyslogIngest { gateway: Arc::clone(&running.gateway), listeners: config.syslog.clone() };
-    let [runs, selector, optimizer] = responses.services();
+    let [run_manager, selector, optimizer] = responses.services();
     [
         running.api.service(),
         group("channels", Vec::new()),
@@ -160,7 +160,7 @@ fn edge_services(
         group("syslog", syslog.services()),
         group("nats", nats.services()),
         group("runs", Vec::new()),
-        runs,
+        run_manager,
         selector,
         optimizer,
     ]

@@ -3,6 +3,7 @@
 use actors::behavior::{Behavior, Context, Handled};
 use actors::mailbox::{Inbox, MailboxMetrics};
 use actors::service::{Service, observe_state, observe_work};
+use actors::supervise::ChildContext;
 use admin::actor_admin::ActorAdmin;
 use cluster::control::NodeStatus;
 use cluster::member::{
@@ -41,7 +42,10 @@ pub fn services(
         replication
             .with_observer(observe_state(read(&view, |view| view.status().map(|it| it.threats))))
             .with_observer(observe_work(queued(&view, |status| status.threats.unsent))),
-        coordinator.with_observer(observe_state(read(&view, ControlLogReader::placement_status))),
+        // Only the leader's coordinator grants leases, so a node without one must not lead.
+        coordinator
+            .with_observer(observe_state(read(&view, ControlLogReader::placement_status)))
+            .with_observer(pause_consensus("coordinator", view.clone())),
         rollout.service(),
         actor_admin.service(),
     ];
@@ -65,11 +69,18 @@ fn observe_consensus(consensus: Service, view: ControlLogReader) -> Service {
     consensus
         .with_observer(observe_state(status))
         .with_observer(observe_work(queued(&view, |it| it.last_log.saturating_sub(it.applied))))
-        .with_observer(move |child| {
-            let view = view.clone();
-            let suspend = move |is_suspended| view.set_consensus_suspended(is_suspended);
-            child.context.directory.attach_suspender(&child.path, suspend);
-        })
+        .with_observer(pause_consensus("consensus", view))
+}
+
+/// Returns an observer that cuts the node off from Raft while its actor is suspended.
+fn pause_consensus(
+    name: &'static str,
+    view: ControlLogReader,
+) -> impl Fn(&ChildContext) + Send + Sync {
+    move |child| {
+        let gate = child.context.directory.gate(&child.path);
+        view.pause_consensus_while(name, move || gate.is_suspended());
+    }
 }
 
 fn read<T>(
