@@ -115,8 +115,10 @@ impl SyslogIngest {
                 backlog: Mutex::new(Backlog { chunks, batch: Vec::new(), position }),
                 // One message is being handled, and the other covers whatever arrives meanwhile.
                 mailbox: inbox.credited(2),
+                permits: Arc::new(Semaphore::new(MAX_CONNECTIONS)),
             });
-            Service::actor(name, &inbox, move |_| SyslogSource(Arc::clone(&listener)))
+            let source = SyslogSource { listener, connections: Arc::default() };
+            Service::actor(name, &inbox, move |_| source.clone())
         };
         names.into_iter().zip(self.listeners.clone()).map(service).collect()
     }
@@ -130,7 +132,12 @@ enum SyslogMessage {
 }
 
 /// The actor of one listener.
-struct SyslogSource(Arc<Listener>);
+#[derive(Clone)]
+struct SyslogSource {
+    listener: Arc<Listener>,
+    /// The open connections. They hold unread records, so they survive a restart of the actor.
+    connections: Arc<Mutex<JoinSet<()>>>,
+}
 
 impl Behavior for SyslogSource {
     type Message = SyslogMessage;
@@ -143,10 +150,12 @@ impl Behavior for SyslogSource {
     }
 
     async fn handle(&mut self, message: SyslogMessage, cx: &mut Context<SyslogMessage>) -> Handled {
-        let listener = &self.0;
+        let Self { listener, connections } = &*self;
         match message {
             SyslogMessage::Bind => match listener.bind().await {
-                Ok((socket, tls)) => drop(cx.spawn(Arc::clone(listener).listen(socket, tls))),
+                Ok((socket, tls)) => {
+                    cx.spawn(Arc::clone(listener).listen(socket, tls, Arc::clone(connections)));
+                }
                 Err(error) => {
                     let error = format!("cannot listen: {error}");
                     listener.gateway.stats().record_disconnected(&listener.source, &error);
@@ -164,7 +173,7 @@ impl Behavior for SyslogSource {
     }
 
     fn status(&self) -> Arc<SyslogCounters> {
-        Arc::clone(&self.0.counts)
+        Arc::clone(&self.listener.counts)
     }
 }
 
@@ -186,6 +195,7 @@ struct Listener {
     queue: mpsc::Sender<Vec<u8>>,
     backlog: Mutex<Backlog>,
     mailbox: CreditedRef<SyslogMessage>,
+    permits: Arc<Semaphore>,
 }
 
 impl Listener {
@@ -230,17 +240,22 @@ impl Listener {
         Ok((socket, self.settings.tls().map_err(|error| error.to_string())?))
     }
 
-    async fn listen(self: Arc<Self>, mut socket: PeerListener, tls: Option<TlsAcceptor>) {
+    async fn listen(
+        self: Arc<Self>,
+        mut socket: PeerListener,
+        tls: Option<TlsAcceptor>,
+        open: Arc<Mutex<JoinSet<()>>>,
+    ) {
         self.gateway.stats().record_connected(&self.source);
         tracing::info!(target: "logs", address = self.settings.listen, "listening for syslog");
-        let (permits, mut open) = (Arc::new(Semaphore::new(MAX_CONNECTIONS)), JoinSet::new());
+        let (permits, mut open) = (&self.permits, open.lock().await);
         loop {
             while open.try_join_next().is_some() {}
             if permits.available_permits() == 0 {
                 self.report(&format!("connection limit of {MAX_CONNECTIONS} reached"));
             }
             // The semaphore is never closed.
-            let Ok(permit) = Arc::clone(&permits).acquire_owned().await else { return };
+            let Ok(permit) = Arc::clone(permits).acquire_owned().await else { return };
             let stream = match socket.accept().await {
                 Ok(stream) => stream,
                 Err(error) => {
