@@ -38,13 +38,15 @@ pub struct Arguments {
     #[arg(long, value_name = "NAME")]
     node: Option<String>,
     /// List the top actors by this metric instead of showing trees
-    #[arg(long, value_enum, value_name = "METRIC", conflicts_with = "output")]
+    #[arg(long, value_enum, value_name = "METRIC", conflicts_with = "format")]
     top: Option<TopMetric>,
     /// Operator configuration with node addresses and a certificate
     #[arg(long, value_name = "FILE", default_value = crate::backend::LOCAL_CLUSTER)]
     cluster: PathBuf,
     /// Output format
-    #[arg(long, value_enum, default_value_t = OutputFormat::Text)]
+    // The subcommands have a global argument of another type under the ID `output`.
+    #[arg(id = "format", long = "output", value_name = "OUTPUT")]
+    #[arg(value_enum, default_value_t = OutputFormat::Text)]
     output: OutputFormat,
 }
 

@@ -11,7 +11,7 @@ mod local;
 pub mod message;
 mod relay;
 mod session;
-mod steward;
+mod session_manager;
 
 use crate::node_health::HealthChecker;
 use actors::mailbox::Inbox;
@@ -20,7 +20,8 @@ use cluster::BoxFuture;
 use cluster::member::{ControlLogReader, LocalNode};
 use cluster::rpc::{self, Error, Registry};
 use cluster::trace::{self, TraceContext};
-use cluster::transport::{Caller, Transport};
+use cluster::transport::{Caller, Principal, Transport};
+use coordination::features::Feature;
 use coordination::roles::{Permission, Resource};
 use endpoint::AdminCall;
 use local::LocalActors;
@@ -29,10 +30,10 @@ use message::{
 };
 use respond::ResponseService;
 use session::Sessions;
+use session_manager::{ManagerMessage, SessionManager};
 use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
-use steward::{Steward, StewardMessage};
 use tracing::{Instrument as _, info_span};
 
 /// The time allowed for a peer to respond: enough for a handshake over the slowest link, but less
@@ -42,7 +43,7 @@ const PEER_TIMEOUT: Duration = Duration::from_millis(1_500);
 /// The size limit for one response. The transport allows 4 MiB.
 const MAX_RESPONSE_BYTES: usize = 3 << 20;
 
-/// The connections that may wait for a suspended steward. Peers dial again.
+/// The connections that may wait for a suspended session manager. Peers dial again.
 const MAX_QUEUED_CONNECTIONS: usize = 16;
 
 /// The parts of a node that its administration needs.
@@ -58,9 +59,9 @@ pub struct ActorAdminDeps {
 #[derive(Default)]
 pub struct ActorAdmin {
     deps: OnceLock<ActorAdminDeps>,
-    /// Set when the steward first starts.
+    /// Set when the session manager first starts.
     actors: OnceLock<LocalActors>,
-    steward: Inbox<StewardMessage>,
+    manager: Inbox<ManagerMessage>,
     sessions: Sessions,
     /// The calls to peers through a remote reference, and those on the control lane.
     remote_calls: AtomicU64,
@@ -80,20 +81,20 @@ impl ActorAdmin {
     pub fn init(self: &Arc<Self>, deps: ActorAdminDeps, registry: &Registry) {
         deps.health.monitor.register_weak(self);
         let _ = self.deps.set(deps);
-        let steward = self.steward.credited(MAX_QUEUED_CONNECTIONS);
+        let manager = self.manager.credited(MAX_QUEUED_CONNECTIONS);
         registry.register(self);
         registry.register_streams(move |peer, stream| {
-            let _closed = steward.try_send(StewardMessage::Accepted(peer, stream));
+            let _closed = manager.try_send(ManagerMessage::Accepted(peer, stream));
         });
     }
 
     /// Returns the actor that maintains the sessions and samples the mailbox rates.
     pub fn service(self: &Arc<Self>) -> Service {
         let admin = Arc::clone(self);
-        Service::actor("steward", &self.steward, move |child| {
+        Service::actor("steward", &self.manager, move |child| {
             // Every incarnation runs in the same tree, so the first value stays valid.
             admin.actors.get_or_init(|| LocalActors::new(&child.context, &child.path));
-            Steward::new(Arc::clone(&admin))
+            SessionManager::new(Arc::clone(&admin))
         })
     }
 
@@ -137,10 +138,13 @@ impl ActorAdmin {
             return endpoint::call(&remote, &call, PEER_TIMEOUT).instrument(span).await;
         }
         self.control_calls.fetch_add(1, Relaxed);
-        // Older releases know only the first two forms.
+        // Older releases know only the first two forms, which lack the caller.
+        let is_upgraded = deps.view.supports(Feature::RemoteActors);
         let request = match call.request {
             NodeRequest::List { states } => ActorAdminRequest::ListLocal { states },
-            NodeRequest::Command { path, command } if command != ActorCommand::Kill => {
+            NodeRequest::Command { path, command }
+                if command != ActorCommand::Kill && !is_upgraded =>
+            {
                 ActorAdminRequest::Command { path, act: command }
             }
             request => {
@@ -152,6 +156,9 @@ impl ActorAdmin {
         response.await.map_err(|error| match error {
             Error::Transport(cause) if cause.may_have_arrived() => Error::outcome_unknown(cause),
             Error::Transport(cause) => Error::Rejected(format!("{}: {cause}", target.name)),
+            other if other.to_string().starts_with("not a message") => {
+                Error::Rejected(format!("{} must be upgraded first", target.name))
+            }
             other => other,
         })
     }
@@ -243,6 +250,15 @@ impl rpc::Service for ActorAdmin {
                     ))
                 }
                 ActorAdminRequest::Forward { node, user, request } => {
+                    // A peer's request could loop if a node has taken over another's address.
+                    let (local, principal) = (&self.deps()?.local.name, &caller.identity.principal);
+                    let is_peer =
+                        matches!(principal, Principal::Node { name, .. } if name != local);
+                    if is_peer && node != *local {
+                        return Err(Error::Rejected(format!(
+                            "{local} responded at the address of {node}"
+                        )));
+                    }
                     self.route(&self.member(&node)?, call(request, user)).await
                 }
             }

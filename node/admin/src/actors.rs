@@ -1,11 +1,12 @@
 //! Operations to inspect and control the actors on nodes.
 
-use super::client::{member, unexpected};
+use super::client::{CHANGE_TIMEOUT, member, status, unexpected};
 use super::{ClusterClient, Error};
 use crate::actor_admin::message::{
     ActorAdminRequest, ActorAdminResponse, ActorCommand, NodeActors, NodeRequest, QueryTarget,
 };
 use crate::actor_admin::{ActorAdmin, fetch_actors};
+use cluster::control::NodeStatus;
 use cluster::{control, rpc};
 use coordination::features::Feature;
 use serde_json::Value;
@@ -15,29 +16,46 @@ use std::time::Duration;
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(4);
 
 impl ClusterClient {
-    /// Has the named node execute a request, through the first node that responds. `user` is the
-    /// name of the user of this node's API.
+    /// Returns a reachable node, if possible not `target`, which a command may cut off or stop
+    /// before it has recorded the command in the audit log.
+    async fn relay_for(&self, target: &str) -> Result<(String, NodeStatus), Error> {
+        for address in &self.nodes {
+            if let Ok(status) = status(&self.transport, address, false).await
+                && status.name != target
+            {
+                return Ok((address.clone(), status));
+            }
+        }
+        self.first_reachable().await
+    }
+
+    async fn can_forward(&self, address: &str) -> Result<bool, Error> {
+        let found = control::capabilities(&self.transport, address, 0, REQUEST_TIMEOUT).await?;
+        Ok(found.level >= Feature::RemoteActors.level())
+    }
+
+    /// Has the named node execute a request. `user` is the name of the user of this node's API.
     async fn forward(
         &self,
         node: &str,
         user: Option<&str>,
         request: NodeRequest,
     ) -> Result<ActorAdminResponse, Error> {
-        let (first, status) = self.first_reachable().await?;
+        let (relay, status) = self.relay_for(node).await?;
         let target = member(&status, node)?.address.clone();
-        let level = control::capabilities(&self.transport, &first, 0, REQUEST_TIMEOUT).await?.level;
-        let (address, request) = match request {
-            request if level >= Feature::RemoteActors.level() => {
+        // An older node forwards nothing.
+        let address = if self.can_forward(&relay).await? { relay } else { target };
+        let request = match request {
+            request if self.can_forward(&address).await? => {
                 let (node, user) = (node.to_owned(), user.map(str::to_owned));
-                (first, ActorAdminRequest::Forward { node, user, request })
+                ActorAdminRequest::Forward { node, user, request }
             }
-            // An older node forwards nothing.
             NodeRequest::Command { path, command } if command != ActorCommand::Kill => {
-                (target, ActorAdminRequest::Command { path, act: command })
+                ActorAdminRequest::Command { path, act: command }
             }
-            _ => return Err(Error::Declined(format!("{} must be upgraded first", status.name))),
+            _ => return Err(Error::Declined(format!("{node} must be upgraded first"))),
         };
-        match rpc::call::<ActorAdmin>(&self.transport, &address, &request, REQUEST_TIMEOUT).await {
+        match rpc::call::<ActorAdmin>(&self.transport, &address, &request, CHANGE_TIMEOUT).await {
             // A command whose response is lost or late may have been carried out.
             Err(rpc::Error::Transport(error)) if error.may_have_arrived() => {
                 Err(Error::OutcomeUnknown(error.to_string()))

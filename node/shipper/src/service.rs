@@ -77,7 +77,7 @@ impl LogFollowService {
     }
 
     /// Starts to follow the existing logs of a time zone.
-    fn follow(&self, zone: &Timezone, cx: &mut Context<LogMessage>) -> Following {
+    fn follow(&self, zone: &Timezone, cx: &mut Context<LogMessage>) -> FollowedLogs {
         let (inputs, problems) = self.logs(zone);
         for problem in problems {
             tracing::warn!(%problem, "cannot follow a log");
@@ -113,7 +113,7 @@ impl LogFollowService {
         cx.run(
             async move { LogMessage::Ended(shipper.run(followed, stopped, |_| {}).await.err()) },
         );
-        Following { inputs, offset, stop }
+        FollowedLogs { inputs, offset, stop }
     }
 }
 
@@ -123,7 +123,7 @@ enum LogMessage {
     Ended(Option<Error>),
 }
 
-struct Following {
+struct FollowedLogs {
     inputs: Vec<InputLocation>,
     /// The zone's offset from UTC, in seconds.
     offset: i32,
@@ -134,7 +134,7 @@ struct Following {
 struct LogSource {
     logs: LogFollowService,
     zone: Timezone,
-    following: Option<Following>,
+    following: Option<FollowedLogs>,
 }
 
 #[derive(Clone, Serialize)]
@@ -154,7 +154,7 @@ impl Behavior for LogSource {
         let Self { logs, zone, following } = self;
         match (message, &*following) {
             (LogMessage::Rescan, None) => *following = Some(logs.follow(zone, cx)),
-            (LogMessage::Rescan, Some(Following { inputs, offset, stop })) => {
+            (LogMessage::Rescan, Some(FollowedLogs { inputs, offset, stop })) => {
                 let has_new = logs.logs(zone).0.iter().any(|input| !inputs.contains(input));
                 if has_new || zone.offset_at(SystemClock::start().wall()) != *offset {
                     stop.send_replace(true);

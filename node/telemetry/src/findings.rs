@@ -107,9 +107,9 @@ impl FindingTraces {
             };
             if pending.take_if(is_contained).is_some() {
                 let (id, class) = (record.id, record.class.name());
-                context.adopt(
-                    info_span!(target: trace::TARGET, "publish", finding.id = %id, finding.class = class),
-                );
+                context.adopt(info_span!(
+                    target: trace::TARGET, "publish", finding.id = %id, finding.class = class
+                ));
             }
         }
     }

@@ -82,7 +82,7 @@ pub(super) async fn call(
     }
 }
 
-/// It is never suspended, so that any other actor can always be resumed.
+/// The administration actor. It is never suspended, so that any other actor can always be resumed.
 pub(super) struct Endpoint(pub Arc<ActorAdmin>);
 
 impl Actor for Endpoint {
@@ -133,7 +133,8 @@ async fn serve(admin: &ActorAdmin, call: &[u8]) -> Result<ActorAdminResponse, Er
     }
     let span = call.trace.map_or_else(Span::none, |parent| {
         parent.adopt(info_span!(
-            target: trace::TARGET, "rpc", otel.kind = "server", lane = "Actors", caller = call.caller
+            target: trace::TARGET, "rpc", otel.kind = "server", lane = "Actors",
+            caller = call.caller,
         ))
     });
     admin.execute(call).instrument(span).await

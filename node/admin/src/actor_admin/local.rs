@@ -29,11 +29,16 @@ const MAX_ACTORS: usize = 1_024;
 /// The total size of the actor states that one node reports. One state takes a few hundred bytes.
 const MAX_STATE_BYTES: usize = 128 << 10;
 
-/// The wait for a queried actor, which is less than the caller waits for this node.
+/// The time allowed for a queried actor to respond, which is less than a caller allows this node.
 const QUERY_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// The delay of a kill that ends the session or the node, so that its response leaves first.
 const KILL_DELAY: Duration = Duration::from_millis(200);
+
+const LISTENER: &str = "node/cluster/listener";
+
+/// A suspended listener accepts no connection that could resume it, so it resumes by itself.
+const MAX_LISTENER_SUSPENSION: Duration = Duration::from_secs(60);
 
 /// The actors of this node.
 pub(super) struct LocalActors {
@@ -147,26 +152,44 @@ impl LocalActors {
                 return Err(format!("cannot restart {path}: the whole node would exit"));
             }
             ActorCommand::Restart | ActorCommand::Kill => {
-                let actor = actor()?;
-                directory.set_suspended(path, false);
-                let ends_session = format!("{}/", self.steward).starts_with(&format!("{path}/"));
-                if ends_session || !is_restartable(path) {
-                    tokio::spawn(async move {
-                        sleep(KILL_DELAY).await;
-                        actor.kill();
-                    });
-                } else {
+                let (actor, directory, owned) = (actor()?, directory.clone(), path.to_owned());
+                // In this order, so that a suspended actor starts none of its queued work.
+                let kill = move || {
                     actor.kill();
+                    directory.set_suspended(&owned, false);
+                };
+                if contains(path, &self.steward) || !is_restartable(path) {
+                    after(KILL_DELAY, kill);
+                } else {
+                    kill();
                 }
             }
             ActorCommand::Suspend => {
                 actor()?;
                 directory.set_suspended(path, true);
+                if contains(path, LISTENER) {
+                    let (directory, path) = (directory.clone(), path.to_owned());
+                    after(MAX_LISTENER_SUSPENSION, move || {
+                        _ = directory.set_suspended(&path, false)
+                    });
+                }
             }
             ActorCommand::Resume => _ = directory.set_suspended(path, false),
         }
         Ok(())
     }
+}
+
+/// Returns whether the actor at `path` is the one at `other` or supervises it.
+fn contains(path: &str, other: &str) -> bool {
+    other.strip_prefix(path).is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
+}
+
+fn after(delay: Duration, action: impl FnOnce() + Send + 'static) {
+    tokio::spawn(async move {
+        sleep(delay).await;
+        action();
+    });
 }
 
 impl Reporter for ActorAdmin {

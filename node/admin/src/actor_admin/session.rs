@@ -1,7 +1,7 @@
 //! `ractor_cluster` sessions over the cluster's mutual-TLS transport.
 //!
 //! Its `NodeServer` would open a second listener. A session only needs the server to answer a few
-//! messages, so [`Hub`] takes its place.
+//! messages, so [`SessionSupervisor`] takes its place.
 
 use super::endpoint::RemoteMessage;
 use super::relay;
@@ -19,9 +19,9 @@ use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
 static NEXT_SESSION: AtomicU64 = AtomicU64::new(0);
 
 /// The supervisor of a node's sessions.
-pub(super) struct Hub;
+pub(super) struct SessionSupervisor;
 
-impl Actor for Hub {
+impl Actor for SessionSupervisor {
     type Msg = NodeServerMessage;
     type State = ();
     type Arguments = ();
@@ -36,7 +36,7 @@ impl Actor for Hub {
         message: NodeServerMessage,
         (): &mut (),
     ) -> Result<(), ActorProcessingErr> {
-        // The steward has already ended any earlier session with the peer.
+        // The manager has already ended any earlier session with the peer.
         if let NodeServerMessage::CheckSession { reply, .. } = message {
             let _gone = reply.send(SessionCheckReply::NoOtherConnection);
         }
@@ -56,7 +56,7 @@ impl Actor for Hub {
 
 /// The two ends of a session, by node ID. The node with the lower ID dials.
 #[derive(Clone, Copy)]
-pub(super) struct Ends {
+pub(super) struct SessionPeers {
     pub local: u64,
     pub peer: u64,
 }
@@ -65,7 +65,7 @@ pub(super) struct Ends {
 #[derive(Default)]
 pub(super) struct Sessions(Mutex<BTreeMap<u64, ActorCell>>);
 
-/// Ends a session when its task ends or is aborted.
+/// SessionPeers a session when its task ends or is aborted.
 struct SessionGuard<'a>(&'a Sessions, ActorCell);
 
 impl Drop for SessionGuard<'_> {
@@ -86,8 +86,8 @@ impl Sessions {
     /// Runs a session on an authenticated stream, and returns the reason for its end.
     pub(super) async fn run(
         &self,
-        hub: ActorRef<NodeServerMessage>,
-        Ends { local, peer }: Ends,
+        supervisor: ActorRef<NodeServerMessage>,
+        SessionPeers { local, peer }: SessionPeers,
         stream: BoxStream,
     ) -> relay::Error {
         let (inner, outer) = tokio::io::duplex(64 << 10);
@@ -98,7 +98,7 @@ impl Sessions {
             reader: Box::new(reader),
             writer: Box::new(writer),
         };
-        let (number, supervisor) = (NEXT_SESSION.fetch_add(1, Relaxed), hub.get_cell());
+        let (number, parent) = (NEXT_SESSION.fetch_add(1, Relaxed), supervisor.get_cell());
         let session = with_default(
             // TLS has authenticated the peer, so the cookie is empty.
             |name| {
@@ -106,7 +106,7 @@ impl Sessions {
                     number,
                     local > peer,
                     String::new(),
-                    hub,
+                    supervisor,
                     name,
                     NodeConnectionMode::Isolated,
                 )
@@ -114,7 +114,7 @@ impl Sessions {
             |name| (name.name, name.connection_string) = (local.to_string(), local.to_string()),
         );
         let session = session.with_max_inbound_frame_size(relay::MAX_FRAME_BYTES);
-        let session = match Actor::spawn_linked(None, session, network, supervisor).await {
+        let session = match Actor::spawn_linked(None, session, network, parent).await {
             Ok((session, _)) => SessionGuard(self, session.get_cell()),
             Err(error) => return io::Error::other(error.to_string()).into(),
         };
@@ -142,11 +142,11 @@ mod tests {
         for _ in 0..20_000 {
             Actor::spawn(None, Endpoint(std::sync::Arc::clone(&admin)), ()).await.unwrap();
         }
-        let (hub, _) = Actor::spawn(None, Hub, ()).await.unwrap();
+        let (supervisor, _) = Actor::spawn(None, SessionSupervisor, ()).await.unwrap();
         let (sessions, (a, b)) = (Sessions::default(), tokio::io::duplex(1 << 20));
         let errors = tokio::join!(
-            sessions.run(hub.clone(), Ends { local: 1, peer: 2 }, Box::new(a)),
-            sessions.run(hub, Ends { local: 2, peer: 1 }, Box::new(b)),
+            sessions.run(supervisor.clone(), SessionPeers { local: 1, peer: 2 }, Box::new(a)),
+            sessions.run(supervisor, SessionPeers { local: 2, peer: 1 }, Box::new(b)),
         );
         let is_refused = |error: &relay::Error| matches!(error, relay::Error::TooManyActors);
         assert!(is_refused(&errors.0) || is_refused(&errors.1), "{errors:?}");

@@ -113,7 +113,7 @@ fn command_forms(request: &PageRequest, at: NodeActor<'_>) -> Markup {
     }
     if is_restartable(path) && at.actor.status != LifecycleStatus::Stopped {
         let effect = "Restarts only this component, within a second.";
-        all.push(("restart", "Restart", vec![effect, "The message in progress is lost."]));
+        all.push(("restart", "Restart", vec![effect, "Its queued messages are dropped."]));
     }
     if !is_restartable(path) {
         let exits = "Makes the node exit. Other nodes take over its workloads.";

@@ -1,10 +1,10 @@
-//! The steward, which owns a node's administration actor and its sessions with the peers.
+//! The actor `steward`, which owns a node's administration actor and its sessions with the peers.
 
 use super::ActorAdmin;
 use super::endpoint::Endpoint;
 use super::local::RATE_WINDOW;
 use super::relay;
-use super::session::{Ends, Hub};
+use super::session::{SessionPeers, SessionSupervisor};
 use actors::behavior::{Behavior, Context, Handled};
 use cluster::transport::{BoxStream, Caller};
 use coordination::features::Feature;
@@ -21,7 +21,10 @@ use tokio::time::sleep;
 /// The interval at which missing sessions are dialed, and peers are checked against the deny list.
 const CHECK_INTERVAL: Duration = Duration::from_secs(1);
 
-pub(super) enum StewardMessage {
+/// The time before a peer that broke a limit is dialed again.
+const VIOLATION_PAUSE: Duration = Duration::from_secs(60);
+
+pub(super) enum ManagerMessage {
     SampleRates,
     /// Dials the peers with a higher ID that have no session.
     Dial,
@@ -30,35 +33,39 @@ pub(super) enum StewardMessage {
 }
 
 #[derive(Clone, Serialize)]
-pub(super) struct StewardStatus {
+pub(super) struct ManagerStatus {
     /// The peers to whose administration actor this node holds a reference.
     sessions: Vec<String>,
     remote_calls: u64,
     control_calls: u64,
 }
 
-pub(super) struct Steward {
+pub(super) struct SessionManager {
     admin: Arc<ActorAdmin>,
     /// Started with the first session.
-    hub: Option<ActorRef<NodeServerMessage>>,
-    /// Not tasks of the context, because a session must be able to resume a suspended steward.
+    supervisor: Option<ActorRef<NodeServerMessage>>,
+    /// Not tasks of the context, because a session must be able to resume a suspended manager.
     tasks: JoinSet<()>,
     sessions: BTreeMap<u64, AbortHandle>,
 }
 
-impl Steward {
+impl SessionManager {
     pub(super) fn new(admin: Arc<ActorAdmin>) -> Self {
-        Self { admin, hub: None, tasks: JoinSet::new(), sessions: BTreeMap::new() }
+        Self { admin, supervisor: None, tasks: JoinSet::new(), sessions: BTreeMap::new() }
     }
 
-    /// Returns the hub. It and the administration actor end with the steward, and the reverse.
-    async fn hub(&mut self, steward: &ActorCell) -> Result<ActorRef<NodeServerMessage>, SpawnErr> {
-        if let Some(hub) = &self.hub {
-            return Ok(hub.clone());
+    /// Returns the supervisor, which is linked to the manager as the administration actor is.
+    async fn supervisor(
+        &mut self,
+        manager: &ActorCell,
+    ) -> Result<ActorRef<NodeServerMessage>, SpawnErr> {
+        if let Some(supervisor) = &self.supervisor {
+            return Ok(supervisor.clone());
         }
-        Actor::spawn_linked(None, Endpoint(Arc::clone(&self.admin)), (), steward.clone()).await?;
-        let (hub, _) = Actor::spawn_linked(None, Hub, (), steward.clone()).await?;
-        Ok(self.hub.insert(hub).clone())
+        Actor::spawn_linked(None, Endpoint(Arc::clone(&self.admin)), (), manager.clone()).await?;
+        let (supervisor, _) =
+            Actor::spawn_linked(None, SessionSupervisor, (), manager.clone()).await?;
+        Ok(self.supervisor.insert(supervisor).clone())
     }
 
     /// Replaces the session with `peer`. A peer that dials again has given up the earlier one.
@@ -68,7 +75,7 @@ impl Steward {
         }
     }
 
-    async fn dial(&mut self, steward: &ActorCell) -> Handled {
+    async fn dial(&mut self, manager: &ActorCell) -> Handled {
         while self.tasks.try_join_next().is_some() {}
         self.sessions.retain(|_, session| !session.is_finished());
         let Ok(deps) = self.admin.deps() else { return Ok(()) };
@@ -81,12 +88,12 @@ impl Steward {
             if peer.id <= local || self.sessions.contains_key(&peer.id) {
                 continue;
             }
-            let (admin, hub) = (Arc::clone(&self.admin), self.hub(steward).await?);
+            let (admin, supervisor) = (Arc::clone(&self.admin), self.supervisor(manager).await?);
             let transport = Arc::clone(&transport);
             self.replace_session(peer.id, async move {
                 // The coordinator reports unreachable peers.
                 if let Ok((stream, peer)) = transport.open_stream(&peer.address, peer.id).await {
-                    run_session(admin, hub, peer, stream).await;
+                    run_session(admin, supervisor, peer, stream).await;
                 }
             });
         }
@@ -97,12 +104,12 @@ impl Steward {
 /// Runs a session until it ends or the peer is no longer authorized.
 async fn run_session(
     admin: Arc<ActorAdmin>,
-    hub: ActorRef<NodeServerMessage>,
+    supervisor: ActorRef<NodeServerMessage>,
     peer: Caller,
     stream: BoxStream,
 ) {
     let Ok(deps) = admin.deps() else { return };
-    let ends = Ends { local: deps.local.id, peer: peer.node };
+    let peers = SessionPeers { local: deps.local.id, peer: peer.node };
     let rejected = async {
         while deps.transport.rejection_reason(&peer).is_none() {
             sleep(CHECK_INTERVAL).await;
@@ -110,46 +117,50 @@ async fn run_session(
     };
     tokio::select! {
         () = rejected => {}
-        error = admin.sessions.run(hub, ends, stream) => match error {
+        error = admin.sessions.run(supervisor, peers, stream) => match error {
             relay::Error::Io(_) | relay::Error::Silent(_) => {
                 tracing::debug!(peer = %peer.identity, %error, "administration session ended");
             }
-            _ => tracing::warn!(peer = %peer.identity, %error, "closed an administration session"),
+            _ => {
+                tracing::warn!(peer = %peer.identity, %error, "closed an administration session");
+                sleep(VIOLATION_PAUSE).await;
+            }
         },
     }
 }
 
-impl Behavior for Steward {
-    type Message = StewardMessage;
-    type Status = StewardStatus;
+impl Behavior for SessionManager {
+    type Message = ManagerMessage;
+    type Status = ManagerStatus;
 
-    fn start(&mut self, cx: &mut Context<StewardMessage>) {
-        cx.inbox().tick(RATE_WINDOW, || StewardMessage::SampleRates);
-        cx.inbox().tick(CHECK_INTERVAL, || StewardMessage::Dial);
+    fn start(&mut self, cx: &mut Context<ManagerMessage>) {
+        cx.inbox().tick(RATE_WINDOW, || ManagerMessage::SampleRates);
+        cx.inbox().tick(CHECK_INTERVAL, || ManagerMessage::Dial);
     }
 
     async fn handle(
         &mut self,
-        message: StewardMessage,
-        cx: &mut Context<StewardMessage>,
+        message: ManagerMessage,
+        cx: &mut Context<ManagerMessage>,
     ) -> Handled {
         match message {
-            StewardMessage::SampleRates => {
+            ManagerMessage::SampleRates => {
                 self.admin.actors.get().into_iter().for_each(|it| it.measure())
             }
-            StewardMessage::Dial => self.dial(cx.cell()).await?,
-            StewardMessage::Accepted(peer, stream) => {
-                let (admin, hub) = (Arc::clone(&self.admin), self.hub(cx.cell()).await?);
-                self.replace_session(peer.node, run_session(admin, hub, peer, stream));
+            ManagerMessage::Dial => self.dial(cx.cell()).await?,
+            ManagerMessage::Accepted(peer, stream) => {
+                let (admin, supervisor) =
+                    (Arc::clone(&self.admin), self.supervisor(cx.cell()).await?);
+                self.replace_session(peer.node, run_session(admin, supervisor, peer, stream));
             }
         }
         Ok(())
     }
 
-    fn status(&self) -> StewardStatus {
+    fn status(&self) -> ManagerStatus {
         let ActorAdmin { sessions, remote_calls, control_calls, .. } = &*self.admin;
         let members = self.admin.members().unwrap_or_default().into_iter();
-        StewardStatus {
+        ManagerStatus {
             sessions: members
                 .filter(|it| sessions.reference(it.id).is_some())
                 .map(|it| it.name)
