@@ -126,11 +126,11 @@ const GROUPS: [(&str, &str, Restart); 5] = [
     ("runs", "run", Restart::Transient),
 ];
 
-/// Restarts indefinitely: the backoff is too long for the restart limit to be reached. Each restart
-/// resumes from the state persisted in the previous hour.
+/// Restarts indefinitely. The backoff allows a child eight restarts per window, so even 512 failing
+/// children do not reach the limit and stop their siblings.
 pub const RESTART_FOREVER: SupervisorPolicy = SupervisorPolicy {
     strategy: Strategy::OneForOne,
-    intensity: RestartIntensity { restarts: 20, window: Duration::from_secs(60) },
+    intensity: RestartIntensity { restarts: 4_096, window: Duration::from_secs(60) },
     backoff: Backoff {
         first: Duration::from_millis(500),
         factor: 2.0,
@@ -277,7 +277,7 @@ pub fn is_stoppable(path: &str) -> bool {
 /// Returns whether the node needs the actor at `path` in order to analyze and acknowledge events.
 pub fn is_required(path: &str) -> bool {
     let service = path.strip_prefix("node/cluster/");
-    !is_restartable(path)
+    !is_restartable(path) && !matches!(path, "node/learning" | "node/response")
         || matches!(service, Some("listener" | "coordinator" | "copies" | "checkpoints"))
 }
 
