@@ -92,7 +92,7 @@ pub struct LogLevel {
     tag = "cluster",
     params(("name" = String, Path, description = "The node name.")),
     request_body = LogLevel,
-    responses((status = 200, description = "The whole filter that is now in use.", body = LogLevel)),
+    responses((status = 200, description = "The whole filter in use.", body = LogLevel)),
     extensions(("x-permission" = json!("members:write"))),
 )]
 pub async fn set_log_level(

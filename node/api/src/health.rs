@@ -4,9 +4,14 @@ use super::problem::Problem;
 use super::{ApiState, SharedState};
 use axum::Json;
 use axum::http::{HeaderMap, StatusCode};
+use domain::lock;
 use monitor::health::HealthDetails;
 use serde::Serialize;
+use std::time::Duration;
 use utoipa::ToSchema;
+
+/// Bounds the work that anonymous readiness probes can cause.
+const READINESS_MAX_AGE: Duration = Duration::from_millis(250);
 
 /// Returns whether a route is a probe of an orchestrator. Probes are not rate limited, so that a
 /// flood of anonymous requests cannot get the node restarted.
@@ -96,5 +101,9 @@ pub async fn liveness() -> &'static str {
     extensions(("x-permission" = json!("none"))),
 )]
 pub async fn readiness(api: SharedState) -> Result<&'static str, Problem> {
-    api.unready_reason(&api.monitor.health()).map_or(Ok("ok\n"), |it| Err(Problem::unavailable(it)))
+    let (now, mut cached) = (api.now(), lock(&api.readiness));
+    cached.take_if(|(at, _)| now > *at + READINESS_MAX_AGE);
+    let (_, reason) =
+        cached.get_or_insert_with(|| (now, api.unready_reason(&api.monitor.health())));
+    reason.map_or(Ok("ok\n"), |it| Err(Problem::unavailable(it)))
 }

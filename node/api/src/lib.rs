@@ -4,7 +4,7 @@
 //! [`admin`] operations as the CLI. HTML pages are left to `console`, which plugs in as a
 //! [`Frontend`].
 //!
-//! Start with [`Api`] and the route table in `api_routes`. A request passes through `server`
+//! Start with [`Api`] and the route table in `routes`. A request passes through `server`
 //! (connections), `common` (middleware) and [`guard`] (access control) to its handler.
 
 mod actor_commands;
@@ -47,6 +47,7 @@ pub mod problem;
 mod rate_limit;
 mod region_scope;
 mod responses;
+mod routes;
 mod server;
 mod sessions;
 mod shippers;
@@ -91,6 +92,7 @@ use passwords::PasswordService;
 use problem::Problem;
 use rate_limit::RateLimiter;
 use respond::FindingChanges;
+use routes::api_routes;
 use rustls::version::TLS13;
 use serde_json::Value;
 use std::net::SocketAddr;
@@ -103,8 +105,6 @@ use tokio_rustls::TlsAcceptor;
 use tower_http::CompressionLevel;
 use tower_http::compression::CompressionLayer;
 pub use upload::Uploads;
-use utoipa_axum::router::OpenApiRouter;
-use utoipa_axum::routes;
 
 /// Delay before retrying to bind an address that is in use.
 const BIND_RETRY_INTERVAL: Duration = Duration::from_secs(5);
@@ -154,6 +154,8 @@ pub struct ApiState {
     /// Whether connections use TLS.
     secure: bool,
     rate_limiter: RateLimiter,
+    /// The time of the last readiness check, and the reason if it failed.
+    readiness: std::sync::Mutex<Option<(Duration, Option<&'static str>)>>,
     /// Per-user rate limit on password attempts.
     password_attempts: RateLimiter,
     passwords: PasswordService,
@@ -192,6 +194,7 @@ impl ApiState {
             audit_file,
             cookie: format!("watchfire-{cluster}"),
             secure,
+            readiness: Default::default(),
             rate_limiter: RateLimiter::new(Arc::clone(&clock), REQUESTS_PER_SECOND, REQUEST_BURST),
             password_attempts: RateLimiter::new(
                 Arc::clone(&clock),
@@ -483,119 +486,6 @@ impl Api {
             .layer(middleware::from_fn_with_state(Arc::clone(&self.state), instrumentation::record))
             .layer(CompressionLayer::new().quality(CompressionLevel::Fastest)))
     }
-}
-
-/// Returns all routes with their OpenAPI descriptions. Cluster and experiment routes are included
-/// only where available.
-fn api_routes(in_cluster: bool, has_experiments: bool) -> OpenApiRouter<Arc<ApiState>> {
-    let routes = OpenApiRouter::new()
-        .routes(routes!(health::health))
-        .routes(routes!(health::liveness))
-        .routes(routes!(health::readiness))
-        .routes(routes!(sessions::sign_in))
-        .routes(routes!(openid::begin))
-        .routes(routes!(sessions::sign_out))
-        .routes(routes!(sessions::who))
-        .routes(routes!(sessions::set_password))
-        .routes(routes!(people::people))
-        .routes(routes!(people::change_person, people::remove_person))
-        .routes(routes!(people::invite))
-        .routes(routes!(people::keys, people::make_key))
-        .routes(routes!(people::revoke_key))
-        .routes(routes!(audit::audit))
-        .routes(routes!(findings::findings))
-        .routes(routes!(findings::finding, findings::triage))
-        .routes(routes!(findings::triage_many))
-        .routes(routes!(findings::explanation))
-        .routes(routes!(findings::incidents))
-        .routes(routes!(exceptions::exceptions, exceptions::except))
-        .routes(routes!(exceptions::unexcept))
-        .routes(routes!(compat::export))
-        .routes(routes!(trends::trends))
-        .routes(routes!(dashboard::metrics))
-        .routes(routes!(explanations::explain))
-        .routes(routes!(compat::bulk))
-        .routes(routes!(events::events))
-        .routes(routes!(socket::socket));
-    if !in_cluster {
-        return routes;
-    }
-    let routes = if has_experiments { routes.merge(experiment_routes()) } else { routes };
-    routes
-        .routes(routes!(metrics::read_metrics))
-        .routes(routes!(logs::send))
-        .routes(routes!(shippers::collect))
-        .routes(routes!(shippers::collect_too))
-        .routes(routes!(shippers::collect_lines))
-        .routes(routes!(shippers::collects))
-        .routes(routes!(shippers::take_documents))
-        .routes(routes!(shippers::take_documents_of))
-        .routes(routes!(shippers::takes))
-        .routes(routes!(logs::detect))
-        .routes(routes!(logs::behaviour))
-        .routes(routes!(logs::network))
-        .routes(routes!(trends::predictions))
-        .routes(routes!(members::members))
-        .routes(routes!(members::remove))
-        .routes(routes!(members::vote))
-        .routes(routes!(members::barred))
-        .routes(routes!(members::bar, members::unbar))
-        .routes(routes!(members::flags))
-        .routes(routes!(members::set_flag, members::clear_flag))
-        .routes(routes!(nodes::regions))
-        .routes(routes!(nodes::order, nodes::end_order))
-        .routes(routes!(nodes::own))
-        .routes(routes!(bundles::bundles, bundles::register))
-        .routes(routes!(bundles::retire))
-        .routes(routes!(bundles::step))
-        .routes(routes!(bundles::playbooks, bundles::publish))
-        .routes(routes!(bundles::activate))
-        .routes(routes!(documents::documents))
-        .routes(routes!(documents::document, documents::put_document, documents::remove_document))
-        .routes(routes!(notify::targets))
-        .routes(routes!(notify::put_target, notify::remove_target))
-        .routes(routes!(notify::test_target))
-        .routes(routes!(notify::messages))
-        .routes(routes!(nodes::forecasts))
-        .merge(actor_routes())
-        .merge(learning_and_response_routes())
-}
-
-fn actor_routes() -> OpenApiRouter<Arc<ApiState>> {
-    OpenApiRouter::new()
-        .routes(routes!(nodes::actors))
-        .routes(routes!(actor_commands::act))
-        .routes(routes!(actor_commands::query_actor))
-        .routes(routes!(actor_commands::set_log_level))
-}
-
-fn learning_and_response_routes() -> OpenApiRouter<Arc<ApiState>> {
-    OpenApiRouter::new()
-        .routes(routes!(learning::model_status, learning::post_model_status))
-        .routes(routes!(model_switch::switch_models))
-        .routes(routes!(learning::feature_importance))
-        .routes(routes!(learning::drift_detection))
-        .routes(routes!(learning::retraining))
-        .routes(routes!(learning::steer_learning))
-        .routes(routes!(learning::custom_scoring))
-        .routes(routes!(responses::runs, responses::begin_run))
-        .routes(routes!(responses::proposals))
-        .routes(routes!(responses::response_queue))
-        .routes(routes!(responses::plan))
-        .routes(routes!(responses::replay_playbook))
-        .routes(routes!(responses::stop_all))
-        .routes(routes!(responses::run))
-        .routes(routes!(responses::answer))
-        .routes(routes!(responses::undo))
-}
-
-fn experiment_routes() -> OpenApiRouter<Arc<ApiState>> {
-    OpenApiRouter::new()
-        .routes(routes!(experiments::experiments))
-        .routes(routes!(experiments::run_experiment))
-        .routes(routes!(experiments::stop_experiment))
-        .routes(routes!(experiments::replay_experiment))
-        .routes(routes!(experiments::experiment_report))
 }
 
 #[cfg(test)]

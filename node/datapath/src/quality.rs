@@ -12,7 +12,8 @@ use std::sync::{Arc, Mutex};
 use std::time::Duration;
 use text::visible;
 
-/// The sources that are checked at once. A new one replaces the least recently active.
+/// The sources that are checked at once. A further one waits until another is idle,
+/// because replacing active ones would let none complete its baseline.
 const MAX_SOURCES: usize = 256;
 
 /// The issues of a source that has been idle for this long are no longer reported.
@@ -44,34 +45,41 @@ const fn is_about_time(change: &QualityChange) -> bool {
 }
 
 impl SourceQuality {
-    fn monitor(&self, sender: &str, log: Option<&str>) -> Arc<Mutex<QualityMonitor>> {
-        let (key, mut monitors) = ((sender.into(), log.map(Into::into)), lock(&self.monitors));
+    fn update(&self, sender: &str, log: Option<&str>, observe: impl FnOnce(&mut QualityMonitor)) {
+        let (key, now) = ((sender.into(), log.map(Into::into)), self.clock.now());
+        let mut monitors = lock(&self.monitors);
         if monitors.len() >= MAX_SOURCES && !monitors.contains_key(&key) {
-            let oldest = monitors.iter().min_by_key(|(_, (_, at))| *at).map(|(key, _)| key.clone());
-            oldest.map(|key| monitors.remove(&key));
+            monitors.retain(|_, (_, at)| now < *at + IDLE_TIME);
+            if monitors.len() >= MAX_SOURCES {
+                return;
+            }
         }
         let (monitor, used) = monitors.entry(key).or_default();
-        *used = self.clock.now();
-        Arc::clone(monitor)
+        *used = now;
+        let monitor = Arc::clone(monitor);
+        drop(monitors);
+        observe(&mut lock(&monitor));
     }
 
     /// Checks the next batches of one log.
     pub fn observe_log(&self, sender: &str, log: &str, batches: &[(EventBatch, u64)]) {
         if !batches.is_empty() {
-            let monitor = self.monitor(sender, Some(log));
-            batches.iter().for_each(|(batch, _)| lock(&monitor).observe(batch));
+            self.update(sender, Some(log), |it| {
+                batches.iter().for_each(|(batch, _)| it.observe(batch))
+            });
         }
     }
 
     /// Checks batches of a pushed request, which may mix the logs of many hosts.
     pub fn observe_pushed(&self, sender: &str, batches: &[(EventBatch, u64)]) {
-        let monitor = self.monitor(sender, None);
-        batches.iter().for_each(|(batch, _)| lock(&monitor).observe_events(batch));
+        self.update(sender, None, |it| {
+            batches.iter().for_each(|(batch, _)| it.observe_events(batch))
+        });
     }
 
     /// Checks the share of malformed records, once per pushed request.
     pub fn observe_request(&self, sender: &str, counts: IntakeCounts) {
-        lock(&self.monitor(sender, None)).observe_request(counts);
+        self.update(sender, None, |it| it.observe_request(counts));
     }
 
     fn issues(&self) -> Vec<DataQualityIssue> {

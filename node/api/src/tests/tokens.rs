@@ -107,3 +107,17 @@ async fn key_cache_follows_rotation_and_survives_issuer_outage() {
     let fetches = lock(&issuer.state).requests - before;
     assert!(fetches <= 2, "unknown key IDs caused {fetches} fetches");
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn health_shows_the_last_contact_with_the_issuer() {
+    use monitor::health::DependencyStatus::{Down, Up};
+    for (is_down, expected) in [(false, Up), (true, Down)] {
+        let key = SigningKey::ed();
+        let issuer = MockIssuer::start(vec![key.jwk("1")]);
+        lock(&issuer.state).is_down = is_down;
+        let server = server(&issuer).await;
+        get_me(&server, &key.sign(json!({ "kid": "1" }), &issuer.claims())).await;
+        let found = server.api.state.monitor.health().dependencies;
+        assert_eq!(found.iter().map(|it| it.status).collect::<Vec<_>>(), [expected]);
+    }
+}
