@@ -161,6 +161,23 @@ async fn untrusted_peers_never_reach_handler() {
     assert_eq!(b.server.stats().established, 1);
 }
 
+/// A dependency enables TLS 1.2 in rustls, so only the configuration excludes it.
+#[tokio::test]
+async fn tls_1_2_is_refused() {
+    let (net, cluster) = (MemoryConnector::default(), Cluster::new("acme"));
+    let _b = node(&net, cluster.node("two"), 2, "b");
+    let provider = Arc::new(rustls::crypto::ring::default_provider());
+    let builder = rustls::ClientConfig::builder_with_provider(provider);
+    let builder = builder.with_protocol_versions(&[&rustls::version::TLS12]).unwrap();
+    let config =
+        builder.with_root_certificates(rustls::RootCertStore::empty()).with_no_client_auth();
+    let (name, stream) =
+        ("acme.watchfire.internal".try_into().unwrap(), net.connect("b").await.unwrap());
+    let refused = tokio_rustls::TlsConnector::from(Arc::new(config)).connect(name, stream).await;
+    let error = refused.map(drop).unwrap_err().to_string();
+    assert!(error.contains("ProtocolVersion"), "{error}");
+}
+
 #[tokio::test]
 async fn garbage_or_missing_certificate_gets_no_response() {
     let (net, cluster) = (MemoryConnector::default(), Cluster::new("acme"));

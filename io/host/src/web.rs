@@ -24,6 +24,7 @@ pub fn server_config(
     let chain = chain.map_err(|e| content(certificate, e.to_string()))?;
     let secret = PrivateKeyDer::from_pem_slice(read(key)?.as_bytes())
         .map_err(|e| content(key, e.to_string()))?;
+    crate::http::install_crypto_provider();
     let builder = ServerConfig::builder_with_protocol_versions(versions);
     let builder = match clients {
         None => builder.with_no_client_auth(),
