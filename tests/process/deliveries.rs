@@ -1,77 +1,14 @@
 //! Tests that notifications survive recoverable rejections, and that delivery failures are visible.
 
 use crate::api::http_request;
-use crate::cluster::{TestCluster, run, text, until};
-use crate::limits::{key, loss_count, metrics, value, warnings};
-use crate::ports::reserve_ports;
+use crate::cluster::{run, text, until};
+use crate::fixtures::{Cluster, MockService};
+use crate::limits::{loss_count, value, warnings};
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use serde_json::{Value, json};
-use std::io::{self, BufRead as _, BufReader, Read as _, Write as _};
-use std::net::{TcpListener, TcpStream};
-use std::path::Path;
-use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Arc, Mutex};
-use tempfile::TempDir;
-
-/// A mock service on loopback that can be broken and repaired.
-#[derive(Clone, Default)]
-struct MockService {
-    address: String,
-    broken: Arc<AtomicBool>,
-    accepted: Arc<Mutex<Vec<String>>>,
-}
-
-impl MockService {
-    fn start(serve: impl Fn(&Self, &TcpStream) -> io::Result<()> + Send + 'static) -> Self {
-        let listener = TcpListener::bind("127.0.0.1:0").unwrap();
-        let service =
-            Self { address: listener.local_addr().unwrap().to_string(), ..Self::default() };
-        let shared = service.clone();
-        std::thread::spawn(move || {
-            for socket in listener.incoming().flatten() {
-                // The client may disconnect at any time.
-                let _ = serve(&shared, &socket);
-            }
-        });
-        service
-    }
-
-    /// Starts an HTTP service. `respond` receives the head and body of each request.
-    fn http(respond: fn(&Self, &str, &str) -> (u16, String)) -> Self {
-        Self::start(move |service, mut socket| {
-            let (mut reader, mut head) = (BufReader::new(socket), String::new());
-            while reader.read_line(&mut head)? > 2 {}
-            let length =
-                head.lines().find_map(|l| l.strip_prefix("content-length: ")?.parse().ok());
-            let mut body = String::new();
-            reader.take(length.unwrap_or(0)).read_to_string(&mut body)?;
-            let (status, body) = respond(service, &head, &body);
-            let head = format!("HTTP/1.1 {status} X\r\nConnection: close");
-            write!(socket, "{head}\r\nContent-Length: {}\r\n\r\n{body}", body.len())
-        })
-    }
-
-    fn is_broken(&self) -> bool {
-        self.broken.load(Ordering::SeqCst)
-    }
-
-    fn set_broken(&self, broken: bool) {
-        self.broken.store(broken, Ordering::SeqCst);
-    }
-
-    fn accept(&self, message: &str) {
-        self.accepted.lock().unwrap().push(message.to_owned());
-    }
-
-    fn count(&self, host: &str) -> usize {
-        self.accepted.lock().unwrap().iter().filter(|message| message.contains(host)).count()
-    }
-
-    fn wait_for(&self, host: &str) {
-        until(&format!("{host} is delivered"), || (self.count(host) > 0).then_some(()));
-    }
-}
+use std::io::{self, BufRead as _, BufReader, Write as _};
+use std::net::TcpStream;
 
 /// Echoes the request line, which holds the secret path, and rejects one host permanently.
 fn webhook(service: &MockService, head: &str, body: &str) -> (u16, String) {
@@ -138,25 +75,7 @@ fn smtp(service: &MockService, mut socket: &TcpStream) -> io::Result<()> {
     Ok(())
 }
 
-/// A three-node cluster and an API key for it.
-struct Cluster {
-    _up: TestCluster,
-    temp: TempDir,
-    port: u16,
-    auth: String,
-}
-
 impl Cluster {
-    fn start() -> Self {
-        let (temp, port) = (tempfile::tempdir().unwrap(), reserve_ports());
-        let up = TestCluster::start(temp.path(), port, &[]);
-        Self { _up: up, auth: key(temp.path(), "admin"), temp, port }
-    }
-
-    fn dir(&self) -> &Path {
-        self.temp.path()
-    }
-
     /// Runs `notify` with space-separated arguments and returns all of its output.
     fn notify(&self, arguments: &str) -> String {
         let arguments: Vec<&str> = ["notify"].into_iter().chain(arguments.split(' ')).collect();
@@ -167,23 +86,6 @@ impl Cluster {
     fn add(&self, arguments: &str) {
         let output = self.notify(&format!("add {arguments} --internal"));
         assert!(output.contains("notify test"), "{output}");
-    }
-
-    /// Triggers a finding about `host`.
-    fn attack(&self, host: &str) {
-        let cleared = json!({
-            "EventTime": "2026-12-22T05:00:00Z", "Hostname": host, "EventID": 1102,
-            "Channel": "Security", "SourceName": "Microsoft-Windows-Eventlog",
-        });
-        until("the log is accepted", || {
-            http_request(self.port, "POST /api/v1/logs", &self.auth, &cleared)
-                .filter(|r| r.0 == 200)
-        });
-    }
-
-    /// Returns the sum of a value over the metrics of all nodes.
-    fn sum(&self, read: impl Fn(&str) -> Option<f64>) -> f64 {
-        (self.port..self.port + 3).filter_map(|node| read(&metrics(node, &self.auth))).sum()
     }
 
     fn failing(&self, channel: &str) -> f64 {

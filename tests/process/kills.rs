@@ -162,7 +162,7 @@ impl NodeProcesses {
             .open(self.dir.join(format!("watchfire-cluster/{name}.log")))
             .unwrap();
         let child = watchfire(&self.dir)
-            .args(["node", "--while-stdin", "--config"])
+            .args(["node", "--while-stdin", "--log-format", "json", "--config"])
             .arg(format!("watchfire-cluster/{name}.toml"))
             .stdin(Stdio::piped())
             .stdout(log.try_clone().unwrap())
@@ -177,6 +177,12 @@ impl NodeProcesses {
         assert!(child.try_wait().unwrap().is_none(), "{name} had already exited: see its log");
         child.kill().unwrap();
         child.wait().unwrap();
+    }
+
+    /// Waits until a node exits by itself, and returns its exit code.
+    pub fn wait_for_exit(&mut self, name: &str) -> Option<i32> {
+        let mut child = self.running.remove(name).unwrap();
+        until("the node exits", || child.try_wait().unwrap()).code()
     }
 
     /// Picks the nodes to kill: all of them, the leader (any node if there is none), or up to three

@@ -6,6 +6,7 @@
 #![allow(clippy::unwrap_used, clippy::expect_used, reason = "a test binary")]
 
 mod access;
+mod actor_control;
 mod api;
 mod bench;
 mod browser;
@@ -24,6 +25,7 @@ mod evaluate;
 mod evidence;
 mod feed;
 mod finding_forecast;
+mod fixtures;
 mod floods;
 mod follow;
 mod forecast;
@@ -37,6 +39,7 @@ mod kills;
 mod label;
 mod learning;
 mod limits;
+mod monitoring;
 mod nodes;
 mod notify;
 mod packages;
@@ -51,6 +54,7 @@ mod regions;
 mod respond;
 mod restores;
 mod rules;
+mod selection;
 mod send;
 mod send_follow;
 mod shippers;

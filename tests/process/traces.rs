@@ -1,13 +1,17 @@
 //! Tests the cross-node traces that an OTLP collector receives.
 
-use crate::cluster::{TestCluster, run, until};
-use crate::ports::reserve_ports;
+use crate::api::http_request;
+use crate::cluster::until;
+use crate::fixtures::{Cluster, MockService, log_cleared};
+use crate::kills::NodeProcesses;
+use crate::nodes::NODE_NAMES;
 use opentelemetry_proto::tonic::collector::trace::v1::ExportTraceServiceRequest;
-use opentelemetry_proto::tonic::common::v1::any_value::Value;
+use opentelemetry_proto::tonic::common::v1::any_value::Value::StringValue;
 use opentelemetry_proto::tonic::common::v1::{AnyValue, KeyValue};
 use prost::Message as _;
+use serde_json::{Value, json};
 use std::io::{BufRead as _, BufReader, Read as _, Write as _};
-use std::net::{TcpListener, TcpStream};
+use std::net::{SocketAddr, TcpListener, TcpStream};
 use std::sync::{Arc, Mutex};
 
 #[derive(Clone, Debug)]
@@ -53,65 +57,120 @@ fn export(stream: TcpStream) -> Option<Vec<Span>> {
 
 fn text(attributes: &[KeyValue], key: &str) -> String {
     match attributes.iter().find(|one| one.key == key).and_then(|one| one.value.clone()) {
-        Some(AnyValue { value: Some(Value::StringValue(text)) }) => text,
+        Some(AnyValue { value: Some(StringValue(text)) }) => text,
         _ => String::new(),
     }
 }
 
-#[test]
-fn trace_spans_two_nodes_from_ingest_to_finding() {
-    let temp = tempfile::tempdir().unwrap();
-    let dir = &temp.path().canonicalize().unwrap();
-    let first = reserve_ports();
-    let two = ["--regions", "eu,us"];
-    TestCluster::start(dir, first, &two).stop();
-    let collector = TcpListener::bind("127.0.0.1:0").unwrap();
-    let port = collector.local_addr().unwrap().port();
-    for node in ["eu-1", "us-1"] {
-        let config = dir.join(format!("watchfire-cluster/{node}.toml"));
-        let existing = std::fs::read_to_string(&config).unwrap();
-        let traces = format!("\n[traces]\nendpoint = \"http://127.0.0.1:{port}\"\n");
-        std::fs::write(&config, existing + &traces).unwrap();
-    }
-    let spans = Arc::<Mutex<Vec<Span>>>::default();
-    let reported = Arc::clone(&spans);
+/// Starts a collector, and returns its address and the spans that it has received.
+fn collector() -> (SocketAddr, Arc<Mutex<Vec<Span>>>) {
+    let (listener, spans) =
+        (TcpListener::bind("127.0.0.1:0").unwrap(), Arc::<Mutex<Vec<Span>>>::default());
+    let (address, received) = (listener.local_addr().unwrap(), Arc::clone(&spans));
     // The thread ends with the test process.
     std::thread::spawn(move || {
-        for stream in collector.incoming().flatten() {
-            reported.lock().unwrap().extend(export(stream).unwrap_or_default());
+        for stream in listener.incoming().flatten() {
+            received.lock().unwrap().extend(export(stream).unwrap_or_default());
         }
     });
+    (address, spans)
+}
 
-    // The edits to the configurations survive the restart.
-    let _up = TestCluster::start(dir, first, &two);
-    let line = |n: u32, first: u32| {
-        format!(
-            "Jan  5 10:{:02}:{:02} gate1 sshd[7]: Failed password for root from 198.51.100.{} \
-             port 40001 ssh2\n",
-            n / 60,
-            n % 60,
-            first + n % 9
-        )
-    };
-    // Send through both nodes, because this soon after startup one of them may own all entities.
-    for (node, first) in [("eu-1", 7), ("us-1", 107)] {
-        let (name, log) = (format!("{node}.log"), (0..1_800).map(|n| line(n, first)));
-        std::fs::write(dir.join(&name), log.collect::<String>()).unwrap();
-        assert!(run(dir, &["send", &name, "--to", node]).status.success());
-    }
+fn hex(bytes: &[u8]) -> String {
+    bytes.iter().map(|byte| format!("{byte:02x}")).collect::<Vec<_>>().concat()
+}
 
-    let (scored, reported, root) = until("a trace has all steps over two nodes", || {
-        let spans = spans.lock().unwrap();
-        let after = |span: &Span, name: &str| {
-            let next = |s: &&Span| s.name == name && s.trace == span.trace && s.parent == span.id;
-            spans.iter().filter(next).cloned().collect::<Vec<_>>()
-        };
-        let roots = spans.iter().filter(|span| span.name == "ingest" && span.parent.is_empty());
-        roots.cloned().find_map(|root| {
-            let scored = after(&root, "judge").into_iter().find(|one| one.node != root.node)?;
-            Some((scored, after(&root, "tell").pop()?, root))
-        })
+/// The span of the client, from which every trace in these tests descends.
+const CLIENT_SPAN: &str = "00f067aa0ba902b7";
+
+/// Sends a request as part of the trace with this number, and returns the trace's ID.
+fn send_traced(cluster: &Cluster, number: u16, line: &str, body: &Value) -> String {
+    let trace = format!("{number:032x}");
+    let headers = format!("{}\r\ntraceparent: 00-{trace}-{CLIENT_SPAN}-01", cluster.auth);
+    until("the request succeeds", || {
+        http_request(cluster.port, line, &headers, body).filter(|it| it.0 < 300)
     });
-    assert_eq!((root.trace.len(), root.id.len()), (16, 8));
-    assert!(["eu-1", "us-1"].contains(&&*scored.node) && !reported.node.is_empty());
+    trace
+}
+
+/// Returns the spans from the client to a span called `name`, once all have been exported.
+fn path_to(spans: &Mutex<Vec<Span>>, trace: &str, name: &str) -> Vec<Span> {
+    until(&format!("trace {trace} reaches {name}"), || {
+        let spans = spans.lock().unwrap();
+        let mut all = spans.iter().filter(|span| hex(&span.trace) == trace && span.name == name);
+        all.find_map(|last| {
+            let parent = |span: &&Span| {
+                spans.iter().find(|it| it.id == span.parent && it.trace == span.trace)
+            };
+            let mut path: Vec<Span> = std::iter::successors(Some(last), parent).cloned().collect();
+            path.reverse();
+            (hex(&path[0].parent) == CLIENT_SPAN).then_some(path)
+        })
+    })
+}
+
+fn start_traced() -> (Cluster, NodeProcesses, Arc<Mutex<Vec<Span>>>) {
+    let (mut cluster, (address, spans)) = (Cluster::start(), collector());
+    for node in NODE_NAMES {
+        cluster.configure(node, &format!("\n[traces]\nendpoint = \"http://{address}\"\n"));
+    }
+    let nodes = cluster.take_over();
+    (cluster, nodes, spans)
+}
+
+#[test]
+fn trace_follows_a_record_across_nodes_to_a_webhook_and_a_playbook() {
+    let (cluster, _nodes, spans) = start_traced();
+    let service = MockService::http(|service, head, body| {
+        service.accept(&format!("{head}{body}"));
+        (200, String::new())
+    });
+    cluster.run(&format!("notify add hook webhook http://{}/hook --internal", service.address));
+    cluster.add_playbook(
+        "act",
+        0.9,
+        &json!({ "type": "http-api", "command": "POST /act HTTP/1.1" }),
+        &service,
+    );
+    cluster.set_up_responses(
+        "[[automatic]]\nplaybook = 'act'\nseverity = 'medium'\napproval = false\n",
+    );
+    // The receiving node owns some hosts itself.
+    let (trace, path) = (1..30)
+        .find_map(|number| {
+            let record = log_cleared(&format!("ws{number}"), &jiff::Timestamp::now().to_string());
+            let trace = send_traced(&cluster, number, "POST /api/v1/logs", &record);
+            let path = path_to(&spans, &trace, "deliver");
+            path.iter().any(|it| it.name == "analyze" && it.node != "eu-1").then_some((trace, path))
+        })
+        .unwrap();
+    let names: Vec<&str> = path.iter().map(|span| &*span.name).collect();
+    assert_eq!(
+        names,
+        ["POST /api/v1/logs", "ingest", "rpc", "rpc", "analyze", "deliver"],
+        "{path:?}"
+    );
+    assert_eq!(path[0].node, "eu-1");
+    path_to(&spans, &trace, "publish");
+    let step = path_to(&spans, &trace, "playbook step");
+    for (route, span) in [("POST /hook", &path), ("POST /act", &step)] {
+        let header = format!("traceparent: 00-{trace}-{}-01", hex(&span.last().unwrap().id));
+        let requests = service.accepted();
+        assert!(
+            requests.iter().any(|it| it.starts_with(route) && it.contains(&header)),
+            "{header}: {requests:?}"
+        );
+    }
+}
+
+#[test]
+fn changes_are_traced_through_raft_and_into_the_logs_of_other_nodes() {
+    let (cluster, _nodes, spans) = start_traced();
+    let trace = send_traced(&cluster, 1, "PUT /api/v1/ml", &json!({ "enabled": false }));
+    path_to(&spans, &trace, "raft proposal");
+    let command = json!({ "node": "us-1", "path": "node/edge/selector", "act": "resume" });
+    let trace = send_traced(&cluster, 2, "POST /api/v1/actors/acts", &command);
+    let log = std::fs::read_to_string(cluster.log_file(1)).unwrap();
+    let line = log.lines().find(|line| line.contains("actor command received")).unwrap();
+    assert_eq!(serde_json::from_str::<Value>(line).unwrap()["trace_id"], trace, "{line}");
 }

@@ -149,6 +149,30 @@ async fn suspended_actor_receives_all_messages_on_resume() {
 }
 
 #[tokio::test]
+async fn ticks_do_not_pile_up_or_outlive_their_incarnation() {
+    let (puppet, context) = (PuppetHandle::new(), context());
+    let directory = context.directory.clone();
+    let children = vec![puppet.child("c0")];
+    let (node, _) =
+        spawn_root("node", policy(Strategy::OneForOne, 1), children, context).await.unwrap();
+    let counted = || puppet.stats.counted.load(SeqCst);
+    directory.set_suspended("node/c0", true);
+    puppet.inbox.tick(MS, || Command::Count);
+    tokio::time::sleep(50 * MS).await;
+    assert_eq!(puppet.inbox.metrics().depth, 1);
+    directory.set_suspended("node/c0", false);
+    eventually("the ticks resume", || counted() > 1).await;
+
+    directory.actor("node/c0").unwrap().kill();
+    eventually("the actor has restarted", || directory.list()[1].restarts == 1).await;
+    tokio::time::sleep(20 * MS).await;
+    let before = counted();
+    tokio::time::sleep(50 * MS).await;
+    assert_eq!(counted(), before);
+    node.stop(None);
+}
+
+#[tokio::test]
 async fn stopped_actor_stays_down_until_started() {
     let (puppet, context) = (PuppetHandle::new(), context());
     let directory = context.directory.clone();

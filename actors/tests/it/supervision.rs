@@ -386,7 +386,7 @@ async fn hung_actor_is_observable_through_directory() {
     let json = serde_json::to_value(directory.list()).unwrap();
     assert_eq!(json[1]["path"], "node/c0");
     assert_eq!(json[1]["observation"]["value"], serde_json::json!([3]));
-    assert_eq!(json[0]["observation"]["value"]["children"][0]["name"], "c0");
+    assert_eq!(json[0]["observation"]["value"]["recent_restarts"], 0);
     node.kill();
 }
 

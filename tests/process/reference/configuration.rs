@@ -7,7 +7,7 @@ use std::fmt::Write as _;
 const SOURCES: [&str; 5] = [
     "node/admin/src/config.rs",
     "node/admin/src/api_config.rs",
-    "node/datapath/src/traces.rs",
+    "node/telemetry/src/export.rs",
     "node/ingest/src/adapters/nats.rs",
     "node/ingest/src/syslog.rs",
 ];

@@ -106,7 +106,7 @@ async fn kill_each_actor_under_load(restart_timeout: Duration) {
             };
             listed.map(|listing| listing.path).filter(|path| is_restartable(path)).collect()
         };
-        assert_eq!(all.len(), 17, "{all:?}");
+        assert_eq!(all.len(), 18, "{all:?}");
         for path in all {
             let directory = two.directory().unwrap().clone();
             directory.actor(&path).unwrap().kill();
@@ -184,7 +184,7 @@ async fn list_actors_of_nine_nodes() -> Duration {
     );
     let own = nodes[0].directory().unwrap().list();
     let own: Vec<&str> = own.iter().map(|listing| &*listing.path).collect();
-    assert!(own.starts_with(&["node", "node/cluster", "node/cluster/membership"]), "{own:?}");
+    assert!(own.starts_with(&["node", "node/consensus", "node/cluster"]), "{own:?}");
     for node in &listing_by_node {
         assert_eq!(tree(node), (own.clone(), vec![]), "{}", node.node);
     }
