@@ -13,7 +13,7 @@ use flow::supervision::{
     SupervisorPolicy,
 };
 use flow::tree::LifecycleStatus;
-use ractor::{ActorCell, ActorRef};
+use ractor::{ActorCell, ActorRef, RactorErr};
 use serde::Serialize;
 use std::time::Duration;
 
@@ -243,12 +243,16 @@ impl SupervisorState {
         let slot = &mut self.slots[index];
         slot.ticket = None;
         let Some(cell) = slot.cell.take() else { return };
-        let drains = !slot.child.drain_timeout.is_zero();
-        if drains && cell.drain_and_wait(Some(slot.child.drain_timeout)).await.is_ok() {
-            return;
+        let mut timed_out = false;
+        if !slot.child.drain_timeout.is_zero() {
+            match cell.drain_and_wait(Some(slot.child.drain_timeout)).await {
+                Ok(()) => return,
+                // Any other error means that the child is already exiting, as it is at shutdown.
+                Err(error) => timed_out = matches!(error, RactorErr::Timeout),
+            }
         }
         let ended = cell.kill_and_wait(Some(KILL_TIMEOUT)).await.is_ok();
-        if drains || !ended {
+        if timed_out || !ended {
             let outcome = if ended { "was killed" } else { "is still running after being killed" };
             tracing::warn!(path = slot.path, ended, "actor did not drain in time and {outcome}");
         }
