@@ -30,6 +30,7 @@ pub mod rules;
 pub mod send;
 #[cfg(feature = "simulate")]
 pub mod simulate;
+pub mod site;
 pub mod train;
 pub mod up;
 pub mod workload;

@@ -10,7 +10,7 @@ const GROUPS: [(&str, &[&str]); 7] = [
     ("Set up a cluster", &["up", "config", "ca", "node", "join", "send"]),
     (
         "Operate a cluster",
-        &["cluster", "region", "workload", "actors", "access", "audit", "backup"],
+        &["cluster", "region", "site", "workload", "actors", "access", "audit", "backup"],
     ),
     ("Test and measure", &["generate", "evaluate", "bench", "simulate"]),
     ("Shell integration", &["completions", "man"]),

@@ -10,7 +10,7 @@ use commands::simulate;
 use commands::{
     access, actors, audit, backup, bench, bundle, ca, cluster, config, detect, evaluate,
     exceptions, explain, findings, forecast, generate, indicators, join, label, learning, models,
-    node, notify, playbook, region, respond, rules, send, train, up, workload,
+    node, notify, playbook, region, respond, rules, send, site, train, up, workload,
 };
 use std::io::stdout;
 use std::process::ExitCode;
@@ -153,7 +153,10 @@ enum Command {
     /// Show region health; drain, isolate or fail over a region
     #[command(subcommand)]
     Region(region::RegionCommand),
-    /// List workloads (partitions of the entities) and their owners, or move one to another node
+    /// List, add or move sites: the logs that are analyzed together
+    #[command(subcommand)]
+    Site(site::SiteCommand),
+    /// List workloads (the units of ownership) and their owners, or move one to another node
     #[command(subcommand)]
     Workload(workload::WorkloadCommand),
     /// Monitor a cluster in the terminal: alerts, findings, actors and nodes
@@ -224,6 +227,7 @@ fn run(command: Command, verbose: bool) -> Result<ExitCode> {
         Command::Bundle(command) => return block_on(bundle::run(&command)),
         Command::Playbook(command) => return block_on(playbook::run(&command)),
         Command::Region(command) => return block_on(region::run(&command)),
+        Command::Site(command) => return block_on(site::run(&command)),
         Command::Workload(command) => return block_on(workload::run(&command)),
         Command::Actors(arguments) => return block_on(actors::run(&arguments)),
         Command::Audit(arguments) => return block_on(audit::run(&arguments)),

@@ -2,7 +2,7 @@
 //! functions.
 
 use crate::BoxFuture;
-use crate::coordinator::{Heartbeat, MovePreview, PlacementStatus};
+use crate::coordinator::{Heartbeat, LoadReport, MovePreview, PlacementStatus, SitesView};
 use crate::replication::{
     FindingPage, FindingQuery, ReplicatedFinding, ReplicationStatus, TriageUpdate,
 };
@@ -93,6 +93,10 @@ pub enum ControlRequest {
     HandleIf { seen: Box<ReplicatedFinding>, update: Box<TriageUpdate> },
     /// Calls a service of the node; see [`crate::rpc`].
     Call { service: String, body: Vec<u8> },
+    /// Delivers a node's measurements. It is sent only once all members support sites.
+    Load(Box<LoadReport>),
+    /// Returns the node's view of the sites.
+    Sites,
 }
 
 /// A response on the control lane.
@@ -140,11 +144,12 @@ pub enum ControlResponse {
     Return(Vec<u8>),
     /// The condition of a [`ControlRequest::HandleIf`] failed.
     Conflict,
+    Sites(Box<SitesView>),
 }
 
 impl ControlResponse {
     /// Returns whether the node could not decode the request, and so has not acted on it.
-    pub(crate) fn is_undecodable(&self) -> bool {
+    pub fn is_undecodable(&self) -> bool {
         matches!(self, Self::Refused(reason) if reason.starts_with(UNDECODABLE))
     }
 }

@@ -8,16 +8,20 @@ mod checkpoints;
 mod clock;
 mod heartbeat;
 pub mod limits;
+mod load;
 mod ownership;
 mod planner;
 mod progress;
+mod sites;
 mod status;
 mod table;
 
 pub use checkpoints::CheckpointAges;
 pub use clock::{BootClock, Clock, TokioClock};
 pub use heartbeat::{Heartbeat, NodeLoad};
+pub use load::{LoadReport, MeasuredLoad};
 pub use ownership::{Ownership, SharedFence};
+pub use sites::{NodeLoadView, SiteView, SitesView};
 pub use status::{
     LeaseStatus, MovePreview, PeerLiveness, PlacementStatus, PlannedMove, WorkloadView,
 };
@@ -65,6 +69,9 @@ pub struct Coordinator {
     unplaced: BTreeMap<u32, String>,
     /// Members that lag behind this leader's log.
     progress: progress::Progress,
+    reports: load::LoadReports,
+    /// The time at which a peer last refused this node's heartbeat.
+    rejected_at: Option<Duration>,
 }
 
 impl Coordinator {
@@ -91,6 +98,7 @@ impl Coordinator {
             self.detector.unwatch(id);
             self.heartbeats.remove(&id);
             self.recovered_at.remove(&id);
+            self.reports.remove(id);
         }
         let subjects = voters.iter().map(|id| Subject::Node(*id));
         if !subjects.clone().eq(self.agreement.voters().iter().cloned()) {

@@ -28,6 +28,7 @@ use crate::consensus::{FatalHandler, SimulatedLatency};
 use crate::transport::{self, Transport};
 use coordination::clock::{HybridClock, Replica, Stamp};
 use coordination::digest;
+use coordination::filings::FilingReplica;
 use coordination::findings::{self, FindingReplica, SourceCount};
 use coordination::gossip::{GossipLink, GossipLinks};
 use coordination::peer_time::PeerTime;
@@ -39,7 +40,7 @@ use redb::StorageBackend;
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicU64, Ordering};
-use std::sync::{Arc, Mutex, OnceLock};
+use std::sync::{Arc, Mutex, MutexGuard, OnceLock};
 use std::time::Duration;
 use tokio::sync::Semaphore;
 use tokio::time::Instant;
@@ -205,6 +206,7 @@ pub struct Replication {
     listener: Arc<OnceLock<ChangeListener>>,
     counters: Counters,
     peers: OnceLock<ClusterViewFn>,
+    filings: Mutex<FilingReplica>,
 }
 
 impl Replication {
@@ -247,6 +249,7 @@ impl Replication {
             listener,
             counters: Counters::default(),
             peers: OnceLock::new(),
+            filings: Mutex::default(),
         })
     }
 
@@ -300,6 +303,15 @@ impl Replication {
         // Apply any new floor first, because the caller may send the record to peers.
         self.apply_floor(&self.cluster_view());
         lock(&self.shared).state.get(id).cloned()
+    }
+
+    pub fn contains(&self, id: FindingId) -> bool {
+        lock(&self.shared).state.get(id).is_some()
+    }
+
+    /// Locks the findings' filings, which the data path stores and replicates.
+    pub fn filings(&self) -> MutexGuard<'_, FilingReplica> {
+        lock(&self.filings)
     }
 
     pub fn counts(&self, id: FindingId) -> Vec<SourceCount> {

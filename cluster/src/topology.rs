@@ -1,9 +1,14 @@
-//! A node's view of its peers and of the owners of workloads.
+//! A node's view of its peers, of the sites, and of the owners of workloads.
 
-use crate::coordinator::Ownership;
+use crate::coordinator::{MeasuredLoad, Ownership};
 use crate::member::{ControlLogReader, LocalNode, Member};
-use coordination::control_log::{ControlLog, Node};
+use coordination::control_log::sites::Site;
+use coordination::control_log::{ControlLog, Node, Workload};
+use coordination::directives;
+use coordination::features::Feature;
 use coordination::spread::SHARDS;
+use domain::Text;
+use ipnet::IpNet;
 use std::collections::BTreeMap;
 use std::time::Duration;
 
@@ -22,6 +27,20 @@ pub struct Peer {
     pub node: u64,
     pub region: String,
     pub address: String,
+}
+
+/// A site as the destination of events.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct SiteRoute {
+    pub name: Text,
+    pub workload: u32,
+    /// `None` while no node in a permitted region owns the site.
+    pub owner: Option<Owner>,
+    /// Whether the site's home is this node's region, which it has left without a region
+    /// directive. The leader moves it back soon after it receives this node's heartbeats.
+    pub is_returning: bool,
+    /// The networks that a division takes from its parent. Empty for other sites.
+    pub networks: Vec<IpNet>,
 }
 
 /// This node's current view of membership and ownership.
@@ -56,6 +75,31 @@ pub trait ClusterView: Send + Sync {
         self.leased_workloads().get(&self.owner(shard as usize)?.workload).copied()
     }
 
+    /// Returns whether events are routed by site. During an upgrade they are routed by entity.
+    fn has_sites(&self) -> bool {
+        false
+    }
+
+    /// Returns the named site, followed by its divisions. Empty if there is no such site.
+    fn site_routes(&self, _name: &str) -> Vec<SiteRoute> {
+        Vec::new()
+    }
+
+    /// Returns the epoch of every workload whose events this node may analyze now.
+    fn analysis_epochs(&self) -> BTreeMap<u32, u64> {
+        self.leased_workloads()
+    }
+
+    /// Returns whether the control log assigns a workload to this node, with or without a lease.
+    fn is_assigned(&self, workload: u32) -> bool;
+
+    /// Returns whether this node's region is cut off from the quorum and continues on its own.
+    fn is_detached(&self) -> bool {
+        false
+    }
+
+    fn report_load(&self, _load: MeasuredLoad) {}
+
     /// Returns the home and failover regions of a workload.
     fn regions_of(&self, workload: u32) -> Option<(String, String)>;
 
@@ -68,6 +112,11 @@ pub trait ClusterView: Send + Sync {
 
     /// Returns the other permanent members of the cluster.
     fn peers(&self) -> Vec<Peer>;
+
+    /// Returns the peers that are not known to be down or cut off.
+    fn live_peers(&self) -> Vec<Peer> {
+        self.peers()
+    }
 }
 
 /// Returns the member's view of the cluster, for the data path.
@@ -81,6 +130,26 @@ struct MemberClusterView {
     me: LocalNode,
     view: ControlLogReader,
     ownership: Ownership,
+}
+
+impl MemberClusterView {
+    fn site_route(&self, log: &ControlLog, number: u32, site: &Site) -> Option<SiteRoute> {
+        let Workload { home, owner, .. } = log.workloads().all().get(&number)?;
+        let owner = owner.and_then(|id| Some((id, log.nodes().members().get(&id)?)));
+        let owner = owner.filter(|(_, node)| {
+            node.region == *home || site.settings.failover.allows(&node.region)
+        });
+        let is_returning = *home == self.me.region
+            && owner.is_some_and(|(_, node)| node.region != *home)
+            && !directives::all(log.settings()).contains_key(home);
+        let owner = owner.map(|(node, it)| Owner {
+            workload: number,
+            node,
+            address: it.address.to_string(),
+        });
+        let networks = site.settings.networks.iter().copied().collect();
+        Some(SiteRoute { name: site.name.clone(), workload: number, owner, is_returning, networks })
+    }
 }
 
 impl ClusterView for MemberClusterView {
@@ -108,6 +177,47 @@ impl ClusterView for MemberClusterView {
 
     fn leased_workloads(&self) -> BTreeMap<u32, u64> {
         self.ownership.active_leases()
+    }
+
+    fn has_sites(&self) -> bool {
+        self.view.supports(Feature::Sites)
+    }
+
+    fn site_routes(&self, name: &str) -> Vec<SiteRoute> {
+        let routes = self.view.read(|log| {
+            let site = log.sites().find(name)?;
+            let all = std::iter::once(site).chain(log.sites().divisions(site.0));
+            all.map(|(number, site)| self.site_route(log, number, site)).collect()
+        });
+        routes.flatten().unwrap_or_default()
+    }
+
+    fn analysis_epochs(&self) -> BTreeMap<u32, u64> {
+        let mut epochs = self.ownership.analysis_epochs();
+        self.view.read(|log| {
+            if log.supports(Feature::Sites) {
+                epochs.retain(|workload, _| log.sites().all().contains_key(workload));
+            }
+        });
+        epochs
+    }
+
+    fn is_assigned(&self, workload: u32) -> bool {
+        let owner = self.view.read(|log| log.workloads().all().get(&workload)?.owner);
+        owner.flatten() == Some(self.me.id)
+    }
+
+    fn is_detached(&self) -> bool {
+        self.ownership.is_detached()
+    }
+
+    fn report_load(&self, load: MeasuredLoad) {
+        self.view.report_load(load);
+    }
+
+    fn live_peers(&self) -> Vec<Peer> {
+        let dead = self.view.dead_peers();
+        self.peers().into_iter().filter(|peer| !dead.contains(&peer.node)).collect()
     }
 
     fn regions_of(&self, workload: u32) -> Option<(String, String)> {
@@ -173,6 +283,10 @@ mod tests {
 
         fn leased_workloads(&self) -> BTreeMap<u32, u64> {
             BTreeMap::new()
+        }
+
+        fn is_assigned(&self, _: u32) -> bool {
+            true
         }
 
         fn regions_of(&self, _: u32) -> Option<(String, String)> {

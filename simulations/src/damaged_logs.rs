@@ -33,15 +33,14 @@ fn log(seed: u64) -> DamagedLog {
 /// Returns the event to record, or `None` if the log was not fully acknowledged.
 pub async fn send(
     transport: &Transport,
-    mut nodes: Vec<String>,
+    nodes: Vec<String>,
     plan: &Plan,
     (fault, now): (usize, Micros),
 ) -> Option<JournalEvent> {
     let seed = plan.draw(DAMAGE_STREAM, fault as u64, now);
     let log = log(seed);
     let first = mix64(seed) as usize % nodes.len().max(1);
-    nodes.rotate_left(first);
-    let sending = ingest::sender(transport, nodes, format!("damaged-{seed:x}"));
+    let sending = ingest::sender(transport, plan, (nodes, first), format!("damaged-{seed:x}"));
     let (mut sent, mut rest) = (SendProgress::default(), Some(&log.bytes));
     let read = |buf: &mut Vec<u8>| {
         let all = rest.take().map_or(&[][..], Vec::as_slice);

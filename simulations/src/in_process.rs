@@ -17,6 +17,7 @@ mod actuators;
 mod auth;
 mod bad_disks;
 mod clients;
+mod convergence;
 mod detection;
 mod disks;
 mod faults;
@@ -42,7 +43,8 @@ use crate::world::{NodeState, RunOutcome};
 use auth::AuthMode;
 use clients::ClientContext;
 use cluster::coordinator::SharedFence;
-use coordination::findings::TriageState;
+use coordination::findings::{ReplicatedFinding, TriageState};
+use coordination::spread::WORKLOADS;
 use domain::entropy::mix64;
 use domain::lock;
 use host::{ClientHost, Host, SharedEnv};
@@ -91,6 +93,10 @@ pub struct InProcessWorld {
     requests: u64,
     /// Failed actors that have not been seen to restart yet.
     failed: actors::FailedActors,
+    /// The number of sites for which each node holds a lease.
+    sites: Vec<u32>,
+    /// The findings from the time of healing that some node may still lack.
+    unconverged: Option<Vec<ReplicatedFinding>>,
 }
 
 /// Runs a plan.
@@ -172,6 +178,8 @@ impl InProcessWorld {
             fences: SharedFence::default(),
             requests: 0,
             failed: actors::FailedActors::default(),
+            sites: vec![0; nodes],
+            unconverged: None,
         })
     }
 
@@ -204,10 +212,14 @@ impl InProcessWorld {
                 }
             }
             ScheduledEvent::Resume(at) => self.resume(at),
-            ScheduledEvent::Heal => self.heal(),
+            ScheduledEvent::Heal => {
+                self.start_convergence();
+                self.heal();
+            }
             ScheduledEvent::Attempt(fault) => self.next_attempt(fault),
             ScheduledEvent::Poll => {
                 self.poll_nodes();
+                self.poll_convergence();
                 self.push(self.now + POLL_INTERVAL, ScheduledEvent::Poll);
             }
         }
@@ -283,7 +295,8 @@ impl InProcessWorld {
                 observer.record(at, JournalEvent::Sometimes("stale-owner-refused"));
             }
         }
-        let acting = all.len() as u32;
+        let acting = all.range(..WORKLOADS).count() as u32;
+        self.sites[at] = all.len() as u32 - acting;
         if acting != self.acting[at] {
             if acting < self.acting[at] {
                 self.record(at, JournalEvent::Sometimes("lease-lapsed"));

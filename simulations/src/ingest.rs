@@ -6,8 +6,9 @@
 
 use crate::journal::{GroundTruth, JournalEvent, Operation, OperationResult};
 use crate::operations::{describe_event, pick_node};
-use crate::plan::Plan;
+use crate::plan::{FaultAction, Plan};
 use cluster::transport::Transport;
+use coordination::control_log::sites::default_site;
 use coordination::findings::ReplicatedFinding;
 use datapath::client::{Error, SendProgress, SingleLogSender};
 use datapath::message::Durability;
@@ -58,10 +59,10 @@ impl ClientLog {
         plan: &Plan,
         (client, workload): (usize, usize),
         transport: &Transport,
-        mut nodes: Vec<String>,
+        nodes: Vec<String>,
     ) -> OperationResult {
-        nodes.rotate_left(pick_node(plan, client, 0));
-        let sending = sender(transport, nodes, format!("{SOURCE_PREFIX}{client}"));
+        let nodes = (nodes, pick_node(plan, client, 0));
+        let sending = sender(transport, plan, nodes, format!("{SOURCE_PREFIX}{client}"));
         let mut next = self.acknowledged();
         let end = self.lines;
         let read = |buf: &mut Vec<u8>| {
@@ -121,10 +122,30 @@ pub fn options() -> parsers::DecoderOptions {
     parsers::DecoderOptions { reference_year: YEAR, ..parsers::DecoderOptions::default() }
 }
 
-/// Returns a sender that retries until it is dropped.
-pub fn sender(transport: &Transport, nodes: Vec<String>, source: String) -> SingleLogSender<'_> {
-    let (durability, timeout) = (Durability::Region, Duration::MAX);
-    SingleLogSender { transport, nodes, source, durability, options: options(), timeout }
+/// Returns a sender that retries until it is dropped. Like `watchfire send`, it names the site of
+/// its `home` node's region, and prefers that node and then that region. `nodes` has the addresses
+/// in plan order.
+pub fn sender<'a>(
+    transport: &'a Transport,
+    plan: &Plan,
+    (nodes, home): (Vec<String>, usize),
+    source: String,
+) -> SingleLogSender<'a> {
+    let region = plan.nodes[home].region;
+    let mut nodes: Vec<_> = nodes.into_iter().zip(&plan.nodes).collect();
+    nodes.rotate_left(home);
+    nodes.sort_by_key(|(_, node)| node.region != region);
+    // The released programs have no sites.
+    let is_upgrade = plan.has_fault(|action| matches!(action, FaultAction::Upgrade(..)));
+    SingleLogSender {
+        transport,
+        nodes: nodes.into_iter().map(|(address, _)| address).collect(),
+        site: (!is_upgrade).then(|| default_site(&plan.regions[region]).into()),
+        source,
+        durability: Durability::Region,
+        options: options(),
+        timeout: Duration::MAX,
+    }
 }
 
 pub fn client_of(source: &str) -> Option<u32> {

@@ -275,10 +275,12 @@ const IN_PROCESS_GOALS: &[&str] = &[
     "rules-decided",
     "outcome-unknown",
     "run-taken-over",
+    "detected-while-detached",
 ];
 
-/// Playbook goals, which the virtual world cannot reach.
-const PLAYBOOK_GOALS: &[&str] = &["outcome-unknown", "run-taken-over"];
+/// Goals about playbooks and sites, which the virtual world lacks.
+const REAL_COMPONENT_GOALS: &[&str] =
+    &["outcome-unknown", "run-taken-over", "detected-while-detached"];
 
 /// Goals that can be observed from outside a process.
 const PROCESS_GOALS: &[&str] = &["leader-changed", "split-vote", "disk-error-ended-node"];
@@ -295,7 +297,7 @@ pub fn is_observable(goal: &str, world: WorldKind) -> bool {
     match world {
         WorldKind::Processes => PROCESS_GOALS.contains(&goal),
         WorldKind::InProcess => IN_PROCESS_GOALS.contains(&goal),
-        WorldKind::Virtual => !PLAYBOOK_GOALS.contains(&goal),
+        WorldKind::Virtual => !REAL_COMPONENT_GOALS.contains(&goal),
         WorldKind::All => true,
     }
 }
@@ -345,7 +347,7 @@ mod tests {
             assert!(list.iter().all(|id| all.contains(id)), "{list:?}");
         }
         let goals: BTreeSet<&str> = SOMETIMES.iter().map(|(id, _)| *id).collect();
-        for list in [IN_PROCESS_GOALS, PLAYBOOK_GOALS, PROCESS_GOALS] {
+        for list in [IN_PROCESS_GOALS, REAL_COMPONENT_GOALS, PROCESS_GOALS] {
             assert!(list.iter().all(|id| goals.contains(id)), "{list:?}");
         }
     }

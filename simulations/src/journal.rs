@@ -101,6 +101,8 @@ pub enum JournalEvent {
     Heals {
         core: Vec<usize>,
     },
+    /// Every running node has all findings that any node had at healing.
+    Converged,
     /// Recorded at healing: the number of heartbeats until enough previously silent voters trust
     /// each other again.
     #[serde(rename = "owed")]
@@ -177,7 +179,7 @@ pub enum JournalEvent {
         owner: Option<usize>,
         epoch: u64,
     },
-    /// The number of workloads for which a node holds a valid lease changed.
+    /// The number of shared workloads for which a node holds a valid lease changed.
     Acts {
         workloads: u32,
     },

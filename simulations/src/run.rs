@@ -3,7 +3,9 @@
 use crate::experiment::{Experiment, ProbeMode, Threshold, WorkloadKind, WorldKind};
 use crate::in_process;
 use crate::invariants::{self, CheckResult};
-use crate::journal::{Journal, JournalEntry, JournalEvent, Operation, OperationResult};
+use crate::journal::{
+    GroundTruth, Journal, JournalEntry, JournalEvent, Operation, OperationResult,
+};
 use crate::plan::{FaultAction, Micros, Plan};
 use crate::world::{RunOutcome, VirtualWorld};
 use serde::{Deserialize, Serialize};
@@ -81,7 +83,8 @@ impl Run {
             sometimes: goals(&journal),
             inconclusive_reasons,
             tally: tally(&journal.entries),
-            measures: measures.into(),
+            // A metric is infinite if the world cannot observe it, or if it never happened.
+            measures: measures.into_iter().filter(|(_, value)| value.is_finite()).collect(),
             journal,
         }
     }
@@ -211,6 +214,27 @@ fn tally<'a>(entries: impl IntoIterator<Item = &'a JournalEntry>) -> OperationCo
     tally
 }
 
+/// Returns the longest time from first sending a known attack until a node flags it.
+fn detection_delay<'a>(entries: impl Iterator<Item = &'a JournalEntry>) -> f64 {
+    let (mut sent, mut delays) = (BTreeMap::new(), BTreeMap::new());
+    for entry in entries {
+        match entry.event {
+            JournalEvent::Invoked { operation: Operation::Ingest { source, end, .. }, .. } => {
+                sent.entry((source, end)).or_insert(entry.at);
+            }
+            JournalEvent::Verdict(it) if it.truth == GroundTruth::KnownBad => {
+                let key = (it.source, it.offset);
+                let since = sent.range(key..).next().filter(|_| it.flagged);
+                let delay = since.map_or(f64::INFINITY, |(_, at)| (entry.at - at) as f64);
+                let shortest = delays.entry(key).or_insert(delay);
+                *shortest = delay.min(*shortest);
+            }
+            _ => {}
+        }
+    }
+    delays.into_values().reduce(f64::max).unwrap_or(f64::INFINITY)
+}
+
 /// Computes the metric `name` over the journal up to `until`.
 fn measure(journal: &Journal, name: &str, until: Micros) -> f64 {
     let entries = || journal.entries.iter().take_while(|e| e.at <= until);
@@ -232,6 +256,15 @@ fn measure(journal: &Journal, name: &str, until: Micros) -> f64 {
                 last = Some(entry.at);
             }
             gap as f64
+        }
+        "detection_delay_max" => detection_delay(entries()),
+        "convergence_time" => {
+            let at = |is_wanted: fn(&JournalEvent) -> bool| {
+                journal.entries.iter().find(|entry| is_wanted(&entry.event)).map(|entry| entry.at)
+            };
+            let healed = at(|event| matches!(event, JournalEvent::Heals { .. }));
+            let converged = at(|event| matches!(event, JournalEvent::Converged));
+            healed.zip(converged).map_or(f64::INFINITY, |(from, to)| to.saturating_sub(from) as f64)
         }
         "failed_share" => {
             let OperationCounts { ok, refused, failed, unknown } = tally(entries());

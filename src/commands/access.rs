@@ -23,6 +23,7 @@ Examples:
   watchfire access invite ann --role analyst      create a sign-in link, valid for one day
   watchfire access key nightly-report --role viewer --days 365
   watchfire access key failover --role chaos-operator --region eu --region us
+  watchfire access key paris-vector --role shipper --site paris
   watchfire access list
   watchfire access revoke 5d0c31                  revoke an API key or an unused link
   watchfire access lock ann                       disable the user immediately
@@ -72,6 +73,10 @@ pub struct KeyArgs {
     /// Limit the key's write access to this region; repeatable [default: all regions]
     #[arg(long = "region", value_name = "REGION")]
     regions: Vec<String>,
+    /// Assign all logs that are sent with the key to this site [default: that of the receiving
+    /// node's region]
+    #[arg(long, value_name = "SITE")]
+    site: Option<String>,
     /// Days until the key expires
     #[arg(long, default_value_t = 90, value_parser = clap::value_parser!(u16).range(1..=3650))]
     days: u16,
@@ -138,6 +143,9 @@ async fn create_key(args: &KeyArgs) -> Result<()> {
     let cluster = args.common.open()?;
     let issued =
         cluster.create_token(TokenKind::Key, &args.name, args.role, seconds, &args.regions).await?;
+    if let Some(site) = &args.site {
+        cluster.bind_new_key(issued.id, site).await?;
+    }
     let (key, id, until) = (issued.secret, issued.id.to_string(), time(issued.until));
     emit(args.common.output, &json!({ "key": key, "id": id, "until": until }), || {
         format!(

@@ -268,10 +268,7 @@ async fn show(args: &ShowArgs) -> Result<()> {
 }
 
 async fn show_incidents(args: &IncidentsArgs) -> Result<()> {
-    let (all, omitted) = args.common.place.open(None).await?.0.incidents().await?;
-    if omitted > 0 {
-        eprintln!("watchfire: omitted the {} least severe findings", number(omitted));
-    }
+    let all = args.common.place.open(None).await?.0.incidents().await?;
     let is_json = args.common.output == Output::Json;
     let limit = args.limit.unwrap_or(if is_json { usize::MAX } else { PAGE_SIZE });
     let from = args.offset.min(all.len());

@@ -21,18 +21,20 @@ use std::time::Duration;
 use tokio::sync::watch;
 
 const AFTER_HELP: &str = "\
-Events are routed to the nodes that own their entities. An event is acknowledged once its result
-is stored; --durability determines where:
+Events are analyzed by the node that owns their site. An event is acknowledged once its result is
+stored; --durability determines where:
   local    on the disk of the node that analyzed it
   region   on a majority of the nodes in that region
   global   also in another region
 
 After an interruption, run the same command again to resume; resent events are counted once. During
 a failover, the command waits and shows the reason. Multiple logs are merged by event time, so that
-events about one host from different sensors are analyzed together.
+events about one host from different sensors are analyzed together. A finished file that is out of
+order is sorted, as `detect` does.
 
 Examples:
-  watchfire send conn.log                                 send to the first reachable node
+  watchfire send conn.log                                 send to the first node's region
+  watchfire send conn.log --site paris                    send to another site
   watchfire send --follow /var/log/zeek                   follow files across rotations
   watchfire send /var/log/zeek --to us-1 --durability global
   zcat old.gz | watchfire send - --source old-firewall    a pipe requires --source
@@ -48,6 +50,9 @@ pub struct Arguments {
     /// Preferred node, by name or address; other nodes are used while it is unreachable
     #[arg(long, value_name = "NODE")]
     to: Option<String>,
+    /// Site of the logs [default: that of the region of --to, or of the first node in --cluster]
+    #[arg(long, value_name = "SITE")]
+    site: Option<String>,
     /// Where results must be stored before events are acknowledged: local, region or global
     #[arg(long, default_value = "local")]
     durability: Durability,
@@ -97,6 +102,7 @@ impl Arguments {
         Self {
             paths,
             to: None,
+            site: None,
             durability,
             source: None,
             follow: false,
@@ -155,6 +161,7 @@ async fn send_all(
     let output = bar.clone();
     let settings = ShipperConfig {
         to: arguments.to.clone(),
+        site: arguments.site.clone(),
         durability: arguments.durability,
         options: arguments.dates.options(),
         name: arguments.source.clone(),

@@ -8,8 +8,9 @@ use serde_json::json;
 use std::process::ExitCode;
 
 const AFTER_HELP: &str = "\
-A workload is a partition of the entities. One node owns it and analyzes its events while holding a
-lease. Each change of owner increments the epoch, so that former owners can no longer write.
+A workload is work that one node owns while it holds a lease. Workloads 0 to 63 divide responses,
+notifications and training among the nodes, and each site has one more; see `watchfire site`. Each
+change of owner increments the epoch, so that former owners can no longer write.
 
 Examples:
   watchfire workload list                       list workloads with home, owner and epoch

@@ -101,7 +101,7 @@ impl Snapshot {
             at: time(now),
             nodes: unwrap_or_record("nodes", nodes, &mut missing),
             regions: unwrap_or_record("regions", regions, &mut missing),
-            incidents: unwrap_or_record("incidents", incidents, &mut missing).0,
+            incidents: unwrap_or_record("incidents", incidents, &mut missing),
             handled: unwrap_or_record("findings", handled, &mut missing),
             actors: unwrap_or_record("actors", actors, &mut missing),
             bundles: unwrap_or_record("bundles", bundles, &mut missing),

@@ -121,8 +121,8 @@ const ALLOWED: &[(&str, &[&str], &str)] = &[
     ("csv", &["indicators"], "quoted cells of tables"),
     (
         "ipnet",
-        &["indicators", "detection", "response"],
-        "networks of indicators and exceptions, and what is protected",
+        &["coordination", "indicators", "detection", "response"],
+        "networks of sites, indicators, exceptions and protected addresses",
     ),
     ("memchr", &["parsers"], "finds line ends at memory speed"),
     ("roxmltree", &["parsers"], "events in XML, as Sysmon writes them on Linux"),

@@ -1,8 +1,10 @@
 //! Tests that wrong clocks and backfills neither hide attacks nor cause false ones.
 
 use crate::cluster::{TestCluster, until};
+use crate::command::watchfire;
 use crate::floods::{entities, failure, findings, output, sshd};
 use crate::limits::{key, loss_count, metrics, warnings};
+use crate::nodes::run_ok;
 use crate::ports::reserve_ports;
 use std::path::Path;
 
@@ -16,7 +18,7 @@ fn send(dir: &Path, name: &str, lines: impl Iterator<Item = String>) {
 /// Returns a password-guessing attack on web1, mixed with logons on a host whose clock is `ahead`
 /// seconds fast.
 fn guessing_with_skewed_host(ahead: i64, attacker: &str) -> impl Iterator<Item = String> {
-    // Use the same address and account, so that one node analyzes both hosts in the same windows.
+    // Use the same address and account, so that both hosts share the same windows.
     let logon = format!("Accepted publickey for root from {attacker}");
     (0..40).map(move |secs| match secs % 10 {
         0 => sshd(secs + ahead, "switch1", &logon),
@@ -47,7 +49,11 @@ fn cluster_finds_only_real_attacks_despite_clock_skew() {
     send(dir, "future.log", future.chain(typos(2, "45.1.0.6")));
     // A real attack in old lines that follow a live one of the same host.
     let old_attack = (0..30).map(|secs| failure(secs - 9 * DAY, attackers[3]));
-    send(dir, "mixed.log", std::iter::once(failure(DAY, attackers[3])).chain(old_attack));
+    let mixed: String = std::iter::once(failure(DAY, attackers[3])).chain(old_attack).collect();
+    std::fs::write(dir.join("mixed.log"), mixed).unwrap();
+    // A file would be sorted first.
+    let stdin = std::fs::File::open(dir.join("mixed.log")).unwrap();
+    run_ok(watchfire(dir).args(["send", "-", "--source", "mixed"]).stdin(stdin));
 
     // The node that analyzed an event has its finding when `send` returns.
     for node in ["eu-1", "us-1", "ap-1"] {
@@ -73,7 +79,7 @@ fn detect_counts_and_analyzes_late_stream_events() {
     std::fs::write(dir.join("auth.log"), log).unwrap();
     // Standard input is analyzed in arrival order, whereas a file would be sorted first.
     let stdin = std::fs::File::open(dir.join("auth.log")).unwrap();
-    let mut detect = crate::command::watchfire(dir);
+    let mut detect = watchfire(dir);
     let output =
         detect.args(["detect", "--no-state", "--json", "-"]).stdin(stdin).output().unwrap();
     let summary: serde_json::Value = serde_json::from_slice(&output.stdout).unwrap();

@@ -53,10 +53,13 @@ fn wait_for_dependency(cluster: &Cluster, kind: &str, name: &str, status: &str) 
     })
 }
 
+/// Sends flows to the site of each region.
 fn send_flows(cluster: &Cluster, seed: u64) {
     std::fs::write(cluster.dir().join(format!("{seed}.log")), Conn::log(seed, 0.2, false, 600))
         .unwrap();
-    cluster.run(&format!("send {seed}.log --quiet"));
+    for node in crate::nodes::NODE_NAMES {
+        cluster.run(&format!("send {seed}.log --quiet --to {node} --source {node}-{seed}"));
+    }
 }
 
 /// Returns the number of batches that a model has scored on each node.
@@ -77,7 +80,10 @@ fn health_follows_detectors_and_required_actors() {
     assert!(breaker["failureRate"].is_f64() && breaker["responseTime"].is_f64(), "{breaker}");
     assert!(breaker.get("lastFailure").is_some(), "{breaker}");
     let anonymous = http_request(cluster.port + 1, "GET /api/v1/health", "X: 1", &Value::Null);
-    assert_eq!(anonymous.unwrap().2, json!({ "status": "ok", "serving": true, "durable": true }));
+    assert_eq!(
+        anonymous.unwrap().2,
+        json!({ "status": "ok", "serving": true, "durable": true, "detached": false })
+    );
 
     cluster.run(&format!("actors stop us-1 {FOREST}"));
     wait_for_model(&cluster, 1, "forest", "down");
@@ -174,11 +180,8 @@ fn models_are_switched_by_name_and_region_while_rules_decide() {
     );
     wait_for_model(&cluster, 0, "forest", "disabled");
     wait_for_model(&cluster, 1, "forest", "available");
-    let mut seeds = 10..;
-    until("the workloads are spread over all nodes", || {
-        send_flows(&cluster, seeds.next()?);
-        (inferences(&cluster, "bayes").iter().all(|n| *n > 0)).then_some(())
-    });
+    send_flows(&cluster, 10);
+    assert_eq!(inferences(&cluster, "bayes").map(|n| n > 0), [true; 3]);
     assert_eq!(inferences(&cluster, "forest").map(|n| n > 0), [false, true, true]);
 
     assert_eq!(cluster.request(1, "PUT /api/v1/ml", &json!({ "enabled": false })).0, 204);

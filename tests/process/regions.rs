@@ -22,7 +22,8 @@ pub fn wait_until_home(dir: &Path) -> BTreeMap<String, Value> {
         // Wait until each region has its share, because the first region to start is briefly home
         // to all workloads.
         let part = |r| all.values().filter(|w| w["home"] == r).count() >= 20;
-        let shared = all.len() == 64 && ["eu", "us", "ap"].into_iter().all(part);
+        // There are 64 shared workloads and four sites.
+        let shared = all.len() == 68 && ["eu", "us", "ap"].into_iter().all(part);
         (shared && all.values().all(home)).then_some(all)
     })
 }

@@ -135,15 +135,10 @@ fn trace_follows_a_record_across_nodes_to_a_webhook_and_a_playbook() {
     cluster.set_up_responses(
         "[[automatic]]\nplaybook = 'act'\nseverity = 'medium'\napproval = false\n",
     );
-    // The receiving node owns some hosts itself.
-    let (trace, path) = (1..30)
-        .find_map(|number| {
-            let record = log_cleared(&format!("ws{number}"), &jiff::Timestamp::now().to_string());
-            let trace = send_traced(&cluster, number, "POST /api/v1/logs", &record);
-            let path = path_to(&spans, &trace, "deliver");
-            path.iter().any(|it| it.name == "analyze" && it.node != "eu-1").then_some((trace, path))
-        })
-        .unwrap();
+    let record = log_cleared("ws1", &jiff::Timestamp::now().to_string());
+    let trace = send_traced(&cluster, 1, "POST /api/v1/logs?site=us", &record);
+    let path = path_to(&spans, &trace, "deliver");
+    assert!(path.iter().any(|it| it.name == "analyze" && it.node == "us-1"), "{path:?}");
     let names: Vec<&str> = path.iter().map(|span| &*span.name).collect();
     assert_eq!(
         names,

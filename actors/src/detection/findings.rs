@@ -270,7 +270,8 @@ impl FindingsActor {
             train(learner.clone(), state.sample.blocks(), settings);
         }
         // This must follow the announcement, because it allows the dispatcher to proceed.
-        let remaining = state.plan.rows_until_due(&state.sample);
+        let remaining =
+            if host.is_assigned() { u64::MAX } else { state.plan.rows_until_due(&state.sample) };
         host.mark_settled(sequence + 1, state.status.events.saturating_add(remaining));
     }
 
@@ -283,6 +284,7 @@ impl FindingsActor {
         let mut record = std::mem::take(&mut state.record);
         record.checkpoints.clone_from(barrier);
         record.findings = state.aggregator.aggregator.take_changed(self.clock.now());
+        record.filings = state.aggregator.filer.take_changed(&record.findings);
         record.is_last = last;
         record.watermark = state.watermark;
         if self.closes_findings
@@ -291,7 +293,7 @@ impl FindingsActor {
             // The last record skips the grace period, because no more events will arrive.
             let now = if last { Duration::MAX } else { self.clock.now() };
             record.closed = state.aggregator.aggregator.close(watermark, now);
-            state.aggregator.remove_closed(record.closed.iter().map(|t| t.id));
+            state.aggregator.remove_closed(&record.closed);
             for closed in &record.closed {
                 state.examples.remove(&closed.id);
             }

@@ -2,7 +2,7 @@
 
 use crate::ports::{BoxFuture, Error};
 use domain::exception::{ExceptionId, SuppressionCounts};
-use domain::{CounterKind, Example, Finding, FindingId, SourceId, Timestamp};
+use domain::{CounterKind, Example, Filings, Finding, FindingId, SourceId, Timestamp};
 use std::collections::BTreeMap;
 
 /// The receipt for one scored batch, which proves that each of its events has a verdict.
@@ -36,6 +36,8 @@ pub struct DetectionRecord {
     pub new: Vec<FindingId>,
     /// The full state of each finding that was closed because its hour ended.
     pub closed: Vec<Finding>,
+    /// The filings that changed.
+    pub filings: Filings,
     /// Example events, with their index within the finding.
     pub examples: Vec<(FindingId, u32, Example)>,
     /// Counts per source and hour of event time.

@@ -40,7 +40,10 @@ losses! {
         "sort logs by time before sending them, and correct wrong clocks";
     EntityStateEvicted, "entity_state_evicted",
         "history records of hosts, addresses and accounts dropped because their table is full",
-        "expected during floods and scans; otherwise add nodes";
+        "expected during floods and scans; otherwise divide the site among more nodes";
+    LogonNotShared, "logon_not_shared",
+        "logons analyzed without those of other sites because the identity site did not respond",
+        "expected while a region is cut off; otherwise see `watchfire site list`";
     CorrelationEvicted, "correlation_evicted",
         "partial matches of correlation rules dropped because the correlation table is full",
         "expected during floods; otherwise narrow the rules that the correlations refer to";

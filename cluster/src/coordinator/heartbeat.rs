@@ -5,7 +5,8 @@ use coordination::agreement::Subject;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// A node's capacity and load, in one unit such as events per second.
+/// A node's nominal capacity and load, by which the shared workloads are spread evenly. Sites are
+/// placed by a [`LoadReport`](super::LoadReport) instead.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct NodeLoad {
     pub capacity: u64,

@@ -49,3 +49,13 @@ pub const ROUND_TIMEOUT: Duration = Duration::from_secs(2);
 /// A member that is behind and acknowledges no entry for this long loses its workloads. Its leases
 /// have lapsed by then, and a member that has just restarted is reached well within it.
 pub const STALL_TIMEOUT: Duration = Duration::from_secs(5);
+
+/// The events per second assumed for one core until some node has measured its own.
+pub const DEFAULT_CORE_CAPACITY: u64 = 20_000;
+
+/// The heartbeats from which a round-trip time is taken: those of ten seconds.
+pub const ROUND_TRIP_SAMPLES: usize = 20;
+
+/// The time for which a refused heartbeat keeps a node from detaching. It spans several heartbeats
+/// and the transport's longest delay between connection attempts.
+pub const REJECTION_MEMORY: Duration = Duration::from_secs(30);

@@ -12,6 +12,7 @@ use coordination::lease::{
 use domain::lock;
 use domain::mutants::{Mutant, is_live};
 use std::collections::{BTreeMap, VecDeque};
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError, RwLock};
 use std::time::Duration;
 use tokio::sync::watch;
@@ -26,6 +27,9 @@ pub(super) struct Shared {
     pub(super) clock: Arc<dyn Clock>,
     table: RwLock<RoutingTable>,
     leases: Mutex<BTreeMap<u32, LeaseEntry>>,
+    /// The time of the oldest renewal request since the leader's last response.
+    unanswered_since: Mutex<Option<Duration>>,
+    is_detached: AtomicBool,
     changes: watch::Sender<u64>,
     pub(super) checkpoint_times: Mutex<CheckpointTimes>,
 }
@@ -49,6 +53,8 @@ impl Ownership {
             clock,
             table: RwLock::default(),
             leases: Mutex::default(),
+            unanswered_since: Mutex::default(),
+            is_detached: AtomicBool::new(false),
             changes: watch::Sender::new(0),
             checkpoint_times: Mutex::default(),
         }))
@@ -69,7 +75,37 @@ impl Ownership {
         let now = self.0.clock.now();
         let leases = self.leases();
         let entry = leases.get(&workload)?;
-        entry.lease.can_act(now).then(|| entry.lease.epoch())
+        self.can_act(entry, now).then(|| entry.lease.epoch())
+    }
+
+    fn can_act(&self, entry: &LeaseEntry, now: Duration) -> bool {
+        entry.lease.can_act(now) || (is_live(Mutant::DetachedNodeResponds) && self.is_detached())
+    }
+
+    /// Returns the epoch of each workload whose events this node may analyze: those that it has
+    /// leased or, while it is detached, all that it last owned. Analysis by two owners is safe,
+    /// because findings merge and checkpoints are fenced. Effects always need a lease.
+    pub fn analysis_epochs(&self) -> BTreeMap<u32, u64> {
+        if !self.is_detached() {
+            return self.active_leases();
+        }
+        self.leases().iter().map(|(workload, entry)| (*workload, entry.lease.epoch())).collect()
+    }
+
+    /// Returns whether this node's region is cut off from the quorum and continues on its own.
+    pub fn is_detached(&self) -> bool {
+        self.0.is_detached.load(Ordering::Relaxed)
+    }
+
+    /// Returns whether that changed the state.
+    pub(crate) fn set_detached(&self, is_detached: bool) -> bool {
+        self.0.is_detached.swap(is_detached, Ordering::Relaxed) != is_detached
+    }
+
+    /// Returns the time for which the leader has not responded to this node's renewals.
+    pub(crate) fn unanswered_for(&self) -> Duration {
+        let since = *lock(&self.0.unanswered_since);
+        since.map_or(Duration::ZERO, |since| self.0.clock.now().saturating_sub(since))
     }
 
     /// Returns the epoch of each workload with a valid lease.
@@ -89,7 +125,7 @@ impl Ownership {
     pub fn for_each_lease(&self, mut f: impl FnMut(u32, u64)) {
         let now = self.0.clock.now();
         for (workload, entry) in self.leases().iter() {
-            if entry.lease.can_act(now) {
+            if self.can_act(entry, now) {
                 f(*workload, entry.lease.epoch());
             }
         }
@@ -179,6 +215,8 @@ impl Ownership {
                 renewals.extend(entry.lease.renew(now));
             }
         }
+        let mut since = lock(&self.0.unanswered_since);
+        *since = since.filter(|_| !leases.is_empty()).or((!renewals.is_empty()).then_some(now));
         renewals
     }
 
@@ -191,6 +229,7 @@ impl Ownership {
         at: u64,
         decisions: Vec<(LeaseRenewal, RenewalDecision)>,
     ) {
+        *lock(&self.0.unanswered_since) = None;
         let current = applied >= at || is_live(Mutant::StaleRenewalsCount);
         let mut leases = self.leases();
         for (renewal, decision) in decisions {

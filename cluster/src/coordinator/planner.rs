@@ -12,7 +12,7 @@ use coordination::directives::{self, RegionDirective};
 use coordination::failover::{self, FailoverPlan, FailoverPolicy};
 use coordination::failure_detector::Liveness;
 use coordination::placement::ClusterConditions;
-use coordination::spread;
+use coordination::{site_placement, spread};
 use domain::Text;
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -28,27 +28,35 @@ impl Coordinator {
     ) -> Vec<Command> {
         let plan = self.plan(now, log, &directives::all(log.settings()));
         self.unplaced = plan.unplaced.iter().map(|(n, r)| (*n, r.to_string())).collect();
-        if !plan.is_empty() {
+        let urgent: Vec<Command> =
+            plan.commands().chain(site_placement::evictions(log, &plan)).collect();
+        if !urgent.is_empty() {
             if confirmed {
                 plan.steps.iter().for_each(|step| self.log_move(step));
             }
-            return plan.commands().collect();
+            return urgent;
         }
         if now.saturating_sub(self.admitted.1) < QUIET_PERIOD {
             return Vec::new();
         }
-        let spread = spread::commands(log);
-        if !spread.is_empty() || now.saturating_sub(self.last_balanced) < BALANCE_INTERVAL {
-            return spread;
+        let conditions = self.conditions(now, log, &directives::all(log.settings()));
+        let sites = self.site_conditions(log, &conditions);
+        // Sites come first, so that a cluster whose workloads are served also accepts logs.
+        let mut layout = site_placement::missing_sites(log);
+        layout.extend(spread::commands(log));
+        layout.extend(site_placement::failover_updates(log, &sites, &self.reports.latency(log)));
+        if !layout.is_empty() || now.saturating_sub(self.last_balanced) < BALANCE_INTERVAL {
+            return layout;
         }
         let moved = self.epochs_seen.iter().map(|(number, (_, at))| (*number, *at)).collect();
-        let conditions = self.conditions(now, log, &directives::all(log.settings()));
-        let round = balancer::plan_round(log, &conditions, &RegionLatency::default(), &moved, now);
-        if confirmed || round.moves.is_empty() {
+        let mut moves =
+            balancer::plan_round(log, &conditions, &RegionLatency::default(), &moved, now).moves;
+        moves.extend(site_placement::balance(log, &sites, &moved, now));
+        if confirmed || moves.is_empty() {
             self.last_balanced = now;
-            round.moves.iter().for_each(|step| self.log_move(step));
+            moves.iter().for_each(|step| self.log_move(step));
         }
-        round.moves.iter().map(balancer::Move::command).collect()
+        moves.iter().map(balancer::Move::command).collect()
     }
 
     /// Returns the moves that setting or clearing a region's directive would cause.
@@ -81,7 +89,28 @@ impl Coordinator {
         log: &ControlLog,
         directives: &BTreeMap<Text, RegionDirective>,
     ) -> FailoverPlan {
-        failover::plan(log, &self.conditions(now, log, directives), FailoverPolicy::default())
+        let conditions = self.conditions(now, log, directives);
+        let sites = self.site_conditions(log, &conditions);
+        // Sites come first, because senders are waiting for them.
+        let mut plan = site_placement::plan(log, &sites, &self.reports.latency(log));
+        let shared = failover::plan(log, &conditions, FailoverPolicy::default());
+        plan.steps.extend(shared.steps);
+        plan.unplaced.extend(shared.unplaced);
+        plan
+    }
+
+    /// Replaces the nominal loads and capacities of the shared workloads with measured ones.
+    fn site_conditions(&self, log: &ControlLog, shared: &ClusterConditions) -> ClusterConditions {
+        // The last report of a dead owner predicts the load on its successor.
+        let rate = |site: &u32| {
+            let owner = log.workloads().all().get(site).and_then(|workload| workload.owner);
+            (*site, self.reports.rate(*site, |node| self.is_alive(node) || Some(node) == owner))
+        };
+        ClusterConditions {
+            capacity: shared.capacity.keys().map(|id| (*id, self.reports.capacity(*id))).collect(),
+            demand: log.sites().all().keys().map(rate).collect(),
+            ..shared.clone()
+        }
     }
 
     /// Assembles the cluster conditions from heartbeats and directives.
@@ -122,10 +151,10 @@ impl Coordinator {
         }
         // Give each workload a minimum demand, such that together they fill the smallest node. Idle
         // workloads then spread evenly, and the last surviving node can still take them all.
-        let workloads = log.workloads().all();
+        let workloads = log.shared_workloads();
         let min_capacity = conditions.capacity.values().copied().filter(|c| *c > 0).min();
-        let share = min_capacity.unwrap_or_default() / workloads.len().max(1) as u64;
-        for number in workloads.keys() {
+        let share = min_capacity.unwrap_or_default() / workloads.clone().count().max(1) as u64;
+        for (number, _) in workloads {
             let amount = conditions.demand.entry(*number).or_default();
             *amount = (*amount).max(share);
         }

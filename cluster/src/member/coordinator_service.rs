@@ -11,7 +11,10 @@ use super::{Inner, Member};
 use crate::consensus;
 use crate::control::ControlResponse;
 use crate::coordinator::limits::MAX_WORKLOADS;
-use crate::coordinator::{Clock, Coordinator, Heartbeat, Ownership, PlacementStatus, SharedFence};
+use crate::coordinator::{
+    Clock, Coordinator, Heartbeat, LoadReport, MeasuredLoad, Ownership, PlacementStatus,
+    SharedFence, SitesView,
+};
 use crate::transport::{Caller, Principal};
 use coordination::control_log::ControlLog;
 use coordination::directives::RegionDirective;
@@ -115,6 +118,30 @@ impl Inner {
         self.consensus.read(view).1
     }
 
+    pub(super) fn sites_view(&self) -> SitesView {
+        let state = &self.coordination;
+        self.consensus.read(|log| lock(&state.coordinator).sites_view(log, &state.ownership)).1
+    }
+
+    pub(super) fn is_detached(&self) -> bool {
+        self.coordination.ownership.is_detached()
+    }
+
+    pub(super) fn dead_peers(&self) -> BTreeSet<u64> {
+        lock(&self.coordination.coordinator).dead_peers()
+    }
+
+    pub(super) fn report_load(&self, load: MeasuredLoad) {
+        self.coordination.notify(CoordinatorMessage::OwnLoad(load));
+    }
+
+    pub(super) fn on_load_report(&self, caller: &Caller, report: LoadReport) -> ControlResponse {
+        if let Some(from) = self.member_id(caller).filter(|from| *from != self.me.id) {
+            self.coordination.notify(CoordinatorMessage::PeerLoad { from, report });
+        }
+        ControlResponse::Done
+    }
+
     /// Requests the status through the coordinator's mailbox.
     pub(super) async fn query_coordinator(&self) -> Option<PlacementStatus> {
         self.coordination.call(CoordinatorMessage::Status).await.ok()
@@ -162,12 +189,13 @@ impl Inner {
         &self,
         caller: &Caller,
         renewals: Vec<LeaseRenewal>,
-    ) -> Result<Grants, HandlerError> {
+    ) -> Result<ControlResponse, HandlerError> {
         let Some(node) = self.member_id(caller).filter(|_| renewals.len() <= MAX_WORKLOADS) else {
             let reason = format!("only members can renew leases, at most {MAX_WORKLOADS} at once");
             return Err(HandlerError::Refused(reason));
         };
-        self.grant(node, renewals).await
+        let (index, decisions) = self.grant(node, renewals).await?;
+        Ok(ControlResponse::Renewed(index, decisions))
     }
 
     /// Drains a node before its removal, and keeps it drained until the guard is dropped.

@@ -181,8 +181,8 @@ impl Inner {
         if status == PeerKind::Operator && matches!(request, ControlRequest::HandleIf { .. }) {
             return Err("only nodes may send this triage request; use the HTTP API".into());
         }
-        // Log shippers lack read access but must be able to discover the nodes.
-        let is_status = matches!(request, ControlRequest::Status { .. });
+        // Log shippers lack read access but must be able to discover the nodes and sites.
+        let is_status = matches!(request, ControlRequest::Status { .. } | ControlRequest::Sites);
         if is_status && caller.authorize(Permission::Write(Resource::Events)).is_ok() {
             return Ok(());
         }
@@ -229,7 +229,9 @@ impl Inner {
             ControlRequest::Capabilities => ControlResponse::Capabilities(self.capabilities()),
             ControlRequest::Snapshot => done(self.consensus.snapshot().await?),
             ControlRequest::Beat(beat) => self.on_heartbeat(caller, *beat),
+            ControlRequest::Load(report) => self.on_load_report(caller, *report),
             ControlRequest::Regions => self.regions(),
+            ControlRequest::Sites => ControlResponse::Sites(Box::new(self.sites_view())),
             _ if self.consensus.leader_term().is_none() => self.redirect(),
             ControlRequest::Flags { .. } => {
                 let read = self.consensus.read_linearizable(COMMIT_TIMEOUT, flags).await?;
@@ -256,10 +258,7 @@ impl Inner {
                 self.preview_moves(region, order).await?
             }
             ControlRequest::Release(released) => self.on_release(caller, released),
-            ControlRequest::Renew(renewals) => {
-                let (index, decisions) = self.on_renew(caller, renewals).await?;
-                ControlResponse::Renewed(index, decisions)
-            }
+            ControlRequest::Renew(renewals) => self.on_renew(caller, renewals).await?,
         })
     }
 

@@ -28,6 +28,10 @@ fn resource(command: &Command) -> Resource {
         | Command::AssignWorkload { .. }
         | Command::RemoveWorkload { .. }
         | Command::RehomeWorkload { .. } => Resource::Regions,
+        // These decide where raw events may go, which the right to drain a region does not cover.
+        Command::AddSite { .. } | Command::UpdateSite { .. } | Command::RemoveSite { .. } => {
+            Resource::Members
+        }
         Command::JoinNode { .. }
         | Command::AdmitNode { .. }
         | Command::LeaveNode { .. }
@@ -53,6 +57,7 @@ fn resource(command: &Command) -> Resource {
         | Command::SetPassword { .. }
         | Command::AddPass { .. }
         | Command::EndPass(_)
+        | Command::BindKey { .. }
         | Command::UseLink { .. }
         | Command::Note(_) => Resource::People,
         Command::RequestApproval { .. }

@@ -43,6 +43,25 @@ impl ControlLogReader {
         Some(self.0.upgrade()?.placement_status())
     }
 
+    /// Returns whether this node's region is cut off from the quorum and continues on its own.
+    pub fn is_detached(&self) -> bool {
+        self.0.upgrade().is_some_and(|inner| inner.is_detached())
+    }
+
+    pub fn sites(&self) -> Option<coordinator::SitesView> {
+        Some(self.0.upgrade()?.sites_view())
+    }
+
+    pub(crate) fn dead_peers(&self) -> std::collections::BTreeSet<u64> {
+        self.0.upgrade().map(|inner| inner.dead_peers()).unwrap_or_default()
+    }
+
+    pub(crate) fn report_load(&self, load: coordinator::MeasuredLoad) {
+        if let Some(inner) = self.0.upgrade() {
+            inner.report_load(load);
+        }
+    }
+
     /// Like [`Self::placement_status`], but through the coordinator's mailbox.
     pub async fn query_coordinator(&self) -> Option<coordinator::PlacementStatus> {
         self.0.upgrade()?.query_coordinator().await

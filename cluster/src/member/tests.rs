@@ -93,7 +93,8 @@ async fn node_with_evicted_client_can_still_propose() {
     until("all work has an owner", || {
         let owned = |log: &ControlLog| {
             let all = log.workloads().all();
-            all.len() == WORKLOADS as usize && all.values().all(|w| w.owner.is_some())
+            // Two sites follow the shared workloads.
+            all.len() == WORKLOADS as usize + 2 && all.values().all(|w| w.owner.is_some())
         };
         eu.read(owned).1
     })

@@ -49,7 +49,8 @@ pub struct RegionLatency {
 }
 
 impl RegionLatency {
-    fn round_trip(&self, home: &Text, region: &Text) -> Duration {
+    /// Returns [`Duration::MAX`] for regions that have not been measured.
+    pub(crate) fn round_trip(&self, home: &Text, region: &Text) -> Duration {
         if home == region {
             return Duration::ZERO;
         }
@@ -123,7 +124,7 @@ pub fn plan_round(
     let before = sums.score();
     let settled = |n: &u32| moved.get(n).is_none_or(|at| now.saturating_sub(*at) >= MOVE_COOLDOWN);
     let mut movable: BTreeSet<u32> =
-        log.workloads().all().keys().copied().filter(settled).collect();
+        placement.workloads.iter().map(|(number, _)| *number).filter(settled).collect();
     let mut moves = Vec::new();
     while moves.len() < MAX_MOVES
         && let Some(best) = best_move(&placement, &sums, latency, &movable)

@@ -22,6 +22,8 @@ mod reply;
 mod runs;
 mod scopes;
 mod settings;
+pub mod sites;
+mod snapshot;
 mod workloads;
 
 pub use access::AccessControl;
@@ -38,34 +40,17 @@ pub use reply::{CommandReply, ObjectKind, Rejection};
 pub use runs::{RESPONSES_STOPPED_FLAG, RunRecord, Runs};
 pub use scopes::RegionScopes;
 pub use settings::{ClusterSettings, GcFloor};
+pub use sites::Sites;
+pub use snapshot::Error;
 pub use workloads::{Workload, Workloads};
 
 use access::{AuthenticatedCaller, TokenId, TokenKind};
 use clients::ReplyCache;
-use domain::mutants::{Mutant, is_live};
-use domain::{Timestamp, codec};
+use domain::Timestamp;
 use features::{Feature, FeatureLevel};
 use reply::ApplyResult;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
-
-// Each snapshot format appends one part to the previous one. Formats 1 to 3 are only read: 1 lacks
-// barred names, 2 lacks exceptions, and 3 lacks users and documents.
-const FORMAT_BASE: u8 = 4;
-const FORMAT_WITH_SCOPES: u8 = 5;
-const FORMAT_WITH_RUNS: u8 = 6;
-const FORMAT_WITH_LEVEL: u8 = 7;
-
-/// The fields of format 1, in order.
-type LegacySnapshot =
-    (u64, u64, Nodes, Workloads, Bundles, (Playbooks, ClusterSettings, Approvals, ReplyCache));
-
-/// A failure to encode or decode a snapshot.
-#[derive(Debug, thiserror::Error)]
-pub enum Error {
-    #[error("invalid control log snapshot: {0}")]
-    Codec(#[from] codec::Error),
-}
 
 /// The replicated state as of one log index.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -94,6 +79,9 @@ pub struct ControlLog {
     /// The recorded feature level; none until all members negotiate features.
     #[serde(skip)]
     level: Option<FeatureLevel>,
+    /// Appended to the snapshot like `reach`.
+    #[serde(skip)]
+    sites: Sites,
 }
 
 impl ControlLog {
@@ -125,6 +113,16 @@ impl ControlLog {
 
     pub const fn workloads(&self) -> &Workloads {
         &self.workloads
+    }
+
+    pub const fn sites(&self) -> &Sites {
+        &self.sites
+    }
+
+    /// Returns the workloads that belong to no site. They divide effects, such as responses and
+    /// notifications, among the nodes, and also the events until the cluster supports sites.
+    pub fn shared_workloads(&self) -> impl Iterator<Item = (&u32, &Workload)> + Clone {
+        self.workloads.all().iter().filter(|(number, _)| !self.sites.all().contains_key(number))
     }
 
     pub const fn bundles(&self) -> &Bundles {
@@ -166,7 +164,8 @@ impl ControlLog {
             Some(TokenKind::Session) => self.reach.for_user(&caller.name),
             _ => self.reach.for_token(id),
         };
-        Some(AuthenticatedCaller { regions, ..caller })
+        let site = self.sites.for_key(id).map(|site| site.name.clone());
+        Some(AuthenticatedCaller { regions, site, ..caller })
     }
 
     pub const fn audit(&self) -> &AuditLog {
@@ -205,83 +204,6 @@ impl ControlLog {
         self.clients.len()
     }
 
-    /// Encodes a snapshot that older releases can read if possible. The limits ensure that it fits.
-    pub fn encode(&self) -> Result<Vec<u8>, Error> {
-        if is_live(Mutant::SnapshotForgetsReplies) {
-            let without = Self { clients: ReplyCache::default(), ..self.clone() };
-            return without.encode_snapshot();
-        }
-        if is_live(Mutant::SnapshotForgetsIndex) {
-            let earlier = Self { applied: self.applied.saturating_sub(1), ..self.clone() };
-            return earlier.encode_snapshot();
-        }
-        self.encode_snapshot()
-    }
-
-    fn encode_snapshot(&self) -> Result<Vec<u8>, Error> {
-        Ok(if self.level.is_some() {
-            codec::encode(FORMAT_WITH_LEVEL, &(self, &self.reach, &self.runs, self.level))?
-        } else if self.runs != Runs::default() {
-            codec::encode(FORMAT_WITH_RUNS, &(self, &self.reach, &self.runs))?
-        } else if self.reach != RegionScopes::default() {
-            codec::encode(FORMAT_WITH_SCOPES, &(self, &self.reach))?
-        } else {
-            codec::encode(FORMAT_BASE, self)?
-        })
-    }
-
-    /// Decodes a snapshot in the current or any older format.
-    pub fn decode(bytes: &[u8]) -> Result<Self, Error> {
-        Ok(match bytes.first().copied() {
-            Some(format @ 1..FORMAT_BASE) => Self::decode_legacy(format, bytes)?,
-            Some(FORMAT_BASE) => codec::decode(FORMAT_BASE, bytes)?,
-            Some(FORMAT_WITH_SCOPES) => {
-                let (log, reach) = codec::decode(FORMAT_WITH_SCOPES, bytes)?;
-                Self { reach, ..log }
-            }
-            Some(FORMAT_WITH_RUNS) => {
-                let (log, reach, runs) = codec::decode(FORMAT_WITH_RUNS, bytes)?;
-                Self { reach, runs, ..log }
-            }
-            _ => {
-                let (log, reach, runs, level) = codec::decode(FORMAT_WITH_LEVEL, bytes)?;
-                Self { reach, runs, level, ..log }
-            }
-        })
-    }
-
-    fn decode_legacy(format: u8, bytes: &[u8]) -> Result<Self, Error> {
-        let mut log = Self::default();
-        let (first, rest): (LegacySnapshot, _);
-        match format {
-            1 => first = codec::decode(format, bytes)?,
-            2 => (first, log.barred) = codec::decode(format, bytes)?,
-            _ => (first, log.barred, log.exceptions) = codec::decode(format, bytes)?,
-        }
-        (log.applied, log.epoch, log.nodes, log.workloads, log.bundles, rest) = first;
-        (log.playbooks, log.settings, log.approvals, log.clients) = rest;
-        Ok(log)
-    }
-
-    /// Returns the BLAKE3 hash of the state, which is equal on nodes that applied the same entries.
-    /// It hashes the oldest format that can represent the state, so different releases agree until
-    /// a newer feature is used.
-    pub fn digest(&self) -> Result<[u8; 32], Error> {
-        let is_new = self.level.is_some() || self.needs_format_4();
-        let legacy = (
-            (self.applied, self.epoch, &self.nodes, &self.workloads, &self.bundles),
-            (&self.playbooks, &self.settings, &self.approvals, &self.clients, &self.barred),
-        );
-        let bytes = if is_new {
-            self.encode_snapshot()?
-        } else if self.exceptions != Exceptions::default() {
-            codec::encode(3, &(legacy, &self.exceptions))?
-        } else {
-            codec::encode(2, &legacy)?
-        };
-        Ok(*blake3::hash(&bytes).as_bytes())
-    }
-
     fn execute(&mut self, index: u64, command: &Command) -> ApplyResult {
         match command {
             Command::AddRegion { region } => self.nodes.add_region(region),
@@ -300,7 +222,11 @@ impl ControlLog {
             | Command::PlaceWorkload { .. }
             | Command::RehomeWorkload { .. }
             | Command::AssignWorkload { .. }
-            | Command::RemoveWorkload { .. } => self.on_workload(command),
+            | Command::RemoveWorkload { .. }
+            | Command::AddSite { .. }
+            | Command::UpdateSite { .. }
+            | Command::RemoveSite { .. } => self.on_workload(command),
+            Command::BindKey { key, site } => self.sites.bind_key(*key, site, &self.access),
             Command::PublishPlaybook { name, version, hash } => {
                 self.playbooks.publish(name, *version, *hash)
             }
@@ -323,11 +249,7 @@ impl ControlLog {
             | Command::EndPass(_)
             | Command::UseLink { .. }
             | Command::PutPersonIn { .. }
-            | Command::AddPassIn { .. } => {
-                let reply = self.on_access(command);
-                self.reach.prune(&self.access);
-                reply
-            }
+            | Command::AddPassIn { .. } => self.on_access(command),
             Command::Note(entry) => self.audit.append(entry),
             Command::PutDocument { name, expected, hash, by } => {
                 self.documents.put(index, name, *expected, *hash, by)
@@ -359,6 +281,12 @@ impl ControlLog {
     }
 
     fn on_workload(&mut self, command: &Command) -> ApplyResult {
+        let reply = self.change_workloads(command);
+        self.sites.enforce_residency(&mut self.workloads);
+        reply
+    }
+
+    fn change_workloads(&mut self, command: &Command) -> ApplyResult {
         let (workloads, nodes) = (&mut self.workloads, &self.nodes);
         match command {
             Command::DefineWorkload { workload, shards, home, failover } => {
@@ -367,6 +295,7 @@ impl ControlLog {
                 workloads.define(*workload, new, nodes)
             }
             Command::PlaceWorkload { workload, home, failover } => {
+                self.sites.check_move(*workload, home, workloads)?;
                 workloads.place(*workload, home, failover, nodes)
             }
             Command::RehomeWorkload {
@@ -378,19 +307,40 @@ impl ControlLog {
                 expected_epoch,
             } => {
                 workloads.check(*workload, expected_home, expected_failover, *expected_epoch)?;
+                self.sites.check_move(*workload, home, workloads)?;
                 workloads.place(*workload, home, failover, nodes)
             }
             Command::AssignWorkload { workload, owner, expected_epoch } => {
                 workloads.assign(*workload, *owner, *expected_epoch, nodes, &mut self.epoch)
             }
             Command::RemoveWorkload { workload, expected_epoch } => {
-                workloads.remove(*workload, *expected_epoch)
+                let Some(site) = self.sites.all().get(workload) else {
+                    return workloads.remove(*workload, *expected_epoch);
+                };
+                let (number, name) = (workload.to_string().into(), site.name.clone());
+                Err(Rejection::InUse(ObjectKind::Workload, number, ObjectKind::Site, name))
+            }
+            Command::AddSite { name, home, parent, settings } => {
+                self.sites.add((name, home, parent.as_ref()), settings, (workloads, nodes))
+            }
+            Command::UpdateSite { name, settings } => {
+                self.sites.update(name, settings, (workloads, nodes))
+            }
+            Command::RemoveSite { name } => {
+                self.sites.remove(name, (workloads, nodes), &self.access)
             }
             _ => Ok(CommandReply::Unchanged),
         }
     }
 
     fn on_access(&mut self, command: &Command) -> ApplyResult {
+        let reply = self.change_access(command);
+        self.reach.prune(&self.access);
+        self.sites.prune(&self.access);
+        reply
+    }
+
+    fn change_access(&mut self, command: &Command) -> ApplyResult {
         let (access, reach) = (&mut self.access, &mut self.reach);
         match command {
             Command::PutPerson { name, role, locked, now } => {

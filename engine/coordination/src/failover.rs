@@ -1,5 +1,5 @@
-//! Failover planning: reassigns the workloads of failed and draining nodes, and moves workloads
-//! back home. The result is a plan of commands that can be reviewed before it runs.
+//! Failover planning: reassigns the shared workloads of failed and draining nodes, and moves
+//! workloads back home. The result is a plan of commands that can be reviewed before it runs.
 //!
 //! Each command carries the expected epoch, so the control log rejects a stale plan. Planning runs
 //! to a fixed point: after the plan is applied, the same conditions yield an empty plan. Healthy
@@ -72,8 +72,8 @@ fn is_settled(log: &ControlLog, conditions: &ClusterConditions) -> bool {
     let healthy =
         present.filter(|(id, n)| health(conditions, **id, &n.region) == NodeHealth::Healthy);
     let regions: BTreeMap<u64, &Text> = healthy.map(|(id, node)| (*id, &node.region)).collect();
-    let mut all = log.workloads().all().values();
-    all.all(|w| w.owner.is_some_and(|owner| regions.get(&owner) == Some(&&w.home)))
+    let mut all = log.shared_workloads();
+    all.all(|(_, w)| w.owner.is_some_and(|owner| regions.get(&owner) == Some(&&w.home)))
 }
 
 /// The planned assignment of a workload.

@@ -9,7 +9,8 @@
 //! - Failure handling: [`failure_detector`] suspects peers, [`agreement`] declares them failed by
 //!   quorum, and [`lease`] decides which owner may act.
 //! - Placement: [`spread`] divides workloads among regions, [`failover`] plans takeovers,
-//!   [`balancer`] evens out load, and [`directives`] holds operator overrides for regions.
+//!   [`balancer`] evens out load, [`site_placement`] does all three for sites, and [`directives`]
+//!   holds operator overrides for regions.
 //! - Operations: [`rollout`] deploys and rolls back models, [`roles`] defines RBAC, [`features`]
 //!   gates commands in mixed-version clusters, [`health`] raises early warnings, and [`peer_time`]
 //!   bounds the wall clock by those of the peers.
@@ -23,6 +24,7 @@ pub mod digest;
 pub mod directives;
 pub mod failover;
 pub mod failure_detector;
+pub mod filings;
 pub mod findings;
 pub mod flags;
 pub mod gossip;
@@ -33,6 +35,7 @@ pub mod peer_time;
 pub mod placement;
 pub mod roles;
 pub mod rollout;
+pub mod site_placement;
 pub mod spread;
 
 pub use control_log::features;

@@ -69,21 +69,38 @@ pub(crate) enum NodeHealth {
 pub(crate) struct Placement<'a> {
     pub(crate) log: &'a ControlLog,
     pub(crate) conditions: &'a ClusterConditions,
+    /// The workloads that are being placed.
+    pub(crate) workloads: Vec<(u32, &'a Workload)>,
     loads: BTreeMap<u64, u64>,
     healths: BTreeMap<u64, NodeHealth>,
 }
 
 impl<'a> Placement<'a> {
+    /// Returns the placement of the shared workloads.
     pub(crate) fn new(log: &'a ControlLog, conditions: &'a ClusterConditions) -> Self {
+        Self::with_workloads(log, conditions, log.shared_workloads())
+    }
+
+    pub(crate) fn for_sites(log: &'a ControlLog, conditions: &'a ClusterConditions) -> Self {
+        let is_site = |(number, _): &(&u32, _)| log.sites().all().contains_key(number);
+        Self::with_workloads(log, conditions, log.workloads().all().iter().filter(is_site))
+    }
+
+    fn with_workloads(
+        log: &'a ControlLog,
+        conditions: &'a ClusterConditions,
+        workloads: impl Iterator<Item = (&'a u32, &'a Workload)>,
+    ) -> Self {
+        let workloads: Vec<_> = workloads.map(|(number, workload)| (*number, workload)).collect();
         let mut loads = BTreeMap::new();
-        for (number, workload) in log.workloads().all() {
+        for (number, workload) in &workloads {
             if let Some(owner) = workload.owner {
                 *loads.entry(owner).or_default() += conditions.demand(*number);
             }
         }
         let present = log.nodes().members().iter();
         let healths = present.map(|(id, node)| (*id, health(conditions, *id, &node.region)));
-        Self { log, conditions, loads, healths: healths.collect() }
+        Self { log, conditions, workloads, loads, healths: healths.collect() }
     }
 
     pub(crate) fn health(&self, node: u64) -> NodeHealth {
@@ -149,7 +166,7 @@ impl<'a> Placement<'a> {
         &self,
         fits: impl Fn(u32, &Workload) -> bool,
     ) -> Vec<(u32, &'a Workload)> {
-        let all = self.log.workloads().all().iter().map(|(n, w)| (*n, w));
+        let all = self.workloads.iter().copied();
         let mut matching: Vec<_> = all.filter(|(n, w)| fits(*n, w)).collect();
         matching.sort_by_key(|(n, _)| (std::cmp::Reverse(self.conditions.demand(*n)), *n));
         matching

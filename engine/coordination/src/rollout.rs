@@ -180,7 +180,8 @@ impl Trial<'_> {
         }
     }
 
-    /// Returns the smallest fully ready region, once a majority of all nodes is ready.
+    /// Returns the smallest fully ready region, once a majority of all nodes is ready. Events stay
+    /// in their region, so one with under a tenth of the busiest region's would delay the trial.
     fn canary_region(&self) -> Option<Text> {
         let present = self.log.nodes().members();
         let ready = |id: &u64| self.bundle.ready.contains_key(id);
@@ -193,9 +194,11 @@ impl Trial<'_> {
             *nodes += 1;
             *ready_nodes += usize::from(ready(id));
         }
-        let fully_ready =
-            regions.into_iter().filter(|(_, (nodes, ready_nodes))| nodes == ready_nodes);
-        fully_ready.min_by_key(|(_, (nodes, _))| *nodes).map(|(region, _)| region.clone())
+        let sums = self.sums();
+        let rows = |region: &Text| sums.get(region).map_or(0, |sum| sum.pairs.rows);
+        let busiest = sums.keys().map(rows).max().unwrap_or_default();
+        regions.retain(|region, (nodes, ready)| nodes == ready && rows(region) * 10 >= busiest);
+        regions.into_iter().min_by_key(|(_, (nodes, _))| *nodes).map(|(region, _)| region.clone())
     }
 
     /// Clears the automatic promotion flag when the rollout ends, so that a rolled-back bundle is

@@ -1,4 +1,4 @@
-//! Defines the cluster's workloads and assigns their home and failover regions.
+//! Defines the cluster's shared workloads and assigns their home and failover regions.
 //!
 //! There are [`WORKLOADS`] workloads with equal, contiguous shard ranges. A region is *open* if it
 //! has an admitted node. A region receives an equal share of the workloads when it opens. Homes are
@@ -11,16 +11,9 @@ use crate::control_log::{Command, ControlLog, Workload};
 use domain::Text;
 use std::collections::BTreeMap;
 
-/// Number of shards, fixed for the cluster's lifetime. An entity's shard is its hash modulo this
-/// number. It gives each node of the largest cluster one shard. With a million entities, a shard
-/// holds about 4,000, or one megabyte of state, which moves quickly.
-pub const SHARDS: u32 = 256;
+pub use crate::control_log::limits::{SHARDS, WORKLOADS};
 
-/// Number of workloads. Up to about twenty nodes, each gets several, so load moves in steps of a
-/// few percent. All of a node's lease renewals still fit in one small message.
-pub const WORKLOADS: u32 = 64;
-
-const SHARDS_PER_WORKLOAD: u32 = SHARDS / WORKLOADS;
+pub const SHARDS_PER_WORKLOAD: u32 = SHARDS / WORKLOADS;
 
 /// Returns the commands that establish the layout, or none if it already holds.
 pub fn commands(log: &ControlLog) -> Vec<Command> {
@@ -31,7 +24,8 @@ pub fn commands(log: &ControlLog) -> Vec<Command> {
         return Vec::new();
     }
     let current = log.workloads().all();
-    let mut homes: BTreeMap<u32, &Text> = current.iter().map(|(n, w)| (*n, &w.home)).collect();
+    let mut homes: BTreeMap<u32, &Text> =
+        log.shared_workloads().map(|(n, w)| (*n, &w.home)).collect();
     let missing = (0..WORKLOADS)
         .filter(|n| !current.contains_key(n) && free_shards(log, *n).next().is_some());
     for number in missing {
@@ -57,11 +51,11 @@ pub fn commands(log: &ControlLog) -> Vec<Command> {
 
 /// The fast path: the layout usually holds, and the leader checks it constantly.
 fn is_settled(log: &ControlLog, open: &[&Text]) -> bool {
-    let all = log.workloads().all();
-    let is_home = |region: &&Text| all.values().any(|workload| workload.home == **region);
-    all.range(..WORKLOADS).count() == WORKLOADS as usize
+    let all = || log.shared_workloads().map(|(_, workload)| workload);
+    let is_home = |region: &&Text| all().any(|workload| workload.home == **region);
+    log.workloads().all().range(..WORKLOADS).count() == WORKLOADS as usize
         && open.iter().all(is_home)
-        && (open.len() < 2 || all.values().all(|workload| workload.failover != workload.home))
+        && (open.len() < 2 || all().all(|workload| workload.failover != workload.home))
 }
 
 /// Returns a workload's default shards, minus those that an operator assigned elsewhere.

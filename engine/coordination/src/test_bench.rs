@@ -1,5 +1,6 @@
 //! Test fixtures for the control log and the findings.
 
+use crate::control_log::sites::SiteSettings;
 use crate::control_log::{Client, Command, CommandReply, CommandRequest, ControlLog};
 use crate::findings::{FindingReplica, ReplicatedFinding, SourceCount};
 use domain::entity::Entity;
@@ -45,6 +46,19 @@ impl Bench {
     pub fn define(&mut self, workload: u32, home: &str, failover: &str) {
         let (home, failover) = (home.into(), failover.into());
         self.run(Command::DefineWorkload { workload, shards: [workload].into(), home, failover });
+    }
+
+    /// Adds a site with default settings and returns its workload.
+    pub fn add_site(&mut self, name: &str, home: &str) -> u32 {
+        let settings = SiteSettings::default();
+        self.run(Command::AddSite { name: name.into(), home: home.into(), parent: None, settings });
+        self.log.sites().find(name).unwrap().0
+    }
+
+    /// Sets the failover regions of a site, in command-line syntax.
+    pub fn restrict_site(&mut self, name: &str, failover: &str) {
+        let settings = SiteSettings { failover: failover.parse().unwrap(), ..Default::default() };
+        self.run(Command::UpdateSite { name: name.into(), settings });
     }
 
     /// Assigns a workload and returns the new epoch.

@@ -12,16 +12,16 @@
 //!
 //! The number of incidents is not limited: unrelated hosts are never merged to shorten a list.
 //!
-//! Grouping is pure and independent of input order.
+//! Grouping is pure and independent of input order. It reads only what a cluster replicates: a
+//! sample of each finding's targets, without counts, and the finding's filing.
 
 mod recommendations;
 mod text;
 
 use crate::ensemble::raise;
-use crate::tally::{HostNames, short_name};
-use domain::entity::Entity;
-use domain::limits::MAX_FINDING_INDICATORS;
-use domain::{Finding, FindingClass, Host, Incident, Severity, Text};
+use domain::entity::{Entity, hash_bytes};
+use domain::limits::{MAX_FINDING_INDICATORS, REPLICATED_INDICATORS};
+use domain::{Filings, Finding, FindingClass, Host, Incident, Severity, Text};
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -147,7 +147,7 @@ fn is_internal(entity: &Entity) -> bool {
 /// internal regardless of its name.
 fn is_self_reported(finding: &Finding) -> bool {
     match &finding.entity {
-        Entity::Host(Host::Name(name)) => finding.targets.counts.contains_key(name),
+        Entity::Host(Host::Name(name)) => replicated_targets(finding).any(|it| it == name),
         _ => false,
     }
 }
@@ -165,11 +165,35 @@ fn target_counts<'a>(findings: impl IntoIterator<Item = &'a Finding>) -> BTreeMa
     seen
 }
 
-/// Returns the most targeted host, preferring internal hosts. Ties go to the smallest host.
-fn victim(finding: &Finding) -> Option<Host> {
+/// Returns the targets that a finding's replicated record retains: those with the smallest hashes.
+fn replicated_targets(finding: &Finding) -> impl Iterator<Item = &Text> {
+    let mut targets: Vec<&Text> = finding.targets.counts.keys().collect();
+    if targets.len() > REPLICATED_INDICATORS {
+        targets.sort_by_cached_key(|target| hash_bytes(target.as_bytes()));
+    }
+    targets.into_iter().take(REPLICATED_INDICATORS)
+}
+
+fn replicated_hosts(finding: &Finding) -> impl Iterator<Item = Host> {
+    replicated_targets(finding).filter_map(|target| Some(target_host(target)?.0))
+}
+
+/// Returns the host with the greatest count, preferring internal hosts. Ties go to the smallest.
+fn most_targeted(counts: BTreeMap<Host, u64>) -> Option<Host> {
     let rank = |(host, count): &(Host, u64)| (host.is_internal(), *count);
     // Among equals, `max_by_key` returns the last.
-    target_counts([finding]).into_iter().rev().max_by_key(rank).map(|(host, _)| host)
+    counts.into_iter().rev().max_by_key(rank).map(|(host, _)| host)
+}
+
+pub(crate) fn most_frequent_target(finding: &Finding) -> Option<Host> {
+    most_targeted(target_counts([finding]))
+}
+
+/// Returns the host that the most targets of a finding's replicated record name.
+pub(crate) fn replicated_victim(finding: &Finding) -> Option<Host> {
+    let mut counts = BTreeMap::new();
+    replicated_hosts(finding).for_each(|host| *counts.entry(host).or_default() += 1);
+    most_targeted(counts)
 }
 
 fn internal_targets(findings: &[&Finding]) -> usize {
@@ -184,7 +208,8 @@ fn sweepers(
     let external = by_entity.iter().filter(|(entity, _)| !internal.contains(*entity));
     let sweeping = external.filter_map(|(&entity, findings)| {
         let count = findings.iter().map(|finding| finding.count).sum();
-        let is_wide = internal_targets(findings) >= MIN_SWEEP_HOSTS;
+        let hosts = findings.iter().flat_map(|it| replicated_hosts(it)).filter(Host::is_internal);
+        let is_wide = hosts.collect::<BTreeSet<_>>().len() >= MIN_SWEEP_HOSTS;
         (count >= MIN_SWEEP_VERDICTS && is_wide).then_some((count, entity))
     });
     let mut all: Vec<(u64, &Entity)> = sweeping.collect();
@@ -198,6 +223,14 @@ struct GroupingContext<'a> {
     internal: BTreeSet<&'a Entity>,
     /// External entities that get their own incident.
     sweepers: BTreeSet<Entity>,
+    filings: &'a Filings,
+}
+
+impl GroupingContext<'_> {
+    fn victim(&self, finding: &Finding) -> Option<Host> {
+        let filed = self.filings.get(&finding.id).and_then(|filing| filing.victim.as_ref());
+        filed.map(|(_, host)| host.clone()).or_else(|| replicated_victim(finding))
+    }
 }
 
 /// Returns `true` for classes in which an external entity is the remote peer of an infected host.
@@ -224,14 +257,14 @@ fn incident_key(
     let family = ClassFamily::from_class(primary.class);
     if finding.entity.is_crowd() {
         // A flood joins the named attackers of its target. An overflow finding has no one target.
-        let target = finding.entity.crowd_target().and_then(|_| victim(finding));
+        let target = finding.entity.crowd_target().and_then(|_| context.victim(finding));
         return IncidentKey::Attack(family, target);
     }
     let guessed = matches!(finding.entity, Entity::User(_)) && family == ClassFamily::Credentials;
     if context.internal.contains(&finding.entity) && !guessed {
         return IncidentKey::Internal(finding.entity.clone());
     }
-    let victim = victim(primary);
+    let victim = context.victim(primary);
     if is_remote_peer_class(primary.class) {
         match victim.clone().map(Entity::Host) {
             Some(infected) if context.internal.contains(&infected) => {
@@ -248,7 +281,7 @@ fn incident_key(
     IncidentKey::Attack(family, victim)
 }
 
-fn assign(findings: &[Finding]) -> Vec<FindingGroup<'_>> {
+fn assign<'a>(findings: &'a [Finding], filings: &Filings) -> Vec<FindingGroup<'a>> {
     let mut by_entity: BTreeMap<&Entity, Vec<&Finding>> = BTreeMap::new();
     for t in findings {
         by_entity.entry(&t.entity).or_default().push(t);
@@ -257,7 +290,7 @@ fn assign(findings: &[Finding]) -> Vec<FindingGroup<'_>> {
         is_internal(e) || ts.iter().any(|t| is_self_reported(t))
     };
     let internal = by_entity.iter().filter(has_internal_entity).map(|(e, _)| *e).collect();
-    let context = GroupingContext { sweepers: sweepers(&by_entity, &internal), internal };
+    let context = GroupingContext { sweepers: sweepers(&by_entity, &internal), internal, filings };
     let mut groups: BTreeMap<IncidentKey, Vec<&Finding>> = BTreeMap::new();
     for ts in by_entity.values() {
         let classified = ts
@@ -294,24 +327,30 @@ fn severity(key: &IncidentKey, findings: &[&Finding]) -> Severity {
     if significant.len() > 1 || (max <= Severity::Low && crowded) { raise(max) } else { max }
 }
 
-/// Merges the group of an address into the group of the named host that has that address.
-fn join_hosts<'a>(groups: Vec<FindingGroup<'a>>, names: &HostNames) -> Vec<FindingGroup<'a>> {
+/// Moves the findings of an address to the group of the host that had the address at the time.
+fn join_hosts<'a>(mut groups: Vec<FindingGroup<'a>>, filings: &Filings) -> Vec<FindingGroup<'a>> {
     fn host<'g>(group: &'g FindingGroup<'_>) -> Option<&'g Host> {
         if let IncidentKey::Internal(Entity::Host(host)) = &group.key { Some(host) } else { None }
     }
-    let (addresses, mut others): (Vec<_>, Vec<_>) =
-        groups.into_iter().partition(|group| host(group).is_some_and(|h| names.get(h).is_some()));
-    let named = others.iter().enumerate();
+    let named = groups.iter().enumerate();
     let indices: BTreeMap<Text, usize> =
         named.filter_map(|(index, group)| Some((short_name(host(group)?)?, index))).collect();
-    for group in addresses {
-        let index = host(&group).and_then(|h| names.get(h)).and_then(|name| indices.get(name));
-        match index {
-            Some(&index) => others[index].findings.extend(group.findings),
-            None => others.push(group),
+    let filed = |finding: &Finding| filings.get(&finding.id)?.host_name.as_ref();
+    for index in 0..groups.len() {
+        let Some(address @ Host::Ip(_)) = host(&groups[index]) else { continue };
+        let address = Entity::Host(address.clone());
+        let findings = std::mem::take(&mut groups[index].findings);
+        let own = findings.iter().filter(|finding| finding.entity == address);
+        let latest = own.filter_map(|finding| filed(finding)).max();
+        for finding in findings {
+            // A remote peer's finding follows the host that had the address last.
+            let name = filed(finding).filter(|_| finding.entity == address).or(latest);
+            let to = name.and_then(|(_, name)| indices.get(name)).unwrap_or(&index);
+            groups[*to].findings.push(finding);
         }
     }
-    others
+    groups.retain(|group| !group.findings.is_empty());
+    groups
 }
 
 fn build_incident(group: &FindingGroup<'_>) -> Incident {
@@ -355,15 +394,21 @@ fn build_incident(group: &FindingGroup<'_>) -> Incident {
 
 /// Groups findings into incidents, ordered by descending severity, score and count, then by ID.
 /// Each finding is in exactly one incident.
-pub fn group(findings: &[Finding], names: &HostNames) -> Vec<Incident> {
-    let mut out = group_unsorted(findings, names);
+pub fn group(findings: &[Finding], filings: &Filings) -> Vec<Incident> {
+    let mut out = group_unsorted(findings, filings);
     out.sort_by_cached_key(text::rank);
     out
 }
 
 /// Returns the incidents of [`group`], unsorted.
-pub fn group_unsorted(findings: &[Finding], names: &HostNames) -> Vec<Incident> {
-    join_hosts(assign(findings), names).iter().map(build_incident).collect()
+pub fn group_unsorted(findings: &[Finding], filings: &Filings) -> Vec<Incident> {
+    join_hosts(assign(findings, filings), filings).iter().map(build_incident).collect()
+}
+
+/// Returns a host's lowercase name without its domain, or `None` for an address.
+pub(crate) fn short_name(host: &Host) -> Option<domain::Text> {
+    let Host::Name(name) = host else { return None };
+    Some(name.split('.').next().unwrap_or(name).to_ascii_lowercase().into())
 }
 
 #[cfg(test)]

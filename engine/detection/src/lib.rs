@@ -27,6 +27,7 @@ pub mod ensemble;
 pub mod exceptions;
 pub mod explain;
 pub mod features;
+pub mod filer;
 pub mod incidents;
 pub mod labels;
 pub mod lineage;

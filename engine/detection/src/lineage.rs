@@ -6,7 +6,7 @@
 use domain::entity::hash_bytes;
 use domain::entropy::mix64;
 use domain::event::{Process, Value, file_name};
-use domain::{Event, Text};
+use domain::{Event, SiteId, Text};
 use std::collections::{BTreeMap, VecDeque};
 
 /// Maximum number of tracked processes: a few hours of 100 busy hosts, in 6 MB.
@@ -20,24 +20,26 @@ const MAX_GENERATIONS: usize = 6;
 pub struct Lineage {
     started: BTreeMap<u64, (Text, Option<u64>)>,
     order: VecDeque<u64>,
-}
-
-/// Returns a key that identifies a process on its host.
-fn key(event: &Event, id: &Value) -> Option<u64> {
-    let id = match id {
-        Value::Text(id) => hash_bytes(id.as_bytes()),
-        Value::Int(id) => mix64(*id as u64),
-        _ => return None,
-    };
-    let host = event.dst.as_ref().map_or(0, |dst| dst.host.hash64());
-    Some(mix64(id ^ host))
+    /// The site of the events that follow.
+    pub site: SiteId,
 }
 
 impl Lineage {
+    /// Returns a key that identifies a process on its host.
+    fn key(&self, event: &Event, id: &Value) -> Option<u64> {
+        let id = match id {
+            Value::Text(id) => hash_bytes(id.as_bytes()),
+            Value::Int(id) => mix64(*id as u64),
+            _ => return None,
+        };
+        let host = event.dst.as_ref().map_or(0, |dst| dst.host.hash64());
+        Some(mix64(id ^ host ^ self.site.salt()))
+    }
+
     pub fn observe(&mut self, event: &Event) {
         let Some(process) = event.process() else { return };
-        let Some(own) = process.id.and_then(|id| key(event, id)) else { return };
-        let parent = process.parent_id.and_then(|id| key(event, id)).filter(|id| *id != own);
+        let Some(own) = process.id.and_then(|id| self.key(event, id)) else { return };
+        let parent = process.parent_id.and_then(|id| self.key(event, id)).filter(|id| *id != own);
         if self.started.insert(own, (file_name(process.program).into(), parent)).is_none() {
             self.order.push_back(own);
         }
@@ -51,7 +53,7 @@ impl Lineage {
     /// Returns the programs of a process's ancestors, oldest first.
     pub fn ancestors(&self, event: &Event, process: &Process<'_>) -> Vec<Text> {
         let mut programs = Vec::new();
-        let mut next = process.parent_id.and_then(|id| key(event, id));
+        let mut next = process.parent_id.and_then(|id| self.key(event, id));
         while let Some((program, parent)) = next.and_then(|id| self.started.get(&id))
             && programs.len() < MAX_GENERATIONS
         {

@@ -7,6 +7,7 @@ use crate::ensemble::{REPEAT_LIMIT, finalize_verdict, min_rule_severity, thresho
 use crate::exceptions::{Exceptions, SuppressedVerdict};
 use crate::explain::{example, truncate};
 use crate::features::FeatureBatch;
+use crate::filer::Filer;
 use crate::lineage::Lineage;
 use crate::rules::{CorrelationInput, Correlator, Provenance, ReleasedBatch, Resequencer, RuleSet};
 use crate::summary::summarize;
@@ -15,8 +16,8 @@ use domain::entropy::mix64;
 use domain::evidence::{ExampleCoverage, Selection};
 use domain::exception::{ExceptionId, SuppressionCounts};
 use domain::{
-    BatchSpan, CounterKind, EntityId, Event, EventBatch, EventClass, Example, FindingId, Severity,
-    SourceNames, Timestamp, Verdict, VerdictSource,
+    BatchSpan, CounterKind, EntityId, Event, EventBatch, EventClass, Example, Finding, FindingId,
+    Severity, SiteId, SourceNames, Timestamp, Verdict, VerdictSource,
 };
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
@@ -97,7 +98,8 @@ pub struct VerdictProcessor {
     examples: BTreeMap<FindingId, ExampleCoverage>,
     /// Losses that no component counts itself, and those of replaced correlators.
     losses: ProcessorLosses,
-    suspects: BTreeSet<EntityId>,
+    suspects: BTreeSet<(EntityId, SiteId)>,
+    pub filer: Filer,
     lineage: Lineage,
     sources: SourceNames,
     batches: BTreeMap<u64, BatchSpan>,
@@ -120,6 +122,7 @@ impl VerdictProcessor {
             examples: BTreeMap::new(),
             losses: ProcessorLosses::default(),
             suspects: BTreeSet::new(),
+            filer: Filer::default(),
             lineage: Lineage::default(),
             sources,
             batches: BTreeMap::new(),
@@ -147,10 +150,11 @@ impl VerdictProcessor {
     }
 
     /// Restores findings whose examples are already stored.
-    pub fn restore(&mut self, findings: Vec<domain::Finding>) {
+    pub fn restore(&mut self, findings: Vec<Finding>) {
         for finding in &findings {
             let rules = finding.rules.counts.keys().cloned();
             self.examples.insert(finding.id, ExampleCoverage::resumed(rules, finding.severity));
+            self.filer.restore(finding);
         }
         self.aggregator.restore(findings);
     }
@@ -198,6 +202,9 @@ impl VerdictProcessor {
         for (row, scored) in batch.items {
             let event = &scored.features.batch.events[row as usize];
             finalized.latest = finalized.latest.max(Some(event.time));
+            let site = scored.features.batch.site;
+            self.correlator.set_site(site);
+            self.lineage.site = site;
             let mut verdict = scored.verdict;
             let window = &scored.features.windows[scored.position as usize];
             let min_severity = min_rule_severity(event, window);
@@ -216,6 +223,7 @@ impl VerdictProcessor {
             let reported = remaining.as_ref().unwrap_or(&verdict);
             self.tally.add(event, reported);
             self.lineage.observe(event);
+            self.filer.observe(site, event);
             finalized.count(event.time.hour(), CounterKind::Events(event.class()));
             if let Some(account) = event.user.as_ref() {
                 self.tally.accounts.observe(account, event.time, window);
@@ -233,10 +241,11 @@ impl VerdictProcessor {
                 if self.suspects.len() >= MAX_SUSPECTS {
                     self.suspects.pop_first();
                 }
-                self.suspects.insert(entity);
+                self.suspects.insert((entity, site));
             }
-            let is_trainable =
-                verdict.rules.is_empty() && !verdict.flagged && !self.suspects.contains(&entity);
+            let is_trainable = verdict.rules.is_empty()
+                && !verdict.flagged
+                && !self.suspects.contains(&(entity, site));
             if is_trainable {
                 finalized.training_rows.push((Arc::clone(&scored.features), scored.position));
             }
@@ -316,6 +325,9 @@ impl VerdictProcessor {
             }
             AggregateOutcome::Updated(id) => id,
         };
+        if let Some(finding) = self.aggregator.get(id) {
+            self.filer.add(features.batch.site, finding, event.time);
+        }
         // Use the row in the original batch: stored data must not depend on how batches joined.
         let row = verdict.event - finalized.span.rows.start;
         finalized.aggregated.push((id, row));
@@ -331,9 +343,10 @@ impl VerdictProcessor {
         }
     }
 
-    pub fn remove_closed(&mut self, closed: impl Iterator<Item = FindingId>) {
-        for id in closed {
-            self.examples.remove(&id);
+    pub fn remove_closed(&mut self, closed: &[Finding]) {
+        for finding in closed {
+            self.examples.remove(&finding.id);
+            self.filer.remove(finding);
         }
     }
 

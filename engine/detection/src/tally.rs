@@ -3,11 +3,9 @@
 
 mod accounts;
 mod digest;
-mod names;
 pub use crate::features::account::RiskLevel;
 pub use accounts::{AccountRisk, RiskyAccounts};
 pub use digest::{NewDevice, NewDeviceDigest, UnusualEvent};
-pub use names::{HostNames, short_name};
 
 use crate::drift::DriftMonitor;
 use crate::features::table::StateTable;
@@ -138,7 +136,6 @@ pub struct Tally {
     pub drift: DriftMonitor,
     pub accounts: RiskyAccounts,
     pub digest: NewDeviceDigest,
-    pub names: HostNames,
     /// Number of verdicts suppressed by exceptions. The other counters treat them as benign.
     pub hidden_verdicts: u64,
     /// Suppression counts per exception. Several exceptions may count the same verdict.
@@ -162,7 +159,6 @@ impl Default for Tally {
             drift: DriftMonitor::default(),
             accounts: RiskyAccounts::default(),
             digest: NewDeviceDigest::default(),
-            names: HostNames::default(),
             hidden_verdicts: 0,
             hidden: BTreeMap::new(),
             first: None,
@@ -200,7 +196,6 @@ impl Tally {
         if let Some(label) = &event.label {
             self.count_label(label, verdict.flagged);
         }
-        self.names.observe(event);
         self.count_entity(event, verdict);
     }
 

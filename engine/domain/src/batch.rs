@@ -11,6 +11,20 @@ use std::sync::{Arc, PoisonError, RwLock};
 )]
 pub struct SourceId(pub u32);
 
+/// The site that a node's detection state belongs to: the number of its workload. The default is
+/// the only site of `detect`, and that of events which a cluster still routes by entity.
+#[derive(
+    Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize,
+)]
+pub struct SiteId(pub u16);
+
+impl SiteId {
+    /// Returns a value that separates this site's keys from equal keys of other sites.
+    pub const fn salt(self) -> u64 {
+        (self.0 as u64).wrapping_mul(0x9e37_79b9_7f4a_7c15)
+    }
+}
+
 /// A node's source names by ID. Clones share the table, as sources can be added at runtime.
 #[derive(Clone, Debug, Default)]
 pub struct SourceNames(Arc<RwLock<Vec<Text>>>);
@@ -74,6 +88,8 @@ impl IntakeCounts {
 /// order. Several batches may be [joined](Self::join) before dispatch to the shards.
 #[derive(Clone, Debug, Default)]
 pub struct EventBatch {
+    /// Batches of different sites are never joined.
+    pub site: SiteId,
     pub source: SourceId,
     /// The file, among the files of a followed log, to which `end_offset` refers.
     pub segment: u64,

@@ -15,6 +15,7 @@ pub mod event_class;
 pub mod evidence;
 pub mod exception;
 pub mod explanation;
+mod filing;
 pub mod findings;
 pub mod hours;
 pub mod label;
@@ -30,11 +31,12 @@ pub mod verdict;
 /// A string stored inline up to 24 bytes, so that IDs, services and states need no allocation.
 pub type Text = compact_str::CompactString;
 
-pub use batch::{BatchSpan, EventBatch, IntakeCounts, SourceId, SourceNames};
+pub use batch::{BatchSpan, EventBatch, IntakeCounts, SiteId, SourceId, SourceNames};
 pub use entity::EntityId;
 pub use event::{Body, Endpoint, Event, Host};
 pub use event_class::EventClass;
 pub use explanation::{Contribution, Example, Incident, Replay};
+pub use filing::{Filing, Filings};
 pub use findings::{Finding, FindingClass, FindingId};
 pub use hours::{CounterKind, HourCounts};
 pub use label::{Classification, Label};

@@ -62,3 +62,7 @@ pub const FIRST_EXAMPLES: usize = 3;
 
 /// Maximum examples per finding: one per rule, plus as many for increases in severity.
 pub const MAX_FINDING_EXAMPLES: usize = 2 * MAX_FINDING_RULES;
+
+/// Targets and rules in a replicated finding: as many as an analyst reads, and few enough for a
+/// million findings.
+pub const REPLICATED_INDICATORS: usize = 16;

@@ -69,6 +69,7 @@ macro_rules! mutants {
 
 mutants! {
     LeaseNeverLapses Loud Virtual "an owner ignores the expiry of its lease",
+    DetachedNodeResponds Medium InProcess "a node that is cut off from the quorum still responds",
     FenceLetsAllThrough Loud Virtual "a receiver accepts a lower epoch",
     NewOwnerDoesNotWait Loud Virtual "a new owner starts while the previous one may still act",
     AssignmentKeepsEpoch Loud Virtual "an ownership change does not increment the epoch",

@@ -1,10 +1,12 @@
 //! The single write path, which applies all changes of a batch in one transaction.
 
 use crate::limits::MAX_FINDINGS;
-use crate::tables::{checkpoints, counts, entities, examples, exceptions, findings, hours, ledger};
+use crate::tables::{
+    checkpoints, counts, entities, examples, exceptions, filings, findings, hours, ledger,
+};
 use crate::{EntityState, LedgerEntry, Result, SegmentCount};
 use domain::exception::{ExceptionId, SuppressionCounts};
-use domain::{Example, Finding, FindingId, HourCounts};
+use domain::{Example, Filings, Finding, FindingId, HourCounts};
 use redb::WriteTransaction;
 use std::collections::BTreeMap;
 
@@ -24,7 +26,11 @@ pub struct Commit {
     /// Examples by finding and index, which must be below
     /// [`MAX_FINDING_EXAMPLES`](domain::limits::MAX_FINDING_EXAMPLES).
     pub examples: Vec<(FindingId, u32, Example)>,
-    /// Findings to delete with their counts and examples, before the others are written.
+    /// Filings, which are merged into the stored ones.
+    pub filings: Filings,
+    /// Filings to delete, of findings that were replicated from other nodes.
+    pub remove_filings: Vec<FindingId>,
+    /// Findings to delete with everything that belongs to them, before the others are written.
     pub remove_findings: Vec<FindingId>,
     /// Entity state entries, which replace older ones.
     pub entities: Vec<EntityState>,
@@ -67,6 +73,10 @@ pub(crate) fn apply(txn: &WriteTransaction, commit: &Commit) -> Result<CommitOut
     if !commit.suppressed.is_empty() {
         exceptions::add_suppressed(txn, &commit.suppressed)?;
     }
+    if !(commit.filings.is_empty() && commit.remove_filings.is_empty()) {
+        filings::remove(txn, &commit.remove_filings)?;
+        filings::write(txn, &commit.filings)?;
+    }
     let mut outcome = CommitOutcome::default();
     if !commit.ledger.is_empty() {
         outcome.stale_ledger = ledger::write(txn, &commit.ledger)?;
@@ -93,6 +103,7 @@ fn remove_findings(txn: &WriteTransaction, ids: &[FindingId]) -> Result<()> {
         findings::remove(txn, ids)?;
         counts::remove(txn, ids)?;
         examples::remove(txn, ids)?;
+        filings::remove(txn, ids)?;
     }
     Ok(())
 }

@@ -10,7 +10,7 @@ use cluster::transport::Transport;
 use cluster::{BoxFuture, rpc};
 use coordination::control_log::{Client, Command, CommandReply, CommandRequest, Rejection};
 use host::entropy::random;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::fmt::Debug;
 use std::path::Path;
 use std::sync::Arc;
@@ -93,35 +93,6 @@ impl ClusterClient {
             Some(name) => member(&status, name)?.address.clone(),
         };
         Ok(NodeClient { transport: Arc::clone(&self.transport), address })
-    }
-
-    /// Returns the addresses to send logs to, starting with `to` (a node name or address), and the
-    /// names of all nodes by ID.
-    pub async fn ingest_addresses(
-        &self,
-        to: Option<&str>,
-    ) -> Result<(Vec<String>, BTreeMap<u64, String>), Error> {
-        let address = to.filter(|to| to.contains(':'));
-        let (contacted, status) = match (self.first_reachable().await, address) {
-            // The given address may be the only reachable node.
-            (Err(Error::Unreachable(_)), Some(to)) => {
-                Self::new(Arc::clone(&self.transport), vec![to.to_owned()])
-                    .first_reachable()
-                    .await?
-            }
-            (result, _) => result?,
-        };
-        let first = match (to, address) {
-            (_, Some(address)) => address.to_owned(),
-            (Some(name), None) => member(&status, name)?.address.clone(),
-            (None, None) => contacted,
-        };
-        let names = status.members.iter().map(|(id, m)| (*id, m.name.clone())).collect();
-        let mut nodes = vec![first];
-        nodes.extend(status.members.into_values().map(|m| m.address));
-        let mut seen = BTreeSet::new();
-        nodes.retain(|node| seen.insert(node.clone()));
-        Ok((nodes, names))
     }
 
     /// Runs `request` concurrently against all members known to the first reachable node.

@@ -9,6 +9,7 @@ use detection::calibration::Budget;
 use host::timezone::Timezone;
 use ingest::{nats, syslog};
 use serde::{Deserialize, Serialize};
+use std::num::NonZeroU64;
 use std::path::PathBuf;
 use std::time::Duration;
 use telemetry::export;
@@ -89,6 +90,8 @@ pub struct LogsConfig {
     /// The time zone of timestamps that have none; UTC by default.
     #[serde(default)]
     pub timezone: Timezone,
+    /// The site of the logs. By default, the site of this node's region.
+    pub site: Option<String>,
 }
 
 /// The `[detection]` section.
@@ -107,6 +110,9 @@ pub struct DetectionConfig {
     pub shards: usize,
     /// The random seed for training. Defaults to 0.
     pub seed: u64,
+    /// The events per second that the node can analyze, by which sites are balanced. By default it
+    /// is measured.
+    pub capacity: Option<NonZeroU64>,
 }
 
 impl Default for DetectionConfig {
@@ -118,6 +124,7 @@ impl Default for DetectionConfig {
             output: None,
             shards: 0,
             seed: 0,
+            capacity: None,
         }
     }
 }

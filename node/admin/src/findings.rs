@@ -11,10 +11,11 @@ use coordination::findings::{SourceCount, TriageState};
 use datapath::message::{DataRequest, DataResponse, decode_response, encode};
 use detection::calibration::Budget;
 use detection::incidents::group;
-use detection::tally::HostNames;
 use domain::entity::Entity;
 use domain::findings::Indicators;
-use domain::{Classification, Example, Finding, FindingId, Incident, Label, Severity, Text};
+use domain::{
+    Classification, Example, Filings, Finding, FindingId, Incident, Label, Severity, Text,
+};
 use futures_util::future::join_all;
 use host::clock::wall;
 use pipeline::explanation::{ExplainOptions, ExplainedVerdict, explain};
@@ -30,9 +31,6 @@ use tokio::time::timeout;
 
 /// The number of an incident's findings whose examples are loaded, most severe first.
 const MAX_DETAILED_FINDINGS: usize = 32;
-
-/// The number of findings considered for incidents and labels, most severe first.
-pub const MAX_GROUPED_FINDINGS: usize = 10_000;
 
 /// The page size that ID ranges are sized for.
 const RANGE_PAGE_SIZE: u32 = 1_000;
@@ -85,8 +83,11 @@ impl FindingSource {
     /// Returns all findings, in no particular order. A large set is fetched in ID ranges, because a
     /// node scans the whole range for each page.
     pub async fn list_all(&self) -> Result<Vec<ReplicatedFinding>, Error> {
-        let first =
-            self.list(FindingQuery { limit: RANGE_PAGE_SIZE, ..FindingQuery::default() }).await?;
+        self.list_in_ranges(FindingQuery::default()).await
+    }
+
+    async fn list_in_ranges(&self, query: FindingQuery) -> Result<Vec<ReplicatedFinding>, Error> {
+        let first = self.list(FindingQuery { limit: RANGE_PAGE_SIZE, ..query.clone() }).await?;
         if first.matching <= first.records.len() as u64 {
             return Ok(first.records);
         }
@@ -97,7 +98,7 @@ impl FindingSource {
             let width = u128::BITS - bits;
             let from = range << width;
             let ids = (FindingId(from), FindingId(from + ((1 << width) - 1)));
-            let query = FindingQuery { ids, limit: u32::MAX, ..FindingQuery::default() };
+            let query = FindingQuery { ids, limit: u32::MAX, ..query.clone() };
             all.extend(self.list(query).await?.records);
         }
         Ok(all)
@@ -123,13 +124,31 @@ impl FindingSource {
         Ok(stored.unwrap_or_else(|| record.to_finding()))
     }
 
-    /// Groups open findings into incidents, most severe first. Also returns the number of least
-    /// severe findings that were omitted.
-    pub async fn incidents(&self) -> Result<(Vec<Incident>, u64), Error> {
-        let limit = MAX_GROUPED_FINDINGS as u32;
-        let open = self.list(FindingQuery { open: true, limit, ..FindingQuery::default() }).await?;
-        let omitted = open.matching.saturating_sub(open.records.len() as u64);
-        Ok((incidents(open.records.iter()), omitted))
+    /// Returns the filings of all findings.
+    pub async fn filings(&self) -> Result<Filings, Error> {
+        let node = match self {
+            Self::Local(store) => return Ok(store.view()?.filings()?),
+            Self::Cluster(_, node) => node,
+        };
+        let mut all = Filings::new();
+        loop {
+            let after = all.last_key_value().map(|(id, _)| *id);
+            match node.data_request(&DataRequest::Filings { after }).await {
+                Ok(DataResponse::Filings(page)) if page.is_empty() => return Ok(all),
+                Ok(DataResponse::Filings(page)) => all.extend(page),
+                Ok(other) => return unexpected(&other),
+                // An older release has none, and a node that is starting has not loaded them.
+                Err(Error::Declined(_)) => return Ok(all),
+                Err(error) => return Err(error),
+            }
+        }
+    }
+
+    /// Groups all open findings into incidents, most severe first.
+    pub async fn incidents(&self) -> Result<Vec<Incident>, Error> {
+        let open =
+            self.list_in_ranges(FindingQuery { open: true, ..FindingQuery::default() }).await?;
+        Ok(incidents(open.iter(), &self.filings().await?))
     }
 
     /// Returns the incident that contains an open finding, with its stored examples.
@@ -137,7 +156,7 @@ impl FindingSource {
         &self,
         id: FindingId,
     ) -> Result<Option<(Incident, Vec<Example>)>, Error> {
-        let (all, _) = self.incidents().await?;
+        let all = self.incidents().await?;
         let Some(mut incident) = all.into_iter().find(|one| one.findings.contains(&id)) else {
             return Ok(None);
         };
@@ -285,13 +304,19 @@ impl FindingSource {
 }
 
 /// Groups open findings into incidents, excluding false positives.
-pub fn incidents<'a>(open: impl Iterator<Item = &'a ReplicatedFinding>) -> Vec<Incident> {
-    group_incidents(open.filter(|r| label_of(r) != Some(Classification::FalsePositive)))
+pub fn incidents<'a>(
+    open: impl Iterator<Item = &'a ReplicatedFinding>,
+    filings: &Filings,
+) -> Vec<Incident> {
+    group_incidents(open.filter(|r| label_of(r) != Some(Classification::FalsePositive)), filings)
 }
 
-pub fn group_incidents<'a>(records: impl Iterator<Item = &'a ReplicatedFinding>) -> Vec<Incident> {
+pub fn group_incidents<'a>(
+    records: impl Iterator<Item = &'a ReplicatedFinding>,
+    filings: &Filings,
+) -> Vec<Incident> {
     let findings: Vec<_> = records.map(ReplicatedFinding::to_finding).collect();
-    group(&findings, &HostNames::default())
+    group(&findings, filings)
 }
 
 /// The result of a triage update.

@@ -35,6 +35,7 @@ mod playbooks;
 mod regions;
 pub mod renewal;
 mod responses;
+mod sites;
 mod sources;
 mod status;
 mod survey;
@@ -45,19 +46,18 @@ pub use self::learning::RetrainingUpdate;
 pub use access::{IssuedToken, NumberedAuditEntry, find_token, issue_token, region_set};
 pub use bundles::{BundleStep, Rollouts};
 pub use client::{ClusterClient, NodeClient, NodeResults, operator};
+pub use coordination::control_log::sites::{FailoverRegions, IDENTITY_SITE};
 pub use documents::Documents;
 pub use error::Error;
 pub use exceptions::{
     DEFAULT_EXCEPTION_DAYS, EXPECTED_REASON, ExceptionPreview, ExceptionStatus, now,
 };
-pub use findings::{
-    FindingSource, MAX_GROUPED_FINDINGS, TriageResult, assignee, group_incidents, incidents,
-    label_of,
-};
+pub use findings::{FindingSource, TriageResult, assignee, group_incidents, incidents, label_of};
 pub use members::{DenyList, MembershipChange, MembershipPlan};
 pub use placement::WorkloadStatus;
 pub use playbooks::PublishedPlaybook;
 pub use regions::{MoveOutcome, MovePlan, NodeInRegion, RegionStatus, RegionsStatus};
+pub use sites::{IngestRoute, NewSite, NodeLoad, SiteStatus, SitesStatus};
 pub use sources::SourceProgress;
 pub use status::MemberStatus;
 pub use survey::{ClusterSurvey, MemberSummary, NodeReport};

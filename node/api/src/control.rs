@@ -54,6 +54,11 @@ impl ControlLogHandle {
         (status.serving && is_member, status.durable && is_member && is_connected)
     }
 
+    /// Returns whether the node's region is cut off from the quorum and continues on its own.
+    pub fn is_detached(&self) -> bool {
+        matches!(self, Self::Cluster(reader) if reader.is_detached())
+    }
+
     /// Returns the age in milliseconds of the oldest last heartbeat among the members, or `None` if
     /// some member has never been reached.
     pub fn staleness(&self) -> Option<u64> {

@@ -88,7 +88,7 @@ pub async fn metrics(api: SharedState) -> Result<Json<DashboardMetrics>, Problem
     let day = |measure| sum(measure, now + 1 - HOURS_PER_DAY..now + 1);
     let open = FindingQuery { open: true, limit: TOP_COUNT as u32, ..FindingQuery::default() };
     let open = api.findings.list(open).await?;
-    let (incidents, _) = api.findings.incidents().await?;
+    let incidents = api.findings.incidents().await?;
     let mut by_severity = BTreeMap::new();
     for incident in &incidents {
         *by_severity.entry(severity_name(incident.severity)).or_default() += 1;

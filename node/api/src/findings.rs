@@ -394,8 +394,7 @@ pub struct IncidentPage {
 ///
 /// Returns open findings grouped into incidents, with recommended next steps, as printed by
 /// `watchfire findings incidents --output json`. The `X-Total-Count` header holds the total across
-/// all pages. Only the 10,000 most severe findings are grouped; `X-Findings-Omitted` counts the
-/// rest.
+/// all pages. All open findings are grouped, so `X-Findings-Omitted` is always 0.
 #[utoipa::path(
     get,
     path = "/api/v1/incidents",
@@ -408,9 +407,9 @@ pub async fn incidents(
     api: SharedState,
     Query(IncidentPage { limit, offset }): Query<IncidentPage>,
 ) -> Result<impl IntoResponse, Problem> {
-    let (all, omitted) = api.findings.incidents().await?;
+    let all = api.findings.incidents().await?;
     let page =
         all.iter().skip(offset.unwrap_or(0) as usize).take(limit.unwrap_or(u32::MAX) as usize);
-    let counts = [("x-total-count", all.len() as u64), ("x-findings-omitted", omitted)];
+    let counts = [("x-total-count", all.len() as u64), ("x-findings-omitted", 0)];
     Ok((AppendHeaders(counts), Json(page.map(incident_json).collect::<Vec<Value>>())))
 }

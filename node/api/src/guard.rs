@@ -13,7 +13,7 @@ use super::shippers::normalize_authorization;
 use super::{ApiState, notify, responses, tokens};
 use axum::body::{Body, Bytes};
 use axum::extract::{MatchedPath, Request, State};
-use axum::http::header::{ALLOW, AUTHORIZATION, COOKIE, HOST, HeaderMap, ORIGIN};
+use axum::http::header::{ALLOW, AUTHORIZATION, COOKIE, HOST, HeaderMap, HeaderValue, ORIGIN};
 use axum::http::request::Parts;
 use axum::http::{Method, StatusCode};
 use axum::middleware::Next;
@@ -125,7 +125,7 @@ pub async fn authorize(
     // Logs are not audited, and their routes read the body themselves under other limits.
     if is_ingest {
         guard.state.check_region_scope(&caller, permission, request.uri().path(), &[])?;
-        return Ok(next.run(request).await);
+        return Ok(guard.mark_detached(next.run(request).await));
     }
     let upload_permissions = [Resource::Bundles, Resource::Playbooks].map(Permission::Write);
     let max_bytes =
@@ -139,7 +139,7 @@ pub async fn authorize(
         if let Some(age) = guard.state.control.staleness() {
             response.headers_mut().insert("x-staleness-ms", age.into());
         }
-        return Ok(response);
+        return Ok(guard.mark_detached(response));
     }
     // Spawn the write so that it runs to completion even if the client disconnects.
     let change = async move { guard.run_write(&caller, parts, body, next).await };
@@ -160,6 +160,14 @@ pub(super) fn require_permission(
 }
 
 impl Guard {
+    /// Adds `x-detached` if the response reflects only this region.
+    fn mark_detached(&self, mut response: Response) -> Response {
+        if self.state.control.is_detached() {
+            response.headers_mut().insert("x-detached", HeaderValue::from_static("true"));
+        }
+        response
+    }
+
     fn method_not_allowed(&self, path: Option<&str>) -> Response {
         let methods = self.requirements.keys().filter(|(p, _)| Some(&**p) == path).map(|(_, m)| *m);
         let allow = methods.collect::<Vec<_>>().join(", ");

@@ -30,6 +30,8 @@ pub struct Health {
     serving: bool,
     /// Whether a quorum of voters is available to make writes durable.
     durable: bool,
+    /// Whether the node's region is cut off from the quorum and analyzes its logs on its own.
+    detached: bool,
     /// Only for an authenticated caller.
     #[serde(flatten)]
     details: Option<HealthDetails>,
@@ -40,7 +42,7 @@ impl ApiState {
     fn unready_reason(&self, details: &HealthDetails) -> Option<&'static str> {
         match self.control.health() {
             (false, _) => Some("the node is not serving"),
-            (_, false) => Some("no quorum is available"),
+            (_, false) if !self.control.is_detached() => Some("no quorum is available"),
             _ => (!details.can_analyze()).then_some("a required actor is not up"),
         }
     }
@@ -48,8 +50,8 @@ impl ApiState {
 
 /// Check the node's health
 ///
-/// Without credentials, only `status`, `serving` and `durable` are returned. A caller who may read
-/// also gets the state of each model, circuit breaker and dependency.
+/// Without credentials, only `status`, `serving`, `durable` and `detached` are returned. A caller
+/// who may read also gets the state of each model, circuit breaker and dependency.
 #[utoipa::path(
     get,
     path = "/api/v1/health",
@@ -62,14 +64,15 @@ impl ApiState {
 )]
 pub async fn health(api: SharedState, headers: HeaderMap) -> (StatusCode, Json<Health>) {
     let ((serving, durable), details) = (api.control.health(), api.monitor.health());
+    let detached = api.control.is_detached();
     let status = match api.unready_reason(&details) {
         Some(_) => "unavailable",
-        None if details.is_degraded() => "degraded",
+        None if detached || details.is_degraded() => "degraded",
         None => "ok",
     };
     let details = api.can_read(&headers).then_some(details);
     let code = if serving { StatusCode::OK } else { StatusCode::SERVICE_UNAVAILABLE };
-    (code, Json(Health { status, serving, durable, details }))
+    (code, Json(Health { status, serving, durable, detached, details }))
 }
 
 /// Check that the process is alive
@@ -90,8 +93,9 @@ pub async fn liveness() -> &'static str {
 
 /// Check that the node is ready for logs
 ///
-/// For a readiness probe or a load balancer. The node must be a member, reach a quorum, and have
-/// the actors that analysis needs. A failing model or dependency does not make it unready.
+/// For a readiness probe or a load balancer. The node must be a member, reach a quorum or be
+/// detached with its region, and have the actors that analysis needs. A failing model or dependency
+/// does not make it unready.
 #[utoipa::path(
     get,
     path = "/readyz",

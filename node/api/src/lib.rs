@@ -52,6 +52,7 @@ mod server;
 mod sessions;
 mod shippers;
 mod signatures;
+mod sites;
 mod socket;
 mod tokens;
 mod trends;

@@ -8,7 +8,6 @@ use axum::extract::Query;
 use cluster::replication::ReplicatedFinding;
 use datapath::message::Durability;
 use detection::incidents::group;
-use detection::tally::HostNames;
 use domain::FindingClass;
 use domain::entity::Entity;
 use ingest::gateway::PushOutcome;
@@ -31,6 +30,10 @@ pub struct IngestQuery {
     #[serde(rename = "timezone")]
     #[param(rename = "timezone")]
     _timezone: Option<String>,
+    /// The site of the records. By default, that of the API key or else of the node's region.
+    #[serde(rename = "site")]
+    #[param(rename = "site")]
+    _site: Option<String>,
 }
 
 /// The result of ingesting records.
@@ -142,11 +145,13 @@ impl ApiState {
         let mut records = cluster.findings_since(&outcome.start).await?;
         records.retain(filter);
         let findings: Vec<_> = records.iter().map(ReplicatedFinding::to_finding).collect();
+        let filings =
+            if findings.is_empty() { Default::default() } else { self.findings.filings().await? };
         Ok(Json(DetectionResponse {
             events: outcome.counts.events,
             rejected: outcome.counts.quarantined,
             findings: records.iter().map(FindingView::from).collect(),
-            incidents: group(&findings, &HostNames::default()).iter().map(incident_json).collect(),
+            incidents: group(&findings, &filings).iter().map(incident_json).collect(),
         }))
     }
 }

@@ -84,10 +84,10 @@ pub async fn end_order(api: SharedState, Path(name): Path<String>) -> Result<Jso
 #[schema(as = Owner)]
 pub struct MoveWorkloadRequest {
     /// The name of the target node.
-    node: String,
+    pub node: String,
     /// Dry run: describe the move without applying it.
     #[serde(default)]
-    plan: bool,
+    pub plan: bool,
 }
 
 /// Move a workload to a node

@@ -116,6 +116,8 @@ pub struct CreateKeyRequest {
     /// The regions in which the key may make changes. Empty means all.
     #[serde(default)]
     regions: Vec<String>,
+    /// The site of all logs that are sent with the key. By default, that of the node's region.
+    site: Option<String>,
 }
 
 const fn default_days() -> u16 {
@@ -311,6 +313,14 @@ pub async fn make_key(
     let issued = issue_token(TokenKind::Key, &request.name, request.role, &caller.name, seconds)
         .limited_to(&request.regions);
     api.control.propose(issued.command).await?;
+    if let Some(site) = request.site {
+        let bind = Command::BindKey { key: issued.id, site: site.into() };
+        if let Err(problem) = api.control.propose(bind).await {
+            // If this fails too, the key is harmless: its secret is never shown.
+            let _ = api.control.propose(Command::EndPass(issued.id)).await;
+            return Err(problem);
+        }
+    }
     let (id, until) = (issued.id.to_string(), time(issued.until));
     Ok((StatusCode::CREATED, Json(CreateKeyResponse { key: issued.secret, id, until })))
 }

@@ -65,6 +65,11 @@ fn affected_regions(log: &ControlLog, path: &str, body: &[u8]) -> Option<Vec<Tex
             let to: Value = serde_json::from_slice(body).ok()?;
             vec![home, region_of(to["node"].as_str()?)?]
         }
+        ["sites", name, "owner"] => {
+            let home = log.workloads().all().get(&log.sites().find(name)?.0)?.home.clone();
+            let to: Value = serde_json::from_slice(body).ok()?;
+            vec![home, region_of(to["node"].as_str()?)?]
+        }
         // A simulated cluster belongs to no region.
         ["experiments", ..] => Vec::new(),
         _ => return None,
@@ -100,8 +105,13 @@ mod tests {
     #[test]
     fn scoped_role_writes_only_own_regions_and_unscoped_resources() {
         let (log, regions) = (log(), ["eu".into()].into());
-        let ann =
-            AuthenticatedCaller { name: "ann".into(), role: Role::Admin, kind: None, regions };
+        let ann = AuthenticatedCaller {
+            name: "ann".into(),
+            role: Role::Admin,
+            kind: None,
+            regions,
+            site: None,
+        };
         for (resource, path, node, expected) in [
             (Resource::Regions, "regions/eu/order", "", true),
             (Resource::Regions, "regions/us/order", "", false),

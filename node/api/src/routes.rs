@@ -3,7 +3,7 @@
 use super::{
     ApiState, actor_commands, audit, bundles, compat, dashboard, documents, events, exceptions,
     experiments, explanations, findings, health, learning, logs, members, metrics, model_switch,
-    nodes, notify, openid, people, responses, sessions, shippers, socket, trends,
+    nodes, notify, openid, people, responses, sessions, shippers, sites, socket, trends,
 };
 use std::sync::Arc;
 use utoipa_axum::router::OpenApiRouter;
@@ -79,6 +79,7 @@ pub fn api_routes(in_cluster: bool, has_experiments: bool) -> OpenApiRouter<Arc<
         .routes(routes!(notify::test_target))
         .routes(routes!(notify::messages))
         .routes(routes!(nodes::forecasts))
+        .merge(site_routes())
         .merge(actor_routes())
         .merge(learning_and_response_routes())
 }
@@ -88,6 +89,13 @@ fn health_routes() -> OpenApiRouter<Arc<ApiState>> {
         .routes(routes!(health::health))
         .routes(routes!(health::liveness))
         .routes(routes!(health::readiness))
+}
+
+fn site_routes() -> OpenApiRouter<Arc<ApiState>> {
+    OpenApiRouter::new()
+        .routes(routes!(sites::sites, sites::add_site))
+        .routes(routes!(sites::update_site, sites::remove_site))
+        .routes(routes!(sites::move_site))
 }
 
 fn actor_routes() -> OpenApiRouter<Arc<ApiState>> {

@@ -131,7 +131,7 @@ impl Issuer {
             return Err(Problem::forbidden(detail));
         };
         let regions = region_set(&group.regions);
-        Ok(AuthenticatedCaller { name, role: group.role, kind: None, regions })
+        Ok(AuthenticatedCaller { name, role: group.role, kind: None, regions, site: None })
     }
 
     /// Returns the local user name: a display name plus a hash of the issuer and subject. The

@@ -3,6 +3,7 @@
 use super::ApiState;
 use super::limits::BODY_TIMEOUT;
 use super::problem::Problem;
+use admin::IDENTITY_SITE;
 use axum::body::Body;
 use axum::extract::{FromRequest, Request};
 use axum::http::StatusCode;
@@ -10,6 +11,7 @@ use axum::http::header::{CONTENT_ENCODING, CONTENT_LENGTH, HeaderMap};
 use axum::http::request::Parts;
 use coordination::control_log::access::AuthenticatedCaller;
 use datapath::message::Durability;
+use domain::Text;
 use flate2::read::MultiGzDecoder;
 use futures_util::StreamExt as _;
 use host::timezone::Timezone;
@@ -78,12 +80,35 @@ pub struct Upload {
     /// The sender's name in metrics and warnings.
     pub source: String,
     uploads: Arc<Uploads>,
+    site: Option<Text>,
     timezone: Timezone,
     budget: Option<[OwnedSemaphorePermit; 2]>,
 }
 
 fn source_name(caller: &AuthenticatedCaller) -> String {
     format!("http:{}", caller.name)
+}
+
+impl ApiState {
+    /// Returns the site of an upload: that of the key, or else the one in the query.
+    fn select_site(
+        &self,
+        caller: &AuthenticatedCaller,
+        parts: &Parts,
+    ) -> Result<Option<Text>, Problem> {
+        let mut query = form_urlencoded::parse(parts.uri.query().unwrap_or_default().as_bytes());
+        let Some((_, name)) = query.find(|(name, _)| name == "site") else {
+            return Ok(caller.site.clone());
+        };
+        if let Some(own) = caller.site.as_ref().filter(|own| **own != *name) {
+            return Err(Problem::forbidden(format!("this key sends only to site {own}")));
+        }
+        let exists = self.control.read(|log| log.sites().find(&name).is_some())?;
+        if !exists || name == IDENTITY_SITE {
+            return Err(Problem::invalid(format!("no site named {name:?} accepts logs")));
+        }
+        Ok(Some(name.as_ref().into()))
+    }
 }
 
 impl FromRequest<Arc<ApiState>> for Upload {
@@ -102,8 +127,10 @@ impl FromRequest<Arc<ApiState>> for Upload {
             source: source_name(caller),
             uploads: Arc::clone(uploads),
             timezone: uploads.timezones.get(&*caller.name).cloned().unwrap_or_default(),
+            site: None,
             budget: None,
         };
+        upload.site = api.select_site(caller, &parts).map_err(|problem| upload.refuse(problem))?;
         upload.read(&parts, body).await.map_err(|problem| upload.refuse(problem))?;
         Ok(upload)
     }
@@ -126,7 +153,13 @@ impl Upload {
         on_rejection: OnRejection<'_>,
     ) -> Result<PushOutcome, Problem> {
         let Self { records, source, timezone, .. } = self;
-        let request = gateway::PushRequest { source, records, timezone, durability };
+        let request = gateway::PushRequest {
+            source,
+            site: self.site.as_deref(),
+            records,
+            timezone,
+            durability,
+        };
         let outcome = match &self.key {
             Some(key) => self.gateway().submit_once(request, key, on_rejection).await,
             None => self.gateway().submit(request, on_rejection).await,

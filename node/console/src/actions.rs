@@ -134,6 +134,7 @@ pub async fn handle_form(
         "triage" => plan_triage(api, &caller, form).await,
         "order" => plan_region_order(form, form.get("order")),
         "end-order" => plan_region_order(form, None),
+        "site" => plan_site(form),
         "bundle" => plan_bundle_stage(form),
         "act" => plan_actor_command(form),
         "experiment" | "stop-experiment" | "replay" => plan_experiment(action, form),
@@ -275,6 +276,36 @@ fn plan_remove_exception(form: &Form) -> ActionPlan {
     let id = url_encode(form.get("id").ok_or("select an exception")?);
     ApiCall::new("DELETE", format!("/api/v1/exceptions/{id}"), Value::Null)
         .confirmed_by("Exception removed")
+}
+
+fn plan_site(form: &Form) -> ActionPlan {
+    let non_empty = |name| form.get(name).map(str::trim).filter(|text| !text.is_empty());
+    let name = non_empty("name").ok_or("a site name is required")?;
+    let (path, failover) = (format!("/api/v1/sites/{}", url_encode(name)), non_empty("failover"));
+    let networks: Option<Vec<_>> =
+        non_empty("networks").map(|it| it.split(',').map(str::trim).collect());
+    let (call, verb) = match form.get("act") {
+        Some("add") => {
+            let (home, parent, networks) =
+                (non_empty("home"), non_empty("parent"), networks.unwrap_or_default());
+            let body = json!({
+                "name": name, "home": home, "failover": failover,
+                "parent": parent, "networks": networks,
+            });
+            (ApiCall::new("POST", "/api/v1/sites", body), "added")
+        }
+        Some("set") => (
+            ApiCall::new("PATCH", path, json!({ "failover": failover, "networks": networks })),
+            "saved",
+        ),
+        Some("move") => (
+            ApiCall::new("PUT", format!("{path}/owner"), json!({ "node": form.get("node") })),
+            "moved",
+        ),
+        Some("remove") => (ApiCall::new("DELETE", path, Value::Null), "removed"),
+        _ => return Err("select an action".into()),
+    };
+    call.confirmed_by(format!("Site {name} {verb}"))
 }
 
 fn plan_channel(form: &Form) -> ActionPlan {

@@ -86,8 +86,9 @@ fn head(snapshot: &ClusterSurvey) -> Markup {
                 @if !silent.is_empty() { b { (list(&silent)) } " cannot be reached. " }
                 @for (name, order) in orders { "Region " b { (name) } " is " (state(order)) ". " }
                 @if silent.is_empty() && not_serving.is_empty() {
-                    "Every workload is running on a node."
+                    "Every workload is running on a node. "
                 }
+                a href="/sites" { "Sites and load" }
             }
         } }
     }

@@ -3,7 +3,7 @@
 
 use crate::Console;
 use admin::actor_admin::message::{HealthView, NodeActors};
-use admin::{ClusterSurvey, Error, NodeResults, Rollouts};
+use admin::{ClusterSurvey, Error, NodeResults, Rollouts, SitesStatus};
 use datapath::forecast_client::ForecastResponse as Forecasts;
 use domain::lock;
 use report::forecasting::OutlookQuery;
@@ -94,6 +94,7 @@ impl<T> PollCache<T> {
 #[derive(Default)]
 pub struct ClusterCache {
     survey: PollCache<ClusterSurvey>,
+    sites: PollCache<SitesStatus>,
     actors: PollCache<Vec<NodeActors>>,
     health: PollCache<NodeResults<HealthView>>,
     rollouts: PollCache<Rollouts>,
@@ -104,6 +105,11 @@ impl Console {
     pub(super) async fn survey(&self) -> Cached<ClusterSurvey> {
         let Some(cluster) = self.findings().cluster() else { return Cached::default() };
         self.sources.survey.get(self, FAST_POLL_INTERVAL, cluster.survey()).await
+    }
+
+    pub(super) async fn sites(&self) -> Cached<SitesStatus> {
+        let Some(cluster) = self.findings().cluster() else { return Cached::default() };
+        self.sources.sites.get(self, FAST_POLL_INTERVAL, cluster.sites()).await
     }
 
     /// Returns the actors of all nodes, with their reported state.

@@ -6,9 +6,10 @@
 //! grow with the number of findings.
 
 use crate::Console;
-use admin::{Error, MAX_GROUPED_FINDINGS, assignee, incidents, label_of};
+use admin::{Error, assignee, incidents, label_of};
 use cluster::replication::{FindingRank, ReplicatedFinding};
 use coordination::findings::TriageStatus;
+use domain::Filings;
 use domain::{Classification, FindingId, Incident, Severity, Text, Timestamp, lock};
 use std::collections::{BTreeMap, HashMap};
 use std::sync::{Arc, Mutex};
@@ -21,6 +22,9 @@ const SORT_BUDGET_DIVISOR: u32 = 30;
 /// The interval between full reloads. Closed findings eventually expire without a change
 /// notification.
 const RELOAD_INTERVAL: Duration = Duration::from_secs(600);
+
+/// The interval between fetches of the filings, which send no change notifications.
+const FILINGS_INTERVAL: Duration = Duration::from_secs(2);
 
 /// The cache is dropped after going unused for this long.
 const IDLE_TIMEOUT: Duration = Duration::from_secs(900);
@@ -81,19 +85,16 @@ pub struct FindingSnapshot {
     row_index: HashMap<FindingId, usize>,
     /// The open incidents, most severe first.
     pub incidents: Vec<Incident>,
-    /// The number of open findings beyond the limit for incident grouping.
-    pub ungrouped: usize,
+    pub filings: Arc<Filings>,
     /// The total number of findings, open and closed.
     pub total: usize,
 }
 
 impl FindingSnapshot {
-    fn new(mut records: Vec<Arc<ReplicatedFinding>>) -> Self {
+    fn new(mut records: Vec<Arc<ReplicatedFinding>>, filings: Arc<Filings>) -> Self {
         records.sort_by_cached_key(|record| FindingRank::from_record(record));
         let is_open = |r: &&Arc<ReplicatedFinding>| r.status() != TriageStatus::Closed;
-        let open = records.iter().filter(is_open).count();
-        let incidents =
-            incidents(records.iter().filter(is_open).take(MAX_GROUPED_FINDINGS).map(|r| &**r));
+        let incidents = incidents(records.iter().filter(is_open).map(|r| &**r), &filings);
         let (mut rows, mut row_by_key) = (Vec::<FindingRow>::new(), HashMap::new());
         for record in &records {
             let key = (&record.entity, record.class, record.status() == TriageStatus::Closed);
@@ -106,13 +107,7 @@ impl FindingSnapshot {
         let row_index = rows.iter().enumerate();
         let row_index =
             row_index.flat_map(|(n, row)| row.records().map(move |record| (record.id, n)));
-        Self {
-            row_index: row_index.collect(),
-            incidents,
-            ungrouped: open.saturating_sub(MAX_GROUPED_FINDINGS),
-            total: records.len(),
-            rows,
-        }
+        Self { row_index: row_index.collect(), incidents, filings, total: records.len(), rows }
     }
 
     pub fn row(&self, id: FindingId) -> Option<&FindingRow> {
@@ -138,6 +133,8 @@ struct SortState {
     snapshot: Arc<FindingSnapshot>,
     version: Option<u64>,
     loaded: Option<(Duration, u64)>,
+    /// The latest filings, and the time at which they are due to be fetched again.
+    filings: (Arc<Filings>, Duration),
     sorted_at: Duration,
     sort_time: Duration,
 }
@@ -197,9 +194,20 @@ impl Console {
             state.all = Some(all);
             (last.loaded, last.version) = (Some((now, changes)), None);
         }
+        if now >= last.filings.1 {
+            // After an error, the previous filings still group almost all findings correctly.
+            let filings = self.findings().filings().await.ok();
+            if let Some(filings) = filings.filter(|filings| *filings != *last.filings.0) {
+                last.filings.0 = Arc::new(filings);
+            }
+            let cost = self.now().saturating_sub(now);
+            last.filings.1 = now + FILINGS_INTERVAL.max(cost * SORT_BUDGET_DIVISOR);
+        }
         let version = *cache.version.borrow();
         let is_too_soon = now.saturating_sub(last.sorted_at) < last.sort_time * SORT_BUDGET_DIVISOR;
-        if last.version == Some(version) || (is_too_soon && last.version.is_some()) {
+        let has_filings = Arc::ptr_eq(&last.filings.0, &last.snapshot.filings);
+        if (last.version == Some(version) && has_filings) || (is_too_soon && last.version.is_some())
+        {
             return Ok(Arc::clone(&last.snapshot));
         }
         let records: Vec<Arc<ReplicatedFinding>> = {
@@ -207,9 +215,10 @@ impl Console {
             state.pending.clear();
             state.all.iter().flat_map(|all| all.values().cloned()).collect()
         };
-        let start = self.now();
+        let (start, filings) = (self.now(), Arc::clone(&last.filings.0));
         // Sorting 100,000 findings is too slow for an async worker.
-        let sorted = tokio::task::spawn_blocking(move || FindingSnapshot::new(records)).await;
+        let sorted =
+            tokio::task::spawn_blocking(move || FindingSnapshot::new(records, filings)).await;
         let sorted = Arc::new(sorted.unwrap_or_default());
         (last.snapshot, last.version) = (Arc::clone(&sorted), Some(version));
         (last.sorted_at, last.sort_time) = (self.now(), self.now().saturating_sub(start));

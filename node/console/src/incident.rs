@@ -84,7 +84,7 @@ fn incident_of(snapshot: &FindingSnapshot, record: &ReplicatedFinding) -> Option
         return Some(incident.clone());
     }
     let same = snapshot.rows.iter().filter(|row| row.first().entity == record.entity);
-    let incidents = group_incidents(same.flat_map(|row| row.records()));
+    let incidents = group_incidents(same.flat_map(|row| row.records()), &snapshot.filings);
     incidents.iter().find(contains_finding).cloned()
 }
 

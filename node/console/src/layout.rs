@@ -180,6 +180,7 @@ pub(super) fn page(
                         title={ (caller.name) ", " (caller.role) } { (icon("user", "")) }
                 }
                 (connection_lost_banner(&others))
+                (detached_banner(api))
                 (main(content))
                 (toast(api, caller, uri))
                 (shortcuts_dialog(items))
@@ -222,6 +223,16 @@ fn toast(api: &Console, caller: &AuthenticatedCaller, uri: &Uri) -> Markup {
                     }
                 }
             }
+        }
+    }
+}
+
+pub(super) fn detached_banner(api: &Console) -> Markup {
+    html! {
+        div.lost #detached hidden[!api.control.is_detached()] role="status" {
+            (icon("warn", ""))
+            p { b { "This region is detached." } " It shows only its own new findings. Responses \
+                and changes wait until it reaches the other regions." }
         }
     }
 }

@@ -39,6 +39,7 @@ mod responses;
 mod routes;
 mod search;
 mod sign_in;
+mod sites;
 mod summary;
 mod throughput;
 mod widgets;

@@ -1,6 +1,7 @@
 //! Live page updates. Each tab has its own event stream, and all tabs that show the same page share
 //! one rendering.
 
+use super::layout;
 use super::{Console, PageContent, PageRequest, overview, pages};
 use axum::Extension;
 use axum::extract::{Query, State};
@@ -54,10 +55,12 @@ impl LivePages {
     }
 }
 
-fn collect_fragments(indicators: Markup, content: PageContent) -> Fragments {
+fn collect_fragments(api: &Console, indicators: Markup, content: PageContent) -> Fragments {
     let title = maud::html! { title #title { (content.title) " · Watchfire" } };
-    let all =
-        [title, indicators, content.head].into_iter().chain(content.left).chain(content.right);
+    let all = [title, indicators, layout::detached_banner(api), content.head]
+        .into_iter()
+        .chain(content.left)
+        .chain(content.right);
     Arc::new(all.map(Markup::into_string).collect())
 }
 
@@ -70,7 +73,7 @@ async fn render_loop(api: Weak<Console>, live_page: Weak<LivePage>, request: Pag
             changes.mark_unchanged();
             let (indicators, content) =
                 tokio::join!(overview::status_indicators(&api), pages::render(&api, &request));
-            let new = collect_fragments(indicators, content);
+            let new = collect_fragments(&api, indicators, content);
             live_page.0.send_if_modified(|fragments| {
                 let differs = *fragments != new;
                 *fragments = new;

@@ -245,10 +245,6 @@ fn table(
             }
         }
         (pagination("/", from, PAGE_SIZE, count))
-        @if snapshot.ungrouped > 0 {
-            p.none { (plural(snapshot.ungrouped as u64, "finding", "findings"))
-                " of lower severity not grouped into incidents." }
-        }
     }
 }
 

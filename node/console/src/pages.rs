@@ -2,7 +2,8 @@
 
 use super::{
     Console, PageContent, PageRequest, account, actors, audit, chaos, cluster, exceptions,
-    findings, forecast, incident, models, notify, overview, playbooks, responses, search, summary,
+    findings, forecast, incident, models, notify, overview, playbooks, responses, search, sites,
+    summary,
 };
 use ::cluster::BoxFuture;
 
@@ -33,6 +34,7 @@ pub const PAGES: &[Page] = &[
     page!("/notify", "/threats", notify::page),
     page!("/actors", "/actors", actors::page),
     page!("/cluster", "/cluster", cluster::page),
+    page!("/sites", "/cluster", sites::page),
     page!("/models", "/models", models::page),
     page!("/responses", "/responses", responses::page),
     page!("/playbooks", "/responses", playbooks::page),

@@ -57,7 +57,11 @@ pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
     let current = PeriodFindings::between(&snapshot, periods_ago(1.0), now.plus_secs(1.0));
     let previous = PeriodFindings::between(&snapshot, periods_ago(2.0), periods_ago(1.0));
     let head = head(days, periods_ago(1.0), now, &current, &previous);
-    let panels = vec![kinds(&current, &previous), incidents(&current, now), sources(&current)];
+    let panels = vec![
+        kinds(&current, &previous),
+        incidents(&current, &snapshot.filings, now),
+        sources(&current),
+    ];
     PageContent::single_column("Summary", head, panels)
 }
 
@@ -123,9 +127,10 @@ fn kinds(current: &PeriodFindings<'_>, previous: &PeriodFindings<'_>) -> Markup 
     }
 }
 
-fn incidents(current: &PeriodFindings<'_>, now: Timestamp) -> Markup {
+fn incidents(current: &PeriodFindings<'_>, filings: &domain::Filings, now: Timestamp) -> Markup {
     let is_false = |r: &&&ReplicatedFinding| label_of(r) == Some(Classification::FalsePositive);
-    let all = group_incidents(current.0.iter().filter(|record| !is_false(record)).copied());
+    let all =
+        group_incidents(current.0.iter().filter(|record| !is_false(record)).copied(), filings);
     let by_id: BTreeMap<_, _> = current.0.iter().map(|record| (record.id, *record)).collect();
     html! {
         section.panel #worst aria-labelledby="worst-title" {

@@ -1,4 +1,4 @@
-//! Fetches checkpoints from the region's peers on takeover: the new owner need not be a replica.
+//! Fetches checkpoints from peers on takeover: the new owner need not be a replica.
 
 use super::checkpoints::{CheckpointStore, CheckpointVersion};
 use super::lane::call;
@@ -7,21 +7,25 @@ use super::message::{DataRequest, DataResponse};
 use actors::losses::Loss;
 use cluster::topology::{ClusterView, Peer};
 use cluster::transport::Transport;
-use std::collections::BTreeMap;
+use coordination::control_log::sites::default_site;
+use coordination::spread::WORKLOADS;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use tokio::task::JoinSet;
 
-/// Fetches the checkpoints of `workloads` for which a peer in the region has a newer version. If a
-/// fetch fails, the older local state is used.
+/// Fetches the checkpoints of `workloads` for which a peer has a newer version. If a fetch fails,
+/// the older local state is used.
 pub async fn fetch(
     transport: &Arc<Transport>,
     view: &Arc<dyn ClusterView>,
     checkpoints: &Arc<CheckpointStore>,
-    workloads: &BTreeMap<u32, u64>,
+    workloads: &BTreeSet<u32>,
 ) -> Result<(), store::Error> {
     let region = view.region();
+    // A site's newest state is wherever its last owner was.
+    let is_site = workloads.last() >= Some(&WORKLOADS);
     let mut tasks = JoinSet::new();
-    for peer in view.peers().into_iter().filter(|p| p.region == region) {
+    for peer in view.live_peers().into_iter().filter(|p| is_site || p.region == region) {
         let transport = Arc::clone(transport);
         tasks.spawn(async move {
             let request = DataRequest::CheckpointVersions;
@@ -33,18 +37,25 @@ pub async fn fetch(
     let mut newest: BTreeMap<u32, (CheckpointVersion, Peer)> = BTreeMap::new();
     while let Some(response) = tasks.join_next().await {
         let Ok((peer, Ok(DataResponse::CheckpointVersions(versions)))) = response else { continue };
-        for (workload, version) in versions.into_iter().filter(|(w, _)| workloads.contains_key(w)) {
+        for (workload, version) in versions.into_iter().filter(|(w, _)| workloads.contains(w)) {
             let known = newest.get(&workload).map(|(version, _)| *version);
             let known = known.or_else(|| own.get(&workload).copied()).unwrap_or_default();
-            if version > known {
+            let is_nearer =
+                version == known && peer.region == region && newest.contains_key(&workload);
+            if version > known || is_nearer {
                 newest.insert(workload, (version, peer.clone()));
             }
         }
     }
     for (workload, (_, peer)) in newest {
+        // A site that returns home needs only the changes since its last complete checkpoint.
+        let since = own.get(&workload).copied().filter(|it| workload >= WORKLOADS && it.1 > 0);
         let mut after = None;
         loop {
-            let request = DataRequest::Fetch { workload, after };
+            let request = match since {
+                Some(since) => DataRequest::FetchChanges { workload, after, since },
+                None => DataRequest::Fetch { workload, after },
+            };
             let response = call(transport, &peer, &request, REPLICATION_TIMEOUT).await;
             let Ok(DataResponse::Part(part)) = response else {
                 checkpoints.losses.record(Loss::EntityCheckpointIncomplete, 1);
@@ -64,4 +75,23 @@ pub async fn fetch(
         }
     }
     Ok(())
+}
+
+/// Gives the region's default site, if it is among `workloads` and has never had an owner, the
+/// state that the region accumulated while events were routed by entity.
+pub async fn adopt_entity_state(
+    transport: &Arc<Transport>,
+    view: &Arc<dyn ClusterView>,
+    checkpoints: &Arc<CheckpointStore>,
+    workloads: &BTreeSet<u32>,
+) -> Result<(), store::Error> {
+    let site = view.site_routes(default_site(&view.region())).first().map(|site| site.workload);
+    let is_new =
+        |site: &u32| workloads.contains(site) && !checkpoints.versions().contains_key(site);
+    let Some(site) = site.filter(is_new) else { return Ok(()) };
+    fetch(transport, view, checkpoints, &(0..WORKLOADS).collect()).await?;
+    checkpoints.run_blocking(move |store| store.adopt_shared(site)).await.unwrap_or_else(|error| {
+        tracing::error!(%error, site, "cannot adopt the entity state of earlier releases");
+        Ok(())
+    })
 }

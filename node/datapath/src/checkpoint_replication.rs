@@ -14,9 +14,10 @@ use actors::service::Service;
 use actors::supervise::Fatal;
 use cluster::topology::{ClusterView, Peer};
 use cluster::transport::Transport;
+use coordination::spread::WORKLOADS;
 use detection::features::state::{GROUPS, StateEntry};
-use domain::EntityId;
 use domain::entropy::mix64;
+use domain::{EntityId, SiteId};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
@@ -109,6 +110,7 @@ impl CheckpointReplicator {
         let mut confirmed: BTreeMap<u32, Duration> = BTreeMap::new();
         while let Some((delta, replies)) = queue.next(&self.writer).await {
             let (at, owned) = (delta.at, delta.owned.clone());
+            self.discard_removed_sites().await?;
             // A write that has started completes even if this task is cancelled.
             let latest = self.persist(owned, self.by_workload(delta, replies)).await?;
             let is_owned = |workload: u32| latest.iter().any(|local| local.workload == workload);
@@ -126,6 +128,21 @@ impl CheckpointReplicator {
         Ok(())
     }
 
+    async fn discard_removed_sites(&self) -> Result<(), store::Error> {
+        for (&site, _) in self.checkpoints.versions().range(WORKLOADS..) {
+            // Until the log is loaded, no workload exists.
+            if self.view.has_sites() && self.view.regions_of(site).is_none() {
+                self.checkpoints
+                    .run_blocking(move |store| store.discard(site))
+                    .await
+                    .unwrap_or(Ok(()))?;
+            }
+        }
+        Ok(())
+    }
+
+    /// Assigns each entry to its site. State from routing by entity goes to the workloads of the
+    /// entities that changed it.
     fn by_workload(
         &self,
         delta: StateDelta,
@@ -145,16 +162,22 @@ impl CheckpointReplicator {
         let mut all: BTreeMap<u32, Vec<EntityState>> = BTreeMap::new();
         let mut add = |workload: u32, piece: StateEntry| {
             let Some(epoch) = delta.owned.get(&workload).copied() else { return };
-            let StateEntry { kind, key, owner, bytes } = piece;
+            let StateEntry { kind, key, owner, bytes, .. } = piece;
             let state = EntityState { workload, kind, key, epoch, sequence: 0, owner, bytes };
             all.entry(workload).or_default().push(state);
         };
         for piece in replies.into_iter().flatten() {
-            if let Some(workload) = shard_workloads[EntityId(piece.owner).shard(shards)] {
+            if piece.site != SiteId::default() {
+                add(piece.site.0.into(), piece);
+            } else if let Some(workload) = shard_workloads[EntityId(piece.owner).shard(shards)] {
                 add(workload, piece);
             }
         }
         for piece in delta.cross_shard {
+            if piece.site != SiteId::default() {
+                add(piece.site.0.into(), piece);
+                continue;
+            }
             let groups = (0..GROUPS).filter(|group| piece.owner & 1 << group != 0);
             let workloads: BTreeSet<u32> =
                 groups.flat_map(|g| &group_workloads[g]).copied().collect();
@@ -191,7 +214,7 @@ impl CheckpointReplicator {
         if let Some((home, failover)) = self.view.regions_of(workload) {
             regions.extend([home, failover]);
         }
-        let mut peers = self.view.peers();
+        let mut peers = self.view.live_peers();
         peers.sort_by_key(|p| mix64(p.node ^ mix64(u64::from(workload))));
         let in_region = |region: String| {
             peers.iter().filter(move |p| p.region == region).take(REPLICAS_PER_REGION)

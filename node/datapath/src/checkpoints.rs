@@ -8,10 +8,13 @@
 //!
 //! Nothing is fsynced before the next verdict commit, because a loss costs only freshness.
 
-use super::limits::{MAX_PART_STATE_BYTES, MAX_STATES_PER_COMMIT, MAX_STATES_PER_WORKLOAD};
+use super::limits::{
+    MAX_PART_STATE_BYTES, MAX_STATES_PER_COMMIT, MAX_STATES_PER_SITE, MAX_STATES_PER_WORKLOAD,
+};
 use super::message::CheckpointPart;
 use actors::losses::{Loss, Losses};
 use actors::ports::ThreadMode;
+use coordination::spread::WORKLOADS;
 use domain::lock;
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
@@ -29,31 +32,30 @@ pub struct CheckpointStore {
     threads: ThreadMode,
     /// Counts entity history that is evicted or does not arrive.
     pub losses: Losses,
-    workloads: Mutex<BTreeMap<u32, WorkloadState>>,
+    /// Locked only briefly, because async tasks read it.
+    versions: Mutex<BTreeMap<u32, CheckpointVersion>>,
+    /// The entries written since each workload was last pruned. Its lock serializes the writers.
+    written: Mutex<BTreeMap<u32, usize>>,
 }
 
-#[derive(Clone, Copy, Default)]
-struct WorkloadState {
-    version: CheckpointVersion,
-    /// Entries written since the workload was last pruned.
-    written: usize,
+const fn max_states(workload: u32) -> usize {
+    if workload < WORKLOADS { MAX_STATES_PER_WORKLOAD } else { MAX_STATES_PER_SITE }
 }
 
 impl CheckpointStore {
     pub fn open(store: Arc<Store>, threads: ThreadMode, losses: Losses) -> Result<Self, Error> {
-        let mut workloads = BTreeMap::new();
+        let mut versions = BTreeMap::new();
         let view = store.view()?;
         for name in view.checkpoint_names(KEY_PREFIX)? {
             let workload = name.strip_prefix(KEY_PREFIX).and_then(|n| n.parse().ok());
             let bytes = view.checkpoint(&name)?.and_then(|b| <[u8; 16]>::try_from(b).ok());
             if let (Some(workload), Some(bytes)) = (workload, bytes) {
                 let packed = u128::from_le_bytes(bytes);
-                let version = ((packed >> 64) as u64, packed as u64);
-                let state = WorkloadState { version, written: MAX_STATES_PER_WORKLOAD };
-                workloads.insert(workload, state);
+                versions.insert(workload, ((packed >> 64) as u64, packed as u64));
             }
         }
-        Ok(Self { store, threads, losses, workloads: Mutex::new(workloads) })
+        let written = Mutex::new(versions.keys().map(|it| (*it, max_states(*it))).collect());
+        Ok(Self { store, threads, losses, versions: Mutex::new(versions), written })
     }
 
     /// Runs `work` on the blocking thread pool.
@@ -66,20 +68,33 @@ impl CheckpointStore {
     }
 
     pub fn versions(&self) -> BTreeMap<u32, CheckpointVersion> {
-        lock(&self.workloads).iter().map(|(workload, state)| (*workload, state.version)).collect()
+        lock(&self.versions).clone()
+    }
+
+    fn version(&self, workload: u32) -> CheckpointVersion {
+        lock(&self.versions).get(&workload).copied().unwrap_or_default()
     }
 
     /// Returns one page of a workload's state, starting after the entry with this kind and key.
+    /// It omits the entries of checkpoints up to `since`.
     pub fn read_part(
         &self,
         workload: u32,
-        after: Option<(u8, u64)>,
+        mut after: Option<(u8, u64)>,
+        since: Option<CheckpointVersion>,
     ) -> Result<CheckpointPart, Error> {
         // Read the version first, so that the state is at least as new.
-        let (epoch, sequence) =
-            lock(&self.workloads).get(&workload).copied().unwrap_or_default().version;
-        let view = self.store.view()?;
-        let (states, last) = view.entities(workload, after, MAX_PART_STATE_BYTES)?;
+        let ((epoch, sequence), view) = (self.version(workload), self.store.view()?);
+        let (mut states, mut room, mut last) = (Vec::new(), MAX_PART_STATE_BYTES, false);
+        while !last && room > MAX_PART_STATE_BYTES / 2 {
+            let page;
+            (page, last) = view.entities(workload, after, room)?;
+            after = page.last().map(|state| (state.kind, state.key));
+            for state in page.into_iter().filter(|state| Some(state.stamp()) > since) {
+                room = room.saturating_sub(size_of::<EntityState>() + state.bytes.len());
+                states.push(state);
+            }
+        }
         Ok(CheckpointPart { workload, epoch, after: 0, sequence, last, states })
     }
 
@@ -95,11 +110,9 @@ impl CheckpointStore {
         since: Option<u64>,
     ) -> Result<Vec<EntityState>, Error> {
         {
-            let mut all = lock(&self.workloads);
-            let current = all.entry(workload).or_default();
-            if current.version.0 < epoch {
-                current.version = (epoch, 1);
-                self.commit(workload, current.version, Vec::new())?;
+            let _writing = lock(&self.written);
+            if self.version(workload).0 < epoch {
+                self.commit(workload, (epoch, 1), Vec::new())?;
             }
         }
         let mut states = Vec::new();
@@ -112,6 +125,33 @@ impl CheckpointStore {
         Ok(states)
     }
 
+    /// Moves the state of the shared workloads to a site. Their epochs are older than any of its
+    /// own.
+    pub fn adopt_shared(&self, site: u32) -> Result<(), Error> {
+        for workload in self.versions().into_keys().filter(|workload| *workload < WORKLOADS) {
+            let mut states = self.changes_after(workload, 0, 0)?;
+            states.iter_mut().for_each(|state| state.workload = site);
+            for chunk in states.chunks(MAX_STATES_PER_COMMIT) {
+                self.store.commit(&Commit { entities: chunk.to_vec(), ..Commit::default() })?;
+            }
+            self.discard(workload)?;
+        }
+        Ok(())
+    }
+
+    /// Deletes the state of a workload that no longer has events.
+    pub fn discard(&self, workload: u32) -> Result<(), Error> {
+        let (mut written, mut remove_entities) = (lock(&self.written), Vec::new());
+        self.store
+            .view()?
+            .for_each_entity(workload, |s| remove_entities.push((workload, s.kind, s.key)))?;
+        let remove_checkpoints = vec![format!("{KEY_PREFIX}{workload}")];
+        self.store.commit(&Commit { remove_entities, remove_checkpoints, ..Commit::default() })?;
+        written.remove(&workload);
+        lock(&self.versions).remove(&workload);
+        Ok(())
+    }
+
     /// Stores changes to an owned workload as its next checkpoint, unless the epoch has changed.
     pub fn append(
         &self,
@@ -119,45 +159,42 @@ impl CheckpointStore {
         epoch: u64,
         states: &mut [EntityState],
     ) -> Result<Option<CheckpointVersion>, Error> {
-        let mut all = lock(&self.workloads);
-        let Some(current) = all.get_mut(&workload).filter(|k| k.version.0 == epoch) else {
-            return Ok(None);
-        };
-        if states.is_empty() {
-            return Ok(Some(current.version));
+        let (mut written, current) = (lock(&self.written), self.version(workload));
+        if current.0 != epoch || states.is_empty() {
+            return Ok((current.0 == epoch).then_some(current));
         }
-        let version = (epoch, current.version.1 + 1);
+        let version = (epoch, current.1 + 1);
         for state in states.iter_mut() {
             (state.epoch, state.sequence) = version;
         }
-        self.write(workload, current, version, states)?;
+        self.write(workload, written.entry(workload).or_default(), version, states)?;
         Ok(Some(version))
     }
 
     /// Advances the sequence number to that of a replica in the same epoch. A replica can be ahead
     /// if this node lost unsynced checkpoints.
     pub fn advance_to(&self, workload: u32, remote: CheckpointVersion) {
-        if let Some(current) = lock(&self.workloads).get_mut(&workload)
-            && current.version.0 == remote.0
+        if let Some(current) = lock(&self.versions).get_mut(&workload)
+            && current.0 == remote.0
         {
-            current.version.1 = current.version.1.max(remote.1);
+            current.1 = current.1.max(remote.1);
         }
     }
 
     /// Applies part of another node's checkpoint, unless it leaves a gap or its epoch is stale.
     /// Returns the resulting version. Fails if the store fails or an entry exceeds its size limit.
     pub fn apply_remote(&self, part: &CheckpointPart) -> Result<CheckpointVersion, Error> {
-        let mut all = lock(&self.workloads);
-        let current = all.entry(part.workload).or_default();
-        let (epoch, sequence) = current.version;
+        let mut written = lock(&self.written);
+        let (epoch, sequence) = self.version(part.workload);
         let follows = part.epoch == epoch && part.after <= sequence;
         let begins = part.epoch > epoch && part.after == 0;
         if follows || begins {
             let before = if follows { sequence } else { 0 };
             let reached = if part.last { part.sequence.max(before) } else { before };
-            self.write(part.workload, current, (part.epoch, reached), &part.states)?;
+            let written = written.entry(part.workload).or_default();
+            self.write(part.workload, written, (part.epoch, reached), &part.states)?;
         }
-        Ok(current.version)
+        Ok(self.version(part.workload))
     }
 
     /// Returns the entries changed after checkpoint `after` of `epoch`, or all if `after` is 0.
@@ -179,7 +216,7 @@ impl CheckpointStore {
     fn write(
         &self,
         workload: u32,
-        current: &mut WorkloadState,
+        written: &mut usize,
         version: CheckpointVersion,
         states: &[EntityState],
     ) -> Result<(), Error> {
@@ -189,17 +226,15 @@ impl CheckpointStore {
         let mut parts = states.chunks(MAX_STATES_PER_COMMIT).peekable();
         while let Some(part) = parts.next() {
             let reached = if parts.peek().is_some() { (version.0, 0) } else { version };
-            let reached = reached.max(current.version);
+            let reached = reached.max(self.version(workload));
             self.commit(workload, reached, part.iter().filter(in_workload).cloned().collect())?;
-            current.version = reached;
         }
-        if states.is_empty() && current.version != version {
+        if states.is_empty() && self.version(workload) < version {
             self.commit(workload, version, Vec::new())?;
         }
-        current.version = current.version.max(version);
-        current.written += states.len();
-        if current.written > MAX_STATES_PER_WORKLOAD / 4 {
-            current.written = 0;
+        *written += states.len();
+        if *written > max_states(workload) / 4 {
+            *written = 0;
             self.prune(workload)?;
         }
         Ok(())
@@ -213,14 +248,18 @@ impl CheckpointStore {
     ) -> Result<(), Error> {
         let packed = u128::from(version.0) << 64 | u128::from(version.1);
         let checkpoints = vec![(format!("{KEY_PREFIX}{workload}"), packed.to_le_bytes().to_vec())];
-        self.store.commit(&Commit { checkpoints, entities, ..Commit::default() }).map(drop)
+        self.store.commit(&Commit { checkpoints, entities, ..Commit::default() })?;
+        let mut versions = lock(&self.versions);
+        let current = versions.entry(workload).or_default();
+        *current = version.max(*current);
+        Ok(())
     }
 
     /// Evicts the least recently changed entries above the limit.
     fn prune(&self, workload: u32) -> Result<(), Error> {
         let mut all = Vec::new();
         self.store.view()?.for_each_entity(workload, |s| all.push((s.stamp(), s.kind, s.key)))?;
-        let excess = all.len().saturating_sub(MAX_STATES_PER_WORKLOAD);
+        let excess = all.len().saturating_sub(max_states(workload));
         if excess == 0 {
             return Ok(());
         }

@@ -10,7 +10,9 @@ pub use buffer::{LogBuffer, SendProgress};
 
 use crate::lane::call_encoded;
 use crate::limits::{MAX_CONCURRENT_APPENDS, RETRY_DELAY};
-use crate::message::{self, AppendOutcome, DataRequest, DataResponse, Durability, encode};
+use crate::message::{
+    self, AnalyzedRange, AppendOutcome, DataRequest, DataResponse, Durability, SiteChoice, encode,
+};
 use cluster::transport::Transport;
 use domain::limits::LATE_SECONDS;
 use domain::{Text, Timestamp};
@@ -19,7 +21,8 @@ use host::ReadError;
 use host::clock::{Clock as _, SystemClock};
 use host::read::CHUNK_BYTES;
 use parsers::DecoderOptions;
-use std::pin::Pin;
+use std::collections::BTreeMap;
+use std::pin::{Pin, pin};
 use std::time::Duration;
 use tokio::time::{Sleep, sleep};
 
@@ -67,6 +70,8 @@ pub struct IngestClient<'a> {
     transport: &'a Transport,
     /// The node addresses. The first is used until it fails.
     nodes: Vec<String>,
+    /// Without one, each node directs the records to the site of its region.
+    site: Option<SiteChoice>,
     durability: Durability,
     timeout: Duration,
     /// Expires when no log has made progress for too long.
@@ -85,7 +90,46 @@ impl<'a> IngestClient<'a> {
         timeout: Duration,
     ) -> Self {
         let reason = "no node has responded yet".into();
-        Self { transport, nodes, durability, timeout, deadline: None, reason, fallback: (0, 0) }
+        let (site, deadline) = (None, None);
+        Self { transport, nodes, site, durability, timeout, deadline, reason, fallback: (0, 0) }
+    }
+
+    /// Sets the nodes to send to, and the site. Only a cluster that supports sites accepts one.
+    pub fn set_destination(&mut self, nodes: Vec<String>, site: Option<SiteChoice>) {
+        // Keep the order, so that a node that has just failed is not tried first again.
+        if nodes.len() != self.nodes.len() || nodes.iter().any(|it| !self.nodes.contains(it)) {
+            self.nodes = nodes;
+        }
+        self.site = site;
+    }
+
+    /// Returns to the first of `nodes`, if the client has failed over to another.
+    pub fn reset_order(&mut self, nodes: &[String]) {
+        self.nodes.sort_by_key(|node| nodes.iter().position(|it| it == node));
+    }
+
+    /// Records that a range of a log has been analyzed as a [sorted](crate::sorted) stream.
+    pub async fn mark_analyzed(&mut self, range: AnalyzedRange) -> Result<(), Error> {
+        let body = encode(&DataRequest::MarkAnalyzed { durability: self.durability, range }, &[])?;
+        let timeout = self.timeout;
+        let mut deadline = pin!(sleep(timeout));
+        loop {
+            let reason = match self.call(body.clone()).await {
+                Ok(DataResponse::Analyzed) => return Ok(()),
+                Ok(DataResponse::Retry(reason)) => reason,
+                Ok(DataResponse::Refused(reason)) => return Err(Error::Refused(reason)),
+                Ok(other) => return Err(Error::Refused(format!("unexpected response: {other:?}"))),
+                Err(reason) => {
+                    self.nodes.rotate_left(1);
+                    reason
+                }
+            };
+            tokio::select! {
+                biased;
+                () = &mut deadline => return Err(Error::TimedOut { timeout, reason }),
+                () = sleep(RETRY_DELAY) => {}
+            }
+        }
     }
 
     /// Sends the earliest pending records of all logs. No log gets far ahead of the others, so a
@@ -119,6 +163,7 @@ impl<'a> IngestClient<'a> {
                     outcome.refused.push((index, reason));
                     continue;
                 }
+                AppendResult::Delayed(reason) => reason,
                 AppendResult::Failed(reason) => {
                     failed = true;
                     reason
@@ -147,14 +192,23 @@ impl<'a> IngestClient<'a> {
         logs: &mut [&mut LogBuffer],
     ) -> Result<Vec<(usize, AppendResult)>, Error> {
         let now = SystemClock::start().wall();
+        if let Some(site) = &mut self.site {
+            let repeating = logs.iter().filter(|log| log.is_repeating());
+            site.sorted_until =
+                repeating.map(|it| (it.source.as_str().into(), it.sorted_until)).collect();
+            let lengths = multi_source::earliest(logs, site.is_replay);
+            return self.submit_in_order(logs, lengths, now).await;
+        }
         self.fallback.0 = self.fallback.0.saturating_sub(1);
+        let lengths = multi_source::earliest(logs, false);
         if self.fallback.0 == 0
-            && let Some((indices, body)) = multi_source::request(logs, self.durability, now)
+            && lengths.len() > 1
+            && let Some(body) = multi_source::request(logs, &lengths, self.durability, now)
         {
             if let Ok(DataResponse::MultiAppend(all)) = self.call(body).await {
                 self.fallback = (0, 0);
                 let results = all.into_iter().map(|it| AppendResult::Appended(it.into()));
-                return Ok(indices.into_iter().zip(results).collect());
+                return Ok(lengths.into_keys().zip(results).collect());
             }
             let rounds = (2 * self.fallback.1).clamp(2, MAX_FALLBACK_ROUNDS);
             self.fallback = (rounds, rounds);
@@ -162,6 +216,62 @@ impl<'a> IngestClient<'a> {
         let this = &*self;
         let send = |(index, body)| async move { (index, this.append(body).await) };
         Ok(join_all(self.requests(logs, now)?.into_iter().map(send)).await)
+    }
+
+    /// Sends one request, so that the site analyzes the batches in the order in which `detect`
+    /// would. It holds these `lengths` of the logs or, if they do not fit, only the earliest batch.
+    async fn submit_in_order(
+        &self,
+        logs: &mut [&mut LogBuffer],
+        lengths: BTreeMap<usize, usize>,
+        now: Timestamp,
+    ) -> Result<Vec<(usize, AppendResult)>, Error> {
+        let ready = (0..logs.len()).filter(|index| logs[*index].is_ready());
+        let Some(first) = ready.min_by_key(|index| logs[*index].next_time()) else {
+            return Ok(Vec::new());
+        };
+        let alone =
+            logs[first].is_sorted().then(|| [(first, logs[first].first_batch_len())].into());
+        for lengths in [Some(lengths), alone].into_iter().flatten().filter(|it| !it.is_empty()) {
+            let Some(body) = multi_source::request(logs, &lengths, self.durability, now) else {
+                continue;
+            };
+            let (result, reason): (fn(String) -> AppendResult, _) = match self.call(body).await {
+                Ok(DataResponse::MultiAppend(all)) => {
+                    let results = all.into_iter().map(|it| AppendResult::Appended(it.into()));
+                    return Ok(lengths.into_keys().zip(results).collect());
+                }
+                Ok(DataResponse::Retry(reason)) => (AppendResult::Delayed, reason),
+                Err(reason) => (AppendResult::Failed, format!("{}: {reason}", self.address())),
+                Ok(_) => continue,
+            };
+            return Ok(lengths.into_keys().map(|index| (index, result(reason.clone()))).collect());
+        }
+        if logs[first].is_sorted() {
+            return Ok(vec![(first, AppendResult::Refused("cannot send a sorted batch".into()))]);
+        }
+        let others = (0..logs.len()).filter(|index| *index != first);
+        let until = others.filter_map(|index| logs[index].next_time()).min();
+        let body = self.append_request(logs[first], until, now)?;
+        Ok(vec![(first, self.append(body).await)])
+    }
+
+    /// Encodes the request for a log's next records up to the time `until`.
+    fn append_request(
+        &self,
+        log: &mut LogBuffer,
+        until: Option<Timestamp>,
+        now: Timestamp,
+    ) -> Result<Vec<u8>, Error> {
+        let request = DataRequest::Append {
+            source: Text::from(&*log.source),
+            durability: self.durability,
+            options: log.options(now),
+            at: log.sent.at.clone().map(Box::new),
+            // The request holds only complete records, all of which must be analyzed.
+            last: true,
+        };
+        Ok(encode(&request, log.next_chunk(until))?)
     }
 
     /// Builds the next request of each log that is due.
@@ -183,22 +293,24 @@ impl<'a> IngestClient<'a> {
             if start_times[index].zip(until).is_some_and(|(start, until)| start > until) {
                 continue;
             }
-            let request = DataRequest::Append {
-                source: Text::from(&*log.source),
-                durability: self.durability,
-                options: log.options(now),
-                at: log.sent.at.clone().map(Box::new),
-                // The request holds only complete records, all of which must be analyzed.
-                last: true,
-            };
-            requests.push((index, encode(&request, log.next_chunk(until))?));
+            requests.push((index, self.append_request(log, until, now)?));
         }
         Ok(requests)
+    }
+
+    fn address(&self) -> &str {
+        self.nodes.first().map_or("", String::as_str)
     }
 
     async fn call(&self, body: Vec<u8>) -> Result<DataResponse, String> {
         let Some(address) = self.nodes.first() else {
             return Ok(DataResponse::Refused("no node address specified".into()));
+        };
+        let body = match &self.site {
+            Some(site) => {
+                encode(&DataRequest::ForSite(site.clone()), &body).map_err(|e| e.to_string())?
+            }
+            None => body,
         };
         call_encoded(self.transport, address, 0, body, RESPONSE_TIMEOUT).await
     }
@@ -207,10 +319,13 @@ impl<'a> IngestClient<'a> {
         let reason = match self.call(body).await {
             Ok(DataResponse::Appended(appended)) => return AppendResult::Appended(appended),
             Ok(DataResponse::Refused(reason)) => return AppendResult::Refused(reason),
+            Ok(DataResponse::Retry(reason)) if self.site.is_some() => {
+                return AppendResult::Delayed(reason);
+            }
             Ok(DataResponse::Retry(reason)) | Err(reason) => reason,
             Ok(other) => format!("unexpected response: {other:?}"),
         };
-        AppendResult::Failed(format!("{}: {reason}", self.nodes.first().map_or("", String::as_str)))
+        AppendResult::Failed(format!("{}: {reason}", self.address()))
     }
 }
 
@@ -218,6 +333,8 @@ enum AppendResult {
     Appended(Box<AppendOutcome>),
     /// A permanent failure.
     Refused(String),
+    /// The node is waiting for the site. Another node would do the same.
+    Delayed(String),
     /// A failure that can be retried, at this node or another.
     Failed(String),
 }
@@ -227,6 +344,8 @@ pub struct SingleLogSender<'a> {
     pub transport: &'a Transport,
     /// The node addresses. The first is used until it fails.
     pub nodes: Vec<String>,
+    /// Without one, each node directs the records to the site of its region.
+    pub site: Option<Text>,
     pub source: String,
     pub durability: Durability,
     pub options: DecoderOptions,
@@ -243,8 +362,9 @@ impl SingleLogSender<'_> {
         mut read: impl FnMut(&mut Vec<u8>) -> Result<usize, ReadError>,
         mut on_progress: impl FnMut(&SendProgress, Option<&str>),
     ) -> Result<(), Error> {
-        let Self { transport, nodes, source, durability, options, timeout } = self;
+        let Self { transport, nodes, site, source, durability, options, timeout } = self;
         let mut client = IngestClient::new(transport, nodes, durability, timeout);
+        client.site = site.map(SiteChoice::new);
         let mut log = LogBuffer::new(source, &options, sent.clone());
         let mut bytes = Vec::new();
         loop {

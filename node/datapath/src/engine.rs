@@ -3,14 +3,23 @@
 
 mod dedup;
 mod entity_state;
+mod load;
 mod sources;
+
+pub use load::NodeCapacity;
 
 use super::checkpoint_replication::StateDelta;
 use super::checkpoints::CheckpointStore;
+use super::identity::IdentitySite;
 use super::job::{Job, JobOrigin};
-use super::ledger::Ledger;
-use super::limits::{CLAIM_INTERVAL, MAX_JOBS_PER_COMMIT, MAX_QUEUED_JOBS, MAX_TRACKED_SOURCES};
-use super::message::{Durability, OwnerBatch, Share};
+use super::ledger::{Ledger, WHOLE_SOURCE, entity_slice};
+use super::limits::{
+    CLAIM_INTERVAL, LIVE_PRIORITY, LOAD_INTERVAL, MAX_JOBS_PER_COMMIT, MAX_QUEUED_JOBS,
+    MAX_TRACKED_SOURCES,
+};
+use super::merge::merge_by_time;
+use super::message::{Durability, OwnerBatch, Share, SiteTarget};
+use super::sorted;
 use super::verdict_writer::{CompletedJob, JOB_KEY, VerdictWriter};
 use actors::observe::Directory;
 use actors::ports::Clock;
@@ -21,19 +30,24 @@ use cluster::replication::Replication;
 use cluster::topology::ClusterView;
 use cluster::trace::TraceContext;
 use cluster::transport::Transport;
-use domain::{EventBatch, SourceId, SourceNames, Text};
+use domain::{EventBatch, SiteId, SourceId, SourceNames, Text};
+use entity_state::LoadedState;
+use load::LoadMeter;
 use pipeline::dispatcher::ShardDispatcher;
 use pipeline::supervision_tree::{ActorHandles, PipelineDeps};
 use sources::{SourceState, SourceTable};
-use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::sync::{mpsc, oneshot};
+use tokio::task::JoinSet;
 use tokio::time::{MissedTickBehavior, interval};
 
 /// A request to analyze events that this node owns.
 #[derive(Debug)]
 pub struct AnalyzeRequest {
+    /// The site of the events, or `None` if they were routed by entity.
+    pub target: Option<SiteTarget>,
     pub durability: Durability,
     /// The events, by source. Each share becomes one job.
     pub shares: Vec<Share>,
@@ -46,7 +60,7 @@ pub struct AnalyzeRequest {
 pub enum Admission {
     /// Analysis has started. Each receiver yields when its job is durable as requested, or fails.
     Accepted(Vec<oneshot::Receiver<Result<(), String>>>),
-    /// This node does not hold a lease for all of the entities. Nothing was done.
+    /// This node does not own all of the events, or is still loading their state. Nothing was done.
     NotOwner,
     Refused(String),
 }
@@ -59,6 +73,7 @@ pub struct Engine {
     pub clock: Arc<dyn Clock>,
 }
 
+#[derive(Clone)]
 pub struct EngineDeps {
     /// The engine registers source names in `sources`.
     pub pipeline: PipelineDeps,
@@ -70,6 +85,8 @@ pub struct EngineDeps {
     pub checkpoints: Arc<CheckpointStore>,
     pub checkpoint_interval: Duration,
     pub deltas: mpsc::Sender<StateDelta>,
+    pub identity: Arc<IdentitySite>,
+    pub capacity: NodeCapacity,
 }
 
 #[derive(Debug, thiserror::Error)]
@@ -94,12 +111,15 @@ impl Engine {
         let dispatch_loop = DispatchLoop {
             dispatcher: ShardDispatcher::new(shards, findings, models, rules, false, clock.clone()),
             names: deps.pipeline.sources.clone(),
+            load: LoadMeter::new(deps.capacity, clock.now()),
             deps,
             sources: SourceTable::new(MAX_TRACKED_SOURCES),
             jobs: 0,
+            live_until: Duration::ZERO,
             open: BTreeSet::new(),
             closed: 0,
-            claimed: BTreeMap::new(),
+            loading: JoinSet::new(),
+            requested: BTreeSet::new(),
             owned: BTreeMap::new(),
         };
         (Self { requests, directory: actors.directory.clone(), clock }, dispatch_loop.run(jobs))
@@ -110,7 +130,12 @@ impl Engine {
     }
 
     /// Submits events for analysis, waiting while the queue is full.
-    pub fn submit(&self, durability: Durability, shares: Vec<Share>) -> BoxFuture<'_, Admission> {
+    pub fn submit(
+        &self,
+        target: Option<SiteTarget>,
+        durability: Durability,
+        shares: Vec<Share>,
+    ) -> BoxFuture<'_, Admission> {
         Box::pin(async move {
             let gone = || Admission::Refused("this node is shutting down".into());
             let (reply, response) = oneshot::channel();
@@ -118,7 +143,7 @@ impl Engine {
                 JobOrigin { received_at: self.clock.now(), trace: TraceContext::current() };
             if self
                 .requests
-                .send(AnalyzeRequest { durability, shares, origin, reply })
+                .send(AnalyzeRequest { target, durability, shares, origin, reply })
                 .await
                 .is_err()
             {
@@ -129,26 +154,14 @@ impl Engine {
     }
 }
 
-/// The workload of each event, by batch.
-type Workloads = Vec<Vec<u32>>;
-
-/// Merges the batches of several sources by time, preserving the order within each source.
-fn merge_by_time(mut queues: Vec<VecDeque<EventBatch>>) -> impl Iterator<Item = EventBatch> {
-    let head =
-        |(index, queue): (usize, &VecDeque<EventBatch>)| Some((queue.front()?.merge_time(), index));
-    let mut heads: BTreeSet<_> = queues.iter().enumerate().filter_map(head).collect();
-    std::iter::from_fn(move || {
-        let (_, index) = heads.pop_first()?;
-        let batch = queues[index].pop_front();
-        heads.extend(head((index, &queues[index])));
-        batch
-    })
-}
+/// The ledger slice of each event, by batch.
+type Slices = Vec<Vec<u32>>;
 
 /// The timers of the dispatch loop. The first tick of each is immediate.
 enum Timer {
     Checkpoint,
     Claim,
+    Load,
 }
 
 struct DispatchLoop {
@@ -162,10 +175,15 @@ struct DispatchLoop {
     open: BTreeSet<Text>,
     /// The last job covered by a barrier.
     closed: u64,
-    /// The epoch of each owned workload whose state is loaded.
-    claimed: BTreeMap<u32, u64>,
-    /// The last epoch in which this process owned each workload.
+    /// The checkpoints that are being fetched and read, while other sites continue.
+    loading: JoinSet<Result<Vec<LoadedState>, Error>>,
+    /// The workloads in `loading`.
+    requested: BTreeSet<u32>,
+    /// The epoch of each workload for which this process has last loaded its state.
     owned: BTreeMap<u32, u64>,
+    load: LoadMeter,
+    /// The time until which live events take priority over waiting for models.
+    live_until: Duration,
 }
 
 impl DispatchLoop {
@@ -177,8 +195,8 @@ impl DispatchLoop {
             timer.set_missed_tick_behavior(MissedTickBehavior::Delay);
             timer
         };
-        let (mut claim, mut checkpoint) =
-            (every(CLAIM_INTERVAL), every(self.deps.checkpoint_interval));
+        let [mut claim, mut checkpoint, mut load] =
+            [CLAIM_INTERVAL, self.deps.checkpoint_interval, LOAD_INTERVAL].map(every);
         let mut recorded = self.deps.writer.subscribe();
         loop {
             let idle = *recorded.borrow_and_update() >= self.closed;
@@ -190,6 +208,7 @@ impl DispatchLoop {
                     biased;
                     _ = checkpoint.tick() => Timer::Checkpoint,
                     _ = claim.tick() => Timer::Claim,
+                    _ = load.tick() => Timer::Load,
                 }
             };
             tokio::select! {
@@ -200,8 +219,15 @@ impl DispatchLoop {
                 },
                 timer = next_timer => match timer {
                     Timer::Checkpoint => self.capture_changes().await?,
-                    Timer::Claim => self.claim().await?,
+                    Timer::Claim => self.claim(),
+                    Timer::Load => {
+                        let load = self.load.measure(self.deps.pipeline.clock.now());
+                        self.deps.view.report_load(load);
+                    }
                 },
+                Some(loaded) = self.loading.join_next() => {
+                    self.restore(loaded.map_err(|e| Error::Terminated(e.to_string()))??).await;
+                }
             }
         }
     }
@@ -214,89 +240,107 @@ impl DispatchLoop {
         }
     }
 
-    async fn handle_request(
-        &mut self,
-        AnalyzeRequest { durability, shares, origin, reply }: AnalyzeRequest,
-    ) -> Result<(), Error> {
+    async fn handle_request(&mut self, request: AnalyzeRequest) -> Result<(), Error> {
+        let AnalyzeRequest { target, durability, shares, origin, reply } = request;
         // The work proceeds even if the caller has gone away.
-        let Some(admitted) = self.admit(durability, &shares).await? else {
+        let Some(admitted) = self.admit(target, durability, &shares).await? else {
             let _gone = reply.send(Admission::NotOwner);
             return Ok(());
         };
+        let site = SiteId(target.map_or(0, |target| target.workload as u16));
         // No barrier may be sent from here until all events of these jobs are dispatched.
         let (mut pending, mut queues) = (Vec::new(), Vec::new());
-        for ((source, mut batches), (id, workloads)) in shares.into_iter().zip(admitted) {
+        for ((source, mut batches), (id, slices)) in shares.into_iter().zip(admitted) {
             let range =
                 batches.first().zip(batches.last()).map_or((0, 0), |(a, b)| (a.start, b.end));
-            let (copies, workloads) =
-                self.remove_duplicates((&source, range), durability, &mut batches, workloads)?;
+            let (copies, slices) =
+                self.remove_duplicates((&source, range), durability, &mut batches, slices)?;
             let (reply, done) = oneshot::channel();
             pending.push(done);
             if batches.is_empty() {
                 self.deps.writer.enqueue_empty(CompletedJob { copies, durability, reply }).await;
                 continue;
             }
-            let events = batches.iter().zip(workloads).map(|(batch, workloads)| {
-                let offsets = batch.events.iter().map(|event| event.position.offset);
-                workloads.into_iter().zip(offsets).collect()
-            });
+            let (events, slice) = (self.count_slices(&batches, slices), target.map(|it| it.slice));
+            if sorted::log_name(&source) != source {
+                batches.iter_mut().for_each(sorted::restore_offsets);
+            }
             self.jobs += 1;
             if let Some(known) = self.sources.get_mut(&source) {
                 known.job = self.jobs;
             }
             self.open.insert(source.clone());
-            let job = Job {
-                source,
-                id,
-                range,
-                events: events.collect(),
-                durability,
-                copies,
-                origin,
-                reply,
-            };
+            let job = Job { source, id, range, events, slice, durability, copies, origin, reply };
             self.deps.writer.register(self.jobs, job);
-            let batch = |batch: OwnerBatch| EventBatch { source: id, ..batch.into_batch() };
+            let batch = |mut batch: OwnerBatch| {
+                let global = std::mem::take(&mut batch.global);
+                (EventBatch { site, source: id, ..batch.into_batch() }, global)
+            };
             queues.push(batches.into_iter().map(batch).collect());
         }
         let _gone = reply.send(Admission::Accepted(pending));
-        for batch in merge_by_time(queues) {
-            self.dispatcher.dispatch(batch).await;
+        let (now, is_replay) =
+            (self.deps.pipeline.clock.now(), target.is_some_and(|it| it.is_replay));
+        if !is_replay {
+            self.live_until = now + LIVE_PRIORITY;
+        }
+        self.dispatcher.wait_for_models = now >= self.live_until;
+        for (batch, global) in merge_by_time(queues, |(batch, _)| batch.merge_time()) {
+            self.load.record(site, batch.events.len());
+            self.dispatcher.dispatch_with(batch, &global).await;
         }
         self.dispatcher.flush().await;
         Ok(())
     }
 
-    /// Waits for the preconditions of analyzing `shares`. Returns each source's ID and the
-    /// workloads of its events, or `None` unless this node holds leases for all of them.
+    /// Returns the slice in which findings count each event, and its offset.
+    fn count_slices(&self, batches: &[OwnerBatch], slices: Slices) -> Vec<Vec<(u32, u64)>> {
+        let shards = self.deps.view.shards();
+        let counted = |(event, slice): (&domain::Event, u32)| match slice {
+            WHOLE_SOURCE => (entity_slice(event, shards), event.position.offset),
+            _ => (slice, event.position.offset),
+        };
+        let batches = batches.iter().zip(slices);
+        batches
+            .map(|(batch, slices)| batch.events.iter().zip(slices).map(counted).collect())
+            .collect()
+    }
+
+    /// Waits for the preconditions of analyzing `shares`. Returns each source's ID and the slices
+    /// of its events, or `None` unless this node owns all of them and has their state.
     async fn admit(
         &mut self,
+        target: Option<SiteTarget>,
         durability: Durability,
         shares: &[Share],
-    ) -> Result<Option<Vec<(SourceId, Workloads)>>, Error> {
+    ) -> Result<Option<Vec<(SourceId, Slices)>>, Error> {
         let mut admitted = Vec::new();
         for (source, batches) in shares {
             if self.open.contains(source) {
                 self.send_barrier().await;
             }
             let id = self.source_id(source).await;
-            let Some(workloads) = self.workloads(batches) else { return Ok(None) };
-            if durability > Durability::Local && self.is_in_flight(source, batches, &workloads)? {
+            let slices = match target {
+                Some(it) => Some(batches.iter().map(|b| vec![it.slice; b.events.len()]).collect()),
+                None => self.workloads(batches),
+            };
+            let Some(slices) = slices else { return Ok(None) };
+            if durability > Durability::Local && self.is_in_flight(source, batches, &slices)? {
                 // The copies needed are only known once the earlier verdicts are durable.
                 let last = self.sources.get(source).map_or(0, |source| source.job);
                 self.send_barrier().await;
                 self.deps.writer.wait_recorded(last).await;
             }
-            admitted.push((id, workloads));
+            admitted.push((id, slices));
         }
-        // Load entity state before the first event. That can take seconds, so recheck ownership.
-        self.claim().await?;
-        let needed: BTreeSet<&u32> = admitted.iter().flat_map(|it| &it.1).flatten().collect();
-        let leased = self.deps.view.leased_workloads();
-        let is_still_owned =
-            |w: &u32| leased.contains_key(w) && leased.get(w) == self.claimed.get(w);
-        let all_owned = needed.into_iter().all(is_still_owned);
-        Ok(all_owned.then_some(admitted))
+        self.claim();
+        let epochs = self.deps.view.analysis_epochs();
+        let is_ready = |w: &u32| epochs.contains_key(w) && epochs.get(w) == self.owned.get(w);
+        let is_owner = match target {
+            Some(target) => is_ready(&target.workload),
+            None => admitted.iter().flat_map(|it| &it.1).flatten().all(is_ready),
+        };
+        Ok(is_owner.then_some(admitted))
     }
 
     /// Returns the local ID of a source, registering the source if necessary.
@@ -310,41 +354,23 @@ impl DispatchLoop {
                 self.send_barrier().await;
                 self.deps.writer.wait_recorded(job).await;
                 self.dispatcher.cross_shard.reset_source(id);
-                self.names.rename(id, name.clone());
+                self.names.rename(id, sorted::log_name(name).into());
                 id
             }
-            None => self.names.add(name.clone()),
+            None => self.names.add(sorted::log_name(name).into()),
         };
         let source = SourceState { id, job: self.jobs, ..SourceState::default() };
         self.sources.insert(name.clone(), source);
         id
     }
 
-    /// Returns the workload of each event, or `None` unless this node holds leases for all of them.
-    fn workloads(&self, batches: &[OwnerBatch]) -> Option<Workloads> {
-        let view = &self.deps.view;
-        let shards = view.shards();
-        let (mut leased, mut all) = (BTreeSet::new(), Vec::with_capacity(batches.len()));
-        let mut known: BTreeMap<usize, u32> = BTreeMap::new();
-        for batch in batches {
-            let mut workloads = Vec::with_capacity(batch.events.len());
-            for event in &batch.events {
-                let shard = event.entity_id().shard(shards);
-                let workload = match known.get(&shard) {
-                    Some(workload) => *workload,
-                    None => {
-                        let owner = view.owner(shard).filter(|o| o.node == view.node_id())?;
-                        known.insert(shard, owner.workload);
-                        owner.workload
-                    }
-                };
-                if leased.insert(workload) && !view.has_lease(workload) {
-                    return None;
-                }
-                workloads.push(workload);
-            }
-            all.push(workloads);
-        }
-        Some(all)
+    /// Returns the workload of each event's entity, or `None` if one belongs to another node.
+    fn workloads(&self, batches: &[OwnerBatch]) -> Option<Slices> {
+        let (owners, me) = (self.deps.view.owners(), self.deps.view.node_id());
+        let workload = |event: &domain::Event| {
+            let owner = owners[event.entity_id().shard(owners.len())].as_ref();
+            owner.filter(|owner| owner.node == me).map(|owner| owner.workload)
+        };
+        batches.iter().map(|batch| batch.events.iter().map(workload).collect()).collect()
     }
 }

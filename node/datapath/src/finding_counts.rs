@@ -1,7 +1,7 @@
 //! Converts local findings into replicated records whose verdict counts are idempotent.
 //!
-//! Like the ledger, a record counts verdicts per source and workload, since a workload has one
-//! owner at a time. Most findings fall into one workload; those of an account can span several. A
+//! A record counts verdicts per source and [slice](super::ledger), since a slice of a source has
+//! one owner at a time. Most findings fall into one slice; those of an account can span several. A
 //! count is the number of verdicts before a source offset, regardless of which node produced them,
 //! and the count with the greater offset wins a merge. An owner therefore starts from the known
 //! count and adds only its verdicts beyond the known offset.
@@ -27,15 +27,15 @@ use domain::entity::hash_bytes;
 use domain::{Finding, FindingId};
 use std::collections::BTreeMap;
 
-/// Added to a workload's number to form its segment ID. Earlier releases used node IDs or 0 as
+/// Added to a slice's number to form its segment ID. Earlier releases used node IDs or 0 as
 /// segment IDs; their counts cover other events and must stay separate.
-const WORKLOAD_SEGMENT_BASE: u64 = 1 << 32;
+const SLICE_SEGMENT_BASE: u64 = 1 << 32;
 
 /// A verdict that was merged into a finding.
 #[derive(Clone, Copy, Debug)]
 pub struct FindingHit {
     pub finding: FindingId,
-    pub workload: u32,
+    pub slice: u32,
     pub offset: u64,
 }
 
@@ -48,14 +48,14 @@ pub fn records(
 ) -> Vec<ReplicatedFinding> {
     let source = hash_bytes(source.as_bytes());
     let mut parts: BTreeMap<(FindingId, u32), Vec<u64>> = BTreeMap::new();
-    for FindingHit { finding, workload, offset } in hits {
-        parts.entry((*finding, *workload)).or_default().push(*offset);
+    for FindingHit { finding, slice, offset } in hits {
+        parts.entry((*finding, *slice)).or_default().push(*offset);
     }
     let record = |finding: &Finding| {
         let known = known.counts(finding.id);
         let segments = parts.range((finding.id, 0)..=(finding.id, u32::MAX));
-        let mut counts = segments.map(|((_, workload), offsets)| {
-            let segment = WORKLOAD_SEGMENT_BASE + u64::from(*workload);
+        let mut counts = segments.map(|((_, slice), offsets)| {
+            let segment = SLICE_SEGMENT_BASE + u64::from(*slice);
             let known = known.iter().find(|c| (c.source, c.segment) == (source, segment));
             let zero = SourceCount { source, segment, offset: 0, verdicts: 0 };
             extend_count(known.copied().unwrap_or(zero), offsets, end)

@@ -1,21 +1,26 @@
-//! Ingests the bytes of a source: decodes them, forwards the events to the owners of their
-//! entities, and acknowledges once all have verdicts.
+//! Ingests the bytes of a source: decodes them, forwards the events to the owner of their site, and
+//! acknowledges once all have verdicts.
 //!
 //! Ingest is stateless: responses carry the source position, so a sender can continue at any node.
 
+mod by_entity;
+mod by_site;
 mod multi_source;
 
-use super::engine::{Admission, Engine};
 use super::lane::call_encoded;
 use super::limits::{
     APPEND_TIMEOUT, MAX_APPEND_BYTES, MAX_APPEND_WEIGHT, MAX_PARTS_IN_FLIGHT, MAX_RECORD_BYTES,
-    MAX_SOURCE_NAME_BYTES, MAX_SOURCES_PER_REQUEST, RETRY_DELAY,
+    MAX_SOURCE_NAME_BYTES, MAX_SOURCES_PER_REQUEST,
 };
-use super::message::{self, AppendOutcome, DataResponse, Durability, Share, encode_part};
-use super::split::{Portion, Route, group_by_part, parts, split};
+use super::message::{
+    self, AnalyzedRange, AppendOutcome, DataResponse, Durability, Share, SiteChoice, SiteTarget,
+};
+use super::site_owner::SiteOwner;
+use super::split::{Portion, parts};
 use crate::accounting::{IngestStats, Tally};
 use crate::client::decoder;
 use actors::detection::provider::ValueProvider;
+use by_entity::Delivery;
 use cluster::topology::{ClusterView, Owner};
 use cluster::trace;
 use cluster::transport::Transport;
@@ -25,14 +30,15 @@ use parsers::{Checkpoint, Decoder, DecoderOptions};
 use pipeline::recognition::UntypedCounts;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex};
+use std::time::Duration;
 use tokio::sync::Semaphore;
-use tokio::task::JoinSet;
-use tokio::time::{sleep, timeout};
+use tokio::time::timeout;
 use tracing::{Instrument as _, Span, info_span};
 
 /// Decodes sources and routes their events.
 pub struct Ingest {
-    pub engine: Engine,
+    /// Analyzes the events that this node owns.
+    pub local: SiteOwner,
     pub transport: Arc<Transport>,
     pub view: Arc<dyn ClusterView>,
     pub stats: Arc<IngestStats>,
@@ -40,9 +46,15 @@ pub struct Ingest {
     pub rules: Arc<dyn ValueProvider<RuleSet>>,
     /// Limits the unanswered messages per owner.
     pub in_flight: Mutex<BTreeMap<u64, Arc<Semaphore>>>,
+    /// The time at which events first found each site of this region in another one.
+    pub failed_over_at: Mutex<BTreeMap<u32, Duration>>,
 }
 
+/// A source's event count, by the node that analyzed the events.
+type AnalyzedBy = BTreeMap<u64, u64>;
+
 pub struct AppendRequest {
+    pub site: Option<SiteChoice>,
     pub source: Text,
     pub durability: Durability,
     pub options: DecoderOptions,
@@ -93,6 +105,25 @@ impl Decoded {
         Self { decoder, batches, weight, rejections }
     }
 
+    /// Decodes a section of a [sorted](crate::sorted) stream, whose position is its encoded length.
+    fn sorted(
+        options: &DecoderOptions,
+        at: Option<&Checkpoint>,
+        bytes: &[u8],
+    ) -> Result<Self, String> {
+        let mut next = decoder(options, at).checkpoint().clone();
+        next.offset = next.offset.saturating_add(bytes.len() as u64);
+        let batches = message::events::read(bytes).map_err(|e| format!("malformed events: {e}"))?;
+        if !batches.iter().flat_map(|it| [it.start, it.end]).is_sorted() {
+            return Err("malformed events: the batches overlap".into());
+        }
+        let batches =
+            batches.into_iter().map(|it| (it.start, it)).map(|(at, it)| (it.into_batch(), at));
+        // The sender has bounded the size of the encoding, which is the same towards the owner.
+        let (decoder, weight) = (decoder(options, Some(&next)), 0);
+        Ok(Self { decoder, batches: batches.collect(), weight, rejections: Vec::new() })
+    }
+
     /// Counts the records of the batches. The sender repeats those behind the last batch.
     fn tally(&self, rules: &RuleSet) -> Tally {
         let (mut tally, mut kinds, mut events) = (Tally::default(), UntypedCounts::default(), 0);
@@ -135,7 +166,7 @@ impl Ingest {
         append: AppendRequest,
         bytes: &[u8],
     ) -> DataResponse {
-        let AppendRequest { source, durability, options, at, last } = append;
+        let AppendRequest { site, source, durability, options, at, last } = append;
         if let Err(reason) = check_names([&source].into_iter()) {
             return DataResponse::Refused(reason);
         }
@@ -144,7 +175,7 @@ impl Ingest {
             return DataResponse::Refused(reason);
         }
         let decoded = Decoded::decode(options, at.as_deref(), bytes, last);
-        let analyzed_by = match self.analyze(&source, durability, &decoded.batches).await {
+        let analyzed_by = match self.analyze(site, &source, durability, &decoded.batches).await {
             Ok(analyzed_by) => analyzed_by,
             Err(reason) => {
                 return DataResponse::Appended(Box::new(unacknowledged(at.map(|at| *at), reason)));
@@ -163,18 +194,64 @@ impl Ingest {
     /// Returns the reason if some events still lack a verdict after [`APPEND_TIMEOUT`].
     pub async fn analyze(
         self: &Arc<Self>,
+        site: Option<SiteChoice>,
         source: &Text,
         durability: Durability,
         batches: &[(EventBatch, u64)],
-    ) -> Result<BTreeMap<u64, u64>, String> {
-        let (delivery, span) =
-            (Delivery::new(self, source, durability), ingest_span(batches.iter()));
-        if timeout(APPEND_TIMEOUT, delivery.run(batches)).instrument(span.clone()).await.is_err() {
-            let reasons = delivery.reasons();
-            trace::record_error(&span, &reasons);
-            return Err(reasons);
+    ) -> Result<AnalyzedBy, String> {
+        let span = ingest_span(batches.iter());
+        let analysis = async {
+            match self.choose_site(site) {
+                Some(site) => self.analyze_in_parts(&site, source, durability, batches).await,
+                None => {
+                    let delivery = Delivery::new(self, source, durability);
+                    let done = timeout(APPEND_TIMEOUT, delivery.run(batches)).await.ok().flatten();
+                    done.ok_or_else(|| delivery.reasons())?;
+                    Ok(std::mem::take(&mut *lock(&delivery.analyzed)))
+                }
+            }
+        };
+        analysis.instrument(span.clone()).await.inspect_err(|it| trace::record_error(&span, it))
+    }
+
+    /// Sends one message at a time, so that a source's events are analyzed in order.
+    async fn analyze_in_parts(
+        &self,
+        site: &SiteChoice,
+        source: &Text,
+        durability: Durability,
+        mut batches: &[(EventBatch, u64)],
+    ) -> Result<AnalyzedBy, String> {
+        let clock = &self.local.engine.clock;
+        let (mut total, deadline) = (AnalyzedBy::new(), clock.now() + APPEND_TIMEOUT);
+        for (_, end) in parts(batches) {
+            let part;
+            (part, batches) =
+                batches.split_at(batches.partition_point(|it| it.0.end_offset <= end));
+            let limit = deadline.saturating_sub(clock.now());
+            let analyzed = self.deliver((site, limit), durability, &[(source, part)]).await?;
+            for (node, events) in analyzed.into_iter().flatten() {
+                *total.entry(node).or_default() += events;
+            }
         }
-        Ok(std::mem::take(&mut *lock(&delivery.analyzed)))
+        Ok(total)
+    }
+
+    /// Records that a sender has had a range of a log analyzed in sorted order.
+    pub async fn mark(
+        &self,
+        site: Option<SiteChoice>,
+        durability: Durability,
+        range: &AnalyzedRange,
+    ) -> DataResponse {
+        if let Err(reason) = check_names([&range.source].into_iter()) {
+            return DataResponse::Refused(reason);
+        }
+        let Some(site) = site.filter(|_| range.start <= range.end) else {
+            return DataResponse::Refused("a mark needs a site and an ascending range".into());
+        };
+        let marked = self.deliver_mark(&site, durability, range).await;
+        marked.map_or_else(DataResponse::Retry, |()| DataResponse::Analyzed)
     }
 
     fn permits_for(&self, node: u64) -> Arc<Semaphore> {
@@ -184,36 +261,6 @@ impl Ingest {
         Arc::clone(permits)
     }
 
-    pub async fn analyze_locally(
-        &self,
-        durability: Durability,
-        shares: Vec<Share>,
-    ) -> DataResponse {
-        let events =
-            || shares.iter().flat_map(|it| &it.1).map(|it| it.events.len() as i64).sum::<i64>();
-        let span =
-            trace::child_span(|| info_span!(target: trace::TARGET, "analyze", events = events()));
-        let response = self.submit_and_wait(durability, shares).instrument(span.clone()).await;
-        if let DataResponse::Retry(reason) | DataResponse::Refused(reason) = &response {
-            trace::record_error(&span, reason);
-        }
-        response
-    }
-
-    async fn submit_and_wait(&self, durability: Durability, shares: Vec<Share>) -> DataResponse {
-        let all = match self.engine.submit(durability, shares).await {
-            Admission::Accepted(all) => all,
-            Admission::NotOwner => return DataResponse::NotOwner,
-            Admission::Refused(reason) => return DataResponse::Refused(reason),
-        };
-        for done in all {
-            if let Err(reason) = done.await.unwrap_or(Err("this node is shutting down".into())) {
-                return DataResponse::Retry(reason);
-            }
-        }
-        DataResponse::Analyzed
-    }
-
     async fn send_to_owner(
         &self,
         owner: &Owner,
@@ -221,7 +268,12 @@ impl Ingest {
         message: OwnerMessage,
     ) -> Result<(), String> {
         let response = match message {
-            OwnerMessage::Local(shares) => self.analyze_locally(durability, shares).await,
+            OwnerMessage::Local(target, shares) => {
+                self.local.analyze(target, durability, shares).await
+            }
+            OwnerMessage::LocalMark(target, range) => {
+                self.local.mark(target, durability, range).await
+            }
             OwnerMessage::Remote(body) => {
                 let permits = self.permits_for(owner.node);
                 // The semaphore is never closed.
@@ -266,152 +318,11 @@ fn acknowledged(decoder: &Decoder, analyzed_by: BTreeMap<u64, u64>) -> AppendOut
 }
 
 enum OwnerMessage {
-    Local(Vec<Share>),
+    Local(Option<SiteTarget>, Vec<Share>),
+    LocalMark(SiteTarget, AnalyzedRange),
     Remote(Vec<u8>),
 }
 
 fn share(source: &Text, portions: &[Portion<'_>]) -> Share {
     (source.clone(), portions.iter().map(Portion::to_batch).collect())
-}
-
-/// Groups the events of `batches` by owning node, or returns the first shard that has no owner.
-fn portions<'a>(
-    batches: &'a [(EventBatch, u64)],
-    routes: &[Route],
-) -> Result<BTreeMap<u64, Vec<Portion<'a>>>, usize> {
-    let mut portions: BTreeMap<u64, Vec<Portion<'a>>> = BTreeMap::new();
-    for (batch, start) in batches {
-        for (node, portion) in split(batch, *start, routes)? {
-            portions.entry(node).or_default().push(portion);
-        }
-    }
-    Ok(portions)
-}
-
-struct Delivery<'a> {
-    ingest: &'a Arc<Ingest>,
-    source: &'a Text,
-    durability: Durability,
-    analyzed: Mutex<BTreeMap<u64, u64>>,
-    reasons: Mutex<BTreeMap<String, String>>,
-}
-
-impl<'a> Delivery<'a> {
-    fn new(ingest: &'a Arc<Ingest>, source: &'a Text, durability: Durability) -> Self {
-        let (analyzed, reasons) = Default::default();
-        Self { ingest, source, durability, analyzed, reasons }
-    }
-
-    /// Retries until all events have verdicts with the requested durability.
-    async fn run(&self, batches: &[(EventBatch, u64)]) {
-        let shards = self.ingest.view.shards();
-        let mut pending: Vec<bool> = vec![true; shards];
-        let parts = parts(batches);
-        loop {
-            let owners = self.ingest.view.owners();
-            let route = |shard: usize| match &owners[shard] {
-                _ if !pending[shard] => Route::Done,
-                Some(owner) => Route::To(owner.node),
-                None => Route::Unowned,
-            };
-            let routes: Vec<Route> = (0..shards).map(route).collect();
-            let failed = match portions(batches, &routes) {
-                Ok(portions) => self.send_portions(portions, &parts, &owners).await,
-                Err(shard) => {
-                    let reason = "no node is assigned to analyze these events".to_owned();
-                    self.record_failure(format!("shard {shard}"), reason);
-                    None
-                }
-            };
-            if let Some(failed) = failed {
-                if failed.is_empty() {
-                    return;
-                }
-                for (shard, owner) in owners.iter().enumerate() {
-                    pending[shard] &= owner.as_ref().is_some_and(|o| failed.contains(&o.node));
-                }
-            }
-            sleep(RETRY_DELAY).await;
-        }
-    }
-
-    /// Sends each owner its portions and returns the nodes that failed, or `None` if a task did.
-    async fn send_portions(
-        &self,
-        portions: BTreeMap<u64, Vec<Portion<'_>>>,
-        parts: &[(u64, u64)],
-        owners: &[Option<Owner>],
-    ) -> Option<BTreeSet<u64>> {
-        let (mut tasks, mut failed) = (JoinSet::new(), BTreeSet::new());
-        for (node, portions) in portions {
-            let Some(owner) = owners.iter().flatten().find(|o| o.node == node) else { continue };
-            let owner = owner.clone();
-            let (ingest, durability) = (Arc::clone(self.ingest), self.durability);
-            let messages = match self.messages(node, portions, parts) {
-                Ok(messages) => messages,
-                Err(error) => {
-                    self.record_failure(format!("node {node}"), error.to_string());
-                    failed.insert(node);
-                    continue;
-                }
-            };
-            let send = async move {
-                let mut events = 0;
-                // Send sequentially, so that a source's events are analyzed in order.
-                for (count, message) in messages {
-                    if let Err(reason) = ingest.send_to_owner(&owner, durability, message).await {
-                        return (node, Err(reason));
-                    }
-                    events += count as u64;
-                }
-                (node, Ok(events))
-            };
-            tasks.spawn(send.in_current_span());
-        }
-        while let Some(result) = tasks.join_next().await {
-            match result {
-                Ok((node, Ok(events))) => *lock(&self.analyzed).entry(node).or_default() += events,
-                Ok((node, Err(reason))) => {
-                    self.record_failure(format!("node {node}"), reason);
-                    failed.insert(node);
-                }
-                // The outcome is unknown, so retry everything.
-                Err(_) => return None,
-            }
-        }
-        Some(failed)
-    }
-
-    /// Builds the messages for an owner, each with its event count.
-    fn messages(
-        &self,
-        node: u64,
-        portions: Vec<Portion<'_>>,
-        parts: &[(u64, u64)],
-    ) -> Result<Vec<(usize, OwnerMessage)>, message::Error> {
-        let is_local = node == self.ingest.view.node_id();
-        let message = |portions: Vec<Portion<'_>>| {
-            let count = portions.iter().map(Portion::len).sum();
-            let message = if is_local {
-                OwnerMessage::Local(vec![share(self.source, &portions)])
-            } else {
-                OwnerMessage::Remote(encode_part(self.source, self.durability, &portions)?)
-            };
-            Ok((count, message))
-        };
-        group_by_part(portions, parts).into_iter().map(message).collect()
-    }
-
-    fn record_failure(&self, target: String, reason: String) {
-        lock(&self.reasons).insert(target, reason);
-    }
-
-    fn reasons(&self) -> String {
-        let reasons = lock(&self.reasons);
-        if reasons.is_empty() {
-            return "timed out waiting for the nodes that analyze these events".into();
-        }
-        let all = reasons.iter().map(|(target, reason)| format!("{target}: {reason}"));
-        all.collect::<Vec<_>>().join("; ")
-    }
 }

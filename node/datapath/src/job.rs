@@ -13,8 +13,11 @@ pub struct Job {
     pub id: SourceId,
     /// The source range. The job holds all events in it that this node owns.
     pub range: (u64, u64),
-    /// The workload and source offset of each dispatched event, by batch.
+    /// The slice in which each dispatched event is counted, and its source offset, by batch.
     pub events: Vec<Vec<(u32, u64)>>,
+    /// The ledger slice of all events, if they belong to a site. Findings still count them by the
+    /// slice of their entity, so that counts from before an upgrade are recognized.
+    pub slice: Option<u32>,
     pub durability: Durability,
     /// Earlier results for retried events, whose replication may have failed.
     pub copies: VerdictCopies,

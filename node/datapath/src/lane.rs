@@ -1,9 +1,10 @@
-//! Calls to other nodes on the data lane. Their errors are only shown, so they are text.
+//! Calls and responses on the data lane. Their errors are only shown, so they are text.
 
 use crate::message::{DataRequest, DataResponse, decode_response, encode};
 use cluster::topology::Peer;
 use cluster::transport::{Lane, Transport};
 use std::time::Duration;
+use tokio::task::JoinError;
 
 pub async fn call(
     transport: &Transport,
@@ -25,4 +26,16 @@ pub async fn call_encoded(
 ) -> Result<DataResponse, String> {
     let response = transport.call(address, node, Lane::Data, body, timeout).await;
     decode_response(&response.map_err(|e| e.to_string())?).map_err(|e| e.to_string())
+}
+
+/// Converts the result of blocking work into a response. A failure or a panic refuses the request.
+pub(crate) fn respond<T>(
+    result: Result<Result<T, impl ToString>, JoinError>,
+    to_response: impl FnOnce(T) -> DataResponse,
+) -> DataResponse {
+    match result {
+        Ok(Ok(value)) => to_response(value),
+        Ok(Err(error)) => DataResponse::Refused(error.to_string()),
+        Err(error) => DataResponse::Refused(error.to_string()),
+    }
 }

@@ -1,16 +1,30 @@
 //! The ledger records which ranges of which sources have verdicts, from any node.
 //!
-//! It is keyed by source and workload. Everything before its end offset has a verdict, so events
-//! that are retried after a lost response are recognized and counted once.
+//! It is keyed by source and slice. Every event of the slice before its end offset has a verdict,
+//! so events that are retried after a lost response are recognized and counted once. A slice is:
+//!
+//! - [`WHOLE_SOURCE`] for a site, whose divisions have always analyzed a range before it does;
+//! - the site's workload for a division, which receives only some of a source's events;
+//! - the [entity's slice](entity_slice) for events that were routed by entity, before sites.
 
 use super::job::Job;
 use actors::detection::recorder::BatchReceipt;
 use coordination::control_log::limits::MAX_WORKLOADS;
-use domain::lock;
+use coordination::spread::{SHARDS_PER_WORKLOAD, WORKLOADS};
+use domain::{Event, lock};
 use std::collections::BTreeMap;
 use std::collections::btree_map::Entry;
 use std::sync::{Arc, Mutex, MutexGuard};
 use store::{Commit, LedgerEntry, Store, StoreView};
+
+/// The slice of all events of a source. No workload has this number.
+pub const WHOLE_SOURCE: u32 = MAX_WORKLOADS as u32;
+
+/// Returns the number of the shared workload that contains an event's entity, among `shards`
+/// shards.
+pub fn entity_slice(event: &Event, shards: usize) -> u32 {
+    event.entity_id().shard(shards) as u32 / SHARDS_PER_WORKLOAD
+}
 
 /// The ledger in a node's store.
 pub struct Ledger {
@@ -24,8 +38,8 @@ pub struct LedgerGuard<'a> {
     _guard: MutexGuard<'a, ()>,
 }
 
-pub(super) fn ledger_key(workload: u32, source: &str) -> String {
-    format!("{workload}/{source}")
+pub(super) fn ledger_key(slice: u32, source: &str) -> String {
+    format!("{slice}/{source}")
 }
 
 impl Ledger {
@@ -34,14 +48,14 @@ impl Ledger {
         Self { store, write_lock: Mutex::default() }
     }
 
-    /// Returns the offset up to which a source's events in a workload have local verdicts.
-    pub fn end(&self, workload: u32, source: &str) -> Result<u64, store::Error> {
-        self.store.view()?.ledger_end(&ledger_key(workload, source))
+    /// Returns the offset up to which a source's events in a slice have local verdicts.
+    pub fn end(&self, slice: u32, source: &str) -> Result<u64, store::Error> {
+        self.store.view()?.ledger_end(&ledger_key(slice, source))
     }
 
-    /// Returns the latest entries of a workload and source, in order.
-    pub fn latest(&self, workload: u32, source: &str) -> Result<Vec<LedgerEntry>, store::Error> {
-        Ok(self.store.view()?.ledger(&ledger_key(workload, source))?.entries)
+    /// Returns the latest entries of a slice and source, in order.
+    pub fn latest(&self, slice: u32, source: &str) -> Result<Vec<LedgerEntry>, store::Error> {
+        Ok(self.store.view()?.ledger(&ledger_key(slice, source))?.entries)
     }
 
     pub fn lock(&self) -> LedgerGuard<'_> {
@@ -65,7 +79,7 @@ impl LedgerGuard<'_> {
         self.store.commit(commit).map(drop)
     }
 
-    /// Returns the entries that a job adds: one for each workload with events that are not yet in
+    /// Returns the entries that a job adds: one for each slice with events that are not yet in
     /// the ledger. Peers may have replicated some of the events during analysis.
     pub fn entries_for(
         &self,
@@ -77,11 +91,12 @@ impl LedgerGuard<'_> {
         let mut hash = blake3::Hasher::new();
         for (events, accounted) in job.events.iter().zip(accounted) {
             hash.update(&accounted.verdicts.to_le_bytes());
-            for (row, (workload, offset)) in (0u32..).zip(events) {
-                let entry = match sums.entry(*workload) {
+            for (row, (slice, offset)) in (0u32..).zip(events) {
+                let slice = job.slice.as_ref().unwrap_or(slice);
+                let entry = match sums.entry(*slice) {
                     Entry::Occupied(entry) => entry.into_mut(),
                     Entry::Vacant(entry) => {
-                        let source = ledger_key(*workload, &job.source);
+                        let source = ledger_key(*slice, &job.source);
                         let start = view.ledger_end(&source)?.max(from);
                         let (events, flagged, verdicts) = (0, 0, [0; 32]);
                         entry.insert(LedgerEntry { source, start, end, events, flagged, verdicts })
@@ -127,12 +142,12 @@ impl LedgerGuard<'_> {
     }
 }
 
-/// Returns one summary entry per workload for a source.
+/// Returns one summary entry per slice for a source.
 pub fn summarize(view: &StoreView, source: &str) -> Result<Vec<LedgerEntry>, store::Error> {
     let mut sums = Vec::new();
-    // Look up by key, since there are more sources than workloads.
-    for workload in 0..MAX_WORKLOADS as u32 {
-        let name = ledger_key(workload, source);
+    // Look up by key, since there are more sources than slices.
+    for slice in 0..=WHOLE_SOURCE {
+        let name = ledger_key(slice, source);
         if view.ledger_end(&name)? == 0 {
             continue;
         }
@@ -148,6 +163,17 @@ pub fn summarize(view: &StoreView, source: &str) -> Result<Vec<LedgerEntry>, sto
         });
     }
     Ok(sums)
+}
+
+/// Returns the ends of a source's slices that can cover an event of the site with `own` slice.
+pub fn ends(view: &StoreView, source: &str, own: u32) -> Result<BTreeMap<u32, u64>, store::Error> {
+    let mut ends = BTreeMap::new();
+    for slice in (0..WORKLOADS).chain([own, WHOLE_SOURCE]) {
+        ends.extend(
+            Some((slice, view.ledger_end(&ledger_key(slice, source))?)).filter(|it| it.1 > 0),
+        );
+    }
+    Ok(ends)
 }
 
 /// Returns the part of the last `remote` entry that lies beyond the local `end`.

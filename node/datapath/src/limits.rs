@@ -84,8 +84,11 @@ pub const MAX_QUEUED_DELTAS: usize = 1;
 /// The interval between checks for new workloads. Events do not wait: admission claims theirs.
 pub const CLAIM_INTERVAL: Duration = Duration::from_millis(250);
 
-/// Entity state entries per workload: more than detection holds for one when a node owns a third
-/// of all workloads. At about 150 bytes each they take 10 MB. The least recently changed go first.
+/// Entity state entries per site: more than a node's tables hold. At about 100 bytes each they take
+/// 250 MB. The least recently changed go first.
+pub const MAX_STATES_PER_SITE: usize = 2_500_000;
+
+/// The same for one of the 64 workloads by which events are routed during an upgrade.
 pub const MAX_STATES_PER_WORKLOAD: usize = 65_536;
 
 /// Entries per commit. This takes a few milliseconds, during which verdicts may have to wait.
@@ -104,8 +107,44 @@ pub const REPLICAS_PER_REGION: usize = 1;
 /// The time peers have to report their checkpoint versions in a takeover. Events wait meanwhile.
 pub const VERSION_QUERY_TIMEOUT: Duration = Duration::from_secs(1);
 
-/// The total time for fetching checkpoints from peers in the region.
-pub const FETCH_TIMEOUT: Duration = Duration::from_secs(5);
+/// The total time for fetching a checkpoint from a peer. That of a million entities takes seconds.
+pub const FETCH_TIMEOUT: Duration = Duration::from_secs(20);
+
+/// The time for which a node does not forward its own region's events to a site's owner in another
+/// region. The leader returns the site five seconds after its region has recovered.
+pub const FAILBACK_WAIT: Duration = Duration::from_secs(10);
+
+/// The time after a live request for which replays do not wait for models, because that would
+/// delay the live events, too.
+pub const LIVE_PRIORITY: Duration = Duration::from_secs(10);
+
+/// The time peers have to report how much of a source they have analyzed. Its events wait.
+pub const LEDGER_QUERY_TIMEOUT: Duration = Duration::from_secs(1);
+
+/// The time the identity site has to respond. With the ledger query, it fits into an append.
+pub const IDENTITY_TIMEOUT: Duration = Duration::from_millis(1_500);
+
+/// The time after a timeout for which logons are analyzed without the identity site.
+pub const IDENTITY_BACKOFF: Duration = Duration::from_secs(5);
+
+/// The interval at which a node reports its load.
+pub const LOAD_INTERVAL: Duration = Duration::from_secs(2);
+
+/// The period over which the load of a site is averaged.
+pub const LOAD_WINDOW: Duration = Duration::from_secs(60);
+
+/// The fewest events in one interval from which their CPU cost is measured. With fewer, the node's
+/// idle work would dominate.
+pub const MIN_EVENTS_FOR_CAPACITY: u64 = 2_000;
+
+/// The interval at which changed filings are sent to the peers. It costs nothing without changes.
+pub const FILING_SYNC_INTERVAL: Duration = Duration::from_millis(250);
+
+/// The interval at which unchanged filings are compared, and those of deleted findings removed.
+pub const FILING_SWEEP_INTERVAL: Duration = Duration::from_secs(60);
+
+/// Filings per message. The largest have 2 KB.
+pub const MAX_FILINGS_PER_MESSAGE: usize = 1_500;
 
 /// Quarantined records listed in a response.
 pub const MAX_QUARANTINE_SAMPLES: usize = 5;

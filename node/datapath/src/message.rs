@@ -9,8 +9,11 @@ use super::split::Portion;
 use actors::response::forecaster::OutlookQuery;
 use cluster::framing;
 use coordination::findings::ReplicatedFinding;
+use detection::features::identity::GlobalWindows;
 use domain::exception::{ExceptionId, SuppressionCounts};
-use domain::{Example, FindingId, HourCounts, IntakeCounts, Text, Timestamp, codec};
+use domain::{
+    Event, Example, Filings, FindingId, HourCounts, IntakeCounts, SiteId, Text, Timestamp, codec,
+};
 use forecast::Outlook;
 use pipeline::explanation::ExplainedVerdict;
 use serde::{Deserialize, Serialize};
@@ -71,19 +74,29 @@ pub enum DataRequest {
         last: bool,
     },
     /// Forwards the events in the payload to their owner.
-    Part { source: Text, durability: Durability },
+    Part {
+        source: Text,
+        durability: Durability,
+    },
     /// Stores copies of another node's verdicts.
     Replicate(VerdictCopies),
     /// Returns the ledger summary of a source.
-    Ledger { source: Text },
+    Ledger {
+        source: Text,
+    },
     /// Stores part of an entity checkpoint.
     Checkpoint(Box<CheckpointPart>),
     /// Returns the version of each stored checkpoint.
     CheckpointVersions,
     /// Returns one page of a workload's checkpoint, after the entry with this kind and key.
-    Fetch { workload: u32, after: Option<(u8, u64)> },
+    Fetch {
+        workload: u32,
+        after: Option<(u8, u64)>,
+    },
     /// Returns digests of the node's hourly counts, after this hour and node.
-    HourHeads { after: Option<(i64, u64)> },
+    HourHeads {
+        after: Option<(i64, u64)>,
+    },
     /// Returns the counts for these hour and node pairs.
     Hours(Vec<(i64, u64)>),
     /// Returns the forecasts that match the query.
@@ -102,13 +115,105 @@ pub enum DataRequest {
     Hidden,
     /// Appends whole records of several sources, to be analyzed in time order. `pieces` is the
     /// layout of the payload. Nodes of release `cd5ee86` reject it.
-    MultiAppend { durability: Durability, pieces: Vec<SourceSection> },
+    MultiAppend {
+        durability: Durability,
+        pieces: Vec<SourceSection>,
+    },
     /// Forwards events of several sources to their owner. Each has its length in the payload.
-    Parts { durability: Durability, sources: Vec<(Text, u32)> },
+    Parts {
+        durability: Durability,
+        sources: Vec<(Text, u32)>,
+    },
     /// Reads the node's copy of the [registers](super::registers) with this prefix. Between nodes.
-    ReadRegisters { prefix: String },
+    ReadRegisters {
+        prefix: String,
+    },
     /// Stores a register. Between nodes.
     WriteRegister(Register),
+    /// Directs the request in the payload to a site. Otherwise it is for the receiver's region.
+    ForSite(SiteChoice),
+    /// Like [`Self::MultiAppend`], but a section marked `true` holds [sorted](super::sorted)
+    /// events.
+    SortedAppend {
+        durability: Durability,
+        pieces: Vec<(SourceSection, bool)>,
+    },
+    /// Records that a range of a log was analyzed in sorted order, under another name.
+    MarkAnalyzed {
+        durability: Durability,
+        range: AnalyzedRange,
+    },
+    /// Forwards events of several sources to a site's owner, like [`Self::Parts`].
+    SiteParts {
+        target: SiteTarget,
+        durability: Durability,
+        sources: Vec<(Text, u32)>,
+    },
+    /// Forwards a [`Self::MarkAnalyzed`] to a site's owner.
+    SiteMark {
+        target: SiteTarget,
+        durability: Durability,
+        range: AnalyzedRange,
+    },
+    /// Returns the ledger ends of these sources that concern a site with this slice.
+    LedgerEnds {
+        slice: u32,
+        sources: Vec<Text>,
+    },
+    /// Passes copies of a site's logons, each with the hash of its source, to the identity site.
+    Logons {
+        site: SiteId,
+        logons: Vec<(u64, Event)>,
+    },
+    /// Returns the buckets in which the node's filings differ from these digests.
+    CompareFilings(Vec<u64>),
+    StoreFilings(Filings),
+    /// Returns one page of the node's filings.
+    Filings {
+        after: Option<FindingId>,
+    },
+    /// Like [`Self::Fetch`], but omits the entries of checkpoints up to `since`.
+    FetchChanges {
+        workload: u32,
+        after: Option<(u8, u64)>,
+        since: (u64, u64),
+    },
+}
+
+/// The site that a sender has chosen for its records.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct SiteChoice {
+    pub site: Text,
+    /// Whether the records come from finished files. Like `detect`, the owner then waits for models
+    /// that are in training, so that the result does not depend on timing.
+    pub is_replay: bool,
+    /// The offsets up to which sources have been analyzed as [sorted](super::sorted) streams. The
+    /// records before them are only counted.
+    pub sorted_until: BTreeMap<Text, u64>,
+}
+
+impl SiteChoice {
+    pub fn new(site: impl Into<Text>) -> Self {
+        Self { site: site.into(), is_replay: false, sorted_until: BTreeMap::new() }
+    }
+}
+
+/// The site whose owner receives a message.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct SiteTarget {
+    pub workload: u32,
+    /// The [slice](super::ledger) under which the site records its sources.
+    pub slice: u32,
+    pub is_replay: bool,
+}
+
+/// A range of a source whose events need no analysis.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct AnalyzedRange {
+    pub source: Text,
+    pub start: u64,
+    pub end: u64,
+    pub events: u64,
 }
 
 /// A named value; see [`registers`](super::registers).
@@ -196,6 +301,12 @@ pub enum DataResponse {
     /// Every source is fully acknowledged.
     MultiAppend(Vec<AppendOutcome>),
     Registers(Vec<Register>),
+    /// The end offset of each slice, by source.
+    LedgerEnds(Vec<BTreeMap<u32, u64>>),
+    /// One result per logon.
+    Logons(Vec<GlobalWindows>),
+    FilingBuckets(Vec<u8>),
+    Filings(Filings),
 }
 
 #[derive(Clone, Debug, Serialize, Deserialize)]
@@ -252,8 +363,9 @@ pub fn encode_part(
     Ok(out)
 }
 
-/// Encodes the request that forwards several sources' events to an owner.
+/// Encodes the request that forwards several sources' events to an owner, of a site if given.
 pub fn encode_parts(
+    target: Option<SiteTarget>,
     durability: Durability,
     all: &[(&Text, Vec<Portion<'_>>)],
 ) -> Result<Vec<u8>, Error> {
@@ -263,7 +375,11 @@ pub fn encode_parts(
         events::write(portions, &mut bytes)?;
         sources.push((Text::clone(source), (bytes.len() - before) as u32));
     }
-    encode(&DataRequest::Parts { durability, sources }, &bytes)
+    let request = match target {
+        Some(target) => DataRequest::SiteParts { target, durability, sources },
+        None => DataRequest::Parts { durability, sources },
+    };
+    encode(&request, &bytes)
 }
 
 pub fn decode_shares(sources: Vec<(Text, u32)>, mut bytes: &[u8]) -> Result<Vec<Share>, Error> {

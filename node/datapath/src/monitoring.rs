@@ -11,9 +11,12 @@ use monitor::health::{BreakerHealth, HealthDetails, ImpairedActor, ModelHealth, 
 use monitor::{Metrics, Reporter};
 use pipeline::supervision_tree::is_required;
 
+const DETACHED: &str = "this region is detached from the quorum: it keeps analyzing its own logs, \
+    but notifications, responses and changes wait, and findings merge when the link returns";
+
 impl RunningState {
     fn directory(&self) -> &Directory {
-        &self.ingest.engine.directory
+        &self.ingest.local.engine.directory
     }
 
     /// Returns a detector's circuit breaker in each shard. One exists after the first call.
@@ -74,7 +77,9 @@ impl Reporter for DataPath {
             disabled.iter().flat_map(|it| it.iter().map(|kind| kind.name())).collect();
         let warning =
             || format!("models are turned off: {}; see `watchfire cluster ml`", names.join(", "));
-        (!names.is_empty()).then(warning).into_iter().collect()
+        let is_detached = self.running.get().is_some_and(|it| it.ingest.view.is_detached());
+        let detached = is_detached.then(|| DETACHED.to_owned());
+        detached.into_iter().chain((!names.is_empty()).then(warning)).collect()
     }
 
     fn metrics(&self, out: &mut Metrics) {
@@ -84,6 +89,8 @@ impl Reporter for DataPath {
         out.one(("events_total", "counter", "Events analyzed."), counts.events as f64);
         let help = "Events classified as malicious.";
         out.one(("attacks_total", "counter", help), counts.flagged as f64);
+        let help = "Whether the node's region is cut off from the quorum and continues on its own.";
+        out.one(("detached", "gauge", help), f64::from(running.ingest.view.is_detached()));
         let tripped = DetectorKind::ALL.map(|kind| {
             let tripped =
                 running.breakers(kind).flatten().filter(|it| it.state != BreakerState::Closed);

@@ -5,6 +5,9 @@
 //! register: a write goes to all nodes and completes when a majority has it on disk, and a read
 //! takes the newest value among a majority. Nodes of earlier releases refuse both requests. They
 //! count as empty replicas, so that ingest continues during a rolling upgrade.
+//!
+//! In a detached region, a majority of the region suffices. A retry that crosses the cut is then
+//! not recognized.
 
 use super::ingest::Ingest;
 use super::lane::call_encoded;
@@ -215,7 +218,10 @@ impl Registers {
         wait_for: WaitFor,
     ) -> Result<Vec<DataResponse>, Error> {
         let body = encode(request, &[]).map_err(format_error)?;
-        let peers = self.view.peers();
+        let mut peers = self.view.peers();
+        if self.view.is_detached() {
+            peers.retain(|peer| peer.region == self.view.region());
+        }
         let quorum = peers.len().div_ceil(2);
         let wanted = if wait_for == WaitFor::All { peers.len() } else { quorum };
         let (sender, mut receiver) = mpsc::channel(peers.len().max(1));

@@ -1,6 +1,7 @@
-//! Splits a source's batches by owner.
+//! Splits a source's batches by destination, and into messages.
 
 use super::limits::{MAX_MESSAGE_BYTES, MAX_MESSAGE_WEIGHT, MAX_PART_EVENTS, PART_BYTES};
+use detection::features::identity::GlobalWindows;
 use domain::limits::MAX_BATCH_EVENTS;
 use domain::{Event, EventBatch};
 use parsers::MAX_BATCH_WEIGHT;
@@ -24,6 +25,8 @@ pub struct OwnerBatch {
     /// The events; `raw` points into `bytes`.
     pub events: Vec<Event>,
     pub bytes: Vec<u8>,
+    /// The identity site's window values for the logons at these offsets.
+    pub global: BTreeMap<u64, GlobalWindows>,
 }
 
 impl OwnerBatch {
@@ -82,7 +85,7 @@ impl<'a> Portion<'a> {
             event.raw.start = bytes.len() as u32;
             bytes.extend_from_slice(raw);
         }
-        OwnerBatch { start: self.start, end: self.end(), events, bytes }
+        OwnerBatch { start: self.start, end: self.end(), events, bytes, global: BTreeMap::new() }
     }
 }
 
@@ -93,20 +96,30 @@ pub fn split<'a>(
     start: u64,
     routes: &[Route],
 ) -> Result<BTreeMap<u64, Portion<'a>>, usize> {
-    let mut portions: BTreeMap<u64, Portion<'a>> = BTreeMap::new();
-    for (index, event) in batch.events.iter().enumerate() {
+    split_by(batch, start, |event| {
         let shard = event.entity_id().shard(routes.len());
         match routes[shard] {
-            Route::To(node) => {
-                let end = batch.end_offset;
-                let empty = || Portion { batch, start, end, events: Vec::new(), bytes: 0 };
-                let portion = portions.entry(node).or_insert_with(empty);
-                portion.events.push(index);
-                portion.bytes += batch.raw(event).len();
-            }
-            Route::Done => {}
-            Route::Unowned => return Err(shard),
+            Route::To(node) => Ok(Some(node)),
+            Route::Done => Ok(None),
+            Route::Unowned => Err(shard),
         }
+    })
+}
+
+/// Splits a batch that begins at offset `start` by the destination of each event, if it has one.
+pub fn split_by<'a, E>(
+    batch: &'a EventBatch,
+    start: u64,
+    destination: impl Fn(&Event) -> Result<Option<u64>, E>,
+) -> Result<BTreeMap<u64, Portion<'a>>, E> {
+    let mut portions: BTreeMap<u64, Portion<'a>> = BTreeMap::new();
+    for (index, event) in batch.events.iter().enumerate() {
+        let Some(to) = destination(event)? else { continue };
+        let empty =
+            || Portion { batch, start, end: batch.end_offset, events: Vec::new(), bytes: 0 };
+        let portion = portions.entry(to).or_insert_with(empty);
+        portion.events.push(index);
+        portion.bytes += batch.raw(event).len();
     }
     Ok(portions)
 }

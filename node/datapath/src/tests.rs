@@ -184,7 +184,11 @@ impl TestCluster {
             learning: LEARNING.map(idle),
             edge: EDGE.map(idle),
             checkpoint_interval: interval,
-            cpu_time: || Duration::from_secs(1),
+            capacity: NodeCapacity {
+                cores: 1,
+                cpu_time: || Duration::from_secs(1),
+                configured: None,
+            },
         };
         TestNode { listener, findings, running: tokio::spawn(data.run(deps)) }
     }
@@ -210,6 +214,7 @@ impl TestCluster {
     ) -> bool {
         let transport = self.transport(&Identity::operator("acme", "me").unwrap());
         let sending = SingleLogSender {
+            site: None,
             transport: &transport,
             nodes: to.iter().map(ToString::to_string).collect(),
             source: source.into(),

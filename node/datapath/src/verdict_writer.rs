@@ -4,6 +4,7 @@ use super::finding_counts::{self, FindingHit};
 use super::job::Job;
 use super::ledger::Ledger;
 use super::message::{Durability, VerdictCopies};
+use super::sorted::log_name;
 use actors::detection::recorder::{BatchReceipt, DetectionRecord, Recorder};
 use actors::ports::{BoxFuture, Clock, Error, ThreadMode};
 use actors::timings::Latencies;
@@ -223,7 +224,7 @@ impl VerdictWriter {
                 let ledger = guard.entries_for(job, accounted).map_err(failed)?;
                 // Events already in the ledger were counted by another node.
                 let source = accounted.first().filter(|_| !ledger.is_empty()).map(|a| a.source);
-                names.extend(source.map(|id| (id, job.source.to_string())));
+                names.extend(source.map(|id| (id, log_name(&job.source).to_owned())));
                 ledgers.push(ledger);
             }
             record.hours.retain(|(source, ..), _| names.contains_key(source));
@@ -233,10 +234,11 @@ impl VerdictWriter {
             (state.commits.build(record, ledgers.concat(), name)?, ledgers)
         };
         // A fully duplicate job changes nothing. The state lock is free, so dispatch continues.
-        if !(commit.ledger.is_empty() && commit.findings.is_empty()) {
+        if !(commit.ledger.is_empty() && commit.findings.is_empty() && commit.filings.is_empty()) {
             guard.commit(&commit).map_err(failed)?;
         }
         drop(guard);
+        self.findings.filings().merge(commit.filings);
         self.events.fetch_add(events, Relaxed);
         // Remove the jobs only after the commit, so that their followers complete after them.
         let Some(number) = number else { return Ok(Vec::new()) };
@@ -295,8 +297,8 @@ fn finding_hits(job: &Job, accounted: &[BatchReceipt]) -> Vec<FindingHit> {
     let batches = job.events.iter().zip(accounted);
     let hits = batches.flat_map(|(events, accounted)| {
         accounted.folded.iter().filter_map(|(finding, row)| {
-            let (workload, offset) = *events.get(*row as usize)?;
-            Some(FindingHit { finding: *finding, workload, offset })
+            let (slice, offset) = *events.get(*row as usize)?;
+            Some(FindingHit { finding: *finding, slice, offset })
         })
     });
     hits.collect()

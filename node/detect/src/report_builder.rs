@@ -49,7 +49,7 @@ pub fn build_report(inputs: ReportInputs<'_>) -> RunReport {
     let ReportInputs { request, sources, totals, recorded, bundle, .. } = inputs;
     let mut tally = totals.tally;
     let findings: Vec<Finding> = recorded.findings.into_values().collect();
-    let incidents = group_incidents(&findings, &tally, &recorded.examples);
+    let incidents = group_incidents(&findings, &recorded.filings, &recorded.examples);
     let seconds = inputs.elapsed.as_secs_f64();
     let mut shed = BTreeMap::new();
     for (reason, datagrams) in sources.iter().flat_map(|d| d.received.lost()) {
@@ -105,10 +105,10 @@ pub fn build_report(inputs: ReportInputs<'_>) -> RunReport {
 /// Returns the incidents of a run, each with the techniques of all rules that matched.
 fn group_incidents(
     findings: &[Finding],
-    tally: &Tally,
+    filings: &domain::Filings,
     examples: &BTreeMap<FindingId, Vec<Example>>,
 ) -> Vec<Incident> {
-    let mut all = incidents::group(findings, &tally.names);
+    let mut all = incidents::group(findings, filings);
     for incident in &mut all {
         let matched: Vec<_> = incident.findings.iter().filter_map(|id| examples.get(id)).collect();
         add_techniques(incident, matched.into_iter().flatten());

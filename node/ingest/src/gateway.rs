@@ -50,6 +50,8 @@ pub enum Error {
 pub struct PushRequest<'a> {
     /// The name of the source in metrics and warnings, such as `http:shipper`.
     pub source: &'a str,
+    /// The site of the records, if it is not that of this node's region.
+    pub site: Option<&'a str>,
     pub records: &'a [u8],
     /// The zone of timestamps that name none.
     pub timezone: &'a Timezone,
@@ -77,6 +79,9 @@ struct Receipt {
     position: IngestPosition,
     /// The durability with which the request was acknowledged, if it was.
     acknowledged: Option<Durability>,
+    /// The site of the first attempt, which also applies to a retry in another region.
+    #[serde(default)]
+    site: Option<Text>,
 }
 
 /// Decodes pushed records and passes their events to the data path.
@@ -121,7 +126,8 @@ impl Gateway {
         request: PushRequest<'_>,
         on_rejection: OnRejection<'_>,
     ) -> Result<PushOutcome, Error> {
-        let lease = self.streams.lease(request.source, blake3::hash(request.records));
+        let lease =
+            self.streams.lease((request.source, request.site), blake3::hash(request.records));
         let outcome = self.append(request, &lease.position, on_rejection).await?;
         lease.complete(outcome.end.clone());
         Ok(outcome)
@@ -140,11 +146,15 @@ impl Gateway {
         let (name, registers) = (receipt_name(request, key), self.registers()?);
         let _attempt = self.attempts.acquire(&name, 1).await;
         let earlier: Option<Receipt> = registers.read(&name).await?.pop();
-        let is_first = earlier.is_none();
+        let (is_first, pool) = (earlier.is_none(), (request.source, request.site));
+        let site = self.data()?.default_site()?;
         let mut receipt = earlier.unwrap_or_else(|| Receipt {
-            position: self.streams.take(request.source),
+            position: self.streams.take(pool),
             acknowledged: None,
+            site,
         });
+        let site = receipt.site.clone();
+        let request = PushRequest { site: request.site.or(site.as_deref()), ..request };
         if let Some(durability) = receipt.acknowledged {
             let analyzes = durability < request.durability;
             let outcome = self.process(request, &receipt.position, analyzes, on_rejection).await?;
@@ -155,7 +165,7 @@ impl Gateway {
         registers.write(&name, &receipt, PENDING_LIFETIME, WaitFor::Majority).await?;
         let outcome = self.append(request, &receipt.position, on_rejection).await?;
         if is_first {
-            self.streams.release(request.source, outcome.end.clone());
+            self.streams.release(pool, outcome.end.clone());
         }
         receipt.acknowledged = Some(request.durability);
         let written = registers.write(&name, &receipt, RECEIPT_LIFETIME, WaitFor::Majority).await;
@@ -205,7 +215,7 @@ impl Gateway {
             {
                 batches.iter().for_each(|(batch, _)| kinds.observe(batch));
                 if analyzes {
-                    data.analyze(&stream, request.durability, &batches).await?;
+                    data.analyze(request.site, &stream, request.durability, &batches).await?;
                     self.stats.quality.observe_pushed(request.source, &batches);
                 }
             }

@@ -58,6 +58,8 @@ pub struct SyslogConfig {
     /// The time zone of timestamps that have none; UTC by default.
     #[serde(default)]
     pub timezone: Timezone,
+    /// The site of the logs. By default, the site of this node's region.
+    pub site: Option<String>,
 }
 
 impl SyslogConfig {
@@ -213,8 +215,13 @@ impl Listener {
         if batch.is_empty() {
             return false;
         }
-        let request =
-            PushRequest { source, records: batch, timezone, durability: Durability::Local };
+        let request = PushRequest {
+            source,
+            site: self.settings.site.as_deref(),
+            records: batch,
+            timezone,
+            durability: Durability::Local,
+        };
         match self.gateway.append(request, position, &mut |_, _| ()).await {
             Ok(outcome) => {
                 self.counts.events.fetch_add(outcome.counts.events, Relaxed);

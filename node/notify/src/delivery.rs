@@ -251,7 +251,9 @@ impl DeliveryLoop {
     ) -> Result<RoundResult, RoundFailure> {
         let clock = Arc::clone(&self.notifier.deps.clock);
         let started = clock.now();
-        let grouped = group(&self.candidates().await, self.notifier.now());
+        let candidates = self.candidates().await;
+        let filings = self.notifier.deps.findings.filings().select(candidates.keys().copied());
+        let grouped = group(&candidates, &filings, self.notifier.now());
         let pause = (clock.now() - started) * PAUSE_FACTOR;
         self.mark(grouped.silent);
         if clock.now() >= self.window.0 + RATE_WINDOW {

@@ -5,7 +5,7 @@ use super::limits::MAX_MESSAGES;
 use cluster::replication::ReplicatedFinding;
 use coordination::findings::TriageStatus;
 use detection::incidents::group_unsorted;
-use detection::tally::HostNames;
+use domain::Filings;
 use domain::entity::hash_bytes;
 use domain::{Finding, FindingId, Incident, Severity};
 use std::collections::BTreeMap;
@@ -115,16 +115,20 @@ pub type TrackedFinding = (ReplicatedFinding, Option<DeliveryEntry>);
 
 /// Groups findings into notices. `all` must hold the open findings and the closed ones that lead an
 /// incident.
-pub fn group(all: &BTreeMap<FindingId, TrackedFinding>, now: i64) -> GroupedNotices {
+pub fn group(
+    all: &BTreeMap<FindingId, TrackedFinding>,
+    filings: &Filings,
+    now: i64,
+) -> GroupedNotices {
     let findings: Vec<_> = all.values().map(|(record, _)| record.to_finding()).collect();
     let mut grouped = GroupedNotices::default();
-    for incident in group_unsorted(&findings, &HostNames::default()) {
+    for incident in group_unsorted(&findings, filings) {
         let found = incident.findings.iter().filter_map(|id| all.get(id));
         let members: Vec<&TrackedFinding> = found.collect();
         let since =
             members.iter().filter_map(|(_, delivered)| Some(delivered.as_ref()?.notified_at)).max();
         let since = since.unwrap_or_default();
-        if let Some(reason) = notice_reason(&members, &incident, now) {
+        if let Some(reason) = notice_reason(&members, &incident, filings, now) {
             let lead = lead(&members);
             let marks = members.iter().map(|tracked| mark(tracked, now, now)).collect();
             grouped.notices.push(IncidentNotice { reason, incident, lead, since, marks });
@@ -152,6 +156,7 @@ fn lead(members: &[&TrackedFinding]) -> FindingId {
 fn notice_reason(
     members: &[&TrackedFinding],
     incident: &Incident,
+    filings: &Filings,
     now: i64,
 ) -> Option<NoticeReason> {
     if members.iter().all(|(record, _)| record.status() == TriageStatus::Closed) {
@@ -166,7 +171,7 @@ fn notice_reason(
     });
     let delivered: Vec<Finding> = delivered.collect();
     // Several findings together can be more severe than each alone.
-    let before = group_unsorted(&delivered, &HostNames::default());
+    let before = group_unsorted(&delivered, filings);
     match before.iter().map(|incident| incident.severity).max() {
         None => members.iter().any(|tracked| is_undelivered(tracked)).then_some(NoticeReason::New),
         Some(before) => (incident.severity > before).then_some(NoticeReason::Escalated(before)),
@@ -216,7 +221,7 @@ mod tests {
 
     /// Returns the reasons of the due notices and marks them as delivered.
     fn deliver(tracked: &mut BTreeMap<FindingId, TrackedFinding>, now: i64) -> Vec<NoticeReason> {
-        let grouped = group(tracked, now);
+        let grouped = group(tracked, &Default::default(), now);
         for (id, mark) in
             grouped.notices.iter().flat_map(IncidentNotice::delivered_entries).chain(grouped.silent)
         {
@@ -251,7 +256,7 @@ mod tests {
         // An ongoing incident gets a reminder after a day, and one notice on closure.
         add(&mut tracked, record_with_class("10.0.0.6", FindingClass::Impact, Severity::Low));
         assert_eq!(deliver(&mut tracked, 3 * DAY), [NoticeReason::New]);
-        let lead = group(&tracked, 0).notices.len();
+        let lead = group(&tracked, &Default::default(), 0).notices.len();
         assert_eq!(lead, 0);
         for record in tracked.values().map(|(record, _)| closed(record.clone())).collect::<Vec<_>>()
         {
@@ -269,7 +274,7 @@ mod tests {
         let one = |n: u8| record(&format!("10.0.0.{n}"), Severity::High);
         let mut tracked: BTreeMap<FindingId, TrackedFinding> =
             (0..50).map(one).map(|record| (record.id, (record, None))).collect();
-        let grouped = group(&tracked, DAY);
+        let grouped = group(&tracked, &Default::default(), DAY);
         assert_eq!(grouped.notices.len(), 50);
         let selected = rate_limit(grouped.notices, 10);
         assert_eq!((selected.len(), selected[9].reason), (10, NoticeReason::Overflow(41)));
@@ -277,7 +282,7 @@ mod tests {
             tracked.get_mut(&id).unwrap().1 = Some(mark);
         }
         assert!(tracked.values().all(|(_, selected)| selected.is_some()));
-        assert!(group(&tracked, DAY + 1).notices.is_empty());
+        assert!(group(&tracked, &Default::default(), DAY + 1).notices.is_empty());
 
         // Closures are sent only for incidents that were named, a few at a time and after new ones.
         for (record, _) in tracked.values_mut() {
@@ -285,7 +290,7 @@ mod tests {
         }
         let late = record("10.0.1.1", Severity::Medium);
         tracked.insert(late.id, (late, None));
-        let grouped = group(&tracked, DAY + 2);
+        let grouped = group(&tracked, &Default::default(), DAY + 2);
         assert_eq!(grouped.notices.len(), 9 + 1);
         let reason = |capacity| -> Vec<NoticeReason> {
             rate_limit(grouped.notices.clone(), capacity)

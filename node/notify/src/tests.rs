@@ -95,7 +95,7 @@ fn build_record(
 pub fn hostile_notice() -> IncidentNotice {
     let record = hostile();
     let known = BTreeMap::from([(record.id, (record, None))]);
-    let mut notice = group(&known, 1_000_000_000_000).notices.remove(0);
+    let mut notice = group(&known, &Default::default(), 1_000_000_000_000).notices.remove(0);
     notice.incident.advice += HOSTILE;
     notice
 }

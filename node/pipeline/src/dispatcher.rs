@@ -14,6 +14,7 @@ use actors::detection::{FeaturesMessage, ShardBatch};
 use actors::mailbox::{CreditedRef, Inbox};
 use actors::ports::Clock;
 use detection::bundle::Bundle;
+use detection::features::identity::GlobalWindows;
 use detection::features::{CrossShardState, EventContext};
 use detection::rules::RuleSet;
 use domain::entropy::mix64;
@@ -42,8 +43,14 @@ impl PendingBatch {
             || self.weight >= MAX_BATCH_WEIGHT
     }
 
-    fn is_compatible(&self, bundle: Option<&Arc<Bundle>>, rules: &Arc<RuleSet>) -> bool {
-        self.bundle.as_ref().map(Arc::as_ptr) == bundle.map(Arc::as_ptr)
+    fn is_compatible(
+        &self,
+        next: &EventBatch,
+        bundle: Option<&Arc<Bundle>>,
+        rules: &Arc<RuleSet>,
+    ) -> bool {
+        self.batch.site == next.site
+            && self.bundle.as_ref().map(Arc::as_ptr) == bundle.map(Arc::as_ptr)
             && Arc::ptr_eq(&self.rules, rules)
     }
 }
@@ -99,7 +106,16 @@ impl ShardDispatcher {
 
     /// Dispatches a non-empty batch. Either all of it is dispatched or the node exits. The batch
     /// may be buffered until [`Self::flush`] or a barrier.
-    pub async fn dispatch(&mut self, mut batch: EventBatch) {
+    pub async fn dispatch(&mut self, batch: EventBatch) {
+        self.dispatch_with(batch, &BTreeMap::new()).await;
+    }
+
+    /// Like [`Self::dispatch`], with the identity site's values for the logons at these offsets.
+    pub async fn dispatch_with(
+        &mut self,
+        mut batch: EventBatch,
+        global: &BTreeMap<u64, GlobalWindows>,
+    ) {
         let read_at = self.clock.now();
         batch.sequence = self.dispatched;
         if self.wait_for_models && !self.models.is_ready(self.dispatched, self.events) {
@@ -108,12 +124,21 @@ impl ShardDispatcher {
         }
         let (bundle, rules) =
             (self.models.bundle_for(self.dispatched, self.wait_for_models), self.rules());
-        if self.pending.as_ref().is_some_and(|it| !it.is_compatible(bundle.as_ref(), &rules)) {
+        if self
+            .pending
+            .as_ref()
+            .is_some_and(|it| !it.is_compatible(&batch, bundle.as_ref(), &rules))
+        {
             self.flush().await;
         }
         self.dispatched += 1;
         self.events += batch.events.len() as u64;
         let mut context = self.cross_shard.observe(&batch);
+        for (event, context) in batch.events.iter().zip(&mut context) {
+            if let Some(values) = global.get(&event.position.offset) {
+                values.apply(&mut context.window);
+            }
+        }
         let weight = batch.events.iter().map(weight).sum();
         match &mut self.pending {
             Some(pending) => {

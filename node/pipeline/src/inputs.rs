@@ -11,6 +11,7 @@ mod sorter;
 pub use error::{Error, reason};
 pub use peek::start_time;
 pub use resume::follow_position;
+pub use sorter::{ReverseStep, Sorter};
 
 use crate::recognition::UntypedCounts;
 use detection::quality::QualityMonitor;
@@ -23,7 +24,6 @@ use host::{
 };
 use parsers::{Checkpoint, Decoder, DecoderOptions};
 use serde::{Deserialize, Serialize};
-use sorter::{ReverseStep, Sorter};
 use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;

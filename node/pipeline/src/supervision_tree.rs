@@ -96,7 +96,7 @@ pub const CLUSTER_POLICY: SupervisorPolicy = SupervisorPolicy {
 };
 
 /// The children of the `cluster` branch, in start order.
-pub const SERVICES: [&str; 11] = [
+pub const SERVICES: [&str; 12] = [
     "listener",
     "membership",
     "replication",
@@ -107,6 +107,7 @@ pub const SERVICES: [&str; 11] = [
     "health",
     "logs",
     "copies",
+    "filings",
     "checkpoints",
 ];
 

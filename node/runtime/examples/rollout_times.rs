@@ -163,6 +163,7 @@ fn poisoned(bytes: &[u8]) -> Vec<u8> {
 
 async fn send(transport: &Links, nodes: &[String], log: &[u8]) -> u64 {
     let sending = SingleLogSender {
+        site: None,
         transport,
         nodes: nodes.to_vec(),
         source: format!("measured-{}", random()),

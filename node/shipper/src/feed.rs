@@ -1,9 +1,10 @@
 //! One input of the log shipper, and the log currently being sent from it.
 
-use super::{Error, ShipOutcome, ShipperContext};
+use super::sorting::SortedPass;
+use super::{Error, ShipOutcome, ShipperContext, run_blocking};
 use crate::adapters::positions::{LogPosition, is_growing};
 use admin::SourceProgress;
-use datapath::client::{LogBuffer, SendProgress};
+use datapath::client::{IngestClient, LogBuffer, SendProgress};
 use host::follow::{POLL_INTERVAL, Step};
 use host::{ByteSource, Follower, InputLocation, Packing, Segment};
 use std::collections::BTreeSet;
@@ -91,7 +92,11 @@ impl ActiveLog {
             ..SendProgress::default()
         };
         let earlier = sent.counts.events;
-        let log = LogBuffer::new(position.source.clone(), &ctx.config.options, sent);
+        let mut log = LogBuffer::new(position.source.clone(), &ctx.config.options, sent);
+        // At its start, the sorted pass is repeated instead, as `--again` requires.
+        if position.sorting.is_some_and(|plan| plan.start < from) {
+            log.sorted_until = position.sorted_until;
+        }
         let mut current = Self { log, position, before, from, earlier, segment };
         // Save immediately, so that an interrupted run resumes under the same source name.
         current.save_position(ctx)?;
@@ -116,6 +121,8 @@ pub(super) struct Feed {
     /// A read that is still blocked, for example on an idle pipe.
     reading: Option<JoinHandle<(ReadOutcome, Reader)>>,
     current: Option<ActiveLog>,
+    /// The pass that precedes `current` if the file is out of order.
+    sorting: Option<SortedPass>,
     /// Whether the current log is the last.
     exhausted: bool,
     /// The time before which the input is not polled again.
@@ -133,6 +140,7 @@ impl Feed {
             reader: Some(reader),
             reading: None,
             current: None,
+            sorting: None,
             exhausted: false,
             idle_until: Duration::ZERO,
             saved_at: Duration::ZERO,
@@ -206,7 +214,63 @@ impl Feed {
     }
 
     pub fn log(&mut self) -> Option<&mut LogBuffer> {
-        self.current.as_mut().map(|current| &mut current.log)
+        match &mut self.sorting {
+            Some(pass) => Some(&mut pass.buffer),
+            None => self.current.as_mut().map(|current| &mut current.log),
+        }
+    }
+
+    /// Starts a sorted pass if this is a file that is out of order. The buffers of all files may
+    /// take `limit` more bytes; returns how many this one takes.
+    pub async fn sort(&mut self, ctx: &mut ShipperContext, limit: usize) -> Result<usize, Error> {
+        let (Some(Reader::Once(_, InputLocation::File(path))), Some(current)) =
+            (&self.reader, &mut self.current)
+        else {
+            return Ok(0);
+        };
+        // Analyzed records are recognized only in the order in which they were first sent.
+        let is_resumed = current.position.sorting.is_some_and(|plan| plan.start == current.from);
+        if !is_resumed && current.before.end.max(current.log.sorted_until) > current.from {
+            return Ok(0);
+        }
+        let (pass, buffered) =
+            SortedPass::probe(path, &current.position, &ctx.config.options, limit).await?;
+        if let Some(pass) = pass {
+            current.position.sorting = Some(pass.plan);
+            current.save_position(ctx)?;
+            self.sorting = Some(pass);
+        }
+        Ok(buffered)
+    }
+
+    pub fn sort_buffer_bytes(&self) -> usize {
+        self.sorting.as_ref().map_or(0, SortedPass::buffered_bytes)
+    }
+
+    /// Ends a sorted pass whose events are all acknowledged, and returns whether there was one.
+    pub async fn end_sorting(&mut self, client: &mut IngestClient<'_>) -> Result<bool, Error> {
+        let done = self.sorting.as_mut().filter(|pass| pass.buffer.is_done());
+        let Some((pass, current)) = done.zip(self.current.as_mut()) else { return Ok(false) };
+        let range = pass.range(&current.log.source);
+        client.mark_analyzed(range.clone()).await?;
+        self.outcome.retries += pass.buffer.sent.retries;
+        current.log.sent.analyzed_by = std::mem::take(&mut pass.buffer.sent.analyzed_by);
+        (current.log.sorted_until, current.position.sorted_until) = (range.end, range.end);
+        self.sorting = None;
+        Ok(true)
+    }
+
+    /// Returns whether the next records have already been analyzed in sorted order.
+    pub fn is_repeating(&self) -> bool {
+        self.current.as_ref().is_some_and(|it| it.log.is_repeating())
+    }
+
+    /// Returns the bytes to show as done. Each pass over an unsorted file counts half.
+    pub fn progress(&self) -> u64 {
+        let Some(log) = self.current.as_ref().map(|current| &current.log) else { return 0 };
+        let sorted = self.sorting.as_ref().map(|pass| pass.range("").end);
+        let sorted = sorted.or(Some(log.sorted_until).filter(|until| *until > log.sent.offset()));
+        sorted.map_or(log.sent.offset(), |sorted| sorted.midpoint(log.sent.offset()))
     }
 
     /// Returns whether the input is exhausted and its last log is finished.
@@ -216,6 +280,9 @@ impl Feed {
 
     /// Reads until there is enough to send or no more data is available.
     pub async fn fill(&mut self, ctx: &mut ShipperContext) -> Result<(), Error> {
+        if let Some(pass) = &mut self.sorting {
+            return pass.fill().await;
+        }
         while !self.exhausted
             && self.current.as_ref().is_none_or(|current| current.log.wants_more())
         {
@@ -261,12 +328,18 @@ impl Feed {
 
     /// Reads once. Returns `None` if the read is so slow that buffered records should go first.
     async fn read(&mut self) -> Result<Option<(ReadOutcome, Reader)>, Error> {
+        // File reads always complete, and a file's batches must not depend on the disk's speed.
+        let is_file = match &self.reader {
+            Some(Reader::Once(_, InputLocation::File(path))) => path.is_file(),
+            _ => false,
+        };
+        let read_timeout = if is_file { Duration::MAX } else { POLL_INTERVAL };
         let mut reading = match (self.reading.take(), self.reader.take()) {
             (Some(reading), _) => reading,
             (None, Some(mut reader)) => spawn_blocking(move || (reader.read(), reader)),
             (None, None) => return Ok(None),
         };
-        match timeout(POLL_INTERVAL, &mut reading).await {
+        match timeout(read_timeout, &mut reading).await {
             Ok(read) => Ok(Some(read.map_err(|_| Error::Panicked)?)),
             Err(_) => {
                 self.reading = Some(reading);
@@ -329,6 +402,7 @@ impl Feed {
 
     pub async fn finish(&mut self, ctx: &mut ShipperContext) -> Result<(), Error> {
         self.save_position(ctx)?;
+        self.sorting = None;
         let Some(current) = self.current.take() else { return Ok(()) };
         let ActiveLog { log, before, from, earlier, .. } = current;
         if log.has_partial_record() && self.exhausted && self.outcome.error.is_none() {
@@ -346,10 +420,4 @@ impl Feed {
         self.outcome.add(log, earlier);
         Ok(())
     }
-}
-
-async fn run_blocking<T: Send + 'static>(
-    work: impl FnOnce() -> Result<T, Error> + Send + 'static,
-) -> Result<T, Error> {
-    spawn_blocking(work).await.map_err(|_| Error::Panicked)?
 }

@@ -7,15 +7,17 @@
 pub mod adapters;
 mod feed;
 mod service;
+mod sorting;
 
-pub use service::LogFollowService;
+pub use service::{LogFollowService, LogGroup};
 
 use crate::adapters::positions::{self, LogPosition, PositionStore};
-use admin::{ClusterClient, SourceProgress};
+use admin::{ClusterClient, IngestRoute, SourceProgress};
 use datapath::client::{self, IngestClient, LogBuffer};
-use datapath::message::Durability;
+use datapath::message::{Durability, SiteChoice};
 use domain::IntakeCounts;
 use feed::Feed;
+use flow::reorder::MAX_REORDER_BYTES;
 use host::follow::{self, POLL_INTERVAL};
 use host::{Clock as _, InputLocation, ReadError, SystemClock};
 use parsers::DecoderOptions;
@@ -35,6 +37,10 @@ const SAVE_INTERVAL: Duration = Duration::from_millis(200);
 
 const DISCOVERY_RETRY_DELAY: Duration = Duration::from_millis(500);
 
+/// The interval at which a sender looks up its nodes again. It then returns to its preferred one,
+/// and notices that an upgraded cluster has sites.
+const REDISCOVERY_INTERVAL: Duration = Duration::from_secs(30);
+
 /// A failure to ship one or all logs.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
@@ -48,6 +54,8 @@ pub enum Error {
     Read(#[from] ReadError),
     #[error(transparent)]
     Follow(#[from] follow::Error),
+    #[error(transparent)]
+    Sorting(#[from] pipeline::inputs::Error),
     #[error("internal error: the log reader panicked; please report this")]
     Panicked,
     #[error("a pipe needs a source name: set one with --source")]
@@ -70,6 +78,8 @@ pub enum Error {
 pub struct ShipperConfig {
     /// Preferred node, by name or address.
     pub to: Option<String>,
+    /// The site of the logs. By default, that of the preferred or first configured node's region.
+    pub site: Option<String>,
     pub durability: Durability,
     pub options: DecoderOptions,
     /// The source name. By default each log gets its own.
@@ -135,6 +145,13 @@ pub struct ShipProgress<'a> {
 struct ShipperContext {
     cluster: ClusterClient,
     query_nodes: Vec<String>,
+    /// The names of the nodes by ID.
+    names: BTreeMap<u64, String>,
+    /// Whether the logs go to a site, which older releases lack.
+    has_site: bool,
+    discovered_at: Duration,
+    /// Whether the last round made no progress.
+    is_stalled: bool,
     positions: PositionStore,
     config: ShipperConfig,
     clock: SystemClock,
@@ -145,17 +162,38 @@ impl ShipperContext {
         self.clock.now()
     }
 
-    async fn ingest_nodes(&self) -> Result<(Vec<String>, BTreeMap<u64, String>), admin::Error> {
-        self.cluster.ingest_addresses(self.config.to.as_deref()).await
+    async fn ingest_route(&self) -> Result<IngestRoute, admin::Error> {
+        self.cluster.ingest_route(self.config.to.as_deref(), self.config.site.as_deref()).await
+    }
+
+    fn use_route(&mut self, client: &mut IngestClient<'_>, route: IngestRoute) {
+        // The default site must not change in the middle of a log.
+        self.config.site = self.config.site.take().or(route.site.as_ref().map(ToString::to_string));
+        let is_replay = !self.config.follow;
+        let site = route.site.map(|site| SiteChoice { is_replay, ..SiteChoice::new(site) });
+        (self.query_nodes, self.has_site) = (route.members, site.is_some());
+        self.names.extend(route.names);
+        client.set_destination(route.nodes.clone(), site);
+        if !self.is_stalled {
+            client.reset_order(&route.nodes);
+        }
+    }
+
+    /// Looks up the nodes again, because members and owners change. A failure changes nothing.
+    async fn rediscover(&mut self, client: &mut IngestClient<'_>) {
+        if let Ok(route) = self.ingest_route().await {
+            self.use_route(client, route);
+        }
+        self.discovered_at = self.now();
     }
 
     /// Discovers the ingest nodes, retrying until the acknowledgement timeout.
-    async fn discover(&self) -> Result<(Vec<String>, BTreeMap<u64, String>), Error> {
+    async fn discover(&self) -> Result<IngestRoute, Error> {
         let ShipperConfig { timeout, follow, warn, .. } = &self.config;
         let mut deadline = pin!(sleep(*timeout));
         let mut warned = false;
         loop {
-            let error = match self.ingest_nodes().await {
+            let error = match self.ingest_route().await {
                 Err(error @ admin::Error::Unreachable(_)) => error,
                 found => return Ok(found?),
             };
@@ -199,9 +237,20 @@ pub struct LogShipper {
 
 impl LogShipper {
     pub fn new(cluster: ClusterClient, positions: PositionStore, config: ShipperConfig) -> Self {
-        let (query_nodes, clock) = (Vec::new(), SystemClock::start());
+        let ((query_nodes, names, has_site, discovered_at), clock) =
+            (Default::default(), SystemClock::start());
         Self {
-            ctx: ShipperContext { cluster, query_nodes, positions, config, clock },
+            ctx: ShipperContext {
+                cluster,
+                query_nodes,
+                names,
+                has_site,
+                discovered_at,
+                is_stalled: false,
+                positions,
+                config,
+                clock,
+            },
             waiting: VecDeque::new(),
             deferred: Vec::new(),
             open: Vec::new(),
@@ -219,29 +268,32 @@ impl LogShipper {
         mut on_progress: impl FnMut(ShipProgress<'_>),
     ) -> Result<(Vec<ShipOutcome>, BTreeMap<u64, String>), Error> {
         let transport = Arc::clone(self.ctx.cluster.transport());
-        let (nodes, mut names) = tokio::select! {
+        let route = tokio::select! {
             found = self.ctx.discover() => found?,
             _ = stop.changed() => return Ok((Vec::new(), BTreeMap::new())),
         };
-        self.ctx.query_nodes.clone_from(&nodes);
         let ShipperConfig { durability, timeout, .. } = self.ctx.config;
-        let mut client = IngestClient::new(&transport, nodes, durability, timeout);
+        let mut client = IngestClient::new(&transport, Vec::new(), durability, timeout);
+        self.ctx.use_route(&mut client, route);
         self.init_inputs(inputs);
         while !*stop.borrow() {
+            // A stalled site may be failing over to a region that is not among the nodes yet.
+            let interval =
+                if self.ctx.is_stalled { DISCOVERY_RETRY_DELAY } else { REDISCOVERY_INTERVAL };
+            if self.ctx.now() >= self.ctx.discovered_at + interval {
+                tokio::select! {
+                    () = self.ctx.rediscover(&mut client) => {}
+                    _ = stop.changed() => break,
+                }
+            }
             match self.step(&mut client, &mut stop, &mut on_progress).await {
                 Ok(true) => {}
                 Ok(false) => break,
                 Err(Error::Sending(error)) if self.ctx.config.follow => {
                     (self.ctx.config.warn)(&error.to_string());
-                    // Membership may have changed.
-                    let found = tokio::select! {
-                        found = self.ctx.ingest_nodes() => found,
+                    tokio::select! {
+                        () = self.ctx.rediscover(&mut client) => {}
                         _ = stop.changed() => break,
-                    };
-                    if let Ok((nodes, others)) = found {
-                        self.ctx.query_nodes.clone_from(&nodes);
-                        client = IngestClient::new(&transport, nodes, durability, timeout);
-                        names.extend(others);
                     }
                 }
                 Err(Error::Sending(error)) => {
@@ -258,7 +310,7 @@ impl LogShipper {
             feed.finish(&mut self.ctx).await?;
             self.outcomes.push(feed.outcome);
         }
-        Ok((self.outcomes, names))
+        Ok((self.outcomes, self.ctx.names))
     }
 
     fn init_inputs(&mut self, mut inputs: Vec<InputLocation>) {
@@ -291,12 +343,23 @@ impl LogShipper {
             filled = self.fill() => filled?,
             _ = stop.changed() => return Ok(true),
         }
-        self.close().await?;
+        let is_changed = tokio::select! {
+            closed = self.close(client) => closed?,
+            _ = stop.changed() => return Ok(true),
+        };
         if self.open.is_empty() && self.waiting.is_empty() {
             return Ok(false);
         }
+        // Their successors must join the merge before the other logs advance.
+        if is_changed {
+            return Ok(true);
+        }
+        let is_repeating = self.open.iter().any(Feed::is_repeating);
+        let feeds =
+            self.open.iter_mut().enumerate().filter(|(_, it)| !is_repeating || it.is_repeating());
         let (indices, mut logs): (Vec<usize>, Vec<&mut LogBuffer>) =
-            self.open.iter_mut().enumerate().filter_map(|(n, f)| Some((n, f.log()?))).unzip();
+            feeds.filter_map(|(index, feed)| Some((index, feed.log()?))).unzip();
+        logs.iter_mut().for_each(|log| log.has_successor = !self.waiting.is_empty());
         for log in logs.iter_mut().filter(|log| log.skipped > 0 && self.ctx.config.follow) {
             let count = std::mem::take(&mut log.skipped);
             (self.ctx.config.warn)(&format!("{}: oversized records skipped: {count}", log.source));
@@ -305,6 +368,7 @@ impl LogShipper {
             round = client.send_round(&mut logs) => round?,
             _ = stop.changed() => return Ok(true),
         };
+        self.ctx.is_stalled = round.advanced.is_empty() && round.retry_reason.is_some();
         if round.is_empty() && self.ctx.config.follow {
             tokio::select! {
                 () = sleep(POLL_INTERVAL) => {}
@@ -323,7 +387,7 @@ impl LogShipper {
             feed.finish(&mut self.ctx).await?;
             self.remove_feed(indices[index]);
         }
-        let open = self.open.iter_mut().filter_map(Feed::log).map(|log| log.sent.offset());
+        let open = self.open.iter().map(Feed::progress);
         let bytes = self.outcomes.iter().map(|outcome| outcome.offset).chain(open).sum();
         on_progress(ShipProgress { bytes, stall_reason: round.retry_reason.as_deref() });
         Ok(true)
@@ -331,11 +395,23 @@ impl LogShipper {
 
     async fn open(&mut self) {
         let max_open = if self.ctx.config.sequential { 1 } else { MAX_MERGED_INPUTS };
+        let mut buffered: usize = self.open.iter().map(Feed::sort_buffer_bytes).sum();
         while self.open.len() < max_open
             && let Some(input) = self.waiting.pop_front()
         {
             let busy = self.open.iter().filter_map(Feed::source).map(ToOwned::to_owned).collect();
-            match Feed::once(&mut self.ctx, &input, &busy).await {
+            let opened = async {
+                let Some(mut feed) = Feed::once(&mut self.ctx, &input, &busy).await? else {
+                    return Ok(None);
+                };
+                if self.ctx.has_site {
+                    buffered += feed
+                        .sort(&mut self.ctx, MAX_REORDER_BYTES.saturating_sub(buffered))
+                        .await?;
+                }
+                Ok::<_, Error>(Some(feed))
+            };
+            match opened.await {
                 Ok(Some(feed)) => self.open.push(feed),
                 Ok(None) => self.deferred.push(input),
                 Err(error) => {
@@ -358,21 +434,24 @@ impl LogShipper {
         Ok(())
     }
 
-    /// Closes the logs that are fully acknowledged.
-    async fn close(&mut self) -> Result<(), Error> {
-        let mut index = 0;
+    /// Closes the logs that are fully acknowledged. Returns whether a pass or an input has ended.
+    async fn close(&mut self, client: &mut IngestClient<'_>) -> Result<bool, Error> {
+        let (mut index, mut is_changed) = (0, false);
         while index < self.open.len() {
             let feed = &mut self.open[index];
-            if feed.log().is_some_and(|log| log.is_done()) {
+            if feed.end_sorting(client).await? {
+                is_changed = true;
+            } else if feed.log().is_some_and(|log| log.is_done()) {
                 feed.finish(&mut self.ctx).await?;
             }
             if feed.is_finished() {
                 self.remove_feed(index);
+                is_changed = true;
             } else {
                 index += 1;
             }
         }
-        Ok(())
+        Ok(is_changed)
     }
 
     fn remove_feed(&mut self, index: usize) {
@@ -406,4 +485,10 @@ impl LogShipper {
             self.outcomes.push(ShipOutcome { name, error, ..ShipOutcome::default() });
         }
     }
+}
+
+async fn run_blocking<T: Send + 'static>(
+    work: impl FnOnce() -> Result<T, Error> + Send + 'static,
+) -> Result<T, Error> {
+    tokio::task::spawn_blocking(work).await.map_err(|_| Error::Panicked)?
 }

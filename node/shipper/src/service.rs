@@ -26,14 +26,22 @@ const ACK_TIMEOUT: Duration = Duration::from_secs(60);
 /// The interval between scans for new logs, and the delay before a retry.
 const RESCAN_INTERVAL: Duration = Duration::from_secs(10);
 
+/// The settings that followed logs must share in order to be merged.
+#[derive(Clone, PartialEq)]
+pub struct LogGroup {
+    /// The time zone of timestamps that have none.
+    pub timezone: Timezone,
+    pub site: Option<String>,
+}
+
 #[derive(Clone)]
 pub struct LogFollowService {
     pub transport: Arc<Transport>,
     /// This node's address, which is tried first.
     pub address: String,
     pub positions_dir: PathBuf,
-    /// Files and directories, each with the time zone of timestamps that have none.
-    pub paths: Vec<(PathBuf, Timezone)>,
+    /// Files and directories.
+    pub paths: Vec<(PathBuf, LogGroup)>,
     /// The source name in metrics and warnings.
     pub source: String,
     pub stats: Arc<IngestStats>,
@@ -42,43 +50,43 @@ pub struct LogFollowService {
 }
 
 impl LogFollowService {
-    /// Returns one actor per time zone. The logs of a zone are merged by time, so they are one
+    /// Returns one actor per group. The logs of a group are merged by time, so they are one
     /// source.
     pub fn services(self) -> Vec<Service> {
-        let mut zones: Vec<&(PathBuf, Timezone)> = Vec::new();
+        let mut groups: Vec<&(PathBuf, LogGroup)> = Vec::new();
         for entry in &self.paths {
-            if zones.iter().all(|(_, zone)| *zone != entry.1) {
-                zones.push(entry);
+            if groups.iter().all(|(_, group)| *group != entry.1) {
+                groups.push(entry);
             }
         }
-        let first_file = |(path, _): &&(PathBuf, Timezone)| {
+        let first_file = |(path, _): &&(PathBuf, LogGroup)| {
             path.file_name().unwrap_or_default().to_string_lossy().into_owned()
         };
-        let service = |(name, (_, zone)): (String, &&(PathBuf, Timezone))| {
-            let (logs, zone) = (self.clone(), zone.clone());
+        let service = |(name, (_, group)): (String, &&(PathBuf, LogGroup))| {
+            let (logs, group) = (self.clone(), group.clone());
             Service::actor(name, &Inbox::new(), move |_| LogSource {
                 logs: logs.clone(),
-                zone: zone.clone(),
+                group: group.clone(),
                 following: None,
             })
         };
-        member_names("source", zones.iter().map(first_file))
+        member_names("source", groups.iter().map(first_file))
             .into_iter()
-            .zip(&zones)
+            .zip(&groups)
             .map(service)
             .collect()
     }
 
-    /// Returns the existing logs of a time zone, and the problems with any others.
-    fn logs(&self, zone: &Timezone) -> (Vec<InputLocation>, Vec<WalkProblem>) {
-        let paths = self.paths.iter().filter(|(_, own)| own == zone).map(|(path, _)| path.clone());
+    /// Returns the existing logs of a group, and the problems with any others.
+    fn logs(&self, group: &LogGroup) -> (Vec<InputLocation>, Vec<WalkProblem>) {
+        let paths = self.paths.iter().filter(|(_, own)| own == group).map(|(path, _)| path.clone());
         let (found, _rotated) = walk_followable(&paths.collect::<Vec<_>>());
         (found.inputs.into_iter().map(|input| input.location).collect(), found.problems)
     }
 
-    /// Starts to follow the existing logs of a time zone.
-    fn follow(&self, zone: &Timezone, cx: &mut Context<LogMessage>) -> FollowedLogs {
-        let (inputs, problems) = self.logs(zone);
+    /// Starts to follow the existing logs of a group.
+    fn follow(&self, group: &LogGroup, cx: &mut Context<LogMessage>) -> FollowedLogs {
+        let (inputs, problems) = self.logs(group);
         for problem in problems {
             tracing::warn!(%problem, "cannot follow a log");
             self.stats.record_error(&self.source, &format!("cannot follow {problem}"));
@@ -87,12 +95,13 @@ impl LogFollowService {
             tracing::info!(target: "logs", path = %input, "following log");
         }
         let clock = SystemClock::start();
-        let offset = zone.offset_at(clock.wall());
+        let offset = group.timezone.offset_at(clock.wall());
         let mut options = DecoderOptions { utc_offset_seconds: offset, ..Default::default() };
         set_reference_date(&mut options, clock.wall());
         let (stats, source) = (Arc::clone(&self.stats), self.source.clone());
         let settings = ShipperConfig {
             to: Some(self.address.clone()),
+            site: group.site.clone(),
             durability: self.durability,
             options,
             name: None,
@@ -125,15 +134,15 @@ enum LogMessage {
 
 struct FollowedLogs {
     inputs: Vec<InputLocation>,
-    /// The zone's offset from UTC, in seconds.
+    /// The time zone's offset from UTC, in seconds.
     offset: i32,
     stop: watch::Sender<bool>,
 }
 
-/// The actor that follows the logs of one time zone, despite errors in them.
+/// The actor that follows the logs of one group, despite errors in them.
 struct LogSource {
     logs: LogFollowService,
-    zone: Timezone,
+    group: LogGroup,
     following: Option<FollowedLogs>,
 }
 
@@ -151,12 +160,12 @@ impl Behavior for LogSource {
     }
 
     async fn handle(&mut self, message: LogMessage, cx: &mut Context<LogMessage>) -> Handled {
-        let Self { logs, zone, following } = self;
+        let Self { logs, group, following } = self;
         match (message, &*following) {
-            (LogMessage::Rescan, None) => *following = Some(logs.follow(zone, cx)),
+            (LogMessage::Rescan, None) => *following = Some(logs.follow(group, cx)),
             (LogMessage::Rescan, Some(FollowedLogs { inputs, offset, stop })) => {
-                let has_new = logs.logs(zone).0.iter().any(|input| !inputs.contains(input));
-                if has_new || zone.offset_at(SystemClock::start().wall()) != *offset {
+                let has_new = logs.logs(group).0.iter().any(|input| !inputs.contains(input));
+                if has_new || group.timezone.offset_at(SystemClock::start().wall()) != *offset {
                     stop.send_replace(true);
                 }
             }

@@ -11,7 +11,7 @@ pub const LIVENESS_INVARIANTS: &[&str] =
     &["R2", "R7", "C3", "C4", "C5", "O2", "D1", "D2", "T1", "A2", "P2", "P3", "X2"];
 
 /// Coverage goals: situations that some run should reach for the results to be meaningful.
-pub const SOMETIMES: [(&str, &str); 18] = [
+pub const SOMETIMES: [(&str, &str); 19] = [
     ("leader-changed", "the leader changed"),
     ("split-vote", "an election ended without a leader"),
     ("stale-owner-refused", "an action by a workload's former owner was rejected"),
@@ -30,6 +30,7 @@ pub const SOMETIMES: [(&str, &str); 18] = [
     ("rules-decided", "detection fell back to rules"),
     ("outcome-unknown", "a user had to confirm an action's outcome"),
     ("run-taken-over", "another node took over a playbook run"),
+    ("detected-while-detached", "a node that was cut off from the quorum flagged an attack"),
 ];
 
 /// The period over which a probe is evaluated.
@@ -62,9 +63,16 @@ pub struct Threshold {
 
 impl Threshold {
     /// The longest time without a verdict, the acknowledgement latencies of events and of commands,
-    /// and the percentage of operations that failed or have an unknown outcome.
-    pub(crate) const MEASURES: [&str; 4] =
-        ["verdict_gap_max", "verdict_latency_p99", "command_latency_p99", "failed_share"];
+    /// the percentage of operations that failed or have an unknown outcome, the longest time until
+    /// an attack is flagged, and the time from healing until all nodes have each other's findings.
+    pub(crate) const MEASURES: [&str; 6] = [
+        "verdict_gap_max",
+        "verdict_latency_p99",
+        "command_latency_p99",
+        "failed_share",
+        "detection_delay_max",
+        "convergence_time",
+    ];
 }
 
 impl FromStr for Threshold {

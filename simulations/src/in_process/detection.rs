@@ -21,7 +21,7 @@ use cluster::member::Member;
 use cluster::rpc::Registry;
 use cluster::topology::{ClusterView, cluster_view};
 use cluster::transport::Transport;
-use datapath::{DataPath, DataPathDeps};
+use datapath::{DataPath, DataPathDeps, NodeCapacity, WHOLE_SOURCE};
 use detection::bundle::Bundle;
 use detection::calibration::Budget;
 use detection::features::FeatureBatch;
@@ -31,7 +31,6 @@ use node::bootstrap::services;
 use pipeline::recorder;
 use pipeline::supervision_tree::{EDGE, LEARNING, PipelineDeps, idle};
 use respond::ResponseService;
-use std::collections::BTreeMap;
 use std::sync::atomic::Ordering;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
@@ -155,7 +154,7 @@ impl DetectionDeps {
                 learning: LEARNING.map(idle),
                 edge,
                 checkpoint_interval: self.checkpoint_every,
-                cpu_time: || Duration::ZERO,
+                capacity: NodeCapacity { cores: 1, cpu_time: || Duration::ZERO, configured: None },
             };
             // As in production, a node does not outlive its detection pipeline.
             if let Err(error) = self.data.run(deps).await {
@@ -201,14 +200,12 @@ impl VerdictObserver for VerdictRecorder {
         let batch = &features.batch;
         let mut seen = lock(&self.observer);
         let (plan, now) = (Arc::clone(&seen.plan), seen.now());
-        let epochs: BTreeMap<u32, u64> = self.view.leased_workloads();
+        let epoch = self.view.analysis_epochs().get(&batch.site.0.into()).copied();
         for verdict in verdicts {
             let source = self.sources.get(batch.source_of(verdict.event));
             let Some(client) = source.and_then(|s| client_of(&s)) else { continue };
             let Some((workload, _)) = plan.clients().nth(client as usize) else { continue };
             let Some(event) = batch.events.get(verdict.event as usize) else { continue };
-            let shard = event.entity().id().shard(self.view.shards());
-            let Some(owner) = self.view.owner(shard) else { continue };
             let line = event.position.offset / LINE_LEN;
             let (host, truth) =
                 describe_event(&plan, client as usize, &plan.workloads[workload], line);
@@ -217,8 +214,8 @@ impl VerdictObserver for VerdictRecorder {
             let record = VerdictRecord {
                 source: client,
                 offset: line + 1,
-                workload: owner.workload,
-                epoch: epochs.get(&owner.workload).copied().unwrap_or_default(),
+                workload: WHOLE_SOURCE,
+                epoch: epoch.unwrap_or_default(),
                 taken: dispatched,
                 dispatched,
                 decided: now,
@@ -230,6 +227,9 @@ impl VerdictObserver for VerdictRecorder {
                 flagged: verdict.flagged,
             };
             seen.record(self.node, JournalEvent::Verdict(record));
+            if verdict.flagged && self.view.is_detached() {
+                seen.record(self.node, JournalEvent::Sometimes("detected-while-detached"));
+            }
         }
     }
 }

@@ -81,8 +81,8 @@ impl InProcessWorld {
         self.acting.iter().sum()
     }
 
-    /// Returns whether all nodes are members, all voters vote and every workload has an active
-    /// owner.
+    /// Returns whether all nodes are members, all voters vote and every workload and site has
+    /// an active owner.
     fn is_formed(&self) -> bool {
         let plan = &self.env.plan;
         let voters = plan.voters().len().max(1);
@@ -94,7 +94,9 @@ impl InProcessWorld {
                     && status.voters.len() == voters
             })
         };
-        self.active_workloads() == WORKLOADS && self.hosts.iter().all(is_ready)
+        // Each region has a site, and there is the identity site.
+        let has_sites = self.sites.iter().sum::<u32>() as usize > plan.regions.len();
+        has_sites && self.active_workloads() == WORKLOADS && self.hosts.iter().all(is_ready)
     }
 
     /// Registers three bundles that are ready on all nodes, matching the initial state of

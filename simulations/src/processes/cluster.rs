@@ -237,9 +237,7 @@ async fn node_readiness(
     let ready = matches!(&response, Ok(ControlResponse::Status(status)) if is_ready(status));
     let response = call(transport, address, &ControlRequest::Regions, timeout).await;
     let acts = match response {
-        Ok(ControlResponse::Regions(view)) => {
-            view.leases.values().filter(|lease| lease.left_ms > 0).count()
-        }
+        Ok(ControlResponse::Regions(view)) => super::watch::active_workloads(&view) as usize,
         _ => 0,
     };
     (ready, acts)

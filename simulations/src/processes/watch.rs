@@ -4,8 +4,10 @@ use super::state::SharedState;
 use crate::experiment::{Trigger, parse_proc_bytes};
 use crate::journal::JournalEvent;
 use cluster::control::{ControlRequest, ControlResponse, NodeStatus, call};
+use cluster::coordinator::PlacementStatus;
 use cluster::replication::FindingQuery;
 use cluster::transport::Transport;
+use coordination::spread::WORKLOADS;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -32,7 +34,7 @@ pub async fn watch(
         let Ok(ControlResponse::Status(status)) = response else { continue };
         record_status(&shared, index, &status);
         if let Ok(ControlResponse::Regions(view)) = send(ControlRequest::Regions).await {
-            let acts = view.leases.values().filter(|lease| lease.left_ms > 0).count() as u32;
+            let acts = active_workloads(&view);
             let owners = view.workloads.iter().filter_map(|(n, w)| Some((*n, w.owner?)));
             let mut observed = shared.observed();
             // The leader has the most recent view.
@@ -59,6 +61,11 @@ pub async fn watch(
             }
         }
     }
+}
+
+/// Returns the number of shared workloads for which a node holds a lease.
+pub fn active_workloads(view: &PlacementStatus) -> u32 {
+    view.leases.range(..WORKLOADS).filter(|(_, lease)| lease.left_ms > 0).count() as u32
 }
 
 fn record_status(shared: &SharedState, index: usize, status: &NodeStatus) {

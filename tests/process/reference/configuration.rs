@@ -58,7 +58,7 @@ fn describe(source: &str, prefix: &str, all: Vec<Key>, page: &mut String) {
             "String" | "Budget" | "Role" | "Timezone" => "string",
             "PathBuf" => "path",
             "bool" => "boolean",
-            "u32" | "u64" | "usize" | "FeatureLevel" => "integer",
+            "u32" | "u64" | "NonZeroU64" | "usize" | "FeatureLevel" => "integer",
             "f64" => "number",
             _ => panic!("add {inner} to this match, or its file to SOURCES"),
         };

@@ -2,6 +2,7 @@
 
 use crate::control::ControlRequest;
 use coordination::control_log::access::{AccessToken, TokenKind};
+use coordination::control_log::sites::SiteSettings;
 use coordination::control_log::{Command, RESPONSES_STOPPED_FLAG};
 use coordination::directives;
 use coordination::findings::{TriageStatus, TriageUpdate};
@@ -68,12 +69,26 @@ fn describe_command(command: &Command) -> String {
         Command::AddPassIn { id, pass, regions } => {
             format!("{} (ID {id})", describe_token(pass, Some(regions)))
         }
+        Command::BindKey { key, site } => format!("bind API key {key} to site {site}"),
+        Command::AddSite { name, home, parent, settings } => {
+            let parent = parent.as_ref().map(|it| format!(", dividing {it}")).unwrap_or_default();
+            format!("add site {name} in region {home}{parent}: {}", describe_site(settings))
+        }
+        Command::UpdateSite { name, settings } => {
+            format!("change site {name}: {}", describe_site(settings))
+        }
+        Command::RemoveSite { name } => format!("remove site {name}"),
         Command::EndPass(id) => format!("revoke API key or invitation {id}"),
         Command::PutDocument { name, hash: Some(_), .. } => format!("update {name}"),
         Command::PutDocument { name, hash: None, .. } => format!("remove {name}"),
         // The CLI does not send the others, so they are recorded in full.
         other => format!("send {other:?}"),
     }
+}
+
+fn describe_site(SiteSettings { failover, networks }: &SiteSettings) -> String {
+    let networks: String = networks.iter().map(|it| format!(", network {it}")).collect();
+    format!("failover {failover}{networks}")
 }
 
 fn describe_flag(name: &str, value: Option<&str>) -> String {

@@ -6,10 +6,12 @@
 use super::{Grants, leader};
 use crate::control::{self, ControlRequest, ControlResponse};
 use crate::coordinator::limits::{HEARTBEAT_INTERVAL, HEARTBEAT_TIMEOUT, TICK_INTERVAL};
-use crate::coordinator::{Heartbeat, MovePreview, PlacementStatus};
+use crate::coordinator::{Heartbeat, LoadReport, MeasuredLoad, MovePreview, PlacementStatus};
 use crate::member::{Inner, Member};
+use crate::transport;
 use coordination::control_log::{Command, ControlLog};
 use coordination::directives::RegionDirective;
+use coordination::features::Feature;
 use coordination::lease::{LeaseRenewal, LeaseTerms};
 use domain::lock;
 use std::sync::{Arc, Weak};
@@ -30,6 +32,19 @@ pub enum CoordinatorMessage {
         from: u64,
         beat: Heartbeat,
         received_at: Duration,
+    },
+    /// A peer has answered a heartbeat after this time.
+    RoundTrip {
+        peer: u64,
+        time: Duration,
+    },
+    /// A peer has refused a heartbeat.
+    Rejected,
+    /// This node's latest measurements, which the coordinator passes on to all peers.
+    OwnLoad(MeasuredLoad),
+    PeerLoad {
+        from: u64,
+        report: LoadReport,
     },
     /// An owner has given up these leases, each a workload and an epoch.
     Release(Vec<(u32, u64)>),
@@ -148,13 +163,14 @@ impl RegionCoordinator {
         let Some(inner) = self.inner.upgrade() else { return };
         let (state, now) = (&inner.coordination, inner.coordination.clock.now());
         match message {
-            CoordinatorMessage::Tick => {
-                if lock(&state.coordinator).tick(now) {
-                    state.replan.notify_one();
-                    self.broadcast_heartbeat(&inner);
-                }
-                state.ownership.on_applied(inner.consensus.read(ControlLog::applied).1);
-                self.renew_leases(&inner);
+            CoordinatorMessage::Tick => self.tick(&inner, now),
+            CoordinatorMessage::RoundTrip { peer, time } => {
+                lock(&state.coordinator).on_round_trip(peer, time);
+            }
+            CoordinatorMessage::Rejected => lock(&state.coordinator).on_rejected(now),
+            CoordinatorMessage::OwnLoad(load) => self.broadcast_load(&inner, load),
+            CoordinatorMessage::PeerLoad { from, report } => {
+                lock(&state.coordinator).on_load_report(from, report);
             }
             CoordinatorMessage::SendHeartbeat => {
                 self.broadcast_heartbeat(&inner);
@@ -206,6 +222,17 @@ impl RegionCoordinator {
         }
     }
 
+    fn tick(&mut self, inner: &Arc<Inner>, now: Duration) {
+        let state = &inner.coordination;
+        if lock(&state.coordinator).tick(now) {
+            state.replan.notify_one();
+            self.broadcast_heartbeat(inner);
+        }
+        state.ownership.on_applied(inner.consensus.read(ControlLog::applied).1);
+        self.renew_leases(inner);
+        update_detached(inner, now);
+    }
+
     /// Runs a task until the member shuts down.
     fn spawn(&mut self, task: impl Future<Output = ()> + Send + 'static) {
         let mut open = self.open.clone();
@@ -244,22 +271,70 @@ impl RegionCoordinator {
     /// Sends a heartbeat to every peer without waiting for responses.
     fn broadcast_heartbeat(&mut self, inner: &Arc<Inner>) {
         let now = inner.coordination.clock.now();
-        let (_, (beat, others)) = inner.consensus.read(|log| {
-            let members = log.nodes().members().iter();
-            let others = members.filter(|(id, _)| **id != inner.me.id);
-            let others: Vec<_> = others.map(|(id, n)| (*id, n.address.to_string())).collect();
-            (lock(&inner.coordination.coordinator).next_heartbeat(now, log), others)
-        });
-        let request = Arc::new(ControlRequest::Beat(Box::new(beat)));
-        for (id, address) in others {
+        let next =
+            |log: &ControlLog| lock(&inner.coordination.coordinator).next_heartbeat(now, log);
+        let request = Arc::new(ControlRequest::Beat(Box::new(inner.consensus.read(next).1)));
+        for peer in peers(inner) {
+            self.spawn(send_heartbeat(Arc::clone(inner), peer, Arc::clone(&request)));
+        }
+    }
+
+    fn broadcast_load(&mut self, inner: &Arc<Inner>, load: MeasuredLoad) {
+        let report = {
+            let mut coordinator = lock(&inner.coordination.coordinator);
+            coordinator.set_load(load);
+            coordinator.load_report()
+        };
+        let request = Arc::new(ControlRequest::Load(Box::new(report)));
+        for (id, address) in peers(inner).into_iter().filter(|_| inner.supports(Feature::Sites)) {
             let (inner, request) = (Arc::clone(inner), Arc::clone(&request));
             self.spawn(async move {
-                // The failure detector handles lost heartbeats.
+                // The next report replaces a lost one.
                 let _ =
                     control::call_node(&inner.transport, &address, id, &request, HEARTBEAT_TIMEOUT)
                         .await;
             });
         }
+    }
+}
+
+/// Returns the id and address of every other member.
+fn peers(inner: &Inner) -> Vec<(u64, String)> {
+    let others = |log: &ControlLog| {
+        let others = log.nodes().members().iter().filter(|(id, _)| **id != inner.me.id);
+        others.map(|(id, node)| (*id, node.address.to_string())).collect()
+    };
+    inner.consensus.read(others).1
+}
+
+async fn send_heartbeat(
+    inner: Arc<Inner>,
+    (peer, address): (u64, String),
+    beat: Arc<ControlRequest>,
+) {
+    let state = &inner.coordination;
+    let sent_at = state.clock.now();
+    match control::call_node(&inner.transport, &address, peer, &beat, HEARTBEAT_TIMEOUT).await {
+        Ok(ControlResponse::Done) => {
+            let time = state.clock.now().saturating_sub(sent_at);
+            state.notify(CoordinatorMessage::RoundTrip { peer, time });
+        }
+        Ok(ControlResponse::Refused(_))
+        | Err(control::Error::Link(transport::Error::Refused(_))) => {
+            state.notify(CoordinatorMessage::Rejected);
+        }
+        // The failure detector handles lost heartbeats.
+        _ => {}
+    }
+}
+
+fn update_detached(inner: &Inner, now: Duration) {
+    let state = &inner.coordination;
+    let unanswered = state.ownership.unanswered_for();
+    let (_, is_detached) =
+        inner.consensus.read(|log| lock(&state.coordinator).is_detached(now, log, unanswered));
+    if state.ownership.set_detached(is_detached) {
+        tracing::info!(node = inner.me.id, is_detached, "contact with the quorum changed");
     }
 }
 

@@ -12,6 +12,9 @@ struct ThreeRegions {
 
 const NAMES: [&str; 3] = ["eu-1", "us-1", "ap-1"];
 
+/// The shared workloads, the sites of three regions and the identity site.
+const ALL_WORKLOADS: usize = WORKLOADS as usize + 4;
+
 impl ThreeRegions {
     /// Starts three single-node regions and waits until each has its share of the workloads.
     async fn start() -> Self {
@@ -25,12 +28,19 @@ impl ThreeRegions {
         three
     }
 
-    /// Waits until the nodes hold these numbers of leases, in descending order.
+    /// Waits until the nodes hold these numbers of shared workloads, in descending order, and every
+    /// site is at home and has a failover region.
     async fn wait_for_shares(&self, counts: &[usize]) {
         self.poll_until("the workloads are distributed", || {
-            let mut acting = self.nodes.each_ref().map(|n| n.ownership().active_leases().len());
+            let leases = self.nodes.each_ref().map(|n| n.ownership().active_leases());
+            let mut acting = leases.each_ref().map(|all| all.range(..WORKLOADS).count());
             acting.sort_unstable_by(|a, b| b.cmp(a));
-            acting[..counts.len()] == *counts && acting.iter().sum::<usize>() == 64
+            let is_settled = |node: usize| {
+                let sites = self.view(node).workloads.split_off(&WORKLOADS);
+                sites.values().all(|site| site.failover != site.home)
+                    && leases[node].range(WORKLOADS..).count() == [2, 1, 1][node]
+            };
+            acting[..counts.len()] == *counts && (0..3).all(is_settled)
         })
         .await;
     }
@@ -149,7 +159,7 @@ async fn isolated_leader_moves_nothing_and_loses_leases() {
     let owners: Vec<_> = others.map(|n| three.nodes[n].ownership()).collect();
     three
         .poll_until("the other nodes own all workloads", || {
-            owners.iter().map(|o| o.active_leases().len()).sum::<usize>() == 64
+            owners.iter().map(|o| o.active_leases().len()).sum::<usize>() == ALL_WORKLOADS
         })
         .await;
     assert_eq!(three.view(leader).workloads, before, "a minority moved something");
@@ -199,7 +209,7 @@ async fn drain_and_failback_match_preview() {
     for directive in [RegionDirective::Drain, RegionDirective::Isolate] {
         let before = owners();
         let plan = planned(Some(directive)).await;
-        assert_eq!((plan.steps.len(), plan.unplaced.len()), (21, 0));
+        assert_eq!((plan.steps.len(), plan.unplaced.len()), (22, 0), "with the site us");
         let mut expected = before.clone();
         expected.extend(plan.steps.iter().map(|s| (s.workload, s.to)));
         three.nodes[1].propose(directives::command("us", Some(directive))).await.unwrap();
@@ -207,14 +217,14 @@ async fn drain_and_failback_match_preview() {
         let others = [&three.nodes[0], &three.nodes[2]].map(Member::ownership);
         three
             .poll_until("the other nodes own all workloads", || {
-                others.iter().map(|o| o.active_leases().len()).sum::<usize>() == 64
+                others.iter().map(|o| o.active_leases().len()).sum::<usize>() == ALL_WORKLOADS
             })
             .await;
         assert!(three.nodes[1].ownership().active_leases().is_empty());
         // Nothing remains to move, and clearing the directive causes failback.
         assert_eq!(planned(Some(directive)).await.steps, []);
         let home = planned(None).await;
-        assert_eq!(home.steps.len(), 21);
+        assert_eq!(home.steps.len(), 22);
         three.nodes[1].propose(directives::command("us", None)).await.unwrap();
         three.poll_until("all workloads are in their home regions", || owners() == before).await;
         three.wait_for_shares(&[22, 21, 21]).await;
@@ -238,7 +248,7 @@ async fn every_node_routes_each_shard_to_its_owner() {
         assert_eq!(all[owner].lease_epoch(owned.workload), Some(owned.epoch));
         assert_eq!(owned.address, owned.name, "members here listen at their names");
     }
-    assert_eq!(all[0].owner_of(SHARDS), None);
+    assert_eq!(all[0].owner_of(SHARDS + 4), None, "only the four sites follow");
     three.nodes[0].propose(directives::command("eu", Some(RegionDirective::Drain))).await.unwrap();
     timeout(TIMEOUT, changes.changed()).await.unwrap().unwrap();
 }

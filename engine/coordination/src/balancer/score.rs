@@ -46,7 +46,7 @@ pub(super) struct ScoreSums {
 impl ScoreSums {
     pub(super) fn new(placement: &Placement<'_>, latency: &RegionLatency) -> Self {
         let (mut demand, mut served, mut quick) = (0, 0, 0);
-        for (number, workload) in placement.log.workloads().all() {
+        for (number, workload) in &placement.workloads {
             let load = u128::from(placement.conditions.demand(*number));
             demand += load;
             let Some(owner) = workload.owner.filter(|o| placement.is_healthy(*o)) else { continue };

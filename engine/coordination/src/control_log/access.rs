@@ -85,6 +85,8 @@ pub struct AuthenticatedCaller {
     pub kind: Option<TokenKind>,
     /// The regions in which the caller may make changes. Empty means all.
     pub regions: BTreeSet<Text>,
+    /// The site to which the caller's logs belong, if it is an API key that is bound to one.
+    pub site: Option<Text>,
 }
 
 /// The users and tokens that may access the API.
@@ -123,7 +125,7 @@ impl AccessControl {
             TokenKind::Session => self.people.get(&token.name).filter(|user| !user.locked)?.role,
         };
         let (name, regions) = (token.name.clone(), BTreeSet::new());
-        Some(AuthenticatedCaller { name, role, kind: Some(token.kind), regions })
+        Some(AuthenticatedCaller { name, role, kind: Some(token.kind), regions, site: None })
     }
 
     pub(super) fn put_user(

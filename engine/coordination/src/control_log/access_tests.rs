@@ -3,8 +3,10 @@
 use super::access::{AccessToken, TokenId, TokenKind};
 use super::audit::AuditEntry;
 use super::limits::{MAX_AUDIT_ENTRIES, MAX_SESSIONS_PER_USER};
+use super::snapshot::{FORMAT_BASE, FORMAT_WITH_SCOPES};
 use super::*;
 use crate::roles::Role;
+use domain::codec;
 use domain::{Text, Timestamp};
 
 fn run(log: &mut ControlLog, command: Command) -> CommandReply {

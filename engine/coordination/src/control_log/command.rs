@@ -5,6 +5,7 @@ use super::GcFloor;
 use super::access::{AccessToken, TokenId};
 use super::approvals::ApprovalId;
 use super::audit::AuditEntry;
+use super::sites::SiteSettings;
 use crate::control_log::features::FeatureLevel;
 use crate::roles::Role;
 use domain::exception::{Exception, ExceptionId};
@@ -166,6 +167,14 @@ pub enum Command {
     },
     /// Records that every member supports this feature level. Only the leader proposes it.
     RaiseLevel(FeatureLevel),
+    /// Creates a site and its workload. With a `parent`, the site is a division of that site.
+    AddSite { name: Text, home: Text, parent: Option<Text>, settings: SiteSettings },
+    /// Replaces the settings of a site.
+    UpdateSite { name: Text, settings: SiteSettings },
+    /// Removes a site and its workload.
+    RemoveSite { name: Text },
+    /// Assigns all logs that are sent with an API key to a site.
+    BindKey { key: TokenId, site: Text },
 }
 
 impl Command {

@@ -48,6 +48,7 @@ pub enum Feature {
     TraceContext,
     ModelSwitch,
     BestPlaybook,
+    Sites,
 }
 
 impl Feature {
@@ -60,7 +61,8 @@ impl Feature {
             | Self::RemoteActors
             | Self::TraceContext
             | Self::ModelSwitch
-            | Self::BestPlaybook => 3,
+            | Self::BestPlaybook
+            | Self::Sites => 3,
         })
     }
 
@@ -83,6 +85,7 @@ impl fmt::Display for Feature {
             Self::TraceContext => "trace propagation",
             Self::ModelSwitch => "turning models off",
             Self::BestPlaybook => "automatic playbook selection",
+            Self::Sites => "sites",
         })
     }
 }
@@ -135,6 +138,10 @@ impl Command {
             Self::PutDocument { .. } => Feature::Documents,
             Self::PutRun { .. } => Feature::Runs,
             Self::RaiseLevel(_) => Feature::Negotiation,
+            Self::AddSite { .. }
+            | Self::UpdateSite { .. }
+            | Self::RemoveSite { .. }
+            | Self::BindKey { .. } => Feature::Sites,
         }
     }
 }

@@ -1,7 +1,9 @@
 //! Tests of node identity, barred names, versioned updates and legacy snapshots.
 
 use super::limits::MAX_NAME_BYTES;
+use super::snapshot::FORMAT_WITH_SITES;
 use super::*;
+use domain::codec;
 use domain::exception::{Error, Exception};
 use domain::{Text, Timestamp};
 
@@ -102,7 +104,7 @@ fn legacy_snapshots_decode() {
     );
     let bytes = codec::encode(1, &legacy).unwrap();
     assert_eq!(ControlLog::decode(&bytes).unwrap(), log);
-    assert!(ControlLog::decode(&codec::encode(FORMAT_WITH_LEVEL, &legacy).unwrap()).is_err());
+    assert!(ControlLog::decode(&codec::encode(FORMAT_WITH_SITES, &legacy).unwrap()).is_err());
     run(&mut log, Command::Bar { name: "n9".into(), operator: false });
     let legacy = (
         (log.applied, log.epoch, &log.nodes, &log.workloads, &log.bundles),

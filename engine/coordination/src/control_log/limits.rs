@@ -1,6 +1,15 @@
 //! Control log limits. Together they keep the state under 40 MiB of the codec's 64 MiB, so a
 //! snapshot always fits.
 
+/// Number of shards, fixed for the cluster's lifetime. An entity's shard is its hash modulo this
+/// number. It gives each node of the largest cluster one shard. With a million entities, a shard
+/// holds about 4,000, or one megabyte of state, which moves quickly.
+pub const SHARDS: u32 = 256;
+
+/// Number of workloads. Up to about twenty nodes, each gets several, so load moves in steps of a
+/// few percent. All of a node's lease renewals still fit in one small message.
+pub const WORKLOADS: u32 = 64;
+
 /// Maximum length of a node, region, flag, playbook, key or approver name. Host names are shorter.
 pub const MAX_NAME_BYTES: usize = 64;
 
@@ -113,3 +122,9 @@ pub const MAX_AUDIT_ENTRIES: usize = 1_024;
 
 /// Maximum size of an audit entry's text: a path and a line or two of detail.
 pub const MAX_AUDIT_ENTRY_BYTES: usize = 512;
+
+/// Several sites for each region of the largest cluster. All of them are named in every plan.
+pub const MAX_SITES: usize = 256;
+
+/// Networks per division of a site. Every event of its parent is compared with all of them.
+pub const MAX_SITE_NETWORKS: usize = 32;

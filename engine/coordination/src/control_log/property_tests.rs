@@ -2,6 +2,7 @@ use super::access::{AccessToken, TokenId, TokenKind};
 use super::audit::AuditEntry;
 use super::*;
 use crate::roles::Role;
+use domain::codec;
 use domain::exception::{Exception, MAX_EXCEPTION_BYTES};
 use domain::{Text, Timestamp};
 use proptest::prelude::*;

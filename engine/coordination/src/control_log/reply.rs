@@ -59,6 +59,7 @@ pub enum ObjectKind {
     Entry,
     Document,
     Run,
+    Site,
 }
 
 impl std::fmt::Display for ObjectKind {
@@ -85,6 +86,7 @@ impl std::fmt::Display for ObjectKind {
             Self::Entry => "audit entry",
             Self::Document => "document",
             Self::Run => "run",
+            Self::Site => "site",
         })
     }
 }
@@ -157,6 +159,8 @@ pub enum Rejection {
     /// cannot decode this variant: it is neither stored nor sent.
     #[error("{0}")]
     Unsupported(Text),
+    #[error("{0}")]
+    InvalidSite(Text),
 }
 
 /// Returns the unit of a size limit. A region's limit is on either its name or a count.

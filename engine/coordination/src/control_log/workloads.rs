@@ -3,6 +3,7 @@
 use super::limits::{MAX_SHARDS, MAX_WORKLOADS};
 use super::nodes::Nodes;
 use super::reply::{ApplyResult, CommandReply, ObjectKind, Rejection, check_capacity, unknown};
+use super::sites::FailoverRegions;
 use domain::Text;
 use domain::mutants::{Mutant, is_live};
 use serde::{Deserialize, Serialize};
@@ -148,9 +149,20 @@ impl Workloads {
             let (number, owner) = (number.to_string().into(), owner.to_string().into());
             return Err(Rejection::InUse(ObjectKind::Workload, number, ObjectKind::Node, owner));
         }
+        self.delete(number);
+        Ok(CommandReply::Done)
+    }
+
+    pub(super) fn delete(&mut self, number: u32) {
         self.all.remove(&number);
         self.shards.retain(|_, w| *w != number);
-        Ok(CommandReply::Done)
+    }
+
+    /// Resets a workload's failover region to its home unless the region is `allowed`.
+    pub(super) fn restrict_failover(&mut self, number: u32, allowed: &FailoverRegions) {
+        if let Some(workload) = self.all.get_mut(&number).filter(|w| !allowed.allows(&w.failover)) {
+            workload.failover = workload.home.clone();
+        }
     }
 }
 

@@ -17,6 +17,8 @@ pub enum MoveReason {
     NoOwner,
     /// The home region can take the workload again.
     Home,
+    /// The site may no longer be in the owner's region.
+    Residency,
 }
 
 impl Display for MoveReason {
@@ -27,6 +29,7 @@ impl Display for MoveReason {
             Self::Gone => f.write_str("its node left the cluster"),
             Self::NoOwner => f.write_str("the workload has no owner"),
             Self::Home => f.write_str("home region is available again"),
+            Self::Residency => f.write_str("the site may not be in its owner's region"),
         }
     }
 }

@@ -8,8 +8,7 @@ use super::limits::MAX_TEXT_BYTES;
 use domain::Text;
 use serde::{Deserialize, Serialize};
 
-/// Number of texts retained: as many as an analyst reads, and few enough for a million findings.
-pub const SAMPLE_SIZE: usize = 16;
+pub const SAMPLE_SIZE: usize = domain::limits::REPLICATED_INDICATORS;
 
 /// A bottom-k sketch of up to [`SAMPLE_SIZE`] texts, sorted by hash.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]

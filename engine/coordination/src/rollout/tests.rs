@@ -76,8 +76,11 @@ fn good_bundle_is_promoted_once_evidence_suffices() {
     let good =
         PairedCounts { rows: SHADOW_ROWS, both: 3, new: 1, gone: 1, ..PairedCounts::default() };
     reports.insert(1, vec![report(&bench, version, good)]);
+    assert_eq!(step(&mut controller, 2, &mut bench, &reports), 0, "no ready region has events");
+    let some = PairedCounts { rows: SHADOW_ROWS / 5, ..PairedCounts::default() };
+    reports.insert(5, vec![report(&bench, version, some)]);
     assert_eq!(step(&mut controller, 2, &mut bench, &reports), 1);
-    // The smallest fully ready region.
+    // The smallest fully ready region with enough events.
     assert_eq!(stage(&bench, version), BundleStage::Canary("ap".into()));
     assert_eq!(step(&mut controller, 100, &mut bench, &reports), 0);
     assert_eq!(

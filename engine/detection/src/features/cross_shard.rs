@@ -1,6 +1,6 @@
 //! State that no single shard can see, such as the sources that contact a destination or an
-//! account's activity from many sources. Each node has one instance, updated before events are
-//! dispatched to shards, so its values do not depend on the shard count.
+//! account's activity from many sources. Each node has one instance for all of its sites, updated
+//! before events are dispatched to shards, so its values do not depend on the shard count.
 //!
 //! This module also determines which events are late.
 
@@ -21,7 +21,8 @@ use crate::window_fields::{WindowField as W, WindowValues};
 use domain::entity::hash_bytes;
 use domain::entropy::mix64;
 use domain::event::{AuthOutcome, Authentication, Dns, Flow, Process};
-use domain::{Body, Event, EventBatch, SourceId};
+use domain::{Body, Event, EventBatch, SiteId, SourceId};
+pub(super) use lateness::HOST_FIELDS;
 use lateness::LatenessTracker;
 pub(super) use logons::{FailureReports, LogonSource};
 use serde::{Deserialize, Serialize};
@@ -29,6 +30,9 @@ use serde::{Deserialize, Serialize};
 /// Capacity of each table: one hour of destinations, accounts or logon sources at a large site. At
 /// about 250 bytes per entry, those three take 50 MB.
 const TABLE_CAPACITY: usize = 65_536;
+
+/// Sites with state on one node, including former ones: every number that a site can have.
+const MAX_SITES: usize = 1_024;
 
 /// Arbitrary prevalence key for the set of all hosts that start programs.
 const ANY_PROGRAM: u64 = 0x70_726f_6772_616d;
@@ -66,9 +70,7 @@ pub struct CrossShardState {
     destinations: StateTable<DestinationState>,
     accounts: StateTable<AccountState>,
     habits: StateTable<Habits>,
-    novelty: SiteNovelty,
-    /// Mask of the entity groups that changed `novelty` since the last checkpoint.
-    novelty_groups: u64,
+    novelty: StateTable<SiteNovelty>,
     logon_sources: StateTable<LogonSource>,
     failure_reports: StateTable<FailureReports>,
     sites: StateTable<SiteHosts>,
@@ -87,11 +89,10 @@ impl Default for CrossShardState {
             destinations: StateTable::new(TABLE_CAPACITY),
             accounts: StateTable::new(TABLE_CAPACITY),
             habits: StateTable::new(TABLE_CAPACITY),
-            novelty: SiteNovelty::default(),
-            novelty_groups: 0,
+            novelty: StateTable::new(MAX_SITES),
             logon_sources: StateTable::new(TABLE_CAPACITY),
             failure_reports: StateTable::new(TABLE_CAPACITY),
-            sites: StateTable::new(TIMELINES),
+            sites: StateTable::new(MAX_SITES * TIMELINES),
             prevalences: StateTable::new(TABLE_CAPACITY),
             host_profiles: StateTable::new(TABLE_CAPACITY),
             lateness: LatenessTracker::default(),
@@ -111,10 +112,18 @@ fn tenant(source: SourceId, event: &Event) -> u8 {
 impl CrossShardState {
     /// Processes a batch in event order and returns one context per event.
     pub fn observe(&mut self, batch: &EventBatch) -> Vec<EventContext> {
+        self.select_site(batch.site);
         batch.events.iter().map(|event| self.observe_event(batch.source, event)).collect()
     }
 
-    fn observe_event(&mut self, source: SourceId, event: &Event) -> EventContext {
+    pub(super) fn select_site(&mut self, site: SiteId) {
+        self.tables().into_iter().for_each(|table| table.set_site(site));
+        self.novelty.set_site(site);
+        self.sites.set_site(site);
+        self.lateness.marks.set_site(site);
+    }
+
+    pub(super) fn observe_event(&mut self, source: SourceId, event: &Event) -> EventContext {
         let (late, tenant) = (self.lateness.is_late(source, event), tenant(source, event));
         if std::mem::replace(&mut self.tenant, tenant) != tenant {
             self.tables().into_iter().for_each(|table| table.set_tenant(tenant));
@@ -301,8 +310,7 @@ impl CrossShardState {
         ACCOUNTS.touch(&mut self.accounts, (key, owner), event).count(event, auth, window);
         // All timelines share one profile, because every usual host would look new to an empty one.
         let state = self.accounts.touch_by(key, owner);
-        state.observe(event, auth, late, &mut self.novelty, window);
-        self.novelty_groups |= owner;
+        state.observe(event, auth, late, self.novelty.touch_by(SITE, owner), window);
         let mut row = rows::FeatureRow::default();
         rows::identity(event, auth, &mut row);
         if let [account @ 1..=u64::MAX, ref values @ ..] = row.categories[..] {

@@ -61,6 +61,13 @@ fn number(value: &Value) -> Option<f64> {
     }
 }
 
+/// Returns whether [`location`] or [`country`] reads the untyped field `name`.
+pub(super) fn is_location_field(name: &str) -> bool {
+    name == PAIR
+        || COUNTRY.contains(&name)
+        || COORDINATES.iter().any(|it| name == it.0 || name == it.1)
+}
+
 /// Returns the location in an event's record, if any.
 pub fn location(event: &Event) -> Option<GeoPoint> {
     let field = |name| event.extra(name).and_then(number);

@@ -8,6 +8,7 @@ pub mod account;
 pub mod cross_shard;
 pub mod geo;
 pub mod habits;
+pub mod identity;
 pub mod population;
 pub mod rows;
 pub mod schemas;

@@ -12,9 +12,10 @@ use super::packed::{pack, unpack};
 use super::population::{HostProfile, Prevalence, SiteHosts};
 use super::sketch::{DistinctSketch, RotatingWindow};
 use super::source_state::{CompactState, PairState, SourceState};
+use super::table::EntryId;
 use crate::block::{HISTORY_TOKENS, History, Token};
 use crate::tokens;
-use domain::{EntityId, codec};
+use domain::{EntityId, SiteId, codec};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
@@ -79,11 +80,13 @@ pub enum StateKind {
     FailureReports = 14,
     /// An account's habits.
     Habits = 15,
+    /// The sites at which an account or a logon source has appeared.
+    Presence = 16,
 }
 
 impl StateKind {
     /// All kinds, indexed by discriminant.
-    pub const ALL: [Self; 16] = [
+    pub const ALL: [Self; 17] = [
         Self::Source,
         Self::Compact,
         Self::Pair,
@@ -100,6 +103,7 @@ impl StateKind {
         Self::HostProfile,
         Self::FailureReports,
         Self::Habits,
+        Self::Presence,
     ];
 
     pub fn from_u8(number: u8) -> Option<Self> {
@@ -115,6 +119,7 @@ impl StateKind {
 /// The serialized state of one table entry.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct StateEntry {
+    pub site: SiteId,
     /// Discriminant of the table's [`StateKind`].
     pub kind: u8,
     pub key: u64,
@@ -146,12 +151,12 @@ pub(super) trait Checkpointed: Serialize + DeserializeOwned {
 }
 
 /// Encodes `state` as its unpacked length followed by the packed bytes.
-pub(super) fn encode_entry<S: Checkpointed>(key: u64, owner: u64, state: &S) -> StateEntry {
+pub(super) fn encode_entry<S: Checkpointed>(id: EntryId, state: &S) -> StateEntry {
     // Encoding fails only above the codec's size limit, and all states are far below it.
     let unpacked = codec::encode(VERSION, state).unwrap_or_default();
     let mut bytes = (unpacked.len() as u16).to_le_bytes().to_vec();
     pack(&unpacked, &mut bytes);
-    StateEntry { kind: S::KIND as u8, key, owner, bytes }
+    StateEntry { site: id.site, kind: S::KIND as u8, key: id.key, owner: id.owner, bytes }
 }
 
 /// Decodes and validates an entry's state.

@@ -3,9 +3,12 @@
 //! Every entry belongs to the tenant whose event created it. While one tenant holds more than half
 //! of a full table, only its entries are evicted, so a flood cannot flush the state of the others.
 //!
+//! Sites share a table and its capacity, but not its entries: a key refers to the current site.
+//!
 //! Keys are already hashes (of entities or pairs), so they are not hashed again. No iteration order
 //! depends on the hasher.
 
+use domain::SiteId;
 use std::collections::HashMap;
 use std::hash::{BuildHasherDefault, Hasher};
 
@@ -35,7 +38,16 @@ struct Slot<V> {
     /// Bitwise OR of the owners that changed the entry since the last checkpoint.
     owner: u64,
     tenant: u8,
+    site: SiteId,
     value: V,
+}
+
+/// Identifies a changed entry, with the mask of its owners.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct EntryId {
+    pub site: SiteId,
+    pub key: u64,
+    pub owner: u64,
 }
 
 /// State that tables have discarded.
@@ -61,6 +73,9 @@ pub trait Table {
     /// Charges the entries that are created from now on to `tenant`.
     fn set_tenant(&mut self, tenant: u8);
 
+    /// Selects the site that keys refer to from now on.
+    fn set_site(&mut self, site: SiteId);
+
     /// Returns the losses since the last call.
     fn take_losses(&mut self) -> TableLosses;
 }
@@ -70,6 +85,10 @@ impl<V> Table for StateTable<V> {
         self.tenant = tenant;
     }
 
+    fn set_site(&mut self, site: SiteId) {
+        self.site = site;
+    }
+
     fn take_losses(&mut self) -> TableLosses {
         std::mem::take(&mut self.losses)
     }
@@ -77,11 +96,13 @@ impl<V> Table for StateTable<V> {
 
 /// A map from key to state with at most `capacity` entries.
 pub struct StateTable<V> {
+    /// By key, combined with the salt of the entry's site.
     index: HashMap<u64, u32, BuildHasherDefault<KeyHasher>>,
     slots: Vec<Slot<V>>,
     hand: usize,
     capacity: usize,
     losses: TableLosses,
+    site: SiteId,
     /// The tenant of new entries.
     tenant: u8,
     /// Number of entries per tenant.
@@ -102,6 +123,7 @@ impl<V: Default> StateTable<V> {
             hand: 0,
             capacity: capacity.clamp(1, u32::MAX as usize),
             losses: TableLosses::default(),
+            site: SiteId::default(),
             tenant: 0,
             tenant_counts: vec![0; 1 << u8::BITS],
             largest: 0,
@@ -112,7 +134,7 @@ impl<V: Default> StateTable<V> {
 
     /// Returns the state of `key`. Counts as use.
     pub fn get(&mut self, key: u64) -> Option<&mut V> {
-        let &at = self.index.get(&key)?;
+        let &at = self.index.get(&(key ^ self.site.salt()))?;
         let slot = &mut self.slots[at as usize];
         slot.used = true;
         Some(&mut slot.value)
@@ -120,7 +142,7 @@ impl<V: Default> StateTable<V> {
 
     /// Returns the state of `key`. Does not count as use.
     pub fn peek(&self, key: u64) -> Option<&V> {
-        self.index.get(&key).map(|&at| &self.slots[at as usize].value)
+        self.index.get(&(key ^ self.site.salt())).map(|&at| &self.slots[at as usize].value)
     }
 
     /// Clears the state of `key`, and counts that as a loss.
@@ -131,10 +153,15 @@ impl<V: Default> StateTable<V> {
 
     /// Returns `true` if the table has `key`. Does not count as use.
     pub fn contains(&self, key: u64) -> bool {
-        self.index.contains_key(&key)
+        self.contains_at(self.site, key)
     }
 
-    /// Returns the state of `key`, inserting `fresh()` if absent. `evict` gets any evicted entry.
+    pub fn contains_at(&self, site: SiteId, key: u64) -> bool {
+        self.index.contains_key(&(key ^ site.salt()))
+    }
+
+    /// Returns the state of `key`, inserting `fresh()` if absent. `evict` gets any evicted entry,
+    /// with a key that addresses the same entity from the current site.
     pub fn entry(
         &mut self,
         key: u64,
@@ -170,19 +197,20 @@ impl<V: Default> StateTable<V> {
 
     /// Marks `key` as changed if it is present.
     pub fn mark(&mut self, key: u64, owner: u64) {
-        if let Some(&at) = self.index.get(&key) {
+        if let Some(&at) = self.index.get(&(key ^ self.site.salt())) {
             self.record_change(at as usize, owner);
         }
     }
 
-    /// Calls `f` with the key, owner and state of each entry changed since the last call. The first
-    /// call enables change tracking.
-    pub fn take_changed(&mut self, mut f: impl FnMut(u64, u64, &V)) {
+    /// Calls `f` with each entry that changed since the last call, of any site. The first call
+    /// enables change tracking.
+    pub fn take_changed(&mut self, mut f: impl FnMut(EntryId, &V)) {
         self.tracks_changes = true;
         for at in std::mem::take(&mut self.changed) {
             let slot = &mut self.slots[at as usize];
             slot.changed = false;
-            f(slot.key, std::mem::take(&mut slot.owner), &slot.value);
+            let owner = std::mem::take(&mut slot.owner);
+            f(EntryId { site: slot.site, key: slot.key, owner }, &slot.value);
         }
     }
 
@@ -203,12 +231,13 @@ impl<V: Default> StateTable<V> {
         fresh: impl FnOnce() -> V,
         evict: impl FnOnce(u64, V),
     ) -> usize {
-        if let Some(&at) = self.index.get(&key) {
+        if let Some(&at) = self.index.get(&(key ^ self.site.salt())) {
             self.slots[at as usize].used = true;
             return at as usize;
         }
-        let tenant = self.tenant;
-        let new = |changed| Slot { key, used: true, changed, owner: 0, tenant, value: fresh() };
+        let (tenant, site) = (self.tenant, self.site);
+        let new =
+            |changed| Slot { key, used: true, changed, owner: 0, tenant, site, value: fresh() };
         let at = if self.slots.len() < self.capacity {
             self.slots.push(new(false));
             self.slots.len() - 1
@@ -217,13 +246,14 @@ impl<V: Default> StateTable<V> {
             // Do not add a slot to the changed list twice.
             let listed = self.slots[at].changed;
             let old = std::mem::replace(&mut self.slots[at], new(listed));
-            self.index.remove(&old.key);
+            let old_key = old.key ^ old.site.salt();
+            self.index.remove(&old_key);
             self.tenant_counts[usize::from(old.tenant)] -= 1;
             self.losses.evicted += 1;
-            evict(old.key, old.value);
+            evict(old_key ^ site.salt(), old.value);
             at
         };
-        self.index.insert(key, at as u32);
+        self.index.insert(key ^ site.salt(), at as u32);
         self.tenant_counts[usize::from(tenant)] += 1;
         if self.tenant_counts[usize::from(tenant)] > self.tenant_counts[usize::from(self.largest)] {
             self.largest = tenant;
@@ -277,7 +307,7 @@ mod tests {
         *table.touch_by(1, 4) = 10;
         let taken = |table: &mut StateTable<u32>| {
             let mut all = Vec::new();
-            table.take_changed(|key, owner, value| all.push((key, owner, *value)));
+            table.take_changed(|id, value| all.push((id.key, id.owner, *value)));
             all
         };
         assert_eq!(taken(&mut table), [], "tracking starts with the first call");
@@ -291,6 +321,18 @@ mod tests {
             *table.touch_by(key, key) = 30;
         }
         assert_eq!(taken(&mut table).len(), 2, "evicted entries are not reported");
+    }
+
+    #[test]
+    fn sites_share_the_capacity_but_not_the_entries() {
+        let mut table: StateTable<u16> = StateTable::new(2);
+        for site in 1..=3 {
+            table.set_site(SiteId(site));
+            *table.touch(7) += site;
+            assert_eq!(table.peek(7), Some(&site));
+        }
+        let present = [1, 2, 3].map(|site| table.contains_at(SiteId(site), 7));
+        assert_eq!(present, [false, true, true]);
     }
 
     #[test]

@@ -61,7 +61,7 @@ fn many_scanners_of_one_host_are_one_incident() {
             )
         })
         .collect();
-    let incidents = group(&findings, &HostNames::default());
+    let incidents = group(&findings, &Filings::new());
     assert_eq!(incidents.len(), 1);
     assert_eq!(incidents[0].actor_count, 1_600);
     assert_eq!(incidents[0].actors[0], ("203.0.7.9".into(), 105));
@@ -80,7 +80,7 @@ fn infected_host_is_one_incident_with_raised_severity() {
         // The C2 server was flagged too and belongs to the same incident.
         finding("198.51.100.7", FindingClass::CommandAndControl, &["192.168.1.116:4000/tcp"], 3),
     ];
-    let incidents = group(&findings, &HostNames::default());
+    let incidents = group(&findings, &Filings::new());
     assert_eq!(incidents.len(), 1);
     let i = &incidents[0];
     assert_eq!(
@@ -106,15 +106,24 @@ fn host_and_network_findings_join_by_name() {
         self_reported(host, Discovery, Severity::Low),
         finding("10.1.2.3", CommandAndControl, &["198.51.100.7:443/tcp"], 60),
     ];
-    let mut names = HostNames::default();
+    let mut names = Filings::new();
     let separate = group(&findings, &names);
     assert_eq!(separate.len(), 2);
     assert_eq!(separate[0].title, format!("Host {host}: Credential Access, Discovery"));
     assert_eq!(separate[0].severity, Severity::High, "one clear tactic, and a faint one");
-    names.insert(&Host::parse("10.1.2.3"), "WS1");
+    let host_name = Some((findings[2].first_seen, "ws1".into()));
+    names.insert(findings[2].id, domain::Filing { host_name, victim: None });
     let joined = group(&findings, &names);
     assert_eq!(joined.len(), 1);
     assert_eq!((joined[0].severity, joined[0].findings.len()), (Severity::Critical, 3));
+
+    // Later, the address belongs to another host.
+    let next = finding("10.1.2.3", FindingClass::Scan, &["10.9.9.9:22/tcp"], 60);
+    let host_name = Some((next.first_seen.plus_secs(3_600.0), "ws2".into()));
+    names.insert(next.id, domain::Filing { host_name, victim: None });
+    findings.push(next);
+    let sizes: Vec<_> = group(&findings, &names).iter().map(|it| it.findings.len()).collect();
+    assert_eq!(sizes, [3, 1]);
 
     // An administrator may trigger a few tactics, but rarely this many.
     findings =
@@ -128,7 +137,7 @@ fn host_and_network_findings_join_by_name() {
 fn external_finding_alone_does_not_imply_infection() {
     let class = FindingClass::CommandAndControl;
     let only = [finding("198.51.100.7", class, &["192.168.1.116:4000/tcp"], 30)];
-    let incidents = group(&only, &HostNames::default());
+    let incidents = group(&only, &Filings::new());
     assert_eq!(incidents.len(), 1);
     assert_eq!(incidents[0].title, "Command and Control involving 198.51.100.7 and 192.168.1.116");
 }
@@ -138,7 +147,7 @@ fn infected_host_with_public_address_is_one_incident() {
     let class = FindingClass::CommandAndControl;
     let far = ["203.0.113.5:443/tcp", "203.0.113.6:443/tcp", "203.0.113.7:443/tcp"];
     let findings = far.map(|end| finding("198.51.100.7", class, &[end], 30));
-    let incidents = group(&findings, &HostNames::default());
+    let incidents = group(&findings, &Filings::new());
     assert_eq!(incidents.len(), 1);
     assert_eq!(incidents[0].title, "Host 198.51.100.7 is likely compromised: Command and Control");
 }
@@ -148,8 +157,7 @@ fn capped_targets_are_a_lower_bound() {
     let mut t =
         finding("192.168.1.77", FindingClass::Scan, &["10.0.0.1:1/tcp", "10.0.0.2:1/tcp"], 50);
     t.targets.overflow = 400;
-    let title =
-        |t: &Finding| group(std::slice::from_ref(t), &HostNames::default())[0].title.clone();
+    let title = |t: &Finding| group(std::slice::from_ref(t), &Filings::new())[0].title.clone();
     assert_eq!(title(&t), "Host 192.168.1.77 scans at least 2 hosts");
     t.targets.counts.retain(|target, _| target.starts_with("10.0.0.1"));
     assert_eq!(title(&t), "Host 192.168.1.77 scans ports on 10.0.0.1");
@@ -166,7 +174,7 @@ fn grouping_scales_to_100k_findings() {
             t
         })
         .collect();
-    let incidents = group(&findings, &HostNames::default());
+    let incidents = group(&findings, &Filings::new());
     assert_eq!(incidents.len(), findings.len());
     assert_eq!(incidents.iter().map(|i| i.findings.len()).sum::<usize>(), findings.len());
 }
@@ -191,8 +199,7 @@ fn brute_force_sweeps_and_insiders_are_separate() {
         50,
     ));
     findings.push(finding("user:eve", FindingClass::InsiderMisuse, &[], 30));
-    let titles: Vec<_> =
-        group(&findings, &HostNames::default()).into_iter().map(|i| i.title).collect();
+    let titles: Vec<_> = group(&findings, &Filings::new()).into_iter().map(|i| i.title).collect();
     let has = |t: &str| assert!(titles.iter().any(|x| x.starts_with(t)), "{t}: {titles:?}");
     assert_eq!(titles.len(), 4);
     has("SSH brute force from 240 hosts against 192.168.1.5 (most active: 203.0.113.0, ");
@@ -206,7 +213,7 @@ fn guessed_accounts_without_addresses_are_one_incident() {
     let findings: Vec<_> = (0..500)
         .map(|i| finding(&format!("user:u{i}"), FindingClass::BruteForce, &[], 2))
         .collect();
-    let incidents = group(&findings, &HostNames::default());
+    let incidents = group(&findings, &Filings::new());
     assert_eq!(incidents.len(), 1);
     assert!(incidents[0].title.starts_with("Brute force against 500 accounts"));
 }
@@ -217,7 +224,7 @@ fn unrelated_hosts_keep_their_own_incidents_and_severities() {
         let host =
             |i| finding(&format!("10.0.0.{i}"), FindingClass::Anomaly, &["192.0.2.1:80/tcp"], 3);
         let findings: Vec<_> = (0..60).map(|i| Finding { severity, ..host(i) }).collect();
-        let incidents = group(&findings, &HostNames::default());
+        let incidents = group(&findings, &Filings::new());
         assert_eq!(incidents.len(), 60);
         assert!(incidents.iter().all(|incident| incident.severity == severity));
     }
@@ -228,7 +235,7 @@ fn flood_joins_named_attackers_of_its_target() {
     let named = finding("203.0.113.7", FindingClass::Scan, &["10.0.0.80:443/tcp"], 30);
     let entity = Entity::crowd(Some(&Host::parse("10.0.0.80")));
     let flood = Finding { id: FindingId::new(&entity, named.class, 7), entity, ..named.clone() };
-    let incidents = group(&[named, flood], &HostNames::default());
+    let incidents = group(&[named, flood], &Filings::new());
     let found: Vec<_> =
         incidents.iter().map(|i| (i.title.as_str(), i.entity.to_string())).collect();
     assert_eq!(found, [("Many sources scan 10.0.0.80", "10.0.0.80".to_owned())]);
@@ -257,7 +264,7 @@ fn any_findings() -> impl Strategy<Value = Vec<Finding>> {
 proptest! {
     #[test]
     fn every_finding_is_in_exactly_one_incident(findings in any_findings()) {
-        let incidents = group(&findings, &HostNames::default());
+        let incidents = group(&findings, &Filings::new());
         let mut seen: Vec<_> = incidents.iter().flat_map(|i| i.findings.clone()).collect();
         seen.sort_unstable();
         let mut all: Vec<_> = findings.iter().map(|t| t.id).collect();
@@ -274,7 +281,7 @@ proptest! {
     fn grouping_is_order_independent(findings in any_findings(), seed: u64) {
         let mut shuffled = findings.clone();
         domain::entropy::Rng::new(seed).shuffle(&mut shuffled);
-        let names = HostNames::default();
+        let names = Filings::new();
         prop_assert_eq!(group(&findings, &names), group(&shuffled, &names));
     }
 

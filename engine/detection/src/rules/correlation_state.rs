@@ -1,10 +1,11 @@
-//! Bounded correlation state, keyed by correlation and group.
+//! Bounded correlation state, keyed by correlation, site and group.
 //!
 //! rsigma provides the windows, group keys and conditions. The surrounding map is custom because it
 //! must stay bounded, must evict deterministically (rsigma's engine evicts in the order of a
 //! randomly seeded hash map), and must feed fired correlations into higher-level ones.
 
 use crate::features::timelines::TIMELINES;
+use domain::SiteId;
 use domain::limits::LATE_SECONDS;
 use rsigma_eval::correlation::{WindowDecision, apply_window_open};
 use rsigma_eval::{CompiledCorrelation, CorrelationAction, Event, GroupKey, WindowState};
@@ -66,7 +67,9 @@ struct CorrelationGroup {
 /// The windows of all correlation groups.
 #[derive(Debug, Default)]
 pub struct CorrelationStates {
-    groups: BTreeMap<(u16, Vec<Option<String>>), CorrelationGroup>,
+    groups: BTreeMap<(u16, SiteId, Vec<Option<String>>), CorrelationGroup>,
+    /// The site of the events that follow.
+    pub site: SiteId,
     updates: u64,
     entries: usize,
     losses: CorrelationLosses,
@@ -113,7 +116,7 @@ impl CorrelationStates {
         self.evict_if_full();
         self.updates += 1;
         let group_key = GroupKey::extract(event, &correlation.group_by, &[key]);
-        let group = self.groups.entry((index, group_key.0.clone())).or_default();
+        let group = self.groups.entry((index, self.site, group_key.0.clone())).or_default();
         group.touched = self.updates;
         let before = group.entries();
         let timeline = group.timeline(correlation, secs, &mut self.losses.resets);
@@ -132,7 +135,7 @@ impl CorrelationStates {
         }
         let rank = |group: &CorrelationGroup| (group.entries() > 1, group.touched);
         let mut by_correlation: BTreeMap<u16, (usize, Vec<(bool, u64)>)> = BTreeMap::new();
-        for ((index, _), group) in &self.groups {
+        for ((index, ..), group) in &self.groups {
             let (size, ranks) = by_correlation.entry(*index).or_default();
             *size += if by_entries { group.entries() } else { 1 };
             ranks.push(rank(group));
@@ -142,7 +145,7 @@ impl CorrelationStates {
         by_correlation.retain(|_, (size, _)| *size >= mean / 2);
         by_correlation.values_mut().for_each(|(_, ranks)| ranks.sort_unstable());
         let before = self.groups.len();
-        self.groups.retain(|(index, _), group| {
+        self.groups.retain(|(index, ..), group| {
             let ranks = by_correlation.get(index);
             ranks.is_none_or(|(_, ranks)| rank(group) > ranks[(ranks.len() - 1) / 2])
         });

@@ -10,7 +10,7 @@ use super::hit::format_number;
 use super::load::{LoadedCorrelation, correlation_key, rule_key};
 use super::set::RuleSet;
 use domain::entity::hash_bytes;
-use domain::{RuleHit, Text, Timestamp};
+use domain::{RuleHit, SiteId, Text, Timestamp};
 use rsigma_eval::EventValue;
 use rsigma_parser::CorrelationType;
 use serde::{Deserialize, Serialize};
@@ -167,12 +167,19 @@ impl Correlator {
         Self { correlations, names, by_rule, by_correlation, states, inputs: 0, hits: 0, hosts }
     }
 
+    /// Selects the site of the inputs that follow. Events of different sites never correlate.
+    pub const fn set_site(&mut self, site: SiteId) {
+        self.states.site = site;
+    }
+
     /// Processes the next input and returns the hits of the correlations that it satisfies.
     pub fn feed(&mut self, input: &CorrelationInput) -> Vec<RuleHit> {
         let mut hits = self.feed_own(input);
         if let Some((system, input)) = &input.hosts {
             let new = || Self::new(RuleSet::host_rules(*system));
-            hits.extend(self.hosts.entry(*system).or_insert_with(new).feed_own(input));
+            let host_rules = self.hosts.entry(*system).or_insert_with(new);
+            host_rules.set_site(self.states.site);
+            hits.extend(host_rules.feed_own(input));
         }
         hits
     }

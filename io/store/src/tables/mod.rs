@@ -9,6 +9,7 @@ pub mod counts;
 pub mod entities;
 pub mod examples;
 pub mod exceptions;
+pub mod filings;
 pub mod findings;
 pub mod hours;
 pub mod labels;
@@ -47,6 +48,7 @@ pub(crate) fn create(txn: &WriteTransaction) -> Result<()> {
     txn.open_table(examples::TABLE)?;
     txn.open_table(exceptions::TABLE)?;
     txn.open_table(exceptions::SUPPRESSED)?;
+    txn.open_table(filings::TABLE)?;
     txn.open_table(hours::TABLE)?;
     txn.open_table(labels::TABLE)?;
     txn.open_table(blobs::TABLE)?;

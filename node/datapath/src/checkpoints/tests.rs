@@ -101,7 +101,7 @@ fn paged_fetch_copies_full_state() {
     there.apply_remote(&part(4, 0, 3, true, &keys)).unwrap();
     let (mut after, mut parts) = (None, 0);
     loop {
-        let part = there.read_part(7, after).unwrap();
+        let part = there.read_part(7, after, None).unwrap();
         after = part.states.last().map(|s| (s.kind, s.key));
         here.apply_remote(&part).unwrap();
         parts += 1;
@@ -111,5 +111,5 @@ fn paged_fetch_copies_full_state() {
     }
     assert!(parts > 1);
     assert_eq!((stamps(&here), here.versions()), (stamps(&there), there.versions()));
-    assert!(there.read_part(8, None).unwrap().last, "other workloads must be unknown");
+    assert!(there.read_part(8, None, None).unwrap().last, "other workloads must be unknown");
 }

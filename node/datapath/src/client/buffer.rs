@@ -4,8 +4,9 @@
 //! then holds whole records up to a given time.
 
 use crate::limits::{CHUNK_BYTES, MAX_APPEND_BYTES, MAX_QUARANTINE_SAMPLES, MAX_RECORD_BYTES};
-use crate::message::{AppendOutcome, quarantine_samples};
-use domain::{IntakeCounts, SourceId, Timestamp};
+use crate::message::{self, AppendOutcome, quarantine_samples};
+use crate::sorted;
+use domain::{EventBatch, IntakeCounts, SourceId, Timestamp};
 use host::clock::set_reference_date;
 use host::{END_BYTES, Fingerprint, read};
 use parsers::{Checkpoint, Decoder, DecoderOptions};
@@ -54,6 +55,10 @@ pub struct LogBuffer {
     pub kinds: UntypedCounts,
     /// Records too long for any request since the caller last reset this. No node counts them.
     pub skipped: u64,
+    /// Whether another log joins the merge when this one ends.
+    pub has_successor: bool,
+    /// The offset up to which the events have been analyzed as a [sorted](crate::sorted) stream.
+    pub sorted_until: u64,
     options: DecoderOptions,
     /// The unacknowledged bytes, or the last bytes of a record that is being skipped.
     buffer: Vec<u8>,
@@ -64,6 +69,8 @@ pub struct LogBuffer {
     pub(super) ended: bool,
     /// The offset at which this run started.
     start: u64,
+    /// The number of batches so far, if this is a [sorted](crate::sorted) stream and not a log.
+    sorted_batches: Option<u64>,
 }
 
 impl LogBuffer {
@@ -77,12 +84,46 @@ impl LogBuffer {
             sent,
             kinds: UntypedCounts::default(),
             skipped: 0,
+            has_successor: false,
+            sorted_until: 0,
             options,
             buffer: Vec::new(),
             ends: VecDeque::new(),
             skipping: false,
             ended: false,
+            sorted_batches: None,
         }
+    }
+
+    /// Creates the buffer of a [sorted](crate::sorted) stream, which holds encoded events.
+    pub fn sorted(stream: String, options: &DecoderOptions) -> Self {
+        Self { sorted_batches: Some(0), ..Self::new(stream, options, SendProgress::default()) }
+    }
+
+    pub const fn is_sorted(&self) -> bool {
+        self.sorted_batches.is_some()
+    }
+
+    /// Returns whether the next records have already been analyzed in sorted order.
+    pub fn is_repeating(&self) -> bool {
+        self.is_ready() && self.sent.offset() < self.sorted_until
+    }
+
+    /// Appends the next batch of a sorted stream.
+    pub fn push_sorted(&mut self, batch: EventBatch) -> Result<(), message::Error> {
+        let Some(number) = self.sorted_batches.as_mut().filter(|_| !batch.events.is_empty()) else {
+            return Ok(());
+        };
+        let (start_time, latest, events) = (batch.merge_time(), batch.latest(), batch.events.len());
+        sorted::encode(batch, *number, &mut self.buffer)?;
+        *number += 1;
+        let offset = self.sent.offset() + self.buffer.len() as u64;
+        self.ends.push_back(BatchEnd { offset, events, start_time, latest });
+        Ok(())
+    }
+
+    pub(super) fn first_batch_len(&self) -> usize {
+        self.ends.front().map_or(0, |end| end.offset.saturating_sub(self.sent.offset()) as usize)
     }
 
     pub fn wants_more(&self) -> bool {
@@ -222,7 +263,8 @@ impl LogBuffer {
     /// Returns the next `length` bytes, unless they would be misparsed without the following ones.
     pub(super) fn next_bytes(&self, length: usize) -> Option<&[u8]> {
         let chunk = self.buffer.get(..length)?;
-        (self.sent.offset() != self.start || self.parses_same_alone(chunk)).then_some(chunk)
+        (self.sent.offset() != self.start || self.is_sorted() || self.parses_same_alone(chunk))
+            .then_some(chunk)
     }
 
     /// Returns whether the first records parse to the same time in isolation. Later rows of a table

@@ -7,26 +7,35 @@ use domain::Timestamp;
 use domain::limits::LATE_SECONDS;
 use std::collections::{BTreeMap, BTreeSet};
 
-/// Returns the indices of the included logs and the request, if it would include several logs.
+/// Returns the request for these `lengths` of the logs, unless one must be sent on its own.
 pub fn request(
     logs: &mut [&mut LogBuffer],
+    lengths: &BTreeMap<usize, usize>,
     durability: Durability,
     now: Timestamp,
-) -> Option<(Vec<usize>, Vec<u8>)> {
-    let lengths = Some(earliest(logs)).filter(|lengths| lengths.len() > 1)?;
+) -> Option<Vec<u8>> {
     let (mut pieces, mut bytes) = (Vec::new(), Vec::new());
-    for (&index, &length) in &lengths {
+    for (&index, &length) in lengths {
         let log = &mut *logs[index];
         let (source, at) = (log.source.as_str().into(), log.sent.at.clone().map(Box::new));
-        pieces.push(SourceSection { source, options: log.options(now), at, length: length as u32 });
+        let section =
+            SourceSection { source, options: log.options(now), at, length: length as u32 };
+        pieces.push((section, log.is_sorted()));
         bytes.extend_from_slice(log.next_bytes(length)?);
     }
-    let body = encode(&DataRequest::MultiAppend { durability, pieces }, &bytes).ok()?;
-    Some((lengths.into_keys().collect(), body))
+    let request = match pieces.iter().any(|(_, is_sorted)| *is_sorted) {
+        true => DataRequest::SortedAppend { durability, pieces },
+        false => DataRequest::MultiAppend {
+            durability,
+            pieces: pieces.into_iter().map(|it| it.0).collect(),
+        },
+    };
+    encode(&request, &bytes).ok()
 }
 
-/// Merges the logs by time until a message is full, and returns the bytes to take from each.
-fn earliest(logs: &[&mut LogBuffer]) -> BTreeMap<usize, usize> {
+/// Merges the logs by time until a message is full, and returns the bytes to take from each. With
+/// `is_strict`, no log gets ahead of another one's unread records.
+pub fn earliest(logs: &[&mut LogBuffer], is_strict: bool) -> BTreeMap<usize, usize> {
     let head = |index: usize, nth: usize| Some((logs[index].ends.get(nth)?.start_time, index, nth));
     let mut heads: BTreeSet<_> = (0..logs.len()).filter_map(|index| head(index, 0)).collect();
     let (mut lengths, mut bytes, mut events) = (BTreeMap::new(), 0, 0);
@@ -43,6 +52,7 @@ fn earliest(logs: &[&mut LogBuffer]) -> BTreeMap<usize, usize> {
         lengths.insert(index, length);
         match (head(index, nth + 1), start_time) {
             (Some(next), _) => drop(heads.insert(next)),
+            (None, _) if is_strict && (!log.ended || log.has_successor) => break,
             // This log's next records are unread, so the others must not get too far ahead.
             (None, Some(last)) if !log.ended => horizon = horizon.min(last.plus_secs(LATE_SECONDS)),
             (None, _) => {}
@@ -76,7 +86,7 @@ mod tests {
     }
 
     fn records(mut logs: [LogBuffer; 2]) -> Vec<usize> {
-        earliest(&logs.each_mut()).into_values().map(|bytes| bytes / LINE).collect()
+        earliest(&logs.each_mut(), false).into_values().map(|bytes| bytes / LINE).collect()
     }
 
     #[test]

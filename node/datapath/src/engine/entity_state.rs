@@ -1,4 +1,4 @@
-//! Captures entity state while a workload is owned, and restores it on takeover.
+//! Captures entity state while a site is owned, and restores it on takeover.
 //!
 //! A capture reflects exactly the events dispatched before it. It is persisted and replicated only
 //! once all of those have durable verdicts, so a restart, which skips events with verdicts, counts
@@ -6,18 +6,27 @@
 //! contribution to the windows.
 
 use super::{DispatchLoop, Error};
-use crate::checkpoint_fetch::fetch;
+use crate::checkpoint_fetch::{adopt_entity_state, fetch};
 use crate::checkpoint_replication::StateDelta;
 use crate::checkpoints::CheckpointStore;
 use crate::limits::{FETCH_TIMEOUT, RESTORE_BATCH_SIZE};
 use actors::detection::FeaturesMessage;
 use actors::losses::Loss;
+use coordination::spread::WORKLOADS;
 use detection::features::state::{StateEntry, StateKind};
-use domain::EntityId;
-use std::collections::{BTreeMap, BTreeSet};
+use domain::{EntityId, SiteId};
+use std::collections::BTreeMap;
+use std::sync::Arc;
 use store::EntityState;
 use tokio::sync::oneshot;
 use tokio::time::timeout;
+
+/// The checkpointed state of a workload that this node has claimed, oldest first.
+pub(super) struct LoadedState {
+    workload: u32,
+    epoch: u64,
+    states: Vec<EntityState>,
+}
 
 impl DispatchLoop {
     /// Captures the changes since the previous capture, unless that one is still being sent. The
@@ -31,7 +40,8 @@ impl DispatchLoop {
             shard.send(FeaturesMessage::TakeChanges(reply)).await;
             shards.push(response);
         }
-        let cross_shard = self.dispatcher.cross_shard.take_changed();
+        let mut cross_shard = self.dispatcher.cross_shard.take_changed();
+        cross_shard.extend(self.deps.identity.take_changed());
         let (owned, job, at) = (self.still_owned(), self.jobs, self.deps.pipeline.clock.now());
         permit.send(StateDelta { shards, cross_shard, owned, job, at });
         Ok(())
@@ -40,64 +50,95 @@ impl DispatchLoop {
     /// Returns the workloads that this process last owned and that have not been reassigned. This
     /// includes those with a briefly lapsed lease, whose captured changes would otherwise be lost.
     fn still_owned(&self) -> BTreeMap<u32, u64> {
-        let view = &self.deps.view;
-        let owners = (0..view.shards()).filter_map(|shard| view.owner(shard));
-        let mine: BTreeSet<u32> =
-            owners.filter(|o| o.node == view.node_id()).map(|o| o.workload).collect();
-        let still = self.owned.iter().filter(|(workload, _)| mine.contains(workload));
+        let still =
+            self.owned.iter().filter(|(workload, _)| self.deps.view.is_assigned(**workload));
         still.map(|(workload, epoch)| (*workload, *epoch)).collect()
     }
 
-    /// Restores the entity state of newly owned workloads.
-    pub(super) async fn claim(&mut self) -> Result<(), Error> {
-        let leased = self.deps.view.leased_workloads();
-        if leased == self.claimed {
-            return Ok(());
-        }
-        // Fetching can take seconds, and dispatched jobs need not wait for it.
-        self.send_barrier().await;
+    /// Starts loading the state of newly owned workloads.
+    pub(super) fn claim(&mut self) {
+        let mut new = self.deps.view.analysis_epochs();
         // An unchanged epoch means that there was no other owner in between.
-        let is_new = |(workload, epoch): &(&u32, &u64)| self.owned.get(*workload) != Some(*epoch);
-        let new: BTreeMap<u32, u64> = leased.iter().filter(is_new).map(|(w, e)| (*w, *e)).collect();
-        if !new.is_empty() {
-            let deps = &self.deps;
-            let fetching = fetch(&deps.transport, &deps.view, &deps.checkpoints, &new);
-            match timeout(FETCH_TIMEOUT, fetching).await {
-                Ok(fetched) => fetched?,
-                Err(_) => deps.pipeline.losses.record(Loss::EntityCheckpointIncomplete, 1),
-            }
+        new.retain(|it, epoch| self.owned.get(it) != Some(epoch) && self.requested.insert(*it));
+        // A small site must not wait for a large one.
+        let sites = new.split_off(&WORKLOADS).into_iter().map(|site| BTreeMap::from([site]));
+        for workloads in sites.chain([new]).filter(|workloads| !workloads.is_empty()) {
+            let load = self.load_state(workloads);
+            self.loading.spawn(load);
         }
-        for (workload, epoch) in new {
-            let since = self.owned.get(&workload).copied();
-            let claim = move |store: &CheckpointStore| store.claim(workload, epoch, since);
-            let states = self.deps.checkpoints.run_blocking(claim).await;
-            let states = states.map_err(|e| Error::Terminated(e.to_string()))??;
-            self.restore(states).await;
-            self.owned.insert(workload, epoch);
-        }
-        self.claimed = leased;
-        Ok(())
     }
 
-    /// Restores entity state into the shards and the cross-shard state.
-    async fn restore(&mut self, states: Vec<EntityState>) {
+    fn load_state(
+        &self,
+        workloads: BTreeMap<u32, u64>,
+    ) -> impl Future<Output = Result<Vec<LoadedState>, Error>> + Send + use<> {
+        let (transport, view) = (Arc::clone(&self.deps.transport), Arc::clone(&self.deps.view));
+        let (checkpoints, owned) = (Arc::clone(&self.deps.checkpoints), self.owned.clone());
+        async move {
+            let numbers = workloads.keys().copied().collect();
+            let fetching = async {
+                fetch(&transport, &view, &checkpoints, &numbers).await?;
+                adopt_entity_state(&transport, &view, &checkpoints, &numbers).await
+            };
+            match timeout(FETCH_TIMEOUT, fetching).await {
+                Ok(fetched) => fetched?,
+                Err(_) => checkpoints.losses.record(Loss::EntityCheckpointIncomplete, 1),
+            }
+            let mut loaded = Vec::new();
+            for (workload, epoch) in workloads {
+                let since = owned.get(&workload).copied();
+                let claim = move |store: &CheckpointStore| store.claim(workload, epoch, since);
+                let states = checkpoints.run_blocking(claim).await;
+                let states = states.map_err(|e| Error::Terminated(e.to_string()))??;
+                loaded.push(LoadedState { workload, epoch, states });
+            }
+            Ok(loaded)
+        }
+    }
+
+    /// Restores loaded state, after which the events of its workloads are admitted.
+    pub(super) async fn restore(&mut self, loaded: Vec<LoadedState>) {
+        // Restoring can take seconds, and dispatched jobs need not wait for it.
+        self.send_barrier().await;
+        for LoadedState { workload, epoch, states } in loaded {
+            let entry = |site, EntityState { kind, key, owner, bytes, .. }| StateEntry {
+                site,
+                kind,
+                key,
+                owner,
+                bytes,
+            };
+            let unreadable = if self.deps.identity.workload() == Some(workload) {
+                let entries = states.into_iter().map(|state| entry(SiteId::default(), state));
+                self.deps.identity.restore(epoch, entries)
+            } else {
+                let site = SiteId(if workload < WORKLOADS { 0 } else { workload as u16 });
+                self.restore_entries(states.into_iter().map(|state| entry(site, state))).await
+            };
+            self.deps.pipeline.losses.record(Loss::EntityStateUnreadable, unreadable);
+            self.requested.remove(&workload);
+            self.owned.insert(workload, epoch);
+        }
+    }
+
+    /// Passes entries to the shards and the cross-shard state. Returns how many were unreadable.
+    async fn restore_entries(&mut self, entries: impl Iterator<Item = StateEntry>) -> u64 {
         let (mut shards, mut unreadable) = (vec![Vec::new(); self.dispatcher.shards.len()], 0);
-        for EntityState { kind, key, owner, bytes, .. } in states {
-            let piece = StateEntry { kind, key, owner, bytes };
-            if StateKind::from_u8(kind).is_some_and(StateKind::is_cross_shard) {
-                unreadable += u64::from(self.dispatcher.cross_shard.restore(&piece).is_err());
+        for entry in entries {
+            if StateKind::from_u8(entry.kind).is_some_and(StateKind::is_cross_shard) {
+                unreadable += u64::from(self.dispatcher.cross_shard.restore(&entry).is_err());
                 continue;
             }
-            let shard = self.dispatcher.shard(EntityId(owner));
-            shards[shard].push(piece);
+            let shard = self.dispatcher.shard(EntityId(entry.owner));
+            shards[shard].push(entry);
             if shards[shard].len() >= RESTORE_BATCH_SIZE {
-                let pieces = std::mem::take(&mut shards[shard]);
-                self.dispatcher.shards[shard].send(FeaturesMessage::Restore(pieces)).await;
+                let entries = std::mem::take(&mut shards[shard]);
+                self.dispatcher.shards[shard].send(FeaturesMessage::Restore(entries)).await;
             }
         }
-        for (shard, pieces) in shards.into_iter().enumerate().filter(|(_, p)| !p.is_empty()) {
-            self.dispatcher.shards[shard].send(FeaturesMessage::Restore(pieces)).await;
+        for (shard, entries) in shards.into_iter().enumerate().filter(|(_, it)| !it.is_empty()) {
+            self.dispatcher.shards[shard].send(FeaturesMessage::Restore(entries)).await;
         }
-        self.deps.pipeline.losses.record(Loss::EntityStateUnreadable, unreadable);
+        unreadable
     }
 }

@@ -10,7 +10,7 @@ pub struct SourceState {
     pub id: SourceId,
     /// The latest job at the time of its last use.
     pub job: u64,
-    /// The dispatched offset, by workload. The stored ledger may be ahead.
+    /// The dispatched offset, by slice. The stored ledger may be ahead.
     pub ends: BTreeMap<u32, u64>,
 }
 

@@ -31,9 +31,9 @@ async fn account_verdicts_sum_across_workloads_without_duplicates() {
     let cluster = TestCluster::new(&[(1, "eu")]);
     let node = cluster.start(1).await;
     // Merges an owner's hits from a job that ends at `end`, and returns the total.
-    let counted = async |workload: u32, offsets: &[u64], end: u64| {
+    let counted = async |slice: u32, offsets: &[u64], end: u64| {
         let finding = misuse();
-        let hits = |offset: &u64| FindingHit { finding: finding.id, workload, offset: *offset };
+        let hits = |offset: &u64| FindingHit { finding: finding.id, slice, offset: *offset };
         let hits: Vec<FindingHit> = offsets.iter().map(hits).collect();
         let records = finding_counts::records(&[misuse()], &hits, ("log", end), &node.findings);
         node.findings.merge(records).await.unwrap();

@@ -6,6 +6,7 @@ use crate::message::{DataRequest, DataResponse, decode_response, encode};
 use ::coordination::clock::Stamp;
 use ::coordination::findings::TriageState;
 use actors::detection::models::BundleStore;
+use cluster::transport::Lane;
 use domain::Classification;
 use pipeline::recorder::Bundles;
 use pipeline::testing::trained;

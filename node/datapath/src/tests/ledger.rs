@@ -7,6 +7,7 @@ use actors::detection::recorder::{BatchReceipt, DetectionRecord};
 use proptest::prelude::*;
 use store::Commit;
 use store::sim::SimDisk;
+use tokio::sync::oneshot;
 
 /// The number of nodes, each with its own disk.
 const NODES: usize = 4;
@@ -66,6 +67,7 @@ fn job(range: (u64, u64), events: Vec<(u32, u64)>) -> (Job, DetectionRecord) {
         origin: JobOrigin { received_at: Duration::ZERO, trace: None },
         range,
         events: vec![events],
+        slice: None,
         durability: Durability::Region,
         copies: message::VerdictCopies::default(),
         reply: oneshot::channel().0,

@@ -12,7 +12,7 @@ use std::path::Path;
 /// Findings by ID, with their stored examples.
 type FindingsById = BTreeMap<FindingId, (Finding, Vec<Example>)>;
 
-/// Clears event indices, which differ because each owner receives only part of a batch.
+/// Clears event indices, which depend on how a log is divided into batches.
 fn without_event_index(mut examples: Vec<Example>) -> Vec<Example> {
     examples.iter_mut().for_each(|example| example.verdict.event = 0);
     examples
@@ -65,6 +65,12 @@ async fn by_detect(logs: &[PathBuf], bundle: Arc<Bundle>) -> FindingsById {
 async fn by_nodes(logs: &[PathBuf], bundle: Arc<Bundle>, nodes: &[(u64, &str)]) -> FindingsById {
     let mut cluster = TestCluster::new(nodes);
     cluster.bundle = Some(bundle);
+    {
+        // The last node owns the site, so that the first one forwards the events.
+        let mut state = cluster.log.0.lock().unwrap();
+        state.sites = [("identity", 64), ("eu", 65)].into();
+        state.owners.extend([(64, 1), (65, nodes[nodes.len() - 1].0)]);
+    }
     let mut running = Vec::new();
     for (node, _) in nodes {
         running.push(cluster.start(*node).await);
@@ -125,11 +131,7 @@ async fn cluster_matches_detect_on_one_log() {
             assert!(expected.values().any(|(t, _)| t.class == *class), "{name}: {class:?}");
         }
         assert_eq!(by_nodes(&log, Arc::clone(&bundle), &alone).await, expected, "{name}");
-        // Each owner sees only its own hosts' part of an attack on one account, so only the flow
-        // log must match.
-        if name == "conn.log" {
-            assert_eq!(by_nodes(&log, Arc::clone(&bundle), &three).await, expected, "three nodes");
-        }
+        assert_eq!(by_nodes(&log, Arc::clone(&bundle), &three).await, expected, "{name}");
     }
 }
 

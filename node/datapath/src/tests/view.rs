@@ -1,7 +1,7 @@
 //! A fake cluster view for tests.
 
 use super::*;
-use cluster::topology::{Owner, Peer};
+use cluster::topology::{Owner, Peer, SiteRoute};
 use std::time::Instant;
 
 /// Membership and workload ownership, standing in for the control log.
@@ -9,6 +9,8 @@ use std::time::Instant;
 pub(super) struct FakeClusterState {
     pub(super) owners: BTreeMap<u32, u64>,
     pub(super) nodes: BTreeMap<u64, String>,
+    /// The workload of each site. Without any, events are routed by entity.
+    pub(super) sites: BTreeMap<&'static str, u32>,
     /// The number of ownership changes.
     pub(super) epoch: u64,
     /// The failover region of all workloads.
@@ -52,6 +54,23 @@ impl ClusterView for FakeView {
         let state = self.log.0.lock().unwrap();
         let mine = state.owners.iter().filter(|(_, owner)| **owner == self.me);
         mine.map(|(workload, _)| (*workload, state.epoch + 1)).collect()
+    }
+
+    fn has_sites(&self) -> bool {
+        !self.log.0.lock().unwrap().sites.is_empty()
+    }
+
+    fn site_routes(&self, name: &str) -> Vec<SiteRoute> {
+        let state = self.log.0.lock().unwrap();
+        let Some(&workload) = state.sites.get(name) else { return Vec::new() };
+        let owner = state.owners.get(&workload);
+        let owner = owner.map(|&node| Owner { workload, node, address: node.to_string() });
+        let (name, networks) = (name.into(), Vec::new());
+        vec![SiteRoute { name, workload, owner, is_returning: false, networks }]
+    }
+
+    fn is_assigned(&self, workload: u32) -> bool {
+        self.has_lease(workload)
     }
 
     fn regions_of(&self, workload: u32) -> Option<(String, String)> {

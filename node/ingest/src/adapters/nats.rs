@@ -52,6 +52,8 @@ pub struct NatsConfig {
     /// The time zone of timestamps that have none; UTC by default.
     #[serde(default)]
     pub timezone: Timezone,
+    /// The site of the logs. By default, the site of this node's region.
+    pub site: Option<String>,
 }
 
 fn default_consumer() -> String {

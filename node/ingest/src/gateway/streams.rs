@@ -34,31 +34,39 @@ struct SourceStreams {
     interrupted: VecDeque<(blake3::Hash, IngestPosition)>,
 }
 
+/// A sender and the site that it names. A stream serves one site, because its counts have one
+/// writer.
+pub(super) type Pool<'a> = (&'a str, Option<&'a str>);
+
+fn key((source, site): Pool<'_>) -> (String, Option<String>) {
+    (source.to_owned(), site.map(str::to_owned))
+}
+
 /// The streams of all HTTP senders at this node.
 #[derive(Default)]
-pub(super) struct Streams(Mutex<BTreeMap<String, SourceStreams>>);
+pub(super) struct Streams(Mutex<BTreeMap<(String, Option<String>), SourceStreams>>);
 
 impl Streams {
     /// Takes the end of an idle stream, or starts a new one.
-    pub fn take(&self, source: &str) -> IngestPosition {
-        let idle = lock(&self.0).get_mut(source).and_then(|streams| streams.idle.pop());
-        idle.unwrap_or_else(|| IngestPosition::new(source))
+    pub fn take(&self, pool: Pool<'_>) -> IngestPosition {
+        let idle = lock(&self.0).get_mut(&key(pool)).and_then(|streams| streams.idle.pop());
+        idle.unwrap_or_else(|| IngestPosition::new(pool.0))
     }
 
     /// Returns a stream to the pool after its request has completed.
-    pub fn release(&self, source: &str, end: IngestPosition) {
-        lock(&self.0).entry(source.to_owned()).or_default().idle.push(end);
+    pub fn release(&self, pool: Pool<'_>, end: IngestPosition) {
+        lock(&self.0).entry(key(pool)).or_default().idle.push(end);
     }
 
     /// Leases a position for a request without an idempotency key. If a request with the same body
     /// was never acknowledged, this is its retry and resumes at its position.
-    pub fn lease<'a>(&'a self, source: &'a str, body: blake3::Hash) -> Lease<'a> {
-        let resumed = lock(&self.0).get_mut(source).and_then(|streams| {
+    pub fn lease<'a>(&'a self, pool: Pool<'a>, body: blake3::Hash) -> Lease<'a> {
+        let resumed = lock(&self.0).get_mut(&key(pool)).and_then(|streams| {
             let index = streams.interrupted.iter().position(|(hash, _)| *hash == body)?;
             streams.interrupted.remove(index)
         });
-        let position = resumed.map_or_else(|| self.take(source), |(_, position)| position);
-        Lease { streams: self, source, body, position, end: None }
+        let position = resumed.map_or_else(|| self.take(pool), |(_, position)| position);
+        Lease { streams: self, pool, body, position, end: None }
     }
 }
 
@@ -66,7 +74,7 @@ impl Streams {
 /// client disconnects, reserves the position for a retry.
 pub(super) struct Lease<'a> {
     streams: &'a Streams,
-    source: &'a str,
+    pool: Pool<'a>,
     body: blake3::Hash,
     pub position: IngestPosition,
     end: Option<IngestPosition>,
@@ -81,10 +89,10 @@ impl Lease<'_> {
 impl Drop for Lease<'_> {
     fn drop(&mut self) {
         if let Some(end) = self.end.take() {
-            return self.streams.release(self.source, end);
+            return self.streams.release(self.pool, end);
         }
         let mut all = lock(&self.streams.0);
-        let interrupted = &mut all.entry(self.source.to_owned()).or_default().interrupted;
+        let interrupted = &mut all.entry(key(self.pool)).or_default().interrupted;
         if interrupted.len() == MAX_INTERRUPTED {
             interrupted.pop_front();
         }
@@ -99,18 +107,23 @@ mod tests {
     #[test]
     fn identical_request_follows_a_completed_one() {
         let (streams, body) = (Streams::default(), blake3::hash(b"x"));
-        let first = streams.lease("a", body);
+        let first = streams.lease(("a", None), body);
         let end = IngestPosition { offset: 9, ..first.position.clone() };
         first.complete(end.clone());
-        assert_ne!(streams.lease("b", body).position.stream, end.stream);
-        assert_eq!(streams.lease("a", body).position, end);
+        for other in [("b", None), ("a", Some("paris"))] {
+            assert_ne!(streams.lease(other, body).position.stream, end.stream);
+        }
+        assert_eq!(streams.lease(("a", None), body).position, end);
     }
 
     #[test]
     fn interrupted_stream_is_reserved_for_the_retry() {
         let (streams, body) = (Streams::default(), blake3::hash(b"x"));
-        let interrupted = streams.lease("a", body).position.clone();
-        assert_ne!(streams.lease("a", blake3::hash(b"y")).position.stream, interrupted.stream);
-        assert_eq!(streams.lease("a", body).position, interrupted);
+        let interrupted = streams.lease(("a", None), body).position.clone();
+        assert_ne!(
+            streams.lease(("a", None), blake3::hash(b"y")).position.stream,
+            interrupted.stream
+        );
+        assert_eq!(streams.lease(("a", None), body).position, interrupted);
     }
 }

@@ -158,7 +158,13 @@ impl Reader {
     /// Analyzes a batch, however long that takes, and returns the position after it.
     async fn analyze(&mut self, batch: &Batch, records: &[u8]) -> IngestPosition {
         let (source, timezone) = (&*self.source, &self.settings.timezone);
-        let request = PushRequest { source, records, timezone, durability: Durability::Region };
+        let request = PushRequest {
+            source,
+            site: self.settings.site.as_deref(),
+            records,
+            timezone,
+            durability: Durability::Region,
+        };
         let append =
             || async { self.gateway.append(request, &batch.position, &mut |_, _| ()).await };
         let outcome = self.retry(append).await;

@@ -4,11 +4,13 @@ use super::cluster_state::LearningState;
 use super::message::{LearningRequest, LearningStatus, ModelInsights, ScoreRequest, ScoreResponse};
 use super::trainer::TrainerMessage;
 use super::{Retraining, scoring};
+use cluster::topology::Peer;
 use cluster::transport::{Caller, Principal};
 use cluster::{BoxFuture, rpc};
 use detection::bundle::Bundle;
 use domain::Classification::{FalsePositive, TruePositive};
 use domain::lock;
+use futures_util::future::join_all;
 use learning::insight::{detection_rate, insights};
 use ractor::ActorProcessingErr as Error;
 use serde_json::to_vec;
@@ -18,6 +20,9 @@ use tokio::task::spawn_blocking;
 
 /// The time to wait for the training node before answering from local state.
 const FORWARD_TIMEOUT: Duration = Duration::from_secs(5);
+
+/// The time a peer has to compute its insights. It fits into a forwarded request.
+const PEER_TIMEOUT: Duration = Duration::from_secs(4);
 
 /// The wait for the trainer, after which a status omits the current step.
 const STEP_TIMEOUT: Duration = Duration::from_secs(1);
@@ -37,6 +42,7 @@ impl Retraining {
         Ok(match request {
             LearningRequest::Status => to_vec(&self.status().await?)?,
             LearningRequest::Insights => to_vec(&self.insights(MAX_INSIGHT_AGE).await?)?,
+            LearningRequest::NodeInsights => to_vec(&self.node_insights(MAX_INSIGHT_AGE).await?)?,
             LearningRequest::Score(scoring) => to_vec(&self.score(scoring).await?)?,
             LearningRequest::NewDevices => {
                 let models = self.deps.host.current();
@@ -84,8 +90,28 @@ impl Retraining {
         })
     }
 
-    /// Computes model insights from this node's samples, which are representative of all entities.
+    /// Combines the insights of all reachable nodes, because each has samples of its own sites
+    /// only.
     pub(super) async fn insights(&self, max_age: Duration) -> Result<ModelInsights, Error> {
+        let query = |peer: Peer| async move {
+            let (transport, request) = (&self.deps.transport, LearningRequest::NodeInsights);
+            let response =
+                rpc::call::<Self>(transport, &peer.address, &request, PEER_TIMEOUT).await;
+            serde_json::from_slice::<ModelInsights>(&response.ok()?).ok()
+        };
+        let peers = join_all(self.deps.cluster.live_peers().into_iter().map(query));
+        let (own, others) = tokio::join!(self.node_insights(max_age), peers);
+        let mut all = own?;
+        for other in others.into_iter().flatten() {
+            // A canary region's bundle is not the active one.
+            if !self.deps.host.is_assigned() || other.bundle == all.bundle {
+                all.merge(other);
+            }
+        }
+        Ok(all)
+    }
+
+    async fn node_insights(&self, max_age: Duration) -> Result<ModelInsights, Error> {
         let Some(models) = self.deps.host.base() else { return Ok(ModelInsights::default()) };
         let bundle = Some(format!("{:016x}", models.id()));
         let mut cached = self.insights.lock().await;

@@ -6,6 +6,7 @@ use detection::tally::NewDevice;
 use learning::insight::{ClassInsight, DetectionRate};
 use learning::recent::SampleKey;
 use serde::{Deserialize, Serialize};
+use std::cmp::Reverse;
 use std::collections::BTreeMap;
 use utoipa::ToSchema;
 
@@ -27,6 +28,8 @@ pub enum LearningRequest {
     Rows(SampleKey),
     /// Returns the devices that are new to this node's models.
     NewDevices,
+    /// Returns the [`ModelInsights`] for this node's sites only.
+    NodeInsights,
 }
 
 /// Devices absent from the training data, as seen by all nodes in the last day or two.
@@ -66,6 +69,17 @@ pub struct ModelInsights {
     pub true_positives: DetectionRate,
     /// The alert rate on later findings that analysts rejected.
     pub false_positives: DetectionRate,
+}
+
+impl ModelInsights {
+    /// Adds another node's classes. Of two for one class, one that has drifted takes precedence,
+    /// and otherwise the one with more rows.
+    pub fn merge(&mut self, other: Self) {
+        self.bundle = self.bundle.take().or(other.bundle);
+        self.classes.extend(other.classes);
+        self.classes.sort_by_key(|it| (it.class, Reverse((it.drifted, it.rows))));
+        self.classes.dedup_by_key(|it| it.class);
+    }
 }
 
 /// Records to score without side effects.
@@ -111,3 +125,30 @@ pub struct EventScore {
 }
 
 impl JsonMessage for LearningRequest {}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use domain::EventClass::{Authentication, Dns};
+
+    #[test]
+    fn drift_at_any_node_is_reported() {
+        let node = |classes: &[_]| {
+            let class = |&(class, rows, drifted)| ClassInsight {
+                class,
+                rows,
+                unusual: 0.0,
+                drifted,
+                features: Vec::new(),
+            };
+            ModelInsights {
+                classes: classes.iter().map(class).collect(),
+                ..ModelInsights::default()
+            }
+        };
+        let mut all = node(&[(Dns, 900, false)]);
+        all.merge(node(&[(Dns, 300, true), (Authentication, 200, false)]));
+        let find = |class| all.classes.iter().find(|it| it.class == class).map(|it| it.rows);
+        assert_eq!((all.classes.len(), find(Dns), find(Authentication)), (2, Some(300), Some(200)));
+    }
+}

@@ -46,6 +46,11 @@ impl Sorter {
         self.order.buffered_bytes()
     }
 
+    /// Returns whether the input was found to be out of order. The first batch settles that.
+    pub fn is_reordering(&self) -> bool {
+        self.order.log_order().is_some_and(|order| order != LogOrder::Chronological)
+    }
+
     fn is_reversed(&self) -> bool {
         self.order.log_order() == Some(LogOrder::Reversed)
     }

@@ -72,7 +72,7 @@ impl CommitBuilder {
                 commit.peer_hours = self.hours.rows(&self.totals, name);
             }
         }
-        commit.suppressed = record.suppressed;
+        (commit.suppressed, commit.filings) = (record.suppressed, record.filings);
         (commit.ledger, commit.findings, commit.examples) =
             (ledger, record.findings, record.examples);
         commit.findings.extend(record.closed);

@@ -57,6 +57,7 @@ pub struct ReportData {
     /// All findings, including closed ones.
     pub findings: BTreeMap<FindingId, Finding>,
     pub examples: BTreeMap<FindingId, Vec<Example>>,
+    pub filings: domain::Filings,
     /// A finite run's counts by hour of event time, limited to the latest [`MAX_HOURLY_COUNTS`].
     pub hours: BTreeMap<(i64, CounterKind), u64>,
 }
@@ -125,6 +126,9 @@ impl ChangeFeed {
         for finding in record.findings.iter().chain(&record.closed) {
             retained.findings.insert(finding.id, finding.clone());
         }
+        for (id, filing) in &record.filings {
+            retained.filings.entry(*id).or_default().join(filing);
+        }
         for ((_, hour, counted), count) in record.hours.iter().filter(|_| hours) {
             *retained.hours.entry((*hour, *counted)).or_default() += count;
         }
@@ -139,6 +143,7 @@ impl ChangeFeed {
             for finding in closed {
                 self.retained.examples.remove(&finding.id);
                 self.retained.findings.remove(&finding.id);
+                self.retained.filings.remove(&finding.id);
                 self.reported.remove(&finding.id);
             }
         }

@@ -7,14 +7,14 @@ use actors::detection::models::{Learner, ModelHost};
 use actors::ports::{Clock, NoFaults, ThreadMode};
 use actors::service::Service;
 use admin::actor_admin::ActorAdminDeps;
-use admin::config::NodeConfig;
+use admin::config::{LogsConfig, NodeConfig};
 use admin::node_health::HealthChecker;
 use admin::renewal::CertificateRenewer;
 use cluster::BoxFuture;
 use cluster::topology::{ClusterView, cluster_view};
-use datapath::DataPathDeps;
 use datapath::feedback::FeedbackService;
 use datapath::message::Durability;
+use datapath::{DataPathDeps, NodeCapacity};
 use detect::{LIVE_STALL_TIMEOUT, shard_count};
 use domain::SourceNames;
 use host::{SystemClock, usage};
@@ -30,7 +30,7 @@ use pipeline::rules::ReloadableRules;
 use pipeline::supervision_tree::{EDGE, PipelineDeps, group};
 use respond::ResponseService;
 use respond::adapters::action_executor::HostExecutor;
-use shipper::LogFollowService;
+use shipper::{LogFollowService, LogGroup};
 use std::sync::{Arc, Mutex};
 use store::Store;
 
@@ -47,6 +47,14 @@ pub(super) fn open_event_store(config: &NodeConfig) -> Result<Arc<Store>, Error>
         other => other.into(),
     })?;
     Ok(Arc::new(store))
+}
+
+fn capacity(config: &NodeConfig) -> NodeCapacity {
+    NodeCapacity {
+        cores: shard_count(0) as u32,
+        cpu_time: usage::cpu_time,
+        configured: config.detection.capacity.map(u64::from),
+    }
 }
 
 /// Prepares a node's actors. The returned future participates in the cluster and analyzes events
@@ -119,7 +127,7 @@ pub fn prepare_pipeline<'a>(
             learning: retraining.services(),
             edge: edge_services(config, running, &notifications, &responses),
             checkpoint_interval: datapath::limits::CHECKPOINT_INTERVAL,
-            cpu_time: usage::cpu_time,
+            capacity: capacity(config),
         };
         init_admin(running, health, &responses);
         running.registry.register(&running.rollout);
@@ -270,11 +278,13 @@ fn retraining(
 }
 
 fn log_follower(config: &NodeConfig, running: &RunningNode) -> LogFollowService {
+    let group =
+        |logs: &LogsConfig| LogGroup { timezone: logs.timezone.clone(), site: logs.site.clone() };
     LogFollowService {
         transport: Arc::clone(&running.transport),
         address: running.member.me().address.clone(),
         positions_dir: config.data.join("sent"),
-        paths: config.logs.iter().map(|logs| (logs.path.clone(), logs.timezone.clone())).collect(),
+        paths: config.logs.iter().map(|logs| (logs.path.clone(), group(logs))).collect(),
         source: format!("logs:{}", config.name),
         stats: Arc::clone(running.data.stats()),
         durability: Durability::Region,

@@ -44,6 +44,30 @@ pub struct LogPosition {
     /// The follower's checkpoint, if the log was followed.
     #[serde(default)]
     pub followed: Option<FollowCheckpoint>,
+    /// The plan of the latest sorted pass.
+    #[serde(default)]
+    pub sorting: Option<SortPlan>,
+    /// The offset that the latest complete sorted pass reached.
+    #[serde(default)]
+    pub sorted_until: u64,
+}
+
+/// Everything that determines the batches of a file's sorted stream.
+#[derive(Clone, Copy, Debug, Serialize, Deserialize)]
+pub struct SortPlan {
+    pub start: u64,
+    /// The size of the file.
+    pub length: u64,
+    /// The size of the sort buffer.
+    pub limit: usize,
+    /// Whether an unterminated last line is a record.
+    pub is_whole: bool,
+}
+
+impl std::fmt::Display for SortPlan {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        write!(f, "{}-{}-{}-{}", self.start, self.length, self.limit, u8::from(self.is_whole))
+    }
 }
 
 #[derive(Clone, Debug, Serialize, Deserialize)]
@@ -56,7 +80,14 @@ struct LogFingerprint {
 
 impl LogPosition {
     fn new(source: String, file: LogFingerprint) -> Self {
-        Self { source, at: start_checkpoint(), file: Some(file), followed: None }
+        Self {
+            source,
+            at: start_checkpoint(),
+            file: Some(file),
+            followed: None,
+            sorting: None,
+            sorted_until: 0,
+        }
     }
 
     /// Skips the acknowledged bytes. Returns `false` if the input is shorter or differs.

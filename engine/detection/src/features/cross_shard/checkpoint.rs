@@ -1,7 +1,7 @@
 //! Checkpointing and restoring cross-shard state.
 //!
-//! Entities from several workloads update this state, and workloads can move to different nodes, so
-//! a restored entry may meet local state. Distinct-count sketches are merged by union, and of two
+//! A site can return to a node that analyzed it before or while it was cut off, so a restored entry
+//! may meet local state. Distinct-count sketches are merged by union, and of two
 //! profiles the one with more observations wins. Nothing is counted twice.
 
 use super::{CrossShardState, DestinationState};
@@ -20,24 +20,22 @@ impl CrossShardState {
     /// returns nothing.
     pub fn take_changed(&mut self) -> Vec<StateEntry> {
         let mut all = Vec::new();
-        self.destinations.take_changed(|key, owner, s| all.push(encode_entry(key, owner, s)));
-        self.accounts.take_changed(|key, owner, s| all.push(encode_entry(key, owner, s)));
-        self.habits.take_changed(|key, owner, s| all.push(encode_entry(key, owner, s)));
-        self.logon_sources.take_changed(|key, owner, s| all.push(encode_entry(key, owner, s)));
-        self.failure_reports.take_changed(|key, owner, s| all.push(encode_entry(key, owner, s)));
-        let groups = std::mem::take(&mut self.novelty_groups);
-        if groups != 0 {
-            all.push(encode_entry(0, groups, &self.novelty));
-        }
-        self.sites.take_changed(|key, owner, s| all.push(encode_entry(key, owner, s)));
-        self.prevalences.take_changed(|key, owner, s| all.push(encode_entry(key, owner, s)));
-        self.host_profiles.take_changed(|key, owner, s| all.push(encode_entry(key, owner, s)));
+        self.destinations.take_changed(|id, s| all.push(encode_entry(id, s)));
+        self.accounts.take_changed(|id, s| all.push(encode_entry(id, s)));
+        self.habits.take_changed(|id, s| all.push(encode_entry(id, s)));
+        self.logon_sources.take_changed(|id, s| all.push(encode_entry(id, s)));
+        self.failure_reports.take_changed(|id, s| all.push(encode_entry(id, s)));
+        self.novelty.take_changed(|id, s| all.push(encode_entry(id, s)));
+        self.sites.take_changed(|id, s| all.push(encode_entry(id, s)));
+        self.prevalences.take_changed(|id, s| all.push(encode_entry(id, s)));
+        self.host_profiles.take_changed(|id, s| all.push(encode_entry(id, s)));
         all
     }
 
     /// Merges an entry into the local state. An invalid entry changes nothing.
     pub fn restore(&mut self, entry: &StateEntry) -> Result<(), Error> {
         let key = entry.key;
+        self.select_site(entry.site);
         match entry.kind()? {
             StateKind::Destination => {
                 merge(&mut self.destinations, entry, DestinationState::merged)?
@@ -61,8 +59,9 @@ impl CrossShardState {
             StateKind::FailureReports => *self.failure_reports.touch(key) = decode_entry(entry)?,
             StateKind::Novelty => {
                 let remote: SiteNovelty = decode_entry(entry)?;
-                if remote.progress() >= self.novelty.progress() {
-                    self.novelty = remote;
+                let local = self.novelty.touch(key);
+                if remote.progress() >= local.progress() {
+                    *local = remote;
                 }
             }
             StateKind::Site => merge(&mut self.sites, entry, SiteHosts::merged)?,

@@ -15,10 +15,11 @@ const MAX_HOSTS: usize = 65_536;
 const MAX_CONSECUTIVE_LATE: u32 = 64;
 
 /// Untyped fields that name the host that wrote a record.
-const HOST_FIELDS: [&str; 4] = ["Computer", "host.name", "host", "_system_name"];
+pub(in crate::features) const HOST_FIELDS: [&str; 4] =
+    ["Computer", "host.name", "host", "_system_name"];
 
 #[derive(Clone, Copy, Default)]
-struct Watermark {
+pub(super) struct Watermark {
     /// The latest event start time.
     newest: Option<Timestamp>,
     late_run: u32,
@@ -59,7 +60,7 @@ fn sending_host(event: &Event) -> u64 {
 
 /// The watermarks of all sending hosts.
 pub(super) struct LatenessTracker {
-    marks: StateTable<Watermark>,
+    pub marks: StateTable<Watermark>,
     /// Per source: the salt for its hosts' keys, and its late event count.
     sources: BTreeMap<SourceId, (u64, u64)>,
     salts: u64,

@@ -3,25 +3,26 @@
 use super::Featurizer;
 use crate::features::source_state::SourceState;
 use crate::features::state::{Error, StateEntry, StateKind, decode_entry, encode_entry};
+use crate::features::table::EntryId;
 
 impl Featurizer {
     /// Returns the entries that changed since the last call, each owned by its entity. Call this at
     /// a batch boundary. The first call enables change tracking and returns nothing.
     pub fn take_changed(&mut self) -> Vec<StateEntry> {
         let mut all = Vec::new();
-        self.hot.take_changed(|key, owner, s| all.push(encode_entry(key, owner, s)));
+        self.hot.take_changed(|id, s| all.push(encode_entry(id, s)));
         // An entity that became hot again is emitted from the hot table.
         let hot = &self.hot;
-        self.compact.take_changed(|key, owner, s| {
-            if !hot.contains(key) {
-                all.push(encode_entry(key, owner, s));
+        self.compact.take_changed(|id, s| {
+            if !hot.contains_at(id.site, id.key) {
+                all.push(encode_entry(EntryId { owner: id.key, ..id }, s));
             }
         });
-        self.pairs.take_changed(|key, owner, s| all.push(encode_entry(key, owner, s)));
-        self.ports_on_host.take_changed(|key, owner, s| all.push(encode_entry(key, owner, s)));
-        self.subdomains.take_changed(|key, owner, s| all.push(encode_entry(key, owner, s)));
-        self.agents.take_changed(|key, owner, s| all.push(encode_entry(key, owner, s)));
-        self.repeats.take_changed(|key, owner, s| all.push(encode_entry(key, owner, s)));
+        self.pairs.take_changed(|id, s| all.push(encode_entry(id, s)));
+        self.ports_on_host.take_changed(|id, s| all.push(encode_entry(id, s)));
+        self.subdomains.take_changed(|id, s| all.push(encode_entry(id, s)));
+        self.agents.take_changed(|id, s| all.push(encode_entry(id, s)));
+        self.repeats.take_changed(|id, s| all.push(encode_entry(id, s)));
         all
     }
 
@@ -29,6 +30,7 @@ impl Featurizer {
     /// the oldest are evicted on overflow. An invalid entry changes nothing.
     pub fn restore(&mut self, entry: &StateEntry) -> Result<(), Error> {
         let key = entry.key;
+        self.select_site(entry.site);
         match entry.kind()? {
             StateKind::Source => {
                 let source: SourceState = decode_entry(entry)?;

@@ -182,7 +182,7 @@ proptest! {
         let at = at.index(entries.len());
         let in_it = in_it.index(entries[at].bytes.len());
         entries[at].bytes[in_it] = to;
-        entries.push(StateEntry { kind, key: 1, owner: 1, bytes });
+        entries.push(StateEntry { site: Default::default(), kind, key: 1, owner: 1, bytes });
         let mut other = Harness::new();
         for entry in &entries {
             let _ = other.cross_shard.restore(entry);
@@ -195,7 +195,7 @@ proptest! {
 #[test]
 fn wrong_version_or_kind_is_rejected() {
     let whole = codec::encode(VERSION + 1, &Repeats(3)).unwrap();
-    let mut entry = encode_entry(7, 7, &Repeats(3));
+    let mut entry = encode_entry(Default::default(), &Repeats(3));
     assert_eq!(decode_entry::<Repeats>(&entry).unwrap().0, 3);
     entry.bytes.truncate(2);
     pack(&whole, &mut entry.bytes);

@@ -81,9 +81,9 @@ impl Pipeline {
         }
     }
 
-    fn report(&self, labels: &[Label]) -> RunReport {
+    fn report(mut self, labels: &[Label]) -> RunReport {
         let findings: Vec<Finding> = self.processor.aggregator.open_findings().cloned().collect();
-        let incidents = group(&findings, &self.processor.tally.names);
+        let incidents = group(&findings, &self.processor.filer.take_changed(&findings));
         RunReport { events: self.events, incidents, findings, labels: labels.to_vec() }
     }
 

@@ -147,6 +147,7 @@ impl TestNode {
 /// Sends a log and waits until a majority of the region has acknowledged all of it.
 pub async fn send(operator: &Links, to: &[String], source: &str, log: &[u8]) -> u64 {
     let sending = SingleLogSender {
+        site: None,
         transport: operator,
         nodes: to.to_vec(),
         source: source.into(),

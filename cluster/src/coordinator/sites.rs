@@ -1,0 +1,139 @@
+//! The coordinator's view of sites: their status, and whether this node is detached.
+
+use super::limits::REJECTION_MEMORY;
+use super::{Coordinator, LoadReport, MeasuredLoad, Ownership};
+use coordination::agreement::Subject;
+use coordination::control_log::ControlLog;
+use coordination::control_log::sites::Site;
+use coordination::directives;
+use coordination::failure_detector::Liveness;
+use coordination::features::Feature;
+use coordination::lease::LeaseTerms;
+use domain::Text;
+use serde::{Deserialize, Serialize};
+use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
+
+/// A site as one node sees it.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct SiteView {
+    pub site: Site,
+    pub home: Text,
+    /// The region that receives the site's checkpoints; its home if there is none.
+    pub standby: Text,
+    pub owner: Option<u64>,
+    pub epoch: u64,
+    /// Events per second over the last minute.
+    pub rate: u64,
+    /// The names of the API keys that are bound to the site.
+    pub keys: Vec<Text>,
+}
+
+/// A member's measurements.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct NodeLoadView {
+    /// In events per second. It is an estimate unless the report has a capacity.
+    pub capacity: u64,
+    pub report: LoadReport,
+}
+
+/// One node's view of the sites and of the measurements that place them.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct SitesView {
+    /// Whether every member supports sites. Until then, events are routed by entity.
+    pub is_enabled: bool,
+    pub is_detached: bool,
+    /// By workload.
+    pub sites: BTreeMap<u32, SiteView>,
+    /// The workloads of the sites that this node analyzes.
+    pub analyzing: BTreeSet<u32>,
+    pub nodes: BTreeMap<u64, NodeLoadView>,
+}
+
+impl Coordinator {
+    pub(crate) fn set_load(&mut self, load: MeasuredLoad) {
+        self.reports.by_node.entry(self.me).or_default().load = load;
+    }
+
+    pub(crate) fn load_report(&self) -> LoadReport {
+        self.reports.by_node.get(&self.me).cloned().unwrap_or_default()
+    }
+
+    pub(crate) fn on_load_report(&mut self, from: u64, report: LoadReport) {
+        self.reports.record(from, report);
+    }
+
+    pub(crate) fn on_round_trip(&mut self, peer: u64, time: Duration) {
+        self.reports.record_round_trip(self.me, peer, time);
+    }
+
+    /// Records that a peer has refused this node's heartbeat.
+    pub(crate) const fn on_rejected(&mut self, now: Duration) {
+        self.rejected_at = Some(now);
+    }
+
+    /// Returns whether this node is cut off from the quorum together with most of its region. It
+    /// then analyzes its sites without leases. `unanswered` is the time for which the leader has
+    /// not responded to its renewals.
+    pub(crate) fn is_detached(
+        &self,
+        now: Duration,
+        log: &ControlLog,
+        unanswered: Duration,
+    ) -> bool {
+        let is_dead = |it: &&Subject| match it {
+            Subject::Node(id) => self.detector.state(*id) == Some(Liveness::Dead),
+            Subject::Region(_) => false,
+        };
+        let voters = self.agreement.voters();
+        let lacks_quorum = 2 * voters.iter().filter(is_dead).count() >= voters.len().max(1);
+        if !(lacks_quorum || unanswered >= LeaseTerms::default().length) {
+            return false;
+        }
+        let members = log.nodes().members();
+        let Some(region) = members.get(&self.me).map(|me| &me.region) else { return false };
+        let local = members.iter().filter(|(_, node)| node.admitted && node.region == *region);
+        let alive = local.clone().filter(|(id, _)| self.is_alive(**id)).count();
+        // The findings of a node that was removed or barred would never reach the cluster.
+        let is_rejected = self.rejected_at.is_some_and(|at| now < at + REJECTION_MEMORY);
+        log.supports(Feature::Sites)
+            && 2 * alive > local.count()
+            && !is_rejected
+            && !directives::all(log.settings()).contains_key(region)
+    }
+
+    /// Returns the peers that the failure detector considers dead.
+    pub(crate) fn dead_peers(&self) -> BTreeSet<u64> {
+        self.detector.dead().collect()
+    }
+
+    pub(crate) fn sites_view(&self, log: &ControlLog, ownership: &Ownership) -> SitesView {
+        let site = |(number, site): (&u32, &Site)| {
+            let workload = log.workloads().all().get(number)?;
+            let keys =
+                log.sites().bound_keys(*number).filter_map(|id| log.access().tokens().get(id));
+            let view = SiteView {
+                site: site.clone(),
+                home: workload.home.clone(),
+                standby: workload.failover.clone(),
+                owner: workload.owner,
+                epoch: workload.epoch,
+                rate: self.reports.rate(*number, |node| self.is_alive(node)),
+                keys: keys.map(|key| key.name.clone()).collect(),
+            };
+            Some((*number, view))
+        };
+        let node = |id: &u64| {
+            let report = self.reports.by_node.get(id).cloned().unwrap_or_default();
+            (*id, NodeLoadView { capacity: self.reports.capacity(*id), report })
+        };
+        let analyzing = ownership.analysis_epochs().into_keys();
+        SitesView {
+            is_enabled: log.supports(Feature::Sites),
+            is_detached: ownership.is_detached(),
+            sites: log.sites().all().iter().filter_map(site).collect(),
+            analyzing: analyzing.filter(|it| log.sites().all().contains_key(it)).collect(),
+            nodes: log.nodes().members().keys().map(node).collect(),
+        }
+    }
+}

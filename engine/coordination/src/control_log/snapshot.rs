@@ -1,0 +1,114 @@
+//! The snapshot formats of the control log.
+
+use super::clients::ReplyCache;
+use super::{
+    Approvals, Bundles, ClusterSettings, ControlLog, Exceptions, Nodes, Playbooks, RegionScopes,
+    Runs, Sites, Workloads,
+};
+use domain::codec;
+use domain::mutants::{Mutant, is_live};
+
+// Each snapshot format appends one part to the previous one. Formats 1 to 3 are only read: 1 lacks
+// barred names, 2 lacks exceptions, and 3 lacks users and documents.
+pub(super) const FORMAT_BASE: u8 = 4;
+pub(super) const FORMAT_WITH_SCOPES: u8 = 5;
+pub(super) const FORMAT_WITH_RUNS: u8 = 6;
+pub(super) const FORMAT_WITH_LEVEL: u8 = 7;
+pub(super) const FORMAT_WITH_SITES: u8 = 8;
+
+/// The fields of format 1, in order.
+type LegacySnapshot =
+    (u64, u64, Nodes, Workloads, Bundles, (Playbooks, ClusterSettings, Approvals, ReplyCache));
+
+/// A failure to encode or decode a snapshot.
+#[derive(Debug, thiserror::Error)]
+pub enum Error {
+    #[error("invalid control log snapshot: {0}")]
+    Codec(#[from] codec::Error),
+}
+
+impl ControlLog {
+    /// Encodes a snapshot that older releases can read if possible. The limits ensure that it fits.
+    pub fn encode(&self) -> Result<Vec<u8>, Error> {
+        if is_live(Mutant::SnapshotForgetsReplies) {
+            let without = Self { clients: ReplyCache::default(), ..self.clone() };
+            return without.encode_snapshot();
+        }
+        if is_live(Mutant::SnapshotForgetsIndex) {
+            let earlier = Self { applied: self.applied.saturating_sub(1), ..self.clone() };
+            return earlier.encode_snapshot();
+        }
+        self.encode_snapshot()
+    }
+
+    fn encode_snapshot(&self) -> Result<Vec<u8>, Error> {
+        Ok(if self.sites != Sites::default() {
+            let parts = (self, &self.reach, &self.runs, self.level, &self.sites);
+            codec::encode(FORMAT_WITH_SITES, &parts)?
+        } else if self.level.is_some() {
+            codec::encode(FORMAT_WITH_LEVEL, &(self, &self.reach, &self.runs, self.level))?
+        } else if self.runs != Runs::default() {
+            codec::encode(FORMAT_WITH_RUNS, &(self, &self.reach, &self.runs))?
+        } else if self.reach != RegionScopes::default() {
+            codec::encode(FORMAT_WITH_SCOPES, &(self, &self.reach))?
+        } else {
+            codec::encode(FORMAT_BASE, self)?
+        })
+    }
+
+    /// Decodes a snapshot in the current or any older format.
+    pub fn decode(bytes: &[u8]) -> Result<Self, Error> {
+        Ok(match bytes.first().copied() {
+            Some(format @ 1..FORMAT_BASE) => Self::decode_legacy(format, bytes)?,
+            Some(FORMAT_BASE) => codec::decode(FORMAT_BASE, bytes)?,
+            Some(FORMAT_WITH_SCOPES) => {
+                let (log, reach) = codec::decode(FORMAT_WITH_SCOPES, bytes)?;
+                Self { reach, ..log }
+            }
+            Some(FORMAT_WITH_RUNS) => {
+                let (log, reach, runs) = codec::decode(FORMAT_WITH_RUNS, bytes)?;
+                Self { reach, runs, ..log }
+            }
+            Some(FORMAT_WITH_LEVEL) => {
+                let (log, reach, runs, level) = codec::decode(FORMAT_WITH_LEVEL, bytes)?;
+                Self { reach, runs, level, ..log }
+            }
+            _ => {
+                let (log, reach, runs, level, sites) = codec::decode(FORMAT_WITH_SITES, bytes)?;
+                Self { reach, runs, level, sites, ..log }
+            }
+        })
+    }
+
+    fn decode_legacy(format: u8, bytes: &[u8]) -> Result<Self, Error> {
+        let mut log = Self::default();
+        let (first, rest): (LegacySnapshot, _);
+        match format {
+            1 => first = codec::decode(format, bytes)?,
+            2 => (first, log.barred) = codec::decode(format, bytes)?,
+            _ => (first, log.barred, log.exceptions) = codec::decode(format, bytes)?,
+        }
+        (log.applied, log.epoch, log.nodes, log.workloads, log.bundles, rest) = first;
+        (log.playbooks, log.settings, log.approvals, log.clients) = rest;
+        Ok(log)
+    }
+
+    /// Returns the BLAKE3 hash of the state, which is equal on nodes that applied the same entries.
+    /// It hashes the oldest format that can represent the state, so different releases agree until
+    /// a newer feature is used.
+    pub fn digest(&self) -> Result<[u8; 32], Error> {
+        let is_new = self.level.is_some() || self.needs_format_4();
+        let legacy = (
+            (self.applied, self.epoch, &self.nodes, &self.workloads, &self.bundles),
+            (&self.playbooks, &self.settings, &self.approvals, &self.clients, &self.barred),
+        );
+        let bytes = if is_new {
+            self.encode_snapshot()?
+        } else if self.exceptions != Exceptions::default() {
+            codec::encode(3, &(legacy, &self.exceptions))?
+        } else {
+            codec::encode(2, &legacy)?
+        };
+        Ok(*blake3::hash(&bytes).as_bytes())
+    }
+}

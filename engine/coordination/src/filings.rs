@@ -1,0 +1,102 @@
+//! A node's replica of the findings' filings, with the digests by which replicas are compared.
+
+use crate::findings::limits::{MAX_RECORDS, MAX_TEXT_BYTES};
+use domain::entity::hash_bytes;
+use domain::{Filing, Filings, FindingId, codec};
+
+/// The ranges of finding IDs that have a digest. A change resends its range, which holds a few
+/// hundred filings in a large cluster.
+pub const BUCKETS: usize = 256;
+
+#[derive(Debug)]
+pub struct FilingReplica {
+    all: Filings,
+    /// The XOR of the hashes in each bucket.
+    digests: Vec<u64>,
+}
+
+impl Default for FilingReplica {
+    fn default() -> Self {
+        Self { all: Filings::new(), digests: vec![0; BUCKETS] }
+    }
+}
+
+const BUCKET_SHIFT: u32 = u128::BITS - BUCKETS.ilog2();
+
+impl FilingReplica {
+    pub const fn all(&self) -> &Filings {
+        &self.all
+    }
+
+    pub fn digests(&self) -> &[u64] {
+        &self.digests
+    }
+
+    /// Returns the filings of those of `findings` that have one.
+    pub fn select(&self, findings: impl IntoIterator<Item = FindingId>) -> Filings {
+        findings.into_iter().filter_map(|id| Some((id, self.all.get(&id)?.clone()))).collect()
+    }
+
+    pub fn bucket(&self, bucket: u8) -> impl Iterator<Item = (&FindingId, &Filing)> {
+        let from = u128::from(bucket) << BUCKET_SHIFT;
+        self.all.range(FindingId(from)..=FindingId(from | u128::MAX >> BUCKETS.ilog2()))
+    }
+
+    /// Merges filings and returns those that changed the replica. It holds as many as there can be
+    /// findings, and none that is larger than a finding's target.
+    pub fn merge(&mut self, mut filings: Filings) -> Filings {
+        filings.retain(|id, filing| {
+            let known = self.all.get(id);
+            let mut merged = known.cloned().unwrap_or_default();
+            let has_room = known.is_some() || self.all.len() < MAX_RECORDS;
+            let is_changed =
+                has_room && merged.join(filing) && encode(*id, &merged).len() <= 2 * MAX_TEXT_BYTES;
+            if is_changed {
+                self.remove(*id);
+                self.toggle(*id, &merged);
+                self.all.insert(*id, merged);
+            }
+            is_changed
+        });
+        filings
+    }
+
+    pub fn remove(&mut self, id: FindingId) {
+        if let Some(filing) = self.all.remove(&id) {
+            self.toggle(id, &filing);
+        }
+    }
+
+    fn toggle(&mut self, id: FindingId, filing: &Filing) {
+        self.digests[(id.0 >> BUCKET_SHIFT) as usize] ^= hash_bytes(&encode(id, filing));
+    }
+}
+
+fn encode(id: FindingId, filing: &Filing) -> Vec<u8> {
+    // Encoding fails only above the size of any message.
+    codec::encode(1, &(id.0, filing)).unwrap_or_default()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use domain::Timestamp;
+
+    fn named(id: u128, at: i64, name: &str) -> Filings {
+        let host_name = Some((Timestamp::from_micros(at), name.into()));
+        [(FindingId(id), Filing { host_name, victim: None })].into()
+    }
+
+    #[test]
+    fn digests_depend_only_on_the_contents() {
+        let changes = [named(1, 5, "late"), named(1, 2, "early"), named(u128::MAX, 1, "other")];
+        let (mut one, mut other) = (FilingReplica::default(), FilingReplica::default());
+        changes.iter().for_each(|it| _ = one.merge(it.clone()));
+        changes.iter().rev().for_each(|it| _ = other.merge(it.clone()));
+        assert_eq!((one.all(), one.digests()), (other.all(), other.digests()));
+        assert_eq!(one.select([FindingId(1)]), changes[1]);
+        assert_eq!(one.bucket(u8::MAX).count(), 1);
+        [1, u128::MAX].into_iter().for_each(|id| one.remove(FindingId(id)));
+        assert_eq!(one.digests(), FilingReplica::default().digests());
+    }
+}

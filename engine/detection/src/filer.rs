@@ -1,0 +1,122 @@
+//! Creates the [`Filing`] of findings: the name of the host behind an address, so that network and
+//! host findings about one machine join the same incident, and the most frequent target.
+
+use crate::incidents::{most_frequent_target, replicated_victim, short_name};
+use domain::entity::Entity;
+use domain::event::Value;
+use domain::{Event, Filing, Filings, Finding, FindingId, Host, SiteId, Text, Timestamp};
+use std::collections::BTreeMap;
+
+/// Maximum number of addresses with a name, in all sites of a node.
+const MAX_ADDRESSES: usize = 65_536;
+
+/// The longest label of a DNS name.
+const MAX_NAME_BYTES: usize = 63;
+
+/// Learns the names that hosts report in their own logs, and files the open findings.
+#[derive(Debug, Default)]
+pub struct Filer {
+    /// The latest name of each address.
+    names: BTreeMap<(SiteId, Host), Text>,
+    /// The open findings about internal addresses whose name is not known yet. The site of a
+    /// finding from before a restart is unknown.
+    unnamed: BTreeMap<(Host, FindingId), Option<SiteId>>,
+    filings: Filings,
+    changed: Filings,
+}
+
+/// Returns a host's name and address if the record has both.
+fn name_and_address(event: &Event) -> Option<(&str, &Host)> {
+    let text = |name| event.extra(name).and_then(Value::as_str);
+    let src = || event.src.as_ref().map(|src| &src.host);
+    let dst = || event.dst.as_ref().map(|dst| &dst.host);
+    match (event.origin.product.as_str(), event.origin.service.as_str()) {
+        // One end of a connection logged by Sysmon is the logging host.
+        ("windows", "sysmon") => {
+            let is_inbound = match event.extra("Initiated")? {
+                Value::Text(text) => text.eq_ignore_ascii_case("false"),
+                other => *other == Value::Bool(false),
+            };
+            Some((text("Computer")?, if is_inbound { dst()? } else { src()? }))
+        }
+        ("windows", "security") => Some((text("WorkstationName")?, src()?)),
+        _ => None,
+    }
+}
+
+impl Filer {
+    /// Registers a finding from before a restart, which the next name of its address completes.
+    pub fn restore(&mut self, finding: &Finding) {
+        if let Entity::Host(address @ Host::Ip(_)) = &finding.entity
+            && address.is_internal()
+        {
+            self.unnamed.insert((address.clone(), finding.id), None);
+        }
+    }
+
+    /// Learns a host's name from an event, and files the findings that were waiting for it.
+    pub fn observe(&mut self, site: SiteId, event: &Event) {
+        let Some((name, address @ Host::Ip(_))) = name_and_address(event) else { return };
+        let is_valid =
+            |name: &Text| !matches!(name.as_str(), "" | "-") && name.len() <= MAX_NAME_BYTES;
+        let name = short_name(&Host::parse(name)).filter(is_valid);
+        let Some(name) = name.filter(|_| !address.is_loopback()) else { return };
+        let all = (address.clone(), FindingId(0))..=(address.clone(), FindingId(u128::MAX));
+        let waiting = self.unnamed.extract_if(all, |_, own| own.is_none_or(|own| own == site));
+        for ((_, id), _) in waiting.collect::<Vec<_>>() {
+            self.file_name(id, event.time, name.clone());
+        }
+        let key = (site, address.clone());
+        if self.names.len() < MAX_ADDRESSES || self.names.contains_key(&key) {
+            self.names.insert(key, name);
+        }
+    }
+
+    /// Files a finding under the current name of its address, or else under the next one.
+    pub fn add(&mut self, site: SiteId, finding: &Finding, at: Timestamp) {
+        let Entity::Host(address @ Host::Ip(_)) = &finding.entity else { return };
+        if self.filings.get(&finding.id).is_some_and(|filing| filing.host_name.is_some()) {
+            return;
+        }
+        match self.names.get(&(site, address.clone())) {
+            Some(name) => self.file_name(finding.id, at, name.clone()),
+            None if address.is_internal() => {
+                _ = self.unnamed.insert((address.clone(), finding.id), Some(site))
+            }
+            None => {}
+        }
+    }
+
+    fn file_name(&mut self, id: FindingId, at: Timestamp, name: Text) {
+        self.file(id, &Filing { host_name: Some((at, name)), victim: None });
+    }
+
+    fn file(&mut self, id: FindingId, filing: &Filing) {
+        if self.filings.entry(id).or_default().join(filing) {
+            self.changed.entry(id).or_default().join(filing);
+        }
+    }
+
+    /// Returns the filings that changed since the last call, as did the findings in `changed`.
+    pub fn take_changed(&mut self, changed: &[Finding]) -> Filings {
+        for finding in changed.iter().filter(|finding| finding.targets.counts.len() > 1) {
+            let Some(victim) = most_frequent_target(finding) else { continue };
+            let is_filed = self.filings.get(&finding.id).is_some_and(|it| it.victim.is_some());
+            // Most findings need no filing, because their record leads to the same host.
+            if is_filed || replicated_victim(finding).as_ref() != Some(&victim) {
+                self.file(
+                    finding.id,
+                    &Filing { host_name: None, victim: Some((finding.count, victim)) },
+                );
+            }
+        }
+        std::mem::take(&mut self.changed)
+    }
+
+    pub fn remove(&mut self, closed: &Finding) {
+        self.filings.remove(&closed.id);
+        if let Entity::Host(address) = &closed.entity {
+            self.unnamed.remove(&(address.clone(), closed.id));
+        }
+    }
+}

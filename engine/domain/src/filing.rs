@@ -1,0 +1,58 @@
+//! The incident-grouping metadata of a finding: its host name and its main target.
+
+use crate::{FindingId, Host, Text, Timestamp};
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
+
+/// The filings of the findings that have one.
+pub type Filings = BTreeMap<FindingId, Filing>;
+
+/// A CRDT: each field is a register with a total order, so merges commute.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Filing {
+    /// The name of the host that had the finding's address, and the event time of the filing. The
+    /// earliest wins, so a finding stays with its host when the address is reassigned.
+    pub host_name: Option<(Timestamp, Text)>,
+    /// The most frequent target after this many events, of which the greatest number wins. A
+    /// replicated finding does not count events per target.
+    pub victim: Option<(u64, Host)>,
+}
+
+impl Filing {
+    /// Merges another filing of the same finding and returns whether this one changed.
+    pub fn join(&mut self, other: &Self) -> bool {
+        let joined = Self {
+            host_name: self.host_name.iter().chain(&other.host_name).min().cloned(),
+            victim: self.victim.iter().chain(&other.victim).max().cloned(),
+        };
+        std::mem::replace(self, joined) != *self
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use proptest::prelude::*;
+
+    fn filing((name, victim): (Option<(u8, u8)>, Option<(u8, u8)>)) -> Filing {
+        Filing {
+            host_name: name
+                .map(|(at, n)| (Timestamp::from_micros(at.into()), n.to_string().into())),
+            victim: victim.map(|(count, n)| (count.into(), Host::parse(&format!("10.0.0.{n}")))),
+        }
+    }
+
+    proptest! {
+        #[test]
+        fn join_ignores_order_and_repetition(
+            all in prop::collection::vec(any::<(Option<(u8, u8)>, Option<(u8, u8)>)>(), 1..5),
+        ) {
+            let all: Vec<Filing> = all.into_iter().map(filing).collect();
+            let (mut forward, mut backward) = (Filing::default(), Filing::default());
+            all.iter().for_each(|it| _ = forward.join(it));
+            all.iter().rev().for_each(|it| _ = backward.join(it));
+            prop_assert_eq!(&forward, &backward);
+            prop_assert!(!all.iter().any(|it| forward.join(it)));
+        }
+    }
+}

@@ -1,0 +1,40 @@
+//! `filings`: finding → its incident-grouping metadata.
+
+use crate::{Result, StoreView, record};
+use domain::{Filing, Filings, FindingId};
+use redb::{ReadableTable, TableDefinition, WriteTransaction};
+
+pub(crate) const TABLE: TableDefinition<u128, &[u8]> = TableDefinition::new("filings");
+pub const VERSION: u8 = 1;
+
+fn decode(id: u128, stored: &[u8]) -> Result<Filing> {
+    record::open("filings", VERSION, &id.to_le_bytes(), stored)
+}
+
+/// Merges filings into the stored ones.
+pub(crate) fn write(txn: &WriteTransaction, filings: &Filings) -> Result<()> {
+    let mut table = txn.open_table(TABLE)?;
+    for (FindingId(id), filing) in filings {
+        let stored = table.get(id)?.map(|stored| decode(*id, stored.value())).transpose()?;
+        let mut merged = stored.unwrap_or_default();
+        if merged.join(filing) {
+            table.insert(id, record::seal(VERSION, &id.to_le_bytes(), &merged)?.as_slice())?;
+        }
+    }
+    Ok(())
+}
+
+pub(crate) fn remove(txn: &WriteTransaction, findings: &[FindingId]) -> Result<()> {
+    let mut table = txn.open_table(TABLE)?;
+    for id in findings {
+        table.remove(id.0)?;
+    }
+    Ok(())
+}
+
+impl StoreView {
+    pub fn filings(&self) -> Result<Filings> {
+        let entry = |id: u128, stored: &[u8]| Ok((FindingId(id), decode(id, stored)?));
+        super::collect(&self.txn.open_table(TABLE)?, entry)
+    }
+}

@@ -1,0 +1,347 @@
+//! Sites: their status and settings, and the nodes through which logs reach one.
+
+use super::client::{NODE_TIMEOUT, member, node_errors, status, unexpected};
+use super::{ClusterClient, Error, MoveOutcome, MovePlan, NodeClient};
+use cluster::control::{ControlRequest, ControlResponse, NodeStatus};
+use cluster::coordinator::{NodeLoadView, SiteView, SitesView};
+use coordination::control_log::Command;
+use coordination::control_log::access::TokenId;
+use coordination::control_log::sites::{
+    FailoverRegions, IDENTITY_SITE, SiteSettings, default_site,
+};
+use domain::Text;
+use ipnet::IpNet;
+use serde::Serialize;
+use std::collections::{BTreeMap, BTreeSet};
+
+/// The status of all sites, and the measurements by which they are placed.
+#[derive(Clone, Debug, PartialEq, Serialize)]
+pub struct SitesStatus {
+    /// Whether every member supports sites. Until then, events are routed by entity.
+    pub enabled: bool,
+    pub sites: BTreeMap<Text, SiteStatus>,
+    pub nodes: BTreeMap<String, NodeLoad>,
+    /// Unreachable nodes, each with its error.
+    pub unreachable: BTreeMap<String, String>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+pub struct SiteStatus {
+    pub workload: u32,
+    pub home: Text,
+    /// The regions that may take over: `any`, `none` or a list.
+    pub failover: String,
+    /// The region that receives the site's checkpoints and takes over first.
+    pub standby: Option<Text>,
+    /// The site that this one is a division of.
+    pub parent: Option<Text>,
+    pub networks: BTreeSet<IpNet>,
+    /// The names of the API keys that are bound to the site.
+    pub keys: Vec<Text>,
+    pub owner: Option<String>,
+    pub epoch: u64,
+    /// Whether the owner analyzes the site's events.
+    pub served: bool,
+    /// The nodes that analyze the site while they are cut off from the quorum.
+    pub detached: Vec<String>,
+    /// Over the last minute.
+    pub events_per_second: u64,
+}
+
+impl SiteStatus {
+    /// Describes whether the site's events are being analyzed.
+    pub fn state(&self) -> String {
+        match self.served {
+            _ if !self.detached.is_empty() => format!("detached on {}", self.detached.join(", ")),
+            true => "active".into(),
+            false => "waiting".into(),
+        }
+    }
+}
+
+#[derive(Clone, Debug, PartialEq, Serialize)]
+pub struct NodeLoad {
+    pub region: String,
+    pub cores: u32,
+    /// Over the last minute.
+    pub events_per_second: u64,
+    /// In events per second.
+    pub capacity: u64,
+    /// Whether `capacity` is an estimate, because the node has analyzed too few events.
+    pub estimated: bool,
+    /// The round-trip time to each peer, in milliseconds.
+    pub round_trips_ms: BTreeMap<String, f64>,
+}
+
+impl NodeLoad {
+    /// Returns the load as a percentage of the capacity.
+    pub fn utilization(&self) -> u64 {
+        (self.events_per_second * 100).div_ceil(self.capacity.max(1))
+    }
+
+    pub fn round_trips(&self) -> String {
+        let times = self.round_trips_ms.iter().map(|(peer, ms)| format!("{peer} {ms:.1} ms"));
+        times.collect::<Vec<_>>().join(", ")
+    }
+}
+
+/// A new site. A division inherits the omitted values from its parent.
+#[derive(Clone, Debug, Default)]
+pub struct NewSite {
+    pub name: String,
+    pub home: Option<String>,
+    pub failover: Option<FailoverRegions>,
+    pub parent: Option<String>,
+    pub networks: Vec<IpNet>,
+}
+
+/// Where a sender delivers its logs.
+#[derive(Clone, Debug)]
+pub struct IngestRoute {
+    /// The addresses that may receive the logs, the best first.
+    pub nodes: Vec<String>,
+    /// `None` while the cluster routes events by entity.
+    pub site: Option<Text>,
+    /// The addresses of all members.
+    pub members: Vec<String>,
+    /// The names of the members by ID.
+    pub names: BTreeMap<u64, String>,
+}
+
+impl NodeClient {
+    /// Returns the node's view of the sites, or `None` if its release has none.
+    async fn sites(&self) -> Result<Option<SitesView>, Error> {
+        match self.call(&ControlRequest::Sites, NODE_TIMEOUT).await {
+            Ok(ControlResponse::Sites(view)) => Ok(Some(*view)),
+            Ok(other) => unexpected(&other),
+            Err(Error::Declined(_)) => Ok(None),
+            Err(error) => Err(error),
+        }
+    }
+}
+
+fn find<'a>(view: &'a SitesView, name: &str) -> Result<(u32, &'a SiteView), Error> {
+    let found = view.sites.iter().find(|(_, it)| it.site.name == name);
+    let known = view.sites.values().map(|it| &it.site.name);
+    found.map(|(number, it)| (*number, it)).ok_or_else(|| Error::unknown("site", name, known))
+}
+
+fn unsupported() -> Error {
+    Error::Declined(
+        "sites are available once every member is upgraded; see `watchfire cluster status`".into(),
+    )
+}
+
+impl ClusterClient {
+    /// Returns the status of the sites, as the node with the newest control log sees them.
+    pub async fn sites(&self) -> Result<SitesStatus, Error> {
+        let request = |node: NodeClient| async move {
+            Ok((status(&node.transport, &node.address, false).await?, node.sites().await?))
+        };
+        let responses = self.broadcast(request).await?;
+        let all = || responses.values().flatten();
+        let Some((status, view)) = all().max_by_key(|(status, _)| (status.applied, status.durable))
+        else {
+            return Err(Error::Unreachable(node_errors(&responses).collect()));
+        };
+        let views = || all().filter_map(|(status, view)| Some((status, view.as_ref()?)));
+        let site = |(number, it): (&u32, &SiteView)| {
+            let analyzing = || views().filter(|(_, view)| view.analyzing.contains(number));
+            let parent = it.site.parent.and_then(|parent| view.as_ref()?.sites.get(&parent));
+            let site = SiteStatus {
+                workload: *number,
+                home: it.home.clone(),
+                failover: it.site.settings.failover.to_string(),
+                standby: Some(it.standby.clone()).filter(|region| *region != it.home),
+                parent: parent.map(|parent| parent.site.name.clone()),
+                networks: it.site.settings.networks.clone(),
+                keys: it.keys.clone(),
+                owner: it.owner.map(|owner| node_name(status, owner)),
+                epoch: it.epoch,
+                served: analyzing().any(|(node, _)| Some(node.id) == it.owner),
+                detached: analyzing()
+                    .filter(|it| it.1.is_detached)
+                    .map(|it| it.0.name.clone())
+                    .collect(),
+                events_per_second: it.rate,
+            };
+            (it.site.name.clone(), site)
+        };
+        // Each node knows its own measurements best.
+        let node = |(id, known): (&u64, &NodeLoadView)| {
+            let own = views().find(|(node, _)| node.id == *id).and_then(|it| it.1.nodes.get(id));
+            (node_name(status, *id), node_load(status, *id, own.unwrap_or(known)))
+        };
+        Ok(SitesStatus {
+            enabled: view.as_ref().is_some_and(|view| view.is_enabled),
+            sites: view.iter().flat_map(|view| &view.sites).map(site).collect(),
+            nodes: view.iter().flat_map(|view| &view.nodes).map(node).collect(),
+            unreachable: node_errors(&responses).collect(),
+        })
+    }
+
+    /// Returns a site with its workload, according to the leader.
+    async fn site(&self, name: &str) -> Result<(u32, SiteView), Error> {
+        let (contacted, status) = self.first_reachable().await?;
+        let leader = status.leader.and_then(|leader| status.members.get(&leader));
+        let address = leader.map_or(contacted, |leader| leader.address.clone());
+        let view = NodeClient { transport: self.transport.clone(), address }.sites().await?;
+        let view = view.filter(|view| view.is_enabled).ok_or_else(unsupported)?;
+        find(&view, name).map(|(number, site)| (number, site.clone()))
+    }
+
+    pub async fn add_site(&self, new: NewSite) -> Result<(), Error> {
+        let NewSite { name, home, failover, parent, networks } = new;
+        let is_allowed = |c: char| c.is_ascii_alphanumeric() || matches!(c, '-' | '_' | '.');
+        if !name.starts_with(|c: char| c.is_ascii_alphanumeric()) || !name.chars().all(is_allowed) {
+            let reason =
+                "a site's name consists of letters and digits, with `-`, `_` or `.` among them";
+            return Err(Error::Declined(reason.into()));
+        }
+        let inherited = match &parent {
+            Some(parent) => Some(self.site(parent).await?.1),
+            None => None,
+        };
+        let home = home.map(Text::from).or(inherited.as_ref().map(|it| it.home.clone()));
+        let home =
+            home.ok_or_else(|| Error::Declined("a site needs a home region or a parent".into()))?;
+        let failover =
+            failover.or(inherited.map(|it| it.site.settings.failover)).unwrap_or_default();
+        let settings =
+            SiteSettings { failover, networks: networks.iter().map(IpNet::trunc).collect() };
+        let (name, parent) = (name.into(), parent.map(Text::from));
+        self.propose(Command::AddSite { name, home, parent, settings }).await.map(drop)
+    }
+
+    /// Changes the given settings of a site.
+    pub async fn update_site(
+        &self,
+        name: &str,
+        failover: Option<FailoverRegions>,
+        networks: Option<&[IpNet]>,
+    ) -> Result<(), Error> {
+        let current = self.site(name).await?.1.site.settings;
+        let settings = SiteSettings {
+            failover: failover.unwrap_or(current.failover),
+            networks: networks
+                .map_or(current.networks, |all| all.iter().map(IpNet::trunc).collect()),
+        };
+        self.propose(Command::UpdateSite { name: name.into(), settings }).await.map(drop)
+    }
+
+    pub async fn remove_site(&self, name: &str) -> Result<(), Error> {
+        self.propose(Command::RemoveSite { name: name.into() }).await.map(drop)
+    }
+
+    pub async fn plan_site_move(&self, name: &str, to: &str) -> Result<MovePlan, Error> {
+        self.plan_move(self.site(name).await?.0, to).await
+    }
+
+    /// Moves a site to the named node, whose region becomes its home, and waits until it is active.
+    pub async fn move_site(&self, name: &str, to: &str) -> Result<MoveOutcome, Error> {
+        self.move_workload(self.site(name).await?.0, to).await
+    }
+
+    /// Binds a new API key to a site. A key that cannot be bound is revoked, because its logs would
+    /// go to the wrong site.
+    pub async fn bind_new_key(&self, key: TokenId, site: &str) -> Result<(), Error> {
+        let bound = self.propose(Command::BindKey { key, site: site.into() }).await;
+        if bound.is_err() {
+            // If this fails too, the key is harmless: its secret is never shown.
+            let _ = self.propose(Command::EndPass(key)).await;
+        }
+        bound.map(drop)
+    }
+
+    /// Returns the route for logs of `site`. `to` is the preferred node, by name or address.
+    ///
+    /// The default site is that of the region of `to` or else of the first configured node, even if
+    /// that node is down, so that a log stays with its site from one run to the next.
+    pub async fn ingest_route(
+        &self,
+        to: Option<&str>,
+        site: Option<&str>,
+    ) -> Result<IngestRoute, Error> {
+        let address = to.filter(|to| to.contains(':'));
+        let seeds = address.into_iter().map(ToOwned::to_owned).chain(self.nodes.iter().cloned());
+        let (contacted, status) =
+            Self::new(self.transport.clone(), seeds.collect()).first_reachable().await?;
+        let preferred = match (to, address) {
+            (Some(name), None) => Some(member(&status, name)?.address.clone()),
+            _ => address.map(ToOwned::to_owned),
+        };
+        let first = preferred.as_ref().or(self.nodes.first());
+        let member = status.members.values().find(|member| Some(&member.address) == first);
+        let region = member.map_or(&status.region, |member| &member.region);
+        let node = NodeClient { transport: self.transport.clone(), address: contacted.clone() };
+        let view = node.sites().await?.filter(|view| view.is_enabled);
+        let mut policies = view.iter().flat_map(|it| it.sites.values()).map(|it| &it.site.settings);
+        if let Some(first) = first.filter(|first| member.is_none() && **first != contacted)
+            && site.is_none()
+            && policies.any(|it| it.failover != FailoverRegions::Any)
+        {
+            let reason = "its region, and so the site of the logs, is unknown; pass --site";
+            return Err(Error::Unreachable(vec![(first.clone(), reason.into())]));
+        }
+        let name = site.unwrap_or(default_site(region));
+        // The leader creates the site of a region a moment after its first node has joined.
+        let is_default = status.members.values().any(|it| default_site(&it.region) == name);
+        let found = match &view {
+            _ if name == IDENTITY_SITE => {
+                return Err(Error::Declined("the identity site accepts no logs".into()));
+            }
+            Some(view) if is_default => find(view, name).ok(),
+            Some(view) => Some(find(view, name)?),
+            None if site.is_some() => return Err(unsupported()),
+            None => None,
+        };
+        let members: Vec<String> = status.members.values().map(|it| it.address.clone()).collect();
+        let others = match found {
+            Some((_, site)) => {
+                // An address that is not the member's own may be the only way to reach the cluster.
+                let alias = Some(contacted).filter(|it| !members.contains(it));
+                let is_allowed = site.site.settings.failover.allows(&status.region);
+                let (near, far) = match status.region == site.home {
+                    true => (alias, None),
+                    false => (None, alias.filter(|_| is_allowed)),
+                };
+                near.into_iter().chain(receivers(&status, site)).chain(far).collect()
+            }
+            None => [vec![contacted], members.clone()].concat(),
+        };
+        let (mut nodes, mut seen): (Vec<_>, _) =
+            (preferred.into_iter().chain(others).collect(), BTreeSet::new());
+        nodes.retain(|node| seen.insert(node.clone()));
+        let names = status.members.iter().map(|(id, it)| (*id, it.name.clone())).collect();
+        Ok(IngestRoute { nodes, site: view.as_ref().map(|_| name.into()), members, names })
+    }
+}
+
+/// Returns the addresses of the nodes in a site's home region, the owner first. Those of another
+/// region follow only while the site has failed over to it.
+fn receivers(status: &NodeStatus, site: &SiteView) -> Vec<String> {
+    let owner = site.owner.and_then(|owner| status.members.get(&owner));
+    let away = owner.map(|it| &it.region).filter(|it| site.site.settings.failover.allows(it));
+    let mut nodes: Vec<_> = status.members.iter().collect();
+    nodes.retain(|(_, it)| it.region == site.home || Some(&it.region) == away);
+    nodes.sort_by_key(|(id, it)| (it.region != site.home, Some(**id) != site.owner));
+    nodes.into_iter().map(|(_, it)| it.address.clone()).collect()
+}
+
+fn node_name(status: &NodeStatus, node: u64) -> String {
+    status.members.get(&node).map_or_else(|| format!("node {node}"), |it| it.name.clone())
+}
+
+fn node_load(status: &NodeStatus, node: u64, view: &NodeLoadView) -> NodeLoad {
+    let (load, round_trips) = (&view.report.load, view.report.round_trips.iter());
+    NodeLoad {
+        region: status.members.get(&node).map(|it| it.region.clone()).unwrap_or_default(),
+        cores: load.cores,
+        events_per_second: load.rates.values().sum(),
+        capacity: view.capacity,
+        estimated: load.capacity.is_none(),
+        round_trips_ms: round_trips
+            .map(|(peer, it)| (node_name(status, *peer), it.as_micros() as f64 / 1e3))
+            .collect(),
+    }
+}

@@ -1,0 +1,142 @@
+//! Replicates the findings' filings to all nodes.
+//!
+//! Filings are few and rarely change, so anti-entropy alone carries them: a node whose filings have
+//! changed sends its digests to each peer, and then the buckets in which they differ.
+
+use super::lane::call;
+use super::limits::{
+    FILING_SWEEP_INTERVAL, FILING_SYNC_INTERVAL, MAX_FILINGS_PER_MESSAGE, REPLICATION_TIMEOUT,
+};
+use super::message::{DataRequest, DataResponse};
+use actors::ports::{Clock, ThreadMode};
+use actors::service::{Service, observe_state};
+use actors::supervise::Fatal;
+use cluster::replication::Replication;
+use cluster::topology::{ClusterView, Peer};
+use cluster::transport::Transport;
+use domain::{Filings, FindingId};
+use futures_util::future::join_all;
+use std::collections::{BTreeMap, BTreeSet};
+use std::ops::Bound::{Excluded, Unbounded};
+use std::sync::Arc;
+use store::{Commit, Store};
+use tokio::time::sleep;
+
+/// Stores the filings and synchronizes them with the peers.
+#[derive(Clone)]
+pub struct FilingReplicator {
+    pub transport: Arc<Transport>,
+    pub view: Arc<dyn ClusterView>,
+    pub findings: Arc<Replication>,
+    pub store: Arc<Store>,
+    pub threads: ThreadMode,
+    pub clock: Arc<dyn Clock>,
+}
+
+impl FilingReplicator {
+    pub fn service(self) -> Service {
+        let findings = Arc::downgrade(&self.findings);
+        let count =
+            move || Some(BTreeMap::from([("filings", findings.upgrade()?.filings().all().len())]));
+        Service::new("filings", move |_| {
+            let this = self.clone();
+            Box::pin(async move { Err(Fatal(this.run().await.to_string()).into()) })
+        })
+        .with_observer(observe_state(count))
+    }
+
+    /// Runs until the store fails.
+    async fn run(self) -> store::Error {
+        // The last digests that were synced to each peer.
+        let mut sent: BTreeMap<u64, Vec<u64>> = BTreeMap::new();
+        let (mut orphans, mut swept_at) = (BTreeSet::new(), self.clock.now());
+        loop {
+            sleep(FILING_SYNC_INTERVAL).await;
+            if self.clock.now() >= swept_at + FILING_SWEEP_INTERVAL {
+                (sent, swept_at) = (BTreeMap::new(), self.clock.now());
+                if let Err(error) = self.sweep(&mut orphans).await {
+                    return error;
+                }
+            }
+            // Older releases have no filings.
+            if self.findings.filings().all().is_empty() || !self.view.has_sites() {
+                continue;
+            }
+            let (digests, mut peers) =
+                (self.findings.filings().digests().to_vec(), self.view.live_peers());
+            // A peer that was down may have lost its disk.
+            sent.retain(|node, _| peers.iter().any(|peer| peer.node == *node));
+            peers.retain(|peer| sent.get(&peer.node) != Some(&digests));
+            let done = join_all(peers.iter().map(|peer| self.push(peer, &digests))).await;
+            sent.extend(done.into_iter().flatten().map(|node| (node, digests.clone())));
+        }
+    }
+
+    /// Sends a peer the buckets in which it differs. Returns its ID if it now has them.
+    async fn push(&self, peer: &Peer, digests: &[u64]) -> Option<u64> {
+        let request = DataRequest::CompareFilings(digests.to_vec());
+        let response = call(&self.transport, peer, &request, REPLICATION_TIMEOUT).await;
+        let Ok(DataResponse::FilingBuckets(buckets)) = response else { return None };
+        let mut all: Vec<_> = {
+            let replica = self.findings.filings();
+            buckets
+                .into_iter()
+                .flat_map(|it| replica.bucket(it))
+                .map(|(id, it)| (*id, it.clone()))
+                .collect()
+        };
+        // The peer may already have removed the filing of a deleted finding.
+        all.retain(|(id, _)| self.findings.contains(*id));
+        for chunk in all.chunks(MAX_FILINGS_PER_MESSAGE) {
+            let request = DataRequest::StoreFilings(chunk.iter().cloned().collect());
+            let response = call(&self.transport, peer, &request, REPLICATION_TIMEOUT).await;
+            matches!(response, Ok(DataResponse::Stored)).then_some(())?;
+        }
+        Some(peer.node)
+    }
+
+    /// Removes the filings that had no finding in two sweeps. One may arrive before its finding.
+    async fn sweep(&self, orphans: &mut BTreeSet<FindingId>) -> store::Result<()> {
+        let all: Vec<FindingId> = self.findings.filings().all().keys().copied().collect();
+        let missing = all.into_iter().filter(|id| !self.findings.contains(*id));
+        let (remove_filings, new): (Vec<_>, Vec<_>) = missing.partition(|id| orphans.contains(id));
+        *orphans = new.into_iter().collect();
+        remove_filings.iter().for_each(|id| self.findings.filings().remove(*id));
+        match remove_filings.is_empty() {
+            true => Ok(()),
+            false => {
+                self.commit(Commit { remove_filings, ..Commit::default() }).await.unwrap_or(Ok(()))
+            }
+        }
+    }
+
+    /// Commits without a sync, because the peers restore lost filings.
+    async fn commit(&self, commit: Commit) -> Result<store::Result<()>, tokio::task::JoinError> {
+        let store = Arc::clone(&self.store);
+        self.threads.run_blocking(move || store.commit(&commit).map(drop)).await
+    }
+
+    pub fn compare(&self, digests: &[u64]) -> DataResponse {
+        let replica = self.findings.filings();
+        let pairs = (0..=u8::MAX).zip(replica.digests().iter().zip(digests));
+        DataResponse::FilingBuckets(pairs.filter(|(_, (a, b))| a != b).map(|it| it.0).collect())
+    }
+
+    pub async fn merge(&self, filings: Filings) -> DataResponse {
+        let filings = self.findings.filings().merge(filings);
+        if filings.is_empty() {
+            return DataResponse::Stored;
+        }
+        super::lane::respond(self.commit(Commit { filings, ..Commit::default() }).await, |()| {
+            DataResponse::Stored
+        })
+    }
+
+    pub fn page(&self, after: Option<FindingId>) -> DataResponse {
+        let replica = self.findings.filings();
+        let page = replica.all().range((after.map_or(Unbounded, Excluded), Unbounded));
+        DataResponse::Filings(
+            page.take(MAX_FILINGS_PER_MESSAGE).map(|(id, it)| (*id, it.clone())).collect(),
+        )
+    }
+}

@@ -1,0 +1,292 @@
+//! Serves the requests of the data lane.
+
+use super::checkpoints::{CheckpointStore, CheckpointVersion};
+use super::ingest::{self, AppendRequest};
+use super::lane::respond;
+use super::limits::{MAX_HOUR_DIGESTS, MIN_EVENTS_FOR_COST};
+use super::message::{self, DataRequest, DataResponse, SiteChoice, SiteTarget};
+use super::{DataPath, DataPathUnavailable, RunningState, ledger, triage_time};
+use actors::response::forecaster::{ForecasterMessage, OutlookQuery};
+use cluster::BoxFuture;
+use cluster::transport::{Caller, Lane, Permission, Principal, RequestHandler, Resource};
+use coordination::control_log::limits::MAX_WORKLOADS;
+use domain::{FindingId, Text};
+use pipeline::explanation::{ExplainOptions, explain};
+use std::sync::Arc;
+use tokio::sync::oneshot;
+
+/// Decodes a request, with the site that it is directed to and its payload.
+fn decode(bytes: &[u8]) -> Result<(Option<SiteChoice>, DataRequest, &[u8]), message::Error> {
+    Ok(match message::decode(bytes)? {
+        (DataRequest::ForSite(site), inner) => {
+            let (request, payload) = message::decode(inner)?;
+            (Some(site), request, payload)
+        }
+        (request, payload) => (None, request, payload),
+    })
+}
+
+impl DataPath {
+    async fn handle_request(&self, caller: &Caller, request: Vec<u8>) -> DataResponse {
+        let running = match self.running() {
+            Ok(running) => running,
+            Err(DataPathUnavailable(reason)) => return DataResponse::Retry(reason),
+        };
+        let (site, decoded_request, payload) = match decode(&request) {
+            Ok(decoded) => decoded,
+            Err(error) => return DataResponse::Refused(format!("malformed message: {error}")),
+        };
+        if let Err(reason) = authorize(caller, &decoded_request) {
+            return DataResponse::Refused(reason);
+        }
+        if matches!(
+            decoded_request,
+            DataRequest::Append { .. }
+                | DataRequest::MultiAppend { .. }
+                | DataRequest::SortedAppend { .. }
+        ) && let Err(reason) = running.ingest.wait_for_owners(site.as_ref()).await
+        {
+            return DataResponse::Retry(reason);
+        }
+        match decoded_request {
+            DataRequest::Append { source, durability, options, at, last } => {
+                let _permit = self.appends.acquire().await;
+                let append = AppendRequest { site, source, durability, options, at, last };
+                running.ingest.append(&source_name(caller), append, payload).await
+            }
+            DataRequest::MultiAppend { durability, pieces } => {
+                let _permit = self.appends.acquire().await;
+                let pieces = pieces.into_iter().map(|piece| (piece, false)).collect();
+                running
+                    .ingest
+                    .append_many((&source_name(caller), site), durability, pieces, payload)
+                    .await
+            }
+            DataRequest::SortedAppend { durability, pieces } => {
+                let _permit = self.appends.acquire().await;
+                running
+                    .ingest
+                    .append_many((&source_name(caller), site), durability, pieces, payload)
+                    .await
+            }
+            DataRequest::MarkAnalyzed { durability, range } => {
+                running.ingest.mark(site, durability, &range).await
+            }
+            request => running.serve(request, payload).await,
+        }
+    }
+}
+
+impl RunningState {
+    /// Serves a request that does not come from a sender of logs.
+    async fn serve(&self, request: DataRequest, payload: &[u8]) -> DataResponse {
+        let local = &self.ingest.local;
+        match request {
+            DataRequest::ForSite(_)
+            | DataRequest::Append { .. }
+            | DataRequest::MultiAppend { .. }
+            | DataRequest::SortedAppend { .. }
+            | DataRequest::MarkAnalyzed { .. } => {
+                DataResponse::Refused("a request has only one site".into())
+            }
+            DataRequest::SiteParts { target, durability, sources } => {
+                self.analyze_shares(Some(target), durability, sources, payload).await
+            }
+            DataRequest::SiteMark { target, durability, range } => {
+                local.mark(target, durability, range).await
+            }
+            DataRequest::LedgerEnds { slice, sources } => {
+                local.peer_ledgers.serve(slice, sources).await
+            }
+            DataRequest::Logons { site, logons } => local.identity.serve(site, &logons),
+            DataRequest::CompareFilings(digests) => self.filings.compare(&digests),
+            DataRequest::StoreFilings(filings) => self.filings.merge(filings).await,
+            DataRequest::Filings { after } => self.filings.page(after),
+            DataRequest::Ledger { source } => {
+                self.read(move |view| ledger::summarize(&view, &source), DataResponse::Ledger).await
+            }
+            DataRequest::Part { source, durability } => {
+                let sources = vec![(source, payload.len() as u32)];
+                self.analyze_shares(None, durability, sources, payload).await
+            }
+            DataRequest::Parts { durability, sources } => {
+                self.analyze_shares(None, durability, sources, payload).await
+            }
+            DataRequest::ReadRegisters { prefix } => self.registers.serve_read(&prefix).await,
+            DataRequest::WriteRegister(register) => self.registers.serve_write(register).await,
+            DataRequest::Replicate(copies) => self.store_copies(copies).await,
+            DataRequest::Checkpoint(part) => self.store_checkpoint(part).await,
+            DataRequest::CheckpointVersions => {
+                DataResponse::CheckpointVersions(self.checkpoints.versions().into_iter().collect())
+            }
+            DataRequest::Fetch { workload, after } => self.read_part(workload, after, None).await,
+            DataRequest::FetchChanges { workload, after, since } => {
+                self.read_part(workload, after, Some(since)).await
+            }
+            DataRequest::HourHeads { after } => {
+                let heads =
+                    move |view: store::StoreView| view.hour_digests(after, false, MAX_HOUR_DIGESTS);
+                self.read(heads, DataResponse::HourHeads).await
+            }
+            DataRequest::Hours(keys) => {
+                self.read(move |view| view.hours(&keys), DataResponse::Hours).await
+            }
+            DataRequest::Forecasts(query) => self.forecasts(query).await,
+            DataRequest::Explain { id, budget, verify } => self.explain(id, &budget, verify).await,
+            DataRequest::Examples(id) => {
+                self.read(move |view| view.examples(id), DataResponse::Examples).await
+            }
+            DataRequest::Hidden => self.read(|view| view.suppressed(), DataResponse::Hidden).await,
+        }
+    }
+}
+
+fn authorize(caller: &Caller, request: &DataRequest) -> Result<(), String> {
+    match request {
+        DataRequest::Append { .. }
+        | DataRequest::MultiAppend { .. }
+        | DataRequest::SortedAppend { .. }
+        | DataRequest::MarkAnalyzed { .. } => caller.authorize(Permission::Write(Resource::Events)),
+        DataRequest::Part { .. }
+        | DataRequest::Parts { .. }
+        | DataRequest::SiteParts { .. }
+        | DataRequest::SiteMark { .. }
+        | DataRequest::LedgerEnds { .. }
+        | DataRequest::Logons { .. }
+        | DataRequest::CompareFilings(_)
+        | DataRequest::StoreFilings(_)
+        | DataRequest::Replicate(_)
+        | DataRequest::Checkpoint(_)
+        | DataRequest::CheckpointVersions
+        | DataRequest::Fetch { .. }
+        | DataRequest::FetchChanges { .. }
+        | DataRequest::HourHeads { .. }
+        | DataRequest::Hours(_)
+        | DataRequest::ReadRegisters { .. }
+        | DataRequest::WriteRegister(_)
+            if !matches!(caller.identity.principal, Principal::Node { .. }) =>
+        {
+            Err("only nodes may send this request".into())
+        }
+        DataRequest::Filings { .. } => caller.authorize(Permission::Read),
+        _ => Ok(()),
+    }
+}
+
+/// Returns the name under which a caller's records are counted. A node sends those of `[[logs]]`.
+fn source_name(caller: &Caller) -> String {
+    match &caller.identity.principal {
+        Principal::Node { name, .. } => format!("logs:{name}"),
+        Principal::Operator { name, .. } => format!("send:{name}"),
+    }
+}
+
+impl RunningState {
+    async fn analyze_shares(
+        &self,
+        target: Option<SiteTarget>,
+        durability: message::Durability,
+        sources: Vec<(Text, u32)>,
+        events: &[u8],
+    ) -> DataResponse {
+        if let Err(reason) = ingest::check_names(sources.iter().map(|(name, _)| name)) {
+            return DataResponse::Refused(reason);
+        }
+        match message::decode_shares(sources, events) {
+            Ok(shares) => self.ingest.local.analyze(target, durability, shares).await,
+            Err(error) => DataResponse::Refused(format!("malformed message: {error}")),
+        }
+    }
+
+    async fn store_copies(&self, copies: message::VerdictCopies) -> DataResponse {
+        // Findings first: a ledger entry implies that its findings are stored.
+        if let Err(error) = self.findings.merge(copies.findings).await {
+            return DataResponse::Refused(error.to_string());
+        }
+        let ledger = Arc::clone(&self.ledger);
+        let stored = self.threads.run_blocking(move || ledger.merge_remote(copies.ledger)).await;
+        respond(stored, |()| DataResponse::Stored)
+    }
+
+    async fn store_checkpoint(&self, part: Box<message::CheckpointPart>) -> DataResponse {
+        if part.workload as usize >= MAX_WORKLOADS {
+            return DataResponse::Refused(format!("unknown workload {}", part.workload));
+        }
+        let final_version = part.last.then_some((part.epoch, part.sequence));
+        let stored = self.checkpoints.run_blocking(move |store| store.apply_remote(&part)).await;
+        respond(stored, |version| {
+            if final_version == Some(version) {
+                self.ingest.view.report_checkpoint_received();
+            }
+            DataResponse::CheckpointVersion(version.0, version.1)
+        })
+    }
+
+    async fn read_part(
+        &self,
+        workload: u32,
+        after: Option<(u8, u64)>,
+        since: Option<CheckpointVersion>,
+    ) -> DataResponse {
+        let read = move |store: &CheckpointStore| store.read_part(workload, after, since);
+        respond(self.checkpoints.run_blocking(read).await, |it| DataResponse::Part(Box::new(it)))
+    }
+
+    async fn read<T: Send + 'static>(
+        &self,
+        read: impl FnOnce(store::StoreView) -> store::Result<T> + Send + 'static,
+        to_response: impl FnOnce(T) -> DataResponse,
+    ) -> DataResponse {
+        let store = Arc::clone(&self.store);
+        respond(self.threads.run_blocking(move || read(store.view()?)).await, to_response)
+    }
+
+    /// Returns the process's total CPU time per analyzed event, in microseconds.
+    fn cpu_micros_per_event(&self) -> Option<f64> {
+        let events = self.writer.analyzed_events();
+        let used = (self.cpu_time)().as_secs_f64();
+        (events >= MIN_EVENTS_FOR_COST && used > 0.0).then(|| used * 1e6 / events as f64)
+    }
+
+    async fn forecasts(&self, query: OutlookQuery) -> DataResponse {
+        let Ok(_permit) = self.forecasts.try_acquire() else {
+            return DataResponse::Refused("too many concurrent forecast requests; retry".into());
+        };
+        let (reply, response) = oneshot::channel();
+        if self.forecaster.send(ForecasterMessage::Query(query, reply)).is_err() {
+            return DataResponse::Retry("the forecaster is still starting on this node".into());
+        }
+        let Ok(outlooks) = response.await else {
+            return DataResponse::Refused("the forecaster failed; see the node's log".into());
+        };
+        let core_micros = self.cpu_micros_per_event();
+        let minutes_per_finding = triage_time::median_minutes(&self.findings).await;
+        DataResponse::Forecasts { outlooks, core_micros, minutes_per_finding }
+    }
+
+    async fn explain(&self, id: FindingId, budget: &str, verify: bool) -> DataResponse {
+        let Ok(permit) = Arc::clone(&self.explanations).acquire_owned().await else {
+            return DataResponse::Refused("this node is shutting down".into());
+        };
+        let budget = match budget.parse() {
+            Ok(budget) => budget,
+            Err(error) => return DataResponse::Refused(format!("{error}")),
+        };
+        let (store, depth) = (Arc::clone(&self.store), ExplainOptions { budget, verify });
+        // The work continues if the caller goes away, so it owns the permit.
+        let work = move || (explain(&store, id, &depth), permit).0;
+        respond(self.threads.run_blocking(work).await, DataResponse::Explained)
+    }
+}
+
+impl RequestHandler for DataPath {
+    fn handle_request<'a>(
+        &'a self,
+        caller: &'a Caller,
+        request: Vec<u8>,
+    ) -> BoxFuture<'a, Vec<u8>> {
+        debug_assert_eq!(caller.lane, Lane::Data);
+        let response = self.handle_request(caller, request);
+        Box::pin(async move { message::encode_response(&response.await) })
+    }
+}

@@ -1,0 +1,53 @@
+//! The streams in which a sender ships the events of an unsorted log in time order.
+//!
+//! The ledger recognizes a retry by ascending offsets, which sorting destroys. The sorted events
+//! therefore form a source of their own, whose offsets have the batch number in their high bits.
+//! Afterwards the sender marks the log's own range as analyzed and sends it as usual, so that its
+//! records are counted and its position is saved, but nothing is analyzed again.
+
+use crate::limits::MAX_SOURCE_NAME_BYTES;
+use crate::message::{self, OwnerBatch};
+use crate::split::{Route, split};
+use domain::EventBatch;
+
+/// A control character, which separates the log's name from the stream's suffix.
+const SEPARATOR: &str = "\u{1f}sorted:";
+
+/// The bits that retain an event's offset in its log, enough for a terabyte.
+const OFFSET_BITS: u32 = 40;
+const OFFSET_MASK: u64 = (1 << OFFSET_BITS) - 1;
+
+/// Returns the name of a stream, unless it would be too long. Equal `plan`s must yield the same
+/// batches, because a stream that is sent again is recognized by its name.
+pub fn stream_name(log: &str, plan: &str) -> Option<String> {
+    Some(format!("{log}{SEPARATOR}{plan}")).filter(|name| name.len() <= MAX_SOURCE_NAME_BYTES)
+}
+
+/// Returns the name of the log that a source belongs to.
+pub(crate) fn log_name(source: &str) -> &str {
+    source.rsplit_once(SEPARATOR).map_or(source, |(log, _)| log)
+}
+
+/// Appends the encoding of a stream's batch with this number to `out`.
+pub(crate) fn encode(
+    mut batch: EventBatch,
+    number: u64,
+    out: &mut Vec<u8>,
+) -> Result<(), message::Error> {
+    let start = number << OFFSET_BITS;
+    batch.end_offset = start + OFFSET_MASK + 1;
+    batch
+        .events
+        .iter_mut()
+        .for_each(|it| it.position.offset = start | it.position.offset & OFFSET_MASK);
+    let portions: Vec<_> =
+        split(&batch, start, &[Route::To(0)]).into_iter().flat_map(|it| it.into_values()).collect();
+    Ok(message::events::write(&portions, out)?)
+}
+
+/// Gives the events of a stream's batch their offsets in the log again.
+pub(crate) fn restore_offsets(batch: &mut OwnerBatch) {
+    batch.events.iter_mut().for_each(|event| event.position.offset &= OFFSET_MASK);
+    let global = std::mem::take(&mut batch.global).into_iter();
+    batch.global = global.map(|(offset, values)| (offset & OFFSET_MASK, values)).collect();
+}

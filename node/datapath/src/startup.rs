@@ -1,0 +1,138 @@
+//! Assembles the parts of the data path and starts the node's actors.
+
+use super::accounting::IngestStats;
+use super::checkpoint_replication::CheckpointReplicator;
+use super::checkpoints::CheckpointStore;
+use super::engine::{Engine, EngineDeps};
+use super::filing_replication::FilingReplicator;
+use super::hourly_counts::HourlyCounts;
+use super::identity::IdentitySite;
+use super::ingest::Ingest;
+use super::ledger::Ledger;
+use super::limits::{
+    MAX_COMPLETED_JOBS, MAX_CONCURRENT_EXPLANATIONS, MAX_CONCURRENT_FORECASTS, MAX_QUEUED_DELTAS,
+};
+use super::peer_ledgers::PeerLedgers;
+use super::registers::Registers;
+use super::site_owner::SiteOwner;
+use super::verdict_writer::{VerdictWriter, WriterHandle};
+use super::{DataPathDeps, Error, RunningState, verdict_replication};
+use actors::mailbox::Inbox;
+use actors::service::{Service, observe_queue, observe_state};
+use pipeline::supervision_tree::{ActorHandles, ClusterServices, ForecastDeps, Node, start_all};
+use std::sync::Arc;
+use store::Store;
+use tokio::sync::{Semaphore, mpsc};
+
+pub(super) async fn start(
+    mut deps: DataPathDeps,
+    stats: Arc<IngestStats>,
+) -> Result<(RunningState, Node), Error> {
+    let forecaster = Inbox::new();
+    let hours = HourlyCounts::new(&deps.store, &deps.transport, &deps.view, deps.pipeline.threads);
+    deps.pipeline.forecasts =
+        Some(ForecastDeps { hours: Arc::new(hours), inbox: forecaster.clone() });
+    let (parts, filings, replicators) = open(&mut deps)?;
+    let actors = ActorHandles::new(parts.pipeline.shards);
+    let (engine, dispatch_loop) = Engine::new(parts.clone(), &actors);
+    let services = ClusterServices {
+        consensus: deps.consensus,
+        cluster: deps.services.into_iter().chain(replicators).collect(),
+        dispatcher: Service::once("dealer", Box::pin(async { Ok(dispatch_loop.await?) }))
+            .with_observer(engine.queue_gauge())
+            .with_observer(observe_state(parts.writer.progress_reader())),
+        learning: deps.learning,
+        edge: deps.edge,
+    };
+    let node = start_all(parts.pipeline.clone(), actors, Some(services)).await;
+    let node = node.map_err(|error| Error::Terminated(error.to_string()))?;
+    let ingest = Arc::new(ingest(&parts, engine, &deps.store, stats));
+    let EngineDeps { pipeline, writer, ledger, findings, checkpoints, capacity, .. } = parts;
+    let (store, threads, clock) = (deps.store, pipeline.threads, Arc::clone(&pipeline.clock));
+    let running = RunningState {
+        registers: Registers::new(Arc::clone(&store), &ingest, threads, clock).into(),
+        ingest,
+        store,
+        ledger,
+        findings,
+        checkpoints,
+        writer,
+        filings,
+        cpu_time: capacity.cpu_time,
+        pipeline,
+        forecaster,
+        forecasts: Semaphore::new(MAX_CONCURRENT_FORECASTS),
+        explanations: Arc::new(Semaphore::new(MAX_CONCURRENT_EXPLANATIONS)),
+        threads,
+    };
+    Ok((running, node))
+}
+
+/// Loads the stored state. Returns the engine's parts and the services that replicate its output.
+fn open(deps: &mut DataPathDeps) -> Result<(EngineDeps, FilingReplicator, [Service; 3]), Error> {
+    let DataPathDeps { pipeline, store, transport, view, findings, .. } = deps;
+    let (mut pipeline, threads) = (pipeline.clone(), pipeline.threads);
+    let (clock, losses) = (Arc::clone(&pipeline.clock), pipeline.losses.clone());
+    let checkpoints = Arc::new(CheckpointStore::open(Arc::clone(store), threads, losses.clone())?);
+    let (completed_tx, completed_rx) = mpsc::channel(MAX_COMPLETED_JOBS);
+    let copies = verdict_replication::service(transport, view, findings, completed_rx)
+        .with_observer(observe_queue(&completed_tx));
+    let ledger = Arc::new(Ledger::new(Arc::clone(store)));
+    let writer = Arc::new(VerdictWriter::new(
+        Arc::clone(&ledger),
+        Arc::clone(findings),
+        Arc::clone(view),
+        deps.output.take(),
+        (completed_tx, Arc::clone(&deps.traces)),
+        (threads, Arc::clone(&clock)),
+    ));
+    writer.resume(&pipeline.restored_findings);
+    pipeline.recorder = Arc::new(WriterHandle(Arc::clone(&writer)));
+    findings.filings().merge(store.view()?.filings()?);
+    let filings = FilingReplicator {
+        transport: Arc::clone(transport),
+        view: Arc::clone(view),
+        findings: Arc::clone(findings),
+        store: Arc::clone(store),
+        threads,
+        clock: Arc::clone(&clock),
+    };
+    let (deltas, deltas_rx) = mpsc::channel(MAX_QUEUED_DELTAS);
+    let replicator = CheckpointReplicator {
+        transport: Arc::clone(transport),
+        view: Arc::clone(view),
+        writer: Arc::clone(&writer),
+        checkpoints: Arc::clone(&checkpoints),
+        clock: Arc::clone(&clock),
+    };
+    let replicator = replicator.service(deltas_rx).with_observer(observe_queue(&deltas));
+    let parts = EngineDeps {
+        pipeline,
+        writer,
+        ledger,
+        findings: Arc::clone(findings),
+        view: Arc::clone(view),
+        transport: Arc::clone(transport),
+        checkpoints,
+        checkpoint_interval: deps.checkpoint_interval,
+        deltas,
+        identity: Arc::new(IdentitySite::new(transport.clone(), view.clone(), clock, losses)),
+        capacity: deps.capacity,
+    };
+    Ok((parts, filings.clone(), [copies, filings.service(), replicator]))
+}
+
+fn ingest(
+    parts: &EngineDeps,
+    engine: Engine,
+    store: &Arc<Store>,
+    stats: Arc<IngestStats>,
+) -> Ingest {
+    let EngineDeps { pipeline, transport, view, identity, ledger, writer, .. } = parts.clone();
+    let threads = pipeline.threads;
+    let peer_ledgers = PeerLedgers::new(transport.clone(), view.clone(), store.clone(), threads);
+    let local =
+        SiteOwner { engine, view: view.clone(), identity, peer_ledgers, ledger, writer, threads };
+    let (in_flight, failed_over_at) = Default::default();
+    Ingest { local, transport, view, stats, rules: pipeline.rules, in_flight, failed_over_at }
+}
