@@ -191,3 +191,14 @@ fn skipped_fsync_violates_r4() {
         assert_eq!(run.first_violation().map(|(id, _)| id), Some("R4"), "{mutant}");
     }
 }
+
+#[test]
+fn detached_node_that_responds_violates_o1() {
+    // The first seconds of the cut suffice.
+    let text = crate::library::find("cut-off-region").unwrap();
+    let experiment = Experiment::parse(text).unwrap();
+    let mutant = Some("DetachedNodeResponds".into());
+    let plan = Plan { mutant, duration: 35 * SECOND, heal: 0, ..expand(&experiment, 1) };
+    let run = Run::evaluate(&plan, &experiment, run(&plan).unwrap());
+    assert_eq!(run.first_violation().map(|(id, _)| id), Some("O1"));
+}
