@@ -4,6 +4,7 @@
 use crate::cluster::{text, until};
 use crate::command::{signal, watchfire};
 use crate::ports::reserve_ports;
+use crate::wiretap::Wiretap;
 use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs::{self, File};
@@ -41,6 +42,8 @@ int clock_gettime(clockid_t clock, struct timespec *now) {
 /// Three node processes in three regions.
 pub struct ThreeNodes {
     temp: tempfile::TempDir,
+    /// The port on which the first node listens.
+    pub port: u16,
     pub nodes: BTreeMap<&'static str, Child>,
     /// The compiled fault injection shim, if a C compiler is available.
     pub shim: Option<PathBuf>,
@@ -72,11 +75,24 @@ impl ThreeNodes {
 
     /// Starts nodes that support only the given feature level, as an older release does.
     pub fn start_at_level(level: Option<u32>) -> Self {
+        Self::create(0).launch(level)
+    }
+
+    /// Starts nodes whose traffic passes through a wiretap.
+    pub fn start_tapped() -> (Self, Wiretap) {
+        let world = Self::create(3);
+        let tap = Wiretap::start(world.dir(), world.port + 3, world.port);
+        (world.launch(None), tap)
+    }
+
+    /// Writes the files of a cluster whose nodes advertise their port plus `offset`.
+    fn create(offset: u16) -> Self {
         let temp = tempfile::tempdir().unwrap();
         let dir = temp.path();
         run_ok(watchfire(dir).args(["config", "template", "3-region", "--cluster", "prod"]));
         run_ok(watchfire(dir).args(["ca", "init", "prod", "--folder", "."]));
-        let port = reserve_ports();
+        let listen = reserve_ports();
+        let port = listen + offset;
         for name in NODE_NAMES {
             let region = name.split('-').next().unwrap();
             run_ok(watchfire(dir).args(["ca", "issue", name, "--region", region, "--folder", "."]));
@@ -86,7 +102,8 @@ impl ThreeNodes {
                 let address = format!("127.0.0.1:{here}");
                 config = config.replace(&format!("{other}.example.net:7800"), &address);
                 if other == name {
-                    config = config.replace("0.0.0.0:7800", &address);
+                    config =
+                        config.replace("0.0.0.0:7800", &format!("127.0.0.1:{}", here - offset));
                 }
             }
             // Give the first node seeds too, so that it can rejoin.
@@ -106,18 +123,21 @@ impl ThreeNodes {
         fs::write(dir.join("operator.toml"), operator).unwrap();
         let shim = compile_shim(dir);
         let flags = BTreeSet::new();
-        let mut world = Self { temp, nodes: BTreeMap::new(), shim, flags };
+        Self { temp, port: listen, nodes: BTreeMap::new(), shim, flags }
+    }
+
+    fn launch(mut self, level: Option<u32>) -> Self {
         for name in NODE_NAMES {
-            world.set_level(name, level);
+            self.set_level(name, level);
         }
-        run_ok(world.command("eu-1").args(["--found", "--end-when-ready"]));
+        run_ok(self.command("eu-1").args(["--found", "--end-when-ready"]));
         for name in NODE_NAMES {
-            world.run(name);
+            self.run(name);
         }
         for name in NODE_NAMES {
-            world.wait_ready(name);
+            self.wait_ready(name);
         }
-        world
+        self
     }
 
     /// Sets or clears `feature_level` for the next start of a node.
@@ -185,6 +205,14 @@ impl ThreeNodes {
         assert!(until("the node exits", || node.try_wait().unwrap()).success());
     }
 
+    /// Runs an operator command with space-separated arguments, and returns its JSON output or
+    /// null.
+    pub fn json(&self, arguments: &str) -> Value {
+        let mut command = watchfire(self.dir());
+        command.args(arguments.split(' ')).args(["--output", "json", "--cluster", "operator.toml"]);
+        serde_json::from_slice(&command.output().unwrap().stdout).unwrap_or_default()
+    }
+
     pub fn cluster(&self, arguments: &[&str]) -> Result<String, String> {
         let mut command = watchfire(self.dir());
         command.arg("cluster").args(arguments).args(["--cluster", "operator.toml"]);
@@ -200,9 +228,7 @@ impl ThreeNodes {
     }
 
     pub fn status(&self) -> Value {
-        let mut command = watchfire(self.dir());
-        command.args(["cluster", "status", "--output", "json", "--cluster", "operator.toml"]);
-        serde_json::from_slice(&command.output().unwrap().stdout).unwrap_or_default()
+        self.json("cluster status")
     }
 
     /// Waits until all three nodes have the same state, and asserts that it includes every

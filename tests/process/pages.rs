@@ -8,7 +8,7 @@ use crate::ports::reserve_ports;
 use std::path::Path;
 
 /// Invites a user and returns the sign-in link.
-fn invite(dir: &Path, name: &str, role: &str) -> String {
+pub fn invite(dir: &Path, name: &str, role: &str) -> String {
     let printed = text(&run(dir, &["access", "invite", name, "--role", role]).stdout);
     let link = printed.split_whitespace().find(|word| word.contains("/sign-in#"));
     link.unwrap_or_else(|| panic!("no link: {printed}")).to_owned()

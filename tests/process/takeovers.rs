@@ -2,9 +2,13 @@
 //! documented bounds. Run these tests on an otherwise idle machine.
 
 use crate::cluster::{TestCluster, leader, until};
+use crate::conn::HEADER;
+use crate::floods::{START, json, output};
 use crate::kills::{NodeProcesses, WriteLoad};
 use crate::ports::reserve_ports;
 use crate::regions::{wait_until_home, workloads};
+use crate::sites::wait_for_sites;
+use std::net::Ipv4Addr;
 use std::thread::sleep;
 use std::time::{Duration, Instant};
 
@@ -36,6 +40,60 @@ fn all_workloads_fail_over_within_five_seconds() {
 #[ignore = "it measures: five minutes alone"]
 fn all_workloads_fail_over_within_ten_seconds_over_wan() {
     measure_region_failover(reserve_ports(), &["--wan", "80ms"], Duration::from_secs(10));
+}
+
+#[test]
+#[ignore = "it measures: three minutes alone"]
+fn site_moves_within_five_seconds() {
+    for layout in [&[][..], &["--regions", "eu", "--nodes", "3"]] {
+        measure_site_takeover(layout, 1_000, Duration::from_secs(5));
+    }
+}
+
+#[test]
+#[ignore = "it measures: ten minutes alone, in a release build"]
+fn site_with_a_million_entities_moves_within_thirty_seconds() {
+    for layout in [&[][..], &["--regions", "eu", "--nodes", "3"]] {
+        measure_site_takeover(layout, 1_000_000, Duration::from_secs(30));
+    }
+}
+
+/// Kills the owner of a site with this many hosts, and measures the time until the site's next
+/// event is acknowledged.
+fn measure_site_takeover(layout: &[&str], hosts: u32, limit: Duration) {
+    let temp = tempfile::tempdir().unwrap();
+    let dir = &temp.path().canonicalize().unwrap();
+    let mut nodes = NodeProcesses::take_over(TestCluster::start(dir, reserve_ports(), layout), dir);
+    let flow = |n: u32| {
+        let (time, host) = (START + i64::from(n / 1_000), Ipv4Addr::from_bits((10 << 24) + n));
+        let server = 1 + n % 200;
+        format!(
+            "{time}.0\tC{n}\t{host}\t50000\t192.168.0.{server}\t443\ttcp\tssl\t\
+             1.0\t900\t9000\tSF\t8\t1220\t12\t9480\n"
+        )
+    };
+    let write = |name: &str, hosts: std::ops::Range<u32>| {
+        std::fs::write(dir.join(name), HEADER.to_owned() + &hosts.map(flow).collect::<String>())
+            .unwrap();
+    };
+    write("hosts.log", 0..hosts);
+    output(dir, &["send", "hosts.log", "--site", "eu"]);
+    let mut times = Vec::new();
+    for round in 0..3 {
+        // Long enough for a checkpoint to reach its replicas.
+        sleep(Duration::from_secs(25));
+        let sites = wait_for_sites(|| json(dir, &["site", "list", "--output", "json"]));
+        let (owner, probe) =
+            (sites["sites"]["eu"]["owner"].as_str().unwrap(), format!("{round}.log"));
+        write(&probe, hosts + round..hosts + round + 1);
+        nodes.kill(owner);
+        let since = Instant::now();
+        output(dir, &["send", &probe, "--site", "eu"]);
+        times.push(since.elapsed());
+        nodes.start(owner);
+    }
+    let longest = p95(&format!("{hosts} hosts, {layout:?}"), times);
+    assert!(longest <= limit, "{longest:?}");
 }
 
 /// Prints the distribution of `times` and returns its p95: the second longest of thirty, or the
