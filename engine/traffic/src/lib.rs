@@ -17,6 +17,7 @@ pub mod corruption;
 mod distributions;
 mod hosts;
 mod label;
+mod leases;
 mod login;
 pub mod month;
 mod names;
@@ -38,7 +39,8 @@ pub use scenario::{
 };
 pub use throughput::throughput;
 
-use domain::Timestamp;
+use domain::entity::Entity;
+use domain::{Host, Timestamp};
 use net::Network;
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
@@ -63,6 +65,9 @@ pub struct Traffic {
     behaviours: Vec<Box<dyn Behaviour>>,
     agenda: BinaryHeap<Reverse<(Timestamp, u32)>>,
     labels: Vec<Label>,
+    /// The actors of each campaign, by their original addresses.
+    actors: Vec<Vec<Entity>>,
+    leases: leases::Leases,
     start: Timestamp,
     end: Timestamp,
 }
@@ -85,13 +90,35 @@ impl Traffic {
         let agenda = planned.iter().zip(0..).map(|((first, _), i)| Reverse((*first, i))).collect();
         let behaviours = planned.into_iter().map(|(_, behaviour)| behaviour).collect();
         let (start, end) = (scenario.start, scenario.end());
-        Ok(Self { net: Network::new(world), behaviours, agenda, labels, start, end })
+        let actors = labels.iter().map(|label| label.actors.clone()).collect();
+        let (leases, net) = (leases::Leases::new(scenario, &world), Network::new(world));
+        Ok(Self { net, behaviours, agenda, labels, actors, leases, start, end })
     }
 
     /// Returns the campaign labels. They cover the records yielded so far, and are complete after
     /// the last one.
     pub fn labels(&self) -> &[Label] {
         &self.labels
+    }
+
+    /// Counts a record of a campaign. Its actors are listed under every address that they had.
+    fn label(&mut self, campaign: usize, record: &TrafficRecord) {
+        let label = &mut self.labels[campaign];
+        let current = self.actors[campaign].iter().map(|actor| match actor {
+            Entity::Host(Host::Ip(ip)) => {
+                Entity::Host(Host::Ip(self.leases.address(*ip, record.time)))
+            }
+            other => other.clone(),
+        });
+        if label.records == 0 {
+            label.actors = current.collect();
+        } else {
+            let moved = current.zip(&self.actors[campaign]).filter(|(now, first)| now != *first);
+            let new: Vec<_> =
+                moved.map(|(now, _)| now).filter(|now| !label.actors.contains(now)).collect();
+            label.actors.extend(new);
+        }
+        label.count(record);
     }
 
     /// Wakes due behaviours until none can emit a record before the earliest pending one.
@@ -117,7 +144,7 @@ impl Iterator for Traffic {
     fn next(&mut self) -> Option<TrafficRecord> {
         loop {
             self.settle();
-            let record = self.net.pending.pop()?;
+            let mut record = self.net.pending.pop()?;
             if record.time >= self.end {
                 // All remaining records are later still.
                 return None;
@@ -125,9 +152,9 @@ impl Iterator for Traffic {
             if record.time < self.start {
                 continue;
             }
-            let label = record.campaign.and_then(|c| self.labels.get_mut(usize::from(c.0)));
-            if let Some(label) = label {
-                label.count(&record);
+            self.leases.translate(&mut record);
+            if let Some(CampaignId(campaign)) = record.campaign {
+                self.label(campaign.into(), &record);
             }
             return Some(record);
         }

@@ -37,7 +37,8 @@ pub fn connections(seed: u64) -> Result<impl Iterator<Item = TrafficRecord>, Err
     let attack = |(day, kind): &(u32, &str)| format!("{kind}:start={}h", day * 24 - 14).parse();
     let office = |seed, from: u32, campaigns| {
         let (start, duration) = (day_start(from), f64::from(DAYS + 1 - from) * DAY);
-        let size = Scenario { hosts: 36, users: 18, rate: 3.0, ..Scenario::default() };
+        let size =
+            Scenario { hosts: 36, users: 18, rate: 3.0, changes: false, ..Scenario::default() };
         let all = Traffic::new(&Scenario { seed, start, duration, campaigns, ..size })?;
         Ok::<_, Error>(all.filter(|record| matches!(record.body, RecordBody::Conn(_))))
     };

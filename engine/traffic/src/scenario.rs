@@ -62,6 +62,8 @@ pub struct Scenario {
     pub scanner: bool,
     /// Whether to also generate Windows event logs and Linux audit logs.
     pub host_logs: bool,
+    /// Whether the network changes after the first day: DHCP leases, new software and new hosts.
+    pub changes: bool,
 }
 
 impl Default for Scenario {
@@ -78,6 +80,7 @@ impl Default for Scenario {
             campaigns: Vec::new(),
             scanner: false,
             host_logs: false,
+            changes: true,
         }
     }
 }

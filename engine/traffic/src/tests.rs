@@ -330,3 +330,22 @@ proptest! {
         prop_assert_eq!(labelled, labels.iter().map(|l| l.records).sum::<u64>());
     }
 }
+
+#[test]
+fn network_changes_only_after_the_first_day() {
+    let small = Scenario { hosts: 30, users: 4, rate: 0.1, ..scenario(3, 46.0, &[]) };
+    let flows = |changes| {
+        let records = Traffic::new(&Scenario { changes, ..small.clone() }).unwrap();
+        let flow = |it: TrafficRecord| Some((it.time, *it.body.conn_id()?));
+        records.filter_map(flow).collect::<Vec<_>>()
+    };
+    let (fixed, changing) = (flows(false), flows(true));
+    let first_day = fixed.partition_point(|(time, _)| time.since(small.start) < 86_400.0);
+    assert_eq!(fixed[..first_day], changing[..first_day]);
+
+    let original: BTreeMap<_, _> = fixed.iter().map(|(_, id)| (id.uid, id.orig)).collect();
+    let any = |test: &dyn Fn(&record::ConnId) -> bool| changing.iter().any(|(_, id)| test(id));
+    assert!(any(&|id| original.get(&id.uid).is_some_and(|orig| *orig != id.orig)), "a new lease");
+    assert!(any(&|id| id.orig.to_string() == "10.20.200.11"), "a new host");
+    assert!(any(&|id| !original.contains_key(&id.uid) && id.resp_port / 1_000 == 7), "a rollout");
+}

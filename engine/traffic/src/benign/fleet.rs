@@ -32,7 +32,7 @@ impl PingSweep {
 }
 
 /// Returns whether a workstation is on. Two in three are off at night.
-fn is_on(desk: IpAddr, now: Timestamp) -> bool {
+pub(super) fn is_on(desk: IpAddr, now: Timestamp) -> bool {
     let night = !(7.0..19.0).contains(&hour_of_day(now));
     !night || domain::Host::Ip(desk).hash64().is_multiple_of(3)
 }

@@ -4,6 +4,7 @@
 
 mod admin;
 mod browse;
+mod changes;
 mod fleet;
 mod machines;
 mod office;
@@ -56,6 +57,9 @@ pub(super) fn all(scenario: &Scenario, world: &World) -> Vec<Planned> {
     plan.guests(guests, scale);
     plan.machines();
     plan.services(sweep_period);
+    if scenario.changes {
+        plan.changes(scale);
+    }
     plan.planned
 }
 
