@@ -25,6 +25,10 @@ const RISK_HALF_LIFE: f64 = 86_400.0;
 /// eighth of a day (three bits), so accounts that are always active stay well below this.
 pub const HOUR_BITS: f32 = 4.0;
 
+/// The most risk that one unusual hour adds. However regular an account is, one night logon from
+/// its usual address is not misuse.
+const MAX_HOUR_RISK: f32 = 3.0;
+
 /// Speed in km/h above which travel is impossible, even by airliner.
 pub const MAX_TRAVEL_SPEED: f32 = 1_000.0;
 
@@ -171,6 +175,9 @@ impl AccountState {
         site: &mut SiteNovelty,
         window: &mut WindowValues,
     ) {
+        if auth.is_scheduled() {
+            return;
+        }
         let success = auth.outcome == AuthOutcome::Success;
         if success {
             window.set(W::AuthHourRarity, self.hour_rarity(event.time));
@@ -227,7 +234,7 @@ impl AccountState {
         // Count each hour once, so that a burst of sessions is one visit.
         if event.time.hour() != self.last_hour {
             let hour = window.get(W::AuthHourRarity) - HOUR_BITS;
-            evidence += hour.max(0.0) * std::f32::consts::LN_2;
+            evidence += (hour * std::f32::consts::LN_2).clamp(0.0, MAX_HOUR_RISK);
             self.last_hour = event.time.hour();
         }
         let speed = self.travel_speed(event);

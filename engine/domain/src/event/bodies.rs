@@ -278,6 +278,14 @@ pub struct Authentication {
     pub server: Option<Text>,
 }
 
+impl Authentication {
+    /// Returns whether a scheduler opened the session. Its time and host say nothing about who uses
+    /// the account.
+    pub fn is_scheduled(&self) -> bool {
+        matches!(self.service.as_deref(), Some("cron" | "crond" | "anacron" | "atd"))
+    }
+}
+
 /// An alert from another product.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct ExternalAlert {
