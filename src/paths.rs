@@ -136,7 +136,12 @@ pub fn read_text(path: &Path) -> Result<String> {
 
 pub fn read_bundle(path: &Path) -> Result<Bundle> {
     let bytes = std::fs::read(path).with_context(|| path.display().to_string())?;
-    Bundle::decode(&bytes).with_context(|| {
+    let decode = || -> Result<Bundle> {
+        let bundle = Bundle::decode(&bytes)?;
+        entities::Snapshot::from_bundle(&bundle)?;
+        Ok(bundle)
+    };
+    decode().with_context(|| {
         format!("{}: not a usable bundle; create one with `watchfire train`", path.display())
     })
 }

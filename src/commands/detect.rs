@@ -12,6 +12,7 @@ use console::Console;
 use detect::{RunHandles, RunRequest};
 use detection::calibration::Budget;
 use domain::Severity;
+use entities::IncidentBudget;
 use host::UdpReceiver;
 use host::paths::state_dir;
 use indicatif::ProgressBar;
@@ -30,8 +31,8 @@ const PROGRESS_INTERVAL: Duration = Duration::from_millis(100);
 const AFTER_HELP: &str = "\
 Reads Zeek (TSV and JSON), Suricata EVE, syslog with sshd, sudo and su, Windows events, OCSF, JSON
 Lines and CSV, in any combination. Malformed records are quarantined, counted and reported. Sigma
-rules apply from the first event. The models apply after training on 2,000 benign events, or
-immediately with --baseline or --model.
+rules apply from the first event. The event models apply after training on 2,000 benign events, and
+the models of hosts and accounts after a working day. --baseline and --model skip that wait.
 
 Examples:
   watchfire detect /var/log/zeek --report report.html    write a detailed HTML report
@@ -71,9 +72,12 @@ pub struct Arguments {
     /// Disable the built-in rules
     #[arg(long)]
     no_shipped_rules: bool,
-    /// Acceptable rate of false positives from the models: N/day, N/million (events) or N%
+    /// Acceptable rate of false positives from the event models: N/day, N/million (events) or N%
     #[arg(long, default_value = "10/million", value_name = "RATE")]
     budget: Budget,
+    /// Acceptable false incidents from the models of hosts and accounts, per 100 hosts per day
+    #[arg(long, default_value_t, value_name = "N")]
+    incident_budget: IncidentBudget,
     /// Write findings as OCSF 1.8 Detection Findings, one JSON object per line; `-` is standard
     /// output
     #[arg(long, value_name = "FILE")]
@@ -151,6 +155,7 @@ pub fn run(arguments: Arguments, verbose: bool) -> Result<ExitCode> {
         state,
         shards: arguments.shards,
         seed: arguments.seed,
+        incident_budget: arguments.incident_budget,
         command: std::env::args().collect(),
         ..RunRequest::new(inputs, rules, arguments.budget)
     };
@@ -208,7 +213,7 @@ fn listeners(addresses: &[SocketAddr]) -> Result<Vec<UdpReceiver>> {
 
 /// Runs detection with a progress bar until the inputs end or a stop signal arrives. Also returns
 /// whether the run was interrupted.
-async fn run_with_progress(request: RunRequest, bar: ProgressBar) -> Result<(RunReport, bool)> {
+pub async fn run_with_progress(request: RunRequest, bar: ProgressBar) -> Result<(RunReport, bool)> {
     let stopped = shutdown_channel();
     let show_progress = |progress| {
         if !bar.is_hidden() {

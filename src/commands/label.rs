@@ -80,7 +80,7 @@ async fn list(findings: &FindingSource) -> Result<()> {
     for r in &labelled {
         let at = r.triage().and_then(|h| h.classification.stamp()).unwrap_or_default();
         let (at, kind) = (time(at.wall), classification_name(r.classification()));
-        let (class, entity) = (r.class.title(), visible(&r.entity.to_string()));
+        let (class, entity) = (r.name(), visible(&r.entity.to_string()));
         text += &format!("{}  {at}  {kind:14}  {class}: {entity}\n", r.id);
     }
     if labelled.is_empty() {
@@ -108,7 +108,7 @@ async fn apply_label(
     if new.is_none() {
         return print(&format!("removed the label of {id}; models no longer use it\n"));
     }
-    let (class, entity) = (record.class.title(), visible(&record.entity.to_string()));
+    let (class, entity) = (record.name(), visible(&record.entity.to_string()));
     println!("{:.8}: {class} by {entity} is a {}", id.to_string(), classification_name(new));
     if let FindingSource::Local(_) = findings {
         let changes = findings.label_effects(id, &args.budget)?;

@@ -3,6 +3,7 @@
 use crate::paths;
 use anyhow::Result;
 use clap::Args;
+use domain::DetectorKind;
 use serde_json::Value;
 use std::path::PathBuf;
 use store::Store;
@@ -57,5 +58,9 @@ pub fn show(bundle: &Value) {
             models["rows"],
             kinds.join(", ")
         );
+    }
+    if let Some(baselines) = bundle["windows"]["baselines"].as_u64() {
+        let kinds = DetectorKind::PER_WINDOW.map(DetectorKind::name).join(", ");
+        println!("  {:15} {baselines:>7} stored baselines; detectors: {kinds}", "window");
     }
 }

@@ -8,7 +8,8 @@ use learning::{CLASS_MIN_ROWS, TrainingConfig};
 use std::path::PathBuf;
 
 const AFTER_HELP: &str = "\
-Training needs at least 2,000 benign events. The same logs and seed give the same file.
+Training needs at least 2,000 benign events. If the files cover a working day, the bundle also has
+the baselines of hosts and accounts. The same logs and seed give the same file.
 
 Examples:
   watchfire train --output office.model last-month/

@@ -25,7 +25,7 @@ fn modules(dir: &str) -> BTreeSet<String> {
 #[test]
 fn catalogue_lists_each_detector_once_in_order() {
     let kinds: Vec<DetectorKind> = CATALOGUE.iter().map(|e| e.kind).collect();
-    assert_eq!(kinds, DetectorKind::ALL);
+    assert_eq!(kinds, DetectorKind::PER_EVENT);
     let names: BTreeSet<&str> = kinds.iter().map(|k| k.name()).collect();
     assert_eq!(names.len(), CATALOGUE.len(), "two detectors of one name");
     let summaries: BTreeSet<&str> = CATALOGUE.iter().map(|e| e.summary).collect();

@@ -9,11 +9,11 @@ use std::process::Command;
 /// The workspace's crates from the bottom to the top. A crate may only use those of lower layers.
 const LAYERS: &[&[&str]] = &[
     &["testkit"],
-    &["domain", "unpacking"],
+    &["domain", "unpacking", "fitting"],
     &["text", "traffic", "flow", "indicators", "coordination", "forecast", "response"],
     &["parsers"],
     &["detection"],
-    &["learning", "host"],
+    &["learning", "entities", "host"],
     &["store"],
     &["actors", "cluster"],
     &["monitor", "pipeline", "telemetry"],
@@ -43,8 +43,10 @@ const MAX_CRATE_LINES: usize = 25_000;
 const MAX_NODE_CRATE_LINES: usize = 10_000;
 
 /// The engine crates, which contain the decision logic and perform no I/O.
-const ENGINE: [&str; 10] = [
+const ENGINE: [&str; 12] = [
     "domain",
+    "fitting",
+    "entities",
     "text",
     "flow",
     "parsers",
@@ -79,6 +81,8 @@ const ALLOWED: &[(&str, &[&str], &str)] = &[
         "serde",
         &[
             "domain",
+            "fitting",
+            "entities",
             "flow",
             "parsers",
             "indicators",
@@ -94,6 +98,7 @@ const ALLOWED: &[(&str, &[&str], &str)] = &[
         "thiserror",
         &[
             "domain",
+            "entities",
             "parsers",
             "indicators",
             "detection",
@@ -132,7 +137,12 @@ const ALLOWED: &[(&str, &[&str], &str)] = &[
         &["text", "parsers", "indicators", "response"],
         "calendar dates to timestamps; its clock and time zone files are off",
     ),
-    ("ndarray", &["detection", "learning"], "matrices of features"),
+    ("ndarray", &["detection", "learning", "entities", "fitting"], "matrices of features"),
+    ("linfa", &["fitting"], "seeded training; never on the scoring path"),
+    ("linfa-clustering", &["fitting"], "k-means; its threads only map rows, so results repeat"),
+    ("linfa-logistic", &["fitting"], "logistic regression"),
+    ("linfa-reduction", &["fitting"], "PCA, with a fixed seed"),
+    ("rand_xoshiro", &["fitting"], "the seeded generator that k-means takes"),
     ("regex", &["response"], "conditions of playbooks, in bounded time"),
     (
         "jsonschema",
@@ -190,7 +200,9 @@ fn engine_has_no_runtime_or_storage_dependency() {
     let graph = DependencyGraph::read();
     for name in ENGINE {
         let reached = graph.transitive_dependencies(name);
-        for foreign in FOREIGN {
+        // linfa needs both. `ALLOWED` still keeps engine crates from using them directly.
+        let is_for_linfa = |it: &str| matches!(it, "rand" | "rayon") && reached.contains("linfa");
+        for foreign in FOREIGN.iter().filter(|it| !is_for_linfa(it)) {
             assert!(!reached.contains(foreign), "{name} has {foreign} in its graph");
         }
     }

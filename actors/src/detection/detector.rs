@@ -181,5 +181,8 @@ pub const fn fault_points(kind: DetectorKind) -> [&'static str; 4] {
             ["labelled.panic", "labelled.error", "labelled.stuck", "labelled.nan"]
         }
         DetectorKind::Users => ["users.panic", "users.error", "users.stuck", "users.nan"],
+        DetectorKind::WindowForest | DetectorKind::Pca | DetectorKind::Mixture => {
+            ["windows.panic", "windows.error", "windows.stuck", "windows.nan"]
+        }
     }
 }

@@ -5,17 +5,20 @@ use super::models::{ADOPTION_DELAY, Learner, train};
 use super::observer::VerdictObserver;
 use super::provider::ValueProvider;
 use super::recorder::{BatchReceipt, DetectionRecord, Recorder};
+use super::windows::{WindowDeps, WindowStage};
 use crate::losses::{Loss, Losses};
 use crate::mailbox::{Envelope, MessageGuard};
 use crate::observe::Observed;
 use crate::ports::Clock;
 use detection::exceptions::Exceptions;
+use detection::features::state::StateEntry;
 use detection::processor::{FinalizedBatch, ProcessorLosses, ShardVerdict, VerdictProcessor};
 use detection::rules::RuleSet;
 use detection::tally::Tally;
 use domain::limits::FIRST_EXAMPLES;
 use domain::verdict::Absence;
 use domain::{Finding, FindingId, SourceNames, Timestamp, Verdict, VerdictSource};
+use entities::MonitorStatus;
 use learning::{TrainingConfig, TrainingPlan, TrainingSample};
 use ractor::{Actor, ActorProcessingErr, ActorRef};
 use serde::{Deserialize, Serialize};
@@ -27,6 +30,9 @@ use tokio::sync::oneshot;
 /// The number of latency samples retained for percentiles: one minute at 100 batches per second.
 const MAX_LATENCY_SAMPLES: usize = 6_000;
 
+/// The interval at which a resumable run saves its windows. A crash loses at most that much.
+const WINDOW_SAVE_INTERVAL: Duration = Duration::from_secs(60);
+
 /// The checkpoint of every source, by name, at a batch boundary.
 pub type Barrier = Arc<BTreeMap<String, Vec<u8>>>;
 
@@ -37,6 +43,10 @@ pub enum FindingsMessage {
     Barrier(u64, Barrier),
     /// The shards match these rules from this sequence number on.
     Rules(u64, Arc<RuleSet>),
+    /// Requests the changed state of the windows, once all batches before this number are settled.
+    TakeChanges(u64, oneshot::Sender<Vec<StateEntry>>),
+    /// Restores the state of windows that another process checkpointed.
+    Restore(Vec<StateEntry>),
     /// The input ends before this batch number. Writes the last record and replies.
     Finish(u64, oneshot::Sender<RunOutcome>),
 }
@@ -52,6 +62,7 @@ pub struct RunOutcome {
     pub rejected: u64,
     /// The latency from read to verdict.
     pub latency: Latency,
+    pub windows: MonitorStatus,
 }
 
 /// Percentiles of the read-to-verdict latency of recent batches, in milliseconds.
@@ -84,6 +95,7 @@ pub struct FindingsStatus {
     pub open: usize,
     pub batches: u64,
     pub records: u64,
+    pub windows: MonitorStatus,
 }
 
 /// The actor that folds verdicts into findings, triggers training and writes records.
@@ -99,6 +111,7 @@ pub struct FindingsActor {
     pub closes_findings: bool,
     /// The trainer, or `None` if online learning is disabled.
     pub learner: Option<Learner>,
+    pub windows: WindowDeps,
     pub exceptions: Arc<dyn ValueProvider<Exceptions>>,
     pub recorder: Arc<dyn Recorder>,
     pub observer: Arc<dyn VerdictObserver>,
@@ -111,6 +124,11 @@ pub struct FindingsState {
     aggregator: VerdictProcessor,
     /// The losses of `aggregator` that have already been counted.
     counted: ProcessorLosses,
+    windows: WindowStage,
+    /// When the windows were last saved with a record.
+    windows_saved: Duration,
+    /// Requests for the windows' state, each with the first batch that it must not cover.
+    captures: VecDeque<(u64, oneshot::Sender<Vec<StateEntry>>)>,
     sample: TrainingSample,
     plan: TrainingPlan,
     /// The batch from which the last announced bundle is used.
@@ -135,6 +153,15 @@ fn lacks_models(verdict: &Verdict) -> bool {
         && verdict
             .missing()
             .any(|(_, reason)| !matches!(reason, Absence::Learning | Absence::Disabled))
+}
+
+impl FindingsState {
+    fn answer_captures(&mut self) {
+        while let Some((_, reply)) = self.captures.pop_front_if(|(end, _)| *end <= self.next) {
+            // The caller may have stopped waiting.
+            let _gone = reply.send(self.windows.monitor.take_changed());
+        }
+    }
 }
 
 impl FindingsActor {
@@ -196,10 +223,13 @@ impl FindingsActor {
     async fn on_settled(
         &self,
         state: &mut FindingsState,
-        settled: FinalizedBatch,
+        mut settled: FinalizedBatch,
     ) -> Result<(), ActorProcessingErr> {
+        let windows = state.windows.process(&mut state.aggregator, &mut settled, self.clock.wall());
+        windows.await.map_err(|e| e.to_string())?;
         let sequence = settled.sequence;
         state.next = sequence + 1;
+        state.answer_captures();
         if let Some(read_at) = state.read_at.remove(&sequence) {
             state.latencies.push_back(self.clock.now().saturating_sub(read_at));
             if state.latencies.len() > MAX_LATENCY_SAMPLES {
@@ -243,6 +273,7 @@ impl FindingsActor {
             self.write_record(state, &barrier, false).await?;
         }
         state.status.open = state.aggregator.aggregator.open_count();
+        state.status.windows = state.windows.monitor.status();
         self.observed.publish(state.status);
         Ok(())
     }
@@ -286,6 +317,11 @@ impl FindingsActor {
         record.findings = state.aggregator.aggregator.take_changed(self.clock.now());
         record.filings = state.aggregator.filer.take_changed(&record.findings);
         record.is_last = last;
+        let is_due = last || self.clock.now() >= state.windows_saved + WINDOW_SAVE_INTERVAL;
+        if is_due && self.windows.config.resumed.is_some() {
+            record.windows = state.windows.monitor.take_changed();
+            state.windows_saved = self.clock.now();
+        }
         record.watermark = state.watermark;
         if self.closes_findings
             && let Some(watermark) = state.watermark
@@ -317,6 +353,7 @@ impl FindingsActor {
             training_rows: state.sample.max_seen(),
             rejected: state.aggregator.aggregator.losses().refused,
             latency: Latency::from_samples(&state.latencies),
+            windows: state.windows.monitor.status(),
         };
         // The caller may have stopped waiting. The record is written regardless.
         let _gone = reply.send(outcome).is_err();
@@ -340,6 +377,9 @@ impl Actor for FindingsActor {
         Ok(FindingsState {
             aggregator,
             counted: ProcessorLosses::default(),
+            windows: WindowStage::new(self.windows.clone()),
+            windows_saved: self.clock.now(),
+            captures: VecDeque::new(),
             sample: TrainingSample::default(),
             plan: TrainingPlan::default(),
             adopted: 0,
@@ -374,6 +414,11 @@ impl Actor for FindingsActor {
                 state.barriers.insert(sequence, barrier);
             }
             FindingsMessage::Rules(from, rules) => drop(state.rules.insert(from, rules)),
+            FindingsMessage::TakeChanges(end, reply) => {
+                state.captures.push_back((end, reply));
+                state.answer_captures();
+            }
+            FindingsMessage::Restore(entries) => state.windows.restore(&entries),
             FindingsMessage::Finish(end, reply) => state.finish = Some((end, reply)),
         }
         self.try_finish(state).await

@@ -4,6 +4,8 @@
 //! ```text
 //! dispatcher ─credits─> features ──> ensemble ⇄ detector[kind] (one abandonable thread each)
 //!                                       └──> findings (re-sequenced) ──> store, outputs, learning
+//!                                               ⇅
+//!                                            window voters
 //! ```
 //!
 //! The decision logic is in the `detection` and `flow` crates. This module only passes messages and
@@ -18,6 +20,7 @@ pub mod models;
 pub mod observer;
 pub mod provider;
 pub mod recorder;
+pub mod windows;
 
 pub use messages::{
     DecidedPart, DetectorMessage, EnsembleMessage, FeaturesMessage, FeaturizedPart, ShardBatch,

@@ -8,6 +8,7 @@ use crate::ports::{self, BoxFuture};
 use detection::block::Block;
 use detection::bundle::Bundle;
 use domain::{EventClass, Label};
+use entities::ReleasedWindows;
 use learning::TrainingConfig;
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -35,6 +36,8 @@ struct HostState {
     assigned: Option<Arc<Bundle>>,
     /// The ID of a base bundle and the result of applying labels to it.
     labeled: Option<(u64, Arc<Bundle>)>,
+    /// The windows that analysts labelled as benign.
+    released: Arc<ReleasedWindows>,
     /// The batch from which the bundle in training is used.
     due: Option<u64>,
     finished: Option<Arc<Bundle>>,
@@ -111,6 +114,16 @@ impl ModelHost {
     /// Replaces the bundle `base` with `labeled` from the next batch on. `None` reverts that.
     pub fn set_labeled(&self, base: u64, labeled: Option<Arc<Bundle>>) {
         self.state.send_modify(|s| s.labeled = labeled.map(|labeled| (base, labeled)));
+    }
+
+    pub fn released(&self) -> Arc<ReleasedWindows> {
+        Arc::clone(&self.state.borrow().released)
+    }
+
+    /// Adds the windows with a benign label to the baselines, from the next batch on.
+    pub fn release_windows<'a>(&self, labels: impl IntoIterator<Item = &'a Label>) {
+        let released = Arc::new(ReleasedWindows::from_labels(labels));
+        self.state.send_modify(|s| s.released = released);
     }
 
     /// Returns the bundle that would be active if none were assigned.

@@ -1,6 +1,7 @@
 //! The port through which scored batches are persisted and published.
 
 use crate::ports::{BoxFuture, Error};
+use detection::features::state::StateEntry;
 use domain::exception::{ExceptionId, SuppressionCounts};
 use domain::{CounterKind, Example, Filings, Finding, FindingId, SourceId, Timestamp};
 use std::collections::BTreeMap;
@@ -44,6 +45,8 @@ pub struct DetectionRecord {
     pub hours: BTreeMap<(SourceId, i64, CounterKind), u64>,
     /// The matches suppressed by each exception.
     pub suppressed: BTreeMap<ExceptionId, SuppressionCounts>,
+    /// The changed state of entity-window detection, if the run can be resumed.
+    pub windows: Vec<StateEntry>,
     /// The event-time watermark, which determined the findings in `closed`.
     pub watermark: Option<Timestamp>,
     /// Whether this is the last record of the run.

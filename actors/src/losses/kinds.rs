@@ -53,6 +53,12 @@ losses! {
     EventUnscored, "event_unscored",
         "events analyzed only by rules because detectors were late or failing",
         "give the node more CPU; `watchfire actors` shows failing detectors";
+    WindowUnscored, "window_unscored",
+        "unusual windows of hosts and accounts not scored because detectors were late or failing",
+        "`watchfire actors` shows failing detectors";
+    WindowEventSkipped, "window_event_skipped",
+        "events left out of host and account windows because they were hours late or far ahead",
+        "rules still applied; send logs of the same period together, and correct wrong clocks";
     RuleEngineFailed, "rule_engine_failed",
         "events not matched against rules because the rule engine failed",
         "report this as a bug, with the node's log and your custom rules";

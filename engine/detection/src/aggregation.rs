@@ -117,8 +117,21 @@ impl FindingAggregator {
         verdict: &Verdict,
         repeats: u32,
     ) -> AggregateOutcome {
-        let ((class, technique), hour) = (classify(verdict), event.time.hour());
-        let mut entity = entity_for_class(event, class);
+        let (class, technique) = classify(verdict);
+        let subject = (entity_for_class(event, class), class, technique);
+        self.add_as(subject, source, event, verdict, repeats)
+    }
+
+    /// Like [`Self::add`], with the finding's entity, class and technique chosen by the caller.
+    pub fn add_as(
+        &mut self,
+        (mut entity, class, technique): (Entity, FindingClass, Option<Text>),
+        source: SourceId,
+        event: &Event,
+        verdict: &Verdict,
+        repeats: u32,
+    ) -> AggregateOutcome {
+        let hour = event.time.hour();
         let mut id = FindingId::new(&entity, class, hour);
         let holder = QuotaHolder::new(source.0.into(), class, verdict.severity);
         let mut attack = None;
@@ -152,6 +165,14 @@ impl FindingAggregator {
         update_finding(&mut open.finding, event, verdict);
         self.changed.insert(id);
         if exists { AggregateOutcome::Updated(id) } else { AggregateOutcome::New(id) }
+    }
+
+    /// Adds the votes of a second verdict on an event that the finding already counts.
+    pub fn add_votes(&mut self, id: FindingId, verdict: &Verdict) {
+        if let Some(open) = self.open.get_mut(&id) {
+            record_votes(&mut open.finding, verdict);
+            self.changed.insert(id);
+        }
     }
 
     fn insert(&mut self, open: OpenFinding) {
@@ -300,8 +321,7 @@ fn update_finding(finding: &mut Finding, event: &Event, verdict: &Verdict) {
         // The technique follows the most severe event, not the first one.
         finding.technique = classify(verdict).1.or(finding.technique.take());
     }
-    finding.severity = finding.severity.max(verdict.severity);
-    finding.score = finding.score.max(verdict.score);
+    record_votes(finding, verdict);
     finding.first_seen = finding.first_seen.min(event.time);
     finding.last_seen = finding.last_seen.max(event.time);
     finding.count += 1;
@@ -311,15 +331,20 @@ fn update_finding(finding: &mut Finding, event: &Event, verdict: &Verdict) {
     for hit in &verdict.rules {
         finding.rules.add_within(MAX_FINDING_RULES, &hit.title, 1);
     }
+    if let Some(label) = &event.label {
+        finding.labels.add(label, 1);
+    }
+}
+
+fn record_votes(finding: &mut Finding, verdict: &Verdict) {
+    finding.severity = finding.severity.max(verdict.severity);
+    finding.score = finding.score.max(verdict.score);
     for vote in &verdict.votes {
         match vote.ballot {
             ballot if ballot.is_flagged() => *finding.voters.entry(vote.detector).or_default() += 1,
             Ballot::Missing(_) => *finding.missing.entry(vote.detector).or_default() += 1,
             _ => {}
         }
-    }
-    if let Some(label) = &event.label {
-        finding.labels.add(label, 1);
     }
 }
 

@@ -27,6 +27,9 @@ const FORMAT: u8 = 2;
 /// the earlier version, which keeps its bytes and hash stable.
 const ENTITIES_FORMAT: u8 = 3;
 
+/// Format version that adds the window models. Likewise, only a bundle that has them uses it.
+const WINDOWS_FORMAT: u8 = 4;
+
 /// Maximum size of the training data description, which is meant to be one line.
 pub const MAX_DESCRIPTION_BYTES: usize = 1_024;
 
@@ -148,6 +151,8 @@ pub struct Bundle {
     /// Human-readable description of the training data.
     pub created_from: String,
     pub seed: u64,
+    /// The window models and baselines, which the `entities` crate encodes.
+    pub windows: Option<Arc<[u8]>>,
 }
 
 /// A bundle's canonical content.
@@ -174,11 +179,17 @@ impl Bundle {
         created_from: impl Into<String>,
         classes: BTreeMap<EventClass, ClassModels>,
     ) -> Result<Self, Error> {
-        let mut bundle =
-            Self { version, hash: [0; 32], classes, created_from: created_from.into(), seed };
+        let created_from = created_from.into();
+        let bundle = Self { version, hash: [0; 32], classes, created_from, seed, windows: None };
         bundle.validate()?;
-        bundle.hash = *blake3::hash(&bundle.content()?).as_bytes();
-        Ok(bundle)
+        bundle.with_windows(None)
+    }
+
+    /// Replaces the window models, and computes the new hash.
+    pub fn with_windows(mut self, windows: Option<Arc<[u8]>>) -> Result<Self, Error> {
+        self.windows = windows;
+        self.hash = *blake3::hash(&self.content()?).as_bytes();
+        Ok(self)
     }
 
     /// Returns the first eight bytes of the hash, which identify the bundle in a verdict.
@@ -207,11 +218,15 @@ impl Bundle {
         if blake3::hash(&content) != hash {
             return Err(Error::Hash("the model bundle".into()));
         }
-        let (stored, mut entities): (BundleContent, BTreeMap<EventClass, _>) = match content.first()
-        {
-            Some(&FORMAT) => (codec::decode(FORMAT, &content)?, BTreeMap::new()),
-            _ => codec::decode(ENTITIES_FORMAT, &content)?,
-        };
+        let (stored, mut entities, windows): (BundleContent, BTreeMap<EventClass, _>, _) =
+            match content.first() {
+                Some(&FORMAT) => (codec::decode(FORMAT, &content)?, BTreeMap::new(), None),
+                Some(&ENTITIES_FORMAT) => {
+                    let (stored, entities) = codec::decode(ENTITIES_FORMAT, &content)?;
+                    (stored, entities, None)
+                }
+                _ => codec::decode(WINDOWS_FORMAT, &content)?,
+            };
         let classes = stored.classes.into_iter();
         let classes = classes.map(|(class, s)| {
             let entities = entities.remove(&class).unwrap_or_default();
@@ -223,6 +238,7 @@ impl Bundle {
             classes: classes.collect::<Result<_, Error>>()?,
             created_from: stored.created_from,
             seed: stored.seed,
+            windows,
         };
         bundle.validate()?;
         Ok(bundle)
@@ -250,11 +266,14 @@ impl Bundle {
             created_from: self.created_from.clone(),
             classes: classes.collect::<Result<_, Error>>()?,
         };
-        if self.classes.values().all(|m| m.entities.is_empty()) {
-            return Ok(codec::encode(FORMAT, &stored)?);
-        }
         let entities: BTreeMap<_, _> = self.classes.iter().map(|(c, m)| (c, &m.entities)).collect();
-        Ok(codec::encode(ENTITIES_FORMAT, &(stored, entities))?)
+        Ok(if self.windows.is_some() {
+            codec::encode(WINDOWS_FORMAT, &(stored, entities, &self.windows))?
+        } else if entities.values().all(|entities| entities.is_empty()) {
+            codec::encode(FORMAT, &stored)?
+        } else {
+            codec::encode(ENTITIES_FORMAT, &(stored, entities))?
+        })
     }
 }
 

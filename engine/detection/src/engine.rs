@@ -23,7 +23,7 @@ impl Engine {
     pub fn new(limits: FeatureLimits, rules: Arc<RuleSet>, budget: Budget) -> Self {
         Self {
             featurizer: Featurizer::new(limits),
-            scorers: DetectorKind::ALL.into_iter().map(Scorers::new).collect(),
+            scorers: DetectorKind::PER_EVENT.into_iter().map(Scorers::new).collect(),
             rules,
             ensemble: Ensemble::new(budget),
         }

@@ -53,6 +53,7 @@ pub const fn voters(class: EventClass) -> [DetectorKind; 3] {
         | EventClass::Anomaly
         | EventClass::Generic
         | EventClass::Process => [Forest, Bayes, Neighbours],
+        EventClass::Window => DetectorKind::PER_WINDOW,
     }
 }
 

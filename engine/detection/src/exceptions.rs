@@ -112,10 +112,15 @@ impl Exceptions {
 
     /// Returns `true` if an exception suppresses the models' vote on this event.
     pub fn suppresses_models(&self, event: &Event, verdict: &Verdict) -> bool {
-        self.0.iter().any(|compiled| {
-            covers_rule(&compiled.exception, MODELS)
-                && compiled.covers_event(event, &finding_entity(event, verdict))
-        })
+        !self.0.is_empty() && self.covering_models(event, &finding_entity(event, verdict)).is_some()
+    }
+
+    /// Returns an exception that suppresses the models' findings about `subject` on this event.
+    pub fn covering_models(&self, event: &Event, subject: &Entity) -> Option<ExceptionId> {
+        let covers = |compiled: &&CompiledException| {
+            covers_rule(&compiled.exception, MODELS) && compiled.covers_event(event, subject)
+        };
+        self.0.iter().find(covers).map(|compiled| compiled.id)
     }
 
     /// Applies the exceptions to a verdict. Returns `None` if nothing is suppressed.

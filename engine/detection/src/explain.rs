@@ -36,7 +36,7 @@ pub enum Error {
 }
 
 /// Truncates `text` to the raw record limit, because the examples of open findings stay in memory.
-pub(crate) fn truncate(text: &str) -> &str {
+pub fn truncate(text: &str) -> &str {
     &text[..text.floor_char_boundary(MAX_RAW_BYTES)]
 }
 

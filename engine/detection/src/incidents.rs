@@ -304,19 +304,31 @@ fn assign<'a>(findings: &'a [Finding], filings: &Filings) -> Vec<FindingGroup<'a
     groups.into_iter().map(|(key, findings)| FindingGroup { key, findings }).collect()
 }
 
+/// Returns `true` if the window detectors and a rule of at least medium severity both report an
+/// incident.
+fn is_corroborated(findings: &[&Finding]) -> bool {
+    let by_rule = |it: &&Finding| !it.rules.counts.is_empty() && it.severity >= Severity::Medium;
+    findings.iter().any(by_rule) && findings.iter().any(|it| it.has_window_votes())
+}
+
 /// Returns an incident's severity: that of its most severe finding, raised by one level if an
 /// internal entity shows several classes of attack. One class may be a false positive, but several
 /// suggest an attack chain. Low-severity findings count only if there are [`LOW_SEVERITY_TACTICS`]
-/// classes within an hour. Adding a finding never lowers the result, and it is capped at
-/// `Critical`.
+/// classes within an hour. The agreement of rules and models raises it likewise. Adding a finding
+/// never lowers the result, and it is capped at `Critical`.
 fn severity(key: &IncidentKey, findings: &[&Finding]) -> Severity {
     let max = findings.iter().map(|t| t.severity).max().unwrap_or_default();
+    if is_corroborated(findings) {
+        return raise(max);
+    }
     if !matches!(key, IncidentKey::Internal(_)) {
         return max;
     }
     let mut significant = BTreeSet::new();
     let mut low_by_hour: BTreeMap<i64, BTreeSet<FindingClass>> = BTreeMap::new();
-    for finding in findings.iter().filter(|t| t.class != FindingClass::Anomaly) {
+    // One unusual activity can suggest several classes, so those are not independent evidence.
+    let classified = |t: &&&Finding| t.class != FindingClass::Anomaly && !t.is_hypothesis();
+    for finding in findings.iter().filter(classified) {
         if finding.severity <= Severity::Low {
             low_by_hour.entry(finding.first_seen.hour()).or_default().insert(finding.class);
         } else {

@@ -45,8 +45,10 @@ pub fn apply_labels(bundle: &Bundle, labels: &[Label]) -> Result<Option<Bundle>,
             absorb(bundle, class, models, &benign)?;
         }
     }
-    let rebuild =
-        |classes| Bundle::new(bundle.version, bundle.seed, &*bundle.created_from, classes);
+    let rebuild = |classes| {
+        Bundle::new(bundle.version, bundle.seed, &*bundle.created_from, classes)?
+            .with_windows(bundle.windows.clone())
+    };
     let absorbed = rebuild(classes.clone())?;
     if absorbed.hash == bundle.hash {
         return Ok(None);

@@ -1,6 +1,10 @@
 //! Post-processes verdicts in batch order, independently of the shard count: applies correlations
 //! and exceptions, aggregates findings, selects examples and updates counters.
 
+mod windows;
+
+pub use windows::WindowAlert;
+
 use crate::aggregation::{AggregateOutcome, AggregationLosses, FindingAggregator, classify};
 use crate::calibration::Budget;
 use crate::ensemble::{REPEAT_LIMIT, finalize_verdict, min_rule_severity, thresholds};
@@ -43,6 +47,8 @@ pub struct FinalizedBatch {
     pub sequence: u64,
     /// The batch's position in its source.
     pub span: BatchSpan,
+    /// The message that holds the batch's events at `span.rows`, unless the batch is empty.
+    pub events: Option<Arc<EventBatch>>,
     /// The latest event time in the batch.
     pub latest: Option<Timestamp>,
     /// Batch indices of the flagged events.
@@ -189,6 +195,7 @@ impl VerdictProcessor {
         let mut finalized = FinalizedBatch {
             sequence: batch.sequence,
             span,
+            events: batch.items.first().map(|(_, it)| Arc::clone(&it.features.batch)),
             latest: None,
             flagged: Vec::new(),
             aggregated: Vec::new(),

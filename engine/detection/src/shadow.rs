@@ -19,7 +19,7 @@ pub struct ShadowScorer {
 
 impl ShadowScorer {
     pub fn new(budget: Budget) -> Self {
-        let scorers = DetectorKind::ALL.into_iter().map(Scorers::new).collect();
+        let scorers = DetectorKind::PER_EVENT.into_iter().map(Scorers::new).collect();
         Self { scorers, ensemble: Ensemble::new(budget) }
     }
 

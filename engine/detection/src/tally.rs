@@ -199,6 +199,21 @@ impl Tally {
         self.count_entity(event, verdict);
     }
 
+    /// Counts an event as flagged after [`Self::add`] counted it as benign.
+    pub fn add_flagged(&mut self, event: &Event, verdict: &Verdict) {
+        *self.flagged.entry(verdict.severity).or_default() += 1;
+        let stretch = event.time.secs().div_euclid(self.timeline.seconds.max(1));
+        if let Some(bucket) = self.timeline.stretches.get_mut(&stretch) {
+            *bucket.flagged.entry(verdict.severity).or_default() += 1;
+        }
+        if let Some(count) = event.label.as_ref().and_then(|label| self.labels.get_mut(label)) {
+            count.found += 1;
+        }
+        if let Some(count) = self.entities.get(event.entity_id().0) {
+            count.flagged += 1;
+        }
+    }
+
     fn count_votes(&mut self, class: EventClass, verdict: &Verdict) {
         if verdict.source == VerdictSource::Ml {
             self.by_voters += 1;

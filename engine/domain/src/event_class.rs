@@ -26,9 +26,12 @@ pub enum EventClass {
     Generic,
     /// A process creation logged by a host (1007).
     Process,
+    /// The recent activity of a host or account (0, the base event). No log record has this class.
+    Window,
 }
 
 impl EventClass {
+    /// The classes of log records.
     pub const ALL: [Self; 10] = [
         Self::Flow,
         Self::Http,
@@ -55,6 +58,7 @@ impl EventClass {
             Self::Anomaly => "anomaly",
             Self::Generic => "generic",
             Self::Process => "process",
+            Self::Window => "window",
         }
     }
 
@@ -67,7 +71,7 @@ impl EventClass {
             Self::Authentication => 3002,
             Self::Finding => 2004,
             Self::File => 4010,
-            Self::Anomaly | Self::Generic => 0,
+            Self::Anomaly | Self::Generic | Self::Window => 0,
             Self::Process => 1007,
         }
     }

@@ -11,7 +11,7 @@ pub struct Contribution {
     pub feature: Text,
     /// The feature's share of the voters' scores, from 0 to 1.
     pub share: f32,
-    /// The observed value as text, in the feature's unit.
+    /// The observed value as text, in the feature's unit. For a window, its baselines.
     pub observed: Text,
     pub value: Option<f32>,
     /// The 5th, 50th and 95th percentiles in the benign training rows, if numeric.
@@ -22,9 +22,13 @@ pub struct Contribution {
 
 impl Contribution {
     /// Describes how common the observed category is, or returns `None` for a numeric feature.
+    /// A feature of a window has no percentiles, and returns its comparison with the baselines.
     ///
     /// Account features are compared with the account's history, and others with the benign rows.
     pub fn describe_frequency(&self) -> Option<String> {
+        if self.value.is_some() && self.baseline.is_none() && self.frequency.is_none() {
+            return Some(self.observed.to_string());
+        }
         let frequency = self.frequency?;
         let account_feature = self.feature.strip_prefix("account_");
         if frequency > 0.0 {
@@ -75,6 +79,13 @@ pub struct Example {
     /// Feature contributions, largest first.
     pub contributions: Vec<Contribution>,
     pub replay: Replay,
+}
+
+impl Example {
+    /// Returns the contributions, unless only rules flagged the event.
+    pub fn relevant_contributions(&self) -> &[Contribution] {
+        if self.verdict.is_supported_by_models() { &self.contributions } else { &[] }
+    }
 }
 
 /// A group of findings on related entities, which an analyst handles as a unit.

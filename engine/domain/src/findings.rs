@@ -170,6 +170,23 @@ impl FindingClass {
         }
     }
 
+    /// Returns the name of a finding that only the window detectors made. They see that activity
+    /// is unusual, and can only suggest its purpose.
+    pub const fn hypothesis(self) -> &'static str {
+        match self {
+            Self::Scan => "Possible network scan",
+            Self::BruteForce => "Possible password guessing",
+            Self::CommandAndControl => "Possible command and control",
+            Self::DomainGeneration => "Possible domain generation",
+            Self::DnsTunnel => "Possible DNS tunneling",
+            Self::Exfiltration => "Possible data exfiltration",
+            Self::LateralMovement => "Possible lateral movement",
+            Self::InsiderMisuse => "Possible account misuse",
+            Self::Collection => "Possible data collection",
+            _ => "Unusual volume of activity",
+        }
+    }
+
     /// Returns the ATT&CK technique to use if the evidence has none. Broad classes have none.
     pub const fn technique(self) -> Option<&'static str> {
         match self {
@@ -336,4 +353,21 @@ pub struct Finding {
     pub missing: BTreeMap<DetectorKind, u64>,
     /// The ground-truth labels of the events, if the capture has them.
     pub labels: Indicators,
+}
+
+impl Finding {
+    /// Returns whether the window detectors flagged the entity.
+    pub fn has_window_votes(&self) -> bool {
+        DetectorKind::PER_WINDOW.iter().any(|kind| self.voters.contains_key(kind))
+    }
+
+    /// Returns whether the window detectors made this finding without a rule.
+    pub fn is_hypothesis(&self) -> bool {
+        self.rules.counts.is_empty() && self.has_window_votes()
+    }
+
+    /// Returns the name of the activity, such as `Network Scan` or `Possible data exfiltration`.
+    pub fn name(&self) -> &'static str {
+        if self.is_hypothesis() { self.class.hypothesis() } else { self.class.title() }
+    }
 }

@@ -3,7 +3,7 @@
 use crate::{Severity, Text};
 use serde::{Deserialize, Serialize};
 
-/// The kind of a detector. Each variant needs an entry in the detection catalog.
+/// The kind of a detector. Each one that scores events needs an entry in the detection catalog.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum DetectorKind {
@@ -19,12 +19,26 @@ pub enum DetectorKind {
     Users,
     /// Boosted trees trained on labeled rows.
     Labelled,
+    /// Isolation forest over the windows of hosts and accounts.
+    WindowForest,
+    /// Distance of such a window from the principal components of benign ones.
+    Pca,
+    /// Gaussian mixture over such windows.
+    Mixture,
 }
 
 impl DetectorKind {
-    /// All kinds, in catalog order.
-    pub const ALL: [Self; 6] =
+    /// The detectors that score single events, in catalog order.
+    pub const PER_EVENT: [Self; 6] =
         [Self::Forest, Self::Sequence, Self::Bayes, Self::Neighbours, Self::Users, Self::Labelled];
+
+    /// The detectors that score the windows of hosts and accounts.
+    pub const PER_WINDOW: [Self; 3] = [Self::WindowForest, Self::Pca, Self::Mixture];
+
+    pub const ALL: [Self; 9] = {
+        let ([a, b, c, d, e, f], [g, h, i]) = (Self::PER_EVENT, Self::PER_WINDOW);
+        [a, b, c, d, e, f, g, h, i]
+    };
 
     /// Returns the stable short name.
     pub const fn name(self) -> &'static str {
@@ -35,6 +49,9 @@ impl DetectorKind {
             Self::Neighbours => "neighbours",
             Self::Users => "users",
             Self::Labelled => "labelled",
+            Self::WindowForest => "window_forest",
+            Self::Pca => "pca",
+            Self::Mixture => "mixture",
         }
     }
 }
@@ -146,6 +163,19 @@ pub struct Verdict {
 }
 
 impl Verdict {
+    /// Returns whether the votes are evidence for this verdict. They are not if only rules flagged
+    /// the event.
+    pub fn is_supported_by_models(&self) -> bool {
+        self.rules.is_empty() || self.votes.iter().filter(|it| it.ballot.is_flagged()).count() > 1
+    }
+
+    /// Returns the votes to show. If only rules flagged the event, those are the missing ones,
+    /// which say why the models could not confirm it.
+    pub fn relevant_votes(&self) -> impl Iterator<Item = &Vote> {
+        let is_supported = self.is_supported_by_models();
+        self.votes.iter().filter(move |it| is_supported || matches!(it.ballot, Ballot::Missing(_)))
+    }
+
     /// Returns the voters whose expected votes are missing, with the reasons.
     pub fn missing(&self) -> impl Iterator<Item = (DetectorKind, Absence)> + '_ {
         self.votes.iter().filter_map(|v| match v.ballot {

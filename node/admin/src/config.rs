@@ -6,6 +6,7 @@ use cluster::replication::limits::RETENTION;
 use cluster::transport::Identity;
 use coordination::features::FeatureLevel;
 use detection::calibration::Budget;
+use entities::IncidentBudget;
 use host::timezone::Timezone;
 use ingest::{nats, syslog};
 use serde::{Deserialize, Serialize};
@@ -100,6 +101,9 @@ pub struct LogsConfig {
 pub struct DetectionConfig {
     /// The false positive budget: `N/million`, `N/day` or `N%`. Defaults to `10/million`.
     pub budget: Budget,
+    /// The accepted false incidents from the models of hosts and accounts, per 100 hosts per day.
+    /// Defaults to 1.
+    pub incident_budget: IncidentBudget,
     /// Files or directories of Sigma rules, in addition to the built-in ones.
     pub rules: Vec<PathBuf>,
     /// Files or directories of indicators, in addition to those in the data directory.
@@ -119,6 +123,7 @@ impl Default for DetectionConfig {
     fn default() -> Self {
         Self {
             budget: Budget::PerMillion(10.0),
+            incident_budget: IncidentBudget::default(),
             rules: Vec::new(),
             indicators: Vec::new(),
             output: None,

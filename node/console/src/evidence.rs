@@ -47,7 +47,7 @@ pub fn votes(example: &Example) -> Markup {
     html! {
         table.votes.plain {
             caption.sr { "Rarity among benign events, by detector" }
-            tbody { @for vote in &example.verdict.votes { tr {
+            tbody { @for vote in example.verdict.relevant_votes() { tr {
                 th scope="row" { (vote.detector.name()) }
                 @match vote.ballot {
                     Ballot::Voted { tail, flagged, .. } => {
@@ -64,7 +64,10 @@ pub fn votes(example: &Example) -> Markup {
                 }
             } } }
         }
-        @if example.verdict.votes.iter().any(|vote| matches!(vote.ballot, Ballot::Voted { .. })) {
+        @if example.class == domain::EventClass::Window {
+            p.note { "1 in 100 means that a benign host or account scores this high on one day in \
+                      100. The models report it if at least two of the three detectors agree." }
+        } @else if example.verdict.is_supported_by_models() {
             p.note { "1 in 100 means that one benign event in 100 scores this high. The models \
                       report an event if at least two of the three detectors flag it." }
         }

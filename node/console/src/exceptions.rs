@@ -184,7 +184,7 @@ fn preview(draft: &Exception, hidden: &[&ReplicatedFinding], scanned: usize) -> 
                 (plural(scanned as u64, "finding", "findings")) }
             ul {
                 @for record in hidden.iter().take(MAX_LISTED) { li {
-                    a href={ "/threats/" (record.id) } { (record.class.title()) " · "
+                    a href={ "/threats/" (record.id) } { (record.name()) " · "
                         (visible(&record.entity.to_string())) }
                 } }
                 @if hidden.len() > MAX_LISTED {

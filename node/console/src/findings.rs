@@ -273,7 +273,7 @@ fn table_row(
             } }
             td.c-sev { (severity_tag(row.severity())) }
             th.c-what scope="row" {
-                a.name href={ "/threats/" (id) } { (first.class.title()) }
+                a.name href={ "/threats/" (id) } { (first.name()) }
                 @if row.len() > 1 { " " i title="findings, one per hour" { "×" (row.len()) } }
             }
             td.c-who.mono { (visible(&first.entity.to_string())) }
@@ -345,7 +345,7 @@ fn preview_pane(
     let Some(row) = selected else { return html! { div #peek {} } };
     let (first, (from, to)) = (row.first(), row.time_range());
     let id = first.id.to_string();
-    let (subject, class_title) = (visible(&first.entity.to_string()), first.class.title());
+    let (subject, class_title) = (visible(&first.entity.to_string()), first.name());
     let mut models: Vec<&str> = row.records().flat_map(voters).collect();
     models.sort_unstable();
     models.dedup();

@@ -201,7 +201,7 @@ fn decision_summary(example: &Example) -> String {
         positive_votes.filter(|v| matches!(v.ballot, domain::Ballot::Voted { flagged: true, .. }));
     let rules = example.verdict.rules.len() as u64;
     match (positive_votes.count(), rules) {
-        (0, rules) => format!("{} matched", plural(rules, "rule", "rules")),
+        (0 | 1, rules @ 1..) => format!("{} matched", plural(rules, "rule", "rules")),
         (votes, 0) => format!("flagged by {votes} of 3 detectors"),
         (votes, rules) => {
             format!("flagged by {votes} of 3 detectors, {} matched", plural(rules, "rule", "rules"))
@@ -210,17 +210,19 @@ fn decision_summary(example: &Example) -> String {
 }
 
 fn render_explanation(one: &ExplainedVerdict) -> Markup {
-    let example = &one.example;
+    let (example, contributions) = (&one.example, one.example.relevant_contributions());
     html! {
         div.body {
             p.what.mono { (visible(&example.summary)) }
-            @if let Some(reason) = evidence::main_reason(&example.contributions) { (reason) }
+            @if let Some(reason) = evidence::main_reason(contributions) { (reason) }
             div.cols.halves {
-                div { h3 { "Detector votes" } (evidence::votes(example)) }
+                @if example.verdict.relevant_votes().next().is_some() {
+                    div { h3 { "Detector votes" } (evidence::votes(example)) }
+                }
                 div { h3 { "Rules" } (evidence::rules(&example.verdict.rules)) }
             }
-            (evidence::features(&example.contributions))
-            (evidence::model_details(one))
+            (evidence::features(contributions))
+            @if example.verdict.is_supported_by_models() { (evidence::model_details(one)) }
         }
     }
 }

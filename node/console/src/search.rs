@@ -107,7 +107,7 @@ fn findings(snapshot: &FindingSnapshot, terms: &SearchTerms, query: &str) -> Vec
         SearchResult::new("eye", &record.entity.to_string(), description, link)
     };
     if let Some(record) = query.parse().ok().and_then(|id| snapshot.record(id)) {
-        return vec![result(record, record.class.title())];
+        return vec![result(record, record.name())];
     }
     let is_match = |row: &&FindingRow| {
         row.first().entity.with_text(|entity| terms.all_in(entity))

@@ -79,6 +79,7 @@ impl FeedbackService {
         let store = Arc::clone(&self.store);
         let known = self.run_blocking(move || store.view()?.labels()).await?;
         let mut labels: Labels = known.into_iter().map(|label| (label.finding, label)).collect();
+        self.host.release_windows(labels.values());
         let mut missed = BTreeMap::new();
         let (mut applied_to, mut changed, mut more) = (None, false, false);
         loop {
@@ -91,6 +92,9 @@ impl FeedbackService {
             }
             sleep(POLL_INTERVAL).await;
             let (new, left) = self.sync_labels(&mut labels, &mut missed).await?;
+            if new {
+                self.host.release_windows(labels.values());
+            }
             (changed, more) = (changed || new, left);
         }
     }

@@ -91,7 +91,7 @@ impl Reporter for DataPath {
         out.one(("attacks_total", "counter", help), counts.flagged as f64);
         let help = "Whether the node's region is cut off from the quorum and continues on its own.";
         out.one(("detached", "gauge", help), f64::from(running.ingest.view.is_detached()));
-        let tripped = DetectorKind::ALL.map(|kind| {
+        let tripped = DetectorKind::PER_EVENT.map(|kind| {
             let tripped =
                 running.breakers(kind).flatten().filter(|it| it.state != BreakerState::Closed);
             ([("detector", kind.name())], tripped.count() as f64)
@@ -110,7 +110,7 @@ impl Reporter for DataPath {
             let (path, status) = ("node".into(), LifecycleStatus::Starting.name());
             return out.impaired_actors.push(ImpairedActor { path, status, required: true });
         };
-        for kind in DetectorKind::ALL {
+        for kind in DetectorKind::PER_EVENT {
             let status = running.model_status(kind);
             let available = status == ModelStatus::Available;
             out.models.push(ModelHealth { name: kind.name(), available, status });

@@ -146,6 +146,7 @@ impl TestCluster {
             shards: 2,
             rules: Arc::new(FixedValue(Arc::new(rules))),
             budget: Budget::PerMillion(10.0),
+            windows: Default::default(),
             stall_timeout: Duration::from_secs(1),
             sources: SourceNames::default(),
             restored_findings: pipeline::recorder::load_open_findings(&store, &Default::default())

@@ -183,7 +183,7 @@ fn time_stages(log: &[u8], rules: &RuleSet, bundle: &Arc<Bundle>, report: &mut B
     let mut features = StageTimer::new("features and encoding");
     let mut rule = StageTimer::new("rules");
     let mut voters =
-        DetectorKind::ALL.map(|kind| (Scorers::new(kind), StageTimer::new(kind.name())));
+        DetectorKind::PER_EVENT.map(|kind| (Scorers::new(kind), StageTimer::new(kind.name())));
     let mut vote = StageTimer::new("ensemble");
     let mut ensemble = Ensemble::new(Budget::PerMillion(10.0));
     let mut surroundings = CrossShardState::default();

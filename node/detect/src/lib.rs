@@ -12,15 +12,18 @@ use actors::detection::findings::{FindingsMessage, FindingsStatus, RunOutcome};
 use actors::detection::models::{Learner, ModelHost, save_with_labels};
 use actors::detection::observer::NoopObserver;
 use actors::detection::provider::FixedValue;
+use actors::detection::windows::WindowConfig;
 use actors::losses::{Loss, Losses};
 use actors::observe::Observed;
 use actors::ports::{Buggify, Clock, NoFaults, ThreadMode};
 use detection::bundle::Bundle;
 use detection::calibration::Budget;
 use detection::exceptions::Exceptions;
+use detection::features::state::StateEntry;
 use detection::rules::{MAX_PENDING_BATCHES, RuleSet};
 use domain::limits::{MAX_JOINED_BATCHES, SHARD_CREDITS};
-use domain::{Finding, Label, SourceId, Text};
+use domain::{DetectorKind, Finding, Label, SourceId, Text};
+use entities::IncidentBudget;
 use host::{InputLocation, SystemClock, UdpReceiver};
 use learning::{CLASS_MIN_ROWS, TrainingConfig};
 use pipeline::adapters::output::{FindingsOutput, checkpoint_name};
@@ -31,6 +34,7 @@ use pipeline::recorder::{self, Bundles, NEWEST_CHECKPOINT, RecorderHandle, Store
 use pipeline::supervision_tree::{self, Node, PipelineDeps};
 use pipeline::training;
 use report::model::RunReport;
+use std::collections::BTreeSet;
 use std::io::Read;
 use std::path::PathBuf;
 use std::sync::Arc;
@@ -79,6 +83,9 @@ pub struct RunRequest {
     pub bundle: Option<Arc<Bundle>>,
     pub rules: Arc<RuleSet>,
     pub budget: Budget,
+    pub incident_budget: IncidentBudget,
+    /// The detectors that must not vote.
+    pub disabled_models: BTreeSet<DetectorKind>,
     /// Loaded from the state file, if there is one.
     pub exceptions: Arc<Exceptions>,
     /// The findings output file, or `-` for standard output.
@@ -117,6 +124,8 @@ impl RunRequest {
             bundle: None,
             rules,
             budget,
+            incident_budget: IncidentBudget::default(),
+            disabled_models: BTreeSet::new(),
             exceptions: Arc::default(),
             output: None,
             state: None,
@@ -170,8 +179,8 @@ pub async fn run(
     let recorder = RecorderHandle(Arc::new(build_recorder(&request, store.clone(), started)?));
     let bundle_store = Arc::new(Bundles(store.clone()));
     let (models, labels) = init_models(&mut request, &bundle_store).await?;
-    let restored = resumed_findings(&request, store.as_deref())?;
-    recorder.0.resume(&restored);
+    let restored = resumed_state(&request, store.as_deref())?;
+    recorder.0.resume(&restored.findings);
     let models_and_labels = (&models, bundle_store, labels);
     let deps = pipeline_deps(&request, &recorder, models_and_labels, restored, &clock);
     let node = supervision_tree::start(deps).await.map_err(|e| Error::Start(e.to_string()))?;
@@ -212,17 +221,27 @@ pub async fn run(
     }))
 }
 
-/// Returns the stored findings that a follower adds to. If it has no position to continue from, it
-/// reads their events again and rebuilds them instead.
-fn resumed_findings(request: &RunRequest, store: Option<&Store>) -> Result<Vec<Finding>, Error> {
-    let Some(store) = store.filter(|_| request.follow) else { return Ok(Vec::new()) };
+/// The stored state that a follower adds to.
+#[derive(Default)]
+struct ResumedState {
+    findings: Vec<Finding>,
+    /// `None` unless the run can itself be resumed.
+    windows: Option<Arc<[StateEntry]>>,
+}
+
+/// Loads a follower's state. If it has no position to continue from, it reads the events again and
+/// rebuilds the state instead.
+fn resumed_state(request: &RunRequest, store: Option<&Store>) -> Result<ResumedState, Error> {
+    let Some(store) = store.filter(|_| request.follow) else { return Ok(ResumedState::default()) };
     let mut continues = store.view()?.checkpoint(NEWEST_CHECKPOINT)?.is_some();
     for (location, _) in &request.inputs {
         if let InputLocation::File(path) = location {
             continues = continues || follow_position(store, path)?.is_some();
         }
     }
-    Ok(if continues { recorder::load_open_findings(store, &request.losses)? } else { Vec::new() })
+    let findings =
+        if continues { recorder::load_open_findings(store, &request.losses)? } else { Vec::new() };
+    Ok(ResumedState { findings, windows: Some(recorder::load_windows(store, continues)?.into()) })
 }
 
 /// Sets up the initial models, training on the baseline if there is one. Also returns the labels to
@@ -261,6 +280,7 @@ async fn init_models(
         _ => ModelHost::new(first),
     };
     models.set_trained(stored_bundle);
+    models.release_windows(labels.iter());
     Ok((models, labels))
 }
 
@@ -307,14 +327,14 @@ fn build_recorder(
         }
     };
     let run = (!request.follow).then(|| format!("run {}/", started.micros()));
-    Ok(StoreRecorder::new(store, output, run, request.source_names()))
+    Ok(StoreRecorder::new(store, output, run, request.source_names(), started))
 }
 
 fn pipeline_deps(
     request: &RunRequest,
     recorder: &RecorderHandle,
     (models, bundle_store, labels): (&ModelHost, Arc<Bundles>, Arc<[Label]>),
-    restored: Vec<Finding>,
+    restored: ResumedState,
     clock: &Arc<dyn Clock>,
 ) -> PipelineDeps {
     let learns = request.learns && request.bundle.is_none();
@@ -325,7 +345,14 @@ fn pipeline_deps(
         budget: request.budget,
         stall_timeout: request.stall_timeout.unwrap_or(stall_timeout),
         sources: request.source_names().into_iter().map(Text::from).collect(),
-        restored_findings: restored,
+        restored_findings: restored.findings,
+        windows: WindowConfig {
+            budget: request.incident_budget,
+            seed: request.seed,
+            store: Some(bundle_store.clone()),
+            requires_site: false,
+            resumed: restored.windows,
+        },
         evict_expired: request.follow,
         models: models.clone(),
         learner: learns.then(|| Learner {
@@ -337,7 +364,7 @@ fn pipeline_deps(
         exceptions: Arc::new(FixedValue(Arc::clone(&request.exceptions))),
         recorder: Arc::new(recorder.clone()),
         watch: Arc::new(NoopObserver),
-        disabled_models: Arc::new(FixedValue::default()),
+        disabled_models: Arc::new(FixedValue(Arc::new(request.disabled_models.clone()))),
         forecasts: None,
         losses: request.losses.clone(),
         buggify: Arc::clone(&request.buggify),

@@ -70,6 +70,7 @@ pub fn build_report(inputs: ReportInputs<'_>) -> RunReport {
         budget: request.budget.to_string(),
         events_per_second: tally.total as f64 / seconds.max(1e-9),
         latency_ms: totals.latency,
+        windows: totals.windows,
         first_event: tally.first,
         last_event: tally.last,
         verdicts: verdicts(&tally),

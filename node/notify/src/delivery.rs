@@ -472,7 +472,7 @@ fn new_client(notifier: &Notifier, config: &ChannelConfig) -> Arc<ChannelClient>
 }
 
 fn title(record: &ReplicatedFinding) -> String {
-    visible(&format!("{}: {}", record.class.title(), record.entity))
+    visible(&format!("{}: {}", record.name(), record.entity))
 }
 
 async fn deliver(

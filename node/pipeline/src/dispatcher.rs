@@ -15,6 +15,7 @@ use actors::mailbox::{CreditedRef, Inbox};
 use actors::ports::Clock;
 use detection::bundle::Bundle;
 use detection::features::identity::GlobalWindows;
+use detection::features::state::StateEntry;
 use detection::features::{CrossShardState, EventContext};
 use detection::rules::RuleSet;
 use domain::entropy::mix64;
@@ -24,6 +25,7 @@ use parsers::{MAX_BATCH_WEIGHT, weight};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
+use tokio::sync::oneshot;
 
 /// Batches that are being coalesced.
 struct PendingBatch {
@@ -198,6 +200,20 @@ impl ShardDispatcher {
             self.last_rules = Some(Arc::clone(&rules));
         }
         rules
+    }
+
+    /// Requests the changes to the windows, as of the batches dispatched so far.
+    pub fn capture_windows(&self) -> oneshot::Receiver<Vec<StateEntry>> {
+        let (reply, response) = oneshot::channel();
+        // Without the findings actor, the receiver reports that the request was dropped.
+        let _shutting_down =
+            self.findings.send(FindingsMessage::TakeChanges(self.dispatched, reply));
+        response
+    }
+
+    /// Restores the state of windows before any later batch is settled.
+    pub fn restore_windows(&self, entries: Vec<StateEntry>) {
+        let _shutting_down = self.findings.send(FindingsMessage::Restore(entries));
     }
 
     /// Commits everything dispatched since the previous barrier, with the source `positions`.

@@ -5,7 +5,9 @@ use actors::ports;
 use detection::bundle::Bundle;
 use detection::calibration::Budget;
 use detection::dossier::{Dossier, Verification, dossier, verify};
-use domain::{Example, FindingId};
+use domain::{EventClass, Example, FindingId};
+use entities::row::Row;
+use entities::{IncidentBudget, Snapshot, explain as windows};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use store::Store;
@@ -85,6 +87,16 @@ fn explain_example(
     options: &ExplainOptions,
 ) -> Result<ModelExplanation, Error> {
     let Example { verdict, class, replay, .. } = example;
+    if *class == EventClass::Window {
+        let (Some(snapshot), Some(row)) =
+            (Snapshot::from_bundle(bundle)?, Row::from_replay(replay))
+        else {
+            return Ok(ModelExplanation::Gone);
+        };
+        let dossier = Box::new(windows::dossier(&snapshot.models, &row, IncidentBudget::default()));
+        let verified = options.verify.then(|| windows::verify(&snapshot.models, &row, verdict));
+        return Ok(ModelExplanation::Decided { dossier, verified });
+    }
     if !bundle.classes.contains_key(class) {
         return Ok(ModelExplanation::OtherClass);
     }
@@ -102,4 +114,6 @@ pub enum Error {
     Bundle(#[from] ports::Error),
     #[error(transparent)]
     Row(#[from] detection::explain::Error),
+    #[error(transparent)]
+    Windows(#[from] entities::Error),
 }

@@ -48,7 +48,7 @@ pub fn to_ocsf(
     activity: Activity,
 ) -> Value {
     let f = finding;
-    let title = format!("{}: {}", f.class.title(), f.entity);
+    let title = format!("{}: {}", f.name(), f.entity);
     let (confidence_id, confidence, score) = confidence(f);
     let mut out = json!({
         "activity_id": activity as u32, "activity_name": activity.name(),
@@ -144,7 +144,7 @@ fn description(f: &Finding) -> String {
         Some((t, _)) if targets.len() == 1 => format!(" against {t}"),
         Some((t, _)) => format!(" against {t} and {} more", targets.len() - 1),
     };
-    let (class, kind) = (f.class.title(), f.entity.kind());
+    let (class, kind) = (f.name(), f.entity.kind());
     format!("{class} by {kind} {}{against}: {} matching events", f.entity, f.count)
 }
 

@@ -10,6 +10,7 @@ mod bundles;
 mod commits;
 mod feed;
 mod hours;
+mod windows;
 
 pub use bundles::{
     Bundles, MAX_BUNDLES, describe, find_bundle, latest_bundle, store_bundle, store_cluster_bundle,
@@ -17,6 +18,7 @@ pub use bundles::{
 pub use commits::CommitBuilder;
 pub use feed::{ChangeFeed, FindingChange, FindingWriter, ReportData, ReportingMode};
 pub use hours::HourlyCounter;
+pub use windows::load_windows;
 
 use crate::adapters::output::FindingsOutput;
 use actors::detection::recorder::{DetectionRecord, Recorder};
@@ -51,6 +53,8 @@ struct RecorderState {
     commits: CommitBuilder,
     /// The ledger's end offset, by source and segment.
     ends: BTreeMap<(usize, u64), u64>,
+    /// The start of the run in microseconds, and the number of records since.
+    stamp: (u64, u64),
 }
 
 impl StoreRecorder {
@@ -60,10 +64,15 @@ impl StoreRecorder {
         output: Option<FindingsOutput>,
         run: Option<String>,
         sources: Vec<String>,
+        started: Timestamp,
     ) -> Self {
         let reporting = if run.is_some() { ReportingMode::AtEnd } else { ReportingMode::Streaming };
         let commits = CommitBuilder::new(reporting, writers(output), HourlyCounter::default());
-        let state = Mutex::new(RecorderState { commits, ends: BTreeMap::new() });
+        let state = Mutex::new(RecorderState {
+            commits,
+            ends: BTreeMap::new(),
+            stamp: (started.micros() as u64, 0),
+        });
         Self { store, run, sources, state }
     }
 
@@ -130,11 +139,13 @@ impl StoreRecorder {
         end.map_err(|e| Error::Storage(e.to_string()))
     }
 
-    fn write(&self, record: DetectionRecord) -> Result<(), Error> {
+    fn write(&self, mut record: DetectionRecord) -> Result<(), Error> {
         let state = &mut *lock(&self.state);
         let ledger = self.ledger(&record, &mut state.ends)?;
         let name = |id: domain::SourceId| self.name(id.0 as usize).to_owned();
-        let commit = state.commits.build(record, ledger, name)?;
+        state.stamp.1 += 1;
+        let entities = windows::to_stored(std::mem::take(&mut record.windows), state.stamp);
+        let commit = store::Commit { entities, ..state.commits.build(record, ledger, name)? };
         let Some(store) = &self.store else { return Ok(()) };
         store.commit(&commit).map(drop).map_err(|e| Error::Storage(e.to_string()))
     }

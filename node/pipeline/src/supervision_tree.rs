@@ -6,6 +6,7 @@
 //! ├─ cluster         (cluster mode) ── listener, membership, replication, coordinator, …
 //! ├─ detection
 //! │  ├─ threats
+//! │  ├─ detectors ── window_forest, pca, mixture
 //! │  └─ shard[i]
 //! │     ├─ ensemble
 //! │     ├─ features
@@ -38,6 +39,7 @@ use actors::detection::models::{Learner, ModelHost};
 use actors::detection::observer::VerdictObserver;
 use actors::detection::provider::ValueProvider;
 use actors::detection::recorder::Recorder;
+use actors::detection::windows::{ScoreWindows, WindowConfig, WindowDeps, WindowVoter};
 use actors::detection::{DetectorMessage, EnsembleMessage, FeaturesMessage};
 use actors::losses::Losses;
 use actors::mailbox::{CreditedRef, Inbox};
@@ -168,6 +170,7 @@ pub struct PipelineDeps {
     pub rules: Arc<dyn ValueProvider<RuleSet>>,
     /// The accepted false positive rate.
     pub budget: Budget,
+    pub windows: WindowConfig,
     /// The longest time a detector may make no progress.
     pub stall_timeout: Duration,
     pub sources: SourceNames,
@@ -204,13 +207,15 @@ pub struct Node {
 
 /// Returns the specification of the supervision tree, for cluster or standalone mode.
 pub fn tree_spec(shards: usize, in_cluster: bool) -> TreeSpec {
-    let detectors = DetectorKind::ALL.map(|kind| TreeSpec::worker(kind.name()));
+    let detectors = DetectorKind::PER_EVENT.map(|kind| TreeSpec::worker(kind.name()));
     let shard = |i: usize| {
         let detectors = TreeSpec::supervisor("detectors", DETECTOR_POLICY, detectors.clone());
         let children = [TreeSpec::worker("ensemble"), TreeSpec::worker("features"), detectors];
         TreeSpec::supervisor(format!("shard[{i}]"), ESCALATE, children)
     };
-    let children = [TreeSpec::worker("threats")].into_iter().chain((0..shards).map(shard));
+    let voters = DetectorKind::PER_WINDOW.map(|kind| TreeSpec::worker(kind.name()));
+    let voters = TreeSpec::supervisor("detectors", DETECTOR_POLICY, voters);
+    let children = [TreeSpec::worker("threats"), voters].into_iter().chain((0..shards).map(shard));
     let detection = TreeSpec::supervisor("detection", ESCALATE, children);
     let branches = match in_cluster {
         false => vec![detection],
@@ -292,7 +297,8 @@ struct ShardInboxes {
 
 impl ShardInboxes {
     fn new() -> Self {
-        let detectors = DetectorKind::ALL.into_iter().map(|kind| (kind, Inbox::new())).collect();
+        let detectors =
+            DetectorKind::PER_EVENT.into_iter().map(|kind| (kind, Inbox::new())).collect();
         Self { features: Inbox::new(), ensemble: Inbox::new(), detectors }
     }
 }
@@ -334,7 +340,9 @@ pub fn start_all(
             let (deps, findings, abandoned) =
                 (deps.clone(), findings.clone(), Arc::clone(&abandoned));
             Child::supervisor("detection", ESCALATE, move || {
-                let mut children = vec![findings_child(&deps, &findings)];
+                let voters = std::array::from_fn(|_| Inbox::new());
+                let mut children =
+                    vec![findings_child(&deps, &findings, &voters), voters_child(&deps, &voters)];
                 for (i, shard) in shards.iter().enumerate() {
                     children.push(shard_child(i, shard, &deps, &findings, &abandoned));
                 }
@@ -410,7 +418,28 @@ fn response_branch(forecasts: ForecastDeps, deps: &PipelineDeps) -> Child {
     })
 }
 
-fn findings_child(deps: &PipelineDeps, inbox: &Inbox<FindingsMessage>) -> Child {
+fn voters_child(deps: &PipelineDeps, inboxes: &[Inbox<ScoreWindows>; 3]) -> Child {
+    let voter = |(kind, inbox): (DetectorKind, _)| {
+        let buggify = Arc::clone(&deps.buggify);
+        let make = move |_: &_| WindowVoter { kind, buggify: Arc::clone(&buggify), scored: 0 };
+        Service::actor(kind.name(), inbox, make)
+    };
+    let voters = DetectorKind::PER_WINDOW.into_iter().zip(inboxes).map(voter).collect();
+    Service::supervisor("detectors", DETECTOR_POLICY, voters).child()
+}
+
+fn findings_child(
+    deps: &PipelineDeps,
+    inbox: &Inbox<FindingsMessage>,
+    voters: &[Inbox<ScoreWindows>; 3],
+) -> Child {
+    let windows = WindowDeps {
+        config: deps.windows.clone(),
+        voters: voters.clone(),
+        models: deps.models.clone(),
+        disabled: Arc::clone(&deps.disabled_models),
+        losses: deps.losses.clone(),
+    };
     let deps = deps.clone();
     Child::worker("threats", inbox, move |ctx| {
         let observed = Observed::new(Arc::clone(&deps.clock), Default::default());
@@ -422,6 +451,7 @@ fn findings_child(deps: &PipelineDeps, inbox: &Inbox<FindingsMessage>) -> Child 
             resumed: deps.restored_findings.clone(),
             closes_findings: deps.evict_expired,
             learner: deps.learner.clone(),
+            windows: windows.clone(),
             exceptions: Arc::clone(&deps.exceptions),
             recorder: Arc::clone(&deps.recorder),
             observer: Arc::clone(&deps.watch),

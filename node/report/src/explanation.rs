@@ -8,7 +8,7 @@ use detection::descriptions;
 use detection::dossier::{Dossier, Verification};
 use domain::evidence::matched_rules;
 use domain::technique;
-use domain::{Ballot, Contribution, Example, Finding, VerdictSource, Vote};
+use domain::{Ballot, Contribution, EventClass, Example, Finding, VerdictSource, Vote};
 use pipeline::explanation::{ExplainedVerdict, ModelExplanation};
 use std::fmt::{self, Write as _};
 use text::{field_label, number, time, value, visible};
@@ -36,7 +36,9 @@ pub fn text(finding: &Finding, explained: &[ExplainedVerdict]) -> Result<String,
                 writeln!(out, "  the model bundle has no models for {class} events")?;
             }
             ModelExplanation::Decided { dossier, verified } => {
-                write_dossier(&mut out, dossier)?;
+                if item.example.verdict.is_supported_by_models() {
+                    write_dossier(&mut out, dossier)?;
+                }
                 verified.iter().try_for_each(|verified| write_verification(&mut out, verified))?;
             }
         }
@@ -50,7 +52,7 @@ fn write_heading(
     explained: &[ExplainedVerdict],
 ) -> fmt::Result {
     let technique = finding.technique.as_deref().map_or("no technique".into(), technique::label);
-    let (class, entity) = (finding.class.title(), visible(&finding.entity.to_string()));
+    let (class, entity) = (finding.name(), visible(&finding.entity.to_string()));
     writeln!(out, "{class} by {entity} ({technique})")?;
     let (severity, count) = (finding.severity.name(), number(finding.count));
     let (first, last) = (time(finding.first_seen), time(finding.last_seen));
@@ -79,13 +81,25 @@ fn write_example(out: &mut String, example: &Example) -> fmt::Result {
         VerdictSource::Ml if verdict.votes.iter().filter(is_positive).count() < 2 => "rules",
         VerdictSource::Ml => "the detectors",
     };
-    writeln!(out, "  decided by {by}, score {:.2}, bundle {:016x}", verdict.score, verdict.bundle)?;
-    for vote in &verdict.votes {
+    if verdict.is_supported_by_models() {
+        writeln!(
+            out,
+            "  decided by {by}, score {:.2}, bundle {:016x}",
+            verdict.score, verdict.bundle
+        )?;
+    } else {
+        writeln!(out, "  decided by {by}")?;
+    }
+    for vote in verdict.relevant_votes() {
         let outcome = match vote.ballot {
             Ballot::Voted { score, tail, flagged } => {
-                let odds = number(10f64.powf(f64::from(tail).max(0.0)).round() as u64);
+                let odds = number(10f64.powf(f64::from(tail).clamp(0.0, 15.0)).round() as u64);
                 let side = if flagged { "anomalous" } else { "benign" };
-                format!("{side}: score {score:.3}; 1 in {odds} benign events scores as high")
+                let rarity = match example.class {
+                    EventClass::Window => format!("expected once in {odds} days of one entity"),
+                    _ => format!("1 in {odds} benign events scores as high"),
+                };
+                format!("{side}: score {score:.3}; {rarity}")
             }
             Ballot::Abstained(reason) => format!("abstained: {}", abstention(reason)),
             Ballot::Missing(reason) => format!("missing: {}", absence(reason)),
@@ -97,7 +111,7 @@ fn write_example(out: &mut String, example: &Example) -> fmt::Result {
             hit.fields.iter().map(|(k, v)| format!("{}={}", field_label(k), visible(v))).collect();
         writeln!(out, "    rule       {} [{}]", hit.title, fields.join(", "))?;
     }
-    example.contributions.iter().try_for_each(|c| write_contribution(out, c))
+    example.relevant_contributions().iter().try_for_each(|c| write_contribution(out, c))
 }
 
 fn write_contribution(out: &mut String, c: &Contribution) -> fmt::Result {

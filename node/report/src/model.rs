@@ -248,6 +248,9 @@ pub struct RunReport {
     /// Duration of the run, measured with a monotonic clock.
     pub elapsed_secs: f64,
     pub command: Vec<String>,
+    /// The counts of entity-window detection.
+    #[serde(default)]
+    pub windows: entities::MonitorStatus,
     pub sources: Vec<SourceReport>,
     pub state: RunState,
     /// The model bundle, or `None` while learning.

@@ -94,7 +94,11 @@ fn state(page: &mut TextPage, r: &RunReport) {
             let (version, id, budget) = (visible(&b.version), &b.id, visible(&r.budget));
             let rows = plural(b.rows, "benign row", "benign rows");
             let models = format!("ready: bundle {version} ({id:.12}), trained on {rows}");
-            page.note("State", &format!("{models}; false positive budget {budget}"));
+            let windows = match (r.windows.entities, r.windows.trained_sites) {
+                (1.., 0) => "; hosts and accounts are scored only after a working day of logs",
+                _ => "",
+            };
+            page.note("State", &format!("{models}; false positive budget {budget}{windows}"));
         }
     }
 }
@@ -328,7 +332,7 @@ pub fn json(r: &RunReport) -> Value {
         "elapsed_seconds": r.elapsed_secs, "events_per_second": r.events_per_second,
         "first_event": r.first_event.map(time_json), "last_event": r.last_event.map(time_json),
         "intake": r.total_counts(), "verdicts": r.verdicts, "hidden": r.hidden,
-        "bundle": r.bundle, "budget": r.budget,
+        "bundle": r.bundle, "budget": r.budget, "windows": r.windows,
         "incidents": incidents, "findings": r.findings.len(), "labelled": r.labelled,
         "drift": r.drift, "accounts": accounts.collect::<Value>(),
         "new_devices": r.new_devices.iter().map(new_device_json).collect::<Value>(),

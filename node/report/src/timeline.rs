@@ -2,7 +2,7 @@
 //! all logs.
 
 use super::RunReport;
-use domain::{Example, Incident, Severity, Timestamp};
+use domain::{EventClass, Example, Incident, Severity, Timestamp};
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
 
@@ -26,10 +26,18 @@ pub fn examples<'r>(
     incident.findings.iter().filter_map(|id| report.examples.get(id)).flatten()
 }
 
-/// Builds a timeline from an incident's examples, keeping the most severe step for each rule.
-/// Returns no steps if all are of one kind, which the incident's title already conveys.
+/// Builds a timeline from an incident's examples, keeping the most severe step for each rule and
+/// the highest-scoring window for each feature. Returns no steps if all are events of one kind,
+/// which the incident's title already conveys.
 pub fn steps<'r>(examples: impl Iterator<Item = &'r Example>) -> Vec<TimelineStep<'r>> {
-    let mut steps: Vec<TimelineStep<'r>> = examples
+    let (mut windows, events): (Vec<_>, Vec<_>) =
+        examples.partition(|example| example.class == EventClass::Window);
+    windows.sort_by(|a, b| b.verdict.score.total_cmp(&a.verdict.score).then(a.time.cmp(&b.time)));
+    let mut features = BTreeSet::new();
+    windows.retain(|example| features.insert(example.contributions.first().map(|it| &it.feature)));
+    let mut steps: Vec<TimelineStep<'r>> = events
+        .iter()
+        .chain(&windows)
         .map(|example| {
             let most_severe = example.verdict.rules.iter().max_by_key(|rule| rule.severity);
             TimelineStep {
@@ -45,5 +53,5 @@ pub fn steps<'r>(examples: impl Iterator<Item = &'r Example>) -> Vec<TimelineSte
     steps.retain(|step| seen.insert(step.rule.unwrap_or(step.summary)));
     steps.sort_by_key(|step| (step.time, step.summary));
     let kinds: BTreeSet<Option<&str>> = steps.iter().map(|step| step.rule).collect();
-    if kinds.len() > 1 { steps } else { Vec::new() }
+    if kinds.len() > 1 || !windows.is_empty() { steps } else { Vec::new() }
 }

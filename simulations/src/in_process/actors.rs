@@ -51,6 +51,9 @@ const fn experiment_path(kind: DetectorKind) -> &'static str {
         DetectorKind::Neighbours => "detection/0/neighbours",
         DetectorKind::Users => "detection/0/users",
         DetectorKind::Labelled => "detection/0/labelled",
+        DetectorKind::WindowForest | DetectorKind::Pca | DetectorKind::Mixture => {
+            "detection/windows"
+        }
     }
 }
 
@@ -69,10 +72,11 @@ impl InProcessWorld {
     /// Selects a random `share` of the detectors that match `pattern`.
     pub(super) fn detectors(&self, fault: usize, pattern: &str, share: f64) -> Vec<Detector> {
         let drawn = |at: usize, kind: DetectorKind| {
-            let which = mix64((at * DetectorKind::ALL.len() + kind as usize) as u64);
+            let which = mix64((at * DetectorKind::PER_EVENT.len() + kind as usize) as u64);
             unit(self.env.plan.draw(ACTOR_STREAM, fault as u64, which))
         };
-        let all = (0..self.hosts.len()).flat_map(|at| DetectorKind::ALL.map(|kind| (at, kind)));
+        let all =
+            (0..self.hosts.len()).flat_map(|at| DetectorKind::PER_EVENT.map(|kind| (at, kind)));
         let named =
             all.filter(|(_, kind)| crate::experiment::matches(pattern, experiment_path(*kind)));
         named.filter(|(at, kind)| drawn(*at, *kind) < share).collect()

@@ -119,6 +119,7 @@ impl DetectionDeps {
             shards: 1,
             rules: Arc::new(FixedValue(self.rules)),
             budget: Budget::PerMillion(10.0),
+            windows: Default::default(),
             stall_timeout: detect::LIVE_STALL_TIMEOUT,
             sources,
             restored_findings,

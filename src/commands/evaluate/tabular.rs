@@ -329,7 +329,7 @@ fn write_scores(
         let mut out = std::io::BufWriter::new(out);
         let row_column = sheet.column(table::ROW).ok();
         let label = sheet.column(&arguments.label)?;
-        let kinds: Vec<DetectorKind> = DetectorKind::ALL
+        let kinds: Vec<DetectorKind> = DetectorKind::PER_EVENT
             .into_iter()
             .filter(|k| scored.iter().any(|j| j.tails.iter().any(|t| t.0 == *k)))
             .collect();

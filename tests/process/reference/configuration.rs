@@ -59,7 +59,7 @@ fn describe(source: &str, prefix: &str, all: Vec<Key>, page: &mut String) {
             "PathBuf" => "path",
             "bool" => "boolean",
             "u32" | "u64" | "NonZeroU64" | "usize" | "FeatureLevel" => "integer",
-            "f64" => "number",
+            "f64" | "IncidentBudget" => "number",
             _ => panic!("add {inner} to this match, or its file to SOURCES"),
         };
         let kind = if is_list { format!("list of {kind}s") } else { kind.to_owned() };

@@ -49,6 +49,7 @@ pub enum Feature {
     ModelSwitch,
     BestPlaybook,
     Sites,
+    WindowModels,
 }
 
 impl Feature {
@@ -62,7 +63,8 @@ impl Feature {
             | Self::TraceContext
             | Self::ModelSwitch
             | Self::BestPlaybook
-            | Self::Sites => 3,
+            | Self::Sites
+            | Self::WindowModels => 3,
         })
     }
 
@@ -86,6 +88,7 @@ impl fmt::Display for Feature {
             Self::ModelSwitch => "turning models off",
             Self::BestPlaybook => "automatic playbook selection",
             Self::Sites => "sites",
+            Self::WindowModels => "window models",
         })
     }
 }

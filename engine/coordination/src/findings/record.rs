@@ -151,6 +151,17 @@ impl ReplicatedFinding {
         }
     }
 
+    /// Returns the name of the activity; see [`Finding::name`].
+    pub fn name(&self) -> &'static str {
+        let by_windows =
+            DetectorKind::PER_WINDOW.iter().any(|it| self.voters & detector_bit(*it) != 0);
+        if by_windows && self.rules.distinct() == 0 {
+            self.class.hypothesis()
+        } else {
+            self.class.title()
+        }
+    }
+
     pub fn verdicts(&self) -> u64 {
         self.counts.iter().fold(0, |sum, c| sum.saturating_add(c.verdicts))
     }

@@ -13,6 +13,7 @@ use crate::detector::{
 use crate::observed::ObservedRow;
 use domain::entropy::Rng;
 use domain::{DetectorKind, codec};
+use ndarray::ArrayView2;
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
 
@@ -70,20 +71,24 @@ fn invalid(reason: impl Into<String>) -> Error {
 impl Forest {
     /// Grows [`FOREST_TREES`] trees, each from its own random sample of rows.
     pub fn train(block: &Block, options: &TrainOptions) -> Result<Self, Error> {
-        let rows = block.encoded.nrows();
+        Self::fit(block.encoded.view(), options.seed)
+    }
+
+    /// Like [`Self::train`], for a plain matrix.
+    pub fn fit(matrix: ArrayView2<'_, f32>, seed: u64) -> Result<Self, Error> {
+        let (rows, width) = matrix.dim();
         Error::check_rows(NAME, MIN_FOREST_ROWS, rows)?;
-        let width = block.encoded.ncols();
         check_width(width)?;
         let sample = rows.min(FOREST_SAMPLE);
         let mut order: Vec<usize> = (0..rows).collect();
-        let mut rng = Rng::fork(options.seed, "forest");
+        let mut rng = Rng::fork(seed, "forest");
         let mut chosen = Vec::with_capacity(sample * width);
         let trees = (0..FOREST_TREES).map(|_| {
             // A partial Fisher–Yates shuffle samples without replacement.
             chosen.clear();
             for i in 0..sample {
                 order.swap(i, i + rng.below(rows - i));
-                chosen.extend(block.encoded.row(order[i]).iter());
+                chosen.extend(matrix.row(order[i]).iter());
             }
             Tree::grow(&chosen, width, &mut rng)
         });
@@ -133,9 +138,24 @@ impl Forest {
 
 impl Scorer for Arc<Forest> {
     fn score(&mut self, block: &Block, out: &mut Vec<RowScore>) -> Result<(), Error> {
+        self.score_matrix(block.encoded.view(), out)
+    }
+}
+
+impl Forest {
+    pub const fn width(&self) -> usize {
+        self.width
+    }
+
+    /// Clears `out` and appends one score per row of `matrix`.
+    pub fn score_matrix(
+        &self,
+        matrix: ArrayView2<'_, f32>,
+        out: &mut Vec<RowScore>,
+    ) -> Result<(), Error> {
         out.clear();
-        Error::check_width(self.width, block.encoded.ncols())?;
-        let encoded = block.encoded.as_standard_layout();
+        Error::check_width(self.width, matrix.ncols())?;
+        let encoded = matrix.as_standard_layout();
         let rows = encoded.as_slice().unwrap_or(&[]);
         match self.width {
             ..=16 => self.score_rows::<16>(rows, out),

@@ -149,6 +149,8 @@ fn specs(class: EventClass) -> (&'static [NumericSpec], &'static [CategorySpec],
             (RECORD, RECORD_KINDS, 0)
         }
         EventClass::Process => (PROCESS, PROCESS_KINDS, 0),
+        // The `entities` crate defines the columns of windows.
+        EventClass::Window => (&[], &[], 0),
     }
 }
 

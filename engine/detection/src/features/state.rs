@@ -82,11 +82,15 @@ pub enum StateKind {
     Habits = 15,
     /// The sites at which an account or a logon source has appeared.
     Presence = 16,
+    /// The windows and baseline of a host or account.
+    WindowProfile = 17,
+    /// A page of the table that counts the hosts that use each external address and domain.
+    Popularity = 18,
 }
 
 impl StateKind {
     /// All kinds, indexed by discriminant.
-    pub const ALL: [Self; 17] = [
+    pub const ALL: [Self; 19] = [
         Self::Source,
         Self::Compact,
         Self::Pair,
@@ -104,6 +108,8 @@ impl StateKind {
         Self::FailureReports,
         Self::Habits,
         Self::Presence,
+        Self::WindowProfile,
+        Self::Popularity,
     ];
 
     pub fn from_u8(number: u8) -> Option<Self> {
@@ -112,7 +118,12 @@ impl StateKind {
 
     /// Returns `true` for cross-shard state, and `false` for shard state.
     pub fn is_cross_shard(self) -> bool {
-        self >= Self::Destination
+        self >= Self::Destination && !self.is_for_windows()
+    }
+
+    /// Returns `true` for the state of entity-window detection.
+    pub fn is_for_windows(self) -> bool {
+        matches!(self, Self::WindowProfile | Self::Popularity)
     }
 }
 

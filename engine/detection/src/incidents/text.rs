@@ -13,7 +13,9 @@ const MAX_TITLE_ACTORS: usize = 3;
 /// Returns the primary finding: classified before anomalous, then by severity and score.
 pub(super) fn primary_finding<'a>(findings: &[&'a Finding]) -> &'a Finding {
     let rank = |t: &Finding| {
-        (t.class != FindingClass::Anomaly, t.severity, score_key(t.score), t.count, Reverse(t.id))
+        let is_classified = t.class != FindingClass::Anomaly;
+        let evidence = (t.severity, !t.is_hypothesis(), score_key(t.score));
+        (is_classified, evidence, t.count, Reverse(t.id))
     };
     findings.iter().fold(findings[0], |best, &t| if rank(t) > rank(best) { t } else { best })
 }
@@ -101,6 +103,7 @@ fn internal_title(entity: &Entity, findings: &[&Finding]) -> String {
     let (name, list) = (subject(entity), class_list(findings));
     let is_compromise = |t: &&Finding| {
         t.severity >= Severity::Medium
+            && !t.is_hypothesis()
             && ClassFamily::from_class(t.class) == ClassFamily::Compromise
     };
     if findings.iter().any(is_compromise) {
@@ -190,9 +193,31 @@ fn most_active(actors: &[(&Entity, u64)]) -> String {
 
 /// Returns a one-line title. `actors` are the group's entities, most active first.
 pub(super) fn title(group: &FindingGroup<'_>, actors: &[(&Entity, u64)]) -> String {
-    let ts = &group.findings;
-    let many = actors.len() > 1;
+    let (suggested, known): (Vec<&Finding>, Vec<&Finding>) =
+        group.findings.iter().partition(|finding| finding.is_hypothesis());
+    if super::is_corroborated(&group.findings) {
+        let is_known = |actor: &&(&Entity, u64)| known.iter().any(|it| it.entity == *actor.0);
+        let actors: Vec<_> = actors.iter().filter(is_known).copied().collect();
+        return format!("{} (rules and models agree)", describe(&group.key, &known, &actors));
+    }
+    let classified = known.iter().filter(|it| it.class != FindingClass::Anomaly);
+    let worst = suggested.iter().map(|it| it.severity).max();
+    if worst.is_none() || worst < classified.map(|it| it.severity).max() {
+        return describe(&group.key, &group.findings, actors);
+    }
+    let activity = primary_finding(&suggested).name();
     match &group.key {
+        IncidentKey::Internal(entity) | IncidentKey::Sweep(entity) => {
+            format!("{}: {activity}", subject(entity))
+        }
+        IncidentKey::Attack(_, Some(victim)) => format!("{activity} against {victim}"),
+        IncidentKey::Attack(_, None) => activity.to_owned(),
+    }
+}
+
+fn describe(key: &IncidentKey, ts: &[&Finding], actors: &[(&Entity, u64)]) -> String {
+    let many = actors.len() > 1;
+    match key {
         IncidentKey::Internal(e) => internal_title(e, ts),
         IncidentKey::Sweep(e) => {
             let hosts = plural(super::internal_targets(ts) as u64, "internal host");

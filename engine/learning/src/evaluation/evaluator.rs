@@ -34,7 +34,7 @@ pub struct Evaluator {
 
 impl Evaluator {
     pub fn new(bundle: Arc<Bundle>, budget: Budget) -> Self {
-        let scorers = DetectorKind::ALL.into_iter().map(Scorers::new).collect();
+        let scorers = DetectorKind::PER_EVENT.into_iter().map(Scorers::new).collect();
         Self { bundle, scorers, ensemble: Ensemble::new(budget) }
     }
 

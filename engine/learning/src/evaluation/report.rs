@@ -66,7 +66,7 @@ impl Evaluation {
         let scores = scored.iter().map(|j| j.score).collect();
         let mut scorers = vec![measure("ensemble", scores, verdicts, &attack, seed)];
         let threshold = budget.threshold_tail(None);
-        for kind in DetectorKind::ALL {
+        for kind in DetectorKind::PER_EVENT {
             let tail = |j: &ScoredRow| j.tails.iter().find(|t| t.0 == kind).map(|t| t.1);
             if scored.iter().any(|j| tail(j).is_some()) {
                 let scores: Vec<f32> = scored.iter().map(|j| tail(j).unwrap_or(0.0)).collect();

@@ -192,7 +192,7 @@ fn body(
             name: extension.text("name").unwrap_or_default(),
             detail: extension.text("detail"),
         })),
-        EventClass::Generic | EventClass::Process => Body::Generic,
+        EventClass::Generic | EventClass::Process | EventClass::Window => Body::Generic,
     })
 }
 

@@ -40,6 +40,7 @@ impl DispatchLoop {
             shard.send(FeaturesMessage::TakeChanges(reply)).await;
             shards.push(response);
         }
+        shards.push(self.dispatcher.capture_windows());
         let mut cross_shard = self.dispatcher.cross_shard.take_changed();
         cross_shard.extend(self.deps.identity.take_changed());
         let (owned, job, at) = (self.still_owned(), self.jobs, self.deps.pipeline.clock.now());
@@ -124,7 +125,12 @@ impl DispatchLoop {
     /// Passes entries to the shards and the cross-shard state. Returns how many were unreadable.
     async fn restore_entries(&mut self, entries: impl Iterator<Item = StateEntry>) -> u64 {
         let (mut shards, mut unreadable) = (vec![Vec::new(); self.dispatcher.shards.len()], 0);
+        let mut windows = Vec::new();
         for entry in entries {
+            if StateKind::from_u8(entry.kind).is_some_and(StateKind::is_for_windows) {
+                windows.push(entry);
+                continue;
+            }
             if StateKind::from_u8(entry.kind).is_some_and(StateKind::is_cross_shard) {
                 unreadable += u64::from(self.dispatcher.cross_shard.restore(&entry).is_err());
                 continue;
@@ -139,6 +145,7 @@ impl DispatchLoop {
         for (shard, entries) in shards.into_iter().enumerate().filter(|(_, it)| !it.is_empty()) {
             self.dispatcher.shards[shard].send(FeaturesMessage::Restore(entries)).await;
         }
+        self.dispatcher.restore_windows(windows);
         unreadable
     }
 }

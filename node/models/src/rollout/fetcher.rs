@@ -124,6 +124,9 @@ impl RolloutCore {
                 Ok(bundle) => bundle,
                 Err(error) => return Ok(Err(error.to_string())),
             };
+            if let Err(error) = entities::Snapshot::from_bundle(&bundle) {
+                return Ok(Err(error.to_string()));
+            }
             store_cluster_bundle(&store, &bundle, &bytes, &referenced)?;
             Ok(Ok(Arc::new(bundle)))
         });

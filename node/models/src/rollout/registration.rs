@@ -3,6 +3,7 @@
 use super::message::ModelResponse;
 use super::{RolloutCore, playbook_name};
 use cluster::rpc;
+use coordination::control_log::features::Feature;
 use coordination::control_log::{Command, CommandReply, Hash};
 use coordination::rollout::auto_flag;
 use detection::bundle::Bundle;
@@ -22,6 +23,13 @@ impl RolloutCore {
         let bundle = self.test_and_store(Arc::new(bytes)).await.map_err(rpc::Error::rejected)?;
         let bundle =
             bundle.map_err(|reason| format!("the bundle failed its self-test: {reason}"))?;
+        let is_supported = self.deps.view.read(|log| log.supports(Feature::WindowModels));
+        if bundle.windows.is_some() && is_supported != Some(true) {
+            return Err(rpc::Error::rejected(
+                "the bundle has window models, which some members cannot read; upgrade all nodes \
+                 first (see `watchfire cluster status`)",
+            ));
+        }
         let evidence = Text::from(self::evidence(&bundle, by));
         let version = match self.commit(Command::RegisterBundle { hash, evidence }).await? {
             CommandReply::Version(version) => version,

@@ -4,13 +4,14 @@ use actors::detection::models::BundleStore;
 use actors::ports::{BoxFuture, Error};
 use detection::bundle::Bundle;
 use detection::labels::has_feedback;
-use domain::{Timestamp, lock};
+use domain::{DetectorKind, Timestamp, lock};
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
 use store::Store;
 
-/// Bundles retained per state directory, apart from cluster bundles; the oldest are evicted. A
-/// finding is explained by the bundle that scored it, so this bounds how far `explain` reaches.
+/// Bundles retained per state directory, apart from cluster bundles and window models; the oldest
+/// are evicted. A finding is explained by the bundle that scored it, so this bounds how far
+/// `explain` reaches.
 pub const MAX_BUNDLES: usize = 64;
 
 /// The share of that limit for bundles derived by applying labels. Every label change may create
@@ -24,6 +25,14 @@ static WRITE_LOCK: Mutex<()> = Mutex::new(());
 const LABELLED: &str = "labelled";
 
 const FROM_CLUSTER: &str = "cluster";
+
+/// The metadata key that describes a bundle's window models.
+const WINDOWS: &str = "windows";
+
+/// Returns whether a bundle holds only the window models behind some alerts.
+fn is_for_windows(metadata: &serde_json::Value) -> bool {
+    metadata["classes"].as_object().is_some_and(|classes| classes.is_empty())
+}
 
 /// Stores bundles for `explain`, or discards them if there is no store.
 pub struct Bundles(pub Option<Arc<Store>>);
@@ -66,8 +75,10 @@ fn put(
 ) -> Result<(), store::Error> {
     let _guard = lock(&WRITE_LOCK);
     let stored = store.view()?.bundles()?;
-    let kind = |it: &serde_json::Value| (it[LABELLED] == true, it[FROM_CLUSTER] == true);
-    let ((is_labelled, from_cluster), metadata) = (kind(&metadata), metadata.to_string());
+    let kind = |it: &serde_json::Value| {
+        (it[LABELLED] == true, it[FROM_CLUSTER] == true, is_for_windows(it))
+    };
+    let (own @ (is_labelled, ..), metadata) = (kind(&metadata), metadata.to_string());
     if stored.iter().any(|b| b.metadata == metadata) {
         return Ok(());
     }
@@ -76,7 +87,7 @@ fn put(
     store.put_bundle(store::BundleEntry { version, hash: [0; 32], metadata, created }, bytes)?;
     let evictable = |b: &&store::BundleEntry| {
         let metadata: serde_json::Value = serde_json::from_str(&b.metadata).unwrap_or_default();
-        kind(&metadata) == (is_labelled, from_cluster) && !pinned.contains(&b.hash)
+        kind(&metadata) == own && !pinned.contains(&b.hash)
     };
     let evictable: Vec<&store::BundleEntry> = stored.iter().filter(evictable).collect();
     let limit = if is_labelled { MAX_LABELLED_BUNDLES } else { MAX_BUNDLES - MAX_LABELLED_BUNDLES };
@@ -94,14 +105,20 @@ pub fn describe(bundle: &Bundle) -> serde_json::Value {
         (class.name(), serde_json::json!({"rows": m.rows, "models": kinds, "window": window}))
     });
     let classes: BTreeMap<&str, serde_json::Value> = classes.collect();
-    serde_json::json!({
+    let mut metadata = serde_json::json!({
         "id": format!("{:016x}", bundle.id()),
         "version": bundle.version,
         "seed": bundle.seed,
         "origin": bundle.created_from,
         LABELLED: has_feedback(bundle),
         "classes": classes,
-    })
+    });
+    if let Ok(Some(snapshot)) = entities::Snapshot::from_bundle(bundle) {
+        let models = DetectorKind::PER_WINDOW.map(DetectorKind::name);
+        metadata[WINDOWS] =
+            serde_json::json!({ "baselines": snapshot.entities(), "models": models });
+    }
+    metadata
 }
 
 pub fn find_bundle(store: &Store, id: u64) -> Result<Option<Bundle>, Error> {
@@ -125,7 +142,7 @@ pub fn latest_bundle(store: &Store) -> Result<Option<Bundle>, store::Error> {
     let view = store.view()?;
     for entry in view.bundles()?.iter().rev() {
         let metadata: serde_json::Value = serde_json::from_str(&entry.metadata).unwrap_or_default();
-        if metadata[FROM_CLUSTER] == true {
+        if metadata[FROM_CLUSTER] == true || is_for_windows(&metadata) {
             continue;
         }
         let Some(bytes) = view.blob(entry.hash)? else { continue };

@@ -91,7 +91,7 @@ fn finding(r: &RunReport, f: &Finding, open: bool) -> Markup {
         details.finding id=(anchor(f.id)) data-severity=(key) open[open] {
             summary {
                 (badge(f.severity))
-                span.what { (f.class.title()) }
+                span.what { (f.name()) }
                 span.who { (t(&f.entity.to_string())) }
                 span.count { (plural(f.count, "event", "events")) }
                 span.score { @if f.score > 0.0 { (format!("{:.2}", f.score)) } @else { "rules" } }
@@ -167,9 +167,9 @@ fn example(r: &RunReport, e: &Example, n: usize, total: usize) -> Markup {
             p.soft { (time(e.time)) " · " (e.class.name()) " · " (location) }
             // Only the first example is shown in full. The others show just their records.
             @if n == 0 {
-                (votes(r, e))
+                @if e.verdict.relevant_votes().next().is_some() { (votes(r, e)) }
                 (rules(&e.verdict.rules))
-                (contributions(&e.contributions))
+                (contributions(e.relevant_contributions()))
             }
             pre.raw tabindex="0" aria-label="Raw record" { (visible_record(&truncate(&e.raw,
                 MAX_RAW_CHARS))) }
@@ -210,7 +210,7 @@ fn votes(r: &RunReport, e: &Example) -> Markup {
             (table_head(&[Left("Detector"), Right("Score"), Right("Tail"), Right("Threshold"),
                 Left("Tail vs. threshold"), Left("Vote")]))
             tbody {
-                @for v in &e.verdict.votes {
+                @for v in e.verdict.relevant_votes() {
                     tr {
                         th scope="row" { (v.detector.name()) }
                         @match v.ballot {
@@ -317,7 +317,7 @@ fn compact(rest: &[&Finding]) -> Markup {
                         @for f in rest.iter().take(COMPACT_FINDINGS) {
                             tr id=(anchor(f.id)) data-severity=(severity_key(f.severity)) {
                                 td data-n=(f.severity.id()) { (f.severity.name()) }
-                                td { (f.class.title()) }
+                                td { (f.name()) }
                                 td { (t(&truncate(&f.entity.to_string(), 64))) }
                                 td.r data-n=(f.count) { (number(f.count)) }
                                 td.r data-n=(format!("{:.3}", f.score)) { (format!("{:.2}",

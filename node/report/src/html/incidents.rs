@@ -172,7 +172,7 @@ fn card(r: &RunReport, i: &Incident, findings: &BTreeMap<FindingId, &Finding>) -
                     a.finding-link href=(format!("#{}", anchor(f.id))) {
                         // A finding covers one hour, so the time distinguishes findings of the same
                         // class and host.
-                        (f.class.title()) " by " (t(&f.entity.to_string())) ", "
+                        (f.name()) " by " (t(&f.entity.to_string())) ", "
                         (time(f.first_seen))
                     }
                     " "

@@ -4,6 +4,7 @@ use super::exceptions::ClusterExceptions;
 use super::model_switch::DisabledModels;
 use super::{Error, RunningNode, services};
 use actors::detection::models::{Learner, ModelHost};
+use actors::detection::windows::WindowConfig;
 use actors::ports::{Clock, NoFaults, ThreadMode};
 use actors::service::Service;
 use admin::actor_admin::ActorAdminDeps;
@@ -57,6 +58,11 @@ fn capacity(config: &NodeConfig) -> NodeCapacity {
     }
 }
 
+fn window_config(config: &NodeConfig, store: Arc<Bundles>) -> WindowConfig {
+    let (budget, seed) = (config.detection.incident_budget, config.detection.seed);
+    WindowConfig { budget, seed, store: Some(store), requires_site: true, resumed: None }
+}
+
 /// Prepares a node's actors. The returned future participates in the cluster and analyzes events
 /// while it is polled. The node must exit when it completes.
 pub fn prepare_pipeline<'a>(
@@ -66,8 +72,7 @@ pub fn prepare_pipeline<'a>(
 ) -> BoxFuture<'a, Result<PipelineFuture, Error>> {
     Box::pin(async move {
         let store = Arc::clone(&running.events);
-        let settings = &config.detection;
-        let bundle_store = Arc::new(Bundles(Some(Arc::clone(&store))));
+        let (settings, bundle_store) = (&config.detection, Arc::new(Bundles(Some(store.clone()))));
         let trained = recorder::latest_bundle(&store)?.map(Arc::new);
         let models = ModelHost::with_learning(trained.clone());
         models.set_trained(trained);
@@ -84,6 +89,7 @@ pub fn prepare_pipeline<'a>(
             shards: shard_count(settings.shards),
             rules,
             budget: settings.budget,
+            windows: window_config(config, bundle_store.clone()),
             stall_timeout: LIVE_STALL_TIMEOUT,
             sources: SourceNames::default(),
             restored_findings: recorder::load_open_findings(&store, running.monitor.losses())?,

@@ -1,0 +1,217 @@
+//! Entity-window detection: a stage of the findings actor, and the three actors that vote for it.
+//!
+//! The stage sees every event in batch order, so its results do not depend on the shard count. Few
+//! batches raise a window, and only those wait for the voters.
+
+use super::models::{BundleStore, ModelHost};
+use super::provider::ValueProvider;
+use crate::behavior::{Behavior, Context, Handled};
+use crate::losses::{Loss, Losses};
+use crate::mailbox::Inbox;
+use crate::ports::{Buggify, Error};
+use detection::detector::RowScore;
+use detection::features::state::StateEntry;
+use detection::processor::{FinalizedBatch, VerdictProcessor};
+use domain::verdict::Absence;
+use domain::{DetectorKind, SiteId, Timestamp};
+use entities::models::Score;
+use entities::{Candidate, IncidentBudget, Monitor, MonitorStatus, Snapshot};
+use std::collections::BTreeSet;
+use std::pin::pin;
+use std::sync::Arc;
+use std::time::Duration;
+use tokio::sync::oneshot::{self, error::TryRecvError};
+use tokio::time::sleep;
+
+/// The longest wait for the voters. One that misses it is skipped until it has answered.
+const VOTE_TIMEOUT: Duration = Duration::from_secs(1);
+
+/// A request to score windows, with one score per candidate in the reply.
+pub struct ScoreWindows(Arc<[Candidate]>, oneshot::Sender<Vec<RowScore>>);
+
+/// The actor that scores windows with one detector.
+pub struct WindowVoter {
+    pub kind: DetectorKind,
+    pub buggify: Arc<dyn Buggify>,
+    pub scored: u64,
+}
+
+/// The published status of a [`WindowVoter`].
+#[derive(Clone, Copy, Debug, serde::Serialize)]
+pub struct VoterStatus {
+    windows_scored: u64,
+}
+
+impl Behavior for WindowVoter {
+    type Message = ScoreWindows;
+    type Status = VoterStatus;
+
+    fn start(&mut self, _: &mut Context<ScoreWindows>) {}
+
+    async fn handle(&mut self, request: ScoreWindows, _: &mut Context<ScoreWindows>) -> Handled {
+        let ScoreWindows(candidates, reply) = request;
+        let [_, error, ..] = super::detector::fault_points(self.kind);
+        if self.buggify.fires(error) {
+            return Err("injected fault".into());
+        }
+        self.scored += candidates.len() as u64;
+        let score = |it: &Candidate| it.models.models.score(self.kind, it.row());
+        // The stage may have stopped waiting.
+        let _gone = reply.send(candidates.iter().map(score).collect());
+        Ok(())
+    }
+
+    fn status(&self) -> VoterStatus {
+        VoterStatus { windows_scored: self.scored }
+    }
+}
+
+/// The settings of entity-window detection.
+#[derive(Clone, Default)]
+pub struct WindowConfig {
+    pub budget: IncidentBudget,
+    pub seed: u64,
+    /// Stores the models behind each alert, for `explain`.
+    pub store: Option<Arc<dyn BundleStore>>,
+    /// Whether to ignore events without a site. A cluster with older members partitions events by
+    /// entity, so that no node sees a host's peers, and those members cannot read the verdicts.
+    pub requires_site: bool,
+    /// The state that an earlier process saved, if changes are to be saved with the records.
+    pub resumed: Option<Arc<[StateEntry]>>,
+}
+
+/// The dependencies of the stage.
+#[derive(Clone)]
+pub struct WindowDeps {
+    pub config: WindowConfig,
+    /// In the order of [`DetectorKind::PER_WINDOW`].
+    pub voters: [Inbox<ScoreWindows>; 3],
+    pub models: ModelHost,
+    pub disabled: Arc<dyn ValueProvider<BTreeSet<DetectorKind>>>,
+    pub losses: Losses,
+}
+
+pub(super) struct WindowStage {
+    deps: WindowDeps,
+    pub monitor: Monitor,
+    /// The counts that have already been recorded as losses.
+    counted: MonitorStatus,
+    /// The window part of the active bundle.
+    snapshot: Option<Arc<[u8]>>,
+    /// The unanswered request of each voter that timed out.
+    overdue: [Option<oneshot::Receiver<Vec<RowScore>>>; 3],
+    /// The models that were last stored.
+    stored: u64,
+}
+
+impl WindowStage {
+    pub(super) fn new(deps: WindowDeps) -> Self {
+        let monitor = Monitor::new(deps.config.budget, deps.config.seed);
+        let (resumed, counted) = (deps.config.resumed.clone(), MonitorStatus::default());
+        let mut stage =
+            Self { deps, monitor, counted, snapshot: None, overdue: Default::default(), stored: 0 };
+        stage.restore(resumed.as_deref().unwrap_or_default());
+        stage
+    }
+
+    pub(super) fn restore(&mut self, entries: &[StateEntry]) {
+        let unreadable = entries.iter().filter(|entry| self.monitor.restore(entry).is_err());
+        self.deps.losses.record(Loss::EntityStateUnreadable, unreadable.count() as u64);
+    }
+
+    /// Adds a batch to the windows, and their alerts to its findings.
+    pub(super) async fn process(
+        &mut self,
+        processor: &mut VerdictProcessor,
+        finalized: &mut FinalizedBatch,
+        wall: Timestamp,
+    ) -> Result<(), Error> {
+        let Some(batch) = finalized.events.take() else { return Ok(()) };
+        if self.deps.config.requires_site && batch.site == SiteId::default() {
+            return Ok(());
+        }
+        self.follow_models();
+        let candidates = self.monitor.observe(&batch, finalized.span.rows.clone(), wall);
+        if !candidates.is_empty() {
+            let candidates: Arc<[Candidate]> = candidates.into();
+            let results = self.collect_votes(&candidates).await;
+            for (index, candidate) in candidates.iter().enumerate() {
+                let score = |result: &Result<Vec<RowScore>, Absence>| -> Score {
+                    result.as_ref().map_err(|it| *it)?.get(index).copied().ok_or(Absence::Failed)
+                };
+                let scores = results.each_ref().map(score);
+                if let Some(alert) = self.monitor.decide(&batch, candidate, scores) {
+                    self.store_models(candidate).await?;
+                    processor.add_window_alert(&batch, alert, finalized);
+                }
+            }
+        }
+        self.count_losses();
+        Ok(())
+    }
+
+    /// Passes the latest labels and the active bundle's baselines to the monitor.
+    fn follow_models(&mut self) {
+        self.monitor.set_released(self.deps.models.released());
+        let Some(bundle) = self.deps.models.base() else { return };
+        if bundle.windows.as_ref().map(Arc::as_ptr) == self.snapshot.as_ref().map(Arc::as_ptr) {
+            return;
+        }
+        self.snapshot.clone_from(&bundle.windows);
+        self.monitor.set_snapshot(Snapshot::from_bundle(&bundle).unwrap_or_else(|error| {
+            tracing::error!(%error, "cannot use the bundle's window models");
+            None
+        }));
+    }
+
+    async fn collect_votes(
+        &mut self,
+        candidates: &Arc<[Candidate]>,
+    ) -> [Result<Vec<RowScore>, Absence>; 3] {
+        let (disabled, mut deadline) = (self.deps.disabled.current(), pin!(sleep(VOTE_TIMEOUT)));
+        let requests: [_; 3] = std::array::from_fn(|index| {
+            if disabled.contains(&DetectorKind::PER_WINDOW[index]) {
+                return Err(Absence::Disabled);
+            }
+            let overdue = self.overdue[index].as_mut().map(oneshot::Receiver::try_recv);
+            if overdue == Some(Err(TryRecvError::Empty)) {
+                return Err(Absence::Late);
+            }
+            self.overdue[index] = None;
+            let (reply, response) = oneshot::channel();
+            let sent = self.deps.voters[index].send(ScoreWindows(Arc::clone(candidates), reply));
+            sent.map(|()| response).map_err(|_| Absence::Down)
+        });
+        let mut results = [const { Err(Absence::Late) }; 3];
+        for (index, request) in requests.into_iter().enumerate() {
+            match request {
+                Err(absence) => results[index] = Err(absence),
+                Ok(mut response) => tokio::select! {
+                    biased;
+                    scores = &mut response => results[index] = scores.map_err(|_| Absence::Failed),
+                    () = &mut deadline => self.overdue[index] = Some(response),
+                },
+            }
+        }
+        results
+    }
+
+    /// Stores an alert's models before the alert itself, so that it can always be verified.
+    async fn store_models(&mut self, candidate: &Candidate) -> Result<(), Error> {
+        let bundle = &candidate.models.bundle;
+        match &self.deps.config.store {
+            Some(store) if std::mem::replace(&mut self.stored, bundle.id()) != bundle.id() => {
+                store.save(Arc::clone(bundle)).await
+            }
+            _ => Ok(()),
+        }
+    }
+
+    fn count_losses(&mut self) {
+        let now = self.monitor.status();
+        let (before, losses) = (std::mem::replace(&mut self.counted, now), &self.deps.losses);
+        losses.record(Loss::WindowEventSkipped, now.skipped - before.skipped);
+        losses.record(Loss::WindowUnscored, now.undecided - before.undecided);
+        losses.record(Loss::EntityStateEvicted, now.dropped - before.dropped);
+    }
+}

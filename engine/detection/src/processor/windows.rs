@@ -1,0 +1,70 @@
+//! Adds the alerts of the window detectors to the findings of a finalized batch.
+
+use super::{FinalizedBatch, VerdictProcessor};
+use crate::aggregation::AggregateOutcome;
+use domain::entity::Entity;
+use domain::evidence::Selection;
+use domain::exception::SuppressionCounts;
+use domain::{CounterKind, EventBatch, Example, FindingClass, FindingId, Text};
+
+/// A flagged window of a host or account.
+#[derive(Clone, Debug, PartialEq)]
+pub struct WindowAlert {
+    /// The entity that the finding is about: the window's owner, or its attacker.
+    pub entity: Entity,
+    pub class: FindingClass,
+    /// The window's verdict, with the record of the event that raised it. `source` is not set.
+    pub example: Example,
+}
+
+impl VerdictProcessor {
+    /// Reports an alert on an event of `batch`, unless an exception covers the models there.
+    pub fn add_window_alert(
+        &mut self,
+        batch: &EventBatch,
+        WindowAlert { entity, class, mut example }: WindowAlert,
+        finalized: &mut FinalizedBatch,
+    ) {
+        let event = &batch.events[example.verdict.event as usize];
+        if let Some(id) = self.exceptions.covering_models(event, &entity) {
+            let hidden = SuppressionCounts { verdicts: 1, partly: 0, last: event.time };
+            finalized.hidden.entry(id).or_default().add(&hidden);
+            self.tally.hidden.entry(id).or_default().add(&hidden);
+            self.tally.hidden_verdicts += 1;
+            return;
+        }
+        let (hour, row) = (event.time.hour(), example.verdict.event - finalized.span.rows.start);
+        example.verdict.event = row;
+        let (source, verdict) = (finalized.span.source, &example.verdict);
+        let mut id = FindingId::new(&entity, class, hour);
+        if finalized.aggregated.contains(&(id, row)) {
+            self.aggregator.add_votes(id, verdict);
+        } else {
+            let subject = (entity, class, class.technique().map(Text::from));
+            id = match self.aggregator.add_as(subject, source, event, verdict, 0) {
+                AggregateOutcome::Rejected => return,
+                AggregateOutcome::New(id) => {
+                    finalized.count(hour, CounterKind::Findings(class));
+                    finalized.new.push(id);
+                    id
+                }
+                AggregateOutcome::Updated(id) => id,
+            };
+            finalized.aggregated.push((id, row));
+        }
+        if let Err(at) = finalized.flagged.binary_search(&row) {
+            finalized.flagged.insert(at, row);
+            finalized.count(hour, CounterKind::Attacks(class));
+            self.tally.add_flagged(event, verdict);
+        }
+        if let Some(finding) = self.aggregator.get(id) {
+            self.filer.add(batch.site, finding, event.time);
+        }
+        let selection = self.examples.entry(id).or_default().select(verdict);
+        self.losses.examples += u64::from(selection == Selection::LimitReached);
+        if selection == Selection::Keep {
+            example.source = self.sources.get(source).as_deref().unwrap_or("?").into();
+            finalized.examples.push((id, example));
+        }
+    }
+}

@@ -1,0 +1,352 @@
+//! Turns events into the features of one host or account.
+
+use crate::counter::Counter;
+use crate::features::{Kind, account, host};
+use crate::popularity::Popularity;
+use crate::seen::{Age, SeenKeys};
+use crate::time::{HOUR, Step};
+use detection::features::rows::{entropy, zone};
+use domain::entity::hash_bytes;
+use domain::entropy::mix64;
+use domain::event::{AuthActivity, Authentication, Dns, Flow};
+use domain::{Endpoint, Event};
+use serde::{Deserialize, Serialize};
+
+/// SSH, Windows RPC, SMB, RDP, VNC and WinRM.
+const ADMIN_PORTS: [u16; 7] = [22, 135, 445, 3_389, 5_900, 5_985, 5_986];
+
+/// The rare destinations that are tracked at once. The least active one makes room for another.
+const MAX_ADDRESSES: usize = 5;
+const MAX_DOMAINS: usize = 2;
+
+/// The most that one event adds to a counter, so that sums stay finite.
+const MAX_AMOUNT: f32 = 1e9;
+
+/// The kinds of keys in [`SeenKeys`].
+#[derive(Clone, Copy)]
+enum Key {
+    FailedTarget = 1,
+    Service,
+    Address,
+    Domain,
+    Name,
+    MissingDomain,
+    Source,
+    Port,
+    Logon,
+    Method,
+}
+
+impl Key {
+    const fn hash(self, value: u64) -> u64 {
+        mix64(value ^ (self as u64) << 56)
+    }
+}
+
+fn service(endpoint: &Endpoint) -> u64 {
+    endpoint.host.hash64().wrapping_add(endpoint.port.unwrap_or(0).into())
+}
+
+fn text_hash(text: Option<&str>) -> u64 {
+    mix64(hash_bytes(text.unwrap_or_default().as_bytes()))
+}
+
+fn megabytes(bytes: Option<u64>) -> f32 {
+    (bytes.unwrap_or(0) as f32 / 1e6).min(MAX_AMOUNT)
+}
+
+/// A host's contact with one rare address.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Serialize, Deserialize)]
+struct AddressContact {
+    key: u32,
+    /// The minute of the last call, and the minutes between it and the call before.
+    minute: i32,
+    gap: u16,
+    sent: Counter,
+    /// Distinct minutes, distinct steps, and calls whose gap resembles the previous gap.
+    calls: [Counter<u8>; 3],
+}
+
+/// A host's queries under one rare domain.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Serialize, Deserialize)]
+struct DomainContact {
+    key: u32,
+    /// New names, and the data in them.
+    names: [Counter; 2],
+}
+
+/// The windows of one entity.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub(crate) struct Activity {
+    /// The step at which the windows end.
+    pub now: Step,
+    /// One per feature, except for those of rare destinations.
+    counters: Vec<Counter>,
+    seen: SeenKeys,
+    addresses: Vec<AddressContact>,
+    domains: Vec<DomainContact>,
+    /// The external source that may be behind most inbound activity, and its lead (Boyer–Moore).
+    attacker: (u32, u16),
+}
+
+const fn counters(kind: Kind) -> usize {
+    match kind {
+        Kind::Host => host::RARE_MB,
+        Kind::Account => kind.features().len(),
+    }
+}
+
+/// Returns the slot with `key`. A missing one is added, or replaces the least active.
+fn contact<T: Default>(
+    slots: &mut Vec<T>,
+    limit: usize,
+    has_key: impl Fn(&T) -> bool,
+    activity: impl Fn(&T) -> f32,
+) -> usize {
+    if let Some(index) = slots.iter().position(has_key) {
+        return index;
+    }
+    if slots.len() >= limit {
+        let least = (0..slots.len()).min_by_key(|index| activity(&slots[*index]).to_bits());
+        slots.remove(least.unwrap_or(0));
+    }
+    slots.reserve_exact(1);
+    slots.push(T::default());
+    slots.len() - 1
+}
+
+impl Activity {
+    pub(crate) fn new(kind: Kind, now: Step) -> Self {
+        let (counters, seen) = (vec![Counter::default(); counters(kind)], SeenKeys::default());
+        Self { now, counters, seen, addresses: Vec::new(), domains: Vec::new(), attacker: (0, 0) }
+    }
+
+    pub(crate) fn advance(&mut self, to: Step) {
+        let from = std::mem::replace(&mut self.now, to);
+        let names = self.domains.iter_mut().flat_map(|domain| &mut domain.names);
+        self.counters.iter_mut().chain(names).for_each(|counter| counter.advance(from, to));
+        for address in &mut self.addresses {
+            address.sent.advance(from, to);
+            address.calls.iter_mut().for_each(|counter| counter.advance(from, to));
+        }
+        if let hours @ 1.. = to / HOUR - from / HOUR {
+            self.seen.age(hours);
+            self.attacker.1 /= 2;
+        }
+    }
+
+    /// Marks every key as old: what an entity does at first is not new.
+    pub(crate) fn settle(&mut self) {
+        self.seen.age(i32::MAX);
+    }
+
+    /// Returns a feature's value in both windows. For rare destinations, it is the greatest.
+    pub(crate) fn values(&self, feature: usize) -> [f32; 2] {
+        let greatest = |a: [f32; 2], b: [f32; 2]| [a[0].max(b[0]), a[1].max(b[1])];
+        let (addresses, domains) = (self.addresses.iter(), self.domains.iter());
+        match feature {
+            ..host::RARE_MB => self.counters[feature].totals(),
+            host::RARE_MB => addresses.map(|it| it.sent.totals()).fold([0.0; 2], greatest),
+            host::RARE_MINUTES..host::RARE_NAMES => addresses
+                .map(|it| it.calls[feature - host::RARE_MINUTES].totals())
+                .fold([0.0; 2], greatest),
+            _ => domains
+                .map(|it| it.names[feature - host::RARE_NAMES].totals())
+                .fold([0.0; 2], greatest),
+        }
+    }
+
+    /// Returns whether `source` is behind most of the recent inbound activity.
+    pub(crate) fn is_main_attacker(&self, source: &Endpoint) -> bool {
+        self.attacker.0 == source.host.hash64() as u32 && self.attacker.1 >= 5
+    }
+
+    /// Validates state that comes from another node or from a bundle.
+    pub(crate) fn is_valid(&self, kind: Kind) -> bool {
+        let sent = self.addresses.iter().map(|it| &it.sent);
+        let names = self.domains.iter().flat_map(|it| &it.names);
+        self.counters.len() == counters(kind)
+            && self.addresses.len() <= MAX_ADDRESSES
+            && self.domains.len() <= MAX_DOMAINS
+            && self.counters.iter().chain(sent).chain(names).all(|it| it.is_within(f32::MAX))
+    }
+}
+
+/// Adds one event to an entity's windows.
+pub(crate) struct Update<'a> {
+    pub activity: &'a mut Activity,
+    pub event: &'a Event,
+    /// The step in which the event counts.
+    pub at: Step,
+    /// Whether the entity has been known long enough for its keys to count as new.
+    pub is_settled: bool,
+    pub popularity: &'a mut Popularity,
+    /// A destination is rare until more hosts than this have used it.
+    pub few_hosts: u8,
+    /// A bit for each feature that the event added to.
+    pub touched: u32,
+}
+
+impl Update<'_> {
+    fn add(&mut self, feature: usize, amount: f32) {
+        self.activity.counters[feature].add(self.activity.now, self.at, amount);
+        self.touched |= 1 << feature;
+    }
+
+    fn touch(&mut self, key: Key, value: u64) -> Age {
+        let age = self.activity.seen.touch(key.hash(value));
+        if self.is_settled { age } else { Age::Old }
+    }
+
+    fn count_new(&mut self, feature: usize, key: Key, value: u64) -> Age {
+        let age = self.touch(key, value);
+        if age == Age::New {
+            self.add(feature, 1.0);
+        }
+        age
+    }
+
+    /// Returns the age of an external address or domain, or `None` if it is not rare.
+    fn touch_rare(&mut self, hash: u64) -> Option<Age> {
+        if self.popularity.hosts(hash) > self.few_hosts {
+            return None;
+        }
+        let age = self.activity.seen.touch(hash);
+        if age == Age::New {
+            self.popularity.add_host(hash);
+        }
+        Some(if self.is_settled { age } else { Age::Old })
+    }
+
+    /// Counts a connection that the host started.
+    pub(crate) fn outbound(&mut self, flow: &Flow, target: &Endpoint, is_internal: bool) {
+        self.add(host::CONNECTIONS, 1.0);
+        if flow.state.is_failed() {
+            self.add(host::FAILED, 1.0);
+            self.count_new(host::NEW_FAILED, Key::FailedTarget, service(target));
+        }
+        let (sent, received) = (megabytes(flow.sent()), megabytes(flow.received()));
+        if !is_internal {
+            self.add(host::SENT_MB, sent);
+            self.call(Key::Address.hash(target.host.hash64()), sent);
+        } else if !flow.state.is_failed() && sent + received > 0.0 {
+            let age = self.count_new(host::NEW_SERVICES, Key::Service, service(target));
+            if age == Age::New && target.port.is_some_and(|port| ADMIN_PORTS.contains(&port)) {
+                self.add(host::NEW_ADMIN_SERVICES, 1.0);
+            }
+            if age <= Age::Young {
+                self.add(host::YOUNG_SERVICE_MB, sent + received);
+            }
+        }
+    }
+
+    /// Counts a call to an external address, if that is rare and young.
+    fn call(&mut self, hash: u64, sent: f32) {
+        let key = hash as u32;
+        match self.touch_rare(hash) {
+            None => return self.activity.addresses.retain(|it| it.key != key),
+            Some(Age::Old) => return,
+            Some(Age::New) => self.add(host::NEW_ADDRESSES, 1.0),
+            Some(Age::Young) => {}
+        }
+        let (now, slots) = (self.activity.now, &mut self.activity.addresses);
+        let weight = |it: &AddressContact| it.calls[1].totals()[1] + it.sent.totals()[1].floor();
+        let index = contact(slots, MAX_ADDRESSES, |it| it.key == key, weight);
+        let address = &mut slots[index];
+        let is_first = std::mem::replace(&mut address.key, key) != key;
+        address.sent.add(now, self.at, sent);
+        self.touched |= 1 << host::RARE_MB;
+        let minute = (self.event.time.secs() / 60).clamp(0, i32::MAX.into()) as i32;
+        if minute <= address.minute {
+            return;
+        }
+        let gap = u16::try_from(minute.abs_diff(address.minute)).ok().filter(|_| !is_first);
+        let is_steady =
+            gap.is_some_and(|gap| gap.max(address.gap).div_ceil(2) <= gap.min(address.gap));
+        let counts = [true, minute / 10 != address.minute / 10, is_steady];
+        for (index, counter) in address.calls.iter_mut().enumerate().filter(|it| counts[it.0]) {
+            // A window of six hours has 360 minutes, so only invalid state can overflow a bucket.
+            if counter.is_within(254.0) {
+                counter.add(now, self.at, 1);
+            }
+            self.touched |= 1 << (host::RARE_MINUTES + index);
+        }
+        (address.minute, address.gap) = (minute, gap.unwrap_or(0));
+    }
+
+    /// Counts a DNS query of the host.
+    pub(crate) fn query(&mut self, dns: &Dns, name: &str) {
+        let domain = hash_bytes(zone(name).as_bytes());
+        if dns.rcode.as_deref() == Some("NXDOMAIN") {
+            self.count_new(host::NEW_MISSING_DOMAINS, Key::MissingDomain, domain);
+        }
+        let hash = Key::Domain.hash(domain);
+        let key = hash as u32;
+        match self.touch_rare(hash) {
+            None => return self.activity.domains.retain(|it| it.key != key),
+            // The first name says nothing, and most rare domains never get a second.
+            Some(Age::Old | Age::New) => return,
+            Some(Age::Young) => {}
+        }
+        if self.touch(Key::Name, hash_bytes(name.as_bytes())) != Age::New {
+            return;
+        }
+        let (now, slots) = (self.activity.now, &mut self.activity.domains);
+        let index = contact(slots, MAX_DOMAINS, |it| it.key == key, |it| it.names[0].totals()[1]);
+        let DomainContact { key: stored, names: [names, data] } = &mut slots[index];
+        *stored = key;
+        names.add(now, self.at, 1.0);
+        data.add(now, self.at, entropy(name) * name.len() as f32 / 100.0);
+        self.touched |= 1 << host::RARE_NAMES | 1 << host::RARE_NAME_DATA;
+    }
+
+    /// Counts a connection from an external source to the host.
+    pub(crate) fn inbound(&mut self, source: &Endpoint, port: Option<u16>) {
+        self.count_new(host::INBOUND_SOURCES, Key::Source, source.host.hash64());
+        if self.count_new(host::INBOUND_PORTS, Key::Port, port.unwrap_or(0).into()) == Age::New {
+            self.blame(source);
+        }
+    }
+
+    fn blame(&mut self, source: &Endpoint) {
+        let (key, (leader, lead)) = (source.host.hash64() as u32, self.activity.attacker);
+        self.activity.attacker = match lead {
+            _ if key == leader => (key, lead.saturating_add(1)),
+            0 => (key, 1),
+            _ => (leader, lead - 1),
+        };
+    }
+
+    /// Counts a failed logon from the host or, if there is an `external` source, to it.
+    pub(crate) fn failed_logon(&mut self, auth: &Authentication, external: Option<&Endpoint>) {
+        let feature = external.map_or(host::FAILED_LOGONS, |_| host::INBOUND_FAILED_LOGONS);
+        self.add(feature, auth.attempts.max(1) as f32);
+        external.into_iter().for_each(|source| self.blame(source));
+    }
+
+    /// Counts a successful logon from the host.
+    pub(crate) fn logon_from_host(&mut self, server: &Endpoint) {
+        let pair = text_hash(self.event.user.as_deref()) ^ server.host.hash64();
+        self.count_new(host::NEW_LOGONS, Key::Logon, pair);
+    }
+
+    /// Counts a successful logon or switch of the account.
+    pub(crate) fn logon_by_account(&mut self, auth: &Authentication, is_usual_hour: bool) {
+        if auth.activity == AuthActivity::Switch {
+            return self.add(account::SWITCHES, 1.0);
+        }
+        self.add(account::LOGONS, 1.0);
+        if !is_usual_hour {
+            self.add(account::UNUSUAL_HOURS, 1.0);
+        }
+        let event = self.event;
+        if let Some(server) = &event.dst {
+            self.count_new(account::NEW_HOSTS, Key::Address, server.host.hash64());
+        }
+        if let Some(source) = &event.src {
+            self.count_new(account::NEW_SOURCES, Key::Source, source.host.hash64());
+        }
+        let method = mix64(text_hash(auth.service.as_deref())) ^ text_hash(auth.method.as_deref());
+        self.count_new(account::NEW_SERVICES, Key::Method, method);
+    }
+}

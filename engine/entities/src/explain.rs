@@ -1,0 +1,116 @@
+//! Explains the verdict on a window in numbers, and verifies it against the stored models.
+
+use crate::level::bound;
+use crate::models::{Decision, IncidentBudget, Models};
+use crate::row::{Column, Row};
+use detection::counterfactual::{FeatureChange, FeatureValue};
+use detection::dossier::{Dossier, Verification};
+use detection::explain::{MAX_CONTRIBUTIONS, MAX_RAW_BYTES};
+use domain::{
+    Ballot, Contribution, EventBatch, EventClass, Example, Severity, Verdict, VerdictSource,
+};
+use text::number;
+
+/// The highest score of a window. Tails beyond it are extrapolations that rank nothing.
+const MAX_SCORE: f32 = 9.0;
+
+impl Column {
+    /// Returns the feature and its window, such as `new internal services in 1 h`.
+    pub fn name(&self) -> String {
+        format!("{} in {} h", self.feature.name, self.hours)
+    }
+
+    /// Compares the value with both baselines: `previously at most 3; peers at most 5`.
+    fn comparison(&self) -> String {
+        let [own, peers] = [self.own, self.peers].map(|level| number(bound(level) as u64));
+        format!("previously at most {own}; peers at most {peers}")
+    }
+
+    fn rounded(&self) -> String {
+        number(self.value.round() as u64)
+    }
+}
+
+/// Returns the indices of the columns with an excess, the greatest first.
+fn strongest(row: &Row) -> Vec<usize> {
+    let mut indices: Vec<usize> = (0..row.columns.len()).collect();
+    indices.retain(|index| row.columns[*index].excess() > 0.0);
+    indices.sort_by(|a, b| row.columns[*b].excess().total_cmp(&row.columns[*a].excess()));
+    indices
+}
+
+/// Returns each column's share of the row's squared length.
+fn contributions(row: &Row) -> Vec<Contribution> {
+    let total: f32 = row.excesses().iter().map(|excess| excess * excess).sum();
+    let contribution = |column: &Column| Contribution {
+        feature: column.name().into(),
+        share: column.excess() * column.excess() / total,
+        observed: column.comparison().into(),
+        value: Some(column.value.round()),
+        baseline: None,
+        frequency: None,
+    };
+    let columns = strongest(row).into_iter().take(MAX_CONTRIBUTIONS);
+    columns.map(|index| contribution(&row.columns[index])).collect()
+}
+
+/// Builds the stored verdict on a flagged row, which an event of a batch raised in `column`.
+pub(crate) fn example(
+    row: &Row,
+    column: usize,
+    decision: &Decision,
+    (batch, index, bundle): (&EventBatch, u32, u64),
+) -> Example {
+    let (event, column) = (&batch.events[index as usize], &row.columns[column]);
+    let raw = batch.raw(event);
+    Example {
+        time: event.time,
+        source: Default::default(),
+        position: event.position,
+        raw: String::from_utf8_lossy(&raw[..raw.len().min(MAX_RAW_BYTES)]).into_owned(),
+        class: EventClass::Window,
+        summary: format!("{} {}; {}", column.rounded(), column.name(), column.comparison()),
+        verdict: Verdict {
+            event: index,
+            flagged: true,
+            score: decision.tail.unwrap_or_default().min(MAX_SCORE),
+            // Unusual is not malicious. An incident ranks higher once a rule agrees.
+            severity: Severity::Medium,
+            source: VerdictSource::Ml,
+            votes: decision.votes,
+            rules: Vec::new(),
+            bundle,
+            inputs: row.inputs_hash(),
+        },
+        contributions: contributions(row),
+        replay: row.to_replay(),
+    }
+}
+
+/// Scores a stored row again, and compares the scores with its verdict bit for bit.
+pub fn verify(models: &Models, row: &Row, verdict: &Verdict) -> Verification {
+    let scores = verdict.votes.iter().filter_map(|vote| {
+        let Ballot::Voted { score, .. } = vote.ballot else { return None };
+        let again = models.score(vote.detector, row).value();
+        Some((vote.detector, score, again, again.map(f32::to_bits) == Some(score.to_bits())))
+    });
+    Verification { scores: scores.collect(), inputs: row.inputs_hash() == verdict.inputs }
+}
+
+/// Returns the changes that would make a row benign: its strongest columns return to their
+/// baselines, one at a time.
+pub fn dossier(models: &Models, row: &Row, budget: IncidentBudget) -> Dossier {
+    let (mut changed, mut changes) = (row.clone(), Vec::new());
+    for index in strongest(row) {
+        let column = &mut changed.columns[index];
+        let (from, to) = (column.value, column.baseline().floor());
+        column.value = to;
+        let (from, to) = (FeatureValue::Number(from), FeatureValue::Number(to));
+        changes.push(FeatureChange { column: index, from, to });
+        if !models.decide(row.kind, models.scores(&changed), budget).is_flagged {
+            break;
+        }
+    }
+    let columns = row.columns.iter().map(Column::name).collect();
+    Dossier { paths: Vec::new(), nearest: Vec::new(), counterfactual: Some(changes), columns }
+}

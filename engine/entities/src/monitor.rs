@@ -1,0 +1,227 @@
+//! The state machine of entity-window detection, for all sites of a node.
+
+use crate::Error;
+use crate::explain;
+use crate::models::{IncidentBudget, Score};
+use crate::profile::Profile;
+use crate::row::{Row, length};
+use crate::site::{Pass, Site, Window};
+use crate::snapshot::{BundledModels, Snapshot};
+use crate::time::{BLOCK, step};
+use detection::features::state::{StateEntry, StateKind};
+use detection::processor::WindowAlert;
+use domain::verdict::Absence;
+use domain::{
+    Body, Classification, EntityId, EventBatch, EventClass, Label, SiteId, Timestamp, codec,
+};
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
+use std::ops::Range;
+use std::sync::Arc;
+
+/// The format of checkpoint entries.
+const STATE_FORMAT: u8 = 1;
+
+/// The growth in a row's length after which an entity alerts again within the same hour.
+const REALERT_LENGTH: f32 = 1.0;
+
+/// A window that the voters must score.
+#[derive(Clone, Debug)]
+pub struct Candidate {
+    /// The index in its batch of the event that raised the window.
+    pub event: u32,
+    pub models: Arc<BundledModels>,
+    window: Window,
+}
+
+impl Candidate {
+    pub const fn row(&self) -> &Row {
+        &self.window.row
+    }
+}
+
+/// The blocks whose alerts analysts labelled as false positives. They join the baseline, so a new
+/// harmless job stops alerting.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct ReleasedWindows(BTreeMap<EntityId, Vec<i32>>);
+
+impl ReleasedWindows {
+    pub fn from_labels<'a>(labels: impl IntoIterator<Item = &'a Label>) -> Self {
+        let mut blocks: BTreeMap<EntityId, Vec<i32>> = BTreeMap::new();
+        let benign =
+            labels.into_iter().filter(|it| it.classification == Classification::FalsePositive);
+        for example in
+            benign.flat_map(|it| &it.examples).filter(|it| it.class == EventClass::Window)
+        {
+            if let Some(row) = Row::from_replay(&example.replay) {
+                blocks.entry(row.entity).or_default().push(step(example.time) / BLOCK);
+            }
+        }
+        Self(blocks)
+    }
+}
+
+/// Counts since the monitor started.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct MonitorStatus {
+    /// The hosts and accounts with windows.
+    pub entities: usize,
+    pub hosts: usize,
+    /// The sites that have models. The others have not yet seen a working day.
+    pub trained_sites: usize,
+    pub scored: u64,
+    pub alerts: u64,
+    /// Windows on which fewer than two voters voted, although none was turned off.
+    pub undecided: u64,
+    /// Events that were too old or too far ahead to count, at sites that have models.
+    pub skipped: u64,
+    /// Entities that were evicted, and events whose entity found no room.
+    pub dropped: u64,
+}
+
+#[derive(Debug, Default)]
+pub struct Monitor {
+    budget: IncidentBudget,
+    seed: u64,
+    sites: BTreeMap<SiteId, Site>,
+    released: Arc<ReleasedWindows>,
+    /// The active bundle's snapshot, and the sites that have been offered it.
+    snapshot: Option<(Arc<Snapshot>, Vec<SiteId>)>,
+    counts: MonitorStatus,
+}
+
+impl Monitor {
+    pub fn new(budget: IncidentBudget, seed: u64) -> Self {
+        Self { budget, seed, ..Self::default() }
+    }
+
+    /// Sets the models and baselines that sites without their own start from.
+    pub fn set_snapshot(&mut self, snapshot: Option<Snapshot>) {
+        self.snapshot = snapshot.map(|snapshot| (Arc::new(snapshot), Vec::new()));
+    }
+
+    pub fn set_released(&mut self, released: Arc<ReleasedWindows>) {
+        if Arc::ptr_eq(&self.released, &released) {
+            return;
+        }
+        for site in self.sites.values_mut() {
+            for (id, blocks) in &released.0 {
+                site.profiles.get_mut(*id).into_iter().for_each(|profile| profile.refresh(blocks));
+            }
+        }
+        self.released = released;
+    }
+
+    /// Adds the events at `rows` to the windows. `wall` is the time by the node's clock.
+    pub fn observe(
+        &mut self,
+        batch: &EventBatch,
+        rows: Range<u32>,
+        wall: Timestamp,
+    ) -> Vec<Candidate> {
+        let (site, mut candidates) = (self.sites.entry(batch.site).or_default(), Vec::new());
+        for index in rows {
+            let event = &batch.events[index as usize];
+            if !matches!(event.body, Body::Flow(_) | Body::Dns(_) | Body::Authentication(_)) {
+                continue;
+            }
+            if let Some((snapshot, offered)) = &mut self.snapshot
+                && !offered.contains(&batch.site)
+            {
+                offered.push(batch.site);
+                site.inherit(snapshot, step(event.time), self.seed);
+            }
+            let released = &self.released.0;
+            let mut pass = Pass { event, released, windows: Vec::new(), is_skipped: false };
+            site.observe(&mut pass, step(wall), self.seed);
+            self.counts.skipped += u64::from(pass.is_skipped && site.models.is_some());
+            for (window, models) in pass.windows.into_iter().zip(site.models.iter().cycle()) {
+                candidates.push(Candidate { event: index, models: Arc::clone(models), window });
+            }
+        }
+        candidates
+    }
+
+    /// Returns an alert if two of the `scores` flag the candidate, which came from `batch`.
+    pub fn decide(
+        &mut self,
+        batch: &EventBatch,
+        candidate: &Candidate,
+        scores: [Score; 3],
+    ) -> Option<WindowAlert> {
+        let Window { row, column, suspect } = &candidate.window;
+        let decision = candidate.models.models.decide(row.kind, scores, self.budget);
+        self.counts.scored += 1;
+        let is_lost = decision.tail.is_none() && !scores.contains(&Err(Absence::Disabled));
+        self.counts.undecided += u64::from(is_lost);
+        if !decision.is_flagged {
+            return None;
+        }
+        self.counts.alerts += 1;
+        let site = self.sites.get_mut(&batch.site);
+        if let Some(profile) = site.and_then(|site| site.profiles.get_mut(row.entity)) {
+            profile.taint();
+            profile.min_length = profile.min_length.max(length(&row.excesses()) + REALERT_LENGTH);
+        }
+        let evidence = (batch, candidate.event, candidate.models.bundle.id());
+        let example = explain::example(row, *column, &decision, evidence);
+        let class = row.columns[*column].feature.class;
+        Some(WindowAlert { entity: suspect.clone(), class, example })
+    }
+
+    /// Like [`Self::observe`], but also scores the candidates, without actors.
+    pub fn process(&mut self, batch: &EventBatch, wall: Timestamp) -> Vec<WindowAlert> {
+        let candidates = self.observe(batch, 0..batch.events.len() as u32, wall);
+        let decide = |it: &Candidate| self.decide(batch, it, it.models.models.scores(it.row()));
+        candidates.iter().filter_map(decide).collect()
+    }
+
+    /// Returns a site's models and baselines, or `None` if it has not seen a working day.
+    pub fn snapshot(&mut self, site: SiteId) -> Option<Snapshot> {
+        self.sites.get_mut(&site)?.snapshot(self.seed)
+    }
+
+    /// Returns the state that changed since the last call. Models are not part of it: a site
+    /// retrains them from the baselines at its first event.
+    pub fn take_changed(&mut self) -> Vec<StateEntry> {
+        let mut entries = Vec::new();
+        for (&site, state) in &mut self.sites {
+            let mut add = |kind: StateKind, key: u64, bytes: Result<Vec<u8>, codec::Error>| {
+                // Encoding fails only above the codec's size limit, and entries are far below it.
+                let bytes = bytes.unwrap_or_default();
+                entries.push(StateEntry { site, kind: kind as u8, key, owner: key, bytes });
+            };
+            for (id, profile) in state.profiles.take_changed() {
+                add(StateKind::WindowProfile, id.0, codec::encode(STATE_FORMAT, profile));
+            }
+            for (number, page) in state.popularity.take_changed() {
+                add(StateKind::Popularity, number.into(), codec::encode(STATE_FORMAT, page));
+            }
+        }
+        entries
+    }
+
+    /// Restores an entry from a checkpoint. An invalid entry changes nothing.
+    pub fn restore(&mut self, entry: &StateEntry) -> Result<(), Error> {
+        let site = self.sites.entry(entry.site).or_default();
+        let is_valid = if entry.kind == StateKind::Popularity as u8 {
+            site.popularity.restore(entry.key, codec::decode(STATE_FORMAT, &entry.bytes)?)
+        } else {
+            let profile: Profile = codec::decode(STATE_FORMAT, &entry.bytes)?;
+            let is_valid = profile.is_valid();
+            is_valid.then(|| site.profiles.insert(EntityId(entry.key), profile)).is_some()
+        };
+        is_valid.then_some(()).ok_or(Error::Invalid("state"))
+    }
+
+    pub fn status(&self) -> MonitorStatus {
+        let sites = self.sites.values();
+        MonitorStatus {
+            entities: sites.clone().map(|site| site.profiles.len()).sum(),
+            hosts: sites.clone().map(|site| site.profiles.hosts).sum(),
+            trained_sites: sites.clone().filter(|site| site.models.is_some()).count(),
+            dropped: sites.map(|site| site.profiles.dropped).sum(),
+            ..self.counts
+        }
+    }
+}

@@ -1,0 +1,145 @@
+//! Peer groups and their baselines. Hosts form one group. Service accounts form another, and the
+//! other accounts are clustered by their activity.
+
+use crate::features::Kind;
+use crate::level::{Level, SCALE};
+use crate::profile::{DEFAULT_GROUP, Levels, Profile, SERVICE_GROUP};
+use domain::EntityId;
+use fitting::Centroids;
+use ndarray::Array2;
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
+
+/// The fewest accounts in a cluster, below which they are compared with all other people.
+const MIN_CLUSTER: usize = 10;
+
+const MAX_CLUSTERS: usize = 8;
+
+/// The most accounts on which the clusters are fitted.
+const MAX_CLUSTERED: usize = 2_048;
+
+/// An account that is active in this many hours of the day is no person.
+const SERVICE_HOURS: u32 = 23;
+
+/// Returns whether the name is that of a system account, or marks a service account.
+pub(crate) fn is_service_account(name: &str) -> bool {
+    const SYSTEM: [&str; 8] = [
+        "root",
+        "system",
+        "local service",
+        "network service",
+        "daemon",
+        "nobody",
+        "www-data",
+        "postgres",
+    ];
+    const PREFIXES: [&str; 6] = ["svc", "sa-", "sa_", "systemd-", "dwm-", "umfd-"];
+    let name = name.rsplit('\\').next().unwrap_or(name).to_ascii_lowercase();
+    name.ends_with('$')
+        || SYSTEM.contains(&name.as_str())
+        || PREFIXES.iter().any(|prefix| name.starts_with(prefix))
+}
+
+/// Returns an account's working hours and peaks as a point.
+fn point(profile: &Profile) -> Vec<f32> {
+    let hours = (0..24).map(|hour| (profile.usual_hours >> hour & 1) as f32 / 2.0);
+    let peaks = &profile.own.as_flattened()[..Kind::Account.width()];
+    hours.chain(peaks.iter().map(|level| f32::from(*level) / SCALE)).collect()
+}
+
+/// Returns the peer group of each account that is not already a service account.
+pub(crate) fn cluster_accounts<'a>(
+    profiles: impl Iterator<Item = (EntityId, &'a Profile)>,
+    seed: u64,
+) -> Vec<(EntityId, u8)> {
+    let accounts = profiles.filter(|(_, it)| it.kind == Kind::Account && it.group != SERVICE_GROUP);
+    let (services, mut people): (Vec<_>, Vec<_>) =
+        accounts.partition(|(_, it)| it.usual_hours.count_ones() >= SERVICE_HOURS);
+    people.sort_by_key(|(id, _)| *id);
+    let points: Vec<Vec<f32>> = people.iter().map(|(_, profile)| point(profile)).collect();
+    let shape = (points.len().min(MAX_CLUSTERED), points.first().map_or(0, Vec::len));
+    let rows = Array2::from_shape_fn(shape, |(row, column)| points[row][column]);
+    let count = (points.len() / (2 * MIN_CLUSTER)).clamp(1, MAX_CLUSTERS);
+    let centroids = Centroids::fit(rows.view(), count, seed);
+    let clusters: Vec<usize> = points.iter().map(|point| centroids.nearest(point).0).collect();
+    let mut sizes = [0; MAX_CLUSTERS];
+    clusters.iter().for_each(|cluster| sizes[*cluster] += 1);
+    let group = |cluster: usize| match sizes[cluster] {
+        MIN_CLUSTER.. => SERVICE_GROUP + 1 + cluster as u8,
+        _ => DEFAULT_GROUP,
+    };
+    let people = people.iter().map(|(id, _)| *id).zip(clusters.into_iter().map(group));
+    people.chain(services.iter().map(|(id, _)| (*id, SERVICE_GROUP))).collect()
+}
+
+/// For each peer group, the levels that nine in ten of its members have not exceeded.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub(crate) struct PeerBaselines(BTreeMap<(Kind, u8), Levels>);
+
+impl PeerBaselines {
+    pub(crate) fn measure<'a>(profiles: impl Iterator<Item = &'a Profile>) -> Self {
+        let mut groups: BTreeMap<(Kind, u8), Vec<Levels>> = BTreeMap::new();
+        for profile in profiles {
+            let greatest = profile.greatest();
+            groups.entry((profile.kind, profile.group)).or_default().push(greatest);
+            if profile.group > SERVICE_GROUP {
+                groups.entry((profile.kind, DEFAULT_GROUP)).or_default().push(greatest);
+            }
+        }
+        // The greatest member never counts, or an attacker in a small group would excuse itself.
+        groups.retain(|_, members| members.len() > 1);
+        let baseline = |((kind, group), members): ((Kind, u8), Vec<Levels>)| {
+            let (mut levels, mut column) = (Levels::default(), Vec::<Level>::new());
+            for (index, level) in levels.as_flattened_mut()[..kind.width()].iter_mut().enumerate() {
+                column.clear();
+                column.extend(members.iter().map(|member| member.as_flattened()[index]));
+                *level = *column.select_nth_unstable((members.len() - 1) * 9 / 10).1;
+            }
+            ((kind, group), levels)
+        };
+        Self(groups.into_iter().map(baseline).collect())
+    }
+
+    /// Adds the groups of `other` that are missing, and raises the others to its levels.
+    pub(crate) fn raise(&mut self, other: &Self) {
+        for (group, levels) in &other.0 {
+            crate::profile::raise(self.0.entry(*group).or_default(), levels);
+        }
+    }
+
+    pub(crate) fn of(&self, profile: &Profile) -> &Levels {
+        const NONE: Levels = [[0; 2]; crate::features::MAX_FEATURES];
+        self.0.get(&(profile.kind, profile.group)).unwrap_or(&NONE)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use domain::entropy::mix64;
+
+    #[test]
+    fn accounts_are_grouped_by_their_hours_and_services_stay_apart() {
+        let account = |n: u64| {
+            let mut profile = Profile::new(Kind::Account, 0, DEFAULT_GROUP);
+            profile.usual_hours = [0x3_ff00, 0xf0_003f, 0xff_ffff][(n / 20) as usize];
+            (EntityId(mix64(n)), profile)
+        };
+        let accounts: Vec<_> = (0..42).map(account).collect();
+        let cluster = || cluster_accounts(accounts.iter().map(|(id, it)| (*id, it)), 7);
+        let groups: BTreeMap<_, _> = cluster().into_iter().collect();
+        let groups: Vec<u8> = accounts.iter().map(|(id, _)| groups[id]).collect();
+        assert_eq!(groups.chunk_by(u8::eq).map(<[u8]>::len).collect::<Vec<_>>(), [20, 20, 2]);
+        assert_eq!(groups[41], SERVICE_GROUP);
+        assert_eq!(cluster(), cluster());
+    }
+
+    #[test]
+    fn service_accounts_are_recognized_by_name() {
+        assert!(
+            ["root", "NT AUTHORITY\\SYSTEM", "WS01$", "svc_backup"].map(is_service_account)
+                == [true; 4]
+        );
+        assert!(["sam", "rootes"].map(is_service_account) == [false; 2]);
+    }
+}

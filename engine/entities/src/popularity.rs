@@ -1,0 +1,81 @@
+//! Counts the hosts of a site that have used each external address and domain.
+//!
+//! It is a set-associative cache of 131,072 keys with LRU eviction, in 512 KiB. It is allocated and
+//! checkpointed in pages.
+
+use std::collections::BTreeSet;
+
+const PAGES: usize = 512;
+const BUCKETS_PER_PAGE: usize = 32;
+const WAYS: usize = 8;
+
+/// The low bits of a slot are the count, and the others are the key's fingerprint.
+const COUNT: u32 = 0xff;
+
+pub(crate) type Page = [[u32; WAYS]; BUCKETS_PER_PAGE];
+
+#[derive(Clone, Debug)]
+pub(crate) struct Popularity {
+    pages: Vec<Option<Box<Page>>>,
+    changed: BTreeSet<u16>,
+}
+
+impl Default for Popularity {
+    fn default() -> Self {
+        Self { pages: vec![None; PAGES], changed: BTreeSet::new() }
+    }
+}
+
+impl Popularity {
+    /// Returns the number of a key's page and its slot, which becomes the most recently used.
+    fn slot(&mut self, hash: u64) -> (u16, &mut u32) {
+        let number = (hash >> 48) as usize % PAGES;
+        let page = self.pages[number].get_or_insert_default();
+        let bucket = &mut page[(hash >> 32) as usize % BUCKETS_PER_PAGE];
+        let fingerprint = hash as u32 & !COUNT;
+        let way = bucket.iter().position(|slot| slot & !COUNT == fingerprint);
+        bucket[..=way.unwrap_or(WAYS - 1)].rotate_right(1);
+        if way.is_none() {
+            bucket[0] = fingerprint;
+        }
+        (number as u16, &mut bucket[0])
+    }
+
+    pub(crate) fn hosts(&mut self, hash: u64) -> u8 {
+        *self.slot(hash).1 as u8
+    }
+
+    pub(crate) fn add_host(&mut self, hash: u64) {
+        let (page, slot) = self.slot(hash);
+        *slot += u32::from(*slot & COUNT < COUNT);
+        self.changed.insert(page);
+    }
+
+    pub(crate) fn pages(&self) -> impl Iterator<Item = (u16, &Page)> {
+        (0..).zip(&self.pages).filter_map(|(number, page)| Some((number, page.as_deref()?)))
+    }
+
+    /// Returns the pages whose counts changed since the last call.
+    pub(crate) fn take_changed(&mut self) -> impl Iterator<Item = (u16, &Page)> {
+        let changed = std::mem::take(&mut self.changed);
+        self.pages().filter(move |(number, _)| changed.contains(number))
+    }
+
+    /// Replaces a page. Returns `false` if there is none with this number.
+    pub(crate) fn restore(&mut self, number: u64, page: Page) -> bool {
+        let slot = usize::try_from(number).ok().and_then(|number| self.pages.get_mut(number));
+        slot.map(|slot| *slot = Some(Box::new(page))).is_some()
+    }
+
+    /// Adds the counts of a page from a model bundle, without lowering any.
+    pub(crate) fn merge(&mut self, number: u16, page: &Page) {
+        for (bucket, slots) in (0u64..).zip(page) {
+            for known in slots.iter().rev().filter(|slot| *slot & COUNT > 0) {
+                let (page, slot) =
+                    self.slot(u64::from(number) << 48 | bucket << 32 | u64::from(*known));
+                *slot = (*slot).max(*known);
+                self.changed.insert(page);
+            }
+        }
+    }
+}

@@ -1,0 +1,229 @@
+//! The state of one host or account: its windows, and the peaks that they reached in the past.
+
+use crate::activity::Activity;
+use crate::features::{Kind, MAX_FEATURES};
+use crate::level::{Level, bound, level};
+use crate::time::{BLOCK, BLOCKS_PER_DAY, HOUR, MAX_STEP, Step, is_working_day};
+use serde::{Deserialize, Serialize};
+
+/// One level per feature and window.
+pub(crate) type Levels = [[Level; 2]; MAX_FEATURES];
+
+/// The blocks with activity that a profile remembers: over a week, so that it covers weekly jobs.
+const MAX_BLOCKS: usize = 30;
+
+/// The first steps of an entity, in which nothing that it does is new.
+const SETTLING: Step = 2 * HOUR;
+
+/// The growth since the start of the hour at which a column is checked again: 13%.
+const TRIGGER_LEVELS: Level = 2;
+
+/// The peer group of entities that are compared with all others of their kind.
+pub(crate) const DEFAULT_GROUP: u8 = 0;
+
+/// The peer group of service and system accounts.
+pub(crate) const SERVICE_GROUP: u8 = 1;
+
+pub(crate) fn raise(levels: &mut Levels, other: &Levels) {
+    for (level, other) in levels.as_flattened_mut().iter_mut().zip(other.as_flattened()) {
+        *level = (*level).max(*other);
+    }
+}
+
+/// The peaks of an entity's windows in one block of six hours.
+#[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
+pub(crate) struct Block {
+    pub number: i32,
+    pub peaks: Levels,
+    /// A bit for each of the six hours with activity.
+    hours: u8,
+    /// Whether the windows alerted, so that they must not become part of the baseline.
+    pub is_tainted: bool,
+}
+
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub(crate) struct Profile {
+    pub kind: Kind,
+    pub activity: Activity,
+    first: Step,
+    /// Oldest first, and never empty.
+    blocks: Vec<Block>,
+    /// The greatest level of each column in the clean past.
+    pub own: Levels,
+    /// The levels that columns must exceed to be checked again in this hour.
+    triggers: Levels,
+    /// The length that a row must reach to be scored again in this hour.
+    pub min_length: f32,
+    /// A bit for each hour of the day that is usual for the entity.
+    pub usual_hours: u32,
+    /// The last block that overlaps a window that alerted.
+    tainted_until: i32,
+    pub group: u8,
+    /// Whether the host answers DNS queries, so that its own queries are those of its clients.
+    pub is_resolver: bool,
+    /// Whether the entity has been known for a working day, so that it can be scored.
+    pub is_established: bool,
+}
+
+impl Profile {
+    pub(crate) fn new(kind: Kind, now: Step, group: u8) -> Self {
+        let mut profile = Self {
+            kind,
+            activity: Activity::new(kind, now),
+            first: now,
+            blocks: Vec::new(),
+            own: Levels::default(),
+            triggers: Levels::default(),
+            min_length: 0.0,
+            usual_hours: 0,
+            tainted_until: -1,
+            group,
+            is_resolver: false,
+            is_established: false,
+        };
+        profile.start_block();
+        profile
+    }
+
+    pub(crate) const fn now(&self) -> Step {
+        self.activity.now
+    }
+
+    pub(crate) const fn is_settled(&self) -> bool {
+        self.now() >= self.first + SETTLING
+    }
+
+    pub(crate) fn blocks(&self) -> &[Block] {
+        &self.blocks
+    }
+
+    /// Moves the windows forward. `released` lists the blocks that analysts labelled as benign.
+    pub(crate) fn advance(&mut self, to: Step, released: &[i32]) {
+        let (from, was_settled) = (self.now(), self.is_settled());
+        self.activity.advance(to);
+        if !was_settled {
+            self.activity.settle();
+        }
+        if to / BLOCK != from / BLOCK {
+            self.start_block();
+            self.refresh(released);
+        }
+        if to / HOUR != from / HOUR {
+            for feature in 0..self.kind.features().len() {
+                let trigger = |value| level(value).saturating_add(TRIGGER_LEVELS - 1);
+                self.triggers[feature] = self.activity.values(feature).map(trigger);
+            }
+            self.min_length = 0.0;
+            self.is_established = self.is_established || self.working_steps() >= 24 * HOUR;
+        }
+    }
+
+    /// Returns the time on working days since the entity appeared, up to a week's worth.
+    fn working_steps(&self) -> Step {
+        let blocks = (self.first / BLOCK..=self.now() / BLOCK).take(7 * BLOCKS_PER_DAY as usize);
+        let steps =
+            |block: i32| self.now().min((block + 1) * BLOCK) - self.first.max(block * BLOCK);
+        blocks.filter(|block| is_working_day(*block)).map(steps).sum()
+    }
+
+    fn start_block(&mut self) {
+        if self.blocks.len() >= MAX_BLOCKS {
+            self.blocks.remove(0);
+        }
+        let number = self.now() / BLOCK;
+        let is_tainted = number <= self.tainted_until;
+        self.blocks.reserve_exact(1);
+        self.blocks.push(Block { number, peaks: Levels::default(), hours: 0, is_tainted });
+    }
+
+    /// Recomputes the baseline, after releasing every run of tainted blocks that has a label.
+    pub(crate) fn refresh(&mut self, released: &[i32]) {
+        let is_run =
+            |a: &Block, b: &Block| a.is_tainted && b.is_tainted && a.number + 1 == b.number;
+        for run in self.blocks.chunk_by_mut(is_run) {
+            if run.iter().any(|block| released.contains(&block.number)) {
+                run.iter_mut().for_each(|block| block.is_tainted = false);
+                if run.iter().any(|block| block.number + 1 >= self.tainted_until) {
+                    self.tainted_until = -1;
+                }
+            }
+        }
+        let current = self.now() / BLOCK;
+        self.own = self.baseline_apart_from(current);
+        let past = self.blocks.iter().filter(|block| !block.is_tainted && block.number < current);
+        let shifted = |block: &Block| u32::from(block.hours) << (block.number % BLOCKS_PER_DAY * 6);
+        let hours = past.map(shifted).fold(0, |all, hours| all | hours);
+        // People do not start and stop at the same hour every day.
+        self.usual_hours =
+            (hours | hours << 1 | hours >> 1 | hours << 23 | hours >> 23) & 0xff_ffff;
+    }
+
+    /// Returns the peaks of the clean blocks whose windows do not overlap those of block `number`.
+    pub(crate) fn baseline_apart_from(&self, number: i32) -> Levels {
+        let mut levels = Levels::default();
+        let apart = self.blocks.iter().filter(|block| block.number.abs_diff(number) > 1);
+        apart.filter(|block| !block.is_tainted).for_each(|block| raise(&mut levels, &block.peaks));
+        levels
+    }
+
+    /// Returns the baseline, raised by the last two blocks even if they alerted: what a tenth of
+    /// the peers begin to do is no longer unusual.
+    pub(crate) fn greatest(&self) -> Levels {
+        let mut levels = self.own;
+        self.blocks.iter().rev().take(2).for_each(|block| raise(&mut levels, &block.peaks));
+        levels
+    }
+
+    pub(crate) fn is_usual_hour(&self) -> bool {
+        self.usual_hours == 0 || self.usual_hours >> (self.now() / HOUR % 24) & 1 == 1
+    }
+
+    /// Records the values of the `touched` features. Returns a bit for each column that has grown
+    /// enough to be checked.
+    pub(crate) fn record(&mut self, mut touched: u32) -> u64 {
+        let hour = self.now() / HOUR % 6;
+        let Some(block) = self.blocks.last_mut() else { return 0 };
+        block.hours |= 1 << hour;
+        let mut grown = 0;
+        while touched != 0 {
+            let feature = touched.trailing_zeros() as usize;
+            touched &= touched - 1;
+            for (span, value) in self.activity.values(feature).into_iter().enumerate() {
+                let (peak, trigger) =
+                    (&mut block.peaks[feature][span], &mut self.triggers[feature][span]);
+                if value > bound(*peak) {
+                    *peak = level(value);
+                }
+                if value > bound(*trigger) {
+                    *trigger = level(value).saturating_add(TRIGGER_LEVELS - 1);
+                    grown |= 1 << (2 * feature + span);
+                }
+            }
+        }
+        grown
+    }
+
+    /// Keeps the windows that overlap the current ones out of the baseline.
+    pub(crate) fn taint(&mut self) {
+        self.tainted_until = self.now() / BLOCK + 1;
+        self.blocks.iter_mut().rev().take(1).for_each(|block| block.is_tainted = true);
+    }
+
+    /// Moves a profile from a model bundle back by whole weeks, so that it ends before `now`.
+    pub(crate) fn rebase(&mut self, now: Step) {
+        const WEEK: Step = 7 * BLOCKS_PER_DAY * BLOCK;
+        let shift = ((self.now() - now).max(0) + WEEK - 1) / WEEK * WEEK;
+        (self.activity.now, self.first) = (self.now() - shift, self.first - shift);
+        self.blocks.iter_mut().for_each(|block| block.number -= shift / BLOCK);
+        self.tainted_until = -1;
+    }
+
+    /// Validates state that comes from another node or from a bundle.
+    pub(crate) fn is_valid(&self) -> bool {
+        (0..=self.now()).contains(&self.first)
+            && self.now() <= MAX_STEP
+            && (1..=MAX_BLOCKS).contains(&self.blocks.len())
+            && self.blocks.iter().all(|block| (0..=self.now() / BLOCK).contains(&block.number))
+            && self.activity.is_valid(self.kind)
+    }
+}

@@ -1,0 +1,90 @@
+//! The input of the voters: an entity's windows, and how far each exceeds its baselines.
+
+use crate::counter::SPAN_HOURS;
+use crate::features::{Feature, Kind};
+use crate::level::{Level, bound, excess, level};
+use domain::entropy::mix64;
+use domain::{EntityId, Replay};
+
+/// The excess that some column of an alert must have: about three times its baseline.
+pub(crate) const MIN_EXCESS: f32 = 1.1;
+
+/// One feature over one window.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub struct Column {
+    pub feature: &'static Feature,
+    pub hours: u8,
+    pub value: f32,
+    pub(crate) own: Level,
+    pub(crate) peers: Level,
+}
+
+impl Column {
+    pub(crate) fn new(kind: Kind, index: usize, value: f32, own: Level, peers: Level) -> Self {
+        let (feature, hours) = (&kind.features()[index / 2], SPAN_HOURS[index % 2]);
+        Self { feature, hours, value, own, peers }
+    }
+
+    /// Returns the greatest value that has no excess.
+    pub fn baseline(&self) -> f32 {
+        bound(self.own.max(self.peers)).max(self.feature.floor)
+    }
+
+    /// Returns the logarithm of the factor by which the value exceeds the baseline, or 0.
+    pub fn excess(&self) -> f32 {
+        if self.value <= self.baseline() {
+            return 0.0;
+        }
+        excess(level(self.value), level(self.baseline()))
+    }
+}
+
+/// All columns of one entity at one moment.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Row {
+    pub kind: Kind,
+    pub entity: EntityId,
+    pub columns: Vec<Column>,
+}
+
+/// Returns the Euclidean length of a row's excesses.
+pub(crate) fn length(excesses: &[f32]) -> f32 {
+    excesses.iter().map(|excess| excess * excess).sum::<f32>().sqrt()
+}
+
+impl Row {
+    pub fn excesses(&self) -> Vec<f32> {
+        self.columns.iter().map(Column::excess).collect()
+    }
+
+    /// Returns the stored form: the values, with each column's two baselines packed in `history`.
+    pub fn to_replay(&self) -> Replay {
+        Replay {
+            numeric: self.columns.iter().map(|column| column.value).collect(),
+            categories: vec![self.entity.0],
+            token: self.kind as u16,
+            history: self.columns.iter().map(|it| u16::from_be_bytes([it.own, it.peers])).collect(),
+        }
+    }
+
+    /// Returns `None` unless `replay` was made by [`Self::to_replay`].
+    pub fn from_replay(replay: &Replay) -> Option<Self> {
+        let kind = *Kind::ALL.get(usize::from(replay.token))?;
+        let entity = EntityId(*replay.categories.first()?);
+        let column = |(index, (value, baselines)): (usize, (&f32, &u16))| {
+            let [own, peers] = baselines.to_be_bytes();
+            Column::new(kind, index, *value, own, peers)
+        };
+        let fits = replay.numeric.len() == kind.width() && replay.history.len() == kind.width();
+        let columns = replay.numeric.iter().zip(&replay.history).enumerate();
+        fits.then(|| Self { kind, entity, columns: columns.map(column).collect() })
+    }
+
+    /// Returns a hash of everything that the scores depend on.
+    pub fn inputs_hash(&self) -> u64 {
+        let bits = |it: &Column| {
+            u64::from(it.value.to_bits()) << 16 | u64::from(it.own) << 8 | u64::from(it.peers)
+        };
+        self.columns.iter().fold(self.kind as u64, |hash, column| mix64(hash ^ bits(column)))
+    }
+}

@@ -1,0 +1,165 @@
+//! The windows, baselines and models of one site. Sites share nothing, because their private
+//! addresses may overlap.
+
+mod clock;
+mod routing;
+mod training;
+
+use crate::activity::Update;
+use crate::features::{Kind, host};
+use crate::peers::PeerBaselines;
+use crate::popularity::Popularity;
+use crate::profile::Profile;
+use crate::row::{Column, MIN_EXCESS, Row, length};
+use crate::snapshot::{BundledModels, Snapshot};
+use crate::table::ProfileTable;
+use crate::time::{BLOCK, Step, step};
+use clock::SiteClock;
+use domain::entity::Entity;
+use domain::{EntityId, Event, FindingClass};
+use routing::Subject;
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+/// The growth in a row's length after which it is scored again within the same hour.
+const RESCORE_LENGTH: f32 = 0.2;
+
+/// A window that has grown to a multiple of its baselines.
+#[derive(Clone, Debug)]
+pub struct Window {
+    pub row: Row,
+    /// The column that the event raised furthest.
+    pub column: usize,
+    /// The entity that a finding would be about: the window's owner, or its attacker.
+    pub suspect: Entity,
+}
+
+/// One event on its way through a site.
+pub(crate) struct Pass<'a> {
+    pub event: &'a Event,
+    /// The blocks of each entity that analysts labelled as benign.
+    pub released: &'a BTreeMap<EntityId, Vec<i32>>,
+    pub windows: Vec<Window>,
+    /// Whether the event was too old or too far ahead to count.
+    pub is_skipped: bool,
+}
+
+/// What an update needs to know about its entity besides the windows.
+#[derive(Clone, Copy)]
+struct Traits {
+    is_resolver: bool,
+    is_usual_hour: bool,
+}
+
+#[derive(Debug, Default)]
+pub(crate) struct Site {
+    pub profiles: ProfileTable,
+    pub popularity: Popularity,
+    pub models: Option<Arc<BundledModels>>,
+    peers: PeerBaselines,
+    few_hosts: u8,
+    clock: SiteClock,
+    trained_at: Option<Step>,
+    /// The bundle's snapshot, until the site has trained its own models.
+    inherited: Option<Arc<Snapshot>>,
+}
+
+impl Site {
+    pub(crate) fn observe(&mut self, pass: &mut Pass<'_>, wall: Step, seed: u64) {
+        let (before, at) = (self.clock.now, step(pass.event.time));
+        if !self.clock.admit(at, wall) {
+            pass.is_skipped = true;
+            return;
+        }
+        if self.clock.now != before {
+            self.maintain(at, seed);
+        }
+        self.route(pass);
+    }
+
+    /// Returns the position of an entity's profile, which is created if necessary and possible.
+    fn find(&mut self, pass: &Pass<'_>, subject: Subject) -> Option<usize> {
+        self.profiles.position(subject.id).or_else(|| {
+            let profile = Profile::new(subject.kind, step(pass.event.time), subject.new_group?);
+            self.profiles.insert(subject.id, profile)
+        })
+    }
+
+    /// Applies `count` to an entity's windows, and adds them to the pass if they stand out.
+    fn update(
+        &mut self,
+        pass: &mut Pass<'_>,
+        subject: Subject,
+        count: impl FnOnce(&mut Update<'_>, Traits),
+    ) {
+        let Some(position) = self.find(pass, subject) else { return };
+        let (profile, event) = (self.profiles.update(position), pass.event);
+        let mut at = step(event.time);
+        if at > profile.now() {
+            profile.advance(at, pass.released.get(&subject.id).map_or(&[], Vec::as_slice));
+        } else if at < profile.now() {
+            // Sensors log a connection when it ends, with the time of its start.
+            at = step(event.end_time()).min(profile.now());
+        }
+        if profile.now() - at >= BLOCK || profile.kind != subject.kind {
+            pass.is_skipped = true;
+            return;
+        }
+        let traits =
+            Traits { is_resolver: profile.is_resolver, is_usual_hour: profile.is_usual_hour() };
+        let (is_settled, popularity) = (profile.is_settled(), &mut self.popularity);
+        let (activity, few_hosts) = (&mut profile.activity, self.few_hosts);
+        let mut update =
+            Update { activity, event, at, is_settled, popularity, few_hosts, touched: 0 };
+        count(&mut update, traits);
+        let touched = update.touched;
+        let grown = profile.record(touched);
+        if grown != 0
+            && profile.is_established
+            && self.models.as_ref().is_some_and(|it| it.models.covers(subject.kind))
+        {
+            pass.windows.extend(check(subject.id, profile, &self.peers, grown, event));
+        }
+    }
+}
+
+/// Returns an entity's window if one of the `grown` columns is a multiple of its baselines.
+fn check(
+    entity: EntityId,
+    profile: &mut Profile,
+    peers: &PeerBaselines,
+    grown: u64,
+    event: &Event,
+) -> Option<Window> {
+    let (kind, own, peers) = (profile.kind, profile.own.as_flattened(), peers.of(profile));
+    let column = |index: usize| {
+        let value = profile.activity.values(index / 2)[index % 2];
+        Column::new(kind, index, value, own[index], peers.as_flattened()[index])
+    };
+    let grown = (0..kind.width()).filter(|index| grown >> index & 1 == 1);
+    let raised = grown.map(|index| (index, column(index))).filter(|it| it.1.excess() >= MIN_EXCESS);
+    // Volume alone names a finding only if nothing more specific stands out.
+    let is_specific = |column: &Column| column.feature.class != FindingClass::Anomaly;
+    let (index, strongest) = raised.max_by_key(|(index, it)| {
+        (is_specific(it), it.excess().to_bits(), std::cmp::Reverse(*index))
+    })?;
+    let row = Row { kind, entity, columns: (0..kind.width()).map(column).collect() };
+    let has_specific = row.columns.iter().any(|it| is_specific(it) && it.excess() >= MIN_EXCESS);
+    let length = length(&row.excesses());
+    if length < profile.min_length || has_specific && !is_specific(&strongest) {
+        return None;
+    }
+    profile.min_length = length + RESCORE_LENGTH;
+    Some(Window { row, column: index, suspect: suspect(profile, index / 2, event)? })
+}
+
+/// Returns the entity that is responsible for the excess of a feature.
+fn suspect(profile: &Profile, feature: usize, event: &Event) -> Option<Entity> {
+    let (src, dst) = (event.src.as_ref(), event.dst.as_ref());
+    Some(match profile.kind {
+        Kind::Account => Entity::User(event.user.clone()?),
+        Kind::Host if !host::INBOUND.contains(&feature) => event.actor(),
+        Kind::Host if profile.activity.is_main_attacker(src?) => Entity::Host(src?.host.clone()),
+        Kind::Host => Entity::crowd(Some(&dst?.host)),
+    })
+}

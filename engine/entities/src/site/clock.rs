@@ -1,0 +1,52 @@
+//! A site's event time, protected from records with wrong dates.
+
+use crate::time::{DAY, HOUR, Step};
+
+/// The events in a row that must confirm a jump of more than a day.
+const CONFIRMATIONS: u8 = 4;
+
+#[derive(Debug, Default)]
+pub(super) struct SiteClock {
+    pub now: Option<Step>,
+    /// The events in a row that were far ahead.
+    ahead: u8,
+}
+
+impl SiteClock {
+    /// Advances to the step of an event. Returns `false` if the event is implausibly far ahead: it
+    /// would move windows into the future, where no other event counts.
+    pub(super) fn admit(&mut self, step: Step, wall: Step) -> bool {
+        let now = *self.now.get_or_insert(step);
+        if step <= now {
+            self.ahead = 0;
+            return true;
+        }
+        let is_live = (wall - DAY..=wall + HOUR).contains(&now);
+        self.ahead = if step > now + DAY { self.ahead.saturating_add(1) } else { 0 };
+        if is_live && step > wall + HOUR || (1..CONFIRMATIONS).contains(&self.ahead) {
+            return false;
+        }
+        self.now = Some(step);
+        true
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn gap_in_old_logs_is_accepted_but_one_wrong_date_is_not() {
+        let mut clock = SiteClock::default();
+        let admitted = [0, 9_000, 1, 900, 900, 900, 900].map(|step| clock.admit(step, 99_999));
+        assert_eq!(admitted, [true, false, true, false, false, false, true]);
+    }
+
+    #[test]
+    fn live_site_never_follows_a_clock_that_is_ahead() {
+        let mut clock = SiteClock::default();
+        assert!(clock.admit(1_000, 1_000));
+        assert!((0..100).all(|_| !clock.admit(1_000 + 9 * HOUR, 1_000)));
+        assert_eq!(clock.now, Some(1_000));
+    }
+}

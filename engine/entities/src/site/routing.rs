@@ -1,0 +1,122 @@
+//! Decides which hosts and accounts an event counts for.
+
+use super::{Pass, Site};
+use crate::features::Kind;
+use crate::peers::is_service_account;
+use crate::profile::{DEFAULT_GROUP, SERVICE_GROUP};
+use domain::entity::Entity;
+use domain::event::{AuthActivity, AuthOutcome, Authentication, Dns, Flow};
+use domain::{Body, Endpoint, EntityId, Host};
+use std::net::IpAddr;
+
+/// The entity whose windows an event updates.
+#[derive(Clone, Copy)]
+pub(super) struct Subject {
+    pub id: EntityId,
+    pub kind: Kind,
+    /// The peer group of a new profile, or `None` if the event does not show that the entity
+    /// exists.
+    pub new_group: Option<u8>,
+}
+
+fn host(endpoint: &Endpoint, exists: bool) -> Subject {
+    let new_group = exists.then_some(DEFAULT_GROUP);
+    Subject { id: EntityId(endpoint.host.hash64()), kind: Kind::Host, new_group }
+}
+
+fn is_unicast(endpoint: &Endpoint) -> bool {
+    let Host::Ip(ip) = endpoint.host else { return true };
+    let is_broadcast = matches!(ip, IpAddr::V4(v4) if v4.octets()[3] == 255 && v4.is_private());
+    let is_global_broadcast = matches!(ip, IpAddr::V4(v4) if v4.is_broadcast());
+    !(ip.is_multicast() || ip.is_unspecified() || is_broadcast || is_global_broadcast)
+}
+
+impl Site {
+    pub(super) fn route(&mut self, pass: &mut Pass<'_>) {
+        let event = pass.event;
+        match (&event.body, &event.src, &event.dst) {
+            (Body::Authentication(auth), ..) if auth.is_scheduled() => {}
+            (Body::Authentication(auth), ..) => self.route_logon(pass, auth),
+            (_, Some(src), Some(dst)) if !is_unicast(src) || !is_unicast(dst) => {}
+            (Body::Flow(flow), Some(src), Some(dst)) => self.route_flow(pass, flow, src, dst),
+            (Body::Dns(dns), Some(src), dst) => self.route_query(pass, dns, src, dst.as_ref()),
+            _ => {}
+        }
+    }
+
+    /// Returns whether a host is internal. Sites with public addresses mark theirs in flows.
+    fn is_internal(&self, endpoint: &Endpoint) -> bool {
+        endpoint.host.is_internal() || self.profiles.position(host(endpoint, false).id).is_some()
+    }
+
+    fn route_flow(&mut self, pass: &mut Pass<'_>, flow: &Flow, src: &Endpoint, dst: &Endpoint) {
+        let to_internal = dst.host.is_internal() || flow.local_resp == Some(true);
+        if src.host.is_internal() || flow.local_orig == Some(true) {
+            self.update(pass, host(src, true), |update, traits| {
+                if !(traits.is_resolver && dst.port == Some(53)) {
+                    update.outbound(flow, dst, to_internal);
+                }
+            });
+        } else if to_internal {
+            let target = host(dst, !flow.state.is_failed());
+            self.update(pass, target, |update, _| update.inbound(src, dst.port));
+        }
+    }
+
+    fn route_query(
+        &mut self,
+        pass: &mut Pass<'_>,
+        dns: &Dns,
+        src: &Endpoint,
+        dst: Option<&Endpoint>,
+    ) {
+        let Some(name) = dns.query.as_ref().filter(|_| self.is_internal(src)) else { return };
+        self.update(pass, host(src, true), |update, traits| {
+            if !traits.is_resolver {
+                update.query(dns, name);
+            }
+        });
+        let server = dst.filter(|dst| dns.rcode.is_some() && dst.host != src.host);
+        if let Some(server) = server.filter(|server| self.is_internal(server))
+            && let Some(position) = self.find(pass, host(server, true))
+        {
+            // An established host cannot hide its queries by answering one.
+            let profile = self.profiles.update(position);
+            profile.is_resolver |= !profile.is_established;
+        }
+    }
+
+    fn route_logon(&mut self, pass: &mut Pass<'_>, auth: &Authentication) {
+        let event = pass.event;
+        let is_success = auth.outcome == AuthOutcome::Success;
+        if let (true, Some(name)) =
+            (is_success && auth.activity != AuthActivity::Logoff, &event.user)
+        {
+            let group = if is_service_account(name) { SERVICE_GROUP } else { DEFAULT_GROUP };
+            let id = Entity::User(name.clone()).id();
+            let account = Subject { id, kind: Kind::Account, new_group: Some(group) };
+            self.update(pass, account, |it, traits| {
+                it.logon_by_account(auth, traits.is_usual_hour)
+            });
+        }
+        let (Some(src), Some(dst), AuthActivity::Logon) = (&event.src, &event.dst, auth.activity)
+        else {
+            return;
+        };
+        // Every machine has a loopback address, so it identifies none.
+        let source = if src.host.is_loopback() { dst } else { src };
+        match (auth.outcome, src.host.is_loopback() || self.is_internal(src)) {
+            (AuthOutcome::Success, true) => {
+                self.update(pass, host(source, true), |it, _| it.logon_from_host(dst));
+            }
+            (AuthOutcome::Failure, true) => {
+                self.update(pass, host(source, true), |it, _| it.failed_logon(auth, None));
+            }
+            (AuthOutcome::Failure, false) => {
+                self.update(pass, host(dst, true), |it, _| it.failed_logon(auth, Some(src)));
+            }
+            // The host's baseline begins before the first attack on it.
+            _ => self.update(pass, host(dst, true), |_, _| ()),
+        }
+    }
+}

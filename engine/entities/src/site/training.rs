@@ -1,0 +1,131 @@
+//! Keeps a site's peer baselines and models up to date as its event time advances.
+
+use super::Site;
+use crate::features::Kind;
+use crate::level::bound;
+use crate::models::Models;
+use crate::peers::{PeerBaselines, cluster_accounts};
+use crate::profile::Profile;
+use crate::row::Column;
+use crate::snapshot::{BundledModels, MAX_BUNDLED_ENTITIES, Snapshot};
+use crate::time::{BLOCK, DAY, HOUR, Step, is_working_day};
+use domain::EntityId;
+use std::sync::Arc;
+
+/// The most entities that peer baselines and models are estimated from.
+const MAX_SAMPLE: usize = 1_024;
+
+/// The most blocks of one kind of entity that the models train on.
+const MAX_ROWS: usize = 6_000;
+
+/// An entity that has been idle for longer is no longer a peer.
+const ACTIVE: Step = 7 * DAY;
+
+/// The share of the hosts that may use a rare destination, and the least such number.
+const RARE_SHARE: f32 = 0.03;
+const MIN_FEW_HOSTS: u8 = 2;
+
+impl Site {
+    /// Returns the active entities, or a share of them that depends only on their IDs.
+    fn sample(&self, now: Step) -> impl Iterator<Item = (EntityId, &Profile)> + Clone {
+        let one_in = self.profiles.len().div_ceil(MAX_SAMPLE).max(1) as u64;
+        let sampled = self.profiles.iter().filter(move |(id, _)| id.0 % one_in == 0);
+        sampled.filter(move |(_, profile)| now - profile.now() <= ACTIVE)
+    }
+
+    /// Runs once per step of event time.
+    pub(super) fn maintain(&mut self, now: Step, seed: u64) {
+        let hosts = self.sample(now).filter(|(_, profile)| profile.kind == Kind::Host).count()
+            * self.profiles.len().div_ceil(MAX_SAMPLE);
+        self.few_hosts = ((hosts as f32 * RARE_SHARE).round() as u8).clamp(MIN_FEW_HOSTS, 254);
+        self.measure_peers(now);
+        if self.is_training_due(now) {
+            self.inherited = None;
+            self.train(now, seed);
+        }
+    }
+
+    /// Models are trained daily, and hourly while established entities of some kind have none.
+    fn is_training_due(&self, now: Step) -> bool {
+        let age = self.trained_at.map_or(DAY, |at| now - at);
+        let is_untrained = |kind| self.models.as_ref().is_none_or(|it| !it.models.covers(kind));
+        let mut established = self.sample(now).filter(|(_, profile)| profile.is_established);
+        age >= HOUR && established.any(|(_, profile)| age >= DAY || is_untrained(profile.kind))
+    }
+
+    fn measure_peers(&mut self, now: Step) {
+        self.peers = PeerBaselines::measure(self.sample(now).map(|(_, profile)| profile));
+        if let Some(inherited) = &self.inherited {
+            self.peers.raise(&inherited.peers);
+        }
+    }
+
+    pub(crate) fn train(&mut self, now: Step, seed: u64) {
+        for (id, group) in cluster_accounts(self.profiles.iter(), seed) {
+            self.profiles.get_mut(id).into_iter().for_each(|profile| profile.group = group);
+        }
+        self.measure_peers(now);
+        let models = Models::fit(Kind::ALL.into_iter().map(|it| (it, self.rows(it, now))), seed);
+        self.models = BundledModels::new(Arc::new(models), seed);
+        self.trained_at = Some(now);
+    }
+
+    /// Returns the excesses of the latest clean blocks, each against a baseline without it, so
+    /// that they score as new blocks would. Quiet weekends would make working days look rare.
+    fn rows(&self, kind: Kind, now: Step) -> Vec<Vec<f32>> {
+        let mut blocks = Vec::new();
+        for (id, profile) in self.sample(now).filter(|(_, profile)| profile.kind == kind) {
+            let clean =
+                profile.blocks().iter().filter(|it| profile.is_established && !it.is_tainted);
+            let past = clean.filter(|it| it.number < now / BLOCK && is_working_day(it.number));
+            blocks.extend(past.map(|block| (-block.number, id, profile, block)));
+        }
+        blocks.sort_by_key(|(age, id, ..)| (*age, *id));
+        blocks.truncate(MAX_ROWS);
+        let rows = blocks.into_iter().map(|(_, _, profile, block)| {
+            let own = profile.baseline_apart_from(block.number);
+            let [peaks, own, peers] =
+                [&block.peaks, &own, self.peers.of(profile)].map(|levels| levels.as_flattened());
+            let excess = |i| Column::new(kind, i, bound(peaks[i]), own[i], peers[i]).excess();
+            (0..kind.width()).map(excess).collect()
+        });
+        rows.collect()
+    }
+
+    /// Trains once more, and returns the models with the baselines of the most active entities.
+    pub(crate) fn snapshot(&mut self, seed: u64) -> Option<Snapshot> {
+        let now = self.clock.now?;
+        self.train(now, seed);
+        let mut profiles: Vec<_> = self.profiles.iter().filter(|it| it.1.is_established).collect();
+        profiles.sort_by_key(|(id, profile)| (std::cmp::Reverse(profile.blocks().len()), *id));
+        profiles.truncate(MAX_BUNDLED_ENTITIES);
+        profiles.first()?;
+        Some(Snapshot {
+            models: Arc::clone(&self.models.as_ref()?.models),
+            peers: self.peers.clone(),
+            profiles: profiles.into_iter().map(|(id, profile)| (id, profile.clone())).collect(),
+            popularity: self.popularity.pages().map(|(number, page)| (number, *page)).collect(),
+        })
+    }
+
+    /// Starts from a bundle's models and baselines, unless the site has trained its own.
+    pub(crate) fn inherit(&mut self, snapshot: &Arc<Snapshot>, now: Step, seed: u64) {
+        if self.models.is_some() && self.inherited.is_none() {
+            return;
+        }
+        for (id, profile) in &snapshot.profiles {
+            if self.profiles.get_mut(*id).is_none_or(|known| !known.is_established) {
+                let mut profile = profile.clone();
+                profile.rebase(now);
+                let position = Some(profile)
+                    .filter(Profile::is_valid)
+                    .and_then(|it| self.profiles.insert(*id, it));
+                position.into_iter().for_each(|position| _ = self.profiles.update(position));
+            }
+        }
+        snapshot.popularity.iter().for_each(|(number, page)| self.popularity.merge(*number, page));
+        self.models = BundledModels::new(Arc::clone(&snapshot.models), seed);
+        (self.inherited, self.trained_at) = (Some(Arc::clone(snapshot)), Some(now));
+        self.measure_peers(now);
+    }
+}

@@ -1,0 +1,45 @@
+//! Saves the windows and baselines of `detect --follow`, so that a restart need not relearn them.
+
+use detection::features::state::StateEntry;
+use domain::SiteId;
+use store::{Commit, EntityState, Store};
+
+/// The workload under which the state is stored. No cluster uses this number.
+const WORKLOAD: u32 = u32::MAX;
+
+/// The entries that are loaded, newest first: more than a site holds. Others are of evicted
+/// entities, and are deleted.
+const MAX_ENTRIES: usize = 40_000;
+
+/// Returns the stored form of `entries`. A later save must have a greater `stamp`.
+pub(super) fn to_stored(
+    entries: Vec<StateEntry>,
+    (epoch, sequence): (u64, u64),
+) -> Vec<EntityState> {
+    let stored = |StateEntry { kind, key, owner, bytes, .. }| EntityState {
+        workload: WORKLOAD,
+        kind,
+        key,
+        epoch,
+        sequence,
+        owner,
+        bytes,
+    };
+    entries.into_iter().map(stored).collect()
+}
+
+/// Loads the saved state, oldest first. If the follower starts over, it deletes the state instead.
+pub fn load_windows(store: &Store, continues: bool) -> Result<Vec<StateEntry>, store::Error> {
+    let mut states = Vec::new();
+    store.view()?.for_each_entity(WORKLOAD, |state| states.push(state))?;
+    states.sort_by_key(EntityState::stamp);
+    let stale = states.len().saturating_sub(if continues { MAX_ENTRIES } else { 0 });
+    if stale > 0 {
+        let remove_entities = states.drain(..stale).map(|it| (WORKLOAD, it.kind, it.key)).collect();
+        store.commit(&Commit { remove_entities, ..Commit::default() })?;
+    }
+    let site = SiteId::default();
+    let entry =
+        |EntityState { kind, key, owner, bytes, .. }| StateEntry { site, kind, key, owner, bytes };
+    Ok(states.into_iter().map(entry).collect())
+}
