@@ -13,6 +13,7 @@ use detection::detectors::bayes::posterior::ClassProbability;
 use domain::{DetectorKind, EventBatch, EventClass};
 use files::TableFile;
 use indicatif::ProgressBar;
+use learning::evaluation::baselines::score_baselines;
 use learning::evaluation::{
     AttackClassifier, ColumnOverrides, Evaluation, Evaluator, ScoredRow, Sheet, TableLayout, flows,
     measure_faithfulness, table,
@@ -36,6 +37,8 @@ Each flagged row then gets the most similar attack label, or `unknown`, and a co
 The output has one line per test row: row,label,score,verdict and, for each detector, how rarely
 benign rows score as high. Higher scores are more anomalous. The threshold is set so that false
 positives on benign rows left out of training stay within --budget.
+The summary compares the ensemble with three baselines from linfa: PCA, k-means and, if the training
+table has attacks, logistic regression.
 
 Examples:
   watchfire evaluate tabular --train train.csv --test test.csv --label label --benign benign \\
@@ -105,8 +108,10 @@ pub fn run(arguments: &Args) -> Result<()> {
     let benign = BenignLabel::new(&test.sheet, column, arguments);
     let labels: Vec<&str> =
         (0..scored.len()).map(|r| benign.label(test.sheet.cell(r, column))).collect();
-    let measured =
+    let mut measured =
         Evaluation::new(&scored, &labels, &arguments.benign, arguments.budget, arguments.seed)?;
+    bar.set_message("fitting baselines");
+    add_baselines(arguments, &trained, (&rows, &labels), &mut measured);
     if let Some(path) = &arguments.report {
         let subject = EvaluationInputs {
             train: arguments.train.display().to_string(),
@@ -143,6 +148,8 @@ struct TrainedModels {
     class: EventClass,
     /// The attack classifier, if the training table has labelled attacks.
     classifier: Option<AttackClassifier>,
+    /// The training rows, for the baselines.
+    rows: LabelledRows,
 }
 
 fn train_models(arguments: &Args, train: &TableFile, bar: &ProgressBar) -> Result<TrainedModels> {
@@ -182,7 +189,26 @@ fn train_models(arguments: &Args, train: &TableFile, bar: &ProgressBar) -> Resul
     let bundle = learning::train_labelled(class, &rows, &settings).with_context(train_path)?;
     let bundle = Arc::new(bundle);
     let classifier = train_classifier(arguments, &bundle, class, &rows, &train.sheet)?;
-    Ok(TrainedModels { bundle, layout, class, classifier })
+    Ok(TrainedModels { bundle, layout, class, classifier, rows })
+}
+
+/// Fits the baselines on the ensemble's encoded columns, and measures them on the test rows.
+fn add_baselines(
+    arguments: &Args,
+    trained: &TrainedModels,
+    (rows, labels): (&TestRows, &[&str]),
+    measured: &mut Evaluation,
+) {
+    let Some(test) = rows.block() else { return };
+    let scorer = Evaluator::new(Arc::clone(&trained.bundle), arguments.budget);
+    let [train, test] =
+        [trained.rows.block.clone(), test].map(|block| scorer.encode(trained.class, block).encoded);
+    let is_attack: Vec<bool> = trained.rows.labels.iter().map(|label| *label > 0).collect();
+    let rate = 10f64.powf(-f64::from(arguments.budget.threshold_tail(None)));
+    let attack: Vec<bool> = labels.iter().map(|label| *label != arguments.benign).collect();
+    for baseline in score_baselines((train.view(), &is_attack), test.view(), rate, arguments.seed) {
+        measured.add_baseline(baseline, &attack, arguments.seed);
+    }
 }
 
 /// Trains a classifier on the labelled attacks. Returns `None` if there are none, or if there are

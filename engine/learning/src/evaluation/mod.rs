@@ -4,6 +4,7 @@
 //! Ground truth is used only by [`metrics`] and, for labelled training tables, by supervised
 //! training. Test data is never used for training or calibration. The CLI handles files and output.
 
+pub mod baselines;
 pub mod classifier;
 pub mod evaluator;
 pub mod faithfulness;

@@ -1,6 +1,7 @@
 //! Evaluation results: metrics, curves and calibration for the ensemble and each detector, and
 //! detections per label. Rendering is left to the caller.
 
+use super::baselines::Baseline;
 use super::evaluator::ScoredRow;
 use super::metrics::{
     Confusion, Error, RankingMetrics, RocPoint, bootstrap_interval, downsample, roc_curve,
@@ -41,6 +42,8 @@ pub struct Evaluation {
     pub repeats: (usize, usize),
     /// The ensemble, then the detectors.
     pub scorers: Vec<ScorerMetrics>,
+    /// Simple methods for comparison. Their scores are not tails, so they have no calibration.
+    pub baselines: Vec<ScorerMetrics>,
     /// `(label, detected rows, total rows)` for each attack label, most frequent first.
     pub detections: Vec<(String, usize, usize)>,
 }
@@ -88,7 +91,16 @@ impl Evaluation {
             |attacks: bool| scored.iter().zip(&attack).filter(move |(_, a)| **a == attacks);
         let repeats = |attacks| rows_by_truth(attacks).filter(|(j, _)| j.repeat).count();
         let repeats = (repeats(false), repeats(true));
-        Ok(Self { budget, rows: (attack.len() - attacks, attacks), repeats, scorers, detections })
+        let rows = (attack.len() - attacks, attacks);
+        Ok(Self { budget, rows, repeats, scorers, baselines: Vec::new(), detections })
+    }
+
+    /// Measures a baseline on the same rows, of which `attack` marks the attacks.
+    pub fn add_baseline(&mut self, baseline: Baseline, attack: &[bool], seed: u64) {
+        let Baseline { name, scores, threshold } = baseline;
+        let verdicts: Vec<bool> = scores.iter().map(|score| *score > threshold).collect();
+        let metrics = measure(name, scores, verdicts, attack, seed);
+        self.baselines.push(ScorerMetrics { calibration: Vec::new(), ..metrics });
     }
 }
 

@@ -30,18 +30,18 @@ pub fn columns(layout: Option<&TableLayout>) -> String {
     format!("watchfire: features: {used}\nwatchfire: excluded: {out}\n")
 }
 
-/// Formats a table of metrics for the ensemble and each detector.
+/// Formats a table of metrics for the ensemble, each detector and the baselines.
 pub fn summary(e: &Evaluation) -> Result<String, std::fmt::Error> {
     let mut out = String::new();
     let (benign, attacks) = e.rows;
     writeln!(out, "{} rows: {benign} benign, {attacks} attacks", benign + attacks)?;
     writeln!(
         out,
-        "{:<10} {:>6} {:>15} {:>7} {:>10} | budget {}: {:>7} {:>15} {:>7}",
+        "{:<14} {:>6} {:>15} {:>7} {:>10} | budget {}: {:>7} {:>15} {:>7}",
         "", "AUC", "95% interval", "PR-AUC", "TPR@1%FPR", e.budget, "FPR", "95% interval", "TPR"
     )?;
     let pad = " ".repeat(e.budget.to_string().len() + 8);
-    for s in &e.scorers {
+    for s in e.scorers.iter().chain(&e.baselines) {
         let (low, high) = Confusion::wilson(s.confusion.false_alarms, s.confusion.benign);
         let ranking = match &s.ranking {
             Some([at, low, high]) => format!(
@@ -55,7 +55,7 @@ pub fn summary(e: &Evaluation) -> Result<String, std::fmt::Error> {
         };
         writeln!(
             out,
-            "{:<10} {ranking} | {pad} {:>7.4} {:>15} {:>7.4}",
+            "{:<14} {ranking} | {pad} {:>7.4} {:>15} {:>7.4}",
             s.name,
             s.confusion.false_rate(),
             format!("{low:.4}-{high:.4}"),
