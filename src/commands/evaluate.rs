@@ -3,6 +3,7 @@
 use anyhow::Result;
 use clap::Subcommand;
 
+mod logs;
 mod outcome;
 mod sequences;
 mod tabular;
@@ -10,6 +11,8 @@ mod users;
 
 #[derive(Subcommand)]
 pub enum EvaluateCommand {
+    /// Compare rules, models and both on logs with labelled attack campaigns
+    Logs(logs::Args),
     /// Train on one table, score another, and compare the results with its labels
     Tabular(tabular::Args),
     /// Train on normal event sessions and detect abnormal ones
@@ -20,6 +23,7 @@ pub enum EvaluateCommand {
 
 pub fn run(command: &EvaluateCommand) -> Result<()> {
     match command {
+        EvaluateCommand::Logs(arguments) => logs::run(arguments),
         EvaluateCommand::Tabular(arguments) => tabular::run(arguments),
         EvaluateCommand::Sequences(arguments) => sequences::run(arguments),
         EvaluateCommand::Users(arguments) => users::run(arguments),

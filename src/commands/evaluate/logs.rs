@@ -1,0 +1,127 @@
+//! `watchfire evaluate logs`: analyzes labelled logs with rules alone, models alone and both.
+
+mod campaigns;
+
+use crate::commands::detect::run_with_progress;
+use crate::dates::DateArgs;
+use crate::paths;
+use crate::prompt::{Output, print, print_json, progress_bar};
+use anyhow::{Context, Result, bail};
+use campaigns::{Campaign, Outcome};
+use detect::RunRequest;
+use detection::calibration::Budget;
+use detection::rules::RuleSet;
+use domain::DetectorKind;
+use entities::IncidentBudget;
+use report::RunReport;
+use serde_json::json;
+use std::fmt::Write as _;
+use std::path::PathBuf;
+use std::sync::Arc;
+use text::{duration, visible};
+
+const AFTER_HELP: &str = "\
+The labels are a CSV file with the columns campaign, actors, targets, first and last, as written by
+`watchfire generate`. Actors and targets are separated by spaces, and times are in RFC 3339.
+
+A campaign is found if a finding of at least medium severity names one of its actors during it or
+up to an hour later. An incident of that severity is false if none of its findings belongs to a
+campaign. The rules are the built-in ones, and the models learn from the logs as they are read.
+
+Examples:
+  watchfire generate --out week --hours 120 --campaign 'beacon:period=600s,start=50h,duration=8h'
+  watchfire evaluate logs week --labels week.labels.csv";
+
+/// Each method's name, and whether it uses the rules and the models.
+const METHODS: [(&str, bool, bool); 3] =
+    [("rules", true, false), ("models", false, true), ("both", true, true)];
+
+#[derive(clap::Args)]
+#[command(after_help = AFTER_HELP)]
+pub struct Args {
+    /// Log files or directories, optionally compressed
+    #[arg(required = true, value_name = "PATH")]
+    paths: Vec<PathBuf>,
+    /// The attack campaigns in the logs
+    #[arg(long, value_name = "CSV")]
+    labels: PathBuf,
+    /// Acceptable rate of false positives from the event models
+    #[arg(long, default_value = "10/million", value_name = "RATE")]
+    budget: Budget,
+    /// Acceptable false incidents from the models of hosts and accounts, per 100 hosts per day
+    #[arg(long, default_value_t, value_name = "N")]
+    incident_budget: IncidentBudget,
+    /// Training seed: the same logs and seed give the same results
+    #[arg(long, default_value_t = 0)]
+    seed: u64,
+    #[command(flatten)]
+    dates: DateArgs,
+    /// Output format
+    #[arg(long, value_enum, default_value_t = Output::Text)]
+    output: Output,
+}
+
+pub fn run(args: &Args) -> Result<()> {
+    let campaigns =
+        campaigns::read(&args.labels).with_context(|| args.labels.display().to_string())?;
+    let (mut outcomes, mut hosts, mut days) = (Vec::new(), 0, 0.0);
+    for (method, rules, models) in METHODS {
+        let report = analyze(args, method, rules, models)?;
+        let Some((first, last)) = report.first_event.zip(report.last_event) else {
+            bail!("the logs have no events; `watchfire detect` says why");
+        };
+        (hosts, days) = (report.windows.hosts, last.since(first) / 86_400.0);
+        outcomes.push(Outcome::new(method, &report, &campaigns));
+    }
+    if args.output == Output::Json {
+        let names: Vec<&str> = campaigns.iter().map(|campaign| campaign.name.as_str()).collect();
+        print_json(
+            &json!({ "campaigns": names, "hosts": hosts, "days": days, "methods": outcomes }),
+        )
+    } else {
+        print(&table(&campaigns, &outcomes, hosts, days)?)
+    }
+}
+
+fn analyze(args: &Args, method: &str, rules: bool, models: bool) -> Result<RunReport> {
+    let (inputs, _) = paths::require_logs(&args.paths, false, false, "read")?;
+    let Some(size) = inputs.iter().map(|(_, size)| *size).sum::<Option<u64>>() else {
+        bail!("the logs are read three times, so they must be files and not a pipe");
+    };
+    let request = RunRequest {
+        options: args.dates.options(),
+        seed: args.seed,
+        learns: models,
+        incident_budget: args.incident_budget,
+        disabled_models: DetectorKind::ALL.into_iter().filter(|_| !models).collect(),
+        ..RunRequest::new(inputs, Arc::new(RuleSet::load(rules, &[]).0), args.budget)
+    };
+    let bar = progress_bar(Some(size), "{prefix:6} {bar:30} {percent:>3}% {msg}");
+    let analysis = run_with_progress(request, bar.with_prefix(method.to_owned()));
+    match crate::runtime()?.block_on(analysis)? {
+        (report, false) => Ok(report),
+        (_, true) => bail!("interrupted"),
+    }
+}
+
+fn table(campaigns: &[Campaign], outcomes: &[Outcome], hosts: usize, days: f64) -> Result<String> {
+    let mut out = format!("{hosts} internal hosts over {days:.1} days\n\n");
+    let mut row = |name: &str, cell: &dyn Fn(&Outcome) -> String| {
+        let cells: String = outcomes.iter().map(|it| format!(" {:>14}", cell(it))).collect();
+        writeln!(out, "{:<26}{cells}", visible(name))
+    };
+    let host_days = hosts as f64 * days;
+    row("", &|it| it.method.to_owned())?;
+    row("campaigns found", &|it| format!("{} of {}", it.found, campaigns.len()))?;
+    row("false incidents", &|it| it.false_incidents.len().to_string())?;
+    if host_days > 0.0 {
+        let rate = |it: &Outcome| 100.0 * it.false_incidents.len() as f64 / host_days;
+        row("  per 100 host-days", &|it| format!("{:.2}", rate(it)))?;
+    }
+    row("median time to detect", &|it| it.median_seconds_to_detect.map_or("-".into(), duration))?;
+    for (index, campaign) in campaigns.iter().enumerate() {
+        let delay = |it: &Outcome| it.seconds_to_detect[index].map_or("missed".into(), duration);
+        row(&format!("  {}", campaign.name), &delay)?;
+    }
+    Ok(out)
+}
