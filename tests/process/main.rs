@@ -71,4 +71,5 @@ mod unanalyzed;
 mod up;
 mod upgrades;
 mod usability;
+mod windows;
 mod wiretap;

@@ -1,0 +1,234 @@
+//! Tests the detection of hosts and accounts that exceed their baselines.
+
+use crate::cluster::{TestCluster, run, until};
+use crate::command::{signal, watchfire};
+use crate::conn::HEADER;
+use crate::fixtures::items;
+use crate::floods::{findings, json, output};
+use crate::kills::NodeProcesses;
+use crate::ports::reserve_ports;
+use crate::sites::wait_for_sites;
+use serde_json::Value;
+use std::fs;
+use std::io::Write;
+use std::ops::Range;
+use std::path::Path;
+use std::process::Stdio;
+use std::time::Duration;
+
+/// Monday, 5 January 2026.
+const MONDAY: i64 = 1_767_571_200;
+
+const TITLE: &str = "Host 10.0.0.7: Possible data exfiltration";
+
+fn flow(minute: i64, host: i64, to: &str, sent: u64) -> String {
+    let time = MONDAY + minute * 60;
+    format!(
+        "{time}.0\tC{minute}x{host}\t10.0.0.{host}\t50000\t{to}\t443\ttcp\tssl\t\
+         1.0\t{sent}\t9000\tSF\t8\t1220\t12\t9480\n"
+    )
+}
+
+/// Returns the flows of thirty hosts that use one server. From Tuesday on, one of them uploads
+/// `megabytes` to a new address each morning.
+fn office(hours: Range<i64>, megabytes: u64) -> String {
+    let mut log = String::new();
+    for minute in hours.start * 60..hours.end * 60 {
+        log.extend(
+            (1..=30).filter(|n| (n + minute) % 15 == 0).map(|n| flow(minute, n, "10.0.1.1", 900)),
+        );
+        if minute > 1_440 && minute % 1_440 == 600 {
+            log += &flow(minute, 7, &format!("45.9.0.{}", minute / 1_440), megabytes * 1_000_000);
+        }
+    }
+    log
+}
+
+fn write(dir: &Path, name: &str, hours: Range<i64>) {
+    fs::write(dir.join(name), HEADER.to_owned() + &office(hours, 90)).unwrap();
+}
+
+/// Returns the incidents of at least medium severity that `detect` reports.
+fn detect(dir: &Path, arguments: &[&str]) -> Vec<Value> {
+    let summary = json(dir, &[&["detect", "--json", "--year", "2026"], arguments].concat());
+    items(&summary["incidents"])
+        .filter(|it| it["severity_id"].as_u64() >= Some(3))
+        .cloned()
+        .collect()
+}
+
+fn titles(incidents: &[Value]) -> Vec<&str> {
+    incidents.iter().map(|it| it["title"].as_str().unwrap()).collect()
+}
+
+fn assert_verified(dir: &Path, id: &str) {
+    let explained = output(dir, &["explain", "--verify", id]);
+    for expected in [
+        "Possible data exfiltration by 10.0.0.7",
+        "90 MB sent to one rare address in 1 h; previously at most 0; peers at most 0",
+        "verify pca",
+        "verify mixture",
+        "verify inputs: identical",
+    ] {
+        assert!(explained.contains(expected), "{expected}\n{explained}");
+    }
+}
+
+#[test]
+fn models_report_an_upload_until_a_benign_label_releases_it() {
+    let temp = tempfile::tempdir().unwrap();
+    let dir = temp.path();
+    write(dir, "conn.log", 0..84);
+    let incidents = detect(dir, &["conn.log"]);
+    assert_eq!(titles(&incidents), [TITLE]);
+    assert!(incidents[0]["story"][0]["what"].as_str().unwrap().starts_with("90 MB sent"));
+    assert_eq!(incidents[0]["last_seen"]["time"], "2026-01-08T10:00:00Z");
+    assert_eq!(detect(dir, &["conn.log", "--no-state", "--shards", "1"]), incidents);
+    assert!(detect(dir, &["conn.log", "--no-state", "--incident-budget", "0.001"]).is_empty());
+
+    let mut found = findings(dir, &["--state"]);
+    found.retain(|it| it["class"] == "exfiltration");
+    found.sort_by_key(|it| it["first_seen"].to_string());
+    let first = found[0]["id"].as_str().unwrap();
+    assert_verified(dir, first);
+    output(dir, &["label", first, "fp"]);
+    let later = |it: &Value| it["last_seen"].to_string().contains("2026-01-06");
+    assert!(detect(dir, &["conn.log"]).iter().all(later));
+}
+
+#[test]
+fn agreement_of_a_rule_and_the_models_ranks_higher() {
+    let temp = tempfile::tempdir().unwrap();
+    let dir = temp.path();
+    fs::write(dir.join("conn.log"), HEADER.to_owned() + &office(0..36, 2_000)).unwrap();
+    fs::write(dir.join("short.log"), HEADER.to_owned() + &office(30..36, 2_000)).unwrap();
+    let [both, rules] = ["conn.log", "short.log"].map(|log| detect(dir, &[log]).remove(0));
+    assert_eq!(
+        both["title"],
+        format!("{} (rules and models agree)", rules["title"].as_str().unwrap())
+    );
+    assert!(both["severity_id"].as_u64() > rules["severity_id"].as_u64());
+}
+
+#[test]
+fn bundle_carries_the_baselines() {
+    let temp = tempfile::tempdir().unwrap();
+    let dir = temp.path();
+    write(dir, "monday.log", 0..30);
+    write(dir, "later.log", 176..180);
+    for name in ["one.model", "two.model"] {
+        let trained = output(dir, &["train", "monday.log", "--output", name]);
+        assert!(trained.contains("30 stored baselines"), "{trained}");
+    }
+    assert_eq!(fs::read(dir.join("one.model")).unwrap(), fs::read(dir.join("two.model")).unwrap());
+    assert!(detect(dir, &["later.log", "--no-state"]).is_empty());
+    assert!(titles(&detect(dir, &["later.log", "--model", "one.model"])).contains(&TITLE));
+}
+
+#[test]
+fn follower_keeps_its_baselines_across_a_restart() {
+    let temp = tempfile::tempdir().unwrap();
+    let dir = temp.path();
+    let mut log = fs::File::create(dir.join("conn.log")).unwrap();
+    log.write_all(HEADER.as_bytes()).unwrap();
+    let mut follow = |hours: Range<i64>, host: &str| {
+        // A rule reports the last line, which shows that the follower has read everything.
+        let marker = flow(hours.end * 60, 99, host, 5_000_000_000);
+        log.write_all((office(hours, 90) + &marker).as_bytes()).unwrap();
+        let arguments = ["detect", "--follow", "conn.log", "--output", "found.jsonl"];
+        let mut follower = watchfire(dir).args(arguments).stdout(Stdio::null()).spawn().unwrap();
+        let found = || fs::read_to_string(dir.join("found.jsonl")).ok();
+        let found =
+            until("the follower reaches the end", || found().filter(|it| it.contains(host)));
+        signal(&follower, "TERM");
+        assert!(follower.wait().unwrap().success());
+        found.contains("Possible data exfiltration: 10.0.0.7")
+    };
+    assert_eq!([follow(0..30, "45.8.0.1"), follow(30..36, "45.8.0.2")], [false, true]);
+}
+
+#[test]
+fn cluster_keeps_the_baselines_when_the_owner_dies_and_learns_from_a_label() {
+    let temp = tempfile::tempdir().unwrap();
+    let dir = &temp.path().canonicalize().unwrap();
+    let layout = ["--regions", "eu", "--nodes", "3"];
+    let mut nodes =
+        NodeProcesses::take_over(TestCluster::start(dir, reserve_ports(), &layout), dir);
+    let send = |hours: Range<i64>| {
+        let name = format!("{}.log", hours.start);
+        write(dir, &name, hours);
+        output(dir, &["send", &name, "--site", "eu"]);
+    };
+    let owner = || {
+        let sites = wait_for_sites(|| json(dir, &["site", "list", "--output", "json"]));
+        sites["sites"]["eu"]["owner"].as_str().unwrap().to_owned()
+    };
+    let uploads = || {
+        let all = findings(dir, &["--node", &owner()]).into_iter();
+        all.filter(|it| it["class"] == "exfiltration").collect::<Vec<_>>()
+    };
+    send(0..30);
+    // Long enough for a checkpoint to reach its replica.
+    std::thread::sleep(Duration::from_secs(25));
+    let first = owner();
+    nodes.kill(&first);
+    send(30..36);
+    nodes.start(&first);
+    let id = uploads()[0]["id"].as_str().unwrap().to_owned();
+    until("all nodes answer", || run(dir, &["explain", &id]).status.success().then_some(()));
+    assert_verified(dir, &id);
+
+    output(dir, &["label", &id, "fp"]);
+    // Nodes poll for labels every five seconds.
+    std::thread::sleep(Duration::from_secs(15));
+    send(36..60);
+    assert_eq!(uploads().len(), 1);
+}
+
+#[test]
+fn cron_sessions_and_one_night_logon_are_not_misuse() {
+    let temp = tempfile::tempdir().unwrap();
+    let mut log = String::new();
+    for minute in 0..14 * 1_440 {
+        let (day, hour) = (5 + minute / 1_440, minute / 60 % 24);
+        let prefix = format!("Jan {day:2} {hour:02}:{:02}:00 web1", minute % 60);
+        if day >= 15 && minute % 60 == 17 {
+            log += &format!(
+                "{prefix} CRON[7]: pam_unix(cron:session): \
+                 session opened for user root by (uid=0)\n"
+            );
+        }
+        let at_work = (8..17).contains(&hour);
+        let night = (day, hour, minute % 60) == (17, 3, 0);
+        for (user, is_due) in [("root", at_work && minute % 20 == 0), ("ci", at_work || night)] {
+            let from = user.len();
+            let logon = format!("Accepted publickey for {user} from 10.0.0.{from} port 40000 ssh2");
+            log.extend(is_due.then(|| format!("{prefix} sshd[9]: {logon}\n")));
+        }
+    }
+    fs::write(temp.path().join("auth.log"), log).unwrap();
+    assert_eq!(titles(&detect(temp.path(), &["auth.log"])), [""; 0]);
+}
+
+#[test]
+fn evaluation_compares_rules_models_and_both() {
+    let temp = tempfile::tempdir().unwrap();
+    let dir = temp.path();
+    write(dir, "conn.log", 0..36);
+    let evaluate = |row: &str| {
+        fs::write(dir.join("labels.csv"), format!("campaign,actors,first,last\n{row}\n")).unwrap();
+        run(dir, &["evaluate", "logs", "conn.log", "--labels", "labels.csv", "--output", "json"])
+    };
+    let counts = |host: &str| {
+        let row = format!("upload,{host},2026-01-06T09:58:00Z,2026-01-06T10:05:00Z");
+        let report: Value = serde_json::from_slice(&evaluate(&row).stdout).unwrap();
+        let count = |it: &Value| {
+            (it["seconds_to_detect"][0].as_f64(), items(&it["false_incidents"]).count())
+        };
+        items(&report["methods"]).map(count).collect::<Vec<_>>()
+    };
+    assert_eq!(counts("10.0.0.7"), [(None, 0), (Some(120.0), 0), (Some(120.0), 0)]);
+    assert_eq!(counts("10.0.0.8"), [(None, 0), (None, 1), (None, 1)]);
+    let refused = evaluate("upload,10.0.0.7,yesterday,today");
+    assert!(String::from_utf8_lossy(&refused.stderr).contains("is not a time such as"));
+}
