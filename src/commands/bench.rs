@@ -48,7 +48,7 @@ pub struct Arguments {
     /// With --jobs: number of runs of each job
     #[arg(long, default_value = "3", requires = "jobs")]
     rounds: NonZeroU16,
-    /// With --jobs: hours of mixed logs to generate; 10 matches the README's sample
+    /// With --jobs: hours of mixed logs to generate
     #[arg(long, default_value_t = 10.0, requires = "jobs")]
     hours: f64,
     /// With --jobs: also count the instructions of `detect` with valgrind; takes minutes
