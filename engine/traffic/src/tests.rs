@@ -231,7 +231,7 @@ fn records_of_a_connection_share_its_id() {
 
 #[test]
 fn users_are_diurnal_and_machines_periodic() {
-    let mut s = scenario(2, 48.0, &[]);
+    let mut s = Scenario { changes: false, ..scenario(2, 48.0, &[]) };
     s.start = s.start.plus_secs(-9.0 * 3_600.0);
     let (records, _) = run(&s);
     let mut hours = [0u32; 24];
