@@ -5,11 +5,15 @@ use crate::time::{DAY, HOUR, Step};
 /// The events in a row that must confirm a jump of more than a day.
 const CONFIRMATIONS: u8 = 4;
 
+/// The events in a row, each over a day old, after which the clock itself is taken to be wrong.
+const CORRECTIONS: u16 = 1_024;
+
 #[derive(Debug, Default)]
 pub(super) struct SiteClock {
     pub now: Option<Step>,
-    /// The events in a row that were far ahead.
+    /// The events in a row that were far ahead, and far behind.
     ahead: u8,
+    behind: u16,
 }
 
 impl SiteClock {
@@ -17,6 +21,10 @@ impl SiteClock {
     /// would move windows into the future, where no other event counts.
     pub(super) fn admit(&mut self, step: Step, wall: Step) -> bool {
         let now = *self.now.get_or_insert(step);
+        self.behind = if step < now - DAY { self.behind + 1 } else { 0 };
+        if self.behind == CORRECTIONS {
+            (self.now, self.behind) = (Some(step), 0);
+        }
         if step <= now {
             self.ahead = 0;
             return true;
@@ -40,6 +48,13 @@ mod tests {
         let mut clock = SiteClock::default();
         let admitted = [0, 9_000, 1, 900, 900, 900, 900].map(|step| clock.admit(step, 99_999));
         assert_eq!(admitted, [true, false, true, false, false, false, true]);
+    }
+
+    #[test]
+    fn clock_recovers_from_a_wrong_first_date() {
+        let mut clock = SiteClock::default();
+        assert!(clock.admit(9_000, 100) && (0..CORRECTIONS).all(|_| clock.admit(100, 100)));
+        assert_eq!(clock.now, Some(100));
     }
 
     #[test]
