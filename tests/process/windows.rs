@@ -13,7 +13,7 @@ use std::fs;
 use std::io::Write;
 use std::ops::Range;
 use std::path::Path;
-use std::process::Stdio;
+use std::process::{Command, Stdio};
 use std::time::Duration;
 
 /// Monday, 5 January 2026.
@@ -123,6 +123,17 @@ fn bundle_carries_the_baselines() {
     assert_eq!(fs::read(dir.join("one.model")).unwrap(), fs::read(dir.join("two.model")).unwrap());
     assert!(detect(dir, &["later.log", "--no-state"]).is_empty());
     assert!(titles(&detect(dir, &["later.log", "--model", "one.model"])).contains(&TITLE));
+}
+
+#[test]
+fn training_reads_a_named_pipe_only_once() {
+    let temp = tempfile::tempdir().unwrap();
+    let (dir, pipe) = (temp.path(), temp.path().join("pipe"));
+    assert!(Command::new("mkfifo").arg(&pipe).status().unwrap().success());
+    std::thread::spawn(move || fs::write(pipe, HEADER.to_owned() + &office(0..30, 90)));
+    let mut training = watchfire(dir).args(["train", "pipe", "--output", "m"]).spawn().unwrap();
+    until("training ends", || training.try_wait().unwrap());
+    assert!(training.wait().unwrap().success());
 }
 
 #[test]

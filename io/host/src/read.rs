@@ -21,6 +21,13 @@ pub enum InputLocation {
     File(PathBuf),
 }
 
+impl InputLocation {
+    /// Returns whether the input can be read a second time, which a pipe cannot.
+    pub fn is_regular_file(&self) -> bool {
+        matches!(self, Self::File(path) if path.is_file())
+    }
+}
+
 impl fmt::Display for InputLocation {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {

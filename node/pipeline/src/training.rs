@@ -72,7 +72,7 @@ async fn learn_windows(
     seed: u64,
 ) -> Result<Option<Snapshot>, Error> {
     // An input is opened when its turn comes, so that a month of hourly files needs few at once.
-    let files = starts.into_iter().filter(|it| matches!(locations[it.1], InputLocation::File(_)));
+    let files = starts.into_iter().filter(|it| locations[it.1].is_regular_file());
     let mut queue: BTreeMap<_, Option<(Input, EventBatch)>> = files.map(|it| (it, None)).collect();
     let mut monitor = Monitor::new(IncidentBudget::default(), seed);
     while let Some(((_, number), open)) = queue.pop_first() {
