@@ -15,7 +15,7 @@ const YOUNG_HOURS: u16 = 12;
 /// The low bits of a slot count down a key's youth, and the others are its fingerprint.
 const YOUTH: u16 = 0xf;
 
-/// How long an entity has used a key.
+/// The age of a key since an entity first used it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Age {
     /// This is the first use.

@@ -44,7 +44,7 @@ pub(crate) struct Pass<'a> {
     pub is_skipped: bool,
 }
 
-/// What an update needs to know about its entity besides the windows.
+/// The properties of an entity that decide how an event is counted.
 #[derive(Clone, Copy)]
 struct Traits {
     is_resolver: bool,

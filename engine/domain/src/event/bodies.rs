@@ -279,8 +279,8 @@ pub struct Authentication {
 }
 
 impl Authentication {
-    /// Returns whether a scheduler opened the session. Its time and host say nothing about who uses
-    /// the account.
+    /// Returns whether a scheduler opened the session. Such a session is not evidence of activity
+    /// by the account's owner.
     pub fn is_scheduled(&self) -> bool {
         matches!(self.service.as_deref(), Some("cron" | "crond" | "anacron" | "atd"))
     }
