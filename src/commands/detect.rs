@@ -215,7 +215,10 @@ fn listeners(addresses: &[SocketAddr]) -> Result<Vec<UdpReceiver>> {
 /// whether the run was interrupted.
 pub async fn run_with_progress(request: RunRequest, bar: ProgressBar) -> Result<(RunReport, bool)> {
     let stopped = shutdown_channel();
-    let show_progress = |progress| {
+    let show_progress = |progress: RunHandles| {
+        for warning in &progress.warnings {
+            bar.suspend(|| eprintln!("watchfire: {}", text::visible(warning)));
+        }
         if !bar.is_hidden() {
             tokio::spawn(update_progress(progress, bar.clone()));
         }

@@ -5,6 +5,7 @@ use crate::paths;
 use anyhow::{Context, Result, bail};
 use clap::Args;
 use learning::{CLASS_MIN_ROWS, TrainingConfig};
+use pipeline::training::{TrainedBundle, train_bundle};
 use std::path::PathBuf;
 
 const AFTER_HELP: &str = "\
@@ -48,7 +49,9 @@ pub async fn run(arguments: Arguments) -> Result<()> {
         origin: origin.join(", "),
         class_rows: CLASS_MIN_ROWS,
     };
-    let (bundle, events) = pipeline::training::train_bundle(&inputs, &options, settings).await?;
+    let TrainedBundle { bundle, events, warnings } =
+        train_bundle(&inputs, &options, settings).await?;
+    warnings.iter().for_each(|warning| eprintln!("watchfire: {}", text::visible(warning)));
     let bytes = bundle.encode()?;
     let path = arguments.output.display();
     std::fs::write(&arguments.output, &bytes).with_context(|| path.to_string())?;

@@ -154,6 +154,8 @@ pub struct RunHandles {
     pub reading: Observed<reader::ReadProgress>,
     pub directory: actors::observe::Directory,
     pub models: ModelHost,
+    /// The warnings of training on the baseline.
+    pub warnings: Vec<String>,
 }
 
 impl RunHandles {
@@ -178,6 +180,7 @@ pub async fn run(
     }
     let recorder = RecorderHandle(Arc::new(build_recorder(&request, store.clone(), started)?));
     let bundle_store = Arc::new(Bundles(store.clone()));
+    let warnings = train_on_baseline(&mut request).await?;
     let (models, labels) = init_models(&mut request, &bundle_store).await?;
     let restored = resumed_state(&request, store.as_deref())?;
     recorder.0.resume(&restored.findings);
@@ -189,6 +192,7 @@ pub async fn run(
         reading: reading.clone(),
         directory: node.directory.clone(),
         models: models.clone(),
+        warnings,
     });
     let (shards, findings) = (node.shards.clone(), node.findings.clone());
     let is_finite = !request.follow;
@@ -244,21 +248,24 @@ fn resumed_state(request: &RunRequest, store: Option<&Store>) -> Result<ResumedS
     Ok(ResumedState { findings, windows: Some(recorder::load_windows(store, continues)?.into()) })
 }
 
-/// Sets up the initial models, training on the baseline if there is one. Also returns the labels to
-/// apply to later bundles.
+/// Trains the request's bundle on its baseline, if it has one. Returns the warnings of training.
+async fn train_on_baseline(request: &mut RunRequest) -> Result<Vec<String>, Error> {
+    if request.baseline.is_empty() {
+        return Ok(Vec::new());
+    }
+    let origin = request.baseline.iter().map(ToString::to_string).collect::<Vec<_>>().join(", ");
+    let class_rows = CLASS_MIN_ROWS;
+    let settings = TrainingConfig { seed: request.seed, version: 1, origin, class_rows };
+    let trained = training::train_bundle(&request.baseline, &request.options, settings).await?;
+    request.bundle = Some(Arc::new(trained.bundle));
+    Ok(trained.warnings)
+}
+
+/// Sets up the initial models. Also returns the labels to apply to later bundles.
 async fn init_models(
     request: &mut RunRequest,
     bundle_store: &Bundles,
 ) -> Result<(ModelHost, Arc<[Label]>), Error> {
-    if !request.baseline.is_empty() {
-        let origin =
-            request.baseline.iter().map(ToString::to_string).collect::<Vec<_>>().join(", ");
-        let class_rows = CLASS_MIN_ROWS;
-        let settings = TrainingConfig { seed: request.seed, version: 1, origin, class_rows };
-        let (bundle, _) =
-            training::train_bundle(&request.baseline, &request.options, settings).await?;
-        request.bundle = Some(Arc::new(bundle));
-    }
     let store = bundle_store.0.as_deref();
     let stored_bundle = match (&request.bundle, store) {
         (None, Some(store)) if request.follow => recorder::latest_bundle(store)?.map(Arc::new),

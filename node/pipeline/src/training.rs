@@ -5,6 +5,7 @@ use cluster::BoxFuture;
 use detection::bundle::Bundle;
 use detection::features::{CrossShardState, FeatureLimits, Featurizer};
 use domain::{EventBatch, SiteId, SourceId, Timestamp};
+use entities::snapshot::MAX_BUNDLED_ENTITIES;
 use entities::{IncidentBudget, Monitor, Snapshot};
 use host::InputLocation;
 use learning::{TrainingConfig, TrainingSample};
@@ -23,16 +24,25 @@ pub enum Error {
     Panicked,
 }
 
-/// Trains a bundle on all events in `locations`, and returns it with the event count.
+/// The result of [`train_bundle`].
+pub struct TrainedBundle {
+    pub bundle: Bundle,
+    pub events: u64,
+    /// Descriptions of the baselines that the bundle lacks.
+    pub warnings: Vec<String>,
+}
+
+/// Trains a bundle on all events in `locations`.
 pub fn train_bundle<'a>(
     locations: &'a [InputLocation],
     options: &'a DecoderOptions,
     settings: TrainingConfig,
-) -> BoxFuture<'a, Result<(Bundle, u64), Error>> {
+) -> BoxFuture<'a, Result<TrainedBundle, Error>> {
     Box::pin(async move {
         let mut cross_shard = CrossShardState::default();
         let mut featurizer = Featurizer::new(FeatureLimits::per_shard(1));
         let mut sample = TrainingSample::default();
+        let mut monitor = Monitor::new(IncidentBudget::default(), settings.seed);
         let (mut events, mut starts) = (0, Vec::new());
         for (number, location) in locations.iter().enumerate() {
             let input_error = |source| Error::Input { name: location.to_string(), source };
@@ -40,7 +50,9 @@ pub fn train_bundle<'a>(
             let mut input = Input::open(id, location, options).map_err(input_error)?;
             while matches!(input.advance(false).await.map_err(input_error)?, InputPoll::Ready) {
                 let Some(batch) = input.take_batch() else { continue };
-                if starts.last().is_none_or(|(_, last)| *last != number) {
+                if locations.len() == 1 {
+                    observe(&mut monitor, &batch);
+                } else if starts.last().is_none_or(|(_, last)| *last != number) {
                     starts.extend(batch.merge_time().map(|start| (start, number)));
                 }
                 let batch = Arc::new(batch);
@@ -51,37 +63,63 @@ pub fn train_bundle<'a>(
                 events += batch.events.len() as u64;
             }
         }
-        let windows = learn_windows(locations, starts, options, settings.seed).await?;
+        let (files, pipes): (Vec<_>, Vec<_>) =
+            starts.into_iter().partition(|it| locations[it.1].is_regular_file());
+        observe_merged(&mut monitor, locations, files, options).await?;
+        let windows = monitor.snapshot(SiteId::default());
+        let mut warnings: Vec<_> = pipes.iter().map(|it| pipe_warning(&locations[it.1])).collect();
         let blocks = sample.blocks();
         let trained =
             tokio::task::spawn_blocking(move || learning::train(&blocks, &settings, None)).await;
         let mut bundle = trained.map_err(|_| Error::Panicked)??;
         if let Some(windows) = windows {
+            warnings.extend(limit_warning(&windows, monitor.status().entities));
             bundle = windows.add_to(bundle).map_err(learning::Error::from)?;
         }
-        Ok((bundle, events))
+        Ok(TrainedBundle { bundle, events, warnings })
     })
 }
 
-/// Reads the files again, merged by time, and returns the window models if they cover a working
-/// day. `starts` holds the first event time and the index of each input that has events.
-async fn learn_windows(
+fn pipe_warning(pipe: &InputLocation) -> String {
+    format!(
+        "{pipe}: no baselines of hosts and accounts were learned from it, because a pipe cannot be \
+         merged with other inputs; save it to a file, or make it the only input"
+    )
+}
+
+fn limit_warning(windows: &Snapshot, entities: usize) -> Option<String> {
+    let stored = windows.entities();
+    (stored == MAX_BUNDLED_ENTITIES && entities > stored).then(|| {
+        format!(
+            "a bundle holds the baselines of at most {stored} hosts and accounts, and the logs \
+             have {entities}; the least active are scored only after a working day of new logs"
+        )
+    })
+}
+
+/// The logs are known to be good, so no window is scored. The result must not depend on the date,
+/// so every event is taken to be in the past.
+fn observe(monitor: &mut Monitor, batch: &EventBatch) {
+    monitor.observe(batch, 0..batch.events.len() as u32, Timestamp::from_micros(i64::MAX));
+}
+
+/// Reads files again, merged by time, because windows need their events in order. `starts` holds
+/// the first event time and the index of each.
+async fn observe_merged(
+    monitor: &mut Monitor,
     locations: &[InputLocation],
     starts: Vec<(Timestamp, usize)>,
     options: &DecoderOptions,
-    seed: u64,
-) -> Result<Option<Snapshot>, Error> {
+) -> Result<(), Error> {
     // An input is opened when its turn comes, so that a month of hourly files needs few at once.
-    let files = starts.into_iter().filter(|it| locations[it.1].is_regular_file());
-    let mut queue: BTreeMap<_, Option<(Input, EventBatch)>> = files.map(|it| (it, None)).collect();
-    let mut monitor = Monitor::new(IncidentBudget::default(), seed);
+    let mut queue: BTreeMap<_, Option<(Input, EventBatch)>> =
+        starts.into_iter().map(|it| (it, None)).collect();
     while let Some(((_, number), open)) = queue.pop_first() {
         let location = &locations[number];
         let input_error = |source| Error::Input { name: location.to_string(), source };
         let mut input = match open {
             Some((input, batch)) => {
-                // The logs are known to be good, so no window is scored.
-                monitor.observe(&batch, 0..batch.events.len() as u32, Timestamp::default());
+                observe(monitor, &batch);
                 input
             }
             None => Input::open(SourceId(number as u32), location, options).map_err(input_error)?,
@@ -93,5 +131,5 @@ async fn learn_windows(
             break;
         }
     }
-    Ok(monitor.snapshot(SiteId::default()))
+    Ok(())
 }

@@ -45,7 +45,7 @@ async fn train(dir: &Path) -> Arc<Bundle> {
     let settings = TrainingConfig { seed: 1, version: 1, origin, class_rows };
     let trained =
         pipeline::training::train_bundle(&[InputLocation::File(path)], &options(), settings).await;
-    Arc::new(trained.unwrap().0)
+    Arc::new(trained.unwrap().bundle)
 }
 
 async fn by_detect(logs: &[PathBuf], bundle: Arc<Bundle>) -> FindingsById {

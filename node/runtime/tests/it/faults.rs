@@ -78,7 +78,7 @@ async fn bundle(feed: Feed) -> Arc<Bundle> {
         pipeline::training::train_bundle(&[InputLocation::File(path)], &options, settings)
             .await
             .unwrap()
-            .0;
+            .bundle;
     let trained = Arc::new(trained);
     bundles.insert(feed.path, Arc::clone(&trained));
     trained
