@@ -210,7 +210,7 @@ impl WindowStage {
     fn count_losses(&mut self) {
         let now = self.monitor.status();
         let (before, losses) = (std::mem::replace(&mut self.counted, now), &self.deps.losses);
-        losses.record(Loss::WindowEventSkipped, now.skipped - before.skipped);
+        losses.record(Loss::WindowEventSkipped, now.skipped.saturating_sub(before.skipped));
         losses.record(Loss::WindowUnscored, now.undecided - before.undecided);
         losses.record(Loss::EntityStateEvicted, now.dropped - before.dropped);
     }

@@ -1,8 +1,8 @@
 //! Explains the verdict on a window in numbers, and verifies it against the stored models.
 
 use crate::level::bound;
-use crate::models::{Decision, IncidentBudget, Models};
-use crate::row::{Column, Row};
+use crate::models::{Decision, Models};
+use crate::row::{Column, MIN_EXCESS, Row};
 use detection::counterfactual::{FeatureChange, FeatureValue};
 use detection::dossier::{Dossier, Verification};
 use detection::explain::{MAX_CONTRIBUTIONS, MAX_RAW_BYTES};
@@ -97,20 +97,15 @@ pub fn verify(models: &Models, row: &Row, verdict: &Verdict) -> Verification {
     Verification { scores: scores.collect(), inputs: row.inputs_hash() == verdict.inputs }
 }
 
-/// Returns the changes that would make a row benign: its strongest columns return to their
-/// baselines, one at a time.
-pub fn dossier(models: &Models, row: &Row, budget: IncidentBudget) -> Dossier {
-    let (mut changed, mut changes) = (row.clone(), Vec::new());
-    for index in strongest(row) {
-        let column = &mut changed.columns[index];
-        let (from, to) = (column.value, column.baseline().floor());
-        column.value = to;
-        let (from, to) = (FeatureValue::Number(from), FeatureValue::Number(to));
-        changes.push(FeatureChange { column: index, from, to });
-        if !models.decide(row.kind, models.scores(&changed), budget).is_flagged {
-            break;
-        }
-    }
+/// Returns the changes that would make a row benign under any budget: the columns that are a
+/// multiple of their baselines return to them.
+pub fn dossier(row: &Row) -> Dossier {
+    let change = |index: usize| {
+        let column = &row.columns[index];
+        let [from, to] = [column.value, column.baseline().floor()].map(FeatureValue::Number);
+        (column.excess() >= MIN_EXCESS).then_some(FeatureChange { column: index, from, to })
+    };
+    let changes = strongest(row).into_iter().map_while(change).collect();
     let columns = row.columns.iter().map(Column::name).collect();
     Dossier { paths: Vec::new(), nearest: Vec::new(), counterfactual: Some(changes), columns }
 }

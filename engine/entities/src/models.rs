@@ -27,7 +27,7 @@ const COLUMNS_PER_COMPONENT: usize = 12;
 const MIN_DECADE: f32 = 0.8;
 
 /// The tail of the row's length at which a block is taken for an attack that nobody reported.
-const EXTREME_TAIL: f32 = 2.0;
+const EXTREME_TAIL: f32 = 2.5;
 
 /// A voter's score of one row, or the reason why it has none.
 pub type Score = Result<RowScore, Absence>;

@@ -7,7 +7,7 @@ use crate::profile::Profile;
 use crate::row::{Row, length};
 use crate::site::{Pass, Site, Window};
 use crate::snapshot::{BundledModels, Snapshot};
-use crate::time::{BLOCK, step};
+use crate::time::step;
 use detection::features::state::{StateEntry, StateKind};
 use detection::processor::WindowAlert;
 use domain::verdict::Absence;
@@ -53,8 +53,8 @@ impl ReleasedWindows {
         for example in
             benign.flat_map(|it| &it.examples).filter(|it| it.class == EventClass::Window)
         {
-            if let Some(row) = Row::from_replay(&example.replay) {
-                blocks.entry(row.entity).or_default().push(step(example.time) / BLOCK);
+            if let [entity, block] = example.replay.categories[..] {
+                blocks.entry(EntityId(entity)).or_default().push(block as i32);
             }
         }
         Self(blocks)
@@ -73,7 +73,8 @@ pub struct MonitorStatus {
     pub alerts: u64,
     /// Windows on which fewer than two voters voted, although none was turned off.
     pub undecided: u64,
-    /// Events that were too old or too far ahead to count, at sites that have models.
+    /// Events that were too old or too far ahead to count. A site's are added once it has models,
+    /// because until then no result depends on them.
     pub skipped: u64,
     /// Entities that were evicted, and events whose entity found no room.
     pub dropped: u64,
@@ -131,10 +132,10 @@ impl Monitor {
                 offered.push(batch.site);
                 site.inherit(snapshot, step(event.time), self.seed);
             }
-            let released = &self.released.0;
-            let mut pass = Pass { event, released, windows: Vec::new(), is_skipped: false };
-            site.observe(&mut pass, step(wall), self.seed);
-            self.counts.skipped += u64::from(pass.is_skipped && site.models.is_some());
+            let (released, wall) = (&self.released.0, step(wall));
+            let mut pass = Pass { event, wall, released, windows: Vec::new(), is_skipped: false };
+            site.observe(&mut pass, self.seed);
+            site.skipped += u64::from(pass.is_skipped);
             for (window, models) in pass.windows.into_iter().zip(site.models.iter().cycle()) {
                 candidates.push(Candidate { event: index, models: Arc::clone(models), window });
             }
@@ -149,7 +150,7 @@ impl Monitor {
         candidate: &Candidate,
         scores: [Score; 3],
     ) -> Option<WindowAlert> {
-        let Window { row, column, suspect } = &candidate.window;
+        let Window { row, column, block, suspect } = &candidate.window;
         let decision = candidate.models.models.decide(row.kind, scores, self.budget);
         self.counts.scored += 1;
         let is_lost = decision.tail.is_none() && !scores.contains(&Err(Absence::Disabled));
@@ -164,7 +165,8 @@ impl Monitor {
             profile.min_length = profile.min_length.max(length(&row.excesses()) + REALERT_LENGTH);
         }
         let evidence = (batch, candidate.event, candidate.models.bundle.id());
-        let example = explain::example(row, *column, &decision, evidence);
+        let mut example = explain::example(row, *column, &decision, evidence);
+        example.replay.categories.push(*block as u64);
         let class = row.columns[*column].feature.class;
         Some(WindowAlert { entity: suspect.clone(), class, example })
     }
@@ -208,18 +210,20 @@ impl Monitor {
             site.popularity.restore(entry.key, codec::decode(STATE_FORMAT, &entry.bytes)?)
         } else {
             let profile: Profile = codec::decode(STATE_FORMAT, &entry.bytes)?;
-            let is_valid = profile.is_valid();
-            is_valid.then(|| site.profiles.insert(EntityId(entry.key), profile)).is_some()
+            let (is_valid, now) = (profile.is_valid(), profile.now());
+            is_valid.then(|| site.profiles.insert(EntityId(entry.key), now, || profile)).is_some()
         };
         is_valid.then_some(()).ok_or(Error::Invalid("state"))
     }
 
     pub fn status(&self) -> MonitorStatus {
         let sites = self.sites.values();
+        let trained = sites.clone().filter(|site| site.models.is_some());
         MonitorStatus {
             entities: sites.clone().map(|site| site.profiles.len()).sum(),
             hosts: sites.clone().map(|site| site.profiles.hosts).sum(),
-            trained_sites: sites.clone().filter(|site| site.models.is_some()).count(),
+            trained_sites: trained.clone().count(),
+            skipped: trained.map(|site| site.skipped).sum(),
             dropped: sites.map(|site| site.profiles.dropped).sum(),
             ..self.counts
         }

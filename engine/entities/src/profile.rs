@@ -209,12 +209,15 @@ impl Profile {
         self.blocks.iter_mut().rev().take(1).for_each(|block| block.is_tainted = true);
     }
 
-    /// Moves a profile from a model bundle back by whole weeks, so that it ends before `now`.
+    /// Moves the profile back by whole weeks, so that it ends before `now`.
     pub(crate) fn rebase(&mut self, now: Step) {
         const WEEK: Step = 7 * BLOCKS_PER_DAY * BLOCK;
         let shift = ((self.now() - now).max(0) + WEEK - 1) / WEEK * WEEK;
-        (self.activity.now, self.first) = (self.now() - shift, self.first - shift);
-        self.blocks.iter_mut().for_each(|block| block.number -= shift / BLOCK);
+        (self.activity.now, self.first) =
+            ((self.now() - shift).max(0), (self.first - shift).max(0));
+        self.blocks
+            .iter_mut()
+            .for_each(|block| block.number = (block.number - shift / BLOCK).max(0));
         self.tainted_until = -1;
     }
 

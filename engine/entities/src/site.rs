@@ -13,7 +13,7 @@ use crate::profile::Profile;
 use crate::row::{Column, MIN_EXCESS, Row, length};
 use crate::snapshot::{BundledModels, Snapshot};
 use crate::table::ProfileTable;
-use crate::time::{BLOCK, Step, step};
+use crate::time::{BLOCK, DAY, Step, step};
 use clock::SiteClock;
 use domain::entity::Entity;
 use domain::{EntityId, Event, FindingClass};
@@ -30,6 +30,8 @@ pub struct Window {
     pub row: Row,
     /// The column that the event raised furthest.
     pub column: usize,
+    /// The block that an alert keeps out of the baseline. A long connection starts before it.
+    pub block: i32,
     /// The entity that a finding would be about: the window's owner, or its attacker.
     pub suspect: Entity,
 }
@@ -37,6 +39,8 @@ pub struct Window {
 /// One event on its way through a site.
 pub(crate) struct Pass<'a> {
     pub event: &'a Event,
+    /// The time by the node's clock.
+    pub wall: Step,
     /// The blocks of each entity that analysts labelled as benign.
     pub released: &'a BTreeMap<EntityId, Vec<i32>>,
     pub windows: Vec<Window>,
@@ -56,6 +60,8 @@ pub(crate) struct Site {
     pub profiles: ProfileTable,
     pub popularity: Popularity,
     pub models: Option<Arc<BundledModels>>,
+    /// The events that were too old or too far ahead to count.
+    pub skipped: u64,
     peers: PeerBaselines,
     few_hosts: u8,
     clock: SiteClock,
@@ -65,13 +71,14 @@ pub(crate) struct Site {
 }
 
 impl Site {
-    pub(crate) fn observe(&mut self, pass: &mut Pass<'_>, wall: Step, seed: u64) {
+    pub(crate) fn observe(&mut self, pass: &mut Pass<'_>, seed: u64) {
         let (before, at) = (self.clock.now, step(pass.event.time));
-        if !self.clock.admit(at, wall) {
+        if !self.clock.admit(at, pass.wall) {
             pass.is_skipped = true;
             return;
         }
         if self.clock.now != before {
+            self.trained_at = self.trained_at.filter(|it| *it <= at.max(pass.wall) + DAY);
             self.maintain(at, seed);
         }
         self.route(pass);
@@ -80,8 +87,8 @@ impl Site {
     /// Returns the position of an entity's profile, which is created if necessary and possible.
     fn find(&mut self, pass: &Pass<'_>, subject: Subject) -> Option<usize> {
         self.profiles.position(subject.id).or_else(|| {
-            let profile = Profile::new(subject.kind, step(pass.event.time), subject.new_group?);
-            self.profiles.insert(subject.id, profile)
+            let (now, group) = (step(pass.event.time), subject.new_group?);
+            self.profiles.insert(subject.id, now, || Profile::new(subject.kind, now, group))
         })
     }
 
@@ -95,6 +102,10 @@ impl Site {
         let Some(position) = self.find(pass, subject) else { return };
         let (profile, event) = (self.profiles.update(position), pass.event);
         let mut at = step(event.time);
+        if profile.now() > at.max(pass.wall) + DAY {
+            // A wrong date has moved the windows into the future, where no other event counts.
+            profile.rebase(at);
+        }
         if at > profile.now() {
             profile.advance(at, pass.released.get(&subject.id).map_or(&[], Vec::as_slice));
         } else if at < profile.now() {
@@ -150,7 +161,8 @@ fn check(
         return None;
     }
     profile.min_length = length + RESCORE_LENGTH;
-    Some(Window { row, column: index, suspect: suspect(profile, index / 2, event)? })
+    let (block, suspect) = (profile.now() / BLOCK, suspect(profile, index / 2, event)?);
+    Some(Window { row, column: index, block, suspect })
 }
 
 /// Returns the entity that is responsible for the excess of a feature.

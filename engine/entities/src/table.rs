@@ -2,7 +2,7 @@
 
 use crate::features::Kind;
 use crate::profile::Profile;
-use crate::time::{DAY, Step};
+use crate::time::{DAY, HOUR, Step};
 use detection::features::table::KeyHasher;
 use domain::EntityId;
 use std::collections::HashMap;
@@ -14,17 +14,20 @@ pub(crate) const MAX_ENTITIES: usize = 32_768;
 /// The slots that are inspected to make room for a new entity.
 const PROBES: usize = 8;
 
-/// The idle time after which an established entity may be evicted.
+/// The idle time after which an entity may be evicted, once it is established and before.
 const IDLE: Step = 7 * DAY;
+const IDLE_WHILE_NEW: Step = 2 * HOUR;
 
 #[derive(Debug)]
 struct Slot {
     id: EntityId,
     is_changed: bool,
+    /// The step until which the profile is known to be in use. It saves a cache miss per probe.
+    used_until: Step,
     profile: Box<Profile>,
 }
 
-/// A full table evicts only entities that are new or idle, so a flood of forged addresses cannot
+/// A full table evicts only idle entities, so a flood of forged addresses cannot
 /// erase the baselines of real hosts.
 #[derive(Debug, Default)]
 pub(crate) struct ProfileTable {
@@ -42,6 +45,10 @@ impl ProfileTable {
         self.index.get(&id.0).map(|position| *position as usize)
     }
 
+    pub(crate) fn at(&self, position: usize) -> (EntityId, &Profile) {
+        (self.slots[position].id, &self.slots[position].profile)
+    }
+
     /// Returns the profile at a position, and marks it for the next checkpoint.
     pub(crate) fn update(&mut self, position: usize) -> &mut Profile {
         self.slots[position].is_changed = true;
@@ -52,24 +59,27 @@ impl ProfileTable {
         self.position(id).map(|position| self.update(position))
     }
 
-    /// Adds or replaces a profile. Returns its position, or `None` if there is no room.
-    pub(crate) fn insert(&mut self, id: EntityId, profile: Profile) -> Option<usize> {
-        let (now, is_host) = (profile.now(), profile.kind == Kind::Host);
-        let slot = Slot { id, is_changed: false, profile: Box::new(profile) };
+    /// Adds or replaces a profile. Returns its position, or `None` if there is no room at `now`.
+    pub(crate) fn insert(
+        &mut self,
+        id: EntityId,
+        now: Step,
+        make: impl FnOnce() -> Profile,
+    ) -> Option<usize> {
         let position = match self.position(id) {
-            None if self.slots.len() < MAX_ENTITIES => {
-                self.slots.push(slot);
-                self.slots.len() - 1
-            }
-            known => {
-                let position = known.or_else(|| self.evict(now))?;
-                let replaced = std::mem::replace(&mut self.slots[position], slot);
-                self.hosts -= usize::from(replaced.profile.kind == Kind::Host);
-                position
-            }
+            None if self.slots.len() < MAX_ENTITIES => self.slots.len(),
+            known => known.or_else(|| self.evict(now))?,
         };
+        let slot = Slot { id, is_changed: false, used_until: 0, profile: Box::new(make()) };
+        self.hosts += usize::from(slot.profile.kind == Kind::Host);
+        match self.slots.get_mut(position) {
+            None => self.slots.push(slot),
+            Some(old) => {
+                self.hosts -= usize::from(old.profile.kind == Kind::Host);
+                *old = slot;
+            }
+        }
         self.index.insert(id.0, position as u32);
-        self.hosts += usize::from(is_host);
         Some(position)
     }
 
@@ -77,8 +87,12 @@ impl ProfileTable {
         self.dropped += 1;
         let mut probes = (self.hand..self.hand + PROBES).map(|position| position % MAX_ENTITIES);
         let victim = probes.find(|position| {
-            let profile = &self.slots[*position].profile;
-            !profile.is_established || now - profile.now() > IDLE
+            let Slot { used_until, profile, .. } = &mut self.slots[*position];
+            if *used_until < now {
+                let idle = if profile.is_established { IDLE } else { IDLE_WHILE_NEW };
+                *used_until = profile.now() + idle;
+            }
+            *used_until < now
         });
         self.hand = victim.unwrap_or(self.hand + PROBES) + 1;
         victim.inspect(|position| _ = self.index.remove(&self.slots[*position].id.0))

@@ -18,6 +18,9 @@ use std::sync::Arc;
 /// Hours since the epoch at the start of Monday, 5 January 2026.
 const MONDAY: i64 = 490_992;
 
+/// The time by the node's clock, two years later.
+const NOW: Timestamp = Timestamp::from_micros((MONDAY + 17_520) * 3_600_000_000);
+
 const HOST: &str = "10.0.0.7";
 
 fn event(hour: i64, minute: i64, src: &str, (dst, port): (&str, u16), body: Body) -> Event {
@@ -60,7 +63,7 @@ fn batch(events: Vec<Event>) -> EventBatch {
 }
 
 fn feed(monitor: &mut Monitor, events: Vec<Event>) -> Vec<WindowAlert> {
-    monitor.process(&batch(events), Timestamp::default())
+    monitor.process(&batch(events), NOW)
 }
 
 fn run(monitor: &mut Monitor, hours: Range<i64>) {
@@ -71,6 +74,29 @@ fn after(hours: Range<i64>) -> Monitor {
     let mut monitor = Monitor::default();
     run(&mut monitor, hours);
     monitor
+}
+
+fn restart(mut monitor: Monitor) -> Monitor {
+    let mut restored = Monitor::default();
+    monitor.take_changed().iter().for_each(|entry| restored.restore(entry).unwrap());
+    restored
+}
+
+/// Returns one flow from each of many forged internal addresses.
+fn flood(sources: u32) -> Vec<Event> {
+    let forged = |n: u32| Ipv4Addr::from_bits((172 << 24 | 16 << 16) + n).to_string();
+    (0..sources).map(|n| event(34, 1, &forged(n), ("10.0.1.1", 80), flow(0))).collect()
+}
+
+fn release(monitor: &mut Monitor, alert: WindowAlert) {
+    let label = Label {
+        finding: FindingId(1),
+        class: alert.class,
+        classification: Classification::FalsePositive,
+        given: Timestamp::default(),
+        examples: vec![alert.example],
+    };
+    monitor.set_released(Arc::new(ReleasedWindows::from_labels([&label])));
 }
 
 fn subjects(alerts: &[WindowAlert]) -> Vec<(String, FindingClass)> {
@@ -90,7 +116,7 @@ fn alert_is_explained_in_numbers_and_verifies() {
     let comparison = " new internal services in 1 h; previously at most 0; peers at most 0";
     assert!(example.summary.ends_with(comparison), "{}", example.summary);
 
-    let candidate = &monitor.observe(&batch(upload(34)), 0..1, Timestamp::default())[0];
+    let candidate = &monitor.observe(&batch(upload(34)), 0..1, NOW)[0];
     let stored = Bundle::decode(&candidate.models.bundle.encode().unwrap()).unwrap();
     assert_eq!(stored.id(), example.verdict.bundle);
     let models = Snapshot::from_bundle(&stored).unwrap().unwrap().models;
@@ -110,7 +136,7 @@ fn scoring_waits_for_a_working_day() {
 #[test]
 fn two_voters_must_agree() {
     let (mut monitor, batch) = (after(0..35), batch(upload(34)));
-    let candidate = &monitor.observe(&batch, 0..1, Timestamp::default())[0];
+    let candidate = &monitor.observe(&batch, 0..1, NOW)[0];
     let [_, pca, mixture] = candidate.models.models.scores(candidate.row());
     let down = Err(Absence::Down);
     assert_eq!(monitor.decide(&batch, candidate, [down, pca, down]), None);
@@ -125,14 +151,7 @@ fn repeated_attack_keeps_alerting_until_it_is_labelled_benign() {
     run(&mut monitor, 35..59);
     assert_eq!(feed(&mut monitor, upload(58)).len(), 1);
     run(&mut monitor, 59..83);
-    let label = Label {
-        finding: FindingId(1),
-        class: first.class,
-        classification: Classification::FalsePositive,
-        given: Timestamp::default(),
-        examples: vec![first.example],
-    };
-    monitor.set_released(Arc::new(ReleasedWindows::from_labels([&label])));
+    release(&mut monitor, first);
     assert_eq!(feed(&mut monitor, upload(82)), []);
 }
 
@@ -205,12 +224,83 @@ fn snapshot_gives_baselines_to_earlier_and_later_logs() {
 fn wrong_dates_and_a_flood_do_not_erase_baselines() {
     let mut monitor = after(0..35);
     feed(&mut monitor, [upload(9_000), upload(1)].concat());
-    let forged = |n: u32| Ipv4Addr::from_bits((172 << 24 | 16 << 16) + n).to_string();
-    let flood = (0..100_000).map(|n| event(34, 1, &forged(n), ("10.0.1.1", 80), flow(0)));
-    feed(&mut monitor, flood.collect());
+    feed(&mut monitor, flood(100_000));
     let status = monitor.status();
     assert_eq!((status.skipped, status.entities), (2, MAX_ENTITIES));
     assert_eq!(feed(&mut monitor, upload(34)).len(), 1);
+
+    let refused = monitor.status().dropped;
+    let newcomer = || vec![event(38, 0, "10.9.0.1", ("10.0.1.1", 445), flow(9))];
+    (0..9).for_each(|_| _ = feed(&mut monitor, newcomer()));
+    assert!(monitor.status().dropped - refused < 9, "it replaces an idle address of the flood");
+}
+
+#[test]
+fn wrong_first_date_after_a_restart_does_not_freeze_a_host() {
+    let mut monitor = restart(after(0..35));
+    feed(&mut monitor, vec![event(90_000, 0, HOST, ("10.0.1.1", 445), flow(9_000))]);
+    run(&mut monitor, 35..72);
+    assert_eq!(feed(&mut monitor, upload(71)).len(), 1);
+}
+
+#[test]
+fn restarted_site_does_not_return_to_the_bundle() {
+    let snapshot = after(0..30).snapshot(SiteId::default()).unwrap();
+    let mut monitor = restart(after(0..35));
+    monitor.set_snapshot(Some(snapshot.clone()));
+    let candidate = &monitor.observe(&batch(upload(34)), 0..1, NOW)[0];
+    assert!(!Arc::ptr_eq(&candidate.models.models, &snapshot.models));
+}
+
+#[test]
+fn flood_does_not_displace_the_peers() {
+    let mut monitor = after(0..35);
+    let backup =
+        |hour, n: i64| event(hour, 1, &format!("10.0.0.{n}"), ("10.0.1.1", 445), flow(9_000));
+    feed(&mut monitor, (0..6_000).map(|n| backup(34, 1 + n % 6)).collect());
+    feed(&mut monitor, flood(30_000));
+    run(&mut monitor, 35..36);
+    assert_eq!(feed(&mut monitor, (0..1_000).map(|_| backup(36, 20)).collect()), []);
+}
+
+#[test]
+fn outbound_ssh_creates_no_profile_for_its_server() {
+    let mut monitor = Monitor::default();
+    feed(&mut monitor, vec![logon(0, 0, "git", (HOST, "198.51.100.1"), AuthOutcome::Unknown)]);
+    assert_eq!(monitor.status().hosts, 0);
+}
+
+#[test]
+fn host_that_answers_netbios_is_no_resolver() {
+    let query = |hour, n: i64, src, dst| {
+        let query = Some(format!("a{n}b7c9d1e3f5g7h9.tunnel.test").into());
+        let dns = Dns { query, rcode: Some("NOERROR".into()), ..Dns::default() };
+        event(hour, n / 10, src, dst, Body::Dns(Box::new(dns)))
+    };
+    let mut monitor = Monitor::default();
+    feed(&mut monitor, vec![query(0, 0, "10.0.0.8", (HOST, 137))]);
+    run(&mut monitor, 0..35);
+    let tunnel = (0..500).map(|n| query(34, n, HOST, ("10.0.1.2", 53))).collect();
+    assert_eq!(subjects(&feed(&mut monitor, tunnel)), [(HOST.into(), FindingClass::DnsTunnel)]);
+}
+
+#[test]
+fn label_releases_a_transfer_that_began_in_an_earlier_block() {
+    // The sensor logs the transfer two hours after its start.
+    let mut monitor = after(0..38);
+    let first = feed(&mut monitor, upload(35)).remove(0);
+    run(&mut monitor, 38..62);
+    release(&mut monitor, first);
+    assert_eq!(feed(&mut monitor, upload(59)), []);
+}
+
+#[test]
+fn events_skipped_while_learning_are_counted_once_there_are_models() {
+    let mut monitor = after(0..20);
+    feed(&mut monitor, upload(1));
+    assert_eq!(monitor.status().skipped, 0);
+    run(&mut monitor, 20..30);
+    assert_eq!(monitor.status().skipped, 1);
 }
 
 #[test]

@@ -7,7 +7,7 @@ use detection::calibration::Budget;
 use detection::dossier::{Dossier, Verification, dossier, verify};
 use domain::{EventClass, Example, FindingId};
 use entities::row::Row;
-use entities::{IncidentBudget, Snapshot, explain as windows};
+use entities::{Snapshot, explain as windows};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use store::Store;
@@ -93,7 +93,7 @@ fn explain_example(
         else {
             return Ok(ModelExplanation::Gone);
         };
-        let dossier = Box::new(windows::dossier(&snapshot.models, &row, IncidentBudget::default()));
+        let dossier = Box::new(windows::dossier(&row));
         let verified = options.verify.then(|| windows::verify(&snapshot.models, &row, verdict));
         return Ok(ModelExplanation::Decided { dossier, verified });
     }

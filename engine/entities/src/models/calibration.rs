@@ -63,6 +63,10 @@ impl fmt::Display for IncidentBudget {
 /// The fewest scores from which a tail is estimated.
 pub(super) const MIN_PEAKS: usize = 20;
 
+/// The extreme blocks for each false incident. The windows of one change overlap several blocks,
+/// and two voters must agree. On generated traffic, this still leaves most of the budget unused.
+const BLOCKS_PER_INCIDENT: f32 = 3.0;
+
 /// An exponential tail through two quantiles, which the greatest scores cannot move.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 pub(super) struct Calibration {
@@ -88,7 +92,11 @@ impl Calibration {
             _ => (MIN_PEAKS, 2.0 * min_decade),
         };
         let per_day = 0.5 * count as f32 / blocks.max(count) as f32 * BLOCKS_PER_DAY as f32;
-        Self { median: quantile(0.5), decade: decade.max(min_decade), offset: -per_day.log10() }
+        Self {
+            median: quantile(0.5),
+            decade: decade.max(min_decade),
+            offset: -(per_day / BLOCKS_PER_INCIDENT).log10(),
+        }
     }
 
     /// Returns −log10 of the false incidents per entity and day that score at least as high.
@@ -114,7 +122,7 @@ mod tests {
         let calibration = Calibration::fit(draw(3_000), 12_000, 0.9, 0.1);
         let threshold = IncidentBudget::default().threshold(Kind::Host);
         let alerts = draw(100_000).into_iter().filter(|it| calibration.tail(*it) >= threshold);
-        assert!((600..1_000).contains(&alerts.count()));
+        assert!((600.0..1_000.0).contains(&(alerts.count() as f32 / BLOCKS_PER_INCIDENT)));
     }
 
     #[test]

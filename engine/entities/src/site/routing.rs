@@ -77,6 +77,8 @@ impl Site {
             }
         });
         let server = dst.filter(|dst| dns.rcode.is_some() && dst.host != src.host);
+        // Workstations answer NetBIOS and LLMNR queries on other ports.
+        let server = server.filter(|dst| dst.port.is_none_or(|port| port == 53));
         if let Some(server) = server.filter(|server| self.is_internal(server))
             && let Some(position) = self.find(pass, host(server, true))
         {
@@ -88,10 +90,13 @@ impl Site {
 
     fn route_logon(&mut self, pass: &mut Pass<'_>, auth: &Authentication) {
         let event = pass.event;
-        let is_success = auth.outcome == AuthOutcome::Success;
-        if let (true, Some(name)) =
-            (is_success && auth.activity != AuthActivity::Logoff, &event.user)
-        {
+        let counts = match auth.activity {
+            AuthActivity::Logoff => false,
+            // Windows does not log the outcome of a logon with another account's credentials.
+            AuthActivity::Switch => auth.outcome != AuthOutcome::Failure,
+            _ => auth.outcome == AuthOutcome::Success,
+        };
+        if let Some(name) = event.user.as_ref().filter(|_| counts) {
             let group = if is_service_account(name) { SERVICE_GROUP } else { DEFAULT_GROUP };
             let id = Entity::User(name.clone()).id();
             let account = Subject { id, kind: Kind::Account, new_group: Some(group) };
@@ -115,6 +120,7 @@ impl Site {
             (AuthOutcome::Failure, false) => {
                 self.update(pass, host(dst, true), |it, _| it.failed_logon(auth, Some(src)));
             }
+            (_, true) => {}
             // The host's baseline begins before the first attack on it.
             _ => self.update(pass, host(dst, true), |_, _| ()),
         }

@@ -12,7 +12,7 @@ use crate::time::{BLOCK, DAY, HOUR, Step, is_working_day};
 use domain::EntityId;
 use std::sync::Arc;
 
-/// The most entities that peer baselines and models are estimated from.
+/// The most entities of one kind in a [`Sample`].
 const MAX_SAMPLE: usize = 1_024;
 
 /// The most blocks of one kind of entity that the models train on.
@@ -25,56 +25,78 @@ const ACTIVE: Step = 7 * DAY;
 const RARE_SHARE: f32 = 0.03;
 const MIN_FEW_HOSTS: u8 = 2;
 
+/// The entities that peer baselines and models are estimated from.
+struct Sample {
+    positions: Vec<usize>,
+    /// The number of active hosts, whether sampled or not.
+    hosts: usize,
+}
+
 impl Site {
-    /// Returns the active entities, or a share of them that depends only on their IDs.
-    fn sample(&self, now: Step) -> impl Iterator<Item = (EntityId, &Profile)> + Clone {
-        let one_in = self.profiles.len().div_ceil(MAX_SAMPLE).max(1) as u64;
-        let sampled = self.profiles.iter().filter(move |(id, _)| id.0 % one_in == 0);
-        sampled.filter(move |(_, profile)| now - profile.now() <= ACTIVE)
+    /// Returns the active entities or, of each kind, a share that depends only on their IDs.
+    fn sample(&self, now: Step) -> Sample {
+        let mut active = Kind::ALL.map(|_| Vec::new());
+        for (position, (id, profile)) in self.profiles.iter().enumerate() {
+            // Most addresses of a flood never settle.
+            if profile.is_settled() && now - profile.now() <= ACTIVE {
+                active[profile.kind as usize].push((id, position));
+            }
+        }
+        let hosts = active[Kind::Host as usize].len();
+        let share = |all: Vec<(EntityId, usize)>| {
+            let one_in = all.len().div_ceil(MAX_SAMPLE) as u64;
+            all.into_iter().filter(move |(id, _)| id.0 % one_in == 0).map(|it| it.1)
+        };
+        Sample { positions: active.into_iter().flat_map(share).collect(), hosts }
+    }
+
+    fn members(&self, sample: &Sample) -> impl Iterator<Item = (EntityId, &Profile)> {
+        sample.positions.iter().map(|position| self.profiles.at(*position))
     }
 
     /// Runs once per step of event time.
     pub(super) fn maintain(&mut self, now: Step, seed: u64) {
-        let hosts = self.sample(now).filter(|(_, profile)| profile.kind == Kind::Host).count()
-            * self.profiles.len().div_ceil(MAX_SAMPLE);
+        let sample = self.sample(now);
+        let hosts = if self.models.is_some() { sample.hosts } else { self.profiles.hosts };
         self.few_hosts = ((hosts as f32 * RARE_SHARE).round() as u8).clamp(MIN_FEW_HOSTS, 254);
-        self.measure_peers(now);
-        if self.is_training_due(now) {
+        if self.is_training_due(&sample, now) {
             self.inherited = None;
-            self.train(now, seed);
+            self.train(&sample, now, seed);
+        } else {
+            self.measure_peers(&sample);
         }
     }
 
     /// Models are trained daily, and hourly while established entities of some kind have none.
-    fn is_training_due(&self, now: Step) -> bool {
+    fn is_training_due(&self, sample: &Sample, now: Step) -> bool {
         let age = self.trained_at.map_or(DAY, |at| now - at);
         let is_untrained = |kind| self.models.as_ref().is_none_or(|it| !it.models.covers(kind));
-        let mut established = self.sample(now).filter(|(_, profile)| profile.is_established);
+        let mut established = self.members(sample).filter(|(_, profile)| profile.is_established);
         age >= HOUR && established.any(|(_, profile)| age >= DAY || is_untrained(profile.kind))
     }
 
-    fn measure_peers(&mut self, now: Step) {
-        self.peers = PeerBaselines::measure(self.sample(now).map(|(_, profile)| profile));
+    fn measure_peers(&mut self, sample: &Sample) {
+        self.peers = PeerBaselines::measure(self.members(sample).map(|(_, profile)| profile));
         if let Some(inherited) = &self.inherited {
             self.peers.raise(&inherited.peers);
         }
     }
 
-    pub(crate) fn train(&mut self, now: Step, seed: u64) {
+    fn train(&mut self, sample: &Sample, now: Step, seed: u64) {
         for (id, group) in cluster_accounts(self.profiles.iter(), seed) {
             self.profiles.get_mut(id).into_iter().for_each(|profile| profile.group = group);
         }
-        self.measure_peers(now);
-        let models = Models::fit(Kind::ALL.into_iter().map(|it| (it, self.rows(it, now))), seed);
-        self.models = BundledModels::new(Arc::new(models), seed);
+        self.measure_peers(sample);
+        let rows = Kind::ALL.into_iter().map(|kind| (kind, self.rows(sample, kind, now)));
+        self.models = BundledModels::new(Arc::new(Models::fit(rows, seed)), seed);
         self.trained_at = Some(now);
     }
 
     /// Returns the excesses of the latest clean blocks, each against a baseline without it, so
     /// that they score as new blocks would. Quiet weekends would make working days look rare.
-    fn rows(&self, kind: Kind, now: Step) -> Vec<Vec<f32>> {
+    fn rows(&self, sample: &Sample, kind: Kind, now: Step) -> Vec<Vec<f32>> {
         let mut blocks = Vec::new();
-        for (id, profile) in self.sample(now).filter(|(_, profile)| profile.kind == kind) {
+        for (id, profile) in self.members(sample).filter(|(_, profile)| profile.kind == kind) {
             let clean =
                 profile.blocks().iter().filter(|it| profile.is_established && !it.is_tainted);
             let past = clean.filter(|it| it.number < now / BLOCK && is_working_day(it.number));
@@ -95,7 +117,7 @@ impl Site {
     /// Trains once more, and returns the models with the baselines of the most active entities.
     pub(crate) fn snapshot(&mut self, seed: u64) -> Option<Snapshot> {
         let now = self.clock.now?;
-        self.train(now, seed);
+        self.train(&self.sample(now), now, seed);
         let mut profiles: Vec<_> = self.profiles.iter().filter(|it| it.1.is_established).collect();
         profiles.sort_by_key(|(id, profile)| (std::cmp::Reverse(profile.blocks().len()), *id));
         profiles.truncate(MAX_BUNDLED_ENTITIES);
@@ -108,9 +130,10 @@ impl Site {
         })
     }
 
-    /// Starts from a bundle's models and baselines, unless the site has trained its own.
+    /// Starts from a bundle's models and baselines, unless the site has its own. After a restart,
+    /// it has only the baselines, and is about to train on them.
     pub(crate) fn inherit(&mut self, snapshot: &Arc<Snapshot>, now: Step, seed: u64) {
-        if self.models.is_some() && self.inherited.is_none() {
+        if self.inherited.is_none() && self.profiles.iter().any(|(_, it)| it.is_established) {
             return;
         }
         for (id, profile) in &snapshot.profiles {
@@ -119,13 +142,13 @@ impl Site {
                 profile.rebase(now);
                 let position = Some(profile)
                     .filter(Profile::is_valid)
-                    .and_then(|it| self.profiles.insert(*id, it));
+                    .and_then(|it| self.profiles.insert(*id, now, || it));
                 position.into_iter().for_each(|position| _ = self.profiles.update(position));
             }
         }
         snapshot.popularity.iter().for_each(|(number, page)| self.popularity.merge(*number, page));
         self.models = BundledModels::new(Arc::clone(&snapshot.models), seed);
         (self.inherited, self.trained_at) = (Some(Arc::clone(snapshot)), Some(now));
-        self.measure_peers(now);
+        self.measure_peers(&self.sample(now));
     }
 }
