@@ -103,8 +103,9 @@ impl Cycle<'_> {
             outcomes.push(outcome);
         }
         let version = self.old.map_or(1, |old| old.version.saturating_add(1));
-        let bundle =
-            || Bundle::new(version, self.number, format!("{ORIGIN} {}", self.number), classes);
+        let (origin, windows) =
+            (format!("{ORIGIN} {}", self.number), self.old.and_then(|old| old.windows.clone()));
+        let bundle = || Bundle::new(version, self.number, origin, classes)?.with_windows(windows);
         let is_improved = outcomes.iter().any(|it| it.ruling == TrialDecision::Better);
         Ok((outcomes, is_improved.then(bundle).transpose()?))
     }

@@ -46,7 +46,9 @@ fn models_are_replaced_only_after_drift() {
     assert_eq!(cycle(&before, None, &[]).1.unwrap().hash, old.hash, "retraining is deterministic");
     let (same, bundle) = cycle(&before, Some(&old), &[]);
     assert!(same.ruling == TrialDecision::Undecided && bundle.is_none(), "{same:?}");
+    let old = old.with_windows(Some([7].into())).unwrap();
     let (outcome, new) = cycle(&after, Some(&old), &[]);
+    assert_eq!(new.as_ref().unwrap().windows, old.windows, "the baselines are carried over");
     assert_eq!(outcome.ruling, TrialDecision::Better, "{outcome:?}");
     // Models trained before a shift are evaluated on rows after it.
     let (outcome, bundle) = cycle(&day(3, 2_250), new.as_ref(), &[]);

@@ -18,6 +18,9 @@ pub const MAX_BUNDLES: usize = 64;
 /// one, so they only evict each other.
 const MAX_LABELLED_BUNDLES: usize = 16;
 
+/// Retained window models, of about 100 kB each. Every site trains new ones daily.
+const MAX_WINDOW_BUNDLES: usize = 1_024;
+
 /// Serializes writes, since training, feedback and rollouts run concurrently.
 static WRITE_LOCK: Mutex<()> = Mutex::new(());
 
@@ -78,7 +81,7 @@ fn put(
     let kind = |it: &serde_json::Value| {
         (it[LABELLED] == true, it[FROM_CLUSTER] == true, is_for_windows(it))
     };
-    let (own @ (is_labelled, ..), metadata) = (kind(&metadata), metadata.to_string());
+    let (own, metadata) = (kind(&metadata), metadata.to_string());
     if stored.iter().any(|b| b.metadata == metadata) {
         return Ok(());
     }
@@ -90,7 +93,11 @@ fn put(
         kind(&metadata) == own && !pinned.contains(&b.hash)
     };
     let evictable: Vec<&store::BundleEntry> = stored.iter().filter(evictable).collect();
-    let limit = if is_labelled { MAX_LABELLED_BUNDLES } else { MAX_BUNDLES - MAX_LABELLED_BUNDLES };
+    let limit = match own {
+        (true, ..) => MAX_LABELLED_BUNDLES,
+        (.., true) => MAX_WINDOW_BUNDLES,
+        _ => MAX_BUNDLES - MAX_LABELLED_BUNDLES,
+    };
     for bundle in evictable.iter().take(evictable.len().saturating_sub(limit - 1)) {
         store.remove_bundle(bundle.version)?;
     }
