@@ -13,7 +13,7 @@ pub fn line(change: &FindingUpdate) -> String {
         "CEF:0|Watchfire|Watchfire|{}|{}|{}|{severity}|",
         host::VERSION,
         escape_header(class.name()),
-        escape_header(class.title()),
+        escape_header(record.name()),
     );
     let fields: Vec<String> = fields(change)
         .into_iter()

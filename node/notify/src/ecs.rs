@@ -21,7 +21,7 @@ pub fn document(change: &FindingUpdate) -> Value {
     let mut all = json!({
         "@timestamp": time(record.last_seen),
         "ecs": { "version": VERSION },
-        "message": format!("{}: {}", class.title(), record.entity),
+        "message": format!("{}: {}", record.name(), record.entity),
         "event": {
             "kind": "alert", "category": ["intrusion_detection"], "type": ["info"],
             "module": "watchfire", "dataset": "watchfire.finding", "provider": "watchfire",

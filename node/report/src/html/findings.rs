@@ -204,9 +204,13 @@ fn votes(r: &RunReport, e: &Example) -> Markup {
         Ballot::Voted { tail, .. } if tail.is_finite() => top.max(tail),
         _ => top,
     });
+    let unit = match e.class {
+        domain::EventClass::Window => "days of a benign host or account",
+        _ => "benign events",
+    };
     html! {
         table.votes {
-            caption { "Votes. Tail is how rare the score is: 3 means 1 in 1,000 benign events" }
+            caption { "Votes. Tail is how rare the score is: 3 means 1 in 1,000 " (unit) }
             (table_head(&[Left("Detector"), Right("Score"), Right("Tail"), Right("Threshold"),
                 Left("Tail vs. threshold"), Left("Vote")]))
             tbody {
