@@ -16,7 +16,8 @@ use domain::entropy::mix64;
 use domain::mutants::{Mutant, is_live};
 use domain::verdict::{Absence, Abstention};
 use domain::{
-    Ballot, DetectorKind, Event, EventClass, RuleHit, Severity, Verdict, VerdictSource, Vote,
+    Ballot, DetectorKind, Event, EventClass, RuleHit, Severity, Timestamp, Verdict, VerdictSource,
+    Vote,
 };
 use std::collections::BTreeMap;
 
@@ -28,6 +29,9 @@ pub const REPEAT_LIMIT: u32 = 20;
 /// Maximum tail of a repeated event: one in 50. All voters reach it together less often than that,
 /// so a flood still ranks near the top, below events that are both rare and anomalous.
 pub const MAX_REPEAT_TAIL: f32 = 1.7;
+
+/// A score that exceeds its threshold by less than this has low severity.
+const LOW_MARGIN: f32 = 1.0;
 
 /// A rule of at least this severity flags an event without the voters.
 pub const MIN_RULE_SEVERITY: Severity = Severity::Medium;
@@ -140,6 +144,9 @@ impl Ensemble {
                     min_rule_severity(event, &features.windows[at])
                 });
                 let threshold = decision.map_or(f32::INFINITY, |(_, threshold)| threshold);
+                if models.zip(event).is_some_and(|(it, e)| is_after_weekend(it.window, e.time)) {
+                    verdict.score = verdict.score.min(threshold + LOW_MARGIN / 2.0);
+                }
                 finalize_verdict(&mut verdict, threshold, min_severity);
                 verdicts[at] = Some(verdict);
             }
@@ -147,6 +154,16 @@ impl Ensemble {
         // Every row is in exactly one block, so every row has a verdict.
         verdicts.into_iter().flatten().collect()
     }
+}
+
+/// Returns whether models that were trained only on a weekend (UTC) score a working day. Much of
+/// its ordinary activity is new to them, so they cannot tell how severe an anomaly is.
+fn is_after_weekend((first, last): (Timestamp, Timestamp), time: Timestamp) -> bool {
+    // The epoch is a Thursday.
+    let hours_since_saturday = |time: Timestamp| (time.hour() - 2 * 24).rem_euclid(7 * 24);
+    let end = hours_since_saturday(first) + last.hour() - first.hour();
+    // Little happens in the first hours of Monday.
+    end < 2 * 24 + 8 && hours_since_saturday(time) >= 2 * 24 && time > last
 }
 
 /// Returns a class's thresholds under `budget`, as `(decision statistic, calibrated tail)`.
@@ -217,7 +234,7 @@ pub fn finalize_verdict(verdict: &mut Verdict, threshold: f32, min_severity: Sev
     let by_voters = verdict.source == VerdictSource::Ml && verdict.flagged;
     let ml = match verdict.score - threshold {
         _ if !by_voters => Severity::Informational,
-        over if over < 1.0 => Severity::Low,
+        over if over < LOW_MARGIN => Severity::Low,
         over if over < 3.0 => Severity::Medium,
         _ => Severity::High,
     };
@@ -293,6 +310,16 @@ mod tests {
                 assert_eq!(flagged, yes >= 2, "{given:?}");
             }
         }
+    }
+
+    #[test]
+    fn only_weekend_models_on_a_working_day_are_distrusted() {
+        // Hours since the start of Saturday, 3 January 2026.
+        let at = |hour: i64| Timestamp::from_micros((490_944 + hour) * 3_600_000_000);
+        let cases =
+            [((8, 14), 60), ((8, 50), 200 + 24), ((8, 14), 30), ((8, 60), 70), ((-9, 9), 60)];
+        let results = cases.map(|((a, b), time)| is_after_weekend((at(a), at(b)), at(time)));
+        assert_eq!(results, [true, true, false, false, false]);
     }
 
     #[test]
