@@ -228,24 +228,25 @@ fn evidences(f: &Finding, examples: &[Example]) -> Vec<Value> {
     out
 }
 
-/// Returns the affected internal resources: the entity if it is internal, and internal targets.
+/// Returns the entity and its internal targets, each with its role. An external attacker comes
+/// last, so that the first resource is one of the organization's own.
 fn resources(f: &Finding) -> Vec<Value> {
-    let mut out = Vec::new();
+    let (target, actor, affected) = ((1, "Target"), (2, "Actor"), (3, "Affected"));
+    let resource = |name: String, kind: &str, (role_id, role): (u8, &str)| json!({ "name": name, "type": kind, "role_id": role_id, "role": role });
+    let (mut out, mut attacker) = (Vec::new(), None);
     match &f.entity {
-        Entity::Host(h) if h.is_internal() => {
-            out.push(json!({ "name": h.to_string(), "type": "host" }));
-        }
-        Entity::User(u) => out.push(json!({ "name": u, "type": "user" })),
+        Entity::Host(h) if h.is_internal() => out.push(resource(h.to_string(), "host", affected)),
+        Entity::Host(h @ Host::Ip(_)) => attacker = Some(resource(h.to_string(), "host", actor)),
+        Entity::User(u) => out.push(resource(u.to_string(), "user", affected)),
         _ => {}
     }
-    for (target, _) in f.targets.top() {
-        if let Some((host, _)) = target_host(target) {
-            let one = json!({ "name": host.to_string(), "type": "host" });
-            if host.is_internal() && !out.contains(&one) {
-                out.push(one);
-            }
+    let hosts = f.targets.top().into_iter().filter_map(|(target, _)| target_host(target));
+    for name in hosts.filter(|(host, _)| host.is_internal()).map(|(host, _)| host.to_string()) {
+        if !out.iter().any(|it| it["name"] == name && it["type"] == "host") {
+            out.push(resource(name, "host", target));
         }
     }
+    out.extend(attacker);
     out
 }
 

@@ -122,6 +122,12 @@ fn accounts_and_hostnames_map_to_ocsf_types() {
     assert_eq!(kinds, [4, 1, 1]);
     assert_eq!(f["resources"][0]["name"], "eve");
     assert_eq!(f["resources"][1]["name"], "LabSZ");
+
+    t.entity = domain::entity::Entity::Host(domain::Host::parse("203.0.113.9"));
+    let f = to_ocsf(&t, &[], "0.1.0", Activity::Create);
+    let last = f["resources"].as_array().unwrap().last().unwrap();
+    assert_eq!((&last["name"], &last["role"]), (&"203.0.113.9".into(), &"Actor".into()));
+    assert_eq!(f["resources"][0]["role"], "Target");
 }
 
 /// Converts a path such as `evidences[1].dst_endpoint.ip` to a JSON pointer.
