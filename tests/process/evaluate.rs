@@ -121,3 +121,18 @@ fn supervised_detector_needs_ten_labelled_attacks() {
         assert_eq!(scores.contains(",labelled"), used, "{attacks}");
     }
 }
+
+#[test]
+fn linfa_baselines_are_measured_beside_the_ensemble() {
+    let dir = fixture();
+    let auc = |name: &str| {
+        let output = evaluate(dir.path(), &["--label", "label"]);
+        let printed = String::from_utf8_lossy(&output.stdout).into_owned();
+        let row = printed.lines().find_map(|line| line.strip_prefix(name))?;
+        row.split_whitespace().next()?.parse::<f64>().ok()
+    };
+    assert!(auc("linfa-pca").is_some() && auc("linfa-kmeans") > Some(0.9));
+    assert_eq!(auc("linfa-logistic"), None, "it needs labelled attacks");
+    std::fs::write(dir.path().join("train.csv"), table(1_000, 0, true)).unwrap();
+    assert!(auc("linfa-logistic") > Some(0.9));
+}

@@ -36,7 +36,7 @@ fn wait_for_health(
     until(what, || Some(cluster.get(node, "/api/v1/health")).filter(&is_met))
 }
 
-fn wait_for_model(cluster: &Cluster, node: u16, name: &str, status: &str) {
+pub fn wait_for_model(cluster: &Cluster, node: u16, name: &str, status: &str) {
     wait_for_health(cluster, node, &format!("{name} is {status}"), |health| {
         items(&health["models"]).any(|it| it["name"] == name && it["status"] == status)
     });

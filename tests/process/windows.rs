@@ -1,11 +1,14 @@
 //! Tests the detection of hosts and accounts that exceed their baselines.
 
-use crate::cluster::{TestCluster, run, until};
+use crate::cluster::{TestCluster, run, text, until};
 use crate::command::{signal, watchfire};
 use crate::conn::HEADER;
-use crate::fixtures::items;
+use crate::fixtures::{Cluster, items};
 use crate::floods::{findings, json, output};
 use crate::kills::NodeProcesses;
+use crate::limits::{loss_count, metrics};
+use crate::monitoring::wait_for_model;
+use crate::nodes::ThreeNodes;
 use crate::ports::reserve_ports;
 use crate::sites::wait_for_sites;
 use serde_json::Value;
@@ -14,7 +17,7 @@ use std::io::Write;
 use std::ops::Range;
 use std::path::Path;
 use std::process::{Command, Stdio};
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 /// Monday, 5 January 2026.
 const MONDAY: i64 = 1_767_571_200;
@@ -126,14 +129,81 @@ fn bundle_carries_the_baselines() {
 }
 
 #[test]
-fn training_reads_a_named_pipe_only_once() {
+fn training_learns_baselines_from_a_pipe_or_says_why_not() {
     let temp = tempfile::tempdir().unwrap();
-    let (dir, pipe) = (temp.path(), temp.path().join("pipe"));
-    assert!(Command::new("mkfifo").arg(&pipe).status().unwrap().success());
-    std::thread::spawn(move || fs::write(pipe, HEADER.to_owned() + &office(0..30, 90)));
-    let mut training = watchfire(dir).args(["train", "pipe", "--output", "m"]).spawn().unwrap();
-    until("training ends", || training.try_wait().unwrap());
-    assert!(training.wait().unwrap().success());
+    let dir = temp.path();
+    write(dir, "later.log", 30..32);
+    assert!(Command::new("mkfifo").arg(dir.join("pipe")).status().unwrap().success());
+    let train = |inputs: &[&str]| {
+        let pipe = dir.join("pipe");
+        std::thread::spawn(move || fs::write(pipe, HEADER.to_owned() + &office(0..30, 90)));
+        let mut command = watchfire(dir);
+        command.args(["train", "--output", "m"]).args(inputs);
+        let mut training = command.stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap();
+        assert!(until("training ends", || training.try_wait().unwrap()).success());
+        let output = training.wait_with_output().unwrap();
+        text(&output.stdout) + &text(&output.stderr)
+    };
+    assert!(train(&["pipe"]).contains("30 stored baselines"));
+    assert!(train(&["pipe", "later.log"]).contains("pipe: no baselines of hosts and accounts"));
+}
+
+#[test]
+fn training_warns_about_baselines_that_do_not_fit() {
+    let temp = tempfile::tempdir().unwrap();
+    let dir = temp.path();
+    let host = |minute, n: i64| {
+        let address = format!("10.0.{}.{}\t", 2 + n / 250, n % 250 + 1);
+        flow(minute, 0, "10.0.1.1", 900).replace("10.0.0.0\t", &address)
+    };
+    let day = (0..3).flat_map(|turn| (0..2_100).map(move |n| host(turn * 780, n)));
+    fs::write(dir.join("many.log"), HEADER.to_owned() + &day.collect::<String>()).unwrap();
+    write(dir, "later.log", 30..31);
+    for command in ["train many.log --output m", "detect later.log --baseline many.log"] {
+        let warning = text(&run(dir, &command.split(' ').collect::<Vec<_>>()).stderr);
+        assert!(warning.contains("at most 2048 hosts and accounts, and the logs have 2100"));
+    }
+}
+
+#[test]
+fn cluster_with_an_older_member_refuses_a_bundle_with_baselines() {
+    let world = ThreeNodes::start_at_level(Some(2));
+    let dir = world.dir();
+    for (hours, is_accepted) in [(0..30, false), (0..20, true)] {
+        write(dir, "good.log", hours);
+        output(dir, &["train", "good.log", "--output", "m"]);
+        let registered = run(dir, &["bundle", "register", "m", "--cluster", "operator.toml"]);
+        let error = text(&registered.stderr);
+        assert_eq!(registered.status.success(), is_accepted, "{error}");
+        assert_eq!(error.contains("upgrade all nodes first"), !is_accepted, "{error}");
+    }
+}
+
+#[test]
+fn voters_are_supervised_and_their_loss_is_reported() {
+    let cluster = Cluster::start();
+    wait_for_sites(|| cluster.json("site list --output json"));
+    let send = |hours: Range<i64>| {
+        let name = format!("{}.log", hours.start);
+        write(cluster.dir(), &name, hours);
+        cluster.run(&format!("send {name} --site eu"));
+        let all = findings(cluster.dir(), &["--node", "eu-1"]);
+        all.iter().filter(|it| it["class"] == "exfiltration").count()
+    };
+    let stop = |voter: &str| {
+        cluster.run(&format!("actors stop eu-1 node/detection/detectors/{voter}"));
+        wait_for_model(&cluster, 0, voter, "down");
+    };
+    wait_for_model(&cluster, 0, "pca", "untrained");
+    assert_eq!(send(0..30), 0);
+    wait_for_model(&cluster, 0, "pca", "available");
+    stop("window_forest");
+    assert_eq!(send(30..36), 1, "two voters are enough");
+    stop("pca");
+    assert_eq!(send(36..60), 1, "one is not");
+    assert!(loss_count(&metrics(cluster.port, &cluster.auth), "window_unscored") >= Some(1.0));
+    cluster.run("cluster ml off --model mixture");
+    wait_for_model(&cluster, 0, "mixture", "disabled");
 }
 
 #[test]
@@ -179,9 +249,12 @@ fn cluster_keeps_the_baselines_when_the_owner_dies_and_learns_from_a_label() {
         all.filter(|it| it["class"] == "exfiltration").collect::<Vec<_>>()
     };
     send(0..30);
-    // Long enough for a checkpoint to reach its replica.
-    std::thread::sleep(Duration::from_secs(25));
-    let first = owner();
+    let (first, sent_at) = (owner(), Instant::now());
+    until("a checkpoint has reached its replica", || {
+        let status = json(dir, &["region", "status", "--output", "json"]);
+        let age = status["regions"]["eu"]["nodes"][&first]["checkpoint_sent_ms"].as_u64()?;
+        (u128::from(age) < sent_at.elapsed().as_millis()).then_some(())
+    });
     nodes.kill(&first);
     send(30..36);
     nodes.start(&first);
@@ -219,6 +292,40 @@ fn cron_sessions_and_one_night_logon_are_not_misuse() {
     }
     fs::write(temp.path().join("auth.log"), log).unwrap();
     assert_eq!(titles(&detect(temp.path(), &["auth.log"])), [""; 0]);
+}
+
+#[test]
+fn account_is_reported_for_a_night_on_new_hosts() {
+    let temp = tempfile::tempdir().unwrap();
+    let logon = |hour: i64, minute: i64, user: i64, host: &str| {
+        format!(
+            "Jan {:2} {:02}:{minute:02}:00 {host} sshd[9]: \
+             Accepted publickey for user{user} from 10.0.0.{user} port 40000 ssh2\n",
+            5 + hour / 24,
+            hour % 24,
+        )
+    };
+    let working_hours = (0..50).filter(|hour| (8..17).contains(&(hour % 24)));
+    let days = working_hours.flat_map(|hour| (1..=30).map(move |n| logon(hour, n, n, "git1")));
+    let night = (1..20).map(|n| logon(50, n, 7, &format!("db{n}")));
+    fs::write(temp.path().join("auth.log"), days.chain(night).collect::<String>()).unwrap();
+    let incidents = detect(temp.path(), &["auth.log", "--no-shipped-rules"]);
+    assert!(titles(&incidents).iter().any(|it| it.contains("user7")), "{:?}", titles(&incidents));
+}
+
+#[test]
+fn finding_of_a_rule_alone_shows_no_votes() {
+    let temp = tempfile::tempdir().unwrap();
+    let dir = temp.path();
+    write(dir, "good.log", 0..20);
+    fs::write(dir.join("conn.log"), HEADER.to_owned() + &office(30..36, 2_000)).unwrap();
+    detect(dir, &["conn.log", "--baseline", "good.log"]);
+    let found = findings(dir, &["--state"]);
+    let id = found.iter().find(|it| it["class"] == "exfiltration").unwrap()["id"].as_str().unwrap();
+    assert!(output(dir, &["explain", id, "--output", "json"]).contains("\"voted\""));
+    let explained = output(dir, &["explain", id]);
+    assert!(explained.contains("decided by rules\n"), "{explained}");
+    assert!(!explained.contains("scores as high"), "{explained}");
 }
 
 #[test]

@@ -47,6 +47,20 @@ impl RunningState {
         }
     }
 
+    fn voter_status(&self, kind: DetectorKind) -> ModelStatus {
+        let path = format!("node/detection/detectors/{}", kind.name());
+        let findings = self.directory().read::<FindingsStatus>("node/detection/threats");
+        if self.pipeline.disabled_models.current().contains(&kind) {
+            ModelStatus::Disabled
+        } else if self.directory().status(&path) != Some(LifecycleStatus::Up) {
+            ModelStatus::Down
+        } else if findings.is_some_and(|(status, _)| status.windows.trained_sites > 0) {
+            ModelStatus::Available
+        } else {
+            ModelStatus::Untrained
+        }
+    }
+
     fn breaker_health(
         &self,
         kind: DetectorKind,
@@ -110,10 +124,13 @@ impl Reporter for DataPath {
             let (path, status) = ("node".into(), LifecycleStatus::Starting.name());
             return out.impaired_actors.push(ImpairedActor { path, status, required: true });
         };
-        for kind in DetectorKind::PER_EVENT {
-            let status = running.model_status(kind);
+        let models = DetectorKind::PER_EVENT.map(|kind| (kind, running.model_status(kind)));
+        let voters = DetectorKind::PER_WINDOW.map(|kind| (kind, running.voter_status(kind)));
+        for (kind, status) in models.into_iter().chain(voters) {
             let available = status == ModelStatus::Available;
             out.models.push(ModelHealth { name: kind.name(), available, status });
+        }
+        for kind in DetectorKind::PER_EVENT {
             for (shard, breaker) in running.breakers(kind).enumerate() {
                 out.circuit_breakers.push(running.breaker_health(kind, shard, breaker.as_ref()));
             }
