@@ -144,7 +144,7 @@ impl Ensemble {
                     min_rule_severity(event, &features.windows[at])
                 });
                 let threshold = decision.map_or(f32::INFINITY, |(_, threshold)| threshold);
-                if models.zip(event).is_some_and(|(it, e)| is_after_weekend(it.window, e.time)) {
+                if event.is_some() && models.is_some_and(|it| is_weekend(it.window)) {
                     verdict.score = verdict.score.min(threshold + LOW_MARGIN / 2.0);
                 }
                 finalize_verdict(&mut verdict, threshold, min_severity);
@@ -156,14 +156,12 @@ impl Ensemble {
     }
 }
 
-/// Returns whether models that were trained only on a weekend (UTC) score a working day. Much of
-/// its ordinary activity is new to them, so they cannot tell how severe an anomaly is.
-fn is_after_weekend((first, last): (Timestamp, Timestamp), time: Timestamp) -> bool {
-    // The epoch is a Thursday.
-    let hours_since_saturday = |time: Timestamp| (time.hour() - 2 * 24).rem_euclid(7 * 24);
-    let end = hours_since_saturday(first) + last.hour() - first.hour();
-    // Little happens in the first hours of Monday.
-    end < 2 * 24 + 8 && hours_since_saturday(time) >= 2 * 24 && time > last
+/// Returns whether a training window lies within one weekend (UTC). Much ordinary activity is new
+/// to such models, so they cannot tell how severe an anomaly is.
+fn is_weekend((first, last): (Timestamp, Timestamp)) -> bool {
+    // The epoch is a Thursday, and little happens in the first hours of Monday.
+    let hours_since_saturday = (first.hour() - 2 * 24).rem_euclid(7 * 24);
+    hours_since_saturday < 2 * 24 && hours_since_saturday + last.hour() - first.hour() < 2 * 24 + 8
 }
 
 /// Returns a class's thresholds under `budget`, as `(decision statistic, calibrated tail)`.
@@ -313,12 +311,11 @@ mod tests {
     }
 
     #[test]
-    fn only_weekend_models_on_a_working_day_are_distrusted() {
+    fn weekend_ends_on_monday_morning() {
         // Hours since the start of Saturday, 3 January 2026.
         let at = |hour: i64| Timestamp::from_micros((490_944 + hour) * 3_600_000_000);
-        let cases =
-            [((8, 14), 60), ((8, 50), 200 + 24), ((8, 14), 30), ((8, 60), 70), ((-9, 9), 60)];
-        let results = cases.map(|((a, b), time)| is_after_weekend((at(a), at(b)), at(time)));
+        let windows = [(8, 14), (8, 50), (8, 60), (-9, 9), (48, 50)];
+        let results = windows.map(|(first, last)| is_weekend((at(first), at(last))));
         assert_eq!(results, [true, true, false, false, false]);
     }
 
