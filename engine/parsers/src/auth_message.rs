@@ -1,8 +1,10 @@
-//! Parses the messages of Linux login services: sshd, PAM, su, sudo, login, ftpd and klogind.
+//! Parses the messages of Linux login services: sshd, PAM, su, sudo, and those in [`services`].
 //!
 //! Each message pattern has a function that returns an [`AuthMessage`], or `None` if it does not
 //! match. User names are attacker-controlled, so the address is taken from the last ` from `, which
 //! the service writes after the name.
+
+mod services;
 
 use domain::event::{AuthActivity, AuthOutcome};
 use domain::{Host, Text};
@@ -67,8 +69,10 @@ pub(crate) fn parse(program: &str, message: &str) -> Option<AuthMessage> {
         "su" => su(message).or_else(|| pam(program, message)),
         _ => sshd(message)
             .or_else(|| pam(program, message))
-            .or_else(|| other_service(program, message)),
+            .or_else(|| services::parse(program, message)),
     }?;
+    // Since version 9.8, OpenSSH logs under the names of its helper programs.
+    let program = if matches!(program, "sshd-session" | "sshd-auth") { "sshd" } else { program };
     auth.service = auth.service.or_else(|| non_empty(program));
     Some(auth)
 }
@@ -105,6 +109,12 @@ fn sshd(message: &str) -> Option<AuthMessage> {
     if let Some(rest) = invalid {
         return AuthMessage { invalid_user: true, ..AuthMessage::failure() }.with_peer(rest);
     }
+    let refused =
+        message.strip_prefix("User ").and_then(|it| it.rsplit_once(" not allowed because"));
+    if let Some((rest, _)) = refused {
+        // `AllowUsers` and its relatives make sshd treat the account as invalid.
+        return AuthMessage { invalid_user: true, ..AuthMessage::failure() }.with_peer(rest);
+    }
     let prefix = "maximum authentication attempts exceeded for ";
     message.strip_prefix(prefix).and_then(|rest| AuthMessage::failure().with_peer(rest))
 }
@@ -124,16 +134,18 @@ fn preauth_disconnect(message: &str) -> Option<AuthMessage> {
 
 /// Parses `pam_unix(sshd:auth): ..`. The module prefix is absent if the syslog tag names it.
 fn pam(program: &str, message: &str) -> Option<AuthMessage> {
-    let (service, message) = match message.strip_prefix("pam_") {
+    let (module, service, message) = match message.strip_prefix("pam_") {
         Some(rest) => {
             let (module, rest) = rest.split_once("): ")?;
-            let inside = module.split_once('(')?.1;
-            (inside.split(':').next().unwrap_or(inside), rest)
+            let (module, inside) = module.split_once('(')?;
+            (module, inside.split(':').next().unwrap_or(inside), rest)
         }
-        None => (program, message),
+        None => ("unix", program, message),
     };
     let auth = if let Some(fields) = message.strip_prefix("authentication failure; ") {
-        pam_fields(AuthMessage::failure(), fields)
+        // A directory module rejects the same attempt as `pam_unix`, so they must be told apart.
+        let method = non_empty(module).filter(|module| module != "unix");
+        pam_fields(AuthMessage { method, ..AuthMessage::failure() }, fields)
     } else if let Some(rest) = message.strip_prefix("PAM ") {
         // sshd's count of the failures after the first.
         let (times, rest) = rest.split_once(" more authentication failure")?;
@@ -214,29 +226,6 @@ fn is_field(name: &str) -> bool {
     !name.is_empty() && name.bytes().all(|b| b.is_ascii_uppercase())
 }
 
-fn other_service(program: &str, message: &str) -> Option<AuthMessage> {
-    match program {
-        "klogind" | "rlogind" => {
-            let auth = || AuthMessage { method: non_empty("kerberos"), ..AuthMessage::failure() };
-            match message.strip_prefix("Authentication failed from ") {
-                Some(rest) => auth().with_peer(&format!(" from {rest}")),
-                None => message.starts_with("Kerberos authentication failed").then(auth),
-            }
-        }
-        "ftpd" => {
-            let rest = message.strip_prefix("ANONYMOUS FTP LOGIN FROM ")?;
-            let auth = AuthMessage::new(AuthActivity::Logon, AuthOutcome::Success);
-            Some(auth.with_peer(&format!(" from {rest}"))?.with_user("anonymous"))
-        }
-        "login" => {
-            let rest = message.strip_prefix("FAILED LOGIN ")?;
-            let user = rest.split_once(" FOR ")?.1.split(',').next()?;
-            Some(AuthMessage::failure().with_user(user.trim_matches('\'')))
-        }
-        _ => None,
-    }
-}
-
 /// Returns the address that follows `from` or `by` in an otherwise unrecognized message.
 pub(crate) fn peer_address(message: &str) -> Option<Host> {
     let after = |word: &str| {
@@ -274,7 +263,27 @@ mod tests {
     use AuthOutcome::{Failure as F, Success as S};
 
     #[rustfmt::skip]
-    const CASES: [Case; 19] = [
+    const CASES: [Case; 29] = [
+        ("sshd", "User a b from 10.0.0.9 not allowed because not listed in AllowUsers",
+            (F, "a b", "10.0.0.9", None, true, 1)),
+        ("dovecot", "pop3-login: Aborted login (auth failed, 3 attempts in 9 secs): user=<eve>, \
+            method=PLAIN, rip=10.0.0.9, lip=10.0.0.1", (F, "eve", "10.0.0.9", None, false, 3)),
+        ("dovecot", "imap-login: Disconnected (auth failed, 1 attempts): user=<x>, rip=10.6.6.6>, \
+            method=PLAIN, rip=10.0.0.9", (F, "x>, rip=10.6.6.6", "10.0.0.9", None, false, 1)),
+        ("dovecot", "imap-login: Login: user=<eve>, method=PLAIN, rip=10.0.0.9, lip=10.0.0.1",
+            (S, "eve", "10.0.0.9", None, false, 1)),
+        ("postfix/smtpd", "warning: unknown[10.0.0.9]: SASL LOGIN authentication failed: UGFzcw==",
+            (F, "", "10.0.0.9", None, false, 1)),
+        ("postfix/smtpd", "warning: h[10.0.0.9]:41: SASL PLAIN authentication failed: no, \
+            sasl_username=eve", (F, "eve", "10.0.0.9", None, false, 1)),
+        ("postfix/submission/smtpd", "4F2A: client=h[10.0.0.9], sasl_method=PLAIN, \
+            sasl_username=eve", (S, "eve", "10.0.0.9", None, false, 1)),
+        ("dropbear", "Bad password attempt for 'root' from 2001:db8::1:41",
+            (F, "root", "2001:db8::1", Some(41), false, 1)),
+        ("dropbear", "Login attempt for nonexistent user from 10.0.0.9:41",
+            (F, "", "10.0.0.9", Some(41), true, 1)),
+        ("dropbear", "Pubkey auth succeeded for 'eve' with key SHA256:x from 10.0.0.9:41",
+            (S, "eve", "10.0.0.9", Some(41), false, 1)),
         ("sshd", "Disconnected from authenticating user root 10.0.0.9 port 41 [preauth]",
             (F, "root", "10.0.0.9", Some(41), false, 1)),
         ("sshd", "Connection closed by authenticating user a b 2001:db8::1 port 41 [preauth]",

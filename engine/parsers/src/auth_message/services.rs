@@ -1,0 +1,106 @@
+//! Parses the logons of Dovecot, Postfix, Dropbear, login, ftpd and klogind.
+
+use super::{AuthMessage, non_empty};
+use domain::Host;
+use domain::event::{AuthActivity, AuthOutcome};
+
+pub(super) fn parse(program: &str, message: &str) -> Option<AuthMessage> {
+    match program {
+        "dovecot" => dovecot(message),
+        "dropbear" => dropbear(message),
+        _ if program.ends_with("smtpd") => postfix(message),
+        "klogind" | "rlogind" => {
+            let auth = || AuthMessage { method: non_empty("kerberos"), ..AuthMessage::failure() };
+            match message.strip_prefix("Authentication failed from ") {
+                Some(rest) => auth().with_peer(&format!(" from {rest}")),
+                None => message.starts_with("Kerberos authentication failed").then(auth),
+            }
+        }
+        "ftpd" => {
+            let rest = message.strip_prefix("ANONYMOUS FTP LOGIN FROM ")?;
+            let auth = AuthMessage::new(AuthActivity::Logon, AuthOutcome::Success);
+            Some(auth.with_peer(&format!(" from {rest}"))?.with_user("anonymous"))
+        }
+        "login" => {
+            let rest = message.strip_prefix("FAILED LOGIN ")?;
+            let user = rest.split_once(" FOR ")?.1.split(',').next()?;
+            Some(AuthMessage::failure().with_user(user.trim_matches('\'')))
+        }
+        _ => None,
+    }
+}
+
+fn success() -> AuthMessage {
+    AuthMessage::new(AuthActivity::Logon, AuthOutcome::Success)
+}
+
+/// Returns the text up to the next comma after the last `key`.
+fn value<'a>(message: &'a str, key: &str) -> Option<&'a str> {
+    message.rsplit_once(key)?.1.split(',').next()
+}
+
+/// Parses `imap-login: RESULT: user=<NAME>, method=PLAIN, rip=ADDRESS, ..`.
+fn dovecot(message: &str) -> Option<AuthMessage> {
+    let (result, fields) = message.split_once("-login: ")?.1.split_once(": user=<")?;
+    let (user, fields) = fields.rsplit_once(">, method=")?;
+    let auth = match result.split_once("(auth failed, ") {
+        Some((_, rest)) => {
+            let attempts = rest.split(' ').next()?.parse().ok().filter(|n| *n > 0)?;
+            AuthMessage { attempts, ..AuthMessage::failure() }
+        }
+        None if result.ends_with("Login") || result.ends_with("Logged in") => success(),
+        None => return None,
+    };
+    let (method, host) = (fields.split(',').next()?, value(fields, ", rip=").map(Host::parse));
+    Some(AuthMessage { method: non_empty(method), host, ..auth.with_user(user) })
+}
+
+/// Parses `warning: NAME[ADDRESS]: SASL LOGIN authentication failed: ..` and, for a success,
+/// `QUEUE_ID: client=NAME[ADDRESS], sasl_method=LOGIN, sasl_username=NAME`.
+fn postfix(message: &str) -> Option<AuthMessage> {
+    let (prefix, rest) = message.split_once('[')?;
+    let (address, rest) = rest.split_once(']')?;
+    let (rest, user) = rest.split_once(", sasl_username=").unwrap_or((rest, ""));
+    let (auth, method) = if prefix.contains(": client=") {
+        (success(), value(rest, ", sasl_method=")?)
+    } else {
+        let (method, reason) =
+            rest.split_once(": SASL ")?.1.split_once(" authentication failed")?;
+        if reason.contains("Connection lost to authentication server") {
+            return None;
+        }
+        (AuthMessage::failure(), method)
+    };
+    let user = user.split(", sasl_sender=").next().filter(|name| *name != "(unavailable)");
+    Some(AuthMessage {
+        service: non_empty("postfix"),
+        method: non_empty(method),
+        host: Some(Host::parse(address)),
+        ..auth.with_user(user.unwrap_or_default())
+    })
+}
+
+/// Parses `Bad password attempt for 'NAME' from ADDRESS:PORT` and the other results.
+fn dropbear(message: &str) -> Option<AuthMessage> {
+    let (result, peer) = message.rsplit_once(" from ")?;
+    let starts = |prefix: &str| result.starts_with(prefix);
+    let (auth, method) = if starts("Bad password attempt") || starts("Bad PAM password attempt") {
+        (AuthMessage::failure(), "password")
+    } else if starts("Login attempt for nonexistent user") {
+        (AuthMessage { invalid_user: true, ..AuthMessage::failure() }, "password")
+    } else if starts("Password auth succeeded") || starts("PAM password auth succeeded") {
+        (success(), "password")
+    } else if starts("Pubkey auth succeeded") {
+        (success(), "publickey")
+    } else {
+        return None;
+    };
+    let (address, port) = peer.rsplit_once(':')?;
+    let user = result.split_once('\'').and_then(|(_, rest)| rest.rsplit_once('\''));
+    Some(AuthMessage {
+        method: non_empty(method),
+        host: Some(Host::parse(address.trim_matches(['[', ']']))),
+        port: port.parse().ok(),
+        ..auth.with_user(user.map_or("", |(name, _)| name))
+    })
+}
