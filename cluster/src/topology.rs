@@ -80,6 +80,11 @@ pub trait ClusterView: Send + Sync {
         false
     }
 
+    /// Returns whether a member runs a release that lacks `feature`.
+    fn lacks(&self, _feature: Feature) -> bool {
+        false
+    }
+
     /// Returns the named site, followed by its divisions. Empty if there is no such site.
     fn site_routes(&self, _name: &str) -> Vec<SiteRoute> {
         Vec::new()
@@ -181,6 +186,10 @@ impl ClusterView for MemberClusterView {
 
     fn has_sites(&self) -> bool {
         self.view.supports(Feature::Sites)
+    }
+
+    fn lacks(&self, feature: Feature) -> bool {
+        !self.view.supports(feature)
     }
 
     fn site_routes(&self, name: &str) -> Vec<SiteRoute> {

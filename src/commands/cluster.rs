@@ -14,6 +14,7 @@ use std::process::ExitCode;
 mod bar;
 mod log_level;
 mod ml;
+mod networks;
 
 const AFTER_HELP: &str = "\
 The --cluster file lists node addresses and the operator's certificate. `watchfire up` writes one:
@@ -49,6 +50,9 @@ pub enum ClusterCommand {
     /// Turn the learned models off or on, for one model or all, in one region or everywhere
     #[command(after_help = ml::AFTER_HELP)]
     Ml(ml::MlArgs),
+    /// Show or set the public networks that count as internal
+    #[command(after_help = networks::AFTER_HELP)]
+    Networks(networks::NetworksArgs),
     /// Show or change the log level of running nodes, until they restart
     LogLevel(log_level::LogLevelArgs),
     /// Make a member take a snapshot and compact its control log now
@@ -114,6 +118,7 @@ pub async fn run(command: &ClusterCommand) -> Result<ExitCode> {
         ClusterCommand::Bar(args) => bar::bar(args).await?,
         ClusterCommand::Unbar(args) => bar::unbar(args).await?,
         ClusterCommand::Ml(args) => ml::run(args).await?,
+        ClusterCommand::Networks(args) => networks::run(args).await?,
         ClusterCommand::LogLevel(args) => return log_level::run(args).await,
         ClusterCommand::Snapshot(args) => snapshot(args).await?,
     }

@@ -11,6 +11,7 @@ use clap::Args;
 use console::Console;
 use detect::{RunHandles, RunRequest};
 use detection::calibration::Budget;
+use detection::networks::InternalNetworks;
 use domain::Severity;
 use entities::IncidentBudget;
 use host::UdpReceiver;
@@ -78,6 +79,10 @@ pub struct Arguments {
     /// Acceptable false incidents from the models of hosts and accounts, per 100 hosts per day
     #[arg(long, default_value_t, value_name = "N")]
     incident_budget: IncidentBudget,
+    /// Public networks that are your own, such as 192.0.2.0/24,2001:db8::/32; private addresses are
+    /// always internal
+    #[arg(long, value_name = "NETWORKS")]
+    internal_networks: Option<InternalNetworks>,
     /// Write findings as OCSF 1.8 Detection Findings, one JSON object per line; `-` is standard
     /// output
     #[arg(long, value_name = "FILE")]
@@ -116,6 +121,10 @@ pub struct Arguments {
     quiet: bool,
 }
 
+/// The summary's last line for Windows logs, which most community rules are about.
+const COMMUNITY_RULES_HINT: &str =
+    "Rules   `watchfire rules add sigmahq` adds the community's rules for Windows\n";
+
 /// Parses a loopback address. Remote clients must use a node, which supports TLS.
 fn parse_loopback_address(text: &str) -> Result<SocketAddr, String> {
     let address: Option<SocketAddr> = text.parse().ok();
@@ -141,6 +150,7 @@ pub fn run(arguments: Arguments, verbose: bool) -> Result<ExitCode> {
         crate::commands::indicators::load_set(&arguments.indicators, state_directory.as_slice())?;
     let shipped = !arguments.no_shipped_rules;
     let local_rules = RuleStore::open(arguments.state.clone())?;
+    let only_shipped = shipped && arguments.rules.is_empty() && local_rules.sources.is_empty();
     let rules = super::rules::load_rules(&arguments.rules, shipped, local_rules, indicators)?;
     let total: Option<u64> = inputs.iter().map(|(_, size)| *size).sum();
     let state = (!arguments.no_state).then(|| paths::state_file(arguments.state.clone()));
@@ -156,6 +166,7 @@ pub fn run(arguments: Arguments, verbose: bool) -> Result<ExitCode> {
         shards: arguments.shards,
         seed: arguments.seed,
         incident_budget: arguments.incident_budget,
+        internal_networks: arguments.internal_networks.clone().unwrap_or_default().into(),
         command: std::env::args().collect(),
         ..RunRequest::new(inputs, rules, arguments.budget)
     };
@@ -169,7 +180,7 @@ pub fn run(arguments: Arguments, verbose: bool) -> Result<ExitCode> {
     // A blocking read on an idle pipe cannot be cancelled, so do not wait for its thread.
     runtime.shutdown_background();
     let (report, interrupted) = result?;
-    let exit_code = finish(&arguments, report, interrupted && !follow, verbose)?;
+    let exit_code = finish(&arguments, report, interrupted && !follow, verbose, only_shipped)?;
     if let Some(address) = arguments.serve.filter(|_| follow || !interrupted) {
         serve(&paths::state_file(arguments.state.clone()), address)?;
     }
@@ -275,6 +286,7 @@ fn finish(
     mut report: RunReport,
     interrupted: bool,
     verbose: bool,
+    only_shipped: bool,
 ) -> Result<ExitCode> {
     let mut write_result = Ok(());
     if let Some(path) = &arguments.report {
@@ -294,7 +306,9 @@ fn finish(
                 arguments.model.is_some() || !arguments.baseline.is_empty(),
             );
         }
-        terminal::text(&report, &style(!to_stdout))
+        let has_windows_logs = report.sources.iter().any(|source| source.format == "windows");
+        let hint = if only_shipped && has_windows_logs { COMMUNITY_RULES_HINT } else { "" };
+        terminal::text(&report, &style(!to_stdout)) + hint
     };
     if to_stdout {
         std::io::stderr().write_all(text.as_bytes())?;

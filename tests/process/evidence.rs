@@ -68,11 +68,13 @@ fn finding_id(dir: &Path, entity: &str, store_args: &[&str]) -> String {
     })
 }
 
-/// Asserts that each host and the attacker have their own high-severity incident.
+/// Asserts that each host has its own High incident, and the attacker a Critical one.
 fn assert_separate(incidents: &Value) {
     let incidents = incidents.as_array().unwrap();
     assert_eq!(incidents.len(), HOSTS + 1);
-    assert!(incidents.iter().all(|one| one["actor_count"] == 1 && one["severity"] == "High"));
+    assert!(incidents.iter().all(|one| one["actor_count"] == 1));
+    let count = |severity: &str| incidents.iter().filter(|one| one["severity"] == severity).count();
+    assert_eq!([count("High"), count("Critical")], [HOSTS, 1]);
 }
 
 #[test]

@@ -84,7 +84,7 @@ mod tests {
 
     fn named(id: u128, at: i64, name: &str) -> Filings {
         let host_name = Some((Timestamp::from_micros(at), name.into()));
-        [(FindingId(id), Filing { host_name, victim: None })].into()
+        [(FindingId(id), Filing { host_name, ..Filing::default() })].into()
     }
 
     #[test]

@@ -132,10 +132,9 @@ detection:
     window.pair.age|gte: 1800
     window.pair.interval|lte: 300
     window.pair.bytes_cv|lte: 0.1 # no attempt got a response
-  inside_address:
     src_internal: true
-  inside_sensor:
-    local_orig: true
+  filter_one_sided: # the sensor missed one side of a working connection
+    window.flow.one_sided: 1
   filter_housekeeping:
     dst_port:
       - 53
@@ -156,7 +155,7 @@ detection:
     window.dst.followers|gte: 0.1
   filter_watcher: # monitoring systems also poll external services
     window.src.role: 6
-  condition: selection and 1 of inside_* and not 1 of filter_*
+  condition: selection and not 1 of filter_*
 falsepositives:
   - Software whose server has been decommissioned
 level: medium
@@ -184,12 +183,9 @@ detection:
     window.pair.age|gte: 600
     window.pair.interval|gte: 1
     window.pair.interval_cv|lte: 1.2
+    src_internal: true
   selection_pace:
     window.pair.interval|lte: 120
-  inside_address:
-    src_internal: true
-  inside_sensor:
-    local_orig: true
   filter_common:
     dst_port:
       - 20
@@ -241,7 +237,7 @@ detection:
     window.dst.followers|gte: 0.1
   filter_watcher: # monitoring systems also poll external services
     window.src.role: 6
-  condition: selection and selection_pace and 1 of inside_* and not 1 of filter_*
+  condition: selection and selection_pace and not 1 of filter_*
 falsepositives:
   - Games, voice calls and peer-to-peer software
   - In-house applications on custom ports
@@ -251,8 +247,8 @@ title: Long-lived outbound connection
 id: 0b0a6c1e-52b5-5d3a-8f0b-6f5f5a3a9d21
 status: test
 description: >
-  A connection to an external host stayed open for over six hours. C2 sessions and tunnels keep
-  their connection open.
+  A connection to an external host stayed open for over six hours, and did not use TLS. C2 sessions
+  and tunnels keep their connection open.
 references:
   - T1071
 author: Watchfire
@@ -268,10 +264,15 @@ detection:
     dst_internal: false
     proto: tcp
     duration|gte: 21600
-  inside_address:
     src_internal: true
-  inside_told:
-    local_orig: true
+  filter_tls: # chat, mail and sync clients keep a session open all day
+    service|contains:
+      - ssl
+      - tls
+      - https
+  filter_midstream: # without the handshake, the sensor cannot recognize TLS
+    conn_state: OTH
+    dst_port: 443
   filter_push:
     dst_port:
       - 22
@@ -280,7 +281,79 @@ detection:
       - 5228
   filter_popular: # widely installed software
     window.dst.followers|gte: 0.1
-  condition: selection and 1 of inside_* and not 1 of filter_*
+  condition: selection and not 1 of filter_*
 falsepositives:
   - VPNs and message brokers
+level: medium
+---
+title: C2 beaconing to one server name over HTTP
+id: 87939c27-0f76-5c23-bee2-84100c4a5fc0
+status: test
+description: >
+  A host asked for the same rare external name at least 40 times over half an hour at similar
+  intervals. The name reveals check-ins that a proxy or changing addresses hide.
+references:
+  - T1071.001
+author: Watchfire
+date: 2026-12-27
+tags:
+  - attack.command-and-control
+  - attack.t1071.001
+logsource:
+  product: watchfire
+  category: http
+detection:
+  selection:
+    window.dst.external_name: 1
+    window.pair.count|gte: 40
+    window.pair.age|gte: 1800
+    window.pair.interval|gte: 5
+    window.pair.regularity|gte: 0.75
+  selection_interval:
+    window.pair.interval|lte: 1800
+  filter_popular: # widely installed software that contacts its vendor
+    window.dst.followers|gte: 0.1
+  filter_relay: # proxies relay for their clients, and monitoring systems poll external services
+    window.src.role:
+      - 3
+      - 6
+  condition: selection and selection_interval and not 1 of filter_*
+falsepositives:
+  - Monitoring agents and clients that poll on a fixed timer
+level: medium
+---
+title: C2 beaconing to one server name over TLS
+id: 717ff704-b7a0-5feb-85b5-c872dee184f8
+status: test
+description: >
+  A host asked for the same rare external name at least 40 times over half an hour at similar
+  intervals. The name reveals check-ins that a proxy or changing addresses hide.
+references:
+  - T1071.001
+author: Watchfire
+date: 2026-12-27
+tags:
+  - attack.command-and-control
+  - attack.t1071.001
+logsource:
+  product: watchfire
+  category: tls
+detection:
+  selection:
+    window.dst.external_name: 1
+    window.pair.count|gte: 40
+    window.pair.age|gte: 1800
+    window.pair.interval|gte: 5
+    window.pair.regularity|gte: 0.75
+  selection_interval:
+    window.pair.interval|lte: 1800
+  filter_popular: # widely installed software that contacts its vendor
+    window.dst.followers|gte: 0.1
+  filter_relay: # proxies relay for their clients, and monitoring systems poll external services
+    window.src.role:
+      - 3
+      - 6
+  condition: selection and selection_interval and not 1 of filter_*
+falsepositives:
+  - Monitoring agents and clients that poll on a fixed timer
 level: medium

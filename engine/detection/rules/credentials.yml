@@ -84,7 +84,9 @@ detection:
     status: failure
     src_internal: false
     window.auth.failures_src_1h|gte: 20
-  condition: selection
+  filter_people: # many users behind one address, who log on after mistyping
+    window.auth.recovered_ratio_src_1d|gte: 0.4
+  condition: selection and not filter_people
 falsepositives:
   - An external device with an expired password
 level: medium
@@ -162,6 +164,7 @@ detection:
     status: failure
     window.auth.users_src_10m|gte: 8
     window.auth.failures_src_10m|gte: 8
+    window.auth.failed_users_src_1d|gte: 6
   filter_people: # several users behind one host who mistype passwords
     window.auth.success_ratio_src_10m|gte: 0.4
   filter_scanner: # reported by its own rule
@@ -203,7 +206,7 @@ detection:
   condition: 1 of selection_* and not filter_people
 falsepositives:
   - A user who eventually remembered the password
-level: high
+level: critical
 ---
 title: 'Possible SSH brute force: rapid sessions between two hosts'
 id: 22bc9d11-1d79-5a63-b974-8748e1be246f
@@ -291,3 +294,133 @@ custom_attributes:
 falsepositives:
   - Configuration management and backups over SSH
 level: medium
+---
+title: Slow brute force over a day
+id: b334f653-700b-5971-b305-2b348aea2266
+status: test
+description: >
+  One source failed to authenticate at least 50 times in a day (100 for an internal source), mostly
+  for accounts that never logged on from it. Attackers guess slowly to avoid lockouts.
+references:
+  - T1110.001
+author: Watchfire
+date: 2026-12-27
+tags:
+  - attack.credential-access
+  - attack.t1110.001
+logsource:
+  product: watchfire
+  category: authentication
+detection:
+  selection_outside:
+    status: failure
+    src_internal: false
+    window.auth.failures_src_1d|gte: 50
+  selection_inside:
+    status: failure
+    window.auth.failures_src_1d|gte: 100
+  filter_people: # many users behind one address, who log on after mistyping
+    window.auth.recovered_ratio_src_1d|gte: 0.4
+  filter_scanner: # reported by its own rule
+    window.src.role: 10
+  condition: 1 of selection_* and not 1 of filter_*
+falsepositives:
+  - A device or job that retries an expired password
+level: medium
+---
+title: Slow password spraying over a day
+id: 80767460-d118-5e78-b6ee-b2631cb460d9
+status: test
+description: >
+  At least 15 accounts (25 for an internal source) failed to log on from one source in a day, and
+  most never succeeded. Attackers spread a spray over hours to avoid detection.
+references:
+  - T1110.003
+author: Watchfire
+date: 2026-12-27
+tags:
+  - attack.credential-access
+  - attack.t1110.003
+logsource:
+  product: watchfire
+  category: authentication
+detection:
+  selection_outside:
+    status: failure
+    src_internal: false
+    window.auth.failed_users_src_1d|gte: 15
+  selection_inside:
+    status: failure
+    window.auth.failed_users_src_1d|gte: 25
+  filter_people: # many users behind one address, who log on after mistyping
+    window.auth.recovered_ratio_src_1d|gte: 0.4
+  filter_scanner: # reported by its own rule
+    window.src.role: 10
+  condition: 1 of selection_* and not 1 of filter_*
+falsepositives:
+  - A shared gateway during a long authentication outage
+level: high
+---
+title: Successful logon after slow brute force
+id: 7ae08c35-e2f9-5ac9-a6c9-cd727ff0622e
+status: test
+description: >
+  An account logged on for the first time from a source where it had failed at least 30 times in a
+  day (100 for an internal source). The password may have been guessed.
+references:
+  - T1110.001
+  - T1078
+author: Watchfire
+date: 2026-12-27
+tags:
+  - attack.credential-access
+  - attack.initial-access
+  - attack.t1110.001
+  - attack.t1078
+logsource:
+  product: watchfire
+  category: authentication
+detection:
+  selection_outside:
+    status: success
+    src_internal: false
+    window.auth.failures_before_logon|gte: 30
+  selection_inside:
+    status: success
+    window.auth.failures_before_logon|gte: 100
+  filter_scanner: # reported by its own rule
+    window.src.role: 10
+  condition: 1 of selection_* and not filter_scanner
+falsepositives:
+  - A device whose expired password was finally updated
+level: critical
+---
+title: Successful logon after password spraying
+id: 3d062350-66f8-5088-8a12-cc1035ceecea
+status: test
+description: >
+  An account logged on for the first time from a source where at least eight more accounts had only
+  failed than had logged on. A sprayed password was probably correct.
+references:
+  - T1110.003
+  - T1078
+author: Watchfire
+date: 2026-12-27
+tags:
+  - attack.credential-access
+  - attack.initial-access
+  - attack.t1110.003
+  - attack.t1078
+logsource:
+  product: watchfire
+  category: authentication
+detection:
+  selection:
+    status: success
+    window.auth.failed_users_before_logon|gte: 8
+  filter_scanner: # reported by its own rule
+    window.src.role: 10
+  condition: selection and not filter_scanner
+falsepositives:
+  - The first logons through a shared gateway after an authentication outage
+level: critical

@@ -2,7 +2,7 @@
 # slow ones. The thresholds exceed the maxima observed on benign hosts: 4 ports on one host and 27
 # hosts in ten minutes with failures, and 76 hosts a minute while browsing, with one attempt in
 # eight failing. Multicast and broadcast are excluded because they get no response. So are datagrams
-# from discovery and name service ports, which are replies to a client that used many ports.
+# from discovery and name service ports to a client's ports, which are replies.
 title: Port scan of one host
 id: 56af5ab8-7cc6-5c46-9c7a-980d1bc05c19
 status: test
@@ -28,8 +28,13 @@ detection:
       - 224.0.0.0/4
       - 255.255.255.255/32
       - ff00::/8
+  filter_peer: # hosts use these ports at both ends
+    proto: udp
+    src_port: [53, 67, 68, 123, 137]
+    dst_port: [53, 67, 68, 123, 137]
   filter_answer:
     proto: udp
+    dst_port|gte: 1024
     src_port:
       - 53
       - 67
@@ -75,8 +80,13 @@ detection:
       - 224.0.0.0/4
       - 255.255.255.255/32
       - ff00::/8
+  filter_peer: # hosts use these ports at both ends
+    proto: udp
+    src_port: [53, 67, 68, 123, 137]
+    dst_port: [53, 67, 68, 123, 137]
   filter_answer:
     proto: udp
+    dst_port|gte: 1024
     src_port:
       - 53
       - 67
@@ -127,8 +137,13 @@ detection:
       - 224.0.0.0/4
       - 255.255.255.255/32
       - ff00::/8
+  filter_peer: # hosts use these ports at both ends
+    proto: udp
+    src_port: [53, 67, 68, 123, 137]
+    dst_port: [53, 67, 68, 123, 137]
   filter_answer:
     proto: udp
+    dst_port|gte: 1024
     src_port:
       - 53
       - 67
@@ -178,8 +193,13 @@ detection:
       - 224.0.0.0/4
       - 255.255.255.255/32
       - ff00::/8
+  filter_peer: # hosts use these ports at both ends
+    proto: udp
+    src_port: [53, 67, 68, 123, 137]
+    dst_port: [53, 67, 68, 123, 137]
   filter_answer:
     proto: udp
+    dst_port|gte: 1024
     src_port:
       - 53
       - 67
@@ -225,8 +245,13 @@ detection:
       - 224.0.0.0/4
       - 255.255.255.255/32
       - ff00::/8
+  filter_peer: # hosts use these ports at both ends
+    proto: udp
+    src_port: [53, 67, 68, 123, 137]
+    dst_port: [53, 67, 68, 123, 137]
   filter_answer:
     proto: udp
+    dst_port|gte: 1024
     src_port:
       - 53
       - 67
@@ -304,7 +329,9 @@ detection:
       - 224.0.0.0/4
       - 255.255.255.255/32
       - ff00::/8
-  condition: selection and not filter_group
+  filter_one_sided: # the sensor missed one side of a working connection
+    window.flow.one_sided: 1
+  condition: selection and not 1 of filter_*
 falsepositives:
   - A popular service that is down
   - Internet background noise on an unfiltered address
@@ -333,6 +360,8 @@ detection:
       - S0
       - REJ
       - RSTOS0
+  filter_one_sided: # the sensor missed one side of a working connection
+    window.flow.one_sided: 1
   filter_resolution:
     dst_port:
       - 53
@@ -347,8 +376,13 @@ detection:
       - 224.0.0.0/4
       - 255.255.255.255/32
       - ff00::/8
+  filter_peer: # hosts use these ports at both ends
+    proto: udp
+    src_port: [53, 67, 68, 123, 137]
+    dst_port: [53, 67, 68, 123, 137]
   filter_answer:
     proto: udp
+    dst_port|gte: 1024
     src_port:
       - 53
       - 67

@@ -4,7 +4,9 @@
 //! pressure, the class and sender that fill it share one overflow finding per hour.
 
 use crate::ensemble::{MIN_RULE_SEVERITY, REPEAT_LIMIT};
+use crate::incidents::ACCOUNT_PREFIX;
 use domain::entity::Entity;
+use domain::event::AuthOutcome;
 use domain::findings::Indicators;
 use domain::limits::MAX_FINDING_RULES;
 use domain::quota::{Quota, QuotaHolder};
@@ -44,6 +46,9 @@ pub const CLOSE_AFTER_QUIET: Duration = Duration::from_secs(2 * 3_600);
 /// Maximum stored length of a domain. Valid names have at most 255 bytes, and invalid queries must
 /// not bloat a finding.
 const MAX_DOMAIN_BYTES: usize = 1_024;
+
+/// The longest account name in a finding's targets.
+const MAX_ACCOUNT_BYTES: usize = 128;
 
 /// The hash of a target, with the class, severity and hour of the attacks on it.
 type AttackKey = (u64, FindingClass, Severity, i64);
@@ -238,9 +243,8 @@ impl FindingAggregator {
 /// Returns the target of an event that is blamed on an external address.
 fn external_target<'e>(event: &'e Event, entity: &Entity) -> Option<&'e Host> {
     let is_external = matches!(entity, Entity::Host(host @ Host::Ip(_)) if !host.is_internal());
-    // Sites with public addresses mark their own hosts in the flow.
-    let is_local = matches!(&event.body, Body::Flow(flow) if flow.local_orig == Some(true));
-    let target = event.dst.as_ref().filter(|_| is_external && !is_local && event.src.is_some())?;
+    let is_external = is_external && event.src.is_some() && !event.is_src_internal();
+    let target = event.dst.as_ref().filter(|_| is_external)?;
     // A name from a log must not make the entity too long to be replicated.
     Some(&target.host)
         .filter(|host| !matches!(host, Host::Name(name) if name.len() > MAX_DOMAIN_BYTES))
@@ -328,12 +332,25 @@ fn update_finding(finding: &mut Finding, event: &Event, verdict: &Verdict) {
     if let Some(target) = event_target(event) {
         finding.targets.add(&target, 1);
     }
+    if let Some(account) = guessed_account(event, verdict) {
+        let account = &account[..account.floor_char_boundary(MAX_ACCOUNT_BYTES)];
+        finding.targets.add(&format!("{ACCOUNT_PREFIX}{account}"), 1);
+    }
     for hit in &verdict.rules {
         finding.rules.add_within(MAX_FINDING_RULES, &hit.title, 1);
     }
     if let Some(label) = &event.label {
         finding.labels.add(label, 1);
     }
+}
+
+/// Returns the account of a successful logon that a critical rule attributes to brute force.
+fn guessed_account<'e>(event: &'e Event, verdict: &Verdict) -> Option<&'e str> {
+    let Body::Authentication(auth) = &event.body else { return None };
+    let is_guessed = auth.outcome == AuthOutcome::Success
+        && verdict.rules.iter().any(|hit| hit.severity == Severity::Critical)
+        && classify(verdict).0 == FindingClass::BruteForce;
+    event.user.as_deref().filter(|_| is_guessed)
 }
 
 fn record_votes(finding: &mut Finding, verdict: &Verdict) {
@@ -353,6 +370,10 @@ pub fn event_target(event: &Event) -> Option<String> {
     if let Body::Dns(dns) = &event.body {
         let domain = crate::features::rows::registered_domain(dns.query.as_deref()?);
         return Some(domain[..domain.floor_char_boundary(MAX_DOMAIN_BYTES)].to_owned());
+    }
+    // A response must block the server behind a proxy, and not the proxy.
+    if let Some(name) = event.server_name().filter(|_| event.is_proxied()) {
+        return Some(name[..name.floor_char_boundary(MAX_DOMAIN_BYTES)].to_owned());
     }
     let dst = event.dst.as_ref()?;
     let protocol = match &event.body {

@@ -73,14 +73,19 @@ impl Filer {
     }
 
     /// Files a finding under the current name of its address, or else under the next one.
-    pub fn add(&mut self, site: SiteId, finding: &Finding, at: Timestamp) {
+    pub fn add(&mut self, site: SiteId, finding: &Finding, event: &Event) {
         let Entity::Host(address @ Host::Ip(_)) = &finding.entity else { return };
+        let is_source = event.src.as_ref().is_some_and(|src| src.host == *address);
+        let is_marked = !address.is_internal() && is_source && event.is_src_internal();
+        if is_marked {
+            self.file(finding.id, &Filing { is_internal: true, ..Filing::default() });
+        }
         if self.filings.get(&finding.id).is_some_and(|filing| filing.host_name.is_some()) {
             return;
         }
         match self.names.get(&(site, address.clone())) {
-            Some(name) => self.file_name(finding.id, at, name.clone()),
-            None if address.is_internal() => {
+            Some(name) => self.file_name(finding.id, event.time, name.clone()),
+            None if is_marked || address.is_internal() => {
                 _ = self.unnamed.insert((address.clone(), finding.id), Some(site))
             }
             None => {}
@@ -88,7 +93,7 @@ impl Filer {
     }
 
     fn file_name(&mut self, id: FindingId, at: Timestamp, name: Text) {
-        self.file(id, &Filing { host_name: Some((at, name)), victim: None });
+        self.file(id, &Filing { host_name: Some((at, name)), ..Filing::default() });
     }
 
     fn file(&mut self, id: FindingId, filing: &Filing) {
@@ -106,7 +111,7 @@ impl Filer {
             if is_filed || replicated_victim(finding).as_ref() != Some(&victim) {
                 self.file(
                     finding.id,
-                    &Filing { host_name: None, victim: Some((finding.count, victim)) },
+                    &Filing { victim: Some((finding.count, victim)), ..Filing::default() },
                 );
             }
         }

@@ -117,9 +117,20 @@ struct FindingGroup<'a> {
     findings: Vec<&'a Finding>,
 }
 
+/// The prefix of a target that is an account to which an attacker logged on.
+pub(crate) const ACCOUNT_PREFIX: &str = "account ";
+
+/// Returns the account in a target indicator, if it names one.
+pub fn target_account(target: &str) -> Option<&str> {
+    target.strip_prefix(ACCOUNT_PREFIX)
+}
+
 /// Parses the host and port from a target indicator such as `host:port/proto` or an address.
 /// Returns `None` for a bare name, which may be an account or a domain.
 pub fn target_host(target: &str) -> Option<(Host, Option<u16>)> {
+    if target_account(target).is_some() {
+        return None;
+    }
     let body = match target.rsplit_once('/') {
         Some((b, proto)) if proto.starts_with(|c: char| c.is_ascii_alphabetic()) => b,
         _ => target,
@@ -287,7 +298,8 @@ fn assign<'a>(findings: &'a [Finding], filings: &Filings) -> Vec<FindingGroup<'a
         by_entity.entry(&t.entity).or_default().push(t);
     }
     let has_internal_entity = |(e, ts): &(&&Entity, &Vec<&Finding>)| {
-        is_internal(e) || ts.iter().any(|t| is_self_reported(t))
+        let is_filed = |t: &Finding| filings.get(&t.id).is_some_and(|it| it.is_internal);
+        is_internal(e) || ts.iter().any(|t| is_self_reported(t) || is_filed(t))
     };
     let internal = by_entity.iter().filter(has_internal_entity).map(|(e, _)| *e).collect();
     let context = GroupingContext { sweepers: sweepers(&by_entity, &internal), internal, filings };

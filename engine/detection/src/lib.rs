@@ -31,6 +31,7 @@ pub mod filer;
 pub mod incidents;
 pub mod labels;
 pub mod lineage;
+pub mod networks;
 pub mod observed;
 pub mod phrases;
 pub mod processor;

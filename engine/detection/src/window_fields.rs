@@ -40,7 +40,9 @@ window_fields! {
     SrcBytesOutBaseline "src.bytes_out_baseline"
         "mean bytes per hour that the source sent in earlier hours, or 0 if unknown",
     SrcAge "src.age" "seconds since the source was first seen",
-    PairCount "pair.count" "number of events so far for this source, destination and port",
+    PairCount "pair.count"
+        "number of events so far for this source, destination and port. For HTTP and TLS, the \
+         destination is the server name",
     PairInterval "pair.interval" "mean seconds between the events in `pair.count`",
     PairIntervalCv "pair.interval_cv"
         "jitter of the intervals in `pair.interval`: standard deviation ÷ mean, so 0 is periodic",
@@ -68,7 +70,8 @@ window_fields! {
         "failed authentications of the account in 10 minutes",
     AuthUsersSrc10m "auth.users_src_10m" "distinct accounts tried from the source in 10 minutes",
     AuthFailedSourcesDst10m "auth.failed_sources_dst_10m"
-        "distinct sources failing to authenticate at this destination in 10 minutes",
+        "distinct sources that failed to authenticate at this destination in 10 minutes, and did \
+         not log on afterwards",
     AuthSuccessesAfterFailures "auth.successes_after_failures"
         "for a successful logon, failed logons from the source in the 10 minutes before; else 0",
     AuthHostsUser1h "auth.hosts_user_1h" "distinct destination hosts of this account in an hour",
@@ -103,8 +106,8 @@ window_fields! {
     SrcUsualFailures "src.usual_failures"
         "1 if the source is internal and its share of failed connections is no higher than usual",
     DstFollowers "dst.followers"
-        "fraction of internal hosts that contacted this external host within a day, or 0 if fewer \
-         than four did",
+        "fraction of internal hosts that contacted this external host or server name within a \
+         day, or 0 if fewer than four did",
     DnsFollowers "dns.followers"
         "fraction of internal hosts that queried this domain within a day, or 0 if fewer than \
          four did",
@@ -113,7 +116,8 @@ window_fields! {
     DnsSubdomainsRatio10m "dns.subdomains_ratio_10m"
         "distinct names queried under this domain ÷ all queries, for the source in 10 minutes",
     AuthSuccessRatioSrc10m "auth.success_ratio_src_10m"
-        "fraction of logons from an internal source that succeeded in 10 minutes, or 0 if unknown",
+        "fraction of the source's logons in 10 minutes that succeeded, but at most \
+         `auth.recovered_ratio_src_1d` if any account failed",
     PairBytes "pair.bytes" "approximate total bytes for this source, destination and port",
     ProcessNewOnHost "process.new_on_host"
         "1 if this program did not run on the host within a day; 0 until the host has logged 100 \
@@ -123,6 +127,20 @@ window_fields! {
     AuthHabits "auth.habits"
         "which parts of this logon are usual for the account, as a sum: 1 host, 2 source, 4 \
          country, 8 activity, 16 hour, 32 weekday",
+    AuthFailuresSrc1d "auth.failures_src_1d" "failed authentications from the source in a day",
+    AuthFailedUsersSrc1d "auth.failed_users_src_1d"
+        "distinct accounts that failed to authenticate from the source in a day",
+    AuthRecoveredRatioSrc1d "auth.recovered_ratio_src_1d"
+        "fraction of `auth.failed_users_src_1d` that have also logged on from the source",
+    AuthFailuresBeforeLogon "auth.failures_before_logon"
+        "for an account's first logon from the source in a day, its failures from there; else 0",
+    AuthFailedUsersBeforeLogon "auth.failed_users_before_logon"
+        "for an account's first logon from the source in a day, the accounts that only failed \
+         from there, less those that logged on; else 0",
+    FlowOneSided "flow.one_sided"
+        "1 if the connection's state says that it failed, but it carried data or bad checksums",
+    DstExternalName "dst.external_name"
+        "1 if an internal host asks for a server name outside, directly or through a proxy",
 }
 
 impl WindowField {

@@ -33,12 +33,14 @@ impl Host {
 
     /// Returns whether the host is inside the organization.
     ///
-    /// That covers private, loopback, link-local, unique-local, multicast and broadcast addresses,
-    /// and unqualified names, which sensors use for their own machines.
+    /// That covers private, shared (100.64.0.0/10), loopback, link-local, unique-local, multicast
+    /// and broadcast addresses, and unqualified names, which sensors use for their own machines.
+    /// [`Event::is_src_internal`](crate::Event::is_src_internal) also covers public networks.
     pub fn is_internal(&self) -> bool {
         match self {
             Self::Ip(IpAddr::V4(a)) => {
                 a.is_private()
+                    || matches!(a.octets(), [100, 64..=127, ..])
                     || a.is_loopback()
                     || a.is_link_local()
                     || a.is_multicast()
@@ -274,6 +276,8 @@ mod tests {
     #[test]
     fn is_internal_classifies_addresses_and_names() {
         assert!(Host::parse("192.168.1.4").is_internal());
+        assert!(Host::parse("100.127.0.1").is_internal());
+        assert!(!Host::parse("100.128.0.1").is_internal());
         assert!(Host::parse("fd77::1").is_internal());
         assert!(!Host::parse("8.8.8.8").is_internal());
         assert!(!Host::parse("host.example.org").is_internal());

@@ -19,6 +19,9 @@ pub use bodies::{
 pub use process::{Process, file_name};
 use serde::{Deserialize, Serialize};
 
+/// The untyped fields that mark the source and the destination as local. Flows have typed ones.
+const LOCAL_FIELDS: [&str; 2] = ["local_orig", "local_resp"];
+
 /// One parsed log record.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Event {
@@ -201,6 +204,68 @@ impl Event {
         match &self.dst {
             Some(own) if is_local => Entity::Host(own.host.clone()),
             _ => self.entity(),
+        }
+    }
+
+    /// Returns whether the source is internal, by its address or because it is marked as local.
+    pub fn is_src_internal(&self) -> bool {
+        self.is_internal(self.src.as_ref(), LOCAL_FIELDS[0], |flow| flow.local_orig)
+    }
+
+    /// Like [`Self::is_src_internal`], for the destination.
+    pub fn is_dst_internal(&self) -> bool {
+        self.is_internal(self.dst.as_ref(), LOCAL_FIELDS[1], |flow| flow.local_resp)
+    }
+
+    fn is_internal(
+        &self,
+        endpoint: Option<&Endpoint>,
+        field: &str,
+        flag: fn(&Flow) -> Option<bool>,
+    ) -> bool {
+        let is_marked = || match &self.body {
+            Body::Flow(flow) => flag(flow) == Some(true),
+            _ => self.extra(field) == Some(&Value::Bool(true)),
+        };
+        endpoint.is_some_and(|it| it.host.is_internal() || is_marked())
+    }
+
+    /// Marks the source and the destination as local, where the respective flag is set.
+    pub fn mark_local(&mut self, flags: [bool; 2]) {
+        for side in (0..2).filter(|side| flags[*side]) {
+            match &mut self.body {
+                Body::Flow(flow) if side == 0 => flow.local_orig = Some(true),
+                Body::Flow(flow) => flow.local_resp = Some(true),
+                _ => {
+                    self.extra.retain(|(name, _)| name != LOCAL_FIELDS[side]);
+                    self.extra.push((LOCAL_FIELDS[side].into(), Value::Bool(true)));
+                }
+            }
+        }
+    }
+
+    /// Returns the server name that a web request or a TLS session asks for, without its port.
+    pub fn server_name(&self) -> Option<&str> {
+        let name = match &self.body {
+            Body::Http(http) => http.host.as_deref()?,
+            Body::Tls(tls) => tls.server_name.as_deref()?,
+            _ => return None,
+        };
+        let without_port = name.split_once(':').filter(|(_, port)| port.parse::<u16>().is_ok());
+        Some(without_port.map_or(name, |(name, _)| name))
+    }
+
+    /// Returns whether the destination is a proxy, which relays to [`Self::server_name`].
+    pub fn is_proxied(&self) -> bool {
+        match &self.body {
+            Body::Http(http) => {
+                http.method.as_deref() == Some("CONNECT")
+                    || http.uri.as_deref().is_some_and(|uri| uri.starts_with("http://"))
+            }
+            Body::Tls(_) => {
+                self.dst.as_ref().is_some_and(|it| matches!(it.port, Some(3_128 | 8_080)))
+            }
+            _ => false,
         }
     }
 

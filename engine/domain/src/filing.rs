@@ -16,6 +16,8 @@ pub struct Filing {
     /// The most frequent target after this many events, of which the greatest number wins. A
     /// replicated finding does not count events per target.
     pub victim: Option<(u64, Host)>,
+    /// Whether the finding is about a public address that belongs to the organization.
+    pub is_internal: bool,
 }
 
 impl Filing {
@@ -24,6 +26,7 @@ impl Filing {
         let joined = Self {
             host_name: self.host_name.iter().chain(&other.host_name).min().cloned(),
             victim: self.victim.iter().chain(&other.victim).max().cloned(),
+            is_internal: self.is_internal || other.is_internal,
         };
         std::mem::replace(self, joined) != *self
     }
@@ -36,6 +39,7 @@ mod tests {
 
     fn filing((name, victim): (Option<(u8, u8)>, Option<(u8, u8)>)) -> Filing {
         Filing {
+            is_internal: victim.is_some_and(|(count, _)| count % 2 == 0),
             host_name: name
                 .map(|(at, n)| (Timestamp::from_micros(at.into()), n.to_string().into())),
             victim: victim.map(|(count, n)| (count.into(), Host::parse(&format!("10.0.0.{n}")))),

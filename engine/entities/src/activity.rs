@@ -221,7 +221,7 @@ impl Update<'_> {
     /// Counts a connection that the host started.
     pub(crate) fn outbound(&mut self, flow: &Flow, target: &Endpoint, is_internal: bool) {
         self.add(host::CONNECTIONS, 1.0);
-        if flow.state.is_failed() {
+        if flow.is_failed() {
             self.add(host::FAILED, 1.0);
             self.count_new(host::NEW_FAILED, Key::FailedTarget, service(target));
         }

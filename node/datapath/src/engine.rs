@@ -108,8 +108,17 @@ impl Engine {
         let (shards, findings) = (actors.shard_inputs.clone(), actors.findings.clone());
         let (models, clock) = (deps.pipeline.models.clone(), Arc::clone(&deps.pipeline.clock));
         let rules = Arc::clone(&deps.pipeline.rules);
+        let networks = Arc::clone(&deps.pipeline.internal_networks);
         let dispatch_loop = DispatchLoop {
-            dispatcher: ShardDispatcher::new(shards, findings, models, rules, false, clock.clone()),
+            dispatcher: ShardDispatcher::new(
+                shards,
+                findings,
+                models,
+                rules,
+                networks,
+                false,
+                clock.clone(),
+            ),
             names: deps.pipeline.sources.clone(),
             load: LoadMeter::new(deps.capacity, clock.now()),
             deps,

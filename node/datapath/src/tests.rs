@@ -153,6 +153,7 @@ impl TestCluster {
                 .unwrap(),
             evict_expired: true,
             models: ModelHost::new(self.bundle.clone()),
+            internal_networks: Arc::new(FixedValue::default()),
             disabled_models: Arc::new(FixedValue::default()),
             learner: None,
             exceptions: Arc::new(FixedValue::default()),

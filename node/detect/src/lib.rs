@@ -20,6 +20,7 @@ use detection::bundle::Bundle;
 use detection::calibration::Budget;
 use detection::exceptions::Exceptions;
 use detection::features::state::StateEntry;
+use detection::networks::InternalNetworks;
 use detection::rules::{MAX_PENDING_BATCHES, RuleSet};
 use domain::limits::{MAX_JOINED_BATCHES, SHARD_CREDITS};
 use domain::{DetectorKind, Finding, Label, SourceId, Text};
@@ -84,6 +85,7 @@ pub struct RunRequest {
     pub rules: Arc<RuleSet>,
     pub budget: Budget,
     pub incident_budget: IncidentBudget,
+    pub internal_networks: Arc<InternalNetworks>,
     /// The detectors that must not vote.
     pub disabled_models: BTreeSet<DetectorKind>,
     /// Loaded from the state file, if there is one.
@@ -125,6 +127,7 @@ impl RunRequest {
             rules,
             budget,
             incident_budget: IncidentBudget::default(),
+            internal_networks: Arc::default(),
             disabled_models: BTreeSet::new(),
             exceptions: Arc::default(),
             output: None,
@@ -186,6 +189,7 @@ pub async fn run(
     recorder.0.resume(&restored.findings);
     let models_and_labels = (&models, bundle_store, labels);
     let deps = pipeline_deps(&request, &recorder, models_and_labels, restored, &clock);
+    let networks = Arc::clone(&deps.internal_networks);
     let node = supervision_tree::start(deps).await.map_err(|e| Error::Start(e.to_string()))?;
     let reading = Observed::new(Arc::clone(&clock), reader::ReadProgress::default());
     watcher(RunHandles {
@@ -197,8 +201,15 @@ pub async fn run(
     let (shards, findings) = (node.shards.clone(), node.findings.clone());
     let is_finite = !request.follow;
     let rules = Arc::new(FixedValue(Arc::clone(&request.rules)));
-    let dispatcher =
-        ShardDispatcher::new(shards, findings, models.clone(), rules, is_finite, clock.clone());
+    let dispatcher = ShardDispatcher::new(
+        shards,
+        findings,
+        models.clone(),
+        rules,
+        networks,
+        is_finite,
+        clock.clone(),
+    );
     let inputs = openers(&mut request, store.as_deref())?;
     let mut inputs = InputReader::new(inputs, dispatcher, Arc::clone(&clock), reading.clone());
     let (totals, node) = dispatch_all(&mut inputs, node, stop).await?;
@@ -371,6 +382,7 @@ fn pipeline_deps(
         exceptions: Arc::new(FixedValue(Arc::clone(&request.exceptions))),
         recorder: Arc::new(recorder.clone()),
         watch: Arc::new(NoopObserver),
+        internal_networks: Arc::new(FixedValue(Arc::clone(&request.internal_networks))),
         disabled_models: Arc::new(FixedValue(Arc::new(request.disabled_models.clone()))),
         forecasts: None,
         losses: request.losses.clone(),

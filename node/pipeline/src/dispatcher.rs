@@ -17,6 +17,7 @@ use detection::bundle::Bundle;
 use detection::features::identity::GlobalWindows;
 use detection::features::state::StateEntry;
 use detection::features::{CrossShardState, EventContext};
+use detection::networks::InternalNetworks;
 use detection::rules::RuleSet;
 use domain::entropy::mix64;
 use domain::limits::{JOINED_EVENTS, MAX_BATCH_EVENTS, MAX_JOINED_BATCHES};
@@ -61,6 +62,7 @@ impl PendingBatch {
 pub struct ShardDispatcher {
     pub shards: Vec<CreditedRef<FeaturesMessage>>,
     pub cross_shard: CrossShardState,
+    networks: Arc<dyn ValueProvider<InternalNetworks>>,
     /// Whether batches may wait for models, which is only acceptable for finite sources.
     pub wait_for_models: bool,
     pub dispatched: u64,
@@ -81,12 +83,14 @@ impl ShardDispatcher {
         findings: Inbox<FindingsMessage>,
         models: ModelHost,
         rules: Arc<dyn ValueProvider<RuleSet>>,
+        networks: Arc<dyn ValueProvider<InternalNetworks>>,
         wait_for_models: bool,
         clock: Arc<dyn Clock>,
     ) -> Self {
         Self {
             shards,
             cross_shard: CrossShardState::default(),
+            networks,
             wait_for_models,
             dispatched: 0,
             stalls: 0,
@@ -135,6 +139,7 @@ impl ShardDispatcher {
         }
         self.dispatched += 1;
         self.events += batch.events.len() as u64;
+        self.cross_shard.mark_internal(&mut batch, &self.networks.current());
         let mut context = self.cross_shard.observe(&batch);
         for (event, context) in batch.events.iter().zip(&mut context) {
             if let Some(values) = global.get(&event.position.offset) {

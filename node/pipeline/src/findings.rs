@@ -11,7 +11,7 @@ pub mod view;
 pub use reference::{Error, FindingRef, parse_finding_id};
 pub use stored::{StoredReplay, StoredVerdict};
 
-use detection::incidents::target_host;
+use detection::incidents::{target_account, target_host};
 use domain::entity::Entity;
 use domain::{Contribution, Example, Finding, Host, Severity, Text};
 use serde_json::{Map, Value, json};
@@ -198,7 +198,8 @@ fn evidences(f: &Finding, examples: &[Example]) -> Vec<Value> {
     };
     // A name without a port is a host or a domain.
     let host = |t: &Text| target_host(t).unwrap_or_else(|| (Host::Name(t.clone()), None));
-    let targets: Vec<_> = f.targets.top().into_iter().map(|(t, _)| host(t)).collect();
+    let peers = f.targets.top().into_iter().filter(|(t, _)| target_account(t).is_none());
+    let targets: Vec<_> = peers.map(|(t, _)| host(t)).collect();
     let mut shown = BTreeSet::new();
     let mut out = Vec::new();
     for e in examples {
@@ -228,11 +229,14 @@ fn evidences(f: &Finding, examples: &[Example]) -> Vec<Value> {
     out
 }
 
+fn resource(name: String, kind: &str, (role_id, role): (u8, &str)) -> Value {
+    json!({ "name": name, "type": kind, "role_id": role_id, "role": role })
+}
+
 /// Returns the entity and its internal targets, each with its role. An external attacker comes
 /// last, so that the first resource is one of the organization's own.
 fn resources(f: &Finding) -> Vec<Value> {
     let (target, actor, affected) = ((1, "Target"), (2, "Actor"), (3, "Affected"));
-    let resource = |name: String, kind: &str, (role_id, role): (u8, &str)| json!({ "name": name, "type": kind, "role_id": role_id, "role": role });
     let (mut out, mut attacker) = (Vec::new(), None);
     match &f.entity {
         Entity::Host(h) if h.is_internal() => out.push(resource(h.to_string(), "host", affected)),
@@ -246,6 +250,8 @@ fn resources(f: &Finding) -> Vec<Value> {
             out.push(resource(name, "host", target));
         }
     }
+    let accounts = f.targets.counts.keys().filter_map(|it| target_account(it));
+    out.extend(accounts.map(|name| resource(name.to_owned(), "user", affected)));
     out.extend(attacker);
     out
 }

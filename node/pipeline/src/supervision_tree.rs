@@ -53,6 +53,7 @@ use cluster::BoxFuture;
 use detection::calibration::Budget;
 use detection::exceptions::Exceptions;
 use detection::features::FeatureLimits;
+use detection::networks::InternalNetworks;
 use detection::rules::RuleSet;
 use domain::limits::SHARD_CREDITS;
 use domain::{DetectorKind, Finding, SourceNames};
@@ -180,6 +181,7 @@ pub struct PipelineDeps {
     pub models: ModelHost,
     /// The detectors that an operator has turned off.
     pub disabled_models: Arc<dyn ValueProvider<BTreeSet<DetectorKind>>>,
+    pub internal_networks: Arc<dyn ValueProvider<InternalNetworks>>,
     /// Learns from observed events; `None` disables learning.
     pub learner: Option<Learner>,
     pub exceptions: Arc<dyn ValueProvider<Exceptions>>,

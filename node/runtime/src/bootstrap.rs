@@ -3,6 +3,7 @@
 mod exceptions;
 mod first_start;
 mod model_switch;
+mod networks;
 mod pipeline;
 mod services;
 

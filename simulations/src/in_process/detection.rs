@@ -125,6 +125,7 @@ impl DetectionDeps {
             restored_findings,
             evict_expired: true,
             models: ModelHost::new(self.models),
+            internal_networks: Arc::new(FixedValue::default()),
             disabled_models: Arc::new(FixedValue::default()),
             learner: None,
             // The data path substitutes its own exceptions.

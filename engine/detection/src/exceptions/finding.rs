@@ -1,7 +1,7 @@
 //! Proposes an exception for a finding, and tests whether an exception would suppress a finding.
 
 use super::{HostPattern, covers_rule};
-use crate::incidents::target_host;
+use crate::incidents::{target_account, target_host};
 use domain::entity::Entity;
 use domain::exception::{Exception, MODELS};
 use domain::{Finding, Host, Text};
@@ -27,7 +27,8 @@ pub fn propose(finding: &Finding) -> Exception {
 
 /// Returns the finding's peer address, if all of its events share one.
 fn sole_peer(finding: &Finding) -> Option<Text> {
-    let mut peers = finding.targets.counts.keys().map(|target| match target_host(target) {
+    let targets = finding.targets.counts.keys().filter(|it| target_account(it).is_none());
+    let mut peers = targets.map(|target| match target_host(target) {
         Some((Host::Ip(address), _)) => Some(address),
         _ => None,
     });

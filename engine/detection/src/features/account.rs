@@ -152,13 +152,18 @@ impl AccountState {
         self.failures.started_at()
     }
 
-    /// Counts an event in the account's windows and writes their values to `w`.
-    pub(super) fn count(&mut self, event: &Event, auth: &Authentication, w: &mut WindowValues) {
+    /// Counts an event, which changes the failed attempts by `failures`, and writes the values of
+    /// the account's windows to `w`.
+    pub(super) fn count(
+        &mut self,
+        event: &Event,
+        auth: &Authentication,
+        failures: i64,
+        w: &mut WindowValues,
+    ) {
         self.failures.advance(event.time, TEN_MINUTES);
         self.hosts.advance(event.time, HOUR);
-        if auth.outcome == AuthOutcome::Failure {
-            self.failures.now = self.failures.now.saturating_add(auth.attempts.max(1));
-        }
+        self.failures.add(failures);
         if let Some(host) = event.dst.as_ref().filter(|_| auth.outcome == AuthOutcome::Success) {
             self.hosts.now.add(host.host.hash64());
         }

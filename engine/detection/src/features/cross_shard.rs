@@ -4,8 +4,10 @@
 //!
 //! This module also determines which events are late.
 
+mod attempts;
 mod checkpoint;
 mod lateness;
+mod logon_history;
 mod logons;
 
 use super::account::{AccountState, RiskLevel, SiteNovelty};
@@ -17,14 +19,19 @@ use super::state::group_bit;
 use super::table::{StateTable, Table, TableLosses};
 use super::timelines::{TIMELINES, Timelines, WINDOW_SKEW};
 use super::{processes, rows};
+use crate::networks::InternalNetworks;
 use crate::window_fields::{WindowField as W, WindowValues};
+use attempts::text_hash;
+pub(super) use attempts::{Attempts, REPORT_FIELDS};
 use domain::entity::hash_bytes;
 use domain::entropy::mix64;
 use domain::event::{AuthOutcome, Authentication, Dns, Flow, Process};
-use domain::{Body, Event, EventBatch, SiteId, SourceId};
+use domain::{Body, Endpoint, Event, EventBatch, SiteId, SourceId};
 pub(super) use lateness::HOST_FIELDS;
 use lateness::LatenessTracker;
-pub(super) use logons::{FailureReports, LogonSource};
+pub(super) use logon_history::LogonHistory;
+use logons::reporter_id;
+pub(super) use logons::{FailureReports, LogonSource, network_hash};
 use serde::{Deserialize, Serialize};
 
 /// Capacity of each table: one hour of destinations, accounts or logon sources at a large site. At
@@ -36,6 +43,12 @@ const MAX_SITES: usize = 1_024;
 
 /// Arbitrary prevalence key for the set of all hosts that start programs.
 const ANY_PROGRAM: u64 = 0x70_726f_6772_616d;
+
+/// Arbitrary salt that separates the prevalence of server names from that of queried domains.
+const SERVER_NAME: u64 = 0x6e61_6d65;
+
+/// Arbitrary salt for the entry with a destination's sources that failed and then logged on.
+const RECOVERED: u64 = 0x7265_636f;
 
 /// The key of the site, which has one entry per timeline.
 const SITE: u64 = 0;
@@ -73,6 +86,8 @@ pub struct CrossShardState {
     novelty: StateTable<SiteNovelty>,
     logon_sources: StateTable<LogonSource>,
     failure_reports: StateTable<FailureReports>,
+    attempts: StateTable<Attempts>,
+    logon_histories: StateTable<LogonHistory>,
     sites: StateTable<SiteHosts>,
     /// Keyed by domain, external host or program.
     prevalences: StateTable<Prevalence>,
@@ -92,6 +107,8 @@ impl Default for CrossShardState {
             novelty: StateTable::new(MAX_SITES),
             logon_sources: StateTable::new(TABLE_CAPACITY),
             failure_reports: StateTable::new(TABLE_CAPACITY),
+            attempts: StateTable::new(TABLE_CAPACITY),
+            logon_histories: StateTable::new(TABLE_CAPACITY),
             sites: StateTable::new(MAX_SITES * TIMELINES),
             prevalences: StateTable::new(TABLE_CAPACITY),
             host_profiles: StateTable::new(TABLE_CAPACITY),
@@ -104,7 +121,7 @@ impl Default for CrossShardState {
 /// Returns the tenant of an event: a hash of its source, its class, and whether it comes from
 /// inside. Forged external addresses then compete with each other, not with the site's hosts.
 fn tenant(source: SourceId, event: &Event) -> u8 {
-    let inside = event.src.as_ref().is_none_or(|src| src.host.is_internal());
+    let inside = event.src.is_none() || event.is_src_internal();
     let log = mix64(u64::from(source.0)).wrapping_add(event.class() as u64);
     (log << 1) as u8 | u8::from(inside)
 }
@@ -114,6 +131,22 @@ impl CrossShardState {
     pub fn observe(&mut self, batch: &EventBatch) -> Vec<EventContext> {
         self.select_site(batch.site);
         batch.events.iter().map(|event| self.observe_event(batch.source, event)).collect()
+    }
+
+    /// Marks the public addresses that are internal: those in `networks`, and those that a sensor
+    /// has marked in earlier flows, because it does not mark its other logs.
+    pub fn mark_internal(&self, batch: &mut EventBatch, networks: &InternalNetworks) {
+        for event in &mut batch.events {
+            let is_flow = matches!(event.body, Body::Flow(_));
+            let is_local = |Endpoint { host, .. }: &Endpoint| {
+                let is_known = || self.host_profiles.contains_at(batch.site, host.hash64());
+                matches!(host, domain::Host::Ip(_))
+                    && !host.is_internal()
+                    && (networks.contains(host) || !is_flow && is_known())
+            };
+            let flags = [&event.src, &event.dst].map(|side| side.as_ref().is_some_and(is_local));
+            event.mark_local(flags);
+        }
     }
 
     pub(super) fn select_site(&mut self, site: SiteId) {
@@ -132,8 +165,9 @@ impl CrossShardState {
         let owner = group_bit(event.entity_id());
         self.update_destination(event, owner, &mut window);
         if let Body::Authentication(auth) = &event.body {
-            self.update_account(event, auth, owner, late, &mut window);
-            self.update_logon_source(source, event, auth, owner, &mut window);
+            let failures = self.count_attempts(event, auth, owner);
+            self.update_account((event, auth), failures, owner, late, &mut window);
+            self.update_logon_source(source, (event, auth), failures, owner, &mut window);
         }
         self.update_population(event, owner, &mut window);
         if let Some(process) = event.process() {
@@ -142,13 +176,15 @@ impl CrossShardState {
         EventContext { late, tenant, window }
     }
 
-    fn tables(&mut self) -> [&mut dyn Table; 7] {
+    fn tables(&mut self) -> [&mut dyn Table; 9] {
         [
             &mut self.destinations,
             &mut self.accounts,
             &mut self.habits,
             &mut self.logon_sources,
             &mut self.failure_reports,
+            &mut self.attempts,
+            &mut self.logon_histories,
             &mut self.prevalences,
             &mut self.host_profiles,
         ]
@@ -183,13 +219,11 @@ impl CrossShardState {
         let (Some(src), Some(dst)) = (&event.src, &event.dst) else { return };
         let from = src.host.hash64();
         // Some sites use public addresses internally, which their sensor marks as local.
-        let is_local = match &event.body {
-            Body::Flow(flow) => src.host.is_internal() || flow.local_orig == Some(true),
-            _ => src.host.is_internal() || self.host_profiles.contains(from),
-        };
+        let is_flow = matches!(event.body, Body::Flow(_));
+        let is_local = event.is_src_internal() || !is_flow && self.host_profiles.contains(from);
         match &event.body {
             Body::Flow(flow) => {
-                let inside = dst.host.is_internal() || flow.local_resp == Some(true);
+                let inside = event.is_dst_internal();
                 // A closed port does not make the host a server.
                 if inside && !flow.state.is_failed() && flow.received().unwrap_or(0) > 0 {
                     self.host_profile(dst.host.hash64(), owner, event)
@@ -200,6 +234,9 @@ impl CrossShardState {
                 }
             }
             Body::Dns(dns) if is_local => self.update_dns(event, dns, from, owner, window),
+            Body::Http(_) | Body::Tls(_) if is_local => {
+                self.update_name(event, from, owner, window)
+            }
             _ => {}
         }
         let profile = HostProfile::TIMELINES.get(&mut self.host_profiles, from, event);
@@ -247,6 +284,25 @@ impl CrossShardState {
             .record_connection(to, inside, flow, event.time, &site);
     }
 
+    /// Sets the prevalence of a server name, and whether the request leaves the organization.
+    fn update_name(&mut self, event: &Event, from: u64, owner: u64, window: &mut WindowValues) {
+        let Some(name) = event.server_name() else { return };
+        let is_external = match event.is_proxied() {
+            true => !domain::Host::parse(name).is_internal(),
+            false => !event.is_dst_internal(),
+        };
+        if !is_external {
+            return;
+        }
+        // Behind a proxy, these requests may be all that the log has of the site's hosts.
+        let site = self.site(Some(from), owner, event);
+        let key = mix64(hash_bytes(rows::zone(name).as_bytes()) ^ SERVER_NAME);
+        let prevalence = self.prevalence_mut(key, owner, event);
+        prevalence.add(from, event.time);
+        window.set(W::DstFollowers, prevalence.share(&site));
+        window.set(W::DstExternalName, 1.0);
+    }
+
     fn update_dns(
         &mut self,
         event: &Event,
@@ -284,7 +340,7 @@ impl CrossShardState {
         state.failed.advance(event.time, TEN_MINUTES);
         state.failed_logons.advance(event.time, TEN_MINUTES);
         match &event.body {
-            Body::Flow(flow) if flow.state.is_failed() => {
+            Body::Flow(flow) if flow.is_failed() => {
                 state.failed.now.add(source);
             }
             Body::Authentication(auth) if auth.outcome == AuthOutcome::Failure => {
@@ -294,20 +350,51 @@ impl CrossShardState {
         }
         window.set(W::DstSources10m, state.sources.estimate());
         window.set(W::DstFailedSources10m, state.failed.estimate());
-        window.set(W::AuthFailedSourcesDst10m, state.failed_logons.estimate());
+        let failed = state.failed_logons;
+        let mut sources = failed.estimate();
+        if let Body::Authentication(auth) = &event.body
+            && sources > 0.0
+        {
+            // A second entry holds the sources that logged on after failing, as people do.
+            let key = mix64(dst.host.hash64() ^ RECOVERED);
+            let recovered = DESTINATIONS.touch(&mut self.destinations, (key, owner), event);
+            recovered.sources.advance(event.time, TEN_MINUTES);
+            let has_failed = failed.now.may_contain(source) || failed.before.may_contain(source);
+            if auth.outcome == AuthOutcome::Success && has_failed {
+                recovered.sources.now.add(source);
+            }
+            sources = (sources - recovered.sources.estimate()).max(0.0);
+        }
+        window.set(W::AuthFailedSourcesDst10m, sources);
+    }
+
+    /// Returns the change in failed attempts that a logon record brings.
+    fn count_attempts(&mut self, event: &Event, auth: &Authentication, owner: u64) -> i64 {
+        let is_failure = auth.outcome == AuthOutcome::Failure;
+        let Some(src) = &event.src else {
+            return if is_failure { auth.attempts.max(1).into() } else { 0 };
+        };
+        let server = event.dst.as_ref().map_or(0, |dst| dst.host.hash64());
+        let key = mix64(mix64(src.host.hash64()) ^ server) ^ text_hash(auth.service.as_deref());
+        if !is_failure && !self.attempts.contains(key) {
+            return 0;
+        }
+        self.attempts.touch_by(key, owner).observe(event, auth)
     }
 
     fn update_account(
         &mut self,
-        event: &Event,
-        auth: &Authentication,
+        (event, auth): (&Event, &Authentication),
+        failures: i64,
         owner: u64,
         late: bool,
         window: &mut WindowValues,
     ) {
         let Some(user) = &event.user else { return };
         let key = hash_bytes(user.as_bytes());
-        ACCOUNTS.touch(&mut self.accounts, (key, owner), event).count(event, auth, window);
+        ACCOUNTS
+            .touch(&mut self.accounts, (key, owner), event)
+            .count(event, auth, failures, window);
         // All timelines share one profile, because every usual host would look new to an empty one.
         let state = self.accounts.touch_by(key, owner);
         state.observe(event, auth, late, self.novelty.touch_by(SITE, owner), window);
@@ -324,33 +411,34 @@ impl CrossShardState {
     fn update_logon_source(
         &mut self,
         log: SourceId,
-        event: &Event,
-        auth: &Authentication,
+        (event, auth): (&Event, &Authentication),
+        mut change: i64,
         owner: u64,
         window: &mut WindowValues,
     ) {
         let Some(src) = &event.src else { return };
-        let from = src.host.hash64();
-        let key = LOGON_SOURCES.select(&mut self.logon_sources, (mix64(from), owner), event);
+        let (from, network) = (src.host.hash64(), mix64(network_hash(event, src)));
+        let key = LOGON_SOURCES.select(&mut self.logon_sources, (network, owner), event);
         let state = self.logon_sources.touch_by(key, owner);
         state.observe(event);
-        if auth.outcome == AuthOutcome::Failure {
-            state.record_failure(self.failure_reports.touch_by(key, owner), log, event, auth);
+        if change != 0 {
+            let reports = self.failure_reports.touch_by(key, owner);
+            change = state.record_failures(reports, reporter_id(log, event, auth), event, change);
         }
         let failures = state.failures.total();
         window.set(W::AuthFailuresSrc10m, failures);
         window.set(W::AuthFailuresSrc1h, state.failures_long());
         window.set(W::AuthUsersSrc10m, state.users.estimate());
-        let is_local = src.host.is_internal() || self.host_profiles.contains(from);
+        LogonHistory::TIMELINES
+            .touch(&mut self.logon_histories, (network, owner), event)
+            .observe(event, auth, change, window);
+        let is_local = event.is_src_internal() || self.host_profiles.contains(from);
         if auth.outcome == AuthOutcome::Success && is_local {
             let account = event.user.as_ref().map(|user| hash_bytes(user.as_bytes()));
             let to = event.dst.as_ref().map(|dst| dst.host.hash64());
             // Without a network sensor, hosts are discovered through logons.
             let site = self.site(to, owner, event);
             self.host_profile(from, owner, event).record_logon(account, to, event.time, &site);
-        }
-        if let Some(profile) = HostProfile::TIMELINES.get(&mut self.host_profiles, from, event) {
-            window.set(W::AuthSuccessRatioSrc10m, profile.logon_success_ratio(failures));
         }
         if auth.outcome == AuthOutcome::Success {
             // On a shared machine, other users' failures do not count against this account.

@@ -5,7 +5,7 @@
 //! has one verdict, rules and models apply as usual, and a site that is cut off uses its local
 //! values.
 
-use super::cross_shard::{CrossShardState, HOST_FIELDS};
+use super::cross_shard::{CrossShardState, HOST_FIELDS, REPORT_FIELDS, network_hash};
 use super::geo::is_location_field;
 use super::state::{Checkpointed, Error, StateEntry, StateKind, decode_entry, encode_entry};
 use super::table::{StateTable, Table as _, TableLosses};
@@ -28,7 +28,12 @@ const MAX_LOGS: usize = 65_536;
 const SOURCE_IDS: u64 = 4_096;
 
 /// Counts that no site can exceed on its own, unless the identity site has missed logons.
-const SOURCE_COUNTS: [W; 5] = [
+const SOURCE_COUNTS: [W; 10] = [
+    W::AuthFailuresSrc1d,
+    W::AuthFailedUsersSrc1d,
+    W::AuthRecoveredRatioSrc1d,
+    W::AuthFailuresBeforeLogon,
+    W::AuthFailedUsersBeforeLogon,
     W::AuthFailuresSrc10m,
     W::AuthFailuresSrc1h,
     W::AuthUsersSrc10m,
@@ -47,10 +52,12 @@ const ACCOUNT_PROFILE: [W; 5] = [
 ];
 
 /// Returns the fields of a logon that the identity site needs, or `None` for other events. The raw
-/// record and all untyped fields but the location and the logging host stay at their site.
+/// record and all untyped fields but the location and the reporter stay at their site.
 pub fn logon_copy(event: &Event) -> Option<Event> {
     let Body::Authentication(_) = event.body else { return None };
-    let is_needed = |name: &str| is_location_field(name) || HOST_FIELDS.contains(&name);
+    let is_needed = |name: &str| {
+        is_location_field(name) || HOST_FIELDS.contains(&name) || REPORT_FIELDS.contains(&name)
+    };
     Some(Event {
         src: event.src.clone(),
         dst: event.dst.clone(),
@@ -136,7 +143,7 @@ impl IdentityState {
         let mut fields = Vec::new();
         // Equal private addresses at two sites may be different hosts.
         let public = logon.src.as_ref().filter(|src| !src.host.is_internal());
-        if public.is_some_and(|src| self.is_shared(mix64(src.host.hash64()), site)) {
+        if public.is_some_and(|src| self.is_shared(mix64(network_hash(logon, src)), site)) {
             fields.extend(SOURCE_COUNTS);
         }
         if logon.user.as_ref().is_some_and(|user| self.is_shared(hash_bytes(user.as_bytes()), site))

@@ -333,11 +333,6 @@ impl HostProfile {
         }
     }
 
-    /// Returns the recent logon success ratio, given the number of `failed` logons.
-    pub(super) fn logon_success_ratio(&self, failed: f32) -> f32 {
-        self.logons.total() / (self.logons.total() + failed).max(1.0)
-    }
-
     /// Validates state received from another node.
     pub(super) const fn is_valid(&self) -> bool {
         self.failing.is_finite()
@@ -355,7 +350,7 @@ impl HostProfile {
         self.update_failure_rate(time);
         self.attempts.now = self.attempts.now.saturating_add(1);
         // Unanswered discovery datagrams are normal, so only TCP counts as a failure.
-        let failed = flow.state.is_failed() && flow.protocol == Protocol::Tcp;
+        let failed = flow.is_failed() && flow.protocol == Protocol::Tcp;
         self.failed.now = self.failed.now.saturating_add(u32::from(failed));
         if self.sweeps.since == Timestamp::default() {
             self.sweeps.since = time;

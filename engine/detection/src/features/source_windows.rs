@@ -7,9 +7,16 @@ use crate::window_fields::{WindowField as W, WindowValues};
 use domain::Event;
 use domain::entity::hash_bytes;
 use domain::entropy::mix64;
-use domain::event::{Dns, Flow};
+use domain::event::{Dns, Flow, Protocol};
 
 const ADMIN_PORTS: [u16; 7] = [22, 135, 139, 445, 3389, 5985, 5986];
+
+/// Sensors store an ICMP message's type as its source port: 8, or 128 in IPv6, is an echo request.
+fn is_unanswered_ping(event: &Event, flow: &Flow) -> bool {
+    flow.protocol == Protocol::Icmp
+        && flow.resp_packets == Some(0)
+        && event.src.as_ref().is_some_and(|src| matches!(src.port, None | Some(8 | 128)))
+}
 
 /// Updates the flow windows and writes their values to `w`.
 pub fn update_flow(s: &mut SourceState, event: &Event, flow: &Flow, w: &mut WindowValues) {
@@ -22,7 +29,7 @@ pub fn update_flow(s: &mut SourceState, event: &Event, flow: &Flow, w: &mut Wind
     s.failed_long.advance(time, TEN_MINUTES);
     s.admin.advance(time, HOUR);
     s.flows.now = s.flows.now.saturating_add(1);
-    if flow.state.is_failed() {
+    if flow.is_failed() || is_unanswered_ping(event, flow) {
         s.failed.now = s.failed.now.saturating_add(1);
         s.failed_long.now = s.failed_long.now.saturating_add(1);
     }
@@ -31,8 +38,8 @@ pub fn update_flow(s: &mut SourceState, event: &Event, flow: &Flow, w: &mut Wind
         s.hosts.now.add(host);
         s.hosts_long.now.add(host);
         s.ports.now.add(host ^ mix64(u64::from(dst.port.unwrap_or(0))));
-        let inside = dst.host.is_internal();
-        let from_inside = event.src.as_ref().is_some_and(|e| e.host.is_internal());
+        let inside = event.is_dst_internal();
+        let from_inside = event.is_src_internal();
         let hour = time.hour();
         if !inside {
             s.compact.bytes_out.add(hour, flow.sent().unwrap_or(0) as f32);
@@ -42,6 +49,7 @@ pub fn update_flow(s: &mut SourceState, event: &Event, flow: &Flow, w: &mut Wind
         }
     }
     let flows = s.flows.total();
+    w.set(W::FlowOneSided, f32::from(flow.is_one_sided()));
     w.set(W::SrcFlows1m, flows);
     w.set(W::SrcHosts1m, s.hosts.estimate());
     w.set(W::SrcPorts1m, s.ports.estimate());

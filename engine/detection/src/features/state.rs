@@ -6,7 +6,7 @@
 //! not checkpointed.
 
 use super::account::{AccountState, SiteNovelty};
-use super::cross_shard::{DestinationState, FailureReports, LogonSource};
+use super::cross_shard::{Attempts, DestinationState, FailureReports, LogonHistory, LogonSource};
 use super::habits::Habits;
 use super::packed::{pack, unpack};
 use super::population::{HostProfile, Prevalence, SiteHosts};
@@ -86,11 +86,15 @@ pub enum StateKind {
     WindowProfile = 17,
     /// A page of the table that counts the hosts that use each external address and domain.
     Popularity = 18,
+    /// The reports of a source's latest logon attempts at one service.
+    Attempts = 19,
+    /// A source's logons in the last day.
+    LogonHistory = 20,
 }
 
 impl StateKind {
     /// All kinds, indexed by discriminant.
-    pub const ALL: [Self; 19] = [
+    pub const ALL: [Self; 21] = [
         Self::Source,
         Self::Compact,
         Self::Pair,
@@ -110,6 +114,8 @@ impl StateKind {
         Self::Presence,
         Self::WindowProfile,
         Self::Popularity,
+        Self::Attempts,
+        Self::LogonHistory,
     ];
 
     pub fn from_u8(number: u8) -> Option<Self> {
@@ -269,6 +275,14 @@ impl Checkpointed for Habits {
 
 impl Checkpointed for LogonSource {
     const KIND: StateKind = StateKind::LogonSource;
+}
+
+impl Checkpointed for Attempts {
+    const KIND: StateKind = StateKind::Attempts;
+}
+
+impl Checkpointed for LogonHistory {
+    const KIND: StateKind = StateKind::LogonHistory;
 }
 
 impl Checkpointed for FailureReports {

@@ -112,7 +112,7 @@ fn host_and_network_findings_join_by_name() {
     assert_eq!(separate[0].title, format!("Host {host}: Credential Access, Discovery"));
     assert_eq!(separate[0].severity, Severity::High, "one clear tactic, and a faint one");
     let host_name = Some((findings[2].first_seen, "ws1".into()));
-    names.insert(findings[2].id, domain::Filing { host_name, victim: None });
+    names.insert(findings[2].id, domain::Filing { host_name, ..Default::default() });
     let joined = group(&findings, &names);
     assert_eq!(joined.len(), 1);
     assert_eq!((joined[0].severity, joined[0].findings.len()), (Severity::Critical, 3));
@@ -120,7 +120,7 @@ fn host_and_network_findings_join_by_name() {
     // Later, the address belongs to another host.
     let next = finding("10.1.2.3", FindingClass::Scan, &["10.9.9.9:22/tcp"], 60);
     let host_name = Some((next.first_seen.plus_secs(3_600.0), "ws2".into()));
-    names.insert(next.id, domain::Filing { host_name, victim: None });
+    names.insert(next.id, domain::Filing { host_name, ..Default::default() });
     findings.push(next);
     let sizes: Vec<_> = group(&findings, &names).iter().map(|it| it.findings.len()).collect();
     assert_eq!(sizes, [3, 1]);

@@ -1,6 +1,6 @@
 //! Incident titles and sort order.
 
-use super::{ClassFamily, FindingGroup, IncidentKey, target_host};
+use super::{ClassFamily, FindingGroup, IncidentKey, target_account, target_host};
 use domain::entity::Entity;
 use domain::{Finding, FindingClass, Incident, Severity, Text};
 use std::cmp::Reverse;
@@ -193,6 +193,20 @@ fn most_active(actors: &[(&Entity, u64)]) -> String {
 
 /// Returns a one-line title. `actors` are the group's entities, most active first.
 pub(super) fn title(group: &FindingGroup<'_>, actors: &[(&Entity, u64)]) -> String {
+    let targets = group.findings.iter().flat_map(|it| it.targets.counts.keys());
+    let accounts: BTreeSet<&str> = targets.filter_map(|it| target_account(it)).collect();
+    let activity = activity(group, actors);
+    match (accounts.first(), accounts.len() as u64) {
+        (None, _) => activity,
+        (Some(name), 1) => format!("Attacker logged on as {name}: {activity}"),
+        (Some(name), count) => {
+            let others = plural(count - 1, "other account");
+            format!("Attacker logged on as {name} and {others}: {activity}")
+        }
+    }
+}
+
+fn activity(group: &FindingGroup<'_>, actors: &[(&Entity, u64)]) -> String {
     let (suggested, known): (Vec<&Finding>, Vec<&Finding>) =
         group.findings.iter().partition(|finding| finding.is_hypothesis());
     if super::is_corroborated(&group.findings) {

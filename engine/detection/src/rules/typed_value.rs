@@ -33,14 +33,13 @@ pub(super) fn typed_value<'v>(
     let port = |side: Option<&domain::Endpoint>| {
         side.and_then(|s| s.port).map(|p| EventValue::Int(i64::from(p)))
     };
-    let internal = |side: Option<&domain::Endpoint>| flag(side.map(|s| s.host.is_internal()));
     match typed {
         TypedField::SrcHost => view.src_text(),
         TypedField::DstHost => view.dst_text(),
         TypedField::SrcPort => port(event.src.as_ref()),
         TypedField::DstPort => port(event.dst.as_ref()),
-        TypedField::SrcInternal => internal(event.src.as_ref()),
-        TypedField::DstInternal => internal(event.dst.as_ref()),
+        TypedField::SrcInternal => flag(event.src.as_ref().map(|_| event.is_src_internal())),
+        TypedField::DstInternal => flag(event.dst.as_ref().map(|_| event.is_dst_internal())),
         TypedField::User => optional_text(event.user.as_ref()),
         TypedField::Uid => optional_text(event.uid.as_ref()),
         TypedField::Class => text(event.class().name()),

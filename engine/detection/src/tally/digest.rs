@@ -65,9 +65,8 @@ pub struct NewDeviceDigest {
 impl NewDeviceDigest {
     /// Returns `true` if the event's entity is a local device. External hosts are always new.
     pub fn is_local_device(event: &Event) -> bool {
-        let local = matches!(&event.body, Body::Flow(flow) if flow.local_orig == Some(true));
         match &event.src {
-            Some(src) => local || src.host.is_internal(),
+            Some(_) => event.is_src_internal(),
             None => event.is_host_activity() && event.user.is_none() && event.dst.is_some(),
         }
     }
@@ -144,7 +143,8 @@ mod tests {
     use domain::{Endpoint, Host};
 
     fn event(from: &str) -> Event {
-        let mut event = Event::new(Timestamp::default(), Origin::new("zeek", "x"), Body::Generic);
+        let mut event =
+            Event::new(Timestamp::default(), Origin::new("zeek", "x"), domain::Body::Generic);
         event.src = Some(Endpoint { host: Host::parse(from), port: None });
         event
     }

@@ -154,6 +154,25 @@ pub struct Flow {
 }
 
 impl Flow {
+    /// Returns whether the sensor missed one side of a working TCP connection, whose state then
+    /// looks like a failure. Checksum offloading and asymmetric routes cause that.
+    pub fn is_one_sided(&self) -> bool {
+        let is_hidden = |history: &str| history.contains(['c', 'C', 'D', 'd']);
+        self.state.is_failed()
+            && self.protocol == Protocol::Tcp
+            && self.history.as_deref().is_some_and(is_hidden)
+    }
+
+    /// Returns whether this is an attempt that failed, or a TCP probe without a handshake that got
+    /// no response, as in an ACK scan.
+    pub fn is_failed(&self) -> bool {
+        let is_lone_probe = self.state == ConnState::OTH
+            && self.protocol == Protocol::Tcp
+            && matches!((self.orig_packets, self.resp_packets), (Some(1 | 2), Some(0) | None))
+            && matches!(self.history.as_deref(), Some("A" | "AA"));
+        is_lone_probe || self.state.is_failed() && !self.is_one_sided()
+    }
+
     /// Returns the bytes sent by the originator: payload bytes, or wire bytes for sensors that
     /// report only those, such as Suricata and routers.
     pub fn sent(&self) -> Option<u64> {

@@ -50,8 +50,8 @@ impl Site {
     }
 
     fn route_flow(&mut self, pass: &mut Pass<'_>, flow: &Flow, src: &Endpoint, dst: &Endpoint) {
-        let to_internal = dst.host.is_internal() || flow.local_resp == Some(true);
-        if src.host.is_internal() || flow.local_orig == Some(true) {
+        let to_internal = pass.event.is_dst_internal();
+        if pass.event.is_src_internal() {
             self.update(pass, host(src, true), |update, traits| {
                 if !(traits.is_resolver && dst.port == Some(53)) {
                     update.outbound(flow, dst, to_internal);
@@ -70,7 +70,8 @@ impl Site {
         src: &Endpoint,
         dst: Option<&Endpoint>,
     ) {
-        let Some(name) = dns.query.as_ref().filter(|_| self.is_internal(src)) else { return };
+        let is_internal = pass.event.is_src_internal() || self.is_internal(src);
+        let Some(name) = dns.query.as_ref().filter(|_| is_internal) else { return };
         self.update(pass, host(src, true), |update, traits| {
             if !traits.is_resolver {
                 update.query(dns, name);
@@ -110,7 +111,7 @@ impl Site {
         };
         // Every machine has a loopback address, so it identifies none.
         let source = if src.host.is_loopback() { dst } else { src };
-        match (auth.outcome, src.host.is_loopback() || self.is_internal(src)) {
+        match (auth.outcome, event.is_src_internal() || self.is_internal(src)) {
             (AuthOutcome::Success, true) => {
                 self.update(pass, host(source, true), |it, _| it.logon_from_host(dst));
             }

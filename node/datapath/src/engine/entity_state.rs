@@ -12,6 +12,7 @@ use crate::checkpoints::CheckpointStore;
 use crate::limits::{FETCH_TIMEOUT, RESTORE_BATCH_SIZE};
 use actors::detection::FeaturesMessage;
 use actors::losses::Loss;
+use coordination::features::Feature;
 use coordination::spread::WORKLOADS;
 use detection::features::state::{StateEntry, StateKind};
 use domain::{EntityId, SiteId};
@@ -42,6 +43,10 @@ impl DispatchLoop {
         }
         shards.push(self.dispatcher.capture_windows());
         let mut cross_shard = self.dispatcher.cross_shard.take_changed();
+        if self.deps.view.lacks(Feature::WindowModels) {
+            // Members of that age cannot read the kinds of state that were added since.
+            cross_shard.retain(|it| it.kind <= StateKind::Habits as u8);
+        }
         cross_shard.extend(self.deps.identity.take_changed());
         let (owned, job, at) = (self.still_owned(), self.jobs, self.deps.pipeline.clock.now());
         permit.send(StateDelta { shards, cross_shard, owned, job, at });

@@ -2,6 +2,7 @@
 
 use super::exceptions::ClusterExceptions;
 use super::model_switch::DisabledModels;
+use super::networks::ClusterNetworks;
 use super::{Error, RunningNode, services};
 use actors::detection::models::{Learner, ModelHost};
 use actors::detection::windows::WindowConfig;
@@ -77,7 +78,7 @@ pub fn prepare_pipeline<'a>(
         let models = ModelHost::with_learning(trained.clone());
         models.set_trained(trained);
         let clock: Arc<dyn Clock> = Arc::new(SystemClock::start());
-        let (host, region) = (models.clone(), config.region.clone());
+        let (host, region, seed) = (models.clone(), config.region.clone(), settings.seed);
         let view: Arc<dyn ClusterView> = Arc::new(cluster_view(&running.member));
         let notifications = notifier(config, running, &view, &clock);
         let responses = responses(config, running, &view, &clock);
@@ -95,14 +96,10 @@ pub fn prepare_pipeline<'a>(
             restored_findings: recorder::load_open_findings(&store, running.monitor.losses())?,
             evict_expired: true,
             models,
+            internal_networks: Arc::new(ClusterNetworks(running.member.reader())),
             disabled_models: Arc::new(DisabledModels { view: running.member.reader(), region }),
             // The feedback service applies labels on top of these models.
-            learner: Some(Learner {
-                host,
-                store: bundle_store,
-                seed: settings.seed,
-                labels: Arc::default(),
-            }),
+            learner: Some(Learner { host, store: bundle_store, seed, labels: Arc::default() }),
             exceptions: Arc::new(ClusterExceptions::new(running.member.reader())),
             // The data path substitutes its own recorder.
             recorder: Arc::new(recorder::NullRecorder),

@@ -92,7 +92,8 @@ async fn files_beyond_open_limit_are_analyzed_in_time_order() {
     }
     let report = run_rules(dir.path()).await;
     assert_eq!(report.verdicts.total, 96 * 6);
-    let results: Vec<_> =
-        report.findings.iter().map(|t| (t.class, t.rules.top().to_vec())).collect();
-    assert!(results.is_empty(), "a failure every ten minutes is not brute force: {results:?}");
+    // Out of order, the failures would crowd into the windows of the faster rules.
+    let rules: std::collections::BTreeSet<&str> =
+        report.findings.iter().flat_map(|it| it.rules.counts.keys().map(|it| &**it)).collect();
+    assert_eq!(rules, ["Slow brute force over a day"].into());
 }

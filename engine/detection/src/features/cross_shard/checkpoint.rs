@@ -25,6 +25,8 @@ impl CrossShardState {
         self.habits.take_changed(|id, s| all.push(encode_entry(id, s)));
         self.logon_sources.take_changed(|id, s| all.push(encode_entry(id, s)));
         self.failure_reports.take_changed(|id, s| all.push(encode_entry(id, s)));
+        self.attempts.take_changed(|id, s| all.push(encode_entry(id, s)));
+        self.logon_histories.take_changed(|id, s| all.push(encode_entry(id, s)));
         self.novelty.take_changed(|id, s| all.push(encode_entry(id, s)));
         self.sites.take_changed(|id, s| all.push(encode_entry(id, s)));
         self.prevalences.take_changed(|id, s| all.push(encode_entry(id, s)));
@@ -57,6 +59,8 @@ impl CrossShardState {
             // This state belongs to one entity, which only one node analyzes at a time.
             StateKind::LogonSource => *self.logon_sources.touch(key) = decode_entry(entry)?,
             StateKind::FailureReports => *self.failure_reports.touch(key) = decode_entry(entry)?,
+            StateKind::Attempts => *self.attempts.touch(key) = decode_entry(entry)?,
+            StateKind::LogonHistory => *self.logon_histories.touch(key) = decode_entry(entry)?,
             StateKind::Novelty => {
                 let remote: SiteNovelty = decode_entry(entry)?;
                 let local = self.novelty.touch(key);

@@ -1,15 +1,17 @@
 //! Per-source logon state, with deduplication of failures that several logs report.
 
+use super::attempts::text_hash;
 use crate::features::sketch::{DistinctSketch, RotatingWindow};
 use crate::features::source_state::{HOUR, TEN_MINUTES};
 use domain::entity::hash_bytes;
 use domain::entropy::mix64;
 use domain::event::Authentication;
-use domain::{Event, SourceId, Timestamp};
+use domain::{Endpoint, Event, Host, SourceId, Timestamp};
 use serde::{Deserialize, Serialize};
+use std::net::IpAddr;
 
-/// Reports within this many seconds describe the same attempts. Both sshd and PAM log each attempt,
-/// and a network sensor sees it too.
+/// Reports within this many seconds describe the same attempts. A service and the audit daemon
+/// both log an attempt, and a network sensor sees it too.
 const DEDUP_SECONDS: f64 = 1.0;
 
 /// Number of reporters tracked within that interval. Further ones share the last slot.
@@ -58,21 +60,24 @@ impl LogonSource {
         }
     }
 
-    /// Records a reported failure. The windows must already be advanced.
-    pub(super) fn record_failure(
+    /// Records a change in the failed attempts that one log reports, and returns the part that no
+    /// other log has. The windows must already be advanced.
+    pub(super) fn record_failures(
         &mut self,
         reports: &mut FailureReports,
-        log: SourceId,
+        reporter: u32,
         event: &Event,
-        auth: &Authentication,
-    ) {
+        mut change: i64,
+    ) -> i64 {
         if event.time.since(self.last_failure).abs() >= DEDUP_SECONDS {
             (self.last_failure, *reports) = (event.time, FailureReports::default());
         }
-        let new = reports.new_attempts(reporter_id(log, event, auth), auth.attempts.max(1));
-        for failures in [&mut self.failures, &mut self.failures_long] {
-            failures.now = failures.now.saturating_add(new);
+        if let Ok(attempts) = u32::try_from(change) {
+            change = reports.new_attempts(reporter, attempts).into();
         }
+        self.failures.add(change);
+        self.failures_long.add(change);
+        change
     }
 
     pub(super) fn failures_long(&self) -> f32 {
@@ -80,15 +85,20 @@ impl LogonSource {
     }
 }
 
-/// Identifies the reporter of a failure by its log and message type.
-fn reporter_id(log: SourceId, event: &Event, auth: &Authentication) -> u32 {
-    let port = event.src.as_ref().is_some_and(|src| src.port.is_some());
-    let kind = u64::from(port) | u64::from(auth.invalid_user) << 1;
-    let texts = [Some(&event.origin.product), auth.service.as_ref(), auth.method.as_ref()];
-    let all = texts.into_iter().fold(mix64(u64::from(log.0) << 2 | kind), |all, text| {
-        mix64(all ^ text.map_or(0, |text| hash_bytes(text.as_bytes())))
-    });
-    (all >> 32) as u32
+/// Identifies the reporter of a failure by its log and service.
+pub(super) fn reporter_id(log: SourceId, event: &Event, auth: &Authentication) -> u32 {
+    let texts = [Some(event.origin.product.as_str()), auth.service.as_deref()];
+    (texts.into_iter().fold(mix64(log.0.into()), |all, it| mix64(all ^ text_hash(it))) >> 32) as u32
+}
+
+/// Identifies the source of a logon. An external IPv6 host can use any address of its /64.
+pub(in crate::features) fn network_hash(event: &Event, src: &Endpoint) -> u64 {
+    match src.host {
+        Host::Ip(IpAddr::V6(address)) if !event.is_src_internal() => {
+            mix64((address.to_bits() >> 64) as u64)
+        }
+        _ => src.host.hash64(),
+    }
 }
 
 #[cfg(test)]

@@ -101,8 +101,33 @@ pub fn attacks() -> BTreeMap<&'static str, Case> {
     all.extend(control_and_movement());
     all.extend(names_and_uploads());
     all.extend(accounts());
+    all.extend(slow_attacks());
     all.extend(agents_and_alerts());
     all
+}
+
+fn slow_attacks() -> BTreeMap<&'static str, Case> {
+    use AuthOutcome::{Failure, Success};
+    let beacon = [
+        (W::DstExternalName, 1.0),
+        (W::PairCount, 45.0),
+        (W::PairAge, 2_700.0),
+        (W::PairInterval, 60.0),
+        (W::PairRegularity, 0.8),
+    ];
+    let session = (event("zeek", "ssl", 0, Body::Tls(Box::default())), window(&beacon));
+    let logon = |field, count| auth_case(Success, &[(field, count)]);
+    BTreeMap::from([
+        ("Slow brute force over a day", auth_case(Failure, &[(W::AuthFailuresSrc1d, 50.0)])),
+        (
+            "Slow password spraying over a day",
+            auth_case(Failure, &[(W::AuthFailedUsersSrc1d, 15.0)]),
+        ),
+        ("Successful logon after slow brute force", logon(W::AuthFailuresBeforeLogon, 30.0)),
+        ("Successful logon after password spraying", logon(W::AuthFailedUsersBeforeLogon, 8.0)),
+        ("C2 beaconing to one server name over HTTP", http_case("Mozilla/5.0", &beacon)),
+        ("C2 beaconing to one server name over TLS", session),
+    ])
 }
 
 fn scans() -> BTreeMap<&'static str, Case> {
@@ -294,7 +319,14 @@ fn accounts() -> BTreeMap<&'static str, Case> {
         ("Distributed brute force against one host", failed(W::AuthFailedSourcesDst10m, 9.0)),
         (
             "Password spraying from one source",
-            auth_case(Failure, &[(W::AuthUsersSrc10m, 9.0), (W::AuthFailuresSrc10m, 9.0)]),
+            auth_case(
+                Failure,
+                &[
+                    (W::AuthUsersSrc10m, 9.0),
+                    (W::AuthFailuresSrc10m, 9.0),
+                    (W::AuthFailedUsersSrc1d, 9.0),
+                ],
+            ),
         ),
         (
             "Successful logon after brute force",

@@ -1,0 +1,48 @@
+//! The public networks that belong to the organization.
+
+use domain::Host;
+use ipnet::IpNet;
+use std::fmt;
+use std::net::IpAddr;
+use std::str::FromStr;
+
+/// The cluster flag whose value lists the networks.
+pub const INTERNAL_NETWORKS_FLAG: &str = "internal-networks";
+
+/// Networks that are internal in addition to the private ranges.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct InternalNetworks(Vec<IpNet>);
+
+impl InternalNetworks {
+    pub fn contains(&self, host: &Host) -> bool {
+        matches!(host, Host::Ip(address) if self.0.iter().any(|it| it.contains(address)))
+    }
+
+    pub fn networks(&self) -> &[IpNet] {
+        &self.0
+    }
+}
+
+impl FromStr for InternalNetworks {
+    type Err = String;
+
+    /// Parses networks and addresses that are separated by commas or spaces.
+    fn from_str(text: &str) -> Result<Self, String> {
+        let parse = |item: &str| {
+            let network = item.parse().or_else(|_| item.parse::<IpAddr>().map(IpNet::from));
+            match network {
+                Ok(network) if network.prefix_len() > 0 => Ok(network.trunc()),
+                Ok(_) => Err(format!("{item} would make every address internal")),
+                Err(_) => Err(format!("{item:?} is not a network such as 192.0.2.0/24")),
+            }
+        };
+        let items = text.split([',', ' ']).filter(|item| !item.is_empty());
+        items.map(parse).collect::<Result<_, _>>().map(Self)
+    }
+}
+
+impl fmt::Display for InternalNetworks {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&self.0.iter().map(IpNet::to_string).collect::<Vec<_>>().join(","))
+    }
+}

@@ -1,0 +1,132 @@
+//! Tests that logons are counted as attempts, and that slow attacks are told from people.
+
+use crate::fixtures::{Cluster, items};
+use crate::floods::json;
+use serde_json::Value;
+
+const OUTSIDE: &str = "198.51.100.7";
+
+/// Returns a syslog line of web1, `secs` seconds after the start of 5 January.
+fn line(secs: i64, tag: &str, message: &str) -> String {
+    let (day, hour, minute) = (5 + secs / 86_400, secs / 3_600 % 24, secs / 60 % 60);
+    format!("Jan {day:2} {hour:02}:{minute:02}:{:02} web1 {tag}: {message}\n", secs % 60)
+}
+
+/// Returns a line of sshd about the connection that started at `start`.
+fn sshd((start, delay): (i64, i64), result: &str, user: &str, from: &str) -> String {
+    let message = format!("{result} for {user} from {from} port {} ssh2", 1_024 + start % 60_000);
+    line(start + delay, &format!("sshd[{start}]"), &message)
+}
+
+fn failed(secs: i64, user: &str, from: &str) -> String {
+    sshd((secs, 0), "Failed password", user, from)
+}
+
+fn accepted(secs: i64, user: &str, from: &str) -> String {
+    sshd((secs, 0), "Accepted password", user, from)
+}
+
+fn pam(secs: i64, module: &str, user: &str, from: &str) -> String {
+    let message = format!("{module}(sshd:auth): authentication failure; rhost={from} user={user}");
+    line(secs, &format!("sshd[{secs}]"), &message)
+}
+
+/// Returns every line that one wrong password leaves on a host with sssd.
+fn typo(secs: i64, user: &str, from: &str) -> String {
+    let port = 1_024 + secs % 60_000;
+    let closed = format!("Connection closed by authenticating user {user} {from} port {port}");
+    pam(secs, "pam_unix", user, from)
+        + &pam(secs, "pam_sss", user, from)
+        + &sshd((secs, 2), "Failed password", user, from)
+        + &line(secs + 5, &format!("sshd-session[{secs}]"), &format!("{closed} [preauth]"))
+}
+
+fn repeat(count: i64, lines: impl Fn(i64) -> String) -> String {
+    (0..count).map(lines).collect()
+}
+
+/// Returns the incidents of at least medium severity.
+fn incidents(log: &str) -> Vec<Value> {
+    let temp = tempfile::tempdir().unwrap();
+    std::fs::write(temp.path().join("auth.log"), log).unwrap();
+    let report =
+        json(temp.path(), &["detect", "auth.log", "--no-state", "--json", "--year", "2026"]);
+    items(&report["incidents"]).filter(|it| it["severity_id"].as_u64() > Some(2)).cloned().collect()
+}
+
+#[test]
+fn ordinary_logons_raise_no_incident() {
+    let user = |n: i64| format!("user{}", n % 40);
+    let directory = |secs, user: &str, from: &str| {
+        pam(secs, "pam_unix", user, from) + &accepted(secs, user, from)
+    };
+    let keys = |n| repeat(5, |_| sshd((n, 0), "Failed publickey", "kim", OUTSIDE));
+    let twice = |lines: String| lines.lines().map(|it| format!("{it}\n{it}\n")).collect::<String>();
+    let typos = repeat(7, |n| typo(n * 20, "kim", OUTSIDE)) + &accepted(150, "kim", OUTSIDE);
+    let office = repeat(400, |n| {
+        let mistake = if n % 7 == 0 { typo(n * 10, &user(n), OUTSIDE) } else { String::new() };
+        mistake + &accepted(n * 10 + 8, &user(n), OUTSIDE)
+    });
+    for (case, log) in [
+        ("typos", typos.clone()),
+        ("two collectors", twice(typos)),
+        ("a job with sssd", repeat(80, |n| directory(n * 3, "job", OUTSIDE))),
+        ("desks with sssd", repeat(30, |n| directory(n * 9, &user(n), &format!("10.0.0.{n}")))),
+        ("an agent", repeat(20, |n| keys(n) + &sshd((n, 0), "Accepted publickey", "kim", OUTSIDE))),
+        ("an office behind one address", office),
+    ] {
+        assert_eq!(incidents(&log), [Value::Null; 0], "{case}");
+    }
+}
+
+#[test]
+fn slow_and_hidden_attacks_are_reported() {
+    let spray = |secs, n, from| failed(secs, &format!("user{n}"), from);
+    let inside = "10.0.0.66";
+    let mail = "warning: unknown[198.51.100.7]: SASL LOGIN authentication failed: UGFzcw==";
+    for (case, log) in [
+        ("all lines", repeat(12, |n| typo(n * 20, "root", OUTSIDE))),
+        ("PAM alone", repeat(12, |n| pam(n * 20, "pam_unix", "root", OUTSIDE))),
+        ("keys", repeat(12, |n| sshd((n * 20, 0), "Failed publickey", "root", OUTSIDE))),
+        ("mail", repeat(12, |n| line(n * 5, "postfix/smtpd[8]", mail))),
+        ("for days", repeat(200, |n| failed(n * 900, "root", OUTSIDE))),
+        ("a slow spray", repeat(40, |n| spray(n * 1_200, n, OUTSIDE))),
+        ("a slow spray inside", repeat(40, |n| spray(n * 1_200, n, inside))),
+        ("beside a job", repeat(30, |n| spray(n * 9, n, inside) + &accepted(n * 9, "job", inside))),
+        ("a /64", repeat(80, |n| failed(n * 400, "root", &format!("2001:db8:1:2::{n}")))),
+    ] {
+        let found = incidents(&log);
+        assert!(found.iter().any(|it| it["class"] == "brute_force"), "{case}: {found:?}");
+    }
+}
+
+fn spray_with_success() -> String {
+    repeat(30, |n| failed(n * 900, &format!("user{n}"), OUTSIDE))
+        + &accepted(30_000, "kim", OUTSIDE)
+}
+
+#[test]
+fn logon_after_an_attack_is_critical_and_names_the_account() {
+    let guess = |count, gap| {
+        repeat(count, |n| failed(n * gap, "kim", OUTSIDE)) + &accepted(count * gap, "kim", OUTSIDE)
+    };
+    for log in [spray_with_success(), guess(15, 5), guess(40, 900)] {
+        let incident = incidents(&log).remove(0);
+        let title = incident["title"].as_str().unwrap();
+        assert!(
+            title.starts_with("Attacker logged on as kim: ") && title.contains(OUTSIDE),
+            "{title}"
+        );
+        assert_eq!(incident["severity_id"], 5, "{title}");
+    }
+}
+
+#[test]
+fn cluster_reports_a_logon_after_a_slow_spray() {
+    let cluster = Cluster::start();
+    std::fs::write(cluster.dir().join("auth.log"), spray_with_success()).unwrap();
+    cluster.run("send auth.log --year 2026");
+    crate::cluster::until("the finding names the account", || {
+        cluster.run("findings list --output json").contains("account kim").then_some(())
+    });
+}
