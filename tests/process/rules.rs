@@ -189,3 +189,19 @@ fn rules_are_fetched_only_over_trusted_tls() {
     let all = run(dir, 0, &["rules", "list", "--source", "far"]);
     assert!(all.contains("Start of zerilo"), "{all}");
 }
+
+#[test]
+fn detect_suggests_the_community_rules_until_they_are_added() {
+    let temp = tempfile::tempdir().unwrap();
+    let dir = temp.path();
+    let mirror = format!("https://{}:{}/moved", "localhost", server(dir));
+    let logon = r#"{"EventID":4624,"Channel":"Security","SystemTime":"2026-01-05T09:00:00Z"}"#;
+    std::fs::write(dir.join("logon.json"), logon).unwrap();
+    let suggests = || run(dir, 0, &["detect", "logon.json"]).contains("rules add sigmahq");
+    assert!(suggests());
+    let mut add = watchfire(dir);
+    add.args(["rules", "add", "sigmahq"]).env("SSL_CERT_FILE", dir.join("authority.pem"));
+    assert!(add.env("WATCHFIRE_SIGMAHQ_URL", mirror).output().unwrap().status.success());
+    assert!(findings_for(dir, "zerilo").contains("Start of zerilo"));
+    assert!(!suggests());
+}

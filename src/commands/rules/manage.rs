@@ -13,9 +13,16 @@ use std::path::{Path, PathBuf};
 /// Maximum rule titles listed per kind of change in an update.
 const MAX_TITLES: usize = 20;
 
+/// The source name that stands for SigmaHQ's package of tested rules with high or critical level.
+const SIGMAHQ: &str = "sigmahq";
+const SIGMAHQ_URL: &str =
+    "https://github.com/SigmaHQ/sigma/releases/latest/download/sigma_core.zip";
+const SIGMAHQ_LICENSE: &str = "Detection Rule License 1.1";
+
 #[derive(Args)]
 pub struct AddArgs {
-    /// A directory, a zip archive such as a SigmaHQ release, or the HTTPS URL of an archive
+    /// A directory, a zip archive, the HTTPS URL of an archive, or `sigmahq` for the latest core
+    /// rules of SigmaHQ
     #[arg(value_name = "SOURCE")]
     source: String,
     /// Name for the source [default: the name of the directory or archive]
@@ -64,15 +71,21 @@ pub fn add(args: &AddArgs, state: Option<PathBuf>) -> Result<()> {
     if store.sources.contains_key(&name) {
         bail!("source {name} already exists; reload it with `watchfire rules update {name}`");
     }
-    // Store an absolute path, so that `update` works from any directory.
-    let from = match args.source.contains("://") {
-        true => args.source.clone(),
-        false => {
-            let path = std::fs::canonicalize(&args.source).with_context(|| args.source.clone())?;
-            path.display().to_string()
-        }
+    // A directory of that name was a valid source before the shortcut existed.
+    let is_sigmahq = args.source == SIGMAHQ && !Path::new(SIGMAHQ).exists();
+    let from = if is_sigmahq {
+        std::env::var("WATCHFIRE_SIGMAHQ_URL").unwrap_or_else(|_| SIGMAHQ_URL.to_owned())
+    } else if args.source.contains("://") {
+        args.source.clone()
+    } else {
+        // Store an absolute path, so that `update` works from any directory.
+        let path = std::fs::canonicalize(&args.source).with_context(|| args.source.clone())?;
+        path.display().to_string()
     };
-    let stated = || format!("as stated by {}", args.source);
+    let stated = || match is_sigmahq {
+        true => SIGMAHQ_LICENSE.to_owned(),
+        false => format!("as stated by {}", args.source),
+    };
     let source = RuleSource::read(&from, &args.license.clone().unwrap_or_else(stated))?;
     check_source(&name, &source)?;
     store.sources.insert(name, source);
