@@ -2,11 +2,13 @@
 
 mod columns;
 mod misp;
+mod range;
 mod stix;
 
-use crate::value::{IndicatorKind, IndicatorValue};
+use crate::value::{IndicatorKind, IndicatorValue, Rejection};
 use crate::{Indicator, IndicatorMetadata};
 use domain::Text;
+use range::AddressRange;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::fmt::Display;
@@ -121,7 +123,25 @@ impl Collector<'_> {
     pub fn accept_text(&mut self, location: impl Display, text: &str, metadata: IndicatorMetadata) {
         match IndicatorValue::parse(text) {
             Some(value) => self.accept(location, value, metadata),
-            None => self.skip(reason::UNREADABLE, location, text),
+            None => match AddressRange::parse(text) {
+                Some(range) => self.accept_range(location, range, &metadata),
+                None => self.skip(reason::UNREADABLE, location, text),
+            },
+        }
+    }
+
+    /// Accepts the networks that cover `range`.
+    fn accept_range(
+        &mut self,
+        location: impl Display,
+        range: AddressRange,
+        metadata: &IndicatorMetadata,
+    ) {
+        if range.is_too_broad() {
+            return self.skip(Rejection::TooBroad.description(), location, &range.to_string());
+        }
+        for network in range.networks() {
+            self.accept(&location, IndicatorValue::Net(network), metadata.clone());
         }
     }
 
@@ -196,9 +216,19 @@ fn read_lines(text: &str, collector: &mut Collector<'_>) {
         let (number, rest) = (number + 1, rest.trim());
         // Hosts file syntax for blocking a name: `0.0.0.0 bad.example`.
         let name = rest.split_whitespace().next().filter(|_| SINKHOLES.contains(&first));
+        let describe = |text: &str| {
+            IndicatorMetadata::new(text.trim_start().trim_start_matches(['#', ';', '/', ' ']))
+        };
+        if name.is_none()
+            && !rest.is_empty()
+            && let Some((range, rest)) = AddressRange::split(first, rest)
+        {
+            collector.accept_range(format_args!("line {number}"), range, &describe(rest));
+            continue;
+        }
         let metadata = match name {
             Some(_) => IndicatorMetadata::default(),
-            None => IndicatorMetadata::new(rest.trim_start_matches(['#', ';', '/', ' '])),
+            None => describe(rest),
         };
         collector.accept_text(format_args!("line {number}"), name.unwrap_or(first), metadata);
     }

@@ -4,13 +4,18 @@ use domain::Timestamp;
 use jiff::civil::DateTime;
 use jiff::tz::Offset;
 
-/// Parses RFC 3339, a UTC date with an optional time, or Unix seconds.
+/// Parses RFC 3339, a UTC date with an optional time, or Unix time in any unit.
 pub fn parse(text: &str) -> Option<Timestamp> {
     let text = text.trim().trim_end_matches("UTC").trim_end();
-    if let Ok(seconds) = text.parse::<i64>() {
-        // Small numbers, such as a bare year, are not timestamps.
-        let micros = seconds.checked_mul(1_000_000).filter(|_| seconds > 100_000_000);
-        return micros.map(Timestamp::from_micros);
+    if let Ok(number) = text.parse::<i64>() {
+        return Some(Timestamp::from_micros(match number {
+            // Small numbers, such as a bare year, are not timestamps.
+            ..=100_000_000 => return None,
+            100_000_001..100_000_000_000 => number * 1_000_000,
+            100_000_000_000..100_000_000_000_000 => number * 1_000,
+            100_000_000_000_000..100_000_000_000_000_000 => number,
+            _ => number / 1_000,
+        }));
     }
     let instant = text.parse::<jiff::Timestamp>().ok();
     let utc = || Offset::UTC.to_timestamp(text.parse::<DateTime>().ok()?).ok();
@@ -31,6 +36,9 @@ mod tests {
             "2026-01-01 00:00:00",
             "2026-01-01",
             "1767225600",
+            "1767225600000",
+            "1767225600000000",
+            "1767225600000000000",
         ] {
             assert_eq!(parse(text), expected, "{text}");
         }

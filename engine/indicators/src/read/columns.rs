@@ -1,5 +1,6 @@
 //! Delimited tables: detects which columns hold indicators and which hold metadata.
 
+use super::range::AddressRange;
 use super::{Collector, join_non_empty, reason};
 use crate::value::{IndicatorKind, IndicatorValue};
 use crate::{IndicatorMetadata, time};
@@ -8,6 +9,12 @@ use std::borrow::Cow;
 
 /// Number of rows sampled to detect the columns.
 const SAMPLE_ROWS: usize = 200;
+
+/// Maximum number of titles and notes above the header.
+const MAX_TITLE_ROWS: usize = 16;
+
+/// Name fragments of the column that holds the last address of a range.
+const RANGE_END_COLUMNS: [&str; 7] = ["end", "last", "stop", "high", "to_", "_to", "max"];
 
 /// Cell delimiters, most common first.
 const DELIMITERS: [u8; 3] = [b',', b';', b'\t'];
@@ -39,8 +46,11 @@ const MAX_DESCRIPTION_COLUMNS: usize = 3;
 #[derive(Debug, Default, PartialEq)]
 pub(crate) struct TableLayout {
     delimiter: u8,
-    header: bool,
+    /// The number of rows before the data: titles and the header.
+    preamble: usize,
     values: Vec<usize>,
+    /// The column with the last address, if the first value starts a range.
+    range_end: Option<usize>,
     descriptions: Vec<usize>,
     to_ids: Option<usize>,
     confidence: Option<usize>,
@@ -53,8 +63,48 @@ fn rows(text: &str, delimiter: u8) -> impl Iterator<Item = (u64, StringRecord)> 
     builder.has_headers(false).flexible(true).comment(Some(b'#')).delimiter(delimiter);
     let reader = builder.trim(csv::Trim::All).from_reader(text.as_bytes());
     // Reading UTF-8 text from memory cannot fail.
-    let rows = reader.into_records().filter_map(Result::ok);
+    let rows = reader.into_records().filter_map(Result::ok).filter(|row| filled(row) > 0);
     rows.map(|row| (row.position().map_or(0, csv::Position::line), row))
+}
+
+fn filled(row: &StringRecord) -> usize {
+    row.iter().filter(|cell| !cell.is_empty()).count()
+}
+
+fn cell_kind(cell: &str) -> Option<IndicatorKind> {
+    let range = || AddressRange::parse(cell).map(|_| IndicatorKind::Addresses);
+    IndicatorValue::parse(cell).map(|value| value.kind()).or_else(range)
+}
+
+/// Returns whether a row is a title or a note: a single cell that starts with no indicator.
+fn is_note(row: &StringRecord) -> bool {
+    let mut words = row.iter().filter_map(|cell| cell.split_whitespace().next());
+    filled(row) == 1 && words.all(|word| cell_kind(word).is_none())
+}
+
+/// Returns the number of rows before the data, and the header among them.
+fn find_header(sample: &[StringRecord]) -> (usize, Option<&StringRecord>) {
+    let is_text = |row: &&StringRecord| row.iter().all(|cell| cell_kind(cell).is_none());
+    let leading = sample.iter().take(MAX_TITLE_ROWS + 1).take_while(is_text).enumerate();
+    // The header is the fullest row. A later one that is as full is a row of unreadable data.
+    let header = leading.min_by_key(|(_, row)| std::cmp::Reverse(filled(row)));
+    header.map_or((0, None), |(at, row)| (at + 1, Some(row).filter(|row| row.len() > 1)))
+}
+
+/// Returns the column after `start` if the two hold the ends of ranges. Two address columns may
+/// also be unrelated, so either the name or, without names, all values must indicate a range.
+fn find_range_end(start: usize, names: &[String], data: &[&StringRecord]) -> Option<usize> {
+    let end = start + 1;
+    let ranges = data.iter().filter_map(|row| Some((row.get(start)?, row.get(end)?)));
+    let mut ranges = ranges.map(|(first, last)| AddressRange::from_ends(first, last));
+    let is_range = match names.get(end) {
+        Some(name) => {
+            (name == "to" || RANGE_END_COLUMNS.iter().any(|part| name.contains(part)))
+                && ranges.any(|range| range.is_some())
+        }
+        None => ranges.all(|range| range.is_some_and(|range| range.is_plausible())),
+    };
+    is_range.then_some(end)
 }
 
 /// Removes the space that some feeds put before an opening quote, which would disable CSV quoting.
@@ -68,10 +118,15 @@ pub(crate) fn detect(text: &str) -> Option<TableLayout> {
     DELIMITERS.into_iter().find_map(|delimiter| {
         let sample: Vec<StringRecord> =
             rows(text, delimiter).take(SAMPLE_ROWS).map(|(_, row)| row).collect();
-        let width = sample.iter().map(StringRecord::len).max()?;
-        let even = sample.iter().filter(|row| row.len() == width).count();
-        (width > 1 && even * 10 >= sample.len() * 9)
-            .then(|| infer_layout(text, delimiter, width, &sample))?
+        let (preamble, header) = find_header(&sample);
+        let data: Vec<&StringRecord> = sample[preamble..].iter().filter(|r| !is_note(r)).collect();
+        let width = data.iter().map(|row| row.len()).max()?;
+        // Below a header, rows may omit their trailing cells.
+        let is_even = |len: usize| len == width || (len > 1 && header.is_some());
+        let even = data.iter().filter(|row| is_even(row.len())).count();
+        let layout = (width > 1 && even * 10 >= data.len() * 9)
+            .then(|| infer_layout(text, delimiter, width, header, &data))??;
+        Some(TableLayout { preamble, ..layout })
     })
 }
 
@@ -79,11 +134,9 @@ fn infer_layout(
     text: &str,
     delimiter: u8,
     width: usize,
-    sample: &[StringRecord],
+    header: Option<&StringRecord>,
+    data: &[&StringRecord],
 ) -> Option<TableLayout> {
-    let indicators =
-        |row: &StringRecord| row.iter().any(|cell| IndicatorValue::parse(cell).is_some());
-    let header = sample.first().filter(|row| !indicators(row));
     // Some feeds put the header in the last comment before the rows.
     let comment = || {
         let comments = text.lines().take_while(|l| l.starts_with('#') || l.trim().is_empty());
@@ -101,10 +154,8 @@ fn infer_layout(
 
     // A column has a kind if at least half of its non-empty cells parse as indicators.
     let kind = |column: usize| {
-        let cells = sample.iter().skip(usize::from(header.is_some()));
-        let cells = cells.filter_map(|row| row.get(column)).filter(|cell| !cell.is_empty());
-        let kinds: Vec<Option<IndicatorKind>> =
-            cells.map(|cell| IndicatorValue::parse(cell).map(|v| v.kind())).collect();
+        let cells = data.iter().filter_map(|row| row.get(column)).filter(|cell| !cell.is_empty());
+        let kinds: Vec<Option<IndicatorKind>> = cells.map(cell_kind).collect();
         let found: Vec<IndicatorKind> = kinds.iter().copied().flatten().collect();
         found.first().copied().filter(|_| found.len() * 2 >= kinds.len())
     };
@@ -123,7 +174,8 @@ fn infer_layout(
     };
     Some(TableLayout {
         delimiter,
-        header: header.is_some(),
+        preamble: 0,
+        range_end: values.first().and_then(|start| find_range_end(*start, &names, data)),
         descriptions: (0..width)
             .filter(|c| !values.contains(c) && named(*c, &DESCRIPTION_COLUMNS))
             .take(MAX_DESCRIPTION_COLUMNS)
@@ -139,7 +191,7 @@ fn infer_layout(
 impl TableLayout {
     pub fn read(&self, text: &str, collector: &mut Collector<'_>) {
         let text = &*normalize_quotes(text);
-        for (line, row) in rows(text, self.delimiter).skip(usize::from(self.header)) {
+        for (line, row) in rows(text, self.delimiter).skip(self.preamble) {
             let cell = |column: Option<usize>| column.and_then(|c| row.get(c)).unwrap_or_default();
             let location = format_args!("line {line}");
             let first = cell(self.values.first().copied());
@@ -154,6 +206,10 @@ impl TableLayout {
                 until: time::parse(cell(self.until)),
                 ..IndicatorMetadata::new(&description)
             };
+            if let Some(range) = AddressRange::from_ends(first, cell(self.range_end)) {
+                collector.accept_range(location, range, &metadata);
+                continue;
+            }
             let cells = self.values.iter().map(|column| cell(Some(*column)));
             let filled: Vec<&str> = cells.filter(|cell| !cell.is_empty()).collect();
             for value in &filled {

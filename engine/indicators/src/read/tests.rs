@@ -124,3 +124,59 @@ fn feed_without_indicators_returns_error() {
     // An empty list is valid.
     assert_eq!(parse_feed("# nothing today\n").1, Vec::<String>::new());
 }
+
+/// Returns the indicators of a feed without their descriptions.
+fn values(feed: &str) -> Vec<String> {
+    parse_feed(feed).1.iter().map(|line| line.split(' ').next().unwrap().to_owned()).collect()
+}
+
+#[test]
+fn address_range_becomes_networks() {
+    for feed in [
+        "203.0.113.8-203.0.113.19\n",
+        "203.0.113.8-19 # scanners\n",
+        "203.0.113.8 - 203.0.113.19 scanners\n",
+        "203.0.113[.]8 – 203.0.113[.]19\n",
+        "203.0.113.8 203.0.113.19\n",
+        "203.0.113.8\t203.0.113.19\t12\n",
+        "start_ip,end_ip,comment\n203.0.113.8,203.0.113.19,scanners\n",
+        "indicator;comment\n203.0.113.8 - 203.0.113.19;scanners\n",
+    ] {
+        assert_eq!(values(feed), ["203.0.113.8/29", "203.0.113.16/30"], "{feed}");
+    }
+    assert_eq!(values("2a00:1::10-2a00:1::1f\n"), ["2a00:1::10/124"]);
+}
+
+#[test]
+fn unrelated_addresses_are_not_a_range() {
+    for feed in [
+        "203.0.113.8 203.9.0.1\n",
+        "203.0.113.8,203.9.0.1\n",
+        "203.0.113.8 - 3 reports\n",
+        "attacker,victim\n203.0.113.8,203.0.113.19\n",
+    ] {
+        assert_eq!(values(feed), ["203.0.113.8"], "{feed}");
+    }
+}
+
+#[test]
+fn overly_broad_range_is_skipped() {
+    let (_, accepted, skipped) = parse_feed("11.0.0.0-12.255.255.255\n");
+    assert!(accepted.is_empty());
+    assert_eq!(skipped, [(Rejection::TooBroad.description().to_owned(), 1)]);
+}
+
+#[test]
+fn stray_lines_do_not_hide_table() {
+    let (header, rows) = ("ioc,confidence,comment\n", "a.example,70,x\nb.example,70,y\n");
+    for (feed, unreadable) in [
+        (format!("Partner feed,,\n{header}{rows}"), 0),
+        (format!("Partner feed\nExported,today\n\n{header},,\n{rows}"), 0),
+        (format!("{header}  \t\n{rows}   \n"), 0),
+        (format!("{header}{rows}2 entries\n"), 1),
+    ] {
+        let (_, accepted, skipped) = parse_feed(&feed);
+        assert_eq!(accepted, ["a.example x 70%", "b.example y 70%"], "{feed}");
+        assert_eq!(skipped.iter().map(|(_, count)| count).sum::<u64>(), unreadable, "{feed}");
+    }
+}
