@@ -178,7 +178,7 @@ impl<'a> AuditEventBuilder<'a> {
             self.host = Some(node.into());
         }
         self.add_kind(kind);
-        let (raw_fields, names) = rest.split_once('\u{1d}').unwrap_or((rest, ""));
+        let (raw_fields, names) = fields::split_enriched(rest, interpreted);
         let is_execve = kind == "EXECVE";
         let mut path = AuditPath::default();
         for (name, value) in fields(raw_fields, interpreted, is_execve) {
@@ -205,5 +205,58 @@ impl<'a> AuditEventBuilder<'a> {
                 self.add_field(name, decode_value(value, false));
             }
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use crate::{Decoder, DecoderOptions};
+    use domain::event::{AuthOutcome, Body, Value};
+    use domain::{Event, SourceId};
+
+    fn parse(kind: &str, fields: &str) -> Event {
+        let mut decoder = Decoder::new(SourceId(0), DecoderOptions::default());
+        decoder.push(format!("type={kind} msg=audit(1773077405.120:9): {fields}").as_bytes());
+        decoder.finish();
+        decoder.next_batch(true).unwrap().events.remove(0)
+    }
+
+    fn has_field(event: &Event, name: &str, value: &str) -> bool {
+        event.extra.contains(&(name.into(), Value::Text(value.into())))
+    }
+
+    fn failure(account: &str) -> String {
+        format!("pid=81 uid=0 msg='acct={account} exe=\"/sbin/sshd\" addr=192.0.2.4 res=failed'")
+    }
+
+    fn is_failure(event: &Event) -> bool {
+        matches!(&event.body, Body::Authentication(a) if a.outcome == AuthOutcome::Failure)
+    }
+
+    #[test]
+    fn escaped_separator_ends_raw_fields() {
+        for separator in ["\u{1d}", "#035", "\\035", "\\x1d", "^]"] {
+            let event = parse("USER_AUTH", &format!("{}{separator}UID=\"r\"", failure("\"eve\"")));
+            assert!(is_failure(&event) && has_field(&event, "UID", "r"), "{separator}");
+        }
+    }
+
+    #[test]
+    fn escape_inside_value_hides_nothing() {
+        assert!(is_failure(&parse("USER_AUTH", &failure("\"a#035UID=\""))));
+    }
+
+    #[test]
+    fn failed_user_login_is_failed_logon() {
+        let event = parse("USER_LOGIN", &failure("\"eve\""));
+        assert!(is_failure(&event) && event.user.as_deref() == Some("eve"));
+        assert!(has_field(&event, "pid", "81") && has_field(&event, "type", "USER_LOGIN"));
+    }
+
+    #[test]
+    fn account_placeholder_is_not_a_user() {
+        let event = parse("USER_LOGIN", &failure("28696E76616C6964207573657229"));
+        assert!(matches!(&event.body, Body::Authentication(a) if a.invalid_user));
+        assert_eq!(event.user, None);
     }
 }

@@ -13,6 +13,9 @@ use std::net::{IpAddr, Ipv4Addr, Ipv6Addr};
 /// The number of arguments that get their own field. The command line contains all of them.
 const MAX_ARGUMENT_FIELDS: usize = 24;
 
+/// The placeholders that login services record for an account that does not exist.
+const UNKNOWN_ACCOUNTS: [&str; 3] = ["(unknown)", "(unknown user)", "(invalid user)"];
+
 /// A path that a system call accessed.
 #[derive(Debug, Default)]
 pub(super) struct AuditPath<'a> {
@@ -151,11 +154,13 @@ impl<'a> AuditEventBuilder<'a> {
         }
     }
 
-    /// Returns the logon, if PAM rejected one or a login service opened a session.
+    /// Returns the logon, if PAM or a login service rejected one, or a session was opened.
     fn logon(&self) -> Option<Authentication> {
         let service = self.get("exe")?.rsplit('/').next()?;
+        // A server that accepts only keys never calls PAM, and logs only this record.
+        let is_login = self.has_kind("USER_LOGIN");
         let outcome = match self.get("res")? {
-            "failed" if self.has_kind("USER_AUTH") => AuthOutcome::Failure,
+            "failed" if is_login || self.has_kind("USER_AUTH") => AuthOutcome::Failure,
             "success" if self.has_kind("USER_START") => AuthOutcome::Success,
             _ => return None,
         };
@@ -164,9 +169,10 @@ impl<'a> AuditEventBuilder<'a> {
             "su" | "sudo" if outcome == AuthOutcome::Failure => AuthActivity::Switch,
             _ => return None,
         };
-        let (service, method) = (Some(service.into()), Some("pam".into()));
+        let (service, method) = (Some(service.into()), (!is_login).then(|| "pam".into()));
         let logon = Authentication { activity, outcome, attempts: 1, ..Authentication::default() };
-        Some(Authentication { service, method, ..logon })
+        let invalid_user = self.get("acct").is_some_and(|name| UNKNOWN_ACCOUNTS.contains(&name));
+        Some(Authentication { service, method, invalid_user, ..logon })
     }
 
     /// Builds the event. The envelope supplies the time and host if no record has them.
@@ -188,7 +194,8 @@ impl<'a> AuditEventBuilder<'a> {
             self.host.as_ref().or(envelope.host.as_ref()).map(|host| Host::parse(host.as_str()));
         draft.user = self.account("AUID", "auid").map(Text::from).or_else(|| user.clone());
         if let Some(logon) = logon {
-            draft.user = self.get("acct").filter(|name| !name.is_empty()).map(Text::from);
+            let account = self.get("acct").filter(|name| !name.is_empty() && !logon.invalid_user);
+            draft.user = account.map(Text::from);
             draft.src_host = self.get("addr").map(Host::parse);
             draft.body = Body::Authentication(Box::new(logon));
         }

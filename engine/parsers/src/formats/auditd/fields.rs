@@ -30,6 +30,26 @@ pub(super) fn is_argument(name: &str) -> bool {
     number.is_some_and(|n| !n.is_empty() && n.bytes().all(|b| b.is_ascii_digit()))
 }
 
+/// Splits a record into its raw fields and the resolved names that enriched logs append.
+pub(super) fn split_enriched(text: &str, interpreted: bool) -> (&str, &str) {
+    /// The group separator as syslog daemons and terminals escape it.
+    const ESCAPES: [&str; 5] = ["#035", "\\035", "\\x1d", "\\x1D", "^]"];
+    let escaped = || {
+        let mut is_quoted = false;
+        let mut scanned = 0;
+        memchr::memchr3_iter(b'#', b'\\', b'^', text.as_bytes()).find_map(|at| {
+            let names = ESCAPES.iter().find_map(|escape| text[at..].strip_prefix(escape))?;
+            // A quoted value is untrusted and must not hide the fields after it.
+            is_quoted ^= text[scanned..at].matches('"').count() % 2 == 1;
+            scanned = at;
+            (!is_quoted).then(|| (&text[..at], names))
+        })
+    };
+    // Interpreted records have no quotes to tell an escape from a value.
+    let split = text.split_once('\u{1d}').or_else(|| if interpreted { None } else { escaped() });
+    split.unwrap_or((text, ""))
+}
+
 /// Returns the names and undecoded values of a record.
 ///
 /// An unquoted value extends to the next field name. In an `interpreted` `EXECVE` record, it
