@@ -105,11 +105,17 @@ pub fn yaml_files(paths: &[PathBuf]) -> Result<Vec<(String, String)>> {
     Ok(files)
 }
 
+/// Returns whether `path` has a YAML extension, in any case.
+pub fn is_yaml(path: &Path) -> bool {
+    let extension = path.extension().unwrap_or_default();
+    extension.eq_ignore_ascii_case("yml") || extension.eq_ignore_ascii_case("yaml")
+}
+
 fn collect(path: &Path, files: &mut Vec<(String, String)>) -> Result<()> {
     if path.is_dir() {
         return entries(path)?.iter().try_for_each(|entry| collect(entry, files));
     }
-    if path.extension().is_some_and(|e| e == "yml" || e == "yaml") {
+    if is_yaml(path) {
         let text = std::fs::read_to_string(path).with_context(|| path.display().to_string())?;
         files.push((path.display().to_string(), text));
     }
@@ -149,4 +155,15 @@ pub fn read_bundle(path: &Path) -> Result<Bundle> {
 /// Returns the path of the state file in `dir`, or in the default state directory.
 pub fn state_file(dir: Option<PathBuf>) -> PathBuf {
     host::paths::state_dir(dir).join(STATE_FILE)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn yaml_extension_may_have_any_case() {
+        let names = ["a.yml", "A.YML", "a.Yaml", "a.txt", "yml"];
+        assert_eq!(names.map(|name| is_yaml(Path::new(name))), [true, true, true, false, false]);
+    }
 }

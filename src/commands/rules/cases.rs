@@ -55,11 +55,12 @@ pub struct TestCase {
 /// Returns whether a YAML file, given as name and text, contains test cases rather than rules.
 pub fn is_case_file((name, text): &(String, String)) -> bool {
     let info = || Path::new(name).file_name().is_some_and(|n| n == REGRESSION_FILE);
-    name.ends_with(CASES_SUFFIX) || (info() && text.contains("regression_tests_info:"))
+    name.to_ascii_lowercase().ends_with(CASES_SUFFIX)
+        || (info() && text.contains("regression_tests_info:"))
 }
 
 pub fn read(file: &str, text: &str) -> Result<Vec<TestCase>> {
-    let read = if file.ends_with(CASES_SUFFIX) {
+    let read = if file.to_ascii_lowercase().ends_with(CASES_SUFFIX) {
         parse_cases(file, text)
     } else {
         parse_regression_tests(file, text)

@@ -79,7 +79,7 @@ fn has_active_rules(text: &str) -> bool {
 fn read_archive(archive: impl Read + Send + 'static) -> Result<BTreeMap<String, String>> {
     let mut files = ZipFiles::new(archive.take(MAX_ARCHIVE_BYTES));
     let (mut found, mut bytes) = (BTreeMap::new(), 0);
-    let is_yaml = |path: &str| path.ends_with(".yml") || path.ends_with(".yaml");
+    let is_yaml = |path: &str| crate::paths::is_yaml(std::path::Path::new(path));
     while let Some((path, content)) = files.next(MAX_FILE_BYTES, is_yaml)? {
         bytes += content.len();
         if found.len() >= MAX_FILES || bytes > MAX_TOTAL_BYTES {
