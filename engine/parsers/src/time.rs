@@ -5,6 +5,7 @@
 //! There is no clock or time zone database here. Offsets come from the text or the caller.
 
 pub(crate) mod dates;
+pub(crate) mod months;
 
 use domain::Timestamp;
 use jiff::civil::DateTime;
@@ -74,7 +75,7 @@ pub(crate) fn epoch_int(value: i64) -> Option<Timestamp> {
     }))
 }
 
-fn two_digits(bytes: &[u8]) -> Option<i8> {
+pub(crate) fn two_digits(bytes: &[u8]) -> Option<i8> {
     match bytes {
         [a @ b'0'..=b'9', b @ b'0'..=b'9'] => Some(((a - b'0') * 10 + (b - b'0')) as i8),
         _ => None,
@@ -190,7 +191,20 @@ pub(crate) fn yearless(text: &str, year: i16, offset: i32) -> Option<(Option<Tim
     let clock = [two_digits(&clock[..2])?, two_digits(&clock[3..5])?, two_digits(&clock[6..8])?];
     let (nanos, rest) = fraction(&rest.as_bytes()[8..])?;
     let rest = std::str::from_utf8(rest).ok()?.strip_prefix(' ')?;
+    // Others write it after the time.
+    let (year, rest) = split_year(rest).unwrap_or((year, rest));
     Some((civil(year, month, day, clock, nanos, offset), rest))
+}
+
+/// Splits a year and a space off the start of `text`.
+#[inline]
+pub(crate) fn split_year(text: &str) -> Option<(i16, &str)> {
+    match text.as_bytes() {
+        [b'1', b'9', _, _, b' ', ..] | [b'2', b'0', _, _, b' ', ..] => {
+            Some((text[..4].parse().ok()?, &text[5..]))
+        }
+        _ => None,
+    }
 }
 
 #[cfg(test)]

@@ -5,6 +5,7 @@
 //! RFC 3164 specifies no encoding, so invalid UTF-8 is allowed. It is replaced, and the event gets
 //! an `invalid_utf8` field. Transport framing (RFC 6587) is left to the source.
 
+mod timestamp;
 mod zone;
 
 use super::{ParseContext, auditd};
@@ -37,7 +38,13 @@ struct Line<'a> {
 
 /// Returns whether `line` starts with a valid syslog header.
 pub(crate) fn sniff(line: &[u8], options: &DecoderOptions) -> bool {
-    split(&String::from_utf8_lossy(line), options).is_ok()
+    let text = String::from_utf8_lossy(line);
+    split(&text, options).is_ok() || is_journal_note(&text) || timestamp::diagnose(&text).is_some()
+}
+
+/// Returns whether `text` is a note of `journalctl`, such as `-- Boot 5f2c --`.
+fn is_journal_note(text: &str) -> bool {
+    text.starts_with("-- ") && text.ends_with(" --")
 }
 
 /// The last logon parsed, with its host and program.
@@ -52,7 +59,11 @@ pub(crate) fn read(line: &[u8], ctx: &mut ParseContext<'_>) -> Result<Parsed, Er
     let text = String::from_utf8_lossy(line);
     let repaired = matches!(text, Cow::Owned(_));
     let text = wrapper::strip_colors(&text);
-    let mut parsed = read_text(&text, ctx)?;
+    let mut parsed = match read_text(&text, ctx) {
+        Ok(parsed) => parsed,
+        Err(_) if is_journal_note(&text) => Parsed::Comment,
+        Err(error) => return Err(timestamp::diagnose(&text).map_or(error, Error::Syslog)),
+    };
     if let (true, Parsed::Event(event, _)) = (repaired, &mut parsed) {
         event.extra.push(("invalid_utf8".into(), Value::Bool(true)));
     }
@@ -121,9 +132,13 @@ fn time_by_envelope(
     let reference_year = jiff::tz::Offset::UTC.to_datetime(year).year();
     let read_in = |utc_offset_seconds| {
         let not_after = Some(latest);
-        split(text, &DecoderOptions { reference_year, not_after, utc_offset_seconds, ..*options })
-            .ok()?
-            .time
+        let options = DecoderOptions {
+            reference_year,
+            not_after,
+            utc_offset_seconds,
+            ..*options
+        };
+        split(text, &options).ok()?.time
     };
     let clock = read_in(0)?;
     // A line with an explicit zone has the same time under any assumed zone.
@@ -242,32 +257,9 @@ fn split_relayed<'a>(
     if let (Some(_), Some(rest)) = (pri, rest.strip_prefix("1 ")) {
         return split_rfc5424(rest, pri, options);
     }
-    let (year, offset) = (options.reference_year, options.utc_offset_seconds);
-    let (time, rest) = match time::yearless(rest, year, offset) {
-        // The date is in the future or does not exist this year, so try the previous year.
-        Some((time, after))
-            if options.not_after.is_some_and(|limit| time.is_none_or(|t| t > limit)) =>
-        {
-            // An explicit year in the text takes precedence, so both parses then agree.
-            time::yearless(rest, year - 1, offset).unwrap_or((time, after))
-        }
-        Some(parsed) => parsed,
-        None => {
-            let (word, after) = rest.split_once(' ').ok_or(Error::Syslog("missing timestamp"))?;
-            match time::iso(word, offset) {
-                Some(time) if word.len() > 10 => (Some(time), after),
-                // A relay may forward a message without a time and host.
-                _ => return Err(Error::Syslog("missing timestamp")),
-            }
-        }
-    };
-    let rest = rest.trim_start();
-    let (host, after) = rest.split_once(' ').ok_or(Error::Syslog("missing hostname"))?;
-    // Messages sent to the local daemon have no host.
-    let (host, rest) = if is_tag_with_pid(host) { ("", rest) } else { (host, after) };
-    if host.ends_with(':') || host.starts_with(['{', '[']) {
-        return Err(Error::Syslog("missing hostname"));
-    }
+    // A relay may forward a message without a time and host.
+    let (time, rest) = timestamp::split(rest, options).ok_or(Error::Syslog("missing timestamp"))?;
+    let (host, rest) = split_host(rest.trim_start()).ok_or(Error::Syslog("missing hostname"))?;
     if let ("stdout" | "stderr", Some((part, message))) = (host, rest.split_once(' ')) {
         // Kubernetes stores container output as `2026-12-14T09:00:00.1Z stdout F message`.
         match part {
@@ -299,6 +291,38 @@ fn split_relayed<'a>(
     Ok(Line { time, priority: pri, host, program, pid, message, ..Line::default() })
 }
 
+/// Splits off the host, which is empty if the line has none.
+fn split_host(text: &str) -> Option<(&str, &str)> {
+    let (word, rest) = text.split_once(' ')?;
+    if !word.ends_with(':') && !word.starts_with(['{', '[']) {
+        // OpenWrt writes the priority in place of the host.
+        return Some((if is_level(word) { "" } else { word }, rest));
+    }
+    // Messages sent to the local daemon have no host.
+    if is_tag_with_pid(word) {
+        return Some(("", text));
+    }
+    // Some templates write `[web1]` or `web1:`. The latter could be a tag, so a tag must follow.
+    let bare = word.strip_suffix(':').unwrap_or(word);
+    let bracketed = bare.strip_prefix('[').and_then(|word| word.strip_suffix(']'));
+    let host = bracketed.unwrap_or(bare);
+    let next = rest.split(' ').next().unwrap_or_default();
+    let has_tag = is_tag_with_pid(next)
+        || is_level(next)
+        || matches!(next, "sudo:" | "su:" | "kernel:")
+        || (next.ends_with(':') && (bracketed.is_some() || host.contains('.')))
+        || repeat_count(rest).is_some();
+    let is_name = host.bytes().all(|b| b.is_ascii_alphanumeric() || b"-._:".contains(&b));
+    (has_tag && is_name).then_some((host, rest))
+}
+
+/// Returns whether `word` is a facility and a severity, such as `auth.info`.
+fn is_level(word: &str) -> bool {
+    let Some((facility, severity)) = word.split_once('.') else { return false };
+    let facility = facility.trim_end_matches(|c: char| c.is_ascii_digit());
+    SEVERITIES.contains(&severity) && FACILITIES.contains(&facility)
+}
+
 /// Returns whether `rest` may start with a header. It checks only a few bytes, because it runs for
 /// every line.
 fn may_start_with_header(rest: &str) -> bool {
@@ -316,11 +340,6 @@ fn may_start_with_header(rest: &str) -> bool {
 /// after it (`web1 auth.info sshd[1]: ..`).
 fn split_origin_host<'a>(host: &'a str, rest: &'a str) -> (&'a str, &'a str) {
     let Some((word, after)) = rest.split_once(' ') else { return (host, rest) };
-    let is_level = |word: &str| {
-        let Some((facility, severity)) = word.split_once('.') else { return false };
-        let facility = facility.trim_end_matches(|c: char| c.is_ascii_digit());
-        FACILITIES.contains(&facility) && SEVERITIES.contains(&severity)
-    };
     if is_level(word) {
         return (host, after);
     }
@@ -371,7 +390,8 @@ fn split_tag(rest: &str) -> (&str, Option<&str>, &str) {
     if !is_valid || (after.contains(' ') && !version) {
         return ("", None, rest);
     }
-    (name, pid, message)
+    // `journalctl -o with-unit` writes the unit in place of the program.
+    (if matches!(name, "ssh.service" | "sshd.service") { "sshd" } else { name }, pid, message)
 }
 
 /// Parses an RFC 5424 line after `<PRI>1 `.
