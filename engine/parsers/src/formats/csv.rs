@@ -11,10 +11,11 @@ use crate::number::parse_digits;
 use crate::record::{EventDraft, Parsed};
 pub(crate) use crate::table::header::Header;
 use crate::table::names::ColumnKind;
+use crate::table::state::StateHints;
 use crate::table::{is_absent, state, text};
 use crate::zeek_slots::{Slot, ZeekLog};
 use crate::{DecoderOptions, zeek};
-use domain::event::{Body, ConnState, Flow, Protocol};
+use domain::event::{Body, Flow, Protocol};
 use domain::{Host, Timestamp};
 use std::sync::Arc;
 
@@ -118,7 +119,9 @@ fn parse_row(text: &str, header: &Header, options: &DecoderOptions) -> Result<Pa
             ColumnKind::Slot(Slot::Extra) => draft.add_extra(name, infer_value(cell)),
             ColumnKind::Slot(slot) if zeek::assign_fast(&mut draft, slot, cell) => {}
             ColumnKind::Slot(Slot::Time) => {
-                let day = header.date_column.filter(|_| cell.find(':').is_some_and(|at| at < 3));
+                let is_clock = cell.find(':').is_some_and(|at| at < 3)
+                    || (table.has_day_numbers && cell.starts_with('0'));
+                let day = header.date_column.filter(|_| is_clock);
                 let date_time = day.map(|day| format!("{} {cell}", cells[day]));
                 draft.time = Some(time(date_time.as_deref().unwrap_or(cell))?);
                 draft.typed += 1;
@@ -150,6 +153,11 @@ fn parse_row(text: &str, header: &Header, options: &DecoderOptions) -> Result<Pa
         }
     }
     if let Body::Flow(flow) = &mut draft.body {
+        if flow.protocol == Protocol::Other
+            && !header.columns.contains(&ColumnKind::Slot(Slot::Protocol))
+        {
+            hints.infer_protocol(flow, draft.dst_port);
+        }
         hints.apply(flow, draft.time, header.is_netflow)?;
     }
     draft.finish("csv", if header.has_flows { "flow" } else { "generic" })
@@ -159,10 +167,8 @@ fn parse_row(text: &str, header: &Header, options: &DecoderOptions) -> Result<Pa
 #[derive(Default)]
 struct FlowHints {
     has_state: bool,
-    flags: Option<u8>,
-    refused: bool,
+    state: StateHints,
     end: Option<Timestamp>,
-    total_bytes: Option<u64>,
     /// An error from parsing a port, which matters only for TCP and UDP.
     port_error: Option<Error>,
 }
@@ -186,14 +192,24 @@ impl FlowHints {
                 return time.is_some();
             }
             ColumnKind::Flags => {
-                self.flags = state::parse_flags(cell);
-                return self.flags.is_some();
+                self.state.flags = state::parse_flags(cell);
+                return self.state.flags.is_some();
             }
-            ColumnKind::Action => self.refused = state::is_refusal(cell),
-            ColumnKind::TotalBytes => self.total_bytes = parse_digits(cell),
+            ColumnKind::Action => self.state.denial = state::parse_denial(cell),
+            ColumnKind::TotalBytes => self.state.bytes = parse_digits(cell),
+            ColumnKind::Packets => self.state.packets = parse_digits(cell),
             _ => {}
         }
         false
+    }
+
+    /// Sets the protocol of a row that has none, if the row describes a connection attempt.
+    fn infer_protocol(&self, flow: &mut Flow, port: Option<u16>) {
+        let StateHints { flags, denial, .. } = self.state;
+        let has_evidence = self.has_state || flags.is_some() || denial.is_some();
+        if let Some(port) = port.filter(|port| *port > 0 && has_evidence) {
+            flow.protocol = state::infer_protocol(flow.state, flags, port);
+        }
     }
 
     /// Derives the flow fields that depend on several cells.
@@ -206,7 +222,7 @@ impl FlowHints {
         if let (None, Some(start), Some(end)) = (flow.duration, start, self.end) {
             flow.duration = Some(end.since(start)).filter(|s| *s >= 0.0);
         }
-        match (self.total_bytes, flow.orig_ip_bytes) {
+        match (self.state.bytes, flow.orig_ip_bytes) {
             (Some(0), None) => (flow.orig_bytes, flow.resp_bytes) = (Some(0), Some(0)),
             (Some(all), Some(sent)) if flow.resp_ip_bytes.is_none() => {
                 flow.resp_ip_bytes = all.checked_sub(sent);
@@ -217,7 +233,7 @@ impl FlowHints {
             (flow.resp_packets, flow.resp_ip_bytes) = (None, None);
         }
         if !self.has_state {
-            flow.state = if self.refused { ConnState::REJ } else { state::infer(flow, self.flags) };
+            self.state.apply(flow);
         }
         Ok(())
     }

@@ -9,6 +9,7 @@ use crate::error::Error;
 use crate::extractor::FieldExtractor;
 use crate::json::{self, Fields, Json, remove};
 use crate::record::{EventDraft, Parsed};
+use crate::table::state::{self, StateHints};
 use domain::event::{
     AuthActivity, AuthOutcome, Authentication, Body, ConnState, Dns, ExternalAlert, Flow, Http,
     NetworkFile, Protocol, ProtocolAnomaly, Tls,
@@ -43,7 +44,7 @@ pub(crate) fn read(mut fields: Fields<'_>) -> Result<Parsed, Error> {
     let class = extension.text("class").and_then(|c| EventClass::parse(&c));
     let class = class.unwrap_or_else(|| class_of(class_uid, &t));
     let mut draft = EventDraft::new(Body::Generic);
-    draft.time = time(&mut t, &mut extension)?;
+    draft.time = time(&mut t, &mut extension, foreign)?;
     draft.uid = t.text("metadata.correlation_uid").or_else(|| t.text("connection_info.uid"));
     draft.label = extension.text("label");
     read_endpoints(&mut draft, &mut t, &mut extension, class)?;
@@ -83,17 +84,19 @@ fn take_extension<'a>(fields: &mut Fields<'a>) -> Option<WatchfireExtension<'a>>
     Some(WatchfireExtension { extension: FieldExtractor::new(extension), order, extra })
 }
 
-/// Returns the extension's time in microseconds, or else the OCSF time in milliseconds.
+/// Returns the extension's time in microseconds, or else the OCSF time. That should be in
+/// milliseconds, but `foreign` producers use any unit.
 fn time(
     t: &mut FieldExtractor<'_>,
     extension: &mut FieldExtractor<'_>,
+    foreign: bool,
 ) -> Result<Option<Timestamp>, Error> {
     if let Some(Json::Int(micros)) = extension.take("time") {
         t.take("time");
         return Ok(Some(Timestamp::from_micros(micros)));
     }
     match t.take("time").or_else(|| t.take("time_dt")) {
-        Some(Json::Int(millis)) => match millis.checked_mul(1_000) {
+        Some(Json::Int(millis)) if !foreign => match millis.checked_mul(1_000) {
             Some(micros) => Ok(Some(Timestamp::from_micros(micros))),
             None => Err(Error::Time(millis.to_string())),
         },
@@ -206,27 +209,15 @@ fn flow(t: &mut FieldExtractor<'_>, extension: &mut FieldExtractor<'_>) -> Resul
         t.take("connection_info.protocol_num");
         t.take("connection_info.protocol_name");
     }
-    let activity = t.peek("activity_id").and_then(Json::text).unwrap_or_default();
-    let state = match ConnState::parse(t.peek_str("status_code")) {
-        Some(state) => {
-            t.take("status_code");
-            state
-        }
-        // Choose a representative of the states that `emit` maps to each activity.
-        None => match activity.as_str() {
-            "1" => ConnState::S1,
-            "2" => ConnState::SF,
-            "3" => ConnState::RSTO,
-            "4" => ConnState::S0,
-            "5" => ConnState::REJ,
-            _ => ConnState::OTH,
-        },
-    };
+    let named = ConnState::parse(t.peek_str("status_code"));
+    if named.is_some() {
+        t.take("status_code");
+    }
     let millis = t.amount("duration")?;
-    Ok(Flow {
+    let mut flow = Flow {
         protocol,
         service: t.text("app_name"),
-        state,
+        state: named.unwrap_or(ConnState::OTH),
         duration: extension.amount("duration")?.or(millis.map(|ms| ms / 1e3)),
         orig_bytes: t.count("traffic.bytes_out")?,
         resp_bytes: t.count("traffic.bytes_in")?,
@@ -238,7 +229,53 @@ fn flow(t: &mut FieldExtractor<'_>, extension: &mut FieldExtractor<'_>) -> Resul
         history: t.text("connection_info.flag_history"),
         local_orig: extension.flag("local_orig")?,
         local_resp: extension.flag("local_resp")?,
-    })
+    };
+    if named.is_none() {
+        infer_state(&mut flow, t);
+    }
+    Ok(flow)
+}
+
+/// Derives the state of a flow from its action, disposition, activity, flags and counts.
+fn infer_state(flow: &mut Flow, t: &FieldExtractor<'_>) {
+    let number = |name: &str| t.peek(name)?.count().ok()?;
+    let word = |name: &str| state::parse_denial(t.peek_str(name));
+    let denial = match (number("disposition_id"), number("action_id")) {
+        // Reset
+        (Some(21), _) => Some(ConnState::REJ),
+        // Blocked, Dropped or Rejected; Denied
+        (Some(2 | 6 | 25), _) | (_, Some(2)) => Some(ConnState::S0),
+        _ => word("disposition").or_else(|| word("action")),
+    };
+    let hints = StateHints {
+        flags: number("connection_info.tcp_flags").map(|flags| flags as u8),
+        denial,
+        packets: number("traffic.packets"),
+        bytes: number("traffic.bytes"),
+    };
+    // Producers differ on whether their byte counts include headers, so assume that they do.
+    let mut inferred = Flow {
+        protocol: flow.protocol,
+        orig_packets: flow.orig_packets,
+        resp_packets: flow.resp_packets,
+        orig_ip_bytes: flow.orig_bytes,
+        resp_ip_bytes: flow.resp_bytes,
+        ..Flow::default()
+    };
+    hints.apply(&mut inferred);
+    (flow.orig_packets, flow.resp_packets) = (inferred.orig_packets, inferred.resp_packets);
+    flow.history = flow.history.take().or(inferred.history);
+    // Choose a representative of the states that `emit` maps to each activity.
+    flow.state = match number("activity_id") {
+        Some(5) => ConnState::REJ,
+        _ if denial.is_some() => inferred.state,
+        Some(1) => ConnState::S1,
+        Some(2) => ConnState::SF,
+        Some(3) if matches!(inferred.state, ConnState::S0 | ConnState::REJ) => ConnState::REJ,
+        Some(3) => ConnState::RSTO,
+        Some(4) => ConnState::S0,
+        _ => inferred.state,
+    };
 }
 
 fn http(t: &mut FieldExtractor<'_>) -> Result<Http, Error> {

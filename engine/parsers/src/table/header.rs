@@ -15,6 +15,9 @@ const MAX_NAME_BYTES: usize = 64;
 const DATE_ORDER_MARKERS: [(Option<DateOrder>, &str); 3] =
     [(None, "\0"), (Some(DateOrder::DayFirst), "\0dmy"), (Some(DateOrder::MonthFirst), "\0mdy")];
 
+/// The marker that follows if the times are day numbers.
+const DAY_NUMBERS_MARKER: &str = "\0days";
+
 /// The header of the current table.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(from = "(u8, Vec<Text>)", into = "(u8, Vec<Text>)")]
@@ -35,19 +38,22 @@ pub(crate) struct Header {
 
 impl From<(u8, Vec<Text>)> for Header {
     fn from((separator, mut names): (u8, Vec<Text>)) -> Self {
+        let has_day_numbers = names.pop_if(|name| *name == DAY_NUMBERS_MARKER).is_some();
         let marker =
             DATE_ORDER_MARKERS.iter().find(|(_, mark)| names.last().is_some_and(|n| n == mark));
         names.truncate(names.len() - usize::from(marker.is_some()));
         let order = marker.and_then(|(order, _)| *order);
-        Self { is_resolved: marker.is_some(), ..Self::new(Table { separator, names, order }) }
+        let table = Table { separator, names, order, has_day_numbers };
+        Self { is_resolved: marker.is_some(), ..Self::new(table) }
     }
 }
 
 impl From<Header> for (u8, Vec<Text>) {
     fn from(header: Header) -> Self {
-        let Table { separator, mut names, order } = header.table;
+        let Table { separator, mut names, order, has_day_numbers } = header.table;
         let mark = DATE_ORDER_MARKERS.iter().find(|(o, _)| header.is_resolved && *o == order);
         names.extend(mark.map(|(_, mark)| Text::from(*mark)));
+        names.extend(has_day_numbers.then(|| Text::from(DAY_NUMBERS_MARKER)));
         (separator, names)
     }
 }
@@ -123,7 +129,7 @@ impl Header {
                 ColumnKind::Bytes if is_netflow => ColumnKind::Slot(Slot::OrigIpBytes),
                 ColumnKind::Bytes => ColumnKind::TotalBytes,
                 ColumnKind::Packets if is_netflow => ColumnKind::Slot(Slot::OrigPackets),
-                ColumnKind::Packets | ColumnKind::Row => continue,
+                ColumnKind::Row => continue,
                 other => *other,
             };
         }
@@ -169,8 +175,9 @@ impl Header {
         self.table.order = explicit.or(self.table.order);
         let time = self.columns.iter().position(|m| *m == ColumnKind::Slot(Slot::Time));
         let column = self.date_column.or(time);
-        self.is_resolved = self.table.order.is_some()
-            || column.is_none_or(|c| self.table.infer_date_order(c, ahead, at_end));
+        let needs_order = self.table.order.is_none();
+        self.is_resolved =
+            column.is_none_or(|c| self.table.inspect_dates(c, ahead, at_end, needs_order));
         self.is_resolved
     }
 

@@ -14,7 +14,7 @@ pub use cells::is_absent;
 pub(crate) use cells::text;
 
 use crate::error::{Error, abbreviate};
-use crate::time::dates::{OrderHint, ParsedDate, order_hint, parse_compact, read as date};
+use crate::time::dates::{self, OrderHint, ParsedDate, order_hint, parse_compact, read as date};
 use cells::{Cells, SEPARATORS, has_open_quote, normalize_decimal, strip_grouping};
 use domain::{Text, Timestamp};
 use names::{ColumnKind, classify, normalize};
@@ -62,6 +62,9 @@ pub struct Table {
     pub(crate) names: Vec<Text>,
     /// The order of ambiguous dates, or `None` if not yet known.
     pub(crate) order: Option<DateOrder>,
+    /// Whether times are a spreadsheet's day numbers. The first row decides, because seconds
+    /// counted from zero pass through the same range.
+    pub(crate) has_day_numbers: bool,
 }
 
 impl Table {
@@ -86,7 +89,7 @@ impl Table {
             }
             is_header(&names).then(|| {
                 let order = names::is_cicflowmeter(&names).then_some(DateOrder::DayFirst);
-                Self { separator, names: make_unique(names), order }
+                Self { separator, names: make_unique(names), order, has_day_numbers: false }
             })
         })
     }
@@ -180,6 +183,11 @@ impl Table {
     /// Returns [`Error::Time`] if the time is invalid, and [`Error::DateOrder`] if its day and
     /// month are ambiguous.
     pub fn time(&self, cell: &str, offset: i32) -> Result<Timestamp, Error> {
+        if self.has_day_numbers
+            && let Some(time) = dates::parse_day_number(&cell.replace(',', "."), offset)
+        {
+            return Ok(time);
+        }
         let standard = || crate::time::standard(&self.normalize_decimal(cell), offset);
         if let Some(time) = parse_compact(cell, offset).or_else(standard) {
             return Ok(time);
@@ -196,6 +204,17 @@ impl Table {
     /// Returns `false` if more input is needed: all dates so far are ambiguous and `at_end` is not
     /// set.
     pub fn infer_date_order(&mut self, column: usize, rows: &[u8], at_end: bool) -> bool {
+        self.inspect_dates(column, rows, at_end, true)
+    }
+
+    /// Detects day numbers and, if `needs_order` is set, the date order.
+    pub(crate) fn inspect_dates(
+        &mut self,
+        column: usize,
+        rows: &[u8],
+        at_end: bool,
+        needs_order: bool,
+    ) -> bool {
         let seen = &rows[..rows.len().min(DATE_LOOKAHEAD_BYTES)];
         for line in seen.split_inclusive(|b| *b == b'\n').filter(|l| at_end || l.ends_with(b"\n")) {
             let text = self::line(line);
@@ -204,7 +223,9 @@ impl Table {
             if !cell.contains(|c: char| c.is_ascii_digit()) {
                 continue;
             }
+            self.has_day_numbers = dates::is_day_number(&self.normalize_decimal(&cell));
             match order_hint(&cell) {
+                _ if !needs_order => {}
                 OrderHint::Order(order) => self.order = Some(order),
                 OrderHint::Ambiguous => continue,
                 OrderHint::None => {}

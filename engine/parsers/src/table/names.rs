@@ -75,7 +75,7 @@ const NAMES: &[(ColumnKind, &[&str])] = &[
     ]),
     (ColumnKind::Slot(Slot::ConnState), &["connstate", "state", "connectionstate"]),
     (ColumnKind::Flags, &["tcpflags", "flags", "flg"]),
-    (ColumnKind::Action, &["action", "firewallaction"]),
+    (ColumnKind::Action, &["action", "firewallaction", "disposition", "verdict"]),
     (ColumnKind::Slot(Slot::OrigBytes), &[
         "origbytes", "totallengthoffwdpackets", "totallengthoffwdpacket", "totlenfwdpkts",
     ]),
@@ -102,7 +102,7 @@ const NAMES: &[(ColumnKind, &[&str])] = &[
         "totalbwdpackets", "totbwdpkts", "srv2clipkts",
     ]),
     (ColumnKind::Bytes, &["bytes", "byt", "octets", "networkbytes"]),
-    (ColumnKind::Packets, &["packets", "pkts", "networkpackets"]),
+    (ColumnKind::Packets, &["packets", "pkts", "networkpackets", "totpkts", "totalpackets"]),
     (ColumnKind::TotalBytes, &["totbytes", "totalbytes"]),
     (ColumnKind::Slot(Slot::Missed), &["missedbytes"]),
     (ColumnKind::Slot(Slot::History), &["history"]),

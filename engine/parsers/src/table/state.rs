@@ -19,6 +19,71 @@ const BARE_HEADER_BYTES: u64 = 40;
 /// The size of IPv6 and TCP headers with options, the upper bound for a packet without data.
 const MAX_HEADER_BYTES: u64 = 80;
 
+/// The number of packets up to which a flow without byte counts may be a SYN and its retries.
+const MAX_ATTEMPT_PACKETS: u64 = 3;
+
+/// The evidence about a connection's state in a record that does not name the state.
+#[derive(Default)]
+pub(crate) struct StateHints {
+    pub(crate) flags: Option<u8>,
+    /// The state that the firewall's action implies.
+    pub(crate) denial: Option<ConnState>,
+    /// The packets in both directions.
+    pub(crate) packets: Option<u64>,
+    /// The bytes in both directions, including headers.
+    pub(crate) bytes: Option<u64>,
+}
+
+impl StateHints {
+    /// Sets the state of `flow`, and its counts per direction where the totals imply them.
+    pub(crate) fn apply(&self, flow: &mut Flow) {
+        let flags = self.flags.filter(|_| flow.protocol == Protocol::Tcp);
+        let flags = flags.map(|flags| flags & (FIN | SYN | RST | ACK));
+        let totals = has_payload(self.packets, None, self.bytes);
+        let is_short = |most| totals != Some(true) && self.packets.is_some_and(|n| n <= most);
+        let lacks_directions = flow.orig_packets.is_none() && flow.resp_packets.is_none();
+        // Any answer would have added a flag or a packet.
+        let is_unanswered = match flags {
+            Some(SYN) => is_short(MAX_ATTEMPT_PACKETS) || totals == Some(false),
+            Some(ACK) => is_short(1),
+            _ => false,
+        };
+        if lacks_directions && is_unanswered {
+            (flow.orig_packets, flow.resp_packets) = (self.packets, Some(0));
+            flow.orig_ip_bytes = flow.orig_ip_bytes.or(self.bytes);
+        }
+        let sent_data = has_payload(flow.orig_packets, flow.orig_bytes, flow.orig_ip_bytes);
+        let is_bare = sent_data != Some(true) && totals != Some(true);
+        let is_lone = is_bare
+            && flow.resp_packets.is_none_or(|n| n == 0)
+            && flow.orig_packets.or(self.packets).is_none_or(|n| n <= MAX_ATTEMPT_PACKETS);
+        flow.state = match (flags, self.denial) {
+            (Some(ACK), _) if is_lone && flow.orig_packets.is_some() => {
+                flow.history.get_or_insert_with(|| "A".into());
+                ConnState::OTH
+            }
+            (_, Some(state)) => state,
+            (Some(SYN), _) if is_lone => ConnState::S0,
+            (Some(f), _) if f & !ACK == SYN | RST && lacks_directions && is_short(2) => {
+                ConnState::REJ
+            }
+            _ => infer(flow, self.flags),
+        };
+    }
+}
+
+/// Infers the protocol of a record that has a state or flags, but no protocol.
+pub(crate) fn infer_protocol(state: ConnState, flags: Option<u8>, port: u16) -> Protocol {
+    const UDP_PORTS: [u16; 14] =
+        [53, 67, 68, 69, 123, 137, 138, 161, 162, 500, 514, 1900, 4500, 5353];
+    let fits_udp = matches!(state, ConnState::S0 | ConnState::SF | ConnState::OTH);
+    if fits_udp && flags.is_none_or(|flags| flags == 0) && UDP_PORTS.contains(&port) {
+        Protocol::Udp
+    } else {
+        Protocol::Tcp
+    }
+}
+
 /// Parses a state name from Zeek, Argus or conntrack.
 pub(crate) fn parse(text: &str) -> Option<ConnState> {
     use ConnState::{OTH, REJ, S0, S1, SF};
@@ -58,15 +123,20 @@ fn argus((source, target): (&str, &str)) -> Option<ConnState> {
     })
 }
 
-/// Returns whether a firewall action blocked the connection.
-pub(crate) fn is_refusal(action: &str) -> bool {
+/// Returns the state of a connection that a firewall action blocked, or `None` for other actions.
+pub(crate) fn parse_denial(action: &str) -> Option<ConnState> {
     const WORDS: [&str; 9] =
         ["deny", "denied", "drop", "dropped", "reject", "rejected", "block", "blocked", "refused"];
-    WORDS.iter().any(|word| word.eq_ignore_ascii_case(action))
+    // Actions may be qualified, as in `reset-both`.
+    let verb = action.split(['-', '_', ' ']).next().unwrap_or(action);
+    if verb.eq_ignore_ascii_case("reset") {
+        return Some(ConnState::REJ);
+    }
+    WORDS.iter().any(|word| word.eq_ignore_ascii_case(verb)).then_some(ConnState::S0)
 }
 
-/// Parses TCP flags given as a decimal number, as hex (`0x12`), or as letters and dots
-/// (`...AP.SF`).
+/// Parses TCP flags given as a decimal number, as hex (`0x12`), as letters and dots (`...AP.SF`),
+/// or as names (`SYN,ACK`).
 pub(crate) fn parse_flags(text: &str) -> Option<u8> {
     let number = match text.strip_prefix("0x") {
         Some(hex) => u16::from_str_radix(hex, 16).ok(),
@@ -80,11 +150,17 @@ pub(crate) fn parse_flags(text: &str) -> Option<u8> {
         b'.' | b'P' | b'U' | b'E' | b'C' | b'N' => Some(flags),
         _ => None,
     };
-    number.map_or_else(|| text.bytes().try_fold(0, letter), |n| Some(n as u8))
+    let name = |flags: u8, word: &str| {
+        const NAMES: [&str; 8] = ["FIN", "SYN", "RST", "PSH", "ACK", "URG", "ECE", "CWR"];
+        Some(flags | 1 << NAMES.iter().position(|name| name.eq_ignore_ascii_case(word))?)
+    };
+    let names = || text.split([',', '|', ' ', '+', '-']).filter(|word| !word.is_empty());
+    let number = number.map(|n| n as u8);
+    number.or_else(|| text.bytes().try_fold(0, letter)).or_else(|| names().try_fold(0, name))
 }
 
 /// Infers the state from the packet and byte counts and the flags that the source sent.
-pub(crate) fn infer(flow: &Flow, flags: Option<u8>) -> ConnState {
+fn infer(flow: &Flow, flags: Option<u8>) -> ConnState {
     let (sent, received) = (flow.orig_packets, flow.resp_packets);
     if flow.protocol == Protocol::Udp {
         return match (sent, received) {
@@ -177,6 +253,6 @@ mod tests {
         use ConnState::{REJ, RSTO, S0, S1, SF};
         assert_eq!(states, [SF, SF, REJ, S0, S1, RSTO, S0, SF].map(Some));
         assert_eq!(["open", "a_b", ""].map(parse), [None; 3]);
-        assert!(is_refusal("DENY") && !is_refusal("accept"));
+        assert_eq!(["DENY", "reset-both", "accept"].map(parse_denial), [Some(S0), Some(REJ), None]);
     }
 }

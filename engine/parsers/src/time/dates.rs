@@ -4,7 +4,7 @@
 //! `01/02/2026` may be in January or February. The parser never guesses: the caller either passes a
 //! [`DateOrder`] or learns that one is needed.
 
-use super::{civil, fraction, zone};
+use super::{civil, fraction, months, zone};
 use domain::Timestamp;
 
 /// The order of day and month in a numeric date.
@@ -40,9 +40,6 @@ impl ParsedDate {
         if let Self::At(time) = self { Some(time) } else { None }
     }
 }
-
-const MONTHS: [&str; 12] =
-    ["jan", "feb", "mar", "apr", "may", "jun", "jul", "aug", "sep", "oct", "nov", "dec"];
 
 /// Parses a date with an optional time of day. One without an offset is taken as `offset` seconds
 /// east of UTC.
@@ -97,6 +94,27 @@ pub(crate) fn parse_compact(text: &str, offset: i32) -> Option<Timestamp> {
     civil(text[..4].parse().ok()?, two(4)?, two(6)?, clock, 0, offset)
 }
 
+/// Returns whether `text` is a spreadsheet's day number for the years 2000 to 2049.
+pub(crate) fn is_day_number(text: &str) -> bool {
+    text.parse().is_ok_and(|days: f64| (36_526.0..54_789.0).contains(&days))
+}
+
+/// Parses a spreadsheet's day number, whose fraction is the time of day. The time may also follow
+/// after a space, as a fraction or as `hh:mm:ss`.
+pub(crate) fn parse_day_number(text: &str, offset: i32) -> Option<Timestamp> {
+    /// The day number of 1970-01-01.
+    const EPOCH: f64 = 25_569.0;
+    let number = |text: &str| text.parse().ok().filter(|days: &f64| (0.0..1e5).contains(days));
+    let (days, clock) = text.split_once(' ').unwrap_or((text, "0"));
+    let (days, base) = match number(clock) {
+        Some(part) => (number(days)? + part, parse_clock((1970, 1, 1), "", offset)?),
+        None => (number(days)?.floor(), parse_clock((1970, 1, 1), clock, offset)?),
+    };
+    // Spreadsheets resolve milliseconds, so further digits are rounding errors.
+    let millis = ((days - EPOCH) * 86_400_000.0).round() as i64;
+    Some(Timestamp::from_micros(base.micros() + millis * 1_000))
+}
+
 /// Infers the date order from a number that is too large to be a month.
 fn infer_order(first: i16, second: i16) -> Option<DateOrder> {
     match (first > 12, second > 12) {
@@ -133,7 +151,7 @@ pub(crate) fn order_hint(text: &str) -> OrderHint {
 /// Splits off the leading run of letters or digits.
 fn split_token(text: &str) -> (&str, &str) {
     let digits = text.starts_with(|c: char| c.is_ascii_digit());
-    let is_same_kind = |c: char| if digits { c.is_ascii_digit() } else { c.is_ascii_alphabetic() };
+    let is_same_kind = |c: char| if digits { c.is_ascii_digit() } else { c.is_alphabetic() };
     text.split_at(text.find(|c| !is_same_kind(c)).unwrap_or(text.len()))
 }
 
@@ -145,8 +163,7 @@ fn split_separator(text: &str) -> (char, &str) {
 
 /// Returns the number of a month from its full or abbreviated name.
 fn month(text: &str) -> Option<i16> {
-    let short = text.get(..3)?;
-    MONTHS.iter().position(|m| m.eq_ignore_ascii_case(short)).map(|i| i as i16 + 1)
+    text.starts_with(char::is_alphabetic).then(|| months::parse(text))?.map(i16::from)
 }
 
 /// Parses the time of day that follows a date. An empty string is midnight.
@@ -193,6 +210,8 @@ mod tests {
             "Dec 14, 2026 @ 09:00:00.000",
             "Mon, 14 Dec 2026 09:00:00 GMT",
             "December 14, 2026 09:00",
+            "14. Dez. 2026 09:00",
+            "14 décembre 2026 09:00",
             "/Date(1797238800000)/",
             "/Date(1797238800000+0200)/",
         ] {

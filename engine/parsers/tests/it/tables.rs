@@ -114,7 +114,7 @@ fn flow_tool_exports_yield_flows() {
          2,1,eni-1,192.0.2.1,192.0.2.2,5,22,6,2,120,1797238800,1797238860,REJECT,OK\n",
     );
     let first = flow(&aws[0]);
-    assert_eq!((first.state, first.duration), (ConnState::REJ, Some(60.0)));
+    assert_eq!((first.state, first.duration), (ConnState::S0, Some(60.0)));
     assert_eq!((first.orig_packets, first.orig_ip_bytes), (Some(2), Some(120)));
 
     let cic = events(
@@ -295,4 +295,94 @@ proptest! {
         prop_assert_eq!(summarize(&plain).len(), flows.len());
         prop_assert_eq!(summarize(&serialized), summarize(&plain), "{}", serialized);
     }
+}
+
+#[test]
+fn spreadsheet_day_numbers_are_dates() {
+    for table in [
+        "time,user\n46370.375,a\n",
+        "time;user\n46370,375;a\n",
+        "date,time,user\n46370,0.375,a\n",
+        "date,time,user\n46370,09:00:00,a\n",
+    ] {
+        assert_eq!(seconds(&events(table)), [NINE_AM], "{table}");
+    }
+    assert_eq!(seconds(&events("time,user\n0,a\n46370,b\n")), [0, 46_370]);
+}
+
+#[test]
+fn day_numbers_survive_checkpoint() {
+    let (_, decoder) = decode(b"time,user\n46370,a\n", DecoderOptions::default());
+    let stored = domain::codec::encode(1, decoder.checkpoint()).unwrap();
+    let at: Checkpoint = domain::codec::decode(1, &stored).unwrap();
+    let mut resumed = Decoder::resume(DecoderOptions::default(), &at);
+    resumed.push(b"46370.375,b\n");
+    assert_eq!(seconds(&resumed.next_batch(true).unwrap().events), [NINE_AM]);
+}
+
+/// Returns the flow of a table with the given columns after the time and endpoints.
+fn table_flow(names: &str, cells: &str) -> Flow {
+    let row = format!("{NINE_AM},192.0.2.1,192.0.2.2,445,{cells}");
+    flow(&events(&format!("time,src_ip,dst_ip,dst_port,{names}\n{row}\n"))[0]).clone()
+}
+
+/// Returns the flow of an OCSF traffic record with the given TCP flags, totals and other members.
+fn ocsf_flow(flags: u8, packets: u32, bytes: u32, more: &str) -> Flow {
+    let record = format!(
+        "{{\"class_uid\":4001,\"activity_id\":6,\"time\":{NINE_AM}000,\
+         \"connection_info\":{{\"protocol_num\":6,\"tcp_flags\":{flags}}},\
+         \"traffic\":{{\"packets\":{packets},\"bytes\":{bytes}}}{more}}}\n"
+    );
+    flow(&events(&record)[0]).clone()
+}
+
+#[test]
+fn state_follows_from_flags_and_totals() {
+    use ConnState::{OTH, REJ, RSTO, S0, S1, SF};
+    for (flags, packets, bytes, state) in [
+        (2, 1, 44, S0),
+        (2, 5, 300, S0),
+        (22, 2, 100, REJ),
+        (20, 1, 40, OTH),
+        (22, 30, 9_000, RSTO),
+        (27, 12, 4_000, SF),
+        // Some exporters omit the ACK flag of established connections.
+        (2, 40, 50_000, S1),
+    ] {
+        let cells = format!("tcp,{flags},{packets},{bytes}");
+        assert_eq!(table_flow("proto,tcp_flags,packets,bytes", &cells).state, state, "{cells}");
+        assert_eq!(ocsf_flow(flags, packets, bytes, "").state, state, "{cells}");
+    }
+    assert_eq!(table_flow("proto,flags", "tcp,SYN").state, S0);
+}
+
+#[test]
+fn denied_attempt_has_failed_state() {
+    for (member, state) in [
+        (r#","action_id":2"#, ConnState::S0),
+        (r#","disposition":"Dropped""#, ConnState::S0),
+        (r#","action_id":2,"disposition_id":21"#, ConnState::REJ),
+        (r#","action_id":1"#, ConnState::OTH),
+    ] {
+        assert_eq!(ocsf_flow(0, 1, 60, member).state, state, "{member}");
+    }
+    assert_eq!(table_flow("proto,action", "udp,deny").state, ConnState::S0);
+}
+
+#[test]
+fn lone_ack_keeps_counts_and_history() {
+    let table = table_flow("proto,flags,packets,bytes", "tcp,A,1,40");
+    for flow in [table, ocsf_flow(16, 1, 40, r#","action_id":2"#)] {
+        assert_eq!((flow.state, flow.history.as_deref()), (ConnState::OTH, Some("A")));
+        assert_eq!((flow.orig_packets, flow.resp_packets), (Some(1), Some(0)));
+    }
+}
+
+#[test]
+fn missing_protocol_is_inferred_from_state() {
+    use domain::event::Protocol;
+    assert_eq!(table_flow("state", "REJ").protocol, Protocol::Tcp);
+    assert_eq!(table_flow("flags", "S").state, ConnState::S0);
+    assert_eq!(table_flow("bytes", "90").protocol, Protocol::Other);
+    assert_eq!(table_flow("proto,state", "gre,S0").protocol, Protocol::Other);
 }
