@@ -3,6 +3,7 @@
 
 use clap::Args;
 use host::clock::{self, Clock as _, SystemClock};
+use host::timezone::Timezone;
 use parsers::DateOrder;
 
 #[derive(Args, Default)]
@@ -11,10 +12,10 @@ pub struct DateArgs {
     /// date would be in the future]
     #[arg(long)]
     year: Option<i16>,
-    /// UTC offset for times that lack one, such as +02:00 or -0500
-    #[arg(long, value_name = "OFFSET", default_value = "Z", value_parser = parse_offset)]
+    /// Time zone of times without an offset, such as Europe/Berlin, +02:00 or -0500
+    #[arg(long, value_name = "ZONE", default_value = "Z", value_parser = parse_timezone)]
     #[arg(allow_hyphen_values = true)]
-    timezone: i32,
+    timezone: Timezone,
     /// Field order of dates like 05/12/2026 in tables: dmy or mdy [default: detected from the first
     /// rows]
     #[arg(long, value_name = "ORDER", value_parser = parse_date_order)]
@@ -24,15 +25,26 @@ pub struct DateArgs {
 impl DateArgs {
     pub fn options(&self) -> parsers::DecoderOptions {
         let mut options = parsers::DecoderOptions {
-            utc_offset_seconds: self.timezone,
             date_order: self.date_order,
             ..parsers::DecoderOptions::default()
         };
+        let now = SystemClock::start().wall();
+        self.timezone.configure(&mut options, now);
         match self.year {
             Some(year) => options.reference_year = year,
-            None => clock::set_reference_date(&mut options, SystemClock::start().wall()),
+            None => clock::set_reference_date(&mut options, now),
         }
         options
+    }
+
+    /// Fails for a named zone, because requests to a node can carry only an offset.
+    pub fn require_offset(&self) -> anyhow::Result<()> {
+        anyhow::ensure!(
+            self.timezone.is_fixed(),
+            "send needs an offset for --timezone, such as +02:00; send the logs before and after \
+             a daylight saving change separately, or upload them over HTTP with ?timezone=NAME"
+        );
+        Ok(())
     }
 }
 
@@ -40,11 +52,8 @@ fn parse_date_order(text: &str) -> Result<DateOrder, String> {
     DateOrder::parse(text).ok_or_else(|| "expected dmy (day first) or mdy (month first)".to_owned())
 }
 
-fn parse_offset(text: &str) -> Result<i32, &'static str> {
-    host::timezone::parse_offset(text).ok_or(
-        "expected an offset such as +02:00 or -0500; if the logs span a daylight saving change, \
-         read each part with its own offset",
-    )
+fn parse_timezone(text: &str) -> Result<Timezone, String> {
+    text.parse()
 }
 
 #[cfg(test)]
@@ -56,10 +65,12 @@ mod tests {
         for (text, seconds) in
             [("Z", 0), ("+02:00", 7_200), ("-0530", -19_800), ("+2", 7_200), ("+14:00", 50_400)]
         {
-            assert_eq!(parse_offset(text), Ok(seconds), "{text}");
+            let args = DateArgs { timezone: parse_timezone(text).unwrap(), ..DateArgs::default() };
+            assert_eq!(args.options().utc_offset_seconds, seconds, "{text}");
+            assert!(args.require_offset().is_ok(), "{text}");
         }
-        for text in ["", "2", "+", "+25:00", "+02:60", "Europe/Berlin", "+é1", "+-2"] {
-            assert!(parse_offset(text).is_err(), "{text}");
+        for text in ["", "2", "+", "+25:00", "+02:60", "Mars/Olympus", "+é1", "+-2"] {
+            assert!(parse_timezone(text).is_err(), "{text}");
         }
     }
 }

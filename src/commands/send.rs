@@ -128,6 +128,7 @@ pub async fn feed(arguments: &Arguments) -> Result<()> {
 }
 
 pub fn run(arguments: &Arguments) -> Result<ExitCode> {
+    arguments.dates.require_offset()?;
     let (inputs, problems) =
         paths::require_logs(&arguments.paths, arguments.follow, false, "send")?;
     if arguments.source.is_some() && inputs.len() > 1 {

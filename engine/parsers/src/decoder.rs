@@ -3,11 +3,12 @@
 //!
 //! Parsing happens in `next_batch` rather than `push`, so a caller applies backpressure by not
 //! requesting batches. A decoder resumed from a checkpoint continues exactly where that
-//! checkpoint's batch ended.
+//! checkpoint's batch ended, but without any clock change that it inferred from earlier records.
 
 use crate::detect::{read, trim_record};
 use crate::error::Error;
 use crate::formats::auditd::PendingSyscall;
+use crate::formats::clock::LocalClock;
 use crate::formats::syslog::LastLogon;
 use crate::formats::wrapper::Envelope;
 use crate::formats::zeek_tsv::Layouts;
@@ -89,6 +90,8 @@ pub struct Decoder {
     last_logon: Option<LastLogon>,
     /// Not checkpointed either.
     last_syscall: Option<PendingSyscall>,
+    /// Not checkpointed either, so a resumed decoder starts from the configured year and offset.
+    clock: LocalClock,
     counts: IntakeCounts,
     coverage: FieldCoverage,
     quarantine: Quarantine,
@@ -129,6 +132,7 @@ impl Decoder {
             rejections: None,
             last_logon: None,
             last_syscall: None,
+            clock: LocalClock::new(&options),
             counts: checkpoint.counts,
             coverage: checkpoint.coverage,
             quarantine: Quarantine::default(),
@@ -301,15 +305,27 @@ impl Decoder {
         let (record, parsed) = match &frame {
             Frame::Record { start, end } => {
                 let record = trim_record(&self.framer.bytes()[*start..*end], position);
-                let mut ctx = ParseContext {
-                    headers: &mut self.headers,
-                    layouts: self.layouts.as_mut(),
-                    last_logon: &mut self.last_logon,
-                    last_syscall: &mut self.last_syscall,
-                    options: &self.options,
-                    envelope: Envelope::default(),
+                let mut parse = |options: &DecoderOptions| {
+                    let mut ctx = ParseContext {
+                        headers: &mut self.headers,
+                        layouts: self.layouts.as_mut(),
+                        last_logon: &mut self.last_logon,
+                        last_syscall: &mut self.last_syscall,
+                        options,
+                        envelope: Envelope::default(),
+                    };
+                    (read(record, &mut self.format, &mut ctx), self.format)
                 };
-                (record, read(record, &mut self.format, &mut ctx))
+                let (mut parsed, format) = parse(&self.options);
+                if let Ok(Parsed::Event(event, _)) = &mut parsed {
+                    let is_syslog = format == Some(Format::Syslog);
+                    self.clock.follow(event.time, is_syslog, &mut self.options, |options| {
+                        let Ok(Parsed::Event(new, _)) = parse(options).0 else { return None };
+                        *event = new;
+                        Some(event.time)
+                    });
+                }
+                (record, parsed)
             }
             Frame::TooLong { length, excerpt } => {
                 (excerpt.as_slice(), Err(Error::TooLong(*length)))

@@ -35,6 +35,7 @@ pub use datagram::datagram_priority;
 pub use decoder::{Checkpoint, Decoder, FieldCoverage, MAX_BATCH_WEIGHT, MAX_EVENT_WEIGHT};
 pub use emit::emit;
 pub use error::Error;
+pub use formats::clock::ZoneRules;
 pub use formats::{DecoderOptions, Format};
 pub use limits::{MAX_JSON_DEPTH, MAX_JSON_MEMBERS};
 pub use quarantine::{Quarantine, QuarantinedRecord};

@@ -3,6 +3,7 @@
 use crate::clock::zone_rules;
 use domain::Timestamp;
 use jiff::tz::{Offset, TimeZone};
+use parsers::{DecoderOptions, ZoneRules};
 use serde::{Deserialize, Serialize};
 use std::str::FromStr;
 
@@ -19,6 +20,18 @@ impl Timezone {
     pub fn offset_at(&self, time: Timestamp) -> i32 {
         let time = jiff::Timestamp::from_microsecond(time.micros()).unwrap_or_default();
         self.rules.to_offset(time).seconds()
+    }
+
+    /// Returns whether the zone is an offset rather than a named zone.
+    pub fn is_fixed(&self) -> bool {
+        self.rules.to_fixed_offset().is_ok()
+    }
+
+    /// Makes a decoder read local times in this zone. Only the offset at `now` is serialized with
+    /// the options, so a decoder in another process does not follow daylight saving time.
+    pub fn configure(&self, options: &mut DecoderOptions, now: Timestamp) {
+        options.utc_offset_seconds = self.offset_at(now);
+        options.zone = (!self.is_fixed()).then(|| ZoneRules { rules: self.rules.clone(), now });
     }
 }
 
@@ -91,6 +104,21 @@ mod tests {
         let (january, july) = (1_767_600_000, 1_783_000_000);
         let offset = |secs: i64| zone.offset_at(Timestamp::from_micros(secs * 1_000_000));
         assert_eq!((offset(january), offset(july)), (-5 * 3_600, -4 * 3_600));
+    }
+
+    #[test]
+    fn only_named_zone_passes_rules_to_decoder() {
+        let configure = |zone: Timezone| {
+            let mut options = DecoderOptions::default();
+            zone.configure(&mut options, Timestamp::from_micros(1_767_600_000_000_000));
+            (options.utc_offset_seconds, options.zone.is_some())
+        };
+        assert_eq!(configure(Timezone::default()), (0, false));
+        assert_eq!(configure("-0530".parse().unwrap()), (-19_800, false));
+        let Ok(berlin) = "Europe/Berlin".parse() else {
+            return testkit::skip("tzdata is not installed");
+        };
+        assert_eq!(configure(berlin), (3_600, true));
     }
 
     #[test]

@@ -238,11 +238,9 @@ impl Gateway {
 
     fn options(&self, timezone: &Timezone) -> DecoderOptions {
         let now = self.clock.wall();
-        let mut options = DecoderOptions {
-            utc_offset_seconds: timezone.offset_at(now),
-            max_record_bytes: MAX_RECORD_BYTES,
-            ..DecoderOptions::default()
-        };
+        let mut options =
+            DecoderOptions { max_record_bytes: MAX_RECORD_BYTES, ..DecoderOptions::default() };
+        timezone.configure(&mut options, now);
         set_reference_date(&mut options, now);
         options
     }

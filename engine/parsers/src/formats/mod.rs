@@ -6,6 +6,7 @@
 //! `claims`, and other formats by its bytes in `sniff`. Header state is in [`Headers`].
 
 pub(crate) mod auditd;
+pub(crate) mod clock;
 pub(crate) mod csv;
 pub(crate) mod eve;
 pub(crate) mod ndjson;

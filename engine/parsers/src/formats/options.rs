@@ -1,6 +1,7 @@
 //! The options that control how a source is decoded.
 
 use super::Format;
+use crate::formats::clock::ZoneRules;
 use crate::table::DateOrder;
 use domain::Timestamp;
 use domain::limits::{MAX_BATCH_EVENTS, MAX_RECORD_BYTES};
@@ -12,12 +13,16 @@ pub struct DecoderOptions {
     /// The year assumed for syslog dates without one.
     pub reference_year: i16,
     /// A syslog date without a year that would fall after this time is moved to the previous year,
-    /// because a log read in January may still contain December. `None` always uses the reference
-    /// year.
+    /// because a log read in January may still contain December. With `None`, the source starts in
+    /// the reference year and may continue into the next.
     #[serde(default)]
     pub not_after: Option<Timestamp>,
     /// The offset, in seconds east of UTC, of local times without one.
     pub utc_offset_seconds: i32,
+    /// The zone of local times, which takes precedence over the offset. It is not serialized,
+    /// because nodes on the previous release lack this field.
+    #[serde(skip)]
+    pub zone: Option<ZoneRules>,
     /// The day and month order of dates in tables, or `None` to infer it from the first rows. It is
     /// not serialized, because nodes on the previous release lack this field.
     #[serde(skip)]
@@ -36,6 +41,7 @@ impl Default for DecoderOptions {
             reference_year: 1970,
             not_after: None,
             utc_offset_seconds: 0,
+            zone: None,
             date_order: None,
             format: None,
             max_record_bytes: MAX_RECORD_BYTES,

@@ -136,6 +136,7 @@ fn time_by_envelope(
             reference_year,
             not_after,
             utc_offset_seconds,
+            zone: None,
             ..*options
         };
         split(text, &options).ok()?.time

@@ -1,9 +1,9 @@
-//! Tests of records with misleading times: flushed or replayed Suricata flows, and syslog dates
-//! without a year.
+//! Tests of records with misleading times: flushed or replayed Suricata flows, syslog dates
+//! without a year, local times, and the notations of different tools.
 
 use domain::limits::MAX_BATCH_SPAN_SECS;
 use domain::{SourceId, Timestamp};
-use parsers::{Decoder, DecoderOptions};
+use parsers::{Decoder, DecoderOptions, ZoneRules};
 
 /// Returns the epoch seconds of all events.
 fn times(input: &str, options: DecoderOptions) -> Vec<i64> {
@@ -44,7 +44,7 @@ fn yearless_date_is_never_in_the_future() {
     let options = DecoderOptions { reference_year: 2027, ..DecoderOptions::default() };
     let limited = DecoderOptions { not_after, ..options.clone() };
     let [december, january] = [1_828_421_746, 1_798_848_000];
-    assert_eq!(times(&input, options), [december, december, january]);
+    assert_eq!(times(&input, options), [december, december, january + 365 * 86_400]);
     assert_eq!(times(&input, limited), [december - 365 * 86_400, december, january]);
 }
 
@@ -83,4 +83,146 @@ fn quiet_log_batches_respect_span_limit() {
         assert!(batch.raw(last).starts_with(b"{\"ts\":"));
     }
     assert_eq!(decoder.counts().events, seconds.len() as u64);
+}
+
+/// 2026-03-09T17:30:05Z, a Monday.
+const MONDAY: i64 = 1_773_077_405;
+
+/// 2026-10-25T01:00:00Z, when daylight saving time ends in Europe.
+const AUTUMN: i64 = 1_792_890_000;
+
+fn in_2026() -> DecoderOptions {
+    DecoderOptions { reference_year: 2026, ..DecoderOptions::default() }
+}
+
+fn in_berlin(now: i64) -> DecoderOptions {
+    let rules = jiff::tz::TimeZone::posix("CET-1CEST,M3.5.0,M10.5.0/3").unwrap();
+    let now = Timestamp::from_micros(now * 1_000_000);
+    DecoderOptions { zone: Some(ZoneRules { rules, now }), ..in_2026() }
+}
+
+/// Returns the times of syslog lines that start with `dates`, in seconds after `origin`.
+fn syslog_times(dates: &[&str], options: DecoderOptions, origin: i64) -> Vec<i64> {
+    let input: String = dates.iter().map(|date| format!("{date} gw cron[7]: tick\n")).collect();
+    times(&input, options).into_iter().map(|time| time - origin).collect()
+}
+
+fn decode(input: &str) -> (Vec<domain::Event>, Decoder) {
+    let mut decoder = Decoder::new(SourceId(1), in_2026());
+    decoder.push(input.as_bytes());
+    decoder.finish();
+    let events = std::iter::from_fn(|| decoder.next_batch(true)).flat_map(|b| b.events).collect();
+    (events, decoder)
+}
+
+#[test]
+fn syslog_header_variants_yield_same_logon() {
+    for (header, host) in [
+        ("mars 09 17:30:05 gw", Some("gw")),
+        ("Mär 09 17:30:05.000001 gw", Some("gw")),
+        (" 3月 09 17:30:05 gw", Some("gw")),
+        ("9 мар 17:30:05 gw", Some("gw")),
+        ("2026-03-09 17:30:05 gw", Some("gw")),
+        ("2026-03-09 18:30:05.25+01:00 gw", Some("gw")),
+        ("2026-03-09T18:30:05+0100 gw", Some("gw")),
+        ("Mon 2026-03-09 17:30:05 UTC gw", Some("gw")),
+        ("Mon 2026-03-09 13:30:05 EDT gw", Some("gw")),
+        ("Mon 2026-03-09 14:30:05 -03 gw", Some("gw")),
+        ("1773077405.000123 gw", Some("gw")),
+        ("1773077405000 gw", Some("gw")),
+        ("2026 Mar  9 17:30:05 gw", Some("gw")),
+        ("Mar  9 17:30:05 2026 gw", Some("gw")),
+        ("Mar  9 17:30:05 gw auth.info", Some("gw")),
+        ("Mar  9 17:30:05 [gw]", Some("gw")),
+        ("Mar  9 17:30:05 gw.example:", Some("gw.example")),
+        ("Mon Mar  9 17:30:05 2026 authpriv.warn", None),
+        ("Mon Mar  9 18:30:05 2026 [1773077405.120] authpriv.warn", None),
+    ] {
+        let message = "sshd[5]: Failed password for eve from 192.0.2.4 port 1 ssh2";
+        let (events, _) = decode(&format!("{header} {message}\n"));
+        let [event] = events.as_slice() else { panic!("{header}") };
+        assert_eq!((event.time.secs(), event.user.as_deref()), (MONDAY, Some("eve")), "{header}");
+        let found = event.dst.as_ref().map(|dst| dst.host.to_string());
+        assert_eq!(found.as_deref(), host, "{header}");
+    }
+}
+
+#[test]
+fn unusable_syslog_time_is_named_as_cause() {
+    for (time, cause) in [("[  812.004211]", "from boot"), ("Xyz 09 17:30:05", "month name")] {
+        let (_, decoder) = decode(&format!("-- Boot 5f2c --\n{time} gw cron[7]: tick\n"));
+        let [record] = &decoder.quarantine().records[..] else { panic!("{time}") };
+        assert!(record.reason.contains(cause), "{}", record.reason);
+    }
+}
+
+#[test]
+fn application_log_is_not_syslog() {
+    let (events, _) = decode("2026-03-09 17:30:05 INFO main: up\n2026-03-09 17:30:05 a b c\n");
+    assert!(events.is_empty());
+}
+
+#[test]
+fn configured_year_rolls_over() {
+    let dates = ["Dec 31 23:59:58", "Jan  1 00:00:01", "Dec 31 23:59:59", "Jan  1 00:00:02"];
+    assert_eq!(syslog_times(&dates, in_2026(), 1_798_761_600), [-2, 1, -1, 2]);
+}
+
+#[test]
+fn offset_applies_only_to_local_times() {
+    let options = DecoderOptions { utc_offset_seconds: 7_200, ..in_2026() };
+    let dates = ["Mar  9 19:30:05", "2026-03-09T17:30:05Z", "1773077405.0"];
+    assert_eq!(syslog_times(&dates, options, MONDAY), [0; 3]);
+}
+
+#[test]
+fn named_zone_follows_daylight_saving_time() {
+    let dates = ["Mar  9 18:30:05", "2026-07-09T17:30:05Z", "Jul  9 19:30:05"];
+    let july = 122 * 86_400;
+    assert_eq!(syslog_times(&dates, in_berlin(0), MONDAY), [0, july, july]);
+    let table = "time,user\n2026-03-09 18:30:05,a\n2026-07-09 19:30:05,b\n";
+    assert_eq!(times(table, in_berlin(0)), [MONDAY, MONDAY + july]);
+}
+
+#[test]
+fn repeated_hour_continues_after_first_pass() {
+    let clocks = ["02:59:50", "02:00:05", "02:59:59", "02:00:10", "02:40:00", "03:00:01"];
+    let dates = clocks.map(|clock| format!("Oct 25 {clock}"));
+    let dates = dates.each_ref().map(String::as_str);
+    for options in [in_berlin(0), DecoderOptions { utc_offset_seconds: 7_200, ..in_2026() }] {
+        assert_eq!(syslog_times(&dates, options, AUTUMN), [-10, 5, -1, 10, 2_400, 3_601]);
+    }
+}
+
+#[test]
+fn live_source_starts_in_current_pass_of_repeated_hour() {
+    for now in [-1_800, 1_800] {
+        assert_eq!(syslog_times(&["Oct 25 02:30:00"], in_berlin(AUTUMN + now), AUTUMN), [now]);
+    }
+}
+
+#[test]
+fn other_steps_back_are_not_shifted() {
+    for dates in [
+        &["Oct 20 02:59:50", "Oct 20 02:00:05"][..],
+        &["Oct 25 14:59:50", "Oct 25 14:00:05"],
+        &["2026-10-25T02:59:50Z", "2026-10-25T02:00:05Z"],
+        &["Oct 25 09:00:00", "Oct 25 02:59:50", "Oct 25 02:00:05"],
+    ] {
+        let times = syslog_times(dates, in_2026(), 0);
+        assert_eq!(times[times.len() - 2] - times[times.len() - 1], 3_585, "{dates:?}");
+    }
+}
+
+#[test]
+fn epoch_time_may_have_any_unit() {
+    for zeros in ["", "000", "000000", "000000000"] {
+        for input in [
+            format!("{{\"class_uid\":3002,\"time\":{MONDAY}{zeros}}}\n"),
+            format!("{{\"timestamp\":\"{MONDAY}{zeros}\"}}\n"),
+            format!("time,user\n{MONDAY}{zeros},eve\n"),
+        ] {
+            assert_eq!(times(&input, in_2026()), [MONDAY], "{input}");
+        }
+    }
 }

@@ -144,6 +144,10 @@ proptest! {
 
 #[test]
 fn every_checkpoint_resumes_exactly() {
+    // Checkpoints do not record the rollover of a configured year, so date by the current one.
+    let not_after = Some(domain::Timestamp::from_micros(1_798_761_600_000_000));
+    let options = || DecoderOptions { not_after, ..options() };
+    let new_decoder = || Decoder::new(SourceId(3), options());
     let input = corpus();
     let (all, _) = run(new_decoder(), &input, &[1_000]);
     assert!(all.len() > 8);
