@@ -4,7 +4,7 @@
 use crate::error::Error;
 use crate::formats::wrapper::strip_colors;
 use crate::formats::{DecoderOptions, Format, Headers, ParseContext};
-use crate::frame::{Frame, Framer};
+use crate::frame::{Frame, Framer, xml};
 use crate::record::Parsed;
 use domain::event::Position;
 
@@ -12,23 +12,28 @@ use domain::event::Position;
 /// first.
 const SNIFFED_RECORDS: usize = 32;
 
-/// Strips a trailing carriage return, and the byte order mark at the start of a source.
+/// Strips a trailing carriage return, the byte order mark at the start of a source, and the
+/// indentation of an XML event.
 pub(crate) fn trim_record(record: &[u8], position: Position) -> &[u8] {
     let record = record.strip_suffix(b"\r").unwrap_or(record);
-    if position.offset == 0 {
+    let record = if position.offset == 0 {
         record.strip_prefix(b"\xef\xbb\xbf").unwrap_or(record)
     } else {
         record
+    };
+    match record {
+        [b' ' | b'\t', ..] if xml::starts_event(record.trim_ascii()) => record.trim_ascii(),
+        _ => record,
     }
 }
 
-/// Returns whether `record` is only filler between records: a blank line, an array bracket, or an
-/// array wrapper such as `{"Records":[`.
+/// Returns whether `record` is only filler between records: a blank line, an array bracket, an
+/// array wrapper such as `{"Records":[`, or an XML tag around events.
 fn is_blank(record: &[u8]) -> bool {
     match record.trim_ascii() {
         b"" | b"[" | b"]" | b"]," | b"]}" | b"}" => true,
         [b'{', .., b'['] => record.len() <= 64,
-        _ => false,
+        other => xml::is_filler(other),
     }
 }
 
@@ -49,6 +54,7 @@ pub(crate) fn read(
     // Fast path: a typical record starts with none of these bytes.
     let may_be_blank =
         record.first().is_none_or(|b| b.is_ascii_whitespace() || matches!(b, b'[' | b']'));
+    let may_be_blank = may_be_blank || record.last() == Some(&b'>');
     if (may_be_blank || matches!(record.last(), Some(b'[' | b'}')) && record.len() <= 64)
         && is_blank(record)
     {

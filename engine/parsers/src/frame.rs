@@ -1,16 +1,18 @@
-//! Splits a byte stream into records: single lines, multi-line JSON documents and multi-line audit
-//! events.
+//! Splits a byte stream into records: single lines, multi-line JSON documents, XML events and
+//! multi-line audit events.
 //!
 //! The framer buffers at most one chunk and one record. An oversized record is discarded as it
 //! arrives, and only its length and an excerpt are reported. Records are not interpreted here.
 
 mod audit;
 mod elements;
+pub(crate) mod xml;
 
 use domain::event::Position;
 use domain::limits::QUARANTINE_EXCERPT_BYTES;
 use elements::{ElementScanner, Opening, opening};
-use memchr::memchr;
+use memchr::{memchr, memchr_iter};
+use xml::Boundary;
 
 /// A framed record, or the remains of an invalid one.
 #[derive(Debug, PartialEq, Eq)]
@@ -61,6 +63,8 @@ pub(crate) struct Framer {
     lines: u64,
     document_lines: u64,
     array: ArrayMode,
+    /// The number of bytes after `head` that have been searched for the end of an XML event.
+    xml_scanned: usize,
     discard: Option<Discard>,
     end: EndState,
     limit: usize,
@@ -97,6 +101,7 @@ impl Framer {
             lines,
             document_lines: 0,
             array: if offset == 0 { ArrayMode::No } else { unknown },
+            xml_scanned: 0,
             discard: None,
             end: EndState::Open,
             limit,
@@ -164,7 +169,7 @@ impl Framer {
             return self.finish_discard(position);
         }
         if self.document.is_none()
-            && let Some(found) = self.next_element()
+            && let Some(found) = self.next_element().or_else(|| self.next_xml())
         {
             return found.map(|frame| (position, frame));
         }
@@ -267,6 +272,23 @@ impl Framer {
         Some(Some(self.cut(end, next, lines)))
     }
 
+    /// Frames the next XML event, or a tag around events. Returns the same as `next_element`.
+    fn next_xml(&mut self) -> Option<Option<Frame>> {
+        let (bytes, at_end) = (&self.buffer[self.head..], self.end != EndState::Open);
+        // Fast path: a tag, indentation or a byte order mark must come first.
+        if !matches!(bytes, [b'<' | b' ' | b'\t' | 0xef, ..]) {
+            return None;
+        }
+        match xml::boundary(bytes, &mut self.xml_scanned, self.limit, at_end) {
+            Boundary::Line => None,
+            Boundary::Incomplete => Some(None),
+            Boundary::Found { end, next } => {
+                let lines = memchr_iter(b'\n', &bytes[..next]).count() as u64;
+                Some(Some(self.cut(self.head + end, self.head + next, lines)))
+            }
+        }
+    }
+
     /// Frames `head..end` and continues at `next`.
     fn cut(&mut self, end: usize, next: usize, lines: u64) -> Frame {
         let start = self.head;
@@ -275,6 +297,7 @@ impl Framer {
         self.scanned = self.scanned.max(next);
         self.document = None;
         self.document_lines = 0;
+        self.xml_scanned = 0;
         self.lines += lines;
         if end - start > self.limit {
             let length = (end - start) as u64;
@@ -334,7 +357,7 @@ impl Framer {
             self.discard = Some(Discard { length, lines, excerpt, ended: false });
             self.base += self.head as u64;
             self.buffer.clear();
-            (self.head, self.line_start, self.scanned) = (0, 0, 0);
+            (self.head, self.line_start, self.scanned, self.xml_scanned) = (0, 0, 0, 0);
             self.document = None;
             self.document_lines = 0;
             return if self.end == EndState::Open { None } else { self.finish_discard(position) };
