@@ -61,6 +61,12 @@ pub enum Error {
     Syslog(&'static str),
     #[error("the input ended unexpectedly: {0}")]
     Aborted(String),
+    /// A Windows event, with this ID, whose values cannot be assigned to fields.
+    #[error(
+        "the fields of Windows event {0} are missing or have no names; export its EventData too, \
+         as XML or .evtx"
+    )]
+    Unnamed(u64),
 }
 
 /// Truncates `text` for use in an error message.

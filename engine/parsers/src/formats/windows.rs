@@ -1,44 +1,87 @@
-//! Windows events as XML lines (see `xml`) or JSON. JSON may be flat with an `EventID`, or nested
+//! Windows events as XML (see `xml`) or JSON. JSON may be flat with an `EventID`, or nested
 //! as in EVTX exports (`{"Event": {"System": .., "EventData": ..}}`), whose data fields are lifted
 //! to the top level.
 //!
 //! `extra` uses the field names of Sigma rules (`Image`, `CommandLine`, `Provider_Name`), so fields
 //! that fill a typed slot, such as the account or address, also remain there. Channels map to
 //! Sigma's service names. Logon records from the Security log become authentication events, and all
-//! others are generic. The field names used by shippers and PowerShell are in `names`.
+//! others are generic. The submodules undo the changes that shippers and exporters make.
 
+mod codes;
+mod ecs;
+mod layouts;
+mod message;
 mod names;
+mod positional;
+mod wazuh;
 mod xml;
 
 use crate::error::Error;
+use crate::formats::wrapper::lookup;
+pub(crate) use crate::frame::xml::starts_event as sniffs_xml;
 use crate::json::{self, Fields, Json};
 use crate::record::{EventDraft, Parsed};
 use domain::event::{AuthActivity, AuthOutcome, Authentication, Body};
 use domain::{Host, Text};
+use layouts::Provider;
 use std::borrow::Cow;
-pub(crate) use xml::sniff as sniffs_xml;
 
-/// Returns whether `fields` are an `Event` object, or an event ID with a Windows-specific member.
-pub(crate) fn claims(fields: &Fields<'_>) -> bool {
-    if let Some(Json::Map(event)) = json::get(fields, "Event") {
-        return json::has(event, "System");
-    }
-    // `Get-WinEvent | ConvertTo-Json`
-    let powershell = ["Id", "LogName", "ProviderName"];
-    if shipped_event(fields).is_some() || powershell.iter().all(|name| json::has(fields, name)) {
-        return true;
-    }
-    let markers =
-        ["Channel", "Provider_Name", "Provider", "ProviderName", "SourceName", "Computer"];
-    json::has(fields, "EventID") && markers.iter().any(|m| json::has(fields, m))
+/// The ways in which a JSON record can represent an event.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Shape {
+    /// The event log's own names, flat or nested.
+    Native,
+    /// Winlogbeat and Elastic Agent.
+    Elastic,
+    Wazuh,
+    /// `Get-WinEvent` and `Get-EventLog`.
+    PowerShell,
+    EvtxECmd,
 }
 
-/// Returns the event object inside a Winlogbeat, Elastic Agent or Wazuh document.
-fn shipped_event<'f, 'a>(fields: &'f Fields<'a>) -> Option<&'f Fields<'a>> {
-    let map = json::get_map;
-    let winlog = map(fields, "winlog").filter(|w| json::has(w, "event_id"));
-    let wazuh = || map(fields, "win").or_else(|| map(map(fields, "data")?, "win"));
-    winlog.or_else(|| wazuh().filter(|w| json::has(w, "system")))
+pub(crate) fn claims(fields: &Fields<'_>) -> bool {
+    shape(fields).is_some()
+}
+
+/// Recognizes a Windows event by its members, in one pass because other JSON comes here too.
+fn shape(fields: &Fields<'_>) -> Option<Shape> {
+    let (mut by_id, mut has_marker, mut has_log, mut has_time) = (None, false, false, false);
+    let mut has_strings = false;
+    for (name, value) in fields {
+        let has = |member| value.member(member).is_some();
+        match name.as_ref() {
+            "Event" if matches!(value, Json::Map(_)) => {
+                return has("System").then_some(Shape::Native);
+            }
+            // Velociraptor omits the `Event` object.
+            "System" if has("EventID") => return Some(Shape::Native),
+            "winlog" if has("event_id") || has("channel") => return Some(Shape::Elastic),
+            "winlog.event_id" => return Some(Shape::Elastic),
+            "win" if has("system") => return Some(Shape::Wazuh),
+            "data" if value.member("win").is_some_and(|win| win.member("system").is_some()) => {
+                return Some(Shape::Wazuh);
+            }
+            "EventID" => by_id = Some(Shape::Native),
+            "EventId" if by_id != Some(Shape::Native) => by_id = Some(Shape::EvtxECmd),
+            "Id" => by_id = by_id.or(Some(Shape::PowerShell)),
+            "LogName" => has_log = true,
+            "ProviderName" => (has_marker, has_log) = (true, true),
+            "Channel" | "Provider_Name" | "Provider" | "SourceName" | "Computer" => {
+                has_marker = true;
+            }
+            "TimeCreated" => has_time = true,
+            "ReplacementStrings" => has_strings = true,
+            _ => {}
+        }
+    }
+    match by_id? {
+        Shape::Native if has_strings => Some(Shape::PowerShell),
+        Shape::Native => has_marker.then_some(Shape::Native),
+        Shape::EvtxECmd => (has_marker && has_time).then_some(Shape::EvtxECmd),
+        shape => {
+            (has_log && (has_time || has_marker && json::has(fields, "LogName"))).then_some(shape)
+        }
+    }
 }
 
 pub(crate) fn read_xml(record: &[u8]) -> Result<Parsed, Error> {
@@ -46,33 +89,109 @@ pub(crate) fn read_xml(record: &[u8]) -> Result<Parsed, Error> {
     read(xml::members(text)?)
 }
 
-pub(crate) fn read(fields: Fields<'_>) -> Result<Parsed, Error> {
-    if !claims(&fields) {
-        return Err(Error::Foreign("a Windows event"));
-    }
+pub(crate) fn read(mut fields: Fields<'_>) -> Result<Parsed, Error> {
+    let shape = shape(&fields).ok_or(Error::Foreign("a Windows event"))?;
     let mut flat = Vec::with_capacity(fields.len() * 2);
-    if let Some(parts) = shipped_event(&fields) {
-        names::normalize_shipped(parts.clone(), &mut flat);
-        for name in ["@timestamp", "timestamp"] {
-            flat.extend(json::get(&fields, name).map(|time| (name.into(), time.clone())));
-        }
-        return build_event(flat);
+    match shape {
+        Shape::Elastic | Shape::Wazuh => return read_shipped(fields, shape, flat),
+        Shape::PowerShell => names::rename_powershell(&mut fields),
+        Shape::EvtxECmd => names::rename_evtxecmd(&mut fields),
+        Shape::Native => {}
     }
     for (name, value) in fields {
         match (name.as_ref(), value) {
             ("Event", Json::Map(parts)) => flatten_event(parts, &mut flat),
+            ("EventData", Json::Text(text)) => match embedded_data(&text) {
+                Ok(parts) => flatten_event(parts, &mut flat),
+                // The payload is all that EvtxECmd has, whereas Azure repeats it in columns.
+                Err(error) if shape == Shape::EvtxECmd => return Err(error),
+                Err(_) => flat.push((name, Json::Text(text))),
+            },
+            ("System" | "EventData" | "UserData", value @ (Json::Map(_) | Json::List(_))) => {
+                flatten_event(vec![(name, value)], &mut flat);
+            }
             (_, value) => flatten_system_field(name, value, &mut flat),
         }
     }
-    names::normalize_powershell(&mut flat);
-    build_event(flat)
+    build_event(flat, shape)
+}
+
+/// Parses a document of Winlogbeat, Elastic Agent or Wazuh.
+fn read_shipped<'a>(
+    mut fields: Fields<'a>,
+    shape: Shape,
+    mut flat: Fields<'a>,
+) -> Result<Parsed, Error> {
+    // The original, where it is preserved, has lost nothing to a module.
+    if let Some(Json::Text(original)) = lookup(&fields, "event.original")
+        && sniffs_xml(original.as_bytes())
+        && let Ok(parsed) = read_xml(original.as_bytes())
+    {
+        return Ok(parsed);
+    }
+    let times = ["@timestamp", "timestamp"]
+        .map(|name| json::remove(&mut fields, name).map(|time| (name.into(), time)));
+    if shape == Shape::Elastic {
+        ecs::flatten(fields, &mut flat);
+    } else {
+        let win =
+            json::remove(&mut fields, "win").or_else(|| match json::remove(&mut fields, "data")? {
+                Json::Map(mut data) => json::remove(&mut data, "win"),
+                _ => None,
+            });
+        if let Some(Json::Map(parts)) = win {
+            wazuh::flatten(parts, &mut flat);
+        }
+    }
+    flat.extend(times.into_iter().flatten());
+    build_event(flat, shape)
+}
+
+/// Parses event data that an exporter stored as JSON or XML text, into the parts of an event.
+fn embedded_data(text: &str) -> Result<Fields<'static>, Error> {
+    let members = match text {
+        "" => Vec::new(),
+        _ if text.starts_with("<EventData") => xml::members(text)?,
+        _ => owned_fields(json::parse(text)?),
+    };
+    let is_wrapped = json::has(&members, "EventData") || json::has(&members, "UserData");
+    Ok(if is_wrapped { members } else { vec![("EventData".into(), Json::Map(members))] })
+}
+
+fn owned_fields(fields: Fields<'_>) -> Fields<'static> {
+    fields.into_iter().map(|(name, value)| (name.into_owned().into(), owned(value))).collect()
+}
+
+fn owned(value: Json<'_>) -> Json<'static> {
+    match value {
+        Json::Null => Json::Null,
+        Json::Bool(flag) => Json::Bool(flag),
+        Json::Int(n) => Json::Int(n),
+        Json::Big(n) => Json::Big(n),
+        Json::Float(n) => Json::Float(n),
+        Json::Text(text) => Json::Text(text.into_owned().into()),
+        Json::List(items) => Json::List(items.into_iter().map(owned).collect()),
+        Json::Map(members) => Json::Map(owned_fields(members)),
+    }
+}
+
+fn event_id(flat: &Fields<'_>) -> Option<u64> {
+    json::get(flat, "EventID")?.count().ok().flatten()
 }
 
 /// Builds an event from flat fields with the event log's names.
-fn build_event(mut flat: Fields<'_>) -> Result<Parsed, Error> {
-    let event_id = json::get(&flat, "EventID").and_then(|v| v.count().ok().flatten());
-    if let (Some(id), Some((_, v))) = (event_id, flat.iter_mut().find(|(n, _)| n == "EventID")) {
-        *v = Json::Int(id as i64);
+fn build_event(mut flat: Fields<'_>, shape: Shape) -> Result<Parsed, Error> {
+    let event_id = event_id(&flat);
+    if let Some(id) = event_id {
+        if let Some((_, value)) = flat.iter_mut().find(|(name, _)| name == "EventID") {
+            *value = Json::Int(id as i64);
+        }
+        let provider = Provider::from_fields(&flat, id);
+        // Elastic and Wazuh omit empty values, so positions mean nothing there.
+        if !matches!(shape, Shape::Elastic | Shape::Wazuh) {
+            positional::name_values(&mut flat, provider, id, shape == Shape::PowerShell)?;
+        }
+        codes::normalize(&mut flat, provider, id);
     }
     let mut draft = EventDraft::new(body(event_id, &flat));
     const TIMES: [&str; 6] =
@@ -103,6 +222,9 @@ fn flatten_event<'a>(parts: Fields<'a>, flat: &mut Fields<'a>) {
                 }
             }
             ("EventData", Json::Map(members)) => flatten_data(members, flat),
+            ("EventData", values @ Json::List(_)) => {
+                flatten_data(vec![("Data".into(), values)], flat)
+            }
             // The fields are inside one object named after the event.
             ("UserData", Json::Map(members)) => {
                 for (name, value) in members {
@@ -134,9 +256,6 @@ fn flatten_system_field<'a>(name: Cow<'a, str>, value: Json<'a>, flat: &mut Fiel
         }
         return;
     };
-    if matches!(name.as_ref(), "EventData" | "UserData") {
-        return flatten_data(members, flat);
-    }
     // `evtx_dump --separate-json-attributes` stores attributes in a sibling member.
     let name = name.strip_suffix("_attributes").unwrap_or(&name).to_owned();
     for (inner, value) in members {
@@ -161,7 +280,7 @@ fn attribute_name<'a>(element: &str, attribute: &str) -> Cow<'a, str> {
     }
 }
 
-/// Flattens event data, unpacking `Data` lists of named values.
+/// Flattens event data, unpacking the named values in `Data`.
 fn flatten_data<'a>(members: Fields<'a>, flat: &mut Fields<'a>) {
     for (name, value) in members {
         match (name.as_ref(), value) {
@@ -178,10 +297,25 @@ fn flatten_data<'a>(members: Fields<'a>, flat: &mut Fields<'a>) {
                     flat.push((name, Json::List(unnamed)));
                 }
             }
+            ("Data", Json::Map(inner)) if is_data_element(&inner) => {
+                match named_data(Json::Map(inner)) {
+                    Ok(field) => flat.push(field),
+                    Err(value) => flat.push((name, value)),
+                }
+            }
+            ("Data", Json::Map(inner)) => flatten_data(inner, flat),
             (_, Json::Null) => {}
             (_, value) => flat.push((name, value)),
         }
     }
+}
+
+/// Returns whether `members` are a single `Data` element, rather than fields by name.
+fn is_data_element(members: &Fields<'_>) -> bool {
+    let is_part = |key: &str| {
+        matches!(key, "@Name" | "Name" | "#text" | "Value" | "content") || ATTRIBUTES.contains(&key)
+    };
+    members.iter().all(|(key, _)| is_part(key))
 }
 
 /// Converts `{"#attributes": {"Name": n}, "#text": v}` or `{"@Name": n, "#text": v}` to a field. An

@@ -160,7 +160,7 @@ fn lossy(bytes: &[Json<'_>]) -> String {
 }
 
 /// Looks up a dotted name, either as one key or as a path through nested objects.
-fn lookup<'f, 'a>(fields: &'f Fields<'a>, name: &str) -> Option<&'f Json<'a>> {
+pub(super) fn lookup<'f, 'a>(fields: &'f Fields<'a>, name: &str) -> Option<&'f Json<'a>> {
     json::get(fields, name).or_else(|| {
         let (outer, inner) = name.split_once('.')?;
         lookup(json::get_map(fields, outer)?, inner)

@@ -1,98 +1,111 @@
-//! Maps the field names of Winlogbeat, Wazuh and PowerShell to those of the Windows event log.
+//! Maps the system fields of shippers and exporters to the names of the Windows event log.
 
-use super::flatten_data;
+use super::{codes, flatten_data};
 use crate::json::{self, Fields, Json};
 use std::borrow::Cow;
 
-/// The names of system fields, as shipped and as in the event log.
-const SYSTEM: [(&str, &str); 13] = [
-    ("event_id", "EventID"),
-    ("eventID", "EventID"),
-    ("channel", "Channel"),
-    ("provider_name", "Provider_Name"),
-    ("providerName", "Provider_Name"),
-    ("computer_name", "Computer"),
-    ("computer", "Computer"),
-    ("record_id", "EventRecordID"),
-    ("eventRecordID", "EventRecordID"),
-    ("systemTime", "SystemTime"),
-    ("opcode", "Opcode"),
-    ("task", "Task"),
-    ("level", "Level"),
-];
+/// Returns the event log's name for a system field of Winlogbeat or Wazuh.
+fn shipped_name(name: &str) -> Option<&'static str> {
+    Some(match name {
+        "event_id" | "eventID" => "EventID",
+        "channel" => "Channel",
+        "provider_name" | "providerName" => "Provider_Name",
+        "computer_name" | "computer" => "Computer",
+        "record_id" | "eventRecordID" => "EventRecordID",
+        "systemTime" => "SystemTime",
+        "securityUserID" => "Security_UserID",
+        "keywords" => "Keywords",
+        "opcode" => "Opcode",
+        "task" => "Task",
+        "level" => "Level",
+        _ => return None,
+    })
+}
 
-/// Flattens Winlogbeat's `winlog` or Wazuh's `win` object.
-///
-/// System fields are at the top level or in `system`. Data fields are in `event_data`, `user_data`
-/// or `eventdata`. Wazuh lowercases the first letter of every name.
-pub(super) fn normalize_shipped<'a>(parts: Fields<'a>, flat: &mut Fields<'a>) {
+/// Returns whether `name` is `param1` or a similar name for a value that has only a position.
+pub(super) fn is_parameter(name: &str) -> bool {
+    name.strip_prefix("param").is_some_and(|n| n.parse::<u16>().is_ok())
+}
+
+/// Flattens Winlogbeat's `winlog` or Wazuh's `system` object.
+pub(super) fn flatten_shipped<'a>(parts: Fields<'a>, flat: &mut Fields<'a>) {
     for (name, value) in parts {
         match (name.as_ref(), value) {
-            ("system", Json::Map(members)) => normalize_shipped(members, flat),
-            ("event_data" | "user_data", Json::Map(members)) => flatten_data(members, flat),
-            ("eventdata", Json::Map(members)) => {
-                let named = members.into_iter().map(|(name, value)| (capitalize(name), value));
-                flatten_data(named.collect(), flat);
+            ("event_data" | "user_data", Json::Map(members)) => {
+                flat.extend(unnamed_data(&members).map(|data| ("Data".into(), data)));
+                flatten_data(members, flat);
+            }
+            ("user", user @ Json::Map(_)) => {
+                let sid = user.member("identifier").cloned();
+                flat.extend(sid.map(|sid| ("Security_UserID".into(), sid)));
+                flat.push((name, user));
+            }
+            ("keywords", words @ Json::List(_)) => {
+                flat.push(("Keywords".into(), codes::audit_keywords(&words).unwrap_or(words)));
             }
             (shipped, value) => {
-                let known = SYSTEM.iter().find(|(from, _)| *from == shipped);
-                flat.push((known.map_or(name, |(_, to)| Cow::Borrowed(*to)), value));
+                flat.push((shipped_name(shipped).map_or(name, Cow::Borrowed), value));
             }
         }
     }
 }
 
-fn capitalize(name: Cow<'_, str>) -> Cow<'_, str> {
-    let mut letters = name.chars();
-    match letters.next() {
-        Some(first) if first.is_ascii_lowercase() => {
-            Cow::Owned(format!("{}{}", first.to_ascii_uppercase(), letters.as_str()))
-        }
-        _ => name,
+/// Returns the unnamed `Data` elements, which Winlogbeat numbers from `param1`.
+fn unnamed_data<'a>(members: &Fields<'a>) -> Option<Json<'a>> {
+    let mut values: Vec<_> = members.iter().filter(|(name, _)| is_parameter(name)).collect();
+    values.sort_by(|(a, _), (b, _)| (a.len(), a).cmp(&(b.len(), b)));
+    let values: Vec<_> = values.into_iter().map(|(_, value)| value.clone()).collect();
+    (!values.is_empty()).then_some(Json::List(values))
+}
+
+/// Renames the properties of `Get-WinEvent` and `Get-EventLog`.
+pub(super) fn rename_powershell(fields: &mut Fields<'_>) {
+    for (name, value) in fields.iter_mut() {
+        *name = Cow::Borrowed(match name.as_ref() {
+            "Id" => "EventID",
+            "LogName" => "Channel",
+            "MachineName" => "Computer",
+            "Source" => "ProviderName",
+            "RecordId" | "Index" => "EventRecordID",
+            "ProcessId" => "Execution_ProcessID",
+            "ThreadId" => "Execution_ThreadID",
+            "UserId" => "Security_UserID",
+            // The binary data of `Get-EventLog`, not the values.
+            "Data" if is_byte_list(value) => "Binary",
+            _ => continue,
+        });
+    }
+    let provider = json::get_str(fields, "ProviderName");
+    if provider == Some("Microsoft-Windows-Security-Auditing") && !json::has(fields, "Channel") {
+        fields.push(("Channel".into(), Json::cell("Security")));
     }
 }
 
-/// The ordered data field names of a logon (4624) and a failed logon (4625), because PowerShell's
-/// `Properties` are unnamed.
-fn property_names(event_id: u64) -> Option<impl Iterator<Item = &'static str>> {
-    const SUBJECT: [&str; 4] =
-        ["SubjectUserSid", "SubjectUserName", "SubjectDomainName", "SubjectLogonId"];
-    const TARGET: [&str; 3] = ["TargetUserSid", "TargetUserName", "TargetDomainName"];
-    const LOGON: [&str; 4] =
-        ["LogonType", "LogonProcessName", "AuthenticationPackageName", "WorkstationName"];
-    const PACKAGE: [&str; 3] = ["TransmittedServices", "LmPackageName", "KeyLength"];
-    const ORIGIN: [&str; 4] = ["ProcessId", "ProcessName", "IpAddress", "IpPort"];
-    let (result, guid): (&[&str], &[&str]) = match event_id {
-        4624 => (&["TargetLogonId"], &["LogonGuid"]),
-        4625 => (&["Status", "FailureReason", "SubStatus"], &[]),
-        _ => return None,
-    };
-    let groups: [&[&str]; 7] = [&SUBJECT, &TARGET, result, &LOGON, guid, &PACKAGE, &ORIGIN];
-    Some(groups.into_iter().flatten().copied())
+fn is_byte_list(value: &Json<'_>) -> bool {
+    matches!(value, Json::List(items) if items.iter().all(|item| matches!(item, Json::Int(_))))
 }
 
-/// Normalizes the output of `Get-WinEvent | ConvertTo-Json`, which has `Id`, `LogName`,
-/// `MachineName`, and `Properties` as a list of objects with a `Value`.
-pub(super) fn normalize_powershell(flat: &mut Fields<'_>) {
-    if json::has(flat, "EventID") || !json::has(flat, "LogName") {
-        return;
-    }
-    for (name, _) in flat.iter_mut() {
-        match name.as_ref() {
-            "Id" => *name = Cow::Borrowed("EventID"),
-            "LogName" => *name = Cow::Borrowed("Channel"),
-            "MachineName" => *name = Cow::Borrowed("Computer"),
-            _ => {}
-        }
-    }
-    let id = json::get(flat, "EventID").and_then(|id| id.count().ok().flatten());
-    if let Some(names) = id.and_then(property_names)
-        && let Some(Json::List(values)) = json::remove(flat, "Properties")
-    {
-        let value = |value| match value {
-            Json::Map(mut members) => json::remove(&mut members, "Value"),
-            plain => Some(plain),
-        };
-        flat.extend(names.zip(values).filter_map(|(n, v)| Some((Cow::Borrowed(n), value(v)?))));
+/// Renames the fields of EvtxECmd, whose `Payload` is the event's data as JSON text.
+pub(super) fn rename_evtxecmd(fields: &mut Fields<'_>) {
+    let has_payload = json::has(fields, "Payload");
+    for (name, value) in fields {
+        *name = Cow::Borrowed(match name.as_ref() {
+            "EventId" => "EventID",
+            "EventRecordId" => "EventRecordID",
+            _ if !has_payload => continue,
+            "Payload" => "EventData",
+            "ProcessId" => "Execution_ProcessID",
+            "ThreadId" => "Execution_ThreadID",
+            "UserId" => "Security_UserID",
+            // A summary for display, such as `CORP\ana (S-1-5-21-…)`.
+            "UserName" => "MapUserName",
+            "Keywords" => {
+                if let Some(code) = codes::audit_keywords(value) {
+                    *value = code;
+                }
+                continue;
+            }
+            _ => continue,
+        });
     }
 }

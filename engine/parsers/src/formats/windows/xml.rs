@@ -1,5 +1,5 @@
-//! Windows events as one XML element per line, as written by `wevtutil`, forwarders and Sysmon for
-//! Linux. They are converted to the structure of a JSON export.
+//! Windows events as XML elements, as written by Event Viewer, `wevtutil`, forwarders and Sysmon
+//! for Linux. They are converted to the structure of a JSON export.
 
 use crate::error::{Error, abbreviate};
 use crate::json::{Fields, Json};
@@ -7,16 +7,37 @@ use crate::limits::MAX_JSON_MEMBERS;
 use roxmltree::{Document, Node, ParsingOptions};
 use std::borrow::Cow;
 
-pub(crate) fn sniff(record: &[u8]) -> bool {
-    record.starts_with(b"<Event>") || record.starts_with(b"<Event ")
+/// The maximum number of undeclared namespace prefixes in an event. Each costs another parse.
+const MAX_UNDECLARED_PREFIXES: usize = 3;
+
+/// Converts an `Event` element to `{"Event": …}`, or an `EventData` element to `{"Data": …}`.
+pub(super) fn members(text: &str) -> Result<Fields<'static>, Error> {
+    let mut text = Cow::Borrowed(text);
+    let mut declared = 0;
+    loop {
+        let nodes_limit = 3 * MAX_JSON_MEMBERS as u32;
+        let options = ParsingOptions { nodes_limit, ..ParsingOptions::default() };
+        let prefix = match Document::parse_with_options(&text, options) {
+            Ok(document) => return Ok(convert(document.root_element())),
+            // The declaration was on the root element of the export, which is another record.
+            Err(roxmltree::Error::UnknownNamespace(prefix, _))
+                if declared < MAX_UNDECLARED_PREFIXES =>
+            {
+                prefix
+            }
+            Err(error) => return Err(Error::Xml(abbreviate(&error.to_string()))),
+        };
+        let name_end = text.find([' ', '\t', '\r', '\n', '>']).unwrap_or_default();
+        text.to_mut().insert_str(name_end, &format!(" xmlns:{prefix}='{prefix}'"));
+        declared += 1;
+    }
 }
 
-pub(super) fn members(text: &str) -> Result<Fields<'static>, Error> {
-    let limit = MAX_JSON_MEMBERS as u32;
-    let options = ParsingOptions { nodes_limit: 3 * limit, ..ParsingOptions::default() };
-    let document = Document::parse_with_options(text, options)
-        .map_err(|e| Error::Xml(abbreviate(&e.to_string())))?;
-    let parts = elements(document.root_element()).map(|part| {
+fn convert(root: Node<'_, '_>) -> Fields<'static> {
+    if root.tag_name().name() == "EventData" {
+        return vec![("Data".into(), data(root))];
+    }
+    let parts = elements(root).map(|part| {
         let inner = match part.tag_name().name() {
             "System" => elements(part).map(|node| (name(node), value(node))).collect(),
             "EventData" => vec![("Data".into(), data(part))],
@@ -25,7 +46,7 @@ pub(super) fn members(text: &str) -> Result<Fields<'static>, Error> {
         };
         (name(part), Json::Map(inner))
     });
-    Ok(vec![("Event".into(), Json::Map(parts.collect()))])
+    vec![("Event".into(), Json::Map(parts.collect()))]
 }
 
 fn elements<'a, 'i>(node: Node<'a, 'i>) -> impl Iterator<Item = Node<'a, 'i>> {

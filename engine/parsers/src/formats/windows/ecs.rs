@@ -1,0 +1,323 @@
+//! Restores the fields that the Sysmon, Security and PowerShell modules of Winlogbeat and Elastic
+//! Agent move from `winlog.event_data` to names of the Elastic Common Schema (ECS).
+//!
+//! One ECS name stands for different fields in different events. A field that is still in
+//! `event_data` is never replaced.
+
+use super::layouts::Provider;
+use super::{event_id, names};
+use crate::formats::wrapper::lookup;
+use crate::json::{self, Fields, Json};
+use domain::Text;
+
+/// An ECS name, the event log's name, and the event IDs to which the pair applies (all if empty).
+/// The first pair that fills a field wins.
+type Mapping = (&'static str, &'static str, &'static [u64]);
+
+const SYSMON: &[Mapping] = &[
+    ("rule.name", "RuleName", &[]),
+    ("process.executable", "SourceImage", &[8, 10]),
+    ("process.pid", "SourceProcessId", &[8, 10]),
+    ("process.entity_id", "SourceProcessGuid", &[8]),
+    ("process.entity_id", "SourceProcessGUID", &[10]),
+    ("process.thread.id", "SourceThreadId", &[10]),
+    ("process.executable", "Destination", &[20]),
+    ("process.executable", "Image", SYSMON_WITH_IMAGE),
+    ("process.pid", "ProcessId", SYSMON_WITH_IMAGE),
+    ("process.entity_id", "ProcessGuid", SYSMON_WITH_IMAGE),
+    ("process.command_line", "CommandLine", &[1]),
+    ("process.working_directory", "CurrentDirectory", &[1]),
+    ("process.pe.original_file_name", "OriginalFileName", &[1]),
+    ("process.pe.company", "Company", &[1]),
+    ("process.pe.description", "Description", &[1]),
+    ("process.pe.file_version", "FileVersion", &[1]),
+    ("process.pe.product", "Product", &[1]),
+    ("process.parent.executable", "ParentImage", &[1]),
+    ("process.parent.command_line", "ParentCommandLine", &[1]),
+    ("process.parent.pid", "ParentProcessId", &[1]),
+    ("process.parent.entity_id", "ParentProcessGuid", &[1]),
+    ("file.path", "TargetFilename", &[2, 11, 15, 23, 26, 27, 28, 29]),
+    ("file.path", "Device", &[9]),
+    ("file.name", "PipeName", &[17, 18]),
+    ("file.path", "ImageLoaded", &[6, 7]),
+    ("dll.path", "ImageLoaded", &[6, 7]),
+    ("file.pe.original_file_name", "OriginalFileName", &[7]),
+    ("dll.pe.original_file_name", "OriginalFileName", &[7]),
+    ("file.pe.company", "Company", &[7]),
+    ("file.pe.description", "Description", &[7]),
+    ("file.pe.product", "Product", &[7]),
+    ("file.code_signature.signed", "Signed", &[6, 7]),
+    ("dll.code_signature.exists", "Signed", &[6, 7]),
+    ("file.code_signature.subject_name", "Signature", &[6, 7]),
+    ("dll.code_signature.subject_name", "Signature", &[6, 7]),
+    ("file.code_signature.status", "SignatureStatus", &[6, 7]),
+    ("dll.code_signature.status", "SignatureStatus", &[6, 7]),
+    ("sysmon.file.archived", "Archived", &[23, 24]),
+    ("sysmon.file.is_executable", "IsExecutable", &[23, 26, 28]),
+    ("registry.path", "TargetObject", &[12, 13, 14]),
+    ("network.transport", "Protocol", &[3]),
+    ("source.ip", "SourceIp", &[3]),
+    ("source.port", "SourcePort", &[3]),
+    ("source.domain", "SourceHostname", &[3]),
+    ("destination.ip", "DestinationIp", &[3]),
+    ("destination.port", "DestinationPort", &[3]),
+    ("destination.domain", "DestinationHostname", &[3]),
+    ("dns.question.name", "QueryName", &[22]),
+    ("message", "Type", &[25]),
+];
+
+const SYSMON_WITH_IMAGE: &[u64] =
+    &[1, 2, 3, 5, 7, 9, 11, 12, 13, 14, 15, 17, 18, 22, 23, 24, 25, 26, 27, 28, 29];
+
+/// The Security events in which `user` is the account that logs on, not the subject.
+const LOGONS: &[u64] = &[4624, 4625, 4634, 4647, 4648, 4768, 4769, 4770, 4771, 4776];
+const CONNECTIONS: &[u64] = &[5152, 5156, 5157];
+const SESSIONS: &[u64] = &[4778, 4779];
+const GROUP_CHANGES: &[u64] = &[4728, 4729, 4732, 4733, 4756, 4757, 4799];
+
+/// Unlike in other tables, only the first pair that applies to an ECS name is used.
+const SECURITY: &[Mapping] = &[
+    ("process.executable", "NewProcessName", &[4688]),
+    ("process.executable", "CallerProcessName", &[4798, 4799]),
+    ("process.executable", "Application", CONNECTIONS),
+    ("process.executable", "ProcessName", &[]),
+    ("process.pid", "NewProcessId", &[4688]),
+    ("process.pid", "CallerProcessId", &[4798, 4799]),
+    ("process.pid", "ProcessId", &[]),
+    ("process.command_line", "CommandLine", &[4688]),
+    ("process.parent.executable", "ParentProcessName", &[4688]),
+    ("process.parent.pid", "ProcessId", &[4688]),
+    ("source.ip", "SourceAddress", CONNECTIONS),
+    ("source.ip", "ClientAddress", SESSIONS),
+    ("source.ip", "IpAddress", &[]),
+    ("source.port", "SourcePort", CONNECTIONS),
+    ("source.port", "IpPort", &[]),
+    ("source.domain", "ClientName", SESSIONS),
+    ("source.domain", "Workstation", &[4776]),
+    ("source.domain", "WorkstationName", &[]),
+    ("destination.ip", "DestAddress", CONNECTIONS),
+    ("destination.port", "DestPort", CONNECTIONS),
+    ("group.name", "TargetUserName", GROUP_CHANGES),
+    ("group.id", "TargetSid", GROUP_CHANGES),
+    ("user.target.name", "MemberName", GROUP_CHANGES),
+    ("user.target.name", "TargetUserName", &[]),
+    ("user.name", "TargetUserName", LOGONS),
+    ("user.name", "AccountName", SESSIONS),
+    ("user.name", "SubjectUserName", &[]),
+    ("user.domain", "TargetDomainName", LOGONS),
+    ("user.domain", "SubjectDomainName", &[]),
+    ("user.id", "TargetUserSid", LOGONS),
+    ("user.id", "SubjectUserSid", &[]),
+    ("service.name", "ServiceName", &[4697, 4769]),
+];
+
+const POWERSHELL: &[Mapping] = &[
+    ("powershell.file.script_block_text", "ScriptBlockText", &[]),
+    ("powershell.file.script_block_id", "ScriptBlockId", &[]),
+    ("powershell.sequence", "MessageNumber", &[]),
+    ("powershell.total", "MessageTotal", &[]),
+    ("file.path", "Path", &[4104]),
+];
+
+/// The lines of PowerShell's context text: the ECS name, the label in `ContextInfo`, and the label
+/// in the classic log.
+const CONTEXT: [(&str, &str, &str); 7] = [
+    ("process.title", "Host Name", "HostName"),
+    ("process.command_line", "Host Application", "HostApplication"),
+    ("powershell.engine.version", "Engine Version", "EngineVersion"),
+    ("powershell.command.name", "Command Name", "CommandName"),
+    ("powershell.command.type", "Command Type", "CommandType"),
+    ("file.path", "Script Name", "ScriptName"),
+    ("powershell.command.value", "Command Line", "CommandLine"),
+];
+
+/// Flattens a document that has a `winlog` object, or its members under dotted names.
+pub(super) fn flatten<'a>(mut document: Fields<'a>, flat: &mut Fields<'a>) {
+    if let Some(Json::Map(winlog)) = json::remove(&mut document, "winlog") {
+        names::flatten_shipped(winlog, flat);
+    } else {
+        let mut winlog = members_under(&document, "winlog.");
+        for part in ["event_data.", "user_data."] {
+            let data = members_under(&winlog, part);
+            winlog.retain(|(name, _)| !name.starts_with(part));
+            winlog.push(("event_data".into(), Json::Map(data)));
+        }
+        names::flatten_shipped(winlog, flat);
+    }
+    let mut fields = Restorer { document: &document, flat };
+    fields.copy("event.code", "EventID");
+    fields.copy("event.provider", "Provider_Name");
+    fields.copy("host.name", "Computer");
+    let Some(id) = event_id(fields.flat) else { return };
+    match Provider::from_fields(fields.flat, id) {
+        Provider::Sysmon => fields.restore_sysmon(id),
+        Provider::Security => fields.restore_security(id),
+        Provider::PowerShell => fields.restore_powershell(id),
+        Provider::ServiceControl | Provider::Other => {}
+    }
+}
+
+fn members_under<'a>(fields: &Fields<'a>, prefix: &str) -> Fields<'a> {
+    let member = |name: &str| Some(name.strip_prefix(prefix)?.to_owned().into());
+    fields.iter().filter_map(|(name, value)| Some((member(name)?, value.clone()))).collect()
+}
+
+fn applies(mapping: &Mapping, id: u64) -> bool {
+    mapping.2.is_empty() || mapping.2.contains(&id)
+}
+
+/// Adds the missing fields of an event from its ECS document.
+struct Restorer<'r, 'a> {
+    document: &'r Fields<'a>,
+    flat: &'r mut Fields<'a>,
+}
+
+impl Restorer<'_, '_> {
+    fn text(&self, path: &str) -> Option<Text> {
+        lookup(self.document, path)?.text()
+    }
+
+    fn copy(&mut self, path: &str, name: &'static str) {
+        if let Some(value) = lookup(self.document, path).filter(|value| **value != Json::Null)
+            && !json::has(self.flat, name)
+        {
+            self.flat.push((name.into(), value.clone()));
+        }
+    }
+
+    fn copy_all(&mut self, mappings: &[Mapping], id: u64) {
+        for (path, name, _) in mappings.iter().filter(|mapping| applies(mapping, id)) {
+            self.copy(path, name);
+        }
+    }
+
+    fn set(&mut self, name: &'static str, value: Option<String>) {
+        if let Some(value) = value.filter(|v| !v.is_empty() && !json::has(self.flat, name)) {
+            self.flat.push((name.into(), Json::Text(value.into())));
+        }
+    }
+
+    fn account(&self) -> Option<String> {
+        let name = self.text("user.name")?;
+        Some(self.text("user.domain").map_or_else(|| name.to_string(), |d| format!("{d}\\{name}")))
+    }
+
+    fn restore_security(&mut self, id: u64) {
+        let mut last_path = "";
+        for (path, name, _) in SECURITY.iter().filter(|mapping| applies(mapping, id)) {
+            if std::mem::replace(&mut last_path, path) != *path {
+                self.copy(path, name);
+            }
+        }
+    }
+
+    fn restore_sysmon(&mut self, id: u64) {
+        self.copy_all(SYSMON, id);
+        self.set("User", self.account());
+        match id {
+            1 | 23 | 24 | 25 => self.set("Hashes", self.hashes(&["process", "file"])),
+            6 | 7 | 26..=29 => self.set("Hashes", self.hashes(&["file", "dll", "process"])),
+            15 => self.set("Hash", self.hashes(&["file"])),
+            13 => self.set("Details", self.registry_details()),
+            3 => {
+                let direction = self.text("network.direction");
+                let initiated = direction.and_then(|direction| match direction.as_str() {
+                    "egress" | "outbound" => Some(true),
+                    "ingress" | "inbound" => Some(false),
+                    _ => None,
+                });
+                self.set("Initiated", initiated.map(|flag| flag.to_string()));
+                let is_ipv6 = self.text("network.type").map(|kind| (kind == "ipv6").to_string());
+                self.set("SourceIsIpv6", is_ipv6.clone());
+                self.set("DestinationIsIpv6", is_ipv6);
+            }
+            22 => {
+                let answers = self.list("dns.answers").iter();
+                let data = answers.filter_map(|answer| answer.member("data")?.as_str());
+                self.set("QueryResults", Some(data.flat_map(|data| [data, ";"]).collect()));
+                let status = self.text("sysmon.dns.status");
+                let code = status.and_then(|status| match status.as_str() {
+                    "SUCCESS" => Some("0"),
+                    "DNS_ERROR_RCODE_NAME_ERROR" => Some("9003"),
+                    _ => None,
+                });
+                self.set("QueryStatus", code.map(str::to_owned));
+            }
+            _ => {}
+        }
+    }
+
+    fn list(&self, path: &str) -> &[Json<'_>] {
+        if let Some(Json::List(items)) = lookup(self.document, path) { items } else { &[] }
+    }
+
+    /// Returns `SHA1=…,MD5=…` for the first of `owners` that has hashes.
+    fn hashes(&self, owners: &[&str]) -> Option<String> {
+        const KINDS: [(&str, &str); 4] = [
+            ("SHA1", "hash.sha1"),
+            ("MD5", "hash.md5"),
+            ("SHA256", "hash.sha256"),
+            ("IMPHASH", "pe.imphash"),
+        ];
+        owners.iter().find_map(|owner| {
+            let hashes = KINDS.iter().filter_map(|(kind, path)| {
+                let hash = self.text(&format!("{owner}.{path}"))?;
+                Some(format!("{kind}={}", hash.to_ascii_uppercase()))
+            });
+            Some(hashes.collect::<Vec<_>>().join(",")).filter(|all| !all.is_empty())
+        })
+    }
+
+    /// Returns a registry value as Sysmon writes it. ECS has numbers in decimal.
+    fn registry_details(&self) -> Option<String> {
+        let data = lookup(self.document, "registry.data.strings")?.texts().join(" ");
+        let kind = self.text("registry.data.type").unwrap_or_default();
+        Some(match data.parse::<u64>() {
+            Ok(n) if kind.ends_with("DWORD") => format!("DWORD ({n:#010x})"),
+            Ok(n) if kind.ends_with("QWORD") => {
+                format!("QWORD ({:#010x}-{:#010x})", n >> 32, n as u32)
+            }
+            _ => data,
+        })
+    }
+
+    fn restore_powershell(&mut self, id: u64) {
+        self.copy_all(POWERSHELL, id);
+        let is_classic = id < 4_000;
+        if !is_classic && id != 4103 {
+            return;
+        }
+        let lines = CONTEXT.iter().filter_map(|(path, label, classic)| {
+            let value = self.text(path)?;
+            Some(if is_classic {
+                format!("{classic}={value}")
+            } else {
+                format!("{label} = {value}")
+            })
+        });
+        let context: Vec<String> = lines.collect();
+        let details = self.list("powershell.command.invocation_details").iter();
+        let payload: Vec<String> = details.filter_map(invocation_line).collect();
+        if !is_classic {
+            self.set("ContextInfo", Some(context.join("\n")));
+            self.set("Payload", Some(payload.join("\n")));
+        } else if !context.is_empty() {
+            // The module leaves some parameters behind, which are not the whole data.
+            json::remove(self.flat, "Data");
+            self.set("Data", Some([context, payload].concat().join("\n")));
+        }
+    }
+}
+
+/// Rebuilds a line such as `ParameterBinding(Get-Item): name="Path"; value="x"`.
+fn invocation_line(detail: &Json<'_>) -> Option<String> {
+    let part = |name| detail.member(name).and_then(Json::as_str);
+    let value = part("value")?;
+    Some(match (part("type").zip(part("related_command")), part("name")) {
+        (Some((kind, command)), Some(name)) => {
+            format!("{kind}({command}): name={name}; value={value}")
+        }
+        (Some((kind, command)), None) => format!("{kind}({command}): {value}"),
+        (None, _) => value.to_owned(),
+    })
+}

@@ -1,0 +1,119 @@
+//! Restores the events in Wazuh's `win` object.
+//!
+//! Wazuh parses an event's XML while it is still escaped as a JSON string, and does not decode XML
+//! entities. Both layers remain in the values. It also lowercases the first letter of every name.
+
+use super::{flatten_data, names};
+use crate::json::{self, Fields, Json};
+use std::borrow::Cow;
+
+pub(super) fn flatten<'a>(parts: Fields<'a>, flat: &mut Fields<'a>) {
+    let provider = json::get_map(&parts, "system").and_then(|s| json::get_str(s, "providerName"));
+    // The names of BITS start in lower case in the event log too.
+    let is_bits = provider == Some("Microsoft-Windows-Bits-Client");
+    let mut data = Vec::new();
+    for (part, value) in parts {
+        match (part.as_ref(), value) {
+            ("system", Json::Map(members)) => names::flatten_shipped(members, flat),
+            ("eventdata", Json::Map(members)) => {
+                data.extend(members.into_iter().map(|(name, value)| {
+                    let is_native = is_bits || names::is_parameter(&name);
+                    (if is_native { name } else { capitalize(name) }, value)
+                }));
+            }
+            // User data is in an object named after the event.
+            (_, Json::Map(members)) => {
+                data.extend(members.into_iter().map(|(name, value)| (capitalize(name), value)));
+            }
+            (_, value) => flat.push((part, value)),
+        }
+    }
+    // Wazuh translates the codes of an audit policy change, and moves the originals here.
+    if let Some(codes) = json::remove(&mut data, "AuditPolicyChangesId") {
+        json::remove(&mut data, "AuditPolicyChanges");
+        data.push(("AuditPolicyChanges".into(), codes));
+    }
+    unescape_values(&mut data);
+    flatten_data(data, flat);
+}
+
+fn capitalize(name: Cow<'_, str>) -> Cow<'_, str> {
+    let mut letters = name.chars();
+    match letters.next() {
+        Some(first) if first.is_ascii_lowercase() => {
+            Cow::Owned(format!("{}{}", first.to_ascii_uppercase(), letters.as_str()))
+        }
+        _ => name,
+    }
+}
+
+/// Removes both layers of escapes.
+///
+/// Some pipelines remove the backslashes themselves, and doing so twice would corrupt `\\server`
+/// and `C:\temp`. So they are removed only if all values of the record are validly escaped.
+fn unescape_values(data: &mut Fields<'_>) {
+    let texts = || data.iter().filter_map(|(_, value)| value.as_str());
+    let is_escaped = texts().any(|text| text.contains("\\\\") || text.contains("\\\""));
+    let with_backslash = data.iter().enumerate().filter_map(|(at, (_, value))| {
+        let text = value.as_str().filter(|text| is_escaped && text.contains('\\'))?;
+        Some(unescape(text).map(|plain| (at, plain)))
+    });
+    for (at, plain) in with_backslash.collect::<Option<Vec<_>>>().unwrap_or_default() {
+        data[at].1 = Json::Text(plain.into());
+    }
+    for (_, value) in data {
+        if let Some(text) = value.as_str().filter(|text| text.contains('&')) {
+            *value = Json::Text(decode_entities(text).into());
+        }
+    }
+}
+
+/// Decodes the escapes of a JSON string. Returns `None` if one is invalid.
+fn unescape(text: &str) -> Option<String> {
+    let mut plain = String::with_capacity(text.len());
+    let mut rest = text;
+    while let Some((before, after)) = rest.split_once('\\') {
+        plain.push_str(before);
+        let (letter, length) = match after.as_bytes().first() {
+            // A truncated value may end in the middle of an escape.
+            None => ('\\', 0),
+            Some(same @ (b'\\' | b'"')) => (char::from(*same), 1),
+            Some(b'n') => ('\n', 1),
+            Some(b'r') => ('\r', 1),
+            Some(b't') => ('\t', 1),
+            Some(b'b') => ('\x08', 1),
+            Some(b'f') => ('\x0c', 1),
+            Some(b'u') => (char::from_u32(u32::from_str_radix(after.get(1..5)?, 16).ok()?)?, 5),
+            Some(_) => return None,
+        };
+        plain.push(letter);
+        rest = &after[length..];
+    }
+    Some(plain + rest)
+}
+
+fn decode_entities(text: &str) -> String {
+    let mut parts = text.split('&');
+    let mut plain = parts.next().unwrap_or_default().to_owned();
+    for part in parts {
+        let decoded = part.split_once(';').and_then(|(name, rest)| Some((entity(name)?, rest)));
+        let (letter, rest) = decoded.unwrap_or(('&', part));
+        plain.push(letter);
+        plain.push_str(rest);
+    }
+    plain
+}
+
+fn entity(name: &str) -> Option<char> {
+    match name {
+        "amp" => Some('&'),
+        "lt" => Some('<'),
+        "gt" => Some('>'),
+        "quot" => Some('"'),
+        "apos" => Some('\''),
+        _ => char::from_u32(match name.strip_prefix("#x") {
+            Some(digits) => u32::from_str_radix(digits, 16).ok()?,
+            None => name.strip_prefix('#')?.parse().ok()?,
+        }),
+    }
+}
