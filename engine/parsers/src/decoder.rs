@@ -6,6 +6,7 @@
 //! checkpoint's batch ended, but without any clock change that it inferred from earlier records.
 
 use crate::detect::{read, trim_record};
+use crate::duplicates::RecentRecords;
 use crate::error::Error;
 use crate::formats::auditd::PendingSyscall;
 use crate::formats::clock::LocalClock;
@@ -92,6 +93,8 @@ pub struct Decoder {
     last_syscall: Option<PendingSyscall>,
     /// Not checkpointed either, so a resumed decoder starts from the configured year and offset.
     clock: LocalClock,
+    /// Too large to checkpoint, so a duplicate of a record before a resume is not noticed.
+    recent: RecentRecords,
     counts: IntakeCounts,
     coverage: FieldCoverage,
     quarantine: Quarantine,
@@ -133,6 +136,7 @@ impl Decoder {
             last_logon: None,
             last_syscall: None,
             clock: LocalClock::new(&options),
+            recent: RecentRecords::default(),
             counts: checkpoint.counts,
             coverage: checkpoint.coverage,
             quarantine: Quarantine::default(),
@@ -338,7 +342,11 @@ impl Decoder {
             Ok(Parsed::Event(event, _)) => record.len() + weight(event),
             _ => 0,
         };
-        let parsed = if weight > MAX_EVENT_WEIGHT { Err(Error::TooHeavy(weight)) } else { parsed };
+        let parsed = match &parsed {
+            _ if weight > MAX_EVENT_WEIGHT => Err(Error::TooHeavy(weight)),
+            Ok(Parsed::Event(event, _)) => self.recent.admit(event).and(parsed),
+            _ => parsed,
+        };
         match parsed {
             Ok(Parsed::Event(mut event, typed)) => {
                 self.counts.events += 1;

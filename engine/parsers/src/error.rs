@@ -67,6 +67,9 @@ pub enum Error {
          as XML or .evtx"
     )]
     Unnamed(u64),
+    /// The source has already delivered this Windows record.
+    #[error("duplicate of an earlier record with the same Computer, Channel, record ID and time")]
+    Duplicate,
 }
 
 /// Truncates `text` for use in an error message.

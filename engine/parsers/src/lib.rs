@@ -14,6 +14,7 @@ mod common;
 mod datagram;
 mod decoder;
 mod detect;
+mod duplicates;
 mod emit;
 mod error;
 mod extractor;
