@@ -13,6 +13,7 @@ mod real_data;
 mod senders;
 mod tables;
 mod times;
+mod windows_shippers;
 mod wrappers;
 
 /// Returns a proptest configuration with a fixed seed.
