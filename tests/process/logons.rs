@@ -130,3 +130,16 @@ fn cluster_reports_a_logon_after_a_slow_spray() {
         cluster.run("findings list --output json").contains("account kim").then_some(())
     });
 }
+
+#[test]
+fn local_time_of_nxlog_follows_the_time_zone() {
+    let temp = tempfile::tempdir().unwrap();
+    let record = r#"{"EventTime":"2026-07-01 11:00:05","EventID":1102,"Channel":"Security",
+        "Hostname":"ws1"}"#;
+    std::fs::write(temp.path().join("nx.json"), record.replace('\n', "")).unwrap();
+    for zone in ["+02:00", "Europe/Berlin"] {
+        let arguments = ["detect", "nx.json", "--no-state", "--json", "--timezone", zone];
+        let report = json(temp.path(), &arguments);
+        assert_eq!(report["incidents"][0]["first_seen"]["time"], "2026-07-01T09:00:05Z", "{zone}");
+    }
+}

@@ -173,7 +173,9 @@ pub async fn take_documents(
     let mut invalid = items.iter().filter_map(|item| item.error.as_ref());
     let (count, example) = (invalid.clone().count() as u64, invalid.next().cloned());
     let mut on_rejection = |line: u64, error: &parsers::Error| {
-        if let Some(item) = items.get_mut(line as usize - 1) {
+        // The first copy of a duplicate was analyzed, so the shipper has nothing to correct.
+        let is_duplicate = matches!(error, parsers::Error::Duplicate);
+        if let Some(item) = items.get_mut(line as usize - 1).filter(|_| !is_duplicate) {
             item.error = Some(error.to_string());
         }
     };

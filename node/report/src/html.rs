@@ -174,7 +174,7 @@ fn tiles(r: &RunReport) -> Markup {
                 number(v.by_voters))))
             (tile("Missing model scores", &number(missing), if missing == 0 { "none" } else {
                 "see the Run section" }))
-            (tile("Quarantined", &number(counts.quarantined), "malformed records"))
+            (tile("Quarantined", &number(counts.quarantined), "malformed or repeated records"))
         }
     }
 }

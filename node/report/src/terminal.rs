@@ -137,9 +137,11 @@ fn sources(page: &mut TextPage, r: &RunReport) {
                 format!("; first on line {}: {}", number(q.line), visible(&q.reason))
             });
             let (count, total) = (number(c.quarantined), plural(c.read, "record", "records"));
+            let is_repeated = s.quarantined.iter().any(|it| it.reason.contains("duplicate"));
+            let cause = if is_repeated { "repeated or malformed" } else { "malformed" };
             page.note(
                 "Source",
-                &format!("{name}: {count} of {total} quarantined as malformed{first}"),
+                &format!("{name}: {count} of {total} quarantined as {cause}{first}"),
             );
         }
         if !c.is_balanced() {

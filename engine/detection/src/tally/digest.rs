@@ -4,7 +4,7 @@
 //! little. The unused false positive budget is therefore spent on the top-ranked events at the end
 //! of the run. These events are not findings and trigger no storage, notification or response.
 
-use domain::{Body, EntityId, Event, Text, Timestamp};
+use domain::{EntityId, Event, Text, Timestamp};
 use serde::{Deserialize, Serialize};
 use std::cmp::Ordering;
 use std::collections::BTreeMap;

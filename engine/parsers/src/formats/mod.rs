@@ -155,7 +155,7 @@ impl Format {
             Self::ZeekJson => zeek_json::read(fields),
             Self::SuricataEve => eve::read(fields),
             Self::Ocsf => ocsf::read(fields),
-            Self::Windows => windows::read(fields),
+            Self::Windows => windows::read(fields, ctx.options.utc_offset_seconds),
             Self::Auditd => auditd::read_members(fields, ctx),
             _ => ndjson::read(fields, ctx),
         }

@@ -86,10 +86,11 @@ fn shape(fields: &Fields<'_>) -> Option<Shape> {
 
 pub(crate) fn read_xml(record: &[u8]) -> Result<Parsed, Error> {
     let text = std::str::from_utf8(record).map_err(|e| Error::Utf8(e.valid_up_to()))?;
-    read(xml::members(text)?)
+    read(xml::members(text)?, 0)
 }
 
-pub(crate) fn read(mut fields: Fields<'_>) -> Result<Parsed, Error> {
+/// Parses a JSON record. `utc_offset` applies to NXLog's `EventTime`, the only local time.
+pub(crate) fn read(mut fields: Fields<'_>, utc_offset: i32) -> Result<Parsed, Error> {
     let shape = shape(&fields).ok_or(Error::Foreign("a Windows event"))?;
     let mut flat = Vec::with_capacity(fields.len() * 2);
     match shape {
@@ -113,7 +114,7 @@ pub(crate) fn read(mut fields: Fields<'_>) -> Result<Parsed, Error> {
             (_, value) => flatten_system_field(name, value, &mut flat),
         }
     }
-    build_event(flat, shape)
+    build_event(flat, shape, utc_offset)
 }
 
 /// Parses a document of Winlogbeat, Elastic Agent or Wazuh.
@@ -144,7 +145,7 @@ fn read_shipped<'a>(
         }
     }
     flat.extend(times.into_iter().flatten());
-    build_event(flat, shape)
+    build_event(flat, shape, 0)
 }
 
 /// Parses event data that an exporter stored as JSON or XML text, into the parts of an event.
@@ -180,7 +181,7 @@ fn event_id(flat: &Fields<'_>) -> Option<u64> {
 }
 
 /// Builds an event from flat fields with the event log's names.
-fn build_event(mut flat: Fields<'_>, shape: Shape) -> Result<Parsed, Error> {
+fn build_event(mut flat: Fields<'_>, shape: Shape, utc_offset: i32) -> Result<Parsed, Error> {
     let event_id = event_id(&flat);
     if let Some(id) = event_id {
         if let Some((_, value)) = flat.iter_mut().find(|(name, _)| name == "EventID") {
@@ -200,7 +201,7 @@ fn build_event(mut flat: Fields<'_>, shape: Shape) -> Result<Parsed, Error> {
         if draft.time.is_none()
             && let Some(time) = json::remove(&mut flat, name)
         {
-            draft.time = Some(time.time(0)?);
+            draft.time = Some(time.time(if name == "EventTime" { utc_offset } else { 0 })?);
             draft.typed += 1;
         }
     }

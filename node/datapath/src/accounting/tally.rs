@@ -12,7 +12,7 @@ pub enum RejectReason {
     /// It is a Zeek row, and no matching header has been received.
     MissingHeader,
     Truncated,
-    /// It is part of a retried request that was already acknowledged.
+    /// It is part of a retried request that was already acknowledged, or a repeated Windows record.
     Duplicate,
     /// It was parsed, but no parser or rule is specific to the program that wrote it.
     Unsupported,
@@ -49,6 +49,7 @@ impl From<&parsers::Error> for RejectReason {
             }
             Error::HeaderLost(_) => Self::MissingHeader,
             Error::Aborted(_) => Self::Truncated,
+            Error::Duplicate => Self::Duplicate,
             _ => Self::Malformed,
         }
     }
