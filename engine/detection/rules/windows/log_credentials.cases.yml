@@ -7,6 +7,9 @@
     - {Channel: Security, EventID: 4663, Computer: fs1.example, ObjectType: Process,
        ObjectName: \Device\HarddiskVolume2\Windows\System32\lsass.exe, AccessMask: '0x10',
        ProcessName: 'C:\Program Files\Guard\a.exe'}
+    - {Channel: Security, EventID: 4656, Computer: ws1.example, SubjectUserName: kim,
+       ObjectType: Process, ObjectName: '\Device\HarddiskVolume2\Windows\System32\lsass.exe',
+       AccessMask: '0x1410', ProcessName: 'C:\Windows\Sysmon64.exe'}
 - rule: SAM or LSA secrets registry keys accessed
   fires:
     - {Channel: Security, EventID: 4663, Computer: fs1.example, ObjectType: Key,

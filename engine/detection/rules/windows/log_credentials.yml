@@ -45,6 +45,11 @@ detection:
       - :\Windows\System32\wininit.exe
       - :\Windows\System32\wbem\WmiPrvSE.exe
       - :\Windows\System32\MRT.exe
+  filter_sysmon:
+    ProcessName:
+      - 'C:\Windows\Sysmon.exe'
+      - 'C:\Windows\Sysmon64.exe'
+      - 'C:\Windows\Sysmon64a.exe'
   condition: selection and not 1 of filter_*
 falsepositives:
   - Antivirus software

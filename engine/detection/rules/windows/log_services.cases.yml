@@ -9,6 +9,13 @@
     - {Channel: System, Provider_Name: Service Control Manager, EventID: 7045,
        Computer: fs1.example, ServiceName: Agent, ImagePath: 'C:\Program Files\Agent\a.exe',
        Security_UserID: S-1-5-18}
+    - {Channel: System, EventID: 7045, Computer: ws1.example,
+       Provider_Name: Service Control Manager, ServiceName: SysmonDrv,
+       ImagePath: 'C:\Windows\SysmonDrv.sys', ServiceType: kernel mode driver,
+       Security_UserID: S-1-5-21-1-2-3-1001}
+    - {Channel: Security, EventID: 4697, Computer: ws1.example, SubjectUserName: kim,
+       SubjectUserSid: S-1-5-21-1-2-3-1001, ServiceName: Sysmon64,
+       ServiceFileName: 'C:\Windows\Sysmon64.exe'}
 - rule: Service installed that runs a shell command
   fires:
     - {Channel: System, Provider_Name: Service Control Manager, EventID: 7045,
@@ -100,10 +107,17 @@
     - {Channel: System, Provider_Name: Service Control Manager, EventID: 7045,
        Computer: fs1.example, ServiceName: x, ImagePath: 'C:\x\x.sys',
        ServiceType: kernel mode driver}
+    - {Channel: System, EventID: 7045, Computer: ws1.example,
+       Provider_Name: Service Control Manager, ServiceName: SysmonDrv,
+       ImagePath: 'C:\Users\Public\SysmonDrv.sys', ServiceType: kernel mode driver}
   quiet:
     - {Channel: System, Provider_Name: Service Control Manager, EventID: 7045,
        Computer: fs1.example, ServiceName: x, ImagePath: 'C:\Windows\System32\drivers\x.sys',
        ServiceType: kernel mode driver}
+    - {Channel: System, EventID: 7045, Computer: ws1.example,
+       Provider_Name: Service Control Manager, ServiceName: SysmonDrv,
+       ImagePath: 'C:\Windows\SysmonDrv.sys', ServiceType: kernel mode driver,
+       Security_UserID: S-1-5-21-1-2-3-1001}
 - rule: Packet capture driver installed
   fires:
     - {Channel: System, Provider_Name: Service Control Manager, EventID: 7045,

@@ -22,7 +22,21 @@ detection:
     Channel: Security
     EventID: 4697
     SubjectUserSid|startswith: S-1-5-21-
-  condition: 1 of selection_*
+  filter_sysmon:
+    ImagePath:
+      - 'C:\Windows\Sysmon.exe'
+      - 'C:\Windows\Sysmon64.exe'
+      - 'C:\Windows\Sysmon64a.exe'
+      - 'C:\Windows\SysmonDrv.sys'
+      - '\??\C:\Windows\SysmonDrv.sys'
+  filter_sysmon_security:
+    ServiceFileName:
+      - 'C:\Windows\Sysmon.exe'
+      - 'C:\Windows\Sysmon64.exe'
+      - 'C:\Windows\Sysmon64a.exe'
+      - 'C:\Windows\SysmonDrv.sys'
+      - '\??\C:\Windows\SysmonDrv.sys'
+  condition: 1 of selection_* and not 1 of filter_*
 falsepositives:
   - Software installation
   - Deployment
@@ -418,7 +432,12 @@ detection:
       - \SysWOW64\
       - :\Program Files
       - :\ProgramData\Microsoft\Windows Defender\
-  condition: selection and not filter_usual
+  filter_sysmon:
+    ServiceName: SysmonDrv
+    ImagePath:
+      - 'C:\Windows\SysmonDrv.sys'
+      - '\??\C:\Windows\SysmonDrv.sys'
+  condition: selection and not 1 of filter_*
 falsepositives:
   - Administration tools that unpack a temporary driver
 level: medium
