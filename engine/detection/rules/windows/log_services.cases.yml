@@ -176,3 +176,11 @@
          Computer: fs1.example, param1: '30000', param2: Agent}
       - {Channel: System, Provider_Name: Service Control Manager, EventID: 7045,
          Computer: fs1.example, ServiceName: Agent}
+    - - {Channel: System, EventID: 7045, Computer: ws1.example,
+         Provider_Name: Service Control Manager, ServiceName: Agent}
+      - {Channel: System, EventID: 7009, Computer: ws1.example,
+         Provider_Name: Service Control Manager, param1: '30000', param2: Print Spooler}
+    - - {Channel: System, EventID: 7045, Computer: ws1.example,
+         Provider_Name: Service Control Manager, ServiceName: Agent}
+      - {Channel: System, EventID: 7000, Computer: ws1.example,
+         Provider_Name: Service Control Manager, param1: Agent, param2: '%%1058'}

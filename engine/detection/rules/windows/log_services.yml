@@ -588,8 +588,8 @@ id: c459d9df-2aaa-4363-b0a0-8e5926c43344
 name: windows_service_late
 status: test
 description: >
-  A service failed to start or timed out. This is a building block for the service execution
-  correlation and harmless by itself.
+  A service did not respond to the Service Control Manager in time. This is a building block for the
+  service execution correlation and harmless by itself.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -601,9 +601,7 @@ logsource:
 detection:
   selection:
     Provider_Name: Service Control Manager
-    EventID:
-      - 7000
-      - 7009
+    EventID: 7009
   condition: selection
 falsepositives:
   - Slow hosts
@@ -627,7 +625,12 @@ correlation:
     - windows_service_late
   group-by:
     - Computer
+    - NewService
   timespan: 1m
+  aliases:
+    NewService:
+      windows_service_installed: ServiceName
+      windows_service_late: param2
 falsepositives:
   - Failed installations
 level: medium
