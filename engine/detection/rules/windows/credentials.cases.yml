@@ -46,6 +46,15 @@
        SourceImage: 'C:\Windows\System32\rundll32.exe',
        TargetImage: 'C:\Windows\system32\lsass.exe', GrantedAccess: '0x1fffff',
        CallTrace: 'C:\Windows\SYSTEM32\ntdll.dll+9d4c4'}
+    - {Channel: 'Microsoft-Windows-Sysmon/Operational', EventID: 10, Computer: ws1.example,
+       TargetImage: 'C:\Windows\system32\lsass.exe',
+       SourceImage: 'C:\WindowsAzure\GuestAgent_2.7.1\WindowsAzureGuestAgent.exe',
+       GrantedAccess: '0x1fffff'}
+    - {Channel: 'Microsoft-Windows-Sysmon/Operational', EventID: 10, Computer: ws1.example,
+       TargetImage: 'C:\Windows\system32\lsass.exe',
+       SourceImage:
+         'C:\Packages\Plugins\Microsoft.Compute.CustomScriptExtension\1.10\Downloads\a.exe',
+       GrantedAccess: '0x1010'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 10, Computer: ws1.example,
        SourceImage: 'C:\Program Files\Backup\agent.exe',
@@ -53,17 +62,29 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 10, Computer: ws1.example,
        SourceImage: 'C:\Windows\System32\svchost.exe',
        TargetImage: 'C:\Windows\system32\lsass.exe', GrantedAccess: '0x1fffff'}
+    - {Channel: 'Microsoft-Windows-Sysmon/Operational', EventID: 10, Computer: ws1.example,
+       TargetImage: 'C:\Windows\system32\lsass.exe',
+       SourceImage: 'C:\WindowsAzure\GuestAgent_2.7.1\WindowsAzureGuestAgent.exe',
+       GrantedAccess: '0x1410'}
 - rule: LSASS memory access with a suspicious call trace
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 10, Computer: ws1.example,
        SourceImage: 'C:\Windows\System32\Taskmgr.exe',
        TargetImage: 'C:\Windows\system32\lsass.exe', GrantedAccess: '0x1fffff',
        CallTrace: 'C:\Windows\SYSTEM32\ntdll.dll+9d4c4|C:\Windows\SYSTEM32\dbgcore.DLL+6cc'}
+    - {Channel: 'Microsoft-Windows-Sysmon/Operational', EventID: 10, Computer: ws1.example,
+       TargetImage: 'C:\Windows\system32\lsass.exe',
+       SourceImage: 'C:\WindowsAzure\GuestAgent_2.7.1\WindowsAzureGuestAgent.exe',
+       GrantedAccess: '0x1410', CallTrace: 'ntdll.dll+9d4c4|dbgcore.dll+6cfb'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 10, Computer: ws1.example,
        SourceImage: 'C:\Windows\System32\Taskmgr.exe',
        TargetImage: 'C:\Windows\system32\lsass.exe', GrantedAccess: '0x1400',
        CallTrace: 'C:\Windows\SYSTEM32\ntdll.dll+9d4c4'}
+    - {Channel: 'Microsoft-Windows-Sysmon/Operational', EventID: 10, Computer: ws1.example,
+       TargetImage: 'C:\Windows\system32\lsass.exe',
+       SourceImage: 'C:\WindowsAzure\GuestAgent_2.7.1\WindowsAzureGuestAgent.exe',
+       GrantedAccess: '0x1410', CallTrace: 'ntdll.dll+9d4c4|UNKNOWN(00007FF8A1B2C3D4)'}
 - rule: Dump tool WerFaultSecure started by an unexpected parent process
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,

@@ -204,6 +204,22 @@ detection:
       - '\GoogleUpdate'
       - '\procexp'
       - '\Procmon'
+  filter_cloud:
+    GrantedAccess:
+      - '0x10'
+      - '0x410'
+      - '0x1010'
+      - '0x1410'
+      - '0x20410'
+      - '0x101010'
+      - '0x101410'
+    SourceImage|re|i: >-
+      (?x)
+      ^c:\\(windowsazure|packages\\plugins\\microsoft\.[^\\]+|programdata\\(amazon|aliyun|google))\\
+      (.*\\)?(windowsazure(guest|network|net|telemetry)[a-z]*|waappagent|wasecagentprov|
+      collectguestlogs|monagent[a-z]+|amaext[a-z]+|metricsextension\.native|gc_(service|worker)|
+      networkwatcheragent|amazon-ssm-agent|ssm-agent-worker|aliyun_assist_service|
+      google_osconfig_agent|gcewindowsagent)\.exe$
   condition: selection and not 1 of filter_*
 falsepositives:
   - Security software that is installed outside Program Files
@@ -231,6 +247,11 @@ detection:
       - dbghelp.dll
       - comsvcs.dll
       - 'UNKNOWN('
+  selection_dump:
+    CallTrace|contains:
+      - dbgcore.dll
+      - dbghelp.dll
+      - comsvcs.dll
   filter_query:
     GrantedAccess:
       - '0x1000'
@@ -247,7 +268,23 @@ detection:
       - '\thor'
       - '\WerFault.exe'
       - '\wmiprvse.exe'
-  condition: selection and not 1 of filter_*
+  filter_cloud:
+    GrantedAccess:
+      - '0x10'
+      - '0x410'
+      - '0x1010'
+      - '0x1410'
+      - '0x20410'
+      - '0x101010'
+      - '0x101410'
+    SourceImage|re|i: >-
+      (?x)
+      ^c:\\(windowsazure|packages\\plugins\\microsoft\.[^\\]+|programdata\\(amazon|aliyun|google))\\
+      (.*\\)?(windowsazure(guest|network|net|telemetry)[a-z]*|waappagent|wasecagentprov|
+      collectguestlogs|monagent[a-z]+|amaext[a-z]+|metricsextension\.native|gc_(service|worker)|
+      networkwatcheragent|amazon-ssm-agent|ssm-agent-worker|aliyun_assist_service|
+      google_osconfig_agent|gcewindowsagent)\.exe$
+  condition: selection and not (filter_query or filter_known) and (selection_dump or not filter_cloud)
 falsepositives:
   - Security software
 level: high

@@ -10,6 +10,10 @@
     - {Channel: Security, EventID: 4656, Computer: ws1.example, SubjectUserName: kim,
        ObjectType: Process, ObjectName: '\Device\HarddiskVolume2\Windows\System32\lsass.exe',
        AccessMask: '0x1410', ProcessName: 'C:\Windows\Sysmon64.exe'}
+    - {Channel: Security, EventID: 4656, Computer: ws1.example, SubjectUserName: kim,
+       ObjectType: Process, ObjectName: '\Device\HarddiskVolume2\Windows\System32\lsass.exe',
+       AccessMask: '0x1410',
+       ProcessName: 'C:\WindowsAzure\GuestAgent_2.7.1\WindowsAzureGuestAgent.exe'}
 - rule: SAM or LSA secrets registry keys accessed
   fires:
     - {Channel: Security, EventID: 4663, Computer: fs1.example, ObjectType: Key,

@@ -50,6 +50,18 @@ detection:
       - 'C:\Windows\Sysmon.exe'
       - 'C:\Windows\Sysmon64.exe'
       - 'C:\Windows\Sysmon64a.exe'
+  filter_cloud:
+    AccessMask:
+      - '0x10'
+      - '0x1010'
+      - '0x1410'
+    ProcessName|re|i: >-
+      (?x)
+      ^c:\\(windowsazure|packages\\plugins\\microsoft\.[^\\]+|programdata\\(amazon|aliyun|google))\\
+      (.*\\)?(windowsazure(guest|network|net|telemetry)[a-z]*|waappagent|wasecagentprov|
+      collectguestlogs|monagent[a-z]+|amaext[a-z]+|metricsextension\.native|gc_(service|worker)|
+      networkwatcheragent|amazon-ssm-agent|ssm-agent-worker|aliyun_assist_service|
+      google_osconfig_agent|gcewindowsagent)\.exe$
   condition: selection and not 1 of filter_*
 falsepositives:
   - Antivirus software
