@@ -44,10 +44,27 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\net.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: net localgroup administrators bob /add}
+    - {Channel: 'Microsoft-Windows-Sysmon/Operational', EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\net.exe',
+       CommandLine: 'net localgroup Администраторы helper /add'}
+    - {Channel: 'Microsoft-Windows-Sysmon/Operational', EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\net.exe',
+       CommandLine: 'net localgroup Rendszergazdák helper /add'}
+    - {Channel: 'Microsoft-Windows-Sysmon/Operational', EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\net.exe',
+       CommandLine: 'net localgroup Administratoren /add helper'}
+    - {Channel: 'Microsoft-Windows-Sysmon/Operational', EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\powershell.exe',
+       CommandLine: powershell Add-LocalGroupMember -SID S-1-5-32-544 -Member helper}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\net.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: net localgroup administrators}
+    - {Channel: 'Microsoft-Windows-Sysmon/Operational', EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\net.exe', CommandLine: 'net localgroup Пользователи helper /add'}
+    - {Channel: 'Microsoft-Windows-Sysmon/Operational', EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\powershell.exe',
+       CommandLine: powershell Add-LocalGroupMember -SID S-1-5-32-545 -Member helper}
 - rule: Built-in account enabled or modified from the command line
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
@@ -56,10 +73,14 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\wbem\WMIC.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: 'wmic useraccount where name=''bob'' set passwordexpires=false'}
+    - {Channel: 'Microsoft-Windows-Sysmon/Operational', EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\net.exe', CommandLine: net user Администратор Winter2026}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\net.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: net user administrator}
+    - {Channel: 'Microsoft-Windows-Sysmon/Operational', EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\net.exe', CommandLine: 'net user Администратор /domain'}
 - rule: Account deletion, disabling or password reset from the command line
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,

@@ -123,6 +123,25 @@ detection:
       (?x)
       (add-localgroupmember|add-adgroupmember|add-domaingroupmember).*(admin|remote|operator|
       schema|dns)|dsmod\s+group.*-addmbr
+  option_localized_net:
+    CommandLine|contains: group
+    CommandLine|re|i: >-
+      (?x) \bnet1?(\.exe)?"?\s+(local)?group\s.*(
+      админ|адмін|оператор|удал[её]нн|beheerder|järjestelmänvalvoj|rendszergazd|
+      yönetici|správc|διαχειριστ|管理|관리자|opérateur|operador|bureau|escritorio|remot|
+      s-1-5-32-5(44|48|49|5[0-2]|55|62|78|80)|s-1-5-21-[0-9-]+-5(1[2689]|2[067])\b ).*\s/add\b
+  option_localized_shell:
+    CommandLine|contains: groupmember
+    CommandLine|re|i: >-
+      (?x) add-(local|ad|domain)groupmember.*(
+      админ|адмін|оператор|удал[её]нн|beheerder|järjestelmänvalvoj|rendszergazd|
+      yönetici|správc|διαχειριστ|管理|관리자|opérateur|operador|bureau|escritorio|remot|
+      s-1-5-32-5(44|48|49|5[0-2]|55|62|78|80)|s-1-5-21-[0-9-]+-5(1[2689]|2[067])\b )
+  option_switch_first:
+    CommandLine|contains: '/add'
+    CommandLine|re|i: >-
+      (?x) \bnet1?(\.exe)?"?\s+(local)?group\s+(\S+\s+)?/add\s.*(admin|админ)|
+      \bnet1?(\.exe)?"?\s+localgroup\s+(admin|админ)\S*\s+/add\b
   condition: 1 of option_*
 falsepositives:
   - Administration scripts
@@ -165,6 +184,12 @@ detection:
       - dsrmadminlogonbehavior
       - ntdsutil
     CommandLine|re|i: 'ntdsutil.*set\s+dsrm|dsrmadminlogonbehavior'
+  option_localized:
+    CommandLine|contains: user
+    CommandLine|re|i: >-
+      (?x)
+      \bnet1?(\.exe)?"?\s+user\s+["']?(администратор|гость|administrador|administratör|invitado|
+      convidado|gość|järjestelmänvalvoja|vieras|rendszergazda|vendég)["']?\s+([^\s/]|/[^d])
   condition: 1 of option_*
 falsepositives:
   - Computer provisioning

@@ -95,6 +95,12 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\net.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: 'net group "Domain Admins" /domain'}
+    - {Channel: 'Microsoft-Windows-Sysmon/Operational', EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\net.exe',
+       CommandLine: 'net group "Администраторы домена" /domain'}
+    - {Channel: 'Microsoft-Windows-Sysmon/Operational', EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\powershell.exe',
+       CommandLine: powershell Get-ADGroupMember S-1-5-21-1-2-3-512}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\net.exe', ParentImage: 'C:\Windows\System32\cmd.exe',

@@ -370,9 +370,16 @@ detection:
       (net1?(\.exe)?"?\s+group\s|get-adgroupmember|get-domaingroupmember|
       dsquery\s+group).*(domain\ admins|enterprise\ admins|schema\ admins|exchange\ trusted|
       domänen-admins|admins\ du\ domaine|domain\ controllers|organization\ management)
+  selection_localized:
+    CommandLine|contains: group
+    CommandLine|re|i: >-
+      (?x) (net1?(\.exe)?"?\s+group\s|get-adgroupmember|get-domaingroupmember).*(
+      администраторы\s(домена|предприятия|схемы)|admin\w*\.?\s(del?|do)\s(dom[ií]nio|empresas?)|
+      administrateurs\sd|administratorzy\s|(organisations|schema)-admins|domeinadmin|domänadmin|
+      tartománygazd|s-1-5-21-[0-9-]+-5(1[2689])\b)
   filter_write:
     CommandLine|re|i: '/(add|del|delete)\b'
-  condition: selection and not filter_write
+  condition: 1 of selection* and not filter_write
 falsepositives:
   - Domain administrators
 level: low

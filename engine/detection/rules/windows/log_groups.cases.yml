@@ -2,6 +2,8 @@
   fires:
     - {Channel: Security, EventID: 4728, Computer: dc1.example, SubjectUserName: kim,
        TargetUserName: Domain Admins, TargetSid: S-1-5-21-1-2-3-512}
+    - {Channel: Security, EventID: 4728, Computer: ws1.example, SubjectUserName: kim,
+       TargetUserName: 'Контроллеры домена', TargetSid: S-1-5-21-1-2-3-516}
   quiet:
     - {Channel: Security, EventID: 4728, Computer: dc1.example, SubjectUserName: kim,
        TargetUserName: Domain Users, TargetSid: S-1-5-21-1-2-3-513}
@@ -9,6 +11,8 @@
   fires:
     - {Channel: Security, EventID: 4732, Computer: dc1.example, SubjectUserName: kim,
        TargetUserName: Backup Operators, TargetSid: S-1-5-32-551}
+    - {Channel: Security, EventID: 4732, Computer: ws1.example, SubjectUserName: kim,
+       TargetUserName: Netzwerkkonfigurations-Operatoren, TargetSid: S-1-5-32-556}
   quiet:
     - {Channel: Security, EventID: 4732, Computer: dc1.example, SubjectUserName: kim,
        TargetUserName: Users, TargetSid: S-1-5-32-545}
@@ -30,6 +34,8 @@
   fires:
     - {Channel: Security, EventID: 4732, Computer: dc1.example, SubjectUserName: kim,
        TargetUserName: DnsAdmins}
+    - {Channel: Security, EventID: 4732, Computer: ws1.example, SubjectUserName: kim,
+       TargetUserName: Zertifikatherausgeber, TargetSid: S-1-5-21-1-2-3-517}
   quiet:
     - {Channel: Security, EventID: 4732, Computer: dc1.example, SubjectUserName: kim,
        TargetUserName: DnsReaders}

@@ -26,6 +26,8 @@ detection:
       - '-520'
       - '-526'
       - '-527'
+      - '-516'
+      - '-498'
   condition: selection
 falsepositives:
   - A new administrator
@@ -54,6 +56,10 @@ detection:
       - S-1-5-32-550
       - S-1-5-32-551
       - S-1-5-32-578
+      - S-1-5-32-552
+      - S-1-5-32-556
+      - S-1-5-32-557
+      - S-1-5-32-569
   filter_machine:
     SubjectUserName|endswith: '$'
   condition: selection and not filter_machine
@@ -144,7 +150,16 @@ detection:
       - SCCM Admins
       - Backup Admins
       - ADSyncAdmins
-  condition: selection
+  selection_sid:
+    EventID:
+      - 4728
+      - 4732
+      - 4756
+    TargetSid|startswith: S-1-5-21-
+    TargetSid|endswith:
+      - '-517'
+      - '-522'
+  condition: 1 of selection*
 falsepositives:
   - A new administrator
 level: medium
