@@ -91,6 +91,7 @@ detection:
     - User|endswith:
         - '$'
         - '\SYSTEM'
+    - LogonId: '0x3e7'
   condition: 1 of option_* and not 1 of filter_*
 falsepositives:
   - Routine administration
@@ -175,6 +176,11 @@ detection:
       - '\AppData\Local\Temp\'
       - '\Downloads\'
       - '\PerfLogs\'
+  option_session:
+    LogonId:
+      - '0x3e4'
+      - '0x3e5'
+      - '0x3e7'
   filter_agents:
     ParentImage|contains:
       - '\Program Files'
@@ -228,6 +234,7 @@ detection:
     - User|endswith:
         - '$'
         - '\SYSTEM'
+    - LogonId: '0x3e7'
   condition: 1 of option_* and not 1 of filter_*
 falsepositives:
   - Administrators
@@ -281,6 +288,7 @@ detection:
     - User|endswith:
         - '$'
         - '\SYSTEM'
+    - LogonId: '0x3e7'
   condition: 1 of option_* and not 1 of filter_*
 falsepositives:
   - Administrators
@@ -335,6 +343,7 @@ detection:
     - User|endswith:
         - '$'
         - '\SYSTEM'
+    - LogonId: '0x3e7'
   condition: 1 of option_* and not 1 of filter_*
 falsepositives:
   - Administrators
@@ -566,6 +575,7 @@ detection:
     - User|endswith:
         - '$'
         - '\SYSTEM'
+    - LogonId: '0x3e7'
   condition: 1 of option_* and not filter_system
 falsepositives:
   - Administrators
@@ -628,6 +638,7 @@ detection:
     - User|endswith:
         - '$'
         - '\SYSTEM'
+    - LogonId: '0x3e7'
   condition: 1 of option_* and not 1 of filter_*
 falsepositives:
   - Administrators
@@ -699,6 +710,7 @@ detection:
     - User|endswith:
         - '$'
         - '\SYSTEM'
+    - LogonId: '0x3e7'
   condition: 1 of option_* and not 1 of filter_*
 falsepositives:
   - Inventory tools and administrators
@@ -753,6 +765,7 @@ detection:
     - User|endswith:
         - '$'
         - '\SYSTEM'
+    - LogonId: '0x3e7'
   condition: 1 of option_* and not 1 of filter_*
 falsepositives:
   - Inventory tools and administrators
@@ -905,6 +918,7 @@ detection:
     - User|endswith:
         - '$'
         - '\SYSTEM'
+    - LogonId: '0x3e7'
   condition: 1 of option_* and not 1 of filter_*
 falsepositives:
   - Administrators
@@ -940,6 +954,7 @@ detection:
     - User|endswith:
         - '$'
         - '\SYSTEM'
+    - LogonId: '0x3e7'
   condition: 1 of option_* and not filter_system
 falsepositives:
   - Support staff
@@ -975,6 +990,7 @@ detection:
     - User|endswith:
         - '$'
         - '\SYSTEM'
+    - LogonId: '0x3e7'
   condition: selection and not 1 of filter_*
 falsepositives:
   - Scripts that print non-English text
@@ -1015,6 +1031,7 @@ detection:
     - User|endswith:
         - '$'
         - '\SYSTEM'
+    - LogonId: '0x3e7'
   condition: 1 of option_* and not 1 of filter_*
 falsepositives:
   - Administrators
@@ -1057,6 +1074,7 @@ detection:
     - User|endswith:
         - '$'
         - '\SYSTEM'
+    - LogonId: '0x3e7'
   condition: 1 of option_* and not filter_system
 falsepositives:
   - Support staff
@@ -1183,6 +1201,7 @@ detection:
     - User|endswith:
         - '$'
         - '\SYSTEM'
+    - LogonId: '0x3e7'
   condition: selection and not filter_system
 falsepositives:
   - Network administrators
@@ -1221,6 +1240,7 @@ detection:
     - User|endswith:
         - '$'
         - '\SYSTEM'
+    - LogonId: '0x3e7'
   condition: selection and not 1 of filter_*
 falsepositives:
   - Administration scripts
@@ -1261,6 +1281,7 @@ detection:
     - User|endswith:
         - '$'
         - '\SYSTEM'
+    - LogonId: '0x3e7'
   condition: selection and not 1 of filter_*
 falsepositives:
   - Scripts and installers
@@ -1296,6 +1317,7 @@ detection:
     - User|endswith:
         - '$'
         - '\SYSTEM'
+    - LogonId: '0x3e7'
   condition: 1 of option_* and not filter_system
 falsepositives:
   - Users searching for a file
@@ -1341,6 +1363,7 @@ detection:
     - User|endswith:
         - '$'
         - '\SYSTEM'
+    - LogonId: '0x3e7'
   condition: selection and not 1 of filter_*
 falsepositives:
   - Support staff

@@ -1443,6 +1443,7 @@ detection:
     - User|endswith:
         - '$'
         - '\SYSTEM'
+    - LogonId: '0x3e7'
   condition: selection and not 1 of filter_*
 falsepositives:
   - Administrators
@@ -1494,6 +1495,7 @@ detection:
     - User|endswith:
         - '$'
         - '\SYSTEM'
+    - LogonId: '0x3e7'
   condition: selection_shell and selection and not filter_system
 falsepositives:
   - Administrators who write one-liners

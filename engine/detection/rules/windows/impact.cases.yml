@@ -115,6 +115,8 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\takeown.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: 'takeown /f C:\Data /r /d y'}
+    - {Channel: 'Microsoft-Windows-Sysmon/Operational', EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\icacls.exe', CommandLine: 'icacls D:\Data /grant Все:F /t'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\icacls.exe', ParentImage: 'C:\Windows\System32\cmd.exe',

@@ -407,6 +407,11 @@ detection:
       icacls(\.exe)?"?\s.*(grant(:r)?\s+["']?(everyone|\*s-1-1-0|jeder|users|
       benutzer)\S*:(\([a-z0-9_]+\))*\(?f|/deny\s)|cacls(\.exe)?"?\s.*/[pge]\s+everyone:f|
       set-acl\s.*(c:\\windows|fullcontrol)
+  option_localized:
+    CommandLine|contains: icacls
+    CommandLine|re|i: >-
+      (?x) grant(:r)?\s+["']?(все|todos|tout\sle\smonde|wszyscy|iedereen|\*s-1-5-11|\*s-1-5-32-545)
+      ["']?:(\([a-z]+\))*\(?f
   filter_setup:
     ParentImage|endswith:
       - '\msiexec.exe'

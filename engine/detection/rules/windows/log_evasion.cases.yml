@@ -42,6 +42,8 @@
   fires:
     - {Channel: System, EventID: 7040, Computer: fs1.example,
        Provider_Name: Service Control Manager, param1: Windows Event Log, param2: auto start, param3: disabled, param4: EventLog}
+    - {Channel: System, EventID: 7040, Computer: ws1.example,
+       Provider_Name: Service Control Manager, param3: 'Отключена', param4: EventLog}
   quiet:
     - {Channel: System, EventID: 7040, Computer: fs1.example,
        Provider_Name: Service Control Manager, param1: Background Transfer, param2: auto start, param3: demand start, param4: BITS}

@@ -175,6 +175,17 @@ detection:
       - désactivé
       - deaktiviert
       - deshabilitado
+      - disabilitato
+      - desabilitado
+      - desativado
+      - uitgeschakeld
+      - wyłączony
+      - inaktiverad
+      - 'отключена'
+      - 'отключено'
+      - '無効'
+      - '已禁用'
+      - '禁用'
     param4:
       - EventLog
       - MpsSvc

@@ -98,6 +98,9 @@
     - {Channel: System, Provider_Name: Service Control Manager, EventID: 7045,
        Computer: fs1.example, ServiceName: gdrv, ImagePath: 'C:\x\gdrv.sys',
        ServiceType: kernel mode driver}
+    - {Channel: System, EventID: 7045, Computer: ws1.example,
+       Provider_Name: Service Control Manager, ServiceType: pilote en mode noyau,
+       ImagePath: 'C:\Users\Public\RTCore64.sys'}
   quiet:
     - {Channel: System, Provider_Name: Service Control Manager, EventID: 7045,
        Computer: fs1.example, ServiceName: npcap, ImagePath: \SystemRoot\system32\DRIVERS\npcap.sys,
@@ -110,6 +113,9 @@
     - {Channel: System, EventID: 7045, Computer: ws1.example,
        Provider_Name: Service Control Manager, ServiceName: SysmonDrv,
        ImagePath: 'C:\Users\Public\SysmonDrv.sys', ServiceType: kernel mode driver}
+    - {Channel: System, EventID: 7045, Computer: ws1.example,
+       Provider_Name: Service Control Manager, ServiceType: pilote en mode noyau,
+       ImagePath: 'C:\Users\Public\a.sys'}
   quiet:
     - {Channel: System, Provider_Name: Service Control Manager, EventID: 7045,
        Computer: fs1.example, ServiceName: x, ImagePath: 'C:\Windows\System32\drivers\x.sys',

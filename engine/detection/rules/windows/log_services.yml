@@ -388,7 +388,6 @@ logsource:
 detection:
   selection:
     EventID: 7045
-    ServiceType|contains: kernel
     ImagePath|contains:
       - \gdrv
       - \dbutil_2_3
@@ -402,7 +401,11 @@ detection:
       - \truesight.sys
       - \amsdk.sys
       - \TfSysMon
-  condition: selection
+  selection_type:
+    ServiceType|contains: kernel
+  selection_file:
+    ImagePath|endswith: '.sys'
+  condition: selection and 1 of selection_*
 falsepositives:
   - Overclocking and hardware tools that include these drivers
 level: high
@@ -424,8 +427,11 @@ logsource:
 detection:
   selection:
     EventID: 7045
-    ServiceType|contains: kernel
     ImagePath|contains: ':\'
+  selection_type:
+    ServiceType|contains: kernel
+  selection_file:
+    ImagePath|endswith: '.sys'
   filter_usual:
     ImagePath|contains:
       - \System32\
@@ -437,7 +443,7 @@ detection:
     ImagePath:
       - 'C:\Windows\SysmonDrv.sys'
       - '\??\C:\Windows\SysmonDrv.sys'
-  condition: selection and not 1 of filter_*
+  condition: selection and 1 of selection_* and not 1 of filter_*
 falsepositives:
   - Administration tools that unpack a temporary driver
 level: medium

@@ -73,6 +73,8 @@
   quiet:
     - {Channel: Microsoft-Windows-TaskScheduler/Operational, EventID: 106, Computer: fs1.example,
        TaskName: \Microsoft\Windows\x, UserContext: EXAMPLE\kim}
+    - {Channel: 'Microsoft-Windows-TaskScheduler/Operational', EventID: 106, Computer: ws1.example,
+       TaskName: '\Backup', UserContext: 'NT-AUTORITÄT\SYSTEM'}
 - rule: Task registered (Task Scheduler log)
   fires:
     - {Channel: Microsoft-Windows-TaskScheduler/Operational, EventID: 106, Computer: fs1.example,
@@ -80,6 +82,8 @@
   quiet:
     - {Channel: Microsoft-Windows-TaskScheduler/Operational, EventID: 106, Computer: fs1.example,
        TaskName: \x, UserContext: S-1-5-18}
+    - {Channel: 'Microsoft-Windows-TaskScheduler/Operational', EventID: 106, Computer: ws1.example,
+       TaskName: '\Backup', UserContext: 'NT-AUTORITÄT\SYSTEM'}
 - rule: Task deleted (Task Scheduler log)
   fires:
     - {Channel: Microsoft-Windows-TaskScheduler/Operational, EventID: 141, Computer: fs1.example,

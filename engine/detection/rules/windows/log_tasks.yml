@@ -307,6 +307,11 @@ detection:
       - S-1-5-18
       - '$'
       - NT AUTHORITY
+      - NT-AUTORIT
+      - AUTORITE NT
+      - AUTORIDADE NT
+      - ZARZĄDZANIE NT
+      - NT INSTANS
   filter_updates:
     TaskName|startswith:
       - \Microsoft\
@@ -346,6 +351,11 @@ detection:
       - S-1-5-18
       - '$'
       - NT AUTHORITY
+      - NT-AUTORIT
+      - AUTORITE NT
+      - AUTORIDADE NT
+      - ZARZĄDZANIE NT
+      - NT INSTANS
   condition: selection and not filter_system
 falsepositives:
   - Every new task

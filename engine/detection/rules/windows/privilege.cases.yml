@@ -71,6 +71,9 @@
        Image: 'C:\Windows\System32\cmd.exe', CommandLine: cmd,
        ParentUser: 'NT AUTHORITY\NETWORK SERVICE', User: 'NT AUTHORITY\SYSTEM',
        IntegrityLevel: System}
+    - {Channel: 'Microsoft-Windows-Sysmon/Operational', EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\cmd.exe', CommandLine: cmd, User: 'NT-AUTORITÄT\SYSTEM',
+       ParentUser: 'NT-AUTORITÄT\Netzwerkdienst'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\cmd.exe', CommandLine: cmd, ParentUser: 'NT AUTHORITY\SYSTEM',

@@ -331,10 +331,24 @@ detection:
       - IIS APPPOOL
       - DefaultAppPool
       - 'NT SERVICE\MSSQL'
+      - Netzwerkdienst
+      - Lokaler Dienst
+      - SERVICE RÉSEAU
+      - SERVICE LOCAL
+      - Servicio de red
+      - SERVICIO LOCAL
+      - SERVIZIO DI RETE
+      - SERVIZIO LOCALE
+      - SERVIÇO DE REDE
+      - SERVIÇO LOCAL
+      - USŁUGA SIECIOWA
+      - USŁUGA LOKALNA
     User|contains:
       - '\SYSTEM'
       - '\SYSTÈME'
       - '\Système'
+      - '\SISTEMA'
+      - '\СИСТЕМА'
   filter_known:
     CommandLine|contains:
       - '\Program Files'

@@ -1428,6 +1428,7 @@ detection:
     - User|endswith:
         - '$'
         - '\SYSTEM'
+    - LogonId: '0x3e7'
   condition: program and selection and not filter_system
 falsepositives:
   - Administrators
