@@ -79,6 +79,13 @@ detection:
       - '(?i)setspn(\.exe)?\s+-[tq]\b'
       - '(?i)samAccountType=805306368'
       - '(?i)CommandInvocation\(Get-ADUser\)[\s\S]*name="Filter"; value="\*"'
+  selection_search:
+    ScriptBlockText|contains:
+      - adsisearcher
+      - DirectorySearcher
+    ScriptBlockText|re|i: >-
+      (?x)
+      object(Category|Class)=(user|person)|servicePrincipalName=|adminCount=1|userAccountControl:1\.2
   filter_managed:
     Path|startswith:
       - C:\Program Files
@@ -90,7 +97,7 @@ detection:
       - 'Script Name = C:\Program Files'
       - 'Script Name = C:\Windows\CCM\'
       - 'Script Name = C:\Windows\IMECache\'
-  condition: selection and not 1 of filter_*
+  condition: 1 of selection* and not 1 of filter_*
 falsepositives:
   - Administrators
   - Inventory tools
@@ -165,6 +172,14 @@ detection:
       - '(?i)Get-ADPrincipalGroupMembership\b'
       - '(?i)CommandInvocation\(Get-ADGroup(Member)?\)[\s\S]*admin'
       - '(?i)\bnet1?(\.exe)?\s+group\b[^\n]*/do'
+  selection_search:
+    ScriptBlockText|contains:
+      - adsisearcher
+      - DirectorySearcher
+      - Get-ADGroup
+    ScriptBlockText|re|i: >-
+      (?x) object(Category|Class)=group\b|Get-ADGroupMember\b[^\n]*(-Recursive|-51[289]\b|админ)|
+      Get-ADGroup\s[^\n]*admin
   filter_managed:
     Path|startswith:
       - C:\Program Files
@@ -176,7 +191,7 @@ detection:
       - 'Script Name = C:\Program Files'
       - 'Script Name = C:\Windows\CCM\'
       - 'Script Name = C:\Windows\IMECache\'
-  condition: selection and not 1 of filter_*
+  condition: 1 of selection* and not 1 of filter_*
 falsepositives:
   - Administrators
   - Inventory tools
@@ -293,6 +308,13 @@ detection:
       - '(?i)\bnet1?(\.exe)?\s+view\b'
       - '(?i)nltest(\.exe)?\s+/dclist'
       - '(?i)\d+\.\.25\d[^\n]*(Test-Connection|ping)\b'
+  selection_module:
+    ScriptBlockText|contains:
+      - '(Get-ADComputer): name="Filter"'
+      - '(Get-ADDomainController): name="Filter"'
+      - 'objectCategory=computer'
+      - '.FindAllDomainControllers('
+      - '.FindAllGlobalCatalogs('
   filter_managed:
     Path|startswith:
       - C:\Program Files
@@ -304,7 +326,7 @@ detection:
       - 'Script Name = C:\Program Files'
       - 'Script Name = C:\Windows\CCM\'
       - 'Script Name = C:\Windows\IMECache\'
-  condition: selection and not 1 of filter_*
+  condition: 1 of selection* and not 1 of filter_*
 falsepositives:
   - Administrators
   - Inventory tools
@@ -560,6 +582,10 @@ detection:
       - 'arp -a'
       - 'route print'
       - 'nbtstat -'
+      - Get-DnsServerZone
+      - Get-DnsServerResourceRecord
+      - Get-DnsClientCache
+      - firewall show
   filter_managed:
     Path|startswith:
       - C:\Program Files
@@ -633,7 +659,7 @@ logsource:
   category: ps_text
 detection:
   selection:
-    ScriptBlockText|re: '(?i)(^|[;{|(&]\s*)(whoami|quser|qwinsta|query\s+user)(\.exe)?\b'
+    ScriptBlockText|re: '(?i)(^|[;{|(&=\n])\s*(whoami|quser|qwinsta|query\s+user)(\.exe)?\b'
   filter_managed:
     Path|startswith:
       - C:\Program Files
@@ -665,7 +691,7 @@ logsource:
   category: ps_text
 detection:
   selection:
-    ScriptBlockText|re: '(?i)(^|[;{|(&]\s*)(systeminfo|Get-ComputerInfo|msinfo32)(\.exe)?\b'
+    ScriptBlockText|re: '(?i)(^|[;{|(&=\n])\s*(systeminfo|Get-ComputerInfo|msinfo32)(\.exe)?\b'
   filter_managed:
     Path|startswith:
       - C:\Program Files

@@ -57,6 +57,8 @@
   fires:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: New-NetFirewallRule -DisplayName x -Direction Inbound -LocalPort 4444 -Action Allow}
+    - {Channel: 'Microsoft-Windows-PowerShell/Operational', EventID: 4103, Computer: ws1.example,
+       Payload: 'ParameterBinding(New-NetFirewallRule): name="LocalPort"; value="22"'}
   quiet:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: Get-NetFirewallRule}

@@ -253,8 +253,13 @@ detection:
       - New-NetFirewallRule
       - netsh
     ScriptBlockText|re:
-      - '(?i)(^|[;{|]\s*)New-NetFirewallRule\s+-'
+      - '(?i)(^|[;{|(=\n])\s*New-NetFirewallRule\s+-'
       - '(?i)netsh(\.exe)?\s+advfirewall\s+firewall\s+add\s+rule'
+  selection_module:
+    ScriptBlockText|contains:
+      - '(New-NetFirewallRule)'
+      - '(Enable-NetFirewallRule)'
+      - '(Set-NetFirewallRule)'
   filter_managed:
     Path|startswith:
       - C:\Program Files
@@ -266,7 +271,7 @@ detection:
       - 'Script Name = C:\Program Files'
       - 'Script Name = C:\Windows\CCM\'
       - 'Script Name = C:\Windows\IMECache\'
-  condition: selection and not 1 of filter_*
+  condition: 1 of selection* and not 1 of filter_*
 falsepositives:
   - Deployment scripts
 level: low
@@ -291,7 +296,7 @@ detection:
       - wevtutil
       - WinEvent
     ScriptBlockText|re:
-      - '(?i)(^|[;{|(]\s*)(Clear|Remove)-EventLog\b'
+      - '(?i)(^|[;{|(=\n])\s*(Clear|Remove)-EventLog\b'
       - '(?i)wevtutil(\.exe)?["'']?\s+(cl|clear-log)\b'
       - '(?i)EventLogSession[^\n]*\.ClearLog\('
       - '(?i)Clear-WinEvent'
@@ -322,7 +327,7 @@ detection:
     ScriptBlockText|re:
       - '(?i)\b(Remove-Item|rm|del|Clear-Content)\b[^\n]*(ConsoleHost_history|HistorySavePath)'
       - '(?i)Set-PSReadLineOption[^\n]*(SaveNothing|HistorySavePath)'
-      - '(?i)^\s*Clear-History\b'
+      - '(?i)(^|[;(\n])\s*Clear-History\b'
   filter_managed:
     Path|startswith:
       - C:\Program Files
@@ -395,7 +400,7 @@ detection:
   selection:
     ScriptBlockText|contains:
       - Set-Date
-    ScriptBlockText|re: '(?i)^\s*Set-Date\b'
+    ScriptBlockText|re: '(?i)(^|[;(\n])\s*Set-Date\b'
   filter_managed:
     Path|startswith:
       - C:\Program Files

@@ -2,13 +2,27 @@
   fires:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: 'Set-ItemProperty HKLM:\System\CurrentControlSet\services\x -Name ImagePath -Value a.exe'}
+    - {Channel: 'Microsoft-Windows-PowerShell/Operational', EventID: 4103, Computer: ws1.example,
+       Payload: 'ParameterBinding(New-Service): name="Name"; value="a"'}
+    - {Channel: 'Microsoft-Windows-PowerShell/Operational', EventID: 4103, Computer: ws1.example,
+       Payload: 'ParameterBinding(Set-ItemProperty): name="Name"; value="ImagePath"'}
+    - {Channel: 'Microsoft-Windows-PowerShell/Operational', EventID: 4104, Computer: ws1.example,
+       ScriptBlockText: "$name = 'a'\nNew-Service $name a.exe"}
+    - {Channel: 'Microsoft-Windows-PowerShell/Operational', EventID: 4104, Computer: ws1.example,
+       ScriptBlockText: 'Set-Service a -SecurityDescriptorSddl $hidden'}
   quiet:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: Get-Service x}
+    - {Channel: 'Microsoft-Windows-PowerShell/Operational', EventID: 4103, Computer: ws1.example,
+       Payload: 'ParameterBinding(Get-ItemProperty): name="Name"; value="ImagePath"'}
 - rule: Scheduled task created with PowerShell
   fires:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: schtasks /create /tn x /tr a.exe /sc daily}
+    - {Channel: 'Microsoft-Windows-PowerShell/Operational', EventID: 4103, Computer: ws1.example,
+       Payload: 'ParameterBinding(Register-ScheduledTask): name="TaskName"; value="a"'}
+    - {Channel: 'Microsoft-Windows-PowerShell/Operational', EventID: 4104, Computer: ws1.example,
+       ScriptBlockText: '$action = New-ScheduledTaskAction -Execute a.exe'}
   quiet:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: schtasks /query}
@@ -23,6 +37,9 @@
   fires:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: 'New-ItemProperty HKCU:\Software\Microsoft\Windows\CurrentVersion\Run -Name x -Value a.exe'}
+    - {Channel: 'Microsoft-Windows-PowerShell/Operational', EventID: 4103, Computer: ws1.example,
+       Payload: 'ParameterBinding(Set-ItemProperty): name="Path";
+         value="HKCU:\Software\Microsoft\Windows\CurrentVersion\Run"'}
   quiet:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: 'Get-ItemProperty HKCU:\Software\Microsoft\Windows\CurrentVersion\Run'}
@@ -79,6 +96,10 @@
   fires:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: 'net user lee Secret1! /add'}
+    - {Channel: 'Microsoft-Windows-PowerShell/Operational', EventID: 4103, Computer: ws1.example,
+       Payload: 'ParameterBinding(New-LocalUser): name="Name"; value="helper"'}
+    - {Channel: 'Microsoft-Windows-PowerShell/Operational', EventID: 4104, Computer: ws1.example,
+       ScriptBlockText: '$computer.Create("User", "helper")'}
   quiet:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: net user lee}
@@ -86,6 +107,8 @@
   fires:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: net localgroup Administrators lee /add}
+    - {Channel: 'Microsoft-Windows-PowerShell/Operational', EventID: 4103, Computer: ws1.example,
+       Payload: 'ParameterBinding(Add-ADGroupMember): name="Identity"; value="Domain Admins"'}
   quiet:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: net localgroup Administrators}
@@ -93,16 +116,25 @@
   fires:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: Set-ADAccountControl lee -DoesNotRequirePreAuth $true}
+    - {Channel: 'Microsoft-Windows-PowerShell/Operational', EventID: 4103, Computer: ws1.example,
+       Payload: 'ParameterBinding(Set-ADAccountControl): name="DoesNotRequirePreAuth";
+         value="True"'}
   quiet:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: Set-ADUser lee -Office 3}
+    - {Channel: 'Microsoft-Windows-PowerShell/Operational', EventID: 4103, Computer: ws1.example,
+       Payload: 'ParameterBinding(Set-ADUser): name="Office"; value="12"'}
 - rule: Outbound PowerShell remoting
   fires:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: 'Invoke-Command -ComputerName fs1 { hostname }'}
+    - {Channel: 'Microsoft-Windows-PowerShell/Operational', EventID: 4103, Computer: ws1.example,
+       Payload: 'ParameterBinding(Enter-PSSession): name="ComputerName"; value="fs1"'}
   quiet:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: 'Invoke-Command { hostname }'}
+    - {Channel: 'Microsoft-Windows-PowerShell/Operational', EventID: 4103, Computer: ws1.example,
+       Payload: 'ParameterBinding(Invoke-Command): name="ScriptBlock"; value="dir"'}
 - rule: DCOM lateral movement with PowerShell
   fires:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
@@ -149,6 +181,8 @@
   fires:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: 'icacls C:\x /grant lee:F'}
+    - {Channel: 'Microsoft-Windows-PowerShell/Operational', EventID: 4103, Computer: ws1.example,
+       Payload: 'ParameterBinding(Set-Acl): name="Path"; value="C:\Data"'}
   quiet:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: 'icacls C:\x'}

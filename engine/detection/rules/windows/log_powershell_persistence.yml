@@ -25,10 +25,24 @@ detection:
       - '(?i)sc(\.exe)?\s+(\\\\\S+\s+)?(create|config|failure)\b[^\n]*(binpath|command)='
   selection_new:
     ScriptBlockText|contains: New-Service
-    ScriptBlockText|re: '(?i)(^|[;{|]\s*)New-Service\s+-?\w'
+    ScriptBlockText|re: '(?i)(^|[;{|(=\n])\s*New-Service\s+[-$@"\w]'
   selection_class:
     ScriptBlockText|contains: Win32_Service
     ScriptBlockText|re: '(?i)(Invoke-WmiMethod|Invoke-CimMethod)[^\n]*(Create|Change)\b'
+  selection_module:
+    ScriptBlockText|contains:
+      - '(New-Service)'
+      - '(Set-Service)'
+      - '-ItemProperty)'
+    ScriptBlockText|re|i: >-
+      (?x) \(New-Service\)|\(Set-Service\):[^\n]*"BinaryPathName"|
+      \((Set|New)-ItemProperty\)[\s\S]*"(ImagePath|ServiceDll|FailureCommand)"
+  selection_change:
+    ScriptBlockText|contains:
+      - Set-Service
+      - sdset
+    ScriptBlockText|re|i: >-
+      (?x) Set-Service\b[^\n]*[-"](BinaryPathName|SecurityDescriptorSddl)|\bsc(\.exe)?\s+sdset\b
   filter_managed:
     Path|startswith:
       - C:\Program Files
@@ -40,7 +54,7 @@ detection:
       - 'Script Name = C:\Program Files'
       - 'Script Name = C:\Windows\CCM\'
       - 'Script Name = C:\Windows\IMECache\'
-  condition: 1 of selection_* and not 1 of filter_*
+  condition: 1 of selection* and not 1 of filter_*
 falsepositives:
   - Software setup by administrators
 level: medium
@@ -65,8 +79,15 @@ detection:
       - ScheduledJob
       - schtasks
     ScriptBlockText|re:
-      - '(?i)(^|[;{|]\s*)(Register|New)-Scheduled(Task|TaskAction|Job)\s+-?\w'
+      - '(?i)(^|[;{|(=\n])\s*(Register|New)-Scheduled(Task|TaskAction|Job)\s+[-$@"\w]'
       - '(?i)schtasks(\.exe)?\s+/(create|change)\b'
+  selection_module:
+    ScriptBlockText|contains:
+      - '(Register-ScheduledTask)'
+      - '(New-ScheduledTaskAction)'
+      - '(Set-ScheduledTask)'
+      - '(Register-ScheduledJob)'
+      - '.RegisterTaskDefinition('
   filter_managed:
     Path|startswith:
       - C:\Program Files
@@ -78,7 +99,7 @@ detection:
       - 'Script Name = C:\Program Files'
       - 'Script Name = C:\Windows\CCM\'
       - 'Script Name = C:\Windows\IMECache\'
-  condition: selection and not 1 of filter_*
+  condition: 1 of selection* and not 1 of filter_*
 falsepositives:
   - Administrators
   - Software installation
@@ -131,6 +152,10 @@ detection:
       - '(?i)(Set|New)-Item(Property)?\b[^\n]*\\CurrentVersion\\(Policies\\Explorer\\)?Run'
       - '(?i)reg(\.exe)?\s+add\s[^\n]*\\CurrentVersion\\(Policies\\Explorer\\)?Run'
       - '(?i)(Copy-Item|Move-Item|Set-Content|CreateShortcut)[^\n]*\\Start Menu\\Programs\\Startup'
+  selection_module:
+    ScriptBlockText|contains: '-ItemProperty)'
+    ScriptBlockText|re|i: >-
+      (?x) \((Set|New)-ItemProperty\)[\s\S]*\\CurrentVersion\\(Policies\\Explorer\\)?Run(Once)?\\?"
   filter_managed:
     Path|startswith:
       - C:\Program Files
@@ -142,7 +167,7 @@ detection:
       - 'Script Name = C:\Program Files'
       - 'Script Name = C:\Windows\CCM\'
       - 'Script Name = C:\Windows\IMECache\'
-  condition: selection and not 1 of filter_*
+  condition: 1 of selection* and not 1 of filter_*
 falsepositives:
   - Software installation
 level: medium
@@ -401,8 +426,16 @@ detection:
       - New-ADUser
       - /add
     ScriptBlockText|re:
-      - '(?i)(^|[;{|]\s*)New-(LocalUser|ADUser)\s+-?\w'
+      - '(?i)(^|[;{|(=\n])\s*New-(LocalUser|ADUser)\s+[-$@"\w]'
       - '(?i)\bnet1?(\.exe)?\s+users?\s[^\n]*/add'
+  selection_module:
+    ScriptBlockText|contains:
+      - '(New-LocalUser)'
+      - '(New-ADUser)'
+      - '(New-ADComputer)'
+      - New-ADComputer -
+      - '.Create("User",'
+      - '.Create(''User'','
   filter_managed:
     Path|startswith:
       - C:\Program Files
@@ -414,7 +447,7 @@ detection:
       - 'Script Name = C:\Program Files'
       - 'Script Name = C:\Windows\CCM\'
       - 'Script Name = C:\Windows\IMECache\'
-  condition: selection and not 1 of filter_*
+  condition: 1 of selection* and not 1 of filter_*
 falsepositives:
   - Administrators
   - Software installation
@@ -439,8 +472,14 @@ detection:
       - GroupMember
       - /add
     ScriptBlockText|re:
-      - '(?i)(^|[;{|]\s*)Add-(LocalGroupMember|ADGroupMember|ADPrincipalGroupMembership)\s+-?\w'
+      - '(?i)(^|[;{|(=\n])\s*Add-(LocalGroupMember|ADGroupMember|ADPrincipalGroupMembership)\s+[-$@"\w]'
       - '(?i)\bnet1?(\.exe)?\s+(local)?group\s[^\n]*/add'
+  selection_module:
+    ScriptBlockText|contains:
+      - '(Add-LocalGroupMember)'
+      - '(Add-ADGroupMember)'
+      - '(Add-ADPrincipalGroupMembership)'
+      - '.Add("WinNT://'
   filter_managed:
     Path|startswith:
       - C:\Program Files
@@ -452,7 +491,7 @@ detection:
       - 'Script Name = C:\Program Files'
       - 'Script Name = C:\Windows\CCM\'
       - 'Script Name = C:\Windows\IMECache\'
-  condition: selection and not 1 of filter_*
+  condition: 1 of selection* and not 1 of filter_*
 falsepositives:
   - Administrators
   - Software installation
@@ -488,6 +527,11 @@ detection:
       - '(?i)(Add-DomainObjectAcl|Add-ObjectAcl|Set-DomainObject|Set-DomainUserPassword)\b'
       - '(?i)(New-MachineAccount|Whisker|Add-ADDBSidHistory)\b'
       - '(?i)dsacls(\.exe)?\s[^\n]*/G\s'
+  selection_module:
+    ScriptBlockText|contains: '(Set-AD'
+    ScriptBlockText|re|i: >-
+      (?x) \(Set-AD\w+\):[^\n]*"(DoesNotRequirePreAuth|TrustedForDelegation|TrustedToAuth|
+      PrincipalsAllowedToDelegate|ServicePrincipalNames|AllowReversiblePassword|PasswordNotRequired)
   filter_managed:
     Path|startswith:
       - C:\Program Files
@@ -499,7 +543,7 @@ detection:
       - 'Script Name = C:\Program Files'
       - 'Script Name = C:\Windows\CCM\'
       - 'Script Name = C:\Windows\IMECache\'
-  condition: selection and not 1 of filter_*
+  condition: 1 of selection* and not 1 of filter_*
 falsepositives:
   - Administrators setting up a service
 level: medium
@@ -526,8 +570,13 @@ detection:
       - '-VMName'
       - '-HostName'
     ScriptBlockText|re:
-      - '(?i)(^|[;{|(=]\s*)(Enter-PSSession|New-PSSession)\b[^\n]*\s-(Computer|VM|Host)Name\b'
-      - '(?i)(^|[;{|(=]\s*)(Invoke-Command|icm)\b[^\n]*\s-(ComputerName|Cn|VMName|HostName)\b'
+      - '(?i)(^|[;{|(=\n])\s*(Enter-PSSession|New-PSSession)\b[^\n]*\s-(Computer|VM|Host)Name\b'
+      - '(?i)(^|[;{|(=\n])\s*(Invoke-Command|icm)\b[^\n]*\s-(ComputerName|Cn|VMName|HostName)\b'
+  selection_module:
+    ScriptBlockText|contains:
+      - '-PSSession)'
+      - '(Invoke-Command)'
+    ScriptBlockText|re|i: '\((Invoke-Command|(Enter|New)-PSSession)\):[^\n]*"ComputerName"'
   filter_managed:
     Path|startswith:
       - C:\Program Files
@@ -539,7 +588,7 @@ detection:
       - 'Script Name = C:\Program Files'
       - 'Script Name = C:\Windows\CCM\'
       - 'Script Name = C:\Windows\IMECache\'
-  condition: selection and not 1 of filter_*
+  condition: 1 of selection* and not 1 of filter_*
 falsepositives:
   - Administrators
   - Management software
@@ -772,11 +821,13 @@ detection:
       - sdset
       - SecurityDescriptorSddl
     ScriptBlockText|re:
-      - '(?i)(^|[;{|]\s*)Set-Acl\s+[-$''"\w]'
+      - '(?i)(^|[;{|(=\n])\s*Set-Acl\s+[-$''"\w]'
       - '(?i)\bicacls(\.exe)?\s[^\n]*/(grant|setowner|reset)'
       - '(?i)\btakeown(\.exe)?\s+/f'
       - '(?i)\bsc(\.exe)?\s+sdset\b'
       - '(?i)Set-Service\b[^\n]*-SecurityDescriptorSddl'
+  selection_module:
+    ScriptBlockText|contains: '(Set-Acl)'
   filter_managed:
     Path|startswith:
       - C:\Program Files
@@ -788,7 +839,7 @@ detection:
       - 'Script Name = C:\Program Files'
       - 'Script Name = C:\Windows\CCM\'
       - 'Script Name = C:\Windows\IMECache\'
-  condition: selection and not 1 of filter_*
+  condition: 1 of selection* and not 1 of filter_*
 falsepositives:
   - Administrators
   - Software installation
