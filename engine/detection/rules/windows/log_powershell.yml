@@ -433,3 +433,76 @@ falsepositives:
   - Administrators
   - Management software
 level: low
+---
+title: BITS transfer started with PowerShell
+id: 18fc7fa2-da44-480d-8267-e2a16f270f2a
+status: test
+description: >
+  A script created a BITS job. BITS transfers files in the background and resumes after a reboot.
+author: Watchfire
+date: 2026-12-27
+tags:
+  - attack.persistence
+  - attack.t1197
+logsource:
+  product: windows
+  category: ps_text
+detection:
+  selection:
+    ScriptBlockText|contains:
+      - Start-BitsTransfer
+      - Add-BitsFile
+      - bitsadmin
+    ScriptBlockText|re|i: >-
+      (?x) (^|[;{|(=\n])\s*(Start-BitsTransfer|Add-BitsFile)[\s)]|
+      bitsadmin(\.exe)?\s+/(transfer|addfile|setnotifycmdline)
+  filter_managed:
+    Path|startswith:
+      - 'C:\Program Files'
+      - 'C:\Windows\CCM\'
+      - 'C:\Windows\IMECache\'
+      - 'C:\Windows\System32\WindowsPowerShell\'
+  filter_managed_module:
+    ContextInfo|contains:
+      - 'Script Name = C:\Program Files'
+      - 'Script Name = C:\Windows\CCM\'
+      - 'Script Name = C:\Windows\IMECache\'
+  condition: 1 of selection* and not 1 of filter_*
+falsepositives:
+  - Administrators who download installers
+level: low
+---
+title: PowerShell engine started with a download cradle
+id: 64ab5d95-855c-4a25-8761-10b20acad158
+status: test
+description: >
+  The command line of a PowerShell session downloads code and runs it. Windows records this event
+  even if script logging is off.
+author: Watchfire
+date: 2026-12-27
+tags:
+  - attack.execution
+  - attack.t1059.001
+logsource:
+  product: windows
+  category: ps_classic_start
+detection:
+  selection_run:
+    Data|re|i: 'HostApplication=[^\r\n]*\b(iex|Invoke-Expression)\b'
+  selection_fetch:
+    Data|contains:
+      - '.DownloadString'
+      - '.DownloadData'
+      - Invoke-WebRequest
+      - Invoke-RestMethod
+      - 'iwr '
+      - 'irm '
+      - XMLHTTP
+  filter_known:
+    Data|contains:
+      - 'https://community.chocolatey.org/install.ps1'
+      - 'https://get.scoop.sh'
+  condition: all of selection_* and not filter_known
+falsepositives:
+  - Installation one-liners
+level: medium

@@ -91,3 +91,17 @@
   quiet:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: Set-Clipboard x}
+- rule: Kerberos ticket forged or injected with PowerShell
+  fires:
+    - {Channel: 'Microsoft-Windows-PowerShell/Operational', EventID: 4104, Computer: ws1.example,
+       ScriptBlockText: 'Invoke-Tool "kerberos::ptt a.kirbi"'}
+  quiet:
+    - {Channel: 'Microsoft-Windows-PowerShell/Operational', EventID: 4104, Computer: ws1.example,
+       ScriptBlockText: klist tickets}
+- rule: Access token theft or runas with PowerShell
+  fires:
+    - {Channel: 'Microsoft-Windows-PowerShell/Operational', EventID: 4104, Computer: ws1.example,
+       ScriptBlockText: '[Native]::ImpersonateLoggedOnUser($token)'}
+  quiet:
+    - {Channel: 'Microsoft-Windows-PowerShell/Operational', EventID: 4104, Computer: ws1.example,
+       ScriptBlockText: '[Security.Principal.WindowsIdentity]::GetCurrent()'}

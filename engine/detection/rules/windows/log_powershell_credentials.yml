@@ -440,3 +440,69 @@ detection:
 falsepositives:
   - Personal automation scripts
 level: low
+---
+title: Kerberos ticket forged or injected with PowerShell
+id: 4d7cfcb9-08e9-4340-a53e-cb23553052d7
+status: test
+description: >
+  A script contains commands that load a stolen or forged Kerberos ticket into a logon session
+  (pass-the-ticket).
+author: Watchfire
+date: 2026-12-27
+tags:
+  - attack.lateral-movement
+  - attack.t1550.003
+logsource:
+  product: windows
+  category: ps_text
+detection:
+  selection:
+    ScriptBlockText|contains:
+      - 'kerberos::ptt'
+      - 'kerberos::ptc'
+      - 'kerberos::golden'
+      - ' ptt /ticket:'
+      - KerbSubmitTicketMessage
+  condition: selection
+falsepositives:
+  - Authorized penetration tests
+level: high
+---
+title: Access token theft or runas with PowerShell
+id: 9580e7bf-91d2-4513-96e8-1a34d8b932cd
+status: test
+description: >
+  A script calls the Windows functions that copy another process's token or start a process with it.
+  Attackers use them to become SYSTEM or another user.
+author: Watchfire
+date: 2026-12-27
+tags:
+  - attack.privilege-escalation
+  - attack.t1134
+logsource:
+  product: windows
+  category: ps_text
+detection:
+  selection:
+    ScriptBlockText|contains:
+      - CreateProcessWithToken
+      - ImpersonateNamedPipeClient
+      - ImpersonateLoggedOnUser
+      - Invoke-TokenManipulation
+      - Invoke-RunasCs
+      - PROC_THREAD_ATTRIBUTE_PARENT_PROCESS
+  filter_managed:
+    Path|startswith:
+      - 'C:\Program Files'
+      - 'C:\Windows\CCM\'
+      - 'C:\Windows\IMECache\'
+      - 'C:\Windows\System32\WindowsPowerShell\'
+  filter_managed_module:
+    ContextInfo|contains:
+      - 'Script Name = C:\Program Files'
+      - 'Script Name = C:\Windows\CCM\'
+      - 'Script Name = C:\Windows\IMECache\'
+  condition: 1 of selection* and not 1 of filter_*
+falsepositives:
+  - Deployment scripts that show a window to the logged-on user
+level: medium

@@ -193,3 +193,35 @@
   quiet:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: 'Invoke-Sqlcmd "SELECT 1"'}
+- rule: Print monitor, time provider or LSA package registered with PowerShell
+  fires:
+    - {Channel: 'Microsoft-Windows-PowerShell/Operational', EventID: 4104, Computer: ws1.example,
+       ScriptBlockText: 'New-Item HKLM:\SYSTEM\CurrentControlSet\Control\Print\Monitors\a'}
+  quiet:
+    - {Channel: 'Microsoft-Windows-PowerShell/Operational', EventID: 4104, Computer: ws1.example,
+       ScriptBlockText: 'Get-Item HKLM:\SYSTEM\CurrentControlSet\Control\Print\Monitors'}
+- rule: Network share created with PowerShell
+  fires:
+    - {Channel: 'Microsoft-Windows-PowerShell/Operational', EventID: 4104, Computer: ws1.example,
+       ScriptBlockText: 'New-SmbShare -Name a -Path C:\ -FullAccess Everyone'}
+    - {Channel: 'Microsoft-Windows-PowerShell/Operational', EventID: 4104, Computer: ws1.example,
+       ScriptBlockText: 'New-SmbMapping -RemotePath \\fs1\C$'}
+  quiet:
+    - {Channel: 'Microsoft-Windows-PowerShell/Operational', EventID: 4104, Computer: ws1.example,
+       ScriptBlockText: Get-SmbShare}
+- rule: OpenSSH server installed or started with PowerShell
+  fires:
+    - {Channel: 'Microsoft-Windows-PowerShell/Operational', EventID: 4104, Computer: ws1.example,
+       ScriptBlockText: 'Add-WindowsCapability -Online -Name OpenSSH.Server~~~~0.0.1.0'}
+    - {Channel: 'Microsoft-Windows-PowerShell/Operational', EventID: 4103, Computer: ws1.example,
+       Payload: 'ParameterBinding(Start-Service): name="Name"; value="sshd"'}
+  quiet:
+    - {Channel: 'Microsoft-Windows-PowerShell/Operational', EventID: 4104, Computer: ws1.example,
+       ScriptBlockText: Get-Service sshd}
+- rule: Group Policy object modified with PowerShell
+  fires:
+    - {Channel: 'Microsoft-Windows-PowerShell/Operational', EventID: 4104, Computer: ws1.example,
+       ScriptBlockText: 'New-GPO Update | New-GPLink -Target "DC=corp,DC=example"'}
+  quiet:
+    - {Channel: 'Microsoft-Windows-PowerShell/Operational', EventID: 4104, Computer: ws1.example,
+       ScriptBlockText: Get-GPO -Name Update}

@@ -869,3 +869,168 @@ detection:
 falsepositives:
   - Setup of software that needs these features
 level: high
+---
+title: Print monitor, time provider or LSA package registered with PowerShell
+id: 2dd1641a-e718-4045-b3cb-fe6da96f5518
+status: test
+description: >
+  A script registered a DLL or command that Windows loads at boot or logon. Attackers use these
+  locations because they are checked less often than Run keys.
+author: Watchfire
+date: 2026-12-27
+tags:
+  - attack.persistence
+  - attack.t1547
+logsource:
+  product: windows
+  category: ps_text
+detection:
+  selection:
+    ScriptBlockText|contains:
+      - '\Print\Monitors'
+      - '\Print Processors'
+      - '\TimeProviders'
+      - '\Active Setup\'
+      - '\Winlogon'
+      - Security Packages
+      - Authentication Packages
+    ScriptBlockText|re|i: >-
+      (?x)
+      ((Set|New)-Item(Property)?|reg(\.exe)?\s+add)\b[^\n]*(\\Print\\Monitors|\\Print\sProcessors|
+      \\TimeProviders[^\n]*DllName|\\Active\sSetup\\[^\n]*StubPath|\\Winlogon[^\n]*\b(Userinit|Shell)\b|
+      (Security|Authentication)\sPackages)
+  selection_api:
+    ScriptBlockText|contains: winspool
+    ScriptBlockText|re|i: '\b(AddMonitor|AddPrintProcessor)[AW]?\b'
+  filter_managed:
+    Path|startswith:
+      - 'C:\Program Files'
+      - 'C:\Windows\CCM\'
+      - 'C:\Windows\IMECache\'
+      - 'C:\Windows\System32\WindowsPowerShell\'
+  filter_managed_module:
+    ContextInfo|contains:
+      - 'Script Name = C:\Program Files'
+      - 'Script Name = C:\Windows\CCM\'
+      - 'Script Name = C:\Windows\IMECache\'
+  condition: 1 of selection* and not 1 of filter_*
+falsepositives:
+  - Printer and authentication software setup
+level: medium
+---
+title: Network share created with PowerShell
+id: c0398c8a-428c-48e0-b234-021be3f1d4a2
+status: test
+description: >
+  A script shared a directory or mapped an administrative share. Attackers use shares to move tools
+  and data between hosts.
+author: Watchfire
+date: 2026-12-27
+tags:
+  - attack.lateral-movement
+  - attack.t1021.002
+logsource:
+  product: windows
+  category: ps_text
+detection:
+  selection:
+    ScriptBlockText|contains:
+      - New-SmbShare
+      - Grant-SmbShareAccess
+    ScriptBlockText|re|i: '(^|[;{|(=\n])\s*(New-SmbShare|Grant-SmbShareAccess)[\s)]'
+  selection_map:
+    ScriptBlockText|contains:
+      - '\C$'
+      - '\ADMIN$'
+    ScriptBlockText|re|i: '(New-PSDrive|New-SmbMapping|Copy-Item|net\s+use)\b[^\n]*\\(C|ADMIN)\$'
+  filter_managed:
+    Path|startswith:
+      - 'C:\Program Files'
+      - 'C:\Windows\CCM\'
+      - 'C:\Windows\IMECache\'
+      - 'C:\Windows\System32\WindowsPowerShell\'
+  filter_managed_module:
+    ContextInfo|contains:
+      - 'Script Name = C:\Program Files'
+      - 'Script Name = C:\Windows\CCM\'
+      - 'Script Name = C:\Windows\IMECache\'
+  condition: 1 of selection* and not 1 of filter_*
+falsepositives:
+  - File server administration
+level: low
+---
+title: OpenSSH server installed or started with PowerShell
+id: 18f3ff17-da55-4cdb-9b69-0c497651c970
+status: test
+description: >
+  A script installed or started the OpenSSH server. It gives remote shell access that is often not
+  monitored on Windows.
+author: Watchfire
+date: 2026-12-27
+tags:
+  - attack.lateral-movement
+  - attack.t1021.004
+logsource:
+  product: windows
+  category: ps_text
+detection:
+  selection:
+    ScriptBlockText|contains:
+      - OpenSSH.Server
+      - sshd
+    ScriptBlockText|re|i: >-
+      (?x) Add-WindowsCapability\b[^\n]*OpenSSH\.Server|(Start|Set)-Service\b[^\n]*\bsshd\b
+  filter_managed:
+    Path|startswith:
+      - 'C:\Program Files'
+      - 'C:\Windows\CCM\'
+      - 'C:\Windows\IMECache\'
+      - 'C:\Windows\System32\WindowsPowerShell\'
+  filter_managed_module:
+    ContextInfo|contains:
+      - 'Script Name = C:\Program Files'
+      - 'Script Name = C:\Windows\CCM\'
+      - 'Script Name = C:\Windows\IMECache\'
+  condition: 1 of selection* and not 1 of filter_*
+falsepositives:
+  - Administrators who manage Windows over SSH
+level: low
+---
+title: Group Policy object modified with PowerShell
+id: efccbd94-40af-495a-82f5-6cc41ef313d9
+status: test
+description: >
+  A script created, linked or changed a Group Policy object. A policy can run code on every computer
+  that it applies to.
+author: Watchfire
+date: 2026-12-27
+tags:
+  - attack.defense-evasion
+  - attack.t1484.001
+logsource:
+  product: windows
+  category: ps_text
+detection:
+  selection:
+    ScriptBlockText|contains:
+      - New-GP
+      - Set-GP
+    ScriptBlockText|re|i: >-
+      (?x)
+      (^|[;{|(=\n])\s*(New-GP(O|Link|OImmediateTask)|Set-GP(Link|Permissions?|(Pref)?RegistryValue))
+      [\s)]
+  filter_managed:
+    Path|startswith:
+      - 'C:\Program Files'
+      - 'C:\Windows\CCM\'
+      - 'C:\Windows\IMECache\'
+      - 'C:\Windows\System32\WindowsPowerShell\'
+  filter_managed_module:
+    ContextInfo|contains:
+      - 'Script Name = C:\Program Files'
+      - 'Script Name = C:\Windows\CCM\'
+      - 'Script Name = C:\Windows\IMECache\'
+  condition: 1 of selection* and not 1 of filter_*
+falsepositives:
+  - Group Policy administration
+level: low
