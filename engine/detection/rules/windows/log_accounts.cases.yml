@@ -196,9 +196,13 @@
   fires:
     - {Channel: Security, EventID: 4742, Computer: dc1.example, SubjectUserName: kim,
        TargetUserName: WEB1$, UserAccountControl: '%%2093'}
+    - {Channel: Security, EventID: 4741, Computer: ws1.example, SubjectUserName: kim,
+       UserAccountControl: '%%2087 %%2093'}
   quiet:
     - {Channel: Security, EventID: 4742, Computer: dc1.example, SubjectUserName: kim,
        TargetUserName: DC2$, UserAccountControl: '%%2088 %%2093'}
+    - {Channel: Security, EventID: 4741, Computer: ws1.example, SubjectUserName: kim,
+       UserAccountControl: '%%2088 %%2093'}
 - rule: Constrained delegation configured
   fires:
     - {Channel: Security, EventID: 4742, Computer: dc1.example, SubjectUserName: kim,
@@ -219,9 +223,15 @@
   fires:
     - {Channel: Security, EventID: 4742, Computer: dc1.example, SubjectUserName: kim,
        TargetUserName: WS1$, ServicePrincipalNames: "HOST/WS1\r\n\t\tGC/ws1.example/example"}
+    - {Channel: Security, EventID: 5136, Computer: ws1.example, SubjectUserName: kim,
+       ObjectClass: computer, AttributeLDAPDisplayName: servicePrincipalName,
+       OperationType: '%%14674', AttributeValue: 'GC/ws1.corp.example'}
   quiet:
     - {Channel: Security, EventID: 4742, Computer: dc1.example, SubjectUserName: DC1$,
        TargetUserName: DC1$, ServicePrincipalNames: GC/dc1.example/example}
+    - {Channel: Security, EventID: 5136, Computer: ws1.example, SubjectUserName: kim,
+       ObjectClass: computer, AttributeLDAPDisplayName: servicePrincipalName,
+       OperationType: '%%14674', AttributeValue: 'HTTP/ws1'}
 - rule: Zerologon exploitation (CVE-2020-1472)
   fires:
     - {Channel: Security, EventID: 4742, Computer: dc1.example, SubjectUserSid: S-1-5-7,
@@ -233,9 +243,13 @@
   fires:
     - {Channel: Security, EventID: 4765, Computer: dc1.example, SubjectUserName: kim,
        TargetUserName: lee, SourceSid: S-1-5-21-1-2-3-512}
+    - {Channel: Security, EventID: 4738, Computer: ws1.example, SubjectUserName: kim,
+       SidHistory: '%{S-1-5-21-1-2-3-512}'}
   quiet:
     - {Channel: Security, EventID: 4738, Computer: dc1.example, SubjectUserName: kim,
        TargetUserName: lee}
+    - {Channel: Security, EventID: 4738, Computer: ws1.example, SubjectUserName: kim,
+       SidHistory: '-'}
 - rule: User's primary group changed to a privileged domain group
   fires:
     - {Channel: Security, EventID: 4738, Computer: dc1.example, SubjectUserName: kim,
@@ -252,3 +266,26 @@
        TargetUserName: lee, ScriptPath: '-'}
     - {Channel: Security, EventID: 4738, Computer: dc1.example, SubjectUserName: kim,
        TargetUserName: lee, ScriptPath: '%%1793'}
+- rule: Account protection removed (smart card, delegation or Protected Users)
+  fires:
+    - {Channel: Security, EventID: 4738, Computer: ws1.example, SubjectUserName: kim,
+       UserAccountControl: '%%2062'}
+    - {Channel: Security, EventID: 4729, Computer: ws1.example, SubjectUserName: kim,
+       TargetSid: S-1-5-21-1-2-3-525}
+  quiet:
+    - {Channel: Security, EventID: 4738, Computer: ws1.example, SubjectUserName: kim,
+       UserAccountControl: '%%2094'}
+- rule: Computer account given domain controller status by a user
+  fires:
+    - {Channel: Security, EventID: 4742, Computer: ws1.example, SubjectUserName: kim,
+       UserAccountControl: '%%2055 %%2088'}
+  quiet:
+    - {Channel: Security, EventID: 4742, Computer: ws1.example, SubjectUserName: kim,
+       UserAccountControl: '%%2087', PrimaryGroupId: 515}
+- rule: User account created by SYSTEM
+  fires:
+    - {Channel: Security, EventID: 4720, Computer: ws1.example, SubjectUserName: 'WS1$',
+       SubjectUserSid: S-1-5-18, TargetUserName: helper}
+  quiet:
+    - {Channel: Security, EventID: 4720, Computer: ws1.example, SubjectUserName: 'WS1$',
+       SubjectUserSid: S-1-5-18, TargetUserName: defaultuser0}

@@ -636,6 +636,7 @@ detection:
     EventID:
       - 4738
       - 4742
+      - 4741
     UserAccountControl|contains: '%%2093'
   filter_controller:
     UserAccountControl|contains: '%%2088'
@@ -724,9 +725,16 @@ detection:
     ServicePrincipalNames|contains:
       - E3514235-4B06-11D1-AB04-00C04FC2DCD2/
       - GC/
+  selection_attribute:
+    EventID: 5136
+    OperationType: '%%14674'
+    AttributeLDAPDisplayName: servicePrincipalName
+    AttributeValue|startswith:
+      - 'E3514235-4B06-11D1-AB04-00C04FC2DCD2/'
+      - 'GC/'
   filter_machine:
     SubjectUserName|endswith: '$'
-  condition: selection and not filter_machine
+  condition: 1 of selection* and not filter_machine
 falsepositives:
   - Promotion of a domain controller
 level: high
@@ -774,7 +782,12 @@ detection:
     EventID:
       - 4765
       - 4766
-  condition: selection
+  selection_account:
+    EventID:
+      - 4738
+      - 4742
+    SidHistory|contains: S-1-5-
+  condition: 1 of selection*
 falsepositives:
   - Domain migrations
 level: high
@@ -827,4 +840,96 @@ detection:
   condition: selection and not filter_machine
 falsepositives:
   - Manual account setup
+level: low
+---
+title: Account protection removed (smart card, delegation or Protected Users)
+id: 4b46f4e2-61db-46e3-aed5-fa7e9714c40c
+status: test
+description: >
+  An account no longer needs a smart card, can now be delegated or has left Protected Users. Its
+  credentials become easier to steal and reuse.
+author: Watchfire
+date: 2026-12-27
+tags:
+  - attack.persistence
+  - attack.t1098
+logsource:
+  product: windows
+  service: security
+detection:
+  selection:
+    EventID: 4738
+    UserAccountControl|contains:
+      - '%%2060'
+      - '%%2062'
+  selection_group:
+    EventID: 4729
+    TargetSid|endswith: '-525'
+  condition: 1 of selection*
+falsepositives:
+  - Support staff who work around a logon problem
+level: low
+---
+title: Computer account given domain controller status by a user
+id: 939b0d96-9280-462d-9ab4-195858525b7a
+status: test
+description: >
+  A user marked an existing computer account as a domain controller. The account can then replicate
+  every password hash.
+author: Watchfire
+date: 2026-12-27
+tags:
+  - attack.persistence
+  - attack.t1098
+logsource:
+  product: windows
+  service: security
+detection:
+  selection:
+    EventID: 4742
+    UserAccountControl|contains: '%%2088'
+  selection_group:
+    EventID: 4742
+    PrimaryGroupId:
+      - 512
+      - 516
+      - 519
+  filter_machine:
+    SubjectUserName|endswith: '$'
+  condition: 1 of selection* and not filter_machine
+falsepositives:
+  - Promotion of a domain controller
+level: medium
+---
+title: User account created by SYSTEM
+id: 0d9a2b9c-61f3-4609-803c-9c523a47e452
+status: test
+description: >
+  A process that runs as SYSTEM created a user account. Attackers do this after an exploit or
+  through a remote service.
+author: Watchfire
+date: 2026-12-27
+tags:
+  - attack.persistence
+  - attack.t1136
+logsource:
+  product: windows
+  service: security
+detection:
+  selection:
+    EventID: 4720
+    SubjectUserSid: S-1-5-18
+  filter_windows:
+    TargetUserName|startswith:
+      - defaultuser
+      - WDAGUtilityAccount
+      - WsiAccount
+      - DefaultAccount
+      - WLapsAdmin
+  filter_hidden:
+    TargetUserName|endswith: '$'
+  condition: selection and not 1 of filter_*
+falsepositives:
+  - Software setup
+  - Device management and provisioning
 level: low

@@ -54,9 +54,13 @@
     - {Channel: Security, EventID: 5136, Computer: dc1.example, SubjectUserName: kim,
        ObjectClass: organizationalUnit, AttributeLDAPDisplayName: nTSecurityDescriptor,
        OperationType: '%%14674'}
+    - {Channel: Security, EventID: 4662, Computer: ws1.example, SubjectUserName: kim,
+       ObjectServer: DS, AccessMask: '0x40000'}
   quiet:
     - {Channel: Security, EventID: 5136, Computer: dc1.example, SubjectUserName: kim,
        ObjectClass: user, AttributeLDAPDisplayName: description, OperationType: '%%14674'}
+    - {Channel: Security, EventID: 4662, Computer: ws1.example, SubjectUserName: kim,
+       ObjectServer: DS, AccessMask: '0x20000'}
 - rule: Domain root permissions changed
   fires:
     - {Channel: Security, EventID: 5136, Computer: dc1.example, SubjectUserName: kim,
@@ -241,3 +245,51 @@
   quiet:
     - {Channel: Security, EventID: 5137, Computer: dc1.example, SubjectUserName: WS1$,
        ObjectClass: dnsNode, ObjectDN: 'DC=ws1,DC=example'}
+- rule: Replication topology rights used by a non-machine account
+  fires:
+    - {Channel: Security, EventID: 4662, Computer: ws1.example, SubjectUserName: kim,
+       AccessMask: '0x100', Properties: '{9923a32a-3607-11d2-b9be-0000f87a36b2}'}
+  quiet:
+    - {Channel: Security, EventID: 4662, Computer: ws1.example, SubjectUserName: 'DC1$',
+       AccessMask: '0x100', Properties: '{9923a32a-3607-11d2-b9be-0000f87a36b2}'}
+- rule: Sensitive Active Directory attribute modified
+  fires:
+    - {Channel: Security, EventID: 5136, Computer: ws1.example, SubjectUserName: kim,
+       ObjectClass: user, AttributeLDAPDisplayName: altSecurityIdentities, OperationType: '%%14674',
+       AttributeValue: x}
+    - {Channel: Security, EventID: 5136, Computer: ws1.example, SubjectUserName: kim,
+       ObjectClass: user, AttributeLDAPDisplayName: userAccountControl, OperationType: '%%14674',
+       AttributeValue: 4194816}
+  quiet:
+    - {Channel: Security, EventID: 5136, Computer: ws1.example, SubjectUserName: kim,
+       ObjectClass: user, AttributeLDAPDisplayName: telephoneNumber, OperationType: '%%14674',
+       AttributeValue: x}
+    - {Channel: Security, EventID: 5136, Computer: ws1.example, SubjectUserName: kim,
+       ObjectClass: user, AttributeLDAPDisplayName: userAccountControl, OperationType: '%%14674',
+       AttributeValue: 514}
+- rule: Active Directory extended right or default permission modified
+  fires:
+    - {Channel: Security, EventID: 5136, Computer: ws1.example, SubjectUserName: kim,
+       ObjectClass: classSchema, AttributeLDAPDisplayName: defaultSecurityDescriptor,
+       OperationType: '%%14674', AttributeValue: x}
+    - {Channel: Security, EventID: 5136, Computer: ws1.example, SubjectUserName: kim,
+       ObjectClass: controlAccessRight, AttributeLDAPDisplayName: rightsGuid,
+       OperationType: '%%14674', AttributeValue: x}
+  quiet:
+    - {Channel: Security, EventID: 5136, Computer: ws1.example, SubjectUserName: kim,
+       ObjectClass: classSchema, AttributeLDAPDisplayName: description, OperationType: '%%14674',
+       AttributeValue: x}
+- rule: Account object created in Active Directory
+  fires:
+    - {Channel: Security, EventID: 5137, Computer: ws1.example, SubjectUserName: kim,
+       ObjectClass: user}
+  quiet:
+    - {Channel: Security, EventID: 5137, Computer: ws1.example, SubjectUserName: kim,
+       ObjectClass: contact}
+- rule: Group Policy object or organizational unit deleted
+  fires:
+    - {Channel: Security, EventID: 5141, Computer: ws1.example, SubjectUserName: kim,
+       ObjectClass: groupPolicyContainer}
+  quiet:
+    - {Channel: Security, EventID: 5141, Computer: ws1.example, SubjectUserName: kim,
+       ObjectClass: dnsNode}

@@ -206,6 +206,13 @@ detection:
     EventID: 5136
     AttributeLDAPDisplayName: nTSecurityDescriptor
     OperationType: '%%14674'
+  selection_access:
+    EventID: 4662
+    ObjectServer: DS
+    AccessMask:
+      - '0x40000'
+      - '0x80000'
+      - '0xc0000'
   filter_machine:
     SubjectUserName|endswith: '$'
   filter_own:
@@ -213,7 +220,7 @@ detection:
       - groupPolicyContainer
       - dnsNode
       - domainDNS
-  condition: selection and not 1 of filter_*
+  condition: 1 of selection* and not 1 of filter_*
 falsepositives:
   - Delegation of administration
   - Software setup
@@ -861,4 +868,180 @@ detection:
   condition: selection and not filter_machine
 falsepositives:
   - DNS administration
+level: low
+---
+title: Replication topology rights used by a non-machine account
+id: 380153cc-36fe-4da1-9e96-3671c34f4e1a
+status: test
+description: >
+  A user exercised the right to add a domain controller or to change the replication topology.
+  DCShadow needs these rights to push its changes.
+author: Watchfire
+date: 2026-12-27
+tags:
+  - attack.defense-evasion
+  - attack.t1207
+logsource:
+  product: windows
+  service: security
+detection:
+  selection:
+    EventID: 4662
+    AccessMask: '0x100'
+    Properties|contains:
+      - '9923a32a-3607-11d2-b9be-0000f87a36b2'
+      - '1131f6ac-9c07-11d1-f79f-00c04fc2dcd2'
+  filter_machine:
+    SubjectUserName|endswith: '$'
+  condition: selection and not filter_machine
+falsepositives:
+  - Promotion of a domain controller
+  - Administrators who run repadmin
+level: low
+---
+title: Sensitive Active Directory attribute modified
+id: 8161a78d-996d-491e-9663-c5dd2cfb86e7
+status: test
+description: >
+  A user changed an attribute that controls how an account authenticates, or the members of a
+  privileged group. Attackers change these to keep or extend their access.
+author: Watchfire
+date: 2026-12-27
+tags:
+  - attack.persistence
+  - attack.t1098
+logsource:
+  product: windows
+  service: security
+detection:
+  selection:
+    EventID: 5136
+    OperationType: '%%14674'
+    AttributeLDAPDisplayName:
+      - altSecurityIdentities
+      - msDS-GroupMSAMembership
+      - msDS-ManagedAccountPrecededByLink
+      - msDS-SupportedEncryptionTypes
+      - msDS-RevealOnDemandGroup
+      - primaryGroupID
+      - scriptPath
+      - msTSInitialProgram
+      - adminCount
+  selection_computer:
+    EventID: 5136
+    OperationType: '%%14674'
+    ObjectClass: computer
+    AttributeLDAPDisplayName:
+      - servicePrincipalName
+      - dNSHostName
+      - sAMAccountName
+  selection_flags:
+    EventID: 5136
+    OperationType: '%%14674'
+    AttributeLDAPDisplayName: userAccountControl
+    AttributeValue|gte: 65536
+  selection_group:
+    EventID: 5136
+    OperationType: '%%14674'
+    AttributeLDAPDisplayName: member
+    ObjectDN|contains:
+      - admin
+      - 'админ'
+      - 'CN=Builtin,'
+  filter_machine:
+    SubjectUserName|endswith: '$'
+  condition: 1 of selection* and not filter_machine
+falsepositives:
+  - Account administration
+level: low
+---
+title: Active Directory extended right or default permission modified
+id: 8022c462-10f9-4844-bab4-e2225cd8cc01
+status: test
+description: >
+  A user changed an extended right, the default permissions of a class or the dSHeuristics setting.
+  Such changes apply to the whole forest and can hide a backdoor.
+author: Watchfire
+date: 2026-12-27
+tags:
+  - attack.persistence
+  - attack.t1098
+logsource:
+  product: windows
+  service: security
+detection:
+  selection:
+    EventID: 5136
+    OperationType: '%%14674'
+    ObjectClass: controlAccessRight
+  selection_attribute:
+    EventID: 5136
+    OperationType: '%%14674'
+    AttributeLDAPDisplayName:
+      - defaultSecurityDescriptor
+      - dSHeuristics
+  filter_machine:
+    SubjectUserName|endswith: '$'
+  condition: 1 of selection* and not filter_machine
+falsepositives:
+  - Schema upgrades
+  - Exchange setup
+level: medium
+---
+title: Account object created in Active Directory
+id: 9bad572b-9630-4a28-8805-7ec1e2dfbedc
+status: test
+description: >
+  The directory service recorded that a user created an account. Attackers create accounts to keep
+  access to a domain.
+author: Watchfire
+date: 2026-12-27
+tags:
+  - attack.persistence
+  - attack.t1136.002
+logsource:
+  product: windows
+  service: security
+detection:
+  selection:
+    EventID: 5137
+    ObjectClass:
+      - user
+      - computer
+      - inetOrgPerson
+      - msDS-GroupManagedServiceAccount
+      - msDS-DelegatedManagedServiceAccount
+  filter_machine:
+    SubjectUserName|endswith: '$'
+  condition: selection and not filter_machine
+falsepositives:
+  - Onboarding
+  - Computers that join the domain
+level: low
+---
+title: Group Policy object or organizational unit deleted
+id: 5dd15ae6-8e17-452a-aef2-4f85ca7e016b
+status: test
+description: >
+  A user deleted a Group Policy object or an organizational unit. This removes the security settings
+  that it applied.
+author: Watchfire
+date: 2026-12-27
+tags:
+  - attack.defense-evasion
+  - attack.t1484.001
+logsource:
+  product: windows
+  service: security
+detection:
+  selection:
+    EventID: 5141
+    ObjectClass:
+      - groupPolicyContainer
+      - organizationalUnit
+  filter_machine:
+    SubjectUserName|endswith: '$'
+  condition: selection and not filter_machine
+falsepositives:
+  - Group Policy administration
 level: low

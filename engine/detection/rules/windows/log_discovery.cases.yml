@@ -281,3 +281,87 @@
   quiet:
     - - {times: 30, record: {Channel: Security, EventID: 5152, Computer: dc1.example,
          Direction: '%%14592', SourceAddress: 10.0.0.9, DestPort: '22'}}
+- rule: Domain trust object read by a user
+  fires:
+    - {Channel: Security, EventID: 4662, Computer: ws1.example, SubjectUserName: kim,
+       ObjectType: '%{bf967ab8-0de6-11d0-a285-00aa003049e2}'}
+  quiet:
+    - {Channel: Security, EventID: 4662, Computer: ws1.example, SubjectUserName: 'DC1$',
+       ObjectType: '%{bf967ab8-0de6-11d0-a285-00aa003049e2}'}
+- rule: Active Directory computer object read
+  fires:
+    - {Channel: Security, EventID: 4662, Computer: ws1.example, SubjectUserName: kim,
+       SubjectUserSid: S-1-5-21-1-2-3-1001, ObjectName: ws1,
+       ObjectType: '%{bf967a86-0de6-11d0-a285-00aa003049e2}'}
+  quiet:
+    - {Channel: Security, EventID: 4662, Computer: ws1.example, SubjectUserName: 'DC1$',
+       SubjectUserSid: S-1-5-21-1-2-3-1001, ObjectName: ws1,
+       ObjectType: '%{bf967a86-0de6-11d0-a285-00aa003049e2}'}
+- rule: Active Directory computer enumeration
+  fires:
+    - - {Channel: Security, EventID: 4662, Computer: ws1.example, SubjectUserName: kim,
+         SubjectUserSid: S-1-5-21-1-2-3-1001, ObjectName: ws1,
+         ObjectType: '%{bf967a86-0de6-11d0-a285-00aa003049e2}'}
+      - {Channel: Security, EventID: 4662, Computer: ws1.example, SubjectUserName: kim,
+         SubjectUserSid: S-1-5-21-1-2-3-1001, ObjectName: ws2,
+         ObjectType: '%{bf967a86-0de6-11d0-a285-00aa003049e2}'}
+      - {Channel: Security, EventID: 4662, Computer: ws1.example, SubjectUserName: kim,
+         SubjectUserSid: S-1-5-21-1-2-3-1001, ObjectName: ws3,
+         ObjectType: '%{bf967a86-0de6-11d0-a285-00aa003049e2}'}
+      - {Channel: Security, EventID: 4662, Computer: ws1.example, SubjectUserName: kim,
+         SubjectUserSid: S-1-5-21-1-2-3-1001, ObjectName: ws4,
+         ObjectType: '%{bf967a86-0de6-11d0-a285-00aa003049e2}'}
+      - {Channel: Security, EventID: 4662, Computer: ws1.example, SubjectUserName: kim,
+         SubjectUserSid: S-1-5-21-1-2-3-1001, ObjectName: ws5,
+         ObjectType: '%{bf967a86-0de6-11d0-a285-00aa003049e2}'}
+      - {Channel: Security, EventID: 4662, Computer: ws1.example, SubjectUserName: kim,
+         SubjectUserSid: S-1-5-21-1-2-3-1001, ObjectName: ws6,
+         ObjectType: '%{bf967a86-0de6-11d0-a285-00aa003049e2}'}
+      - {Channel: Security, EventID: 4662, Computer: ws1.example, SubjectUserName: kim,
+         SubjectUserSid: S-1-5-21-1-2-3-1001, ObjectName: ws7,
+         ObjectType: '%{bf967a86-0de6-11d0-a285-00aa003049e2}'}
+      - {Channel: Security, EventID: 4662, Computer: ws1.example, SubjectUserName: kim,
+         SubjectUserSid: S-1-5-21-1-2-3-1001, ObjectName: ws8,
+         ObjectType: '%{bf967a86-0de6-11d0-a285-00aa003049e2}'}
+      - {Channel: Security, EventID: 4662, Computer: ws1.example, SubjectUserName: kim,
+         SubjectUserSid: S-1-5-21-1-2-3-1001, ObjectName: ws9,
+         ObjectType: '%{bf967a86-0de6-11d0-a285-00aa003049e2}'}
+      - {Channel: Security, EventID: 4662, Computer: ws1.example, SubjectUserName: kim,
+         SubjectUserSid: S-1-5-21-1-2-3-1001, ObjectName: ws10,
+         ObjectType: '%{bf967a86-0de6-11d0-a285-00aa003049e2}'}
+      - {Channel: Security, EventID: 4662, Computer: ws1.example, SubjectUserName: kim,
+         SubjectUserSid: S-1-5-21-1-2-3-1001, ObjectName: ws11,
+         ObjectType: '%{bf967a86-0de6-11d0-a285-00aa003049e2}'}
+      - {Channel: Security, EventID: 4662, Computer: ws1.example, SubjectUserName: kim,
+         SubjectUserSid: S-1-5-21-1-2-3-1001, ObjectName: ws12,
+         ObjectType: '%{bf967a86-0de6-11d0-a285-00aa003049e2}'}
+      - {Channel: Security, EventID: 4662, Computer: ws1.example, SubjectUserName: kim,
+         SubjectUserSid: S-1-5-21-1-2-3-1001, ObjectName: ws13,
+         ObjectType: '%{bf967a86-0de6-11d0-a285-00aa003049e2}'}
+      - {Channel: Security, EventID: 4662, Computer: ws1.example, SubjectUserName: kim,
+         SubjectUserSid: S-1-5-21-1-2-3-1001, ObjectName: ws14,
+         ObjectType: '%{bf967a86-0de6-11d0-a285-00aa003049e2}'}
+      - {Channel: Security, EventID: 4662, Computer: ws1.example, SubjectUserName: kim,
+         SubjectUserSid: S-1-5-21-1-2-3-1001, ObjectName: ws15,
+         ObjectType: '%{bf967a86-0de6-11d0-a285-00aa003049e2}'}
+  quiet:
+    - - {Channel: Security, EventID: 4662, Computer: ws1.example, SubjectUserName: kim,
+         SubjectUserSid: S-1-5-21-1-2-3-1001, ObjectName: ws1,
+         ObjectType: '%{bf967a86-0de6-11d0-a285-00aa003049e2}'}
+      - {Channel: Security, EventID: 4662, Computer: ws1.example, SubjectUserName: kim,
+         SubjectUserSid: S-1-5-21-1-2-3-1001, ObjectName: ws2,
+         ObjectType: '%{bf967a86-0de6-11d0-a285-00aa003049e2}'}
+- rule: Built-in Administrator or krbtgt account queried through SAMR
+  fires:
+    - {Channel: Security, EventID: 4661, Computer: ws1.example, SubjectUserName: kim,
+       ObjectType: SAM_USER, ObjectName: S-1-5-21-1-2-3-500}
+  quiet:
+    - {Channel: Security, EventID: 4661, Computer: ws1.example, SubjectUserName: kim,
+       ObjectType: SAM_USER, ObjectName: S-1-5-21-1-2-3-1104}
+- rule: Privileged local group queried through SAMR
+  fires:
+    - {Channel: Security, EventID: 4661, Computer: ws1.example, SubjectUserName: kim,
+       ObjectType: SAM_ALIAS, ObjectName: S-1-5-32-544}
+  quiet:
+    - {Channel: Security, EventID: 4661, Computer: ws1.example, SubjectUserName: kim,
+       ObjectType: SAM_ALIAS, ObjectName: S-1-5-32-545}

@@ -457,3 +457,151 @@ correlation:
 falsepositives:
   - Authorized vulnerability scanners
 level: medium
+---
+title: Domain trust object read by a user
+id: 4b67ec9a-df12-4999-9ed0-31ea9d36bf02
+status: test
+description: >
+  A user read the objects that describe domain trusts. Attackers list trusts to find paths into
+  other domains.
+author: Watchfire
+date: 2026-12-27
+tags:
+  - attack.discovery
+  - attack.t1482
+logsource:
+  product: windows
+  service: security
+detection:
+  selection:
+    EventID: 4662
+    ObjectType|contains:
+      - bf967ab8-0de6-11d0-a285-00aa003049e2
+      - trustedDomain
+  filter_machine:
+    SubjectUserName|endswith: '$'
+  condition: selection and not filter_machine
+falsepositives:
+  - Administrators
+  - Inventory tools
+level: low
+---
+title: Active Directory computer object read
+id: bc9c0964-e31e-45b4-b632-5c38b504e9a5
+name: windows_computer_read
+status: test
+description: >
+  A user accessed a computer object. This is a building block for the computer enumeration
+  correlation and harmless by itself.
+author: Watchfire
+date: 2026-12-27
+tags:
+  - attack.discovery
+  - attack.t1018
+logsource:
+  product: windows
+  service: security
+detection:
+  selection:
+    EventID: 4662
+    ObjectType|contains: bf967a86-0de6-11d0-a285-00aa003049e2
+  filter_machine:
+    SubjectUserName|endswith: '$'
+  filter_cloud:
+    SubjectUserName|startswith:
+      - MSOL_
+      - AAD_
+  condition: selection and not 1 of filter_*
+falsepositives:
+  - Ordinary directory queries
+level: informational
+---
+title: Active Directory computer enumeration
+id: edd035b1-5769-4056-8419-0c58e3ce707b
+status: test
+description: >
+  One user accessed at least 15 computer objects in a minute. Attackers list the computers of a
+  domain to choose targets.
+author: Watchfire
+date: 2026-12-27
+tags:
+  - attack.discovery
+  - attack.t1018
+correlation:
+  type: value_count
+  rules:
+    - windows_computer_read
+  group-by:
+    - SubjectUserSid
+  timespan: 1m
+  condition:
+    field: ObjectName
+    gte: 15
+falsepositives:
+  - Administrators
+  - Inventory tools
+level: low
+---
+title: Built-in Administrator or krbtgt account queried through SAMR
+id: 2dbdb611-4fc5-4217-b927-96dc11f75f9a
+status: test
+description: >
+  A user looked up the built-in Administrator or the krbtgt account. Attackers do this while they
+  list privileged accounts.
+author: Watchfire
+date: 2026-12-27
+tags:
+  - attack.discovery
+  - attack.t1087.002
+logsource:
+  product: windows
+  service: security
+detection:
+  selection:
+    EventID: 4661
+    ObjectType: SAM_USER
+    ObjectName|endswith:
+      - '-500'
+      - '-502'
+  filter_machine:
+    SubjectUserName|endswith: '$'
+  filter_own:
+    SubjectUserSid|fieldref: ObjectName
+  condition: selection and not 1 of filter_*
+falsepositives:
+  - Administrators
+  - Audit tools
+level: low
+---
+title: Privileged local group queried through SAMR
+id: 949714e4-6bec-4de9-a606-dad6061f27a8
+status: test
+description: >
+  A user looked up Administrators or a remote access group through SAMR. Attackers do this to find
+  the accounts that control a host.
+author: Watchfire
+date: 2026-12-27
+tags:
+  - attack.discovery
+  - attack.t1069.001
+logsource:
+  product: windows
+  service: security
+detection:
+  selection:
+    EventID: 4661
+    ObjectType: SAM_ALIAS
+    ObjectName:
+      - S-1-5-32-544
+      - S-1-5-32-548
+      - S-1-5-32-551
+      - S-1-5-32-555
+      - S-1-5-32-562
+      - S-1-5-32-580
+  filter_machine:
+    SubjectUserName|endswith: '$'
+  condition: selection and not filter_machine
+falsepositives:
+  - Administrators
+  - Inventory tools
+level: low

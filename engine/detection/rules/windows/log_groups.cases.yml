@@ -78,3 +78,20 @@
          TargetSid: S-1-5-32-544}
       - {Channel: Security, EventID: 4733, Computer: dc1.example, MemberSid: S-1-5-21-1-2-3-1102,
          TargetSid: S-1-5-32-544}
+- rule: Account added to many groups in a short time
+  fires:
+    - - {Channel: Security, EventID: 4728, Computer: ws1.example, SubjectUserName: kim,
+         MemberSid: S-1-5-21-1-2-3-1104, TargetSid: S-1-5-21-1-2-3-1201}
+      - {Channel: Security, EventID: 4728, Computer: ws1.example, SubjectUserName: kim,
+         MemberSid: S-1-5-21-1-2-3-1104, TargetSid: S-1-5-21-1-2-3-1202}
+      - {Channel: Security, EventID: 4728, Computer: ws1.example, SubjectUserName: kim,
+         MemberSid: S-1-5-21-1-2-3-1104, TargetSid: S-1-5-21-1-2-3-1203}
+      - {Channel: Security, EventID: 4728, Computer: ws1.example, SubjectUserName: kim,
+         MemberSid: S-1-5-21-1-2-3-1104, TargetSid: S-1-5-21-1-2-3-1204}
+      - {Channel: Security, EventID: 4728, Computer: ws1.example, SubjectUserName: kim,
+         MemberSid: S-1-5-21-1-2-3-1104, TargetSid: S-1-5-21-1-2-3-1205}
+  quiet:
+    - - {Channel: Security, EventID: 4728, Computer: ws1.example, SubjectUserName: kim,
+         MemberSid: S-1-5-21-1-2-3-1104, TargetSid: S-1-5-21-1-2-3-1201}
+      - {Channel: Security, EventID: 4728, Computer: ws1.example, SubjectUserName: kim,
+         MemberSid: S-1-5-21-1-2-3-1104, TargetSid: S-1-5-21-1-2-3-1202}

@@ -302,3 +302,28 @@ falsepositives:
   - Corrected mistakes
   - Just-in-time access
 level: medium
+---
+title: Account added to many groups in a short time
+id: 3882753c-7faf-4938-b250-c29e80932fb5
+status: test
+description: >
+  One account joined at least five security groups in two minutes. Attackers collect rights in this
+  way without joining a monitored group.
+author: Watchfire
+date: 2026-12-27
+tags:
+  - attack.persistence
+  - attack.t1098.007
+correlation:
+  type: value_count
+  rules:
+    - windows_member_added
+  group-by:
+    - MemberSid
+  timespan: 2m
+  condition:
+    field: TargetSid
+    gte: 5
+falsepositives:
+  - Onboarding
+level: low
