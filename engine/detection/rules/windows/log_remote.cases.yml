@@ -2,11 +2,15 @@
   fires:
     - {Channel: Security, EventID: 5140, Computer: fs1.example, SubjectUserName: kim,
        ShareName: '\\*\ADMIN$', IpAddress: 10.0.0.9}
+    - {Channel: Security, EventID: 5145, Computer: ws1.example, SubjectUserName: kim,
+       ShareName: '\\*\ADMIN$', RelativeTargetName: a.exe}
   quiet:
     - {Channel: Security, EventID: 5140, Computer: fs1.example, SubjectUserName: kim,
        ShareName: '\\*\IPC$', IpAddress: 10.0.0.9}
     - {Channel: Security, EventID: 5140, Computer: fs1.example, SubjectUserName: WS1$,
        ShareName: '\\*\ADMIN$', IpAddress: 10.0.0.9}
+    - {Channel: Security, EventID: 5145, Computer: ws1.example, SubjectUserName: kim,
+       ShareName: '\\*\Data', RelativeTargetName: a.docx}
 - rule: Administrative share access denied
   fires:
     - {Channel: Security, EventID: 5140, Computer: fs1.example, Keywords: '0x8010000000000000',
@@ -103,6 +107,8 @@
   fires:
     - {Channel: Security, EventID: 5145, Computer: fs1.example, SubjectUserName: lee,
        ShareName: '\\*\IPC$', RelativeTargetName: PSEXESVC-WS1-4711-stdin}
+    - {Channel: Security, EventID: 5145, Computer: ws1.example, SubjectUserName: kim,
+       ShareName: '\\*\IPC$', RelativeTargetName: update-WS2-4312-stdin}
   quiet:
     - {Channel: Security, EventID: 5145, Computer: fs1.example, SubjectUserName: lee,
        ShareName: '\\*\IPC$', RelativeTargetName: wkssvc}
@@ -131,13 +137,20 @@
   fires:
     - {Channel: Security, EventID: 5145, Computer: fs1.example, SubjectUserName: lee,
        ShareName: '\\*\C$', RelativeTargetName: Windows\NTDS\ntds.dit}
+    - {Channel: Security, EventID: 5145, Computer: ws1.example, SubjectUserName: kim,
+       ShareName: '\\*\C$', RelativeTargetName: 'Temp\sam.save'}
   quiet:
     - {Channel: Security, EventID: 5145, Computer: fs1.example, SubjectUserName: lee,
        ShareName: '\\*\C$', RelativeTargetName: Windows\win.ini}
+    - {Channel: Security, EventID: 5145, Computer: ws1.example, SubjectUserName: kim,
+       ShareName: '\\*\Data', RelativeTargetName: security.docx}
 - rule: Saved user credentials accessed over SMB
   fires:
     - {Channel: Security, EventID: 5145, Computer: fs1.example, SubjectUserName: kim,
        ShareName: '\\*\C$', RelativeTargetName: Users\lee\AppData\Local\Microsoft\Credentials}
+    - {Channel: Security, EventID: 5145, Computer: ws1.example, SubjectUserName: kim,
+       ShareName: '\\*\C$',
+       RelativeTargetName: 'Users\ann\AppData\Roaming\FileZilla\sitemanager.xml'}
   quiet:
     - {Channel: Security, EventID: 5145, Computer: fs1.example, SubjectUserName: kim,
        ShareName: '\\*\C$', RelativeTargetName: Users\lee\Desktop}
@@ -230,3 +243,117 @@
   quiet:
     - {Channel: Microsoft-Windows-WinRM/Operational, EventID: 6, Computer: fs1.example,
        connection: 'localhost/wsman?PSVersion=5.1'}
+- rule: Service executed through a PsExec-style pipe
+  fires:
+    - {Channel: Security, EventID: 5145, Computer: ws1.example, SubjectUserName: kim,
+       ShareName: '\\*\IPC$', RelativeTargetName: PSEXESVC-WS2-4312-stdin}
+  quiet:
+    - {Channel: Security, EventID: 5145, Computer: ws1.example, SubjectUserName: kim,
+       ShareName: '\\*\IPC$', RelativeTargetName: srvsvc}
+- rule: Remote access to a pipe used for coerced authentication
+  fires:
+    - {Channel: Security, EventID: 5145, Computer: ws1.example, SubjectUserName: kim,
+       ShareName: '\\*\IPC$', RelativeTargetName: FssagentRpc}
+    - {Channel: Security, EventID: 5145, Computer: dc1.example, SubjectUserName: kim,
+       ShareName: '\\*\IPC$', RelativeTargetName: spoolss}
+  quiet:
+    - {Channel: Security, EventID: 5145, Computer: ws1.example, SubjectUserName: kim,
+       ShareName: '\\*\IPC$', RelativeTargetName: spoolss}
+- rule: Remote enumeration of logged-on users
+  fires:
+    - {Channel: Security, EventID: 5145, Computer: ws1.example, SubjectUserName: kim,
+       ShareName: '\\*\IPC$', RelativeTargetName: LSM_API_service}
+  quiet:
+    - {Channel: Security, EventID: 5145, Computer: ws1.example, SubjectUserName: kim,
+       ShareName: '\\*\IPC$', RelativeTargetName: spoolss}
+- rule: File written to a Startup folder over SMB
+  fires:
+    - {Channel: Security, EventID: 5145, Computer: ws1.example, SubjectUserName: kim,
+       ShareName: '\\*\C$',
+       RelativeTargetName: 'ProgramData\Microsoft\Windows\Start Menu\Programs\Startup\a.bat',
+       AccessList: '%%4417'}
+  quiet:
+    - {Channel: Security, EventID: 5145, Computer: ws1.example, SubjectUserName: kim,
+       ShareName: '\\*\C$',
+       RelativeTargetName: 'ProgramData\Microsoft\Windows\Start Menu\Programs\Startup\a.bat',
+       AccessList: '%%4416'}
+- rule: Web page written to a web server through an administrative share
+  fires:
+    - {Channel: Security, EventID: 5145, Computer: ws1.example, SubjectUserName: kim,
+       ShareName: '\\*\C$', RelativeTargetName: 'inetpub\wwwroot\a.aspx', AccessList: '%%4417'}
+  quiet:
+    - {Channel: Security, EventID: 5145, Computer: ws1.example, SubjectUserName: kim,
+       ShareName: '\\*\C$', RelativeTargetName: 'inetpub\wwwroot\a.aspx', AccessList: '%%4416'}
+- rule: Impacket smbexec service
+  fires:
+    - {Channel: Security, EventID: 5145, Computer: ws1.example, SubjectUserName: kim,
+       ShareName: '\\*\C$', RelativeTargetName: '__output'}
+    - {Channel: System, EventID: 7045, Computer: ws1.example,
+       Provider_Name: Service Control Manager, ServiceName: a,
+       ImagePath: '%COMSPEC% /Q /c echo dir ^> out.txt > a.bat & a.bat'}
+  quiet:
+    - {Channel: Security, EventID: 5145, Computer: ws1.example, SubjectUserName: kim,
+       ShareName: '\\*\C$', RelativeTargetName: output.txt}
+    - {Channel: System, EventID: 7045, Computer: ws1.example,
+       Provider_Name: Service Control Manager, ServiceName: a, ImagePath: 'C:\Tools\start.bat'}
+- rule: 'Share enumeration: one account accessed many shares on a host'
+  fires:
+    - - {Channel: Security, EventID: 5140, Computer: ws1.example, SubjectUserName: kim,
+         IpAddress: '10.0.0.7', ShareName: '\\*\Share1'}
+      - {Channel: Security, EventID: 5140, Computer: ws1.example, SubjectUserName: kim,
+         IpAddress: '10.0.0.7', ShareName: '\\*\Share2'}
+      - {Channel: Security, EventID: 5140, Computer: ws1.example, SubjectUserName: kim,
+         IpAddress: '10.0.0.7', ShareName: '\\*\Share3'}
+      - {Channel: Security, EventID: 5140, Computer: ws1.example, SubjectUserName: kim,
+         IpAddress: '10.0.0.7', ShareName: '\\*\Share4'}
+      - {Channel: Security, EventID: 5140, Computer: ws1.example, SubjectUserName: kim,
+         IpAddress: '10.0.0.7', ShareName: '\\*\Share5'}
+      - {Channel: Security, EventID: 5140, Computer: ws1.example, SubjectUserName: kim,
+         IpAddress: '10.0.0.7', ShareName: '\\*\Share6'}
+      - {Channel: Security, EventID: 5140, Computer: ws1.example, SubjectUserName: kim,
+         IpAddress: '10.0.0.7', ShareName: '\\*\Share7'}
+      - {Channel: Security, EventID: 5140, Computer: ws1.example, SubjectUserName: kim,
+         IpAddress: '10.0.0.7', ShareName: '\\*\Share8'}
+  quiet:
+    - - {Channel: Security, EventID: 5140, Computer: ws1.example, SubjectUserName: kim,
+         IpAddress: '10.0.0.7', ShareName: '\\*\Share1'}
+      - {Channel: Security, EventID: 5140, Computer: ws1.example, SubjectUserName: kim,
+         IpAddress: '10.0.0.7', ShareName: '\\*\Share2'}
+      - {Channel: Security, EventID: 5140, Computer: ws1.example, SubjectUserName: kim,
+         IpAddress: '10.0.0.7', ShareName: '\\*\Share3'}
+- rule: Named pipe accessed over SMB
+  fires:
+    - {Channel: Security, EventID: 5145, Computer: ws1.example, SubjectUserName: kim,
+       ShareName: '\\*\IPC$', RelativeTargetName: pipe1, IpAddress: '10.0.0.7'}
+  quiet:
+    - {Channel: Security, EventID: 5145, Computer: ws1.example, SubjectUserName: kim,
+       ShareName: '\\*\Data', RelativeTargetName: a.docx}
+- rule: Named pipe scan over SMB
+  fires:
+    - - {Channel: Security, EventID: 5145, Computer: ws1.example, SubjectUserName: kim,
+         ShareName: '\\*\IPC$', RelativeTargetName: pipe1, IpAddress: '10.0.0.7'}
+      - {Channel: Security, EventID: 5145, Computer: ws1.example, SubjectUserName: kim,
+         ShareName: '\\*\IPC$', RelativeTargetName: pipe2, IpAddress: '10.0.0.7'}
+      - {Channel: Security, EventID: 5145, Computer: ws1.example, SubjectUserName: kim,
+         ShareName: '\\*\IPC$', RelativeTargetName: pipe3, IpAddress: '10.0.0.7'}
+      - {Channel: Security, EventID: 5145, Computer: ws1.example, SubjectUserName: kim,
+         ShareName: '\\*\IPC$', RelativeTargetName: pipe4, IpAddress: '10.0.0.7'}
+      - {Channel: Security, EventID: 5145, Computer: ws1.example, SubjectUserName: kim,
+         ShareName: '\\*\IPC$', RelativeTargetName: pipe5, IpAddress: '10.0.0.7'}
+      - {Channel: Security, EventID: 5145, Computer: ws1.example, SubjectUserName: kim,
+         ShareName: '\\*\IPC$', RelativeTargetName: pipe6, IpAddress: '10.0.0.7'}
+      - {Channel: Security, EventID: 5145, Computer: ws1.example, SubjectUserName: kim,
+         ShareName: '\\*\IPC$', RelativeTargetName: pipe7, IpAddress: '10.0.0.7'}
+      - {Channel: Security, EventID: 5145, Computer: ws1.example, SubjectUserName: kim,
+         ShareName: '\\*\IPC$', RelativeTargetName: pipe8, IpAddress: '10.0.0.7'}
+      - {Channel: Security, EventID: 5145, Computer: ws1.example, SubjectUserName: kim,
+         ShareName: '\\*\IPC$', RelativeTargetName: pipe9, IpAddress: '10.0.0.7'}
+      - {Channel: Security, EventID: 5145, Computer: ws1.example, SubjectUserName: kim,
+         ShareName: '\\*\IPC$', RelativeTargetName: pipe10, IpAddress: '10.0.0.7'}
+  quiet:
+    - - {Channel: Security, EventID: 5145, Computer: ws1.example, SubjectUserName: kim,
+         ShareName: '\\*\IPC$', RelativeTargetName: pipe1, IpAddress: '10.0.0.7'}
+      - {Channel: Security, EventID: 5145, Computer: ws1.example, SubjectUserName: kim,
+         ShareName: '\\*\IPC$', RelativeTargetName: pipe2, IpAddress: '10.0.0.7'}
+      - {Channel: Security, EventID: 5145, Computer: ws1.example, SubjectUserName: kim,
+         ShareName: '\\*\IPC$', RelativeTargetName: pipe3, IpAddress: '10.0.0.7'}

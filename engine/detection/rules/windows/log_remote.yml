@@ -16,7 +16,9 @@ logsource:
   service: security
 detection:
   selection:
-    EventID: 5140
+    EventID:
+      - 5140
+      - 5145
     ShareName|endswith:
       - \ADMIN$
       - \C$
@@ -367,7 +369,14 @@ detection:
       - csexec
       - winexesvc
       - xcmd
-  condition: selection
+  selection_renamed:
+    EventID: 5145
+    ShareName|endswith: '\IPC$'
+    RelativeTargetName|endswith:
+      - '-stdin'
+      - '-stdout'
+      - '-stderr'
+  condition: 1 of selection*
 falsepositives:
   - Administrators who use PsExec
 level: medium
@@ -471,7 +480,11 @@ detection:
       - \config\SECURITY
       - \config\SYSTEM
       - lsass.dmp
-  condition: selection
+  selection_copy:
+    EventID: 5145
+    RelativeTargetName|re|i: >-
+      (?x) (^|\\)(ntds\.dit|lsass[^\\]*\.(dmp|dump|zip)|(sam|security)\.(hiv|hive|save?))$
+  condition: 1 of selection*
 falsepositives:
   - Backups over shares
 level: high
@@ -505,6 +518,11 @@ detection:
       - \key4.db
       - \mRemoteNG
       - \RDCMan.settings
+      - '\Microsoft\Protect\S-1-12-'
+      - '\Microsoft\Crypto\'
+      - '\User Data\Local State'
+      - '\FileZilla\sitemanager.xml'
+      - '.kdbx'
   filter_machine:
     SubjectUserName|endswith: '$'
   condition: selection and not filter_machine
@@ -848,3 +866,278 @@ falsepositives:
   - Administrators
   - Software deployment
 level: low
+---
+title: Service executed through a PsExec-style pipe
+id: d003cb29-4c01-435d-9812-876abe1c9fbb
+status: test
+description: >
+  A client opened the input pipe of PsExec or a clone, so a service on this host is running its
+  commands.
+author: Watchfire
+date: 2026-12-27
+tags:
+  - attack.execution
+  - attack.t1569.002
+logsource:
+  product: windows
+  service: security
+detection:
+  selection:
+    EventID: 5145
+    ShareName|endswith: '\IPC$'
+    RelativeTargetName|contains:
+      - '-stdin'
+      - RemCom_stdin
+      - RemCom_communicaton
+      - PAExecIn
+  condition: selection
+falsepositives:
+  - Administrators
+level: low
+---
+title: Remote access to a pipe used for coerced authentication
+id: 9256b0c4-fc27-40d0-8f0f-655227ab9ea1
+status: test
+description: >
+  A user opened the pipe of the DFS or shadow copy agent service, or the spooler pipe of a host that
+  is named like a domain controller. Calls to them can force the host to authenticate elsewhere.
+author: Watchfire
+date: 2026-12-27
+tags:
+  - attack.credential-access
+  - attack.t1187
+logsource:
+  product: windows
+  service: security
+detection:
+  selection:
+    EventID: 5145
+    ShareName|endswith: '\IPC$'
+    RelativeTargetName:
+      - netdfs
+      - FssagentRpc
+  selection_spooler:
+    EventID: 5145
+    ShareName|endswith: '\IPC$'
+    RelativeTargetName: spoolss
+    Computer|re|i: '^[^.]*dc[-_]?[0-9]*(\.|$)'
+  filter_machine:
+    SubjectUserName|endswith: '$'
+  condition: 1 of selection* and not filter_machine
+falsepositives:
+  - DFS administration
+  - Backups
+  - Domain controllers that are print servers
+level: low
+---
+title: Remote enumeration of logged-on users
+id: 5ca39787-0fa0-40ca-8bff-39f57ac8e607
+status: test
+description: >
+  A user opened the pipes that list the Remote Desktop sessions of this host. Attackers look for
+  hosts where administrators are logged on.
+author: Watchfire
+date: 2026-12-27
+tags:
+  - attack.discovery
+  - attack.t1033
+logsource:
+  product: windows
+  service: security
+detection:
+  selection:
+    EventID: 5145
+    ShareName|endswith: '\IPC$'
+    RelativeTargetName:
+      - Ctx_WinStation_API_service
+      - TermSrv_API_service
+      - LSM_API_service
+  filter_machine:
+    SubjectUserName|endswith: '$'
+  condition: selection and not filter_machine
+falsepositives:
+  - Support staff
+  - Session management tools
+level: low
+---
+title: File written to a Startup folder over SMB
+id: d807ecca-f2ae-453f-9744-7631f3562d88
+status: test
+description: >
+  A remote user wrote a file to a Startup folder through an administrative share. It will run at the
+  next logon.
+author: Watchfire
+date: 2026-12-27
+tags:
+  - attack.persistence
+  - attack.t1547.001
+logsource:
+  product: windows
+  service: security
+detection:
+  selection:
+    EventID: 5145
+    ShareName|endswith: '\C$'
+    AccessList|contains: '%%4417'
+    RelativeTargetName|contains: '\Start Menu\Programs\Startup\'
+  filter_folder:
+    RelativeTargetName|endswith: '\desktop.ini'
+  filter_machine:
+    SubjectUserName|endswith: '$'
+  condition: selection and not 1 of filter_*
+falsepositives:
+  - Manual deployments
+level: medium
+---
+title: Web page written to a web server through an administrative share
+id: f867b25e-85f6-4264-be5a-502d2cf8e4cd
+status: test
+description: >
+  A remote user wrote a server-side page to an IIS or Exchange directory. It may be a web shell.
+author: Watchfire
+date: 2026-12-27
+tags:
+  - attack.persistence
+  - attack.t1505.003
+logsource:
+  product: windows
+  service: security
+detection:
+  selection:
+    EventID: 5145
+    ShareName|endswith:
+      - '\C$'
+      - '\D$'
+    AccessList|contains: '%%4417'
+    RelativeTargetName|contains:
+      - 'inetpub\wwwroot\'
+      - '\FrontEnd\HttpProxy\'
+    RelativeTargetName|endswith:
+      - '.aspx'
+      - '.ashx'
+      - '.asmx'
+      - '.asp'
+      - '.php'
+  filter_machine:
+    SubjectUserName|endswith: '$'
+  condition: selection and not filter_machine
+falsepositives:
+  - Manual deployments
+level: medium
+---
+title: Impacket smbexec service
+id: 6f20e0e4-ee51-49a4-9c69-1e60c22392bf
+status: test
+description: >
+  A service redirects the output of a command to an administrative share, or a client fetched that
+  output. Smbexec runs each remote command in this way.
+author: Watchfire
+date: 2026-12-27
+tags:
+  - attack.execution
+  - attack.t1569.002
+logsource:
+  product: windows
+detection:
+  selection_share:
+    Channel: Security
+    EventID: 5145
+    ShareName|endswith:
+      - '\C$'
+      - '\ADMIN$'
+    RelativeTargetName|startswith: '__output'
+  selection_system:
+    EventID: 7045
+    ImagePath|contains|all:
+      - ' echo '
+      - '^>'
+      - '.bat'
+  selection_security:
+    EventID: 4697
+    ServiceFileName|contains|all:
+      - ' echo '
+      - '^>'
+      - '.bat'
+  condition: 1 of selection_*
+falsepositives:
+  - Authorized penetration tests
+level: high
+---
+title: 'Share enumeration: one account accessed many shares on a host'
+id: 16701759-7f92-4197-8668-417284b3c799
+status: test
+description: >
+  One account opened at least eight shares of a host in 30 seconds. Tools do this to find the shares
+  that they can read or write.
+author: Watchfire
+date: 2026-12-27
+tags:
+  - attack.discovery
+  - attack.t1135
+correlation:
+  type: value_count
+  rules:
+    - windows_share_opened
+  group-by:
+    - Computer
+    - IpAddress
+    - SubjectUserName
+  timespan: 30s
+  condition:
+    field: ShareName
+    gte: 8
+falsepositives:
+  - Logon scripts that map many drives
+level: low
+---
+title: Named pipe accessed over SMB
+id: b494567f-a17a-4cb0-bdf0-691940dd6dd5
+name: windows_pipe_opened
+status: test
+description: >
+  A user opened a named pipe on this host. This is a building block for the pipe scan correlation
+  and harmless by itself.
+author: Watchfire
+date: 2026-12-27
+tags:
+  - attack.discovery
+  - attack.t1046
+logsource:
+  product: windows
+  service: security
+detection:
+  selection:
+    EventID: 5145
+    ShareName|endswith: '\IPC$'
+  filter_machine:
+    SubjectUserName|endswith: '$'
+  condition: selection and not filter_machine
+falsepositives:
+  - Ordinary remote procedure calls
+level: informational
+---
+title: Named pipe scan over SMB
+id: 0ab83533-5c2d-4b53-92c9-b6d1bbe6b111
+status: test
+description: >
+  One client opened at least ten different named pipes in a minute. Scanners do this to identify the
+  services of a host.
+author: Watchfire
+date: 2026-12-27
+tags:
+  - attack.discovery
+  - attack.t1046
+correlation:
+  type: value_count
+  rules:
+    - windows_pipe_opened
+  group-by:
+    - Computer
+    - IpAddress
+  timespan: 1m
+  condition:
+    field: RelativeTargetName
+    gte: 10
+falsepositives:
+  - Authorized vulnerability scanners
+level: medium
