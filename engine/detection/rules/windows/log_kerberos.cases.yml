@@ -151,6 +151,26 @@
          IpAddress: 10.0.0.9, TargetUserName: i}
       - {Channel: Security, EventID: 4771, Computer: dc1.example, Status: '0x18',
          IpAddress: 10.0.0.9, TargetUserName: j}
+    - - {Channel: Security, EventID: 4768, Computer: ws1.example, Status: '0x6',
+         IpAddress: '10.0.0.7', TargetUserName: user1}
+      - {Channel: Security, EventID: 4768, Computer: ws1.example, Status: '0x6',
+         IpAddress: '10.0.0.7', TargetUserName: user2}
+      - {Channel: Security, EventID: 4768, Computer: ws1.example, Status: '0x6',
+         IpAddress: '10.0.0.7', TargetUserName: user3}
+      - {Channel: Security, EventID: 4768, Computer: ws1.example, Status: '0x6',
+         IpAddress: '10.0.0.7', TargetUserName: user4}
+      - {Channel: Security, EventID: 4768, Computer: ws1.example, Status: '0x6',
+         IpAddress: '10.0.0.7', TargetUserName: user5}
+      - {Channel: Security, EventID: 4768, Computer: ws1.example, Status: '0x6',
+         IpAddress: '10.0.0.7', TargetUserName: user6}
+      - {Channel: Security, EventID: 4768, Computer: ws1.example, Status: '0x6',
+         IpAddress: '10.0.0.7', TargetUserName: user7}
+      - {Channel: Security, EventID: 4768, Computer: ws1.example, Status: '0x6',
+         IpAddress: '10.0.0.7', TargetUserName: user8}
+      - {Channel: Security, EventID: 4768, Computer: ws1.example, Status: '0x6',
+         IpAddress: '10.0.0.7', TargetUserName: user9}
+      - {Channel: Security, EventID: 4768, Computer: ws1.example, Status: '0x6',
+         IpAddress: '10.0.0.7', TargetUserName: user10}
   quiet:
     - - {times: 12, record: {Channel: Security, EventID: 4771, Computer: dc1.example,
          TargetUserName: lee, Status: '0x18', IpAddress: 10.0.0.9}}
@@ -203,3 +223,61 @@
   quiet:
     - - {times: 5, record: {Channel: System, EventID: 5805, Computer: dc1.example,
          Provider_Name: NETLOGON, Data: [WS1, Access is denied.]}}
+- rule: Kerberos ticket issued to a user for a computer
+  fires:
+    - {Channel: Security, EventID: 4769, Computer: ws1.example, Status: '0x0',
+       TargetUserName: 'kim@CORP.EXAMPLE', IpAddress: '10.0.0.7', ServiceName: 'WS1$'}
+  quiet:
+    - {Channel: Security, EventID: 4769, Computer: ws1.example, Status: '0x0',
+       TargetUserName: 'WS9$@CORP.EXAMPLE', IpAddress: '10.0.0.7', ServiceName: 'WS1$'}
+- rule: 'Host enumeration: Kerberos tickets for many computers'
+  fires:
+    - - {Channel: Security, EventID: 4769, Computer: ws1.example, Status: '0x0',
+         TargetUserName: 'kim@CORP.EXAMPLE', IpAddress: '10.0.0.7', ServiceName: 'WS1$'}
+      - {Channel: Security, EventID: 4769, Computer: ws1.example, Status: '0x0',
+         TargetUserName: 'kim@CORP.EXAMPLE', IpAddress: '10.0.0.7', ServiceName: 'WS2$'}
+      - {Channel: Security, EventID: 4769, Computer: ws1.example, Status: '0x0',
+         TargetUserName: 'kim@CORP.EXAMPLE', IpAddress: '10.0.0.7', ServiceName: 'WS3$'}
+      - {Channel: Security, EventID: 4769, Computer: ws1.example, Status: '0x0',
+         TargetUserName: 'kim@CORP.EXAMPLE', IpAddress: '10.0.0.7', ServiceName: 'WS4$'}
+      - {Channel: Security, EventID: 4769, Computer: ws1.example, Status: '0x0',
+         TargetUserName: 'kim@CORP.EXAMPLE', IpAddress: '10.0.0.7', ServiceName: 'WS5$'}
+      - {Channel: Security, EventID: 4769, Computer: ws1.example, Status: '0x0',
+         TargetUserName: 'kim@CORP.EXAMPLE', IpAddress: '10.0.0.7', ServiceName: 'WS6$'}
+      - {Channel: Security, EventID: 4769, Computer: ws1.example, Status: '0x0',
+         TargetUserName: 'kim@CORP.EXAMPLE', IpAddress: '10.0.0.7', ServiceName: 'WS7$'}
+      - {Channel: Security, EventID: 4769, Computer: ws1.example, Status: '0x0',
+         TargetUserName: 'kim@CORP.EXAMPLE', IpAddress: '10.0.0.7', ServiceName: 'WS8$'}
+      - {Channel: Security, EventID: 4769, Computer: ws1.example, Status: '0x0',
+         TargetUserName: 'kim@CORP.EXAMPLE', IpAddress: '10.0.0.7', ServiceName: 'WS9$'}
+      - {Channel: Security, EventID: 4769, Computer: ws1.example, Status: '0x0',
+         TargetUserName: 'kim@CORP.EXAMPLE', IpAddress: '10.0.0.7', ServiceName: 'WS10$'}
+      - {Channel: Security, EventID: 4769, Computer: ws1.example, Status: '0x0',
+         TargetUserName: 'kim@CORP.EXAMPLE', IpAddress: '10.0.0.7', ServiceName: 'WS11$'}
+      - {Channel: Security, EventID: 4769, Computer: ws1.example, Status: '0x0',
+         TargetUserName: 'kim@CORP.EXAMPLE', IpAddress: '10.0.0.7', ServiceName: 'WS12$'}
+      - {Channel: Security, EventID: 4769, Computer: ws1.example, Status: '0x0',
+         TargetUserName: 'kim@CORP.EXAMPLE', IpAddress: '10.0.0.7', ServiceName: 'WS13$'}
+      - {Channel: Security, EventID: 4769, Computer: ws1.example, Status: '0x0',
+         TargetUserName: 'kim@CORP.EXAMPLE', IpAddress: '10.0.0.7', ServiceName: 'WS14$'}
+      - {Channel: Security, EventID: 4769, Computer: ws1.example, Status: '0x0',
+         TargetUserName: 'kim@CORP.EXAMPLE', IpAddress: '10.0.0.7', ServiceName: 'WS15$'}
+  quiet:
+    - - {Channel: Security, EventID: 4769, Computer: ws1.example, Status: '0x0',
+         TargetUserName: 'kim@CORP.EXAMPLE', IpAddress: '10.0.0.7', ServiceName: 'WS1$'}
+      - {Channel: Security, EventID: 4769, Computer: ws1.example, Status: '0x0',
+         TargetUserName: 'kim@CORP.EXAMPLE', IpAddress: '10.0.0.7', ServiceName: 'WS2$'}
+      - {Channel: Security, EventID: 4769, Computer: ws1.example, Status: '0x0',
+         TargetUserName: 'kim@CORP.EXAMPLE', IpAddress: '10.0.0.7', ServiceName: 'WS3$'}
+- rule: Kerberos delegation used by a user account (S4U2proxy)
+  fires:
+    - {Channel: Security, EventID: 4769, Computer: ws1.example, Status: '0x0',
+       TransmittedServices: 'web@CORP.EXAMPLE'}
+  quiet:
+    - {Channel: Security, EventID: 4769, Computer: ws1.example, Status: '0x0',
+       TransmittedServices: '-'}
+- rule: Kerberos request with the ticket options of an attack tool
+  fires:
+    - {Channel: Security, EventID: 4768, Computer: ws1.example, TicketOptions: '0x50800000'}
+  quiet:
+    - {Channel: Security, EventID: 4768, Computer: ws1.example, TicketOptions: '0x40810010'}

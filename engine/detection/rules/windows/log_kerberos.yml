@@ -413,8 +413,8 @@ title: Kerberos password spraying
 id: ad4a2ace-35bc-418f-976a-cd788d88c590
 status: test
 description: >
-  One address failed Kerberos pre-authentication for at least ten accounts in ten minutes. Spraying
-  tries common passwords while avoiding lockouts.
+  One address failed Kerberos authentication for at least ten accounts, existing or not, in ten
+  minutes. Spraying tries common passwords while avoiding lockouts.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -424,6 +424,7 @@ correlation:
   type: value_count
   rules:
     - windows_kerberos_failure
+    - windows_kerberos_unknown
   group-by:
     - IpAddress
   timespan: 10m
@@ -588,3 +589,110 @@ correlation:
 falsepositives:
   - Unlikely
 level: high
+---
+title: Kerberos ticket issued to a user for a computer
+id: 33ecc8cc-2c47-45eb-a4c9-5bb162fe1dfb
+name: windows_host_ticket
+status: test
+description: >
+  A user obtained a ticket for a computer. This is a building block for the host enumeration
+  correlation and harmless by itself.
+author: Watchfire
+date: 2026-12-27
+tags:
+  - attack.discovery
+  - attack.t1018
+logsource:
+  product: windows
+  service: security
+detection:
+  selection:
+    EventID: 4769
+    Status: '0x0'
+    ServiceName|endswith: '$'
+  filter_machine:
+    TargetUserName|contains: '$@'
+  condition: selection and not filter_machine
+falsepositives:
+  - Ordinary access to servers
+level: informational
+---
+title: 'Host enumeration: Kerberos tickets for many computers'
+id: 78df95c7-499c-4be4-829f-1a17f98e8b09
+status: test
+description: >
+  One user obtained tickets for at least 15 computers in a minute. Tools such as BloodHound contact
+  every computer of a domain.
+author: Watchfire
+date: 2026-12-27
+tags:
+  - attack.discovery
+  - attack.t1018
+correlation:
+  type: value_count
+  rules:
+    - windows_host_ticket
+  group-by:
+    - TargetUserName
+    - IpAddress
+  timespan: 1m
+  condition:
+    field: ServiceName
+    gte: 15
+falsepositives:
+  - Inventory tools
+  - Administration scripts
+level: low
+---
+title: Kerberos delegation used by a user account (S4U2proxy)
+id: c2f7f0fd-dafa-4165-90a1-4344e0e0aaff
+status: test
+description: >
+  A user account obtained a ticket in another user's name through constrained delegation. Attackers
+  with that account's password can impersonate administrators.
+author: Watchfire
+date: 2026-12-27
+tags:
+  - attack.credential-access
+  - attack.t1558
+logsource:
+  product: windows
+  service: security
+detection:
+  selection:
+    EventID: 4769
+    Status: '0x0'
+    TransmittedServices|contains: '@'
+  filter_machine:
+    TransmittedServices|contains: '$@'
+  condition: selection and not filter_machine
+falsepositives:
+  - Web applications that use constrained delegation
+level: low
+---
+title: Kerberos request with the ticket options of an attack tool
+id: 49babfa7-3078-4705-8585-9afe3212594f
+status: test
+description: >
+  A ticket was requested with options that Impacket or Rubeus set and that Windows clients do not.
+author: Watchfire
+date: 2026-12-27
+tags:
+  - attack.credential-access
+  - attack.t1558
+logsource:
+  product: windows
+  service: security
+detection:
+  selection:
+    EventID: 4768
+    TicketOptions: '0x50800000'
+  selection_service:
+    EventID: 4769
+    TicketOptions:
+      - '0x40800018'
+      - '0x40820010'
+  condition: 1 of selection*
+falsepositives:
+  - Non-Windows Kerberos clients
+level: low

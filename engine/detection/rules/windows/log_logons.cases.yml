@@ -232,9 +232,15 @@
   fires:
     - {Channel: Security, EventID: 4624, Computer: fs1.example, SubjectUserName: kim,
        TargetUserName: lee, LogonType: 2, LogonProcessName: seclogo}
+    - {Channel: Security, EventID: 4648, Computer: ws1.example, SubjectUserName: kim,
+       SubjectUserSid: S-1-5-21-1-2-3-1104, ProcessName: 'C:\Windows\System32\svchost.exe',
+       TargetServerName: localhost, IpAddress: '::1', TargetUserName: admin}
   quiet:
     - {Channel: Security, EventID: 4624, Computer: fs1.example, SubjectUserName: WS1$,
        TargetUserName: lee, LogonType: 2, LogonProcessName: 'User32 '}
+    - {Channel: Security, EventID: 4648, Computer: ws1.example, SubjectUserName: kim,
+       SubjectUserSid: S-1-5-21-1-2-3-1104, ProcessName: 'C:\Windows\System32\svchost.exe',
+       TargetServerName: localhost, IpAddress: '::1', TargetUserName: kim}
 - rule: Possible pass-the-hash (logon type 9)
   fires:
     - {Channel: Security, EventID: 4624, Computer: fs1.example, SubjectUserName: kim,
@@ -372,3 +378,31 @@
   quiet:
     - - {times: 9, record: {Channel: Microsoft-Windows-SMBServer/Security, EventID: 551,
          Computer: fs1.example, ClientName: \\10.0.0.9}}
+- rule: 'Possible pass-the-hash: built-in Administrator used over NTLM'
+  fires:
+    - {Channel: Security, EventID: 4624, Computer: ws1.example, LogonType: 3,
+       AuthenticationPackageName: NTLM, TargetUserSid: S-1-5-21-1-2-3-500}
+  quiet:
+    - {Channel: Security, EventID: 4624, Computer: ws1.example, LogonType: 3,
+       AuthenticationPackageName: NTLM, TargetUserSid: S-1-5-21-1-2-3-1104}
+- rule: Logon session created with other network credentials (make_token)
+  fires:
+    - {Channel: Security, EventID: 4624, Computer: ws1.example, SubjectUserName: kim, LogonType: 9,
+       LogonProcessName: Advapi, ProcessName: 'C:\Windows\System32\rundll32.exe'}
+  quiet:
+    - {Channel: Security, EventID: 4624, Computer: ws1.example, SubjectUserName: kim, LogonType: 9,
+       LogonProcessName: Advapi, ProcessName: 'C:\Windows\System32\svchost.exe'}
+- rule: Command-line tool used another account's credentials
+  fires:
+    - {Channel: Security, EventID: 4648, Computer: ws1.example, SubjectUserName: kim,
+       ProcessName: 'C:\Windows\System32\wbem\WMIC.exe', TargetUserName: admin}
+  quiet:
+    - {Channel: Security, EventID: 4648, Computer: ws1.example, SubjectUserName: kim,
+       ProcessName: 'C:\Windows\System32\wbem\WMIC.exe', TargetUserName: kim}
+- rule: NTLMv1 logon
+  fires:
+    - {Channel: Security, EventID: 4624, Computer: ws1.example, LmPackageName: NTLM V1,
+       TargetUserSid: S-1-5-21-1-2-3-1104}
+  quiet:
+    - {Channel: Security, EventID: 4624, Computer: ws1.example, LmPackageName: NTLM V1,
+       TargetUserSid: S-1-5-7}

@@ -696,7 +696,15 @@ detection:
     EventID: 4624
     LogonType: 2
     LogonProcessName|startswith: seclogo
-  condition: selection
+  selection_explicit:
+    EventID: 4648
+    SubjectUserSid|startswith: S-1-5-21-
+    ProcessName|endswith: '\svchost.exe'
+    TargetServerName: localhost
+    IpAddress: '::1'
+  filter_own:
+    SubjectUserName|fieldref: TargetUserName
+  condition: selection or (selection_explicit and not filter_own)
 falsepositives:
   - Administrators who use a second account
 level: low
@@ -1106,3 +1114,127 @@ correlation:
 falsepositives:
   - A script with an old password
 level: medium
+---
+title: 'Possible pass-the-hash: built-in Administrator used over NTLM'
+id: bdc748ee-4a07-4b34-b515-1eddf35163d2
+status: test
+description: >
+  The built-in Administrator logged on over the network with NTLM. Its hash often works on many
+  hosts, and UAC does not restrict it.
+author: Watchfire
+date: 2026-12-27
+tags:
+  - attack.lateral-movement
+  - attack.t1550.002
+logsource:
+  product: windows
+  service: security
+detection:
+  selection:
+    EventID: 4624
+    LogonType: 3
+    AuthenticationPackageName: NTLM
+    TargetUserSid|endswith: '-500'
+  condition: selection
+falsepositives:
+  - Administrators who use the local account
+  - Authenticated vulnerability scans
+level: low
+---
+title: Logon session created with other network credentials (make_token)
+id: 503e69a4-7331-48b3-b298-99aec956a188
+status: test
+description: >
+  A shell, a script host or a program in a user-writable directory created a token with another
+  account's credentials. C2 implants do this before lateral movement.
+author: Watchfire
+date: 2026-12-27
+tags:
+  - attack.privilege-escalation
+  - attack.t1134.003
+logsource:
+  product: windows
+  service: security
+detection:
+  selection:
+    EventID: 4624
+    LogonType: 9
+    LogonProcessName|startswith: Advapi
+    ProcessName|contains:
+      - '\powershell.exe'
+      - '\pwsh.exe'
+      - '\rundll32.exe'
+      - '\regsvr32.exe'
+      - '\dllhost.exe'
+      - '\Users\'
+      - '\Temp\'
+  condition: selection
+falsepositives:
+  - Administration scripts
+level: low
+---
+title: Command-line tool used another account's credentials
+id: 675062fd-5f15-405a-9ff5-b1b78fb5546a
+status: test
+description: >
+  A user passed the password of another account to a shell or a remote administration tool.
+  Attackers use stolen credentials in this way.
+author: Watchfire
+date: 2026-12-27
+tags:
+  - attack.initial-access
+  - attack.t1078
+logsource:
+  product: windows
+  service: security
+detection:
+  selection:
+    EventID: 4648
+    ProcessName|endswith:
+      - '\powershell.exe'
+      - '\pwsh.exe'
+      - '\wmic.exe'
+      - '\net.exe'
+      - '\net1.exe'
+      - '\schtasks.exe'
+      - '\winrs.exe'
+      - '\cscript.exe'
+      - '\wscript.exe'
+      - '\rundll32.exe'
+      - '\PsExec.exe'
+      - '\PsExec64.exe'
+  filter_machine:
+    SubjectUserName|endswith: '$'
+  filter_own:
+    SubjectUserName|fieldref: TargetUserName
+  condition: selection and not 1 of filter_*
+falsepositives:
+  - Administrators with a separate privileged account
+level: low
+---
+title: NTLMv1 logon
+id: 383b1298-ff7c-4e1c-b42d-1542f5e895d0
+status: test
+description: >
+  An account logged on with NTLMv1 or LM. Attackers force these versions because their responses can
+  be cracked or relayed.
+author: Watchfire
+date: 2026-12-27
+tags:
+  - attack.defense-evasion
+  - attack.t1562.010
+logsource:
+  product: windows
+  service: security
+detection:
+  selection:
+    EventID: 4624
+    LmPackageName:
+      - NTLM V1
+      - LM
+  filter_anonymous:
+    TargetUserSid: S-1-5-7
+  condition: selection and not filter_anonymous
+falsepositives:
+  - Old devices and applications
+level: low
