@@ -90,3 +90,10 @@
   quiet:
     - {Channel: Security, EventID: 4692, Computer: fs1.example, SubjectUserName: lee,
        MasterKeyId: x}
+- rule: Credential Manager backed up or restored
+  fires:
+    - {Channel: Security, EventID: 5376, Computer: ws1.example, SubjectUserName: kim,
+       SubjectUserSid: S-1-5-21-1-2-3-1104}
+  quiet:
+    - {Channel: Security, EventID: 5379, Computer: ws1.example, SubjectUserName: kim,
+       SubjectUserSid: S-1-5-21-1-2-3-1104}

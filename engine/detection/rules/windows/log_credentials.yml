@@ -397,3 +397,27 @@ detection:
 falsepositives:
   - Users whose password was reset
 level: low
+---
+title: Credential Manager backed up or restored
+id: 3ce6eae9-764a-4065-860c-53be929da5cc
+status: test
+description: >
+  A user's saved credentials were exported to a file or imported from one. The file can be opened on
+  another computer.
+author: Watchfire
+date: 2026-12-27
+tags:
+  - attack.credential-access
+  - attack.t1555.004
+logsource:
+  product: windows
+  service: security
+detection:
+  selection:
+    EventID:
+      - 5376
+      - 5377
+  condition: selection
+falsepositives:
+  - Moving to a new computer
+level: medium

@@ -23,6 +23,8 @@
   fires:
     - {Channel: Security, EventID: 4719, Computer: fs1.example, SubjectUserName: kim,
        AuditPolicyChanges: '%%8449'}
+    - {Channel: Security, EventID: 4885, Computer: ws1.example, SubjectUserName: kim,
+       AuditFilter: 0}
   quiet:
     - {Channel: Security, EventID: 4719, Computer: fs1.example, SubjectUserName: WS1$,
        AuditPolicyChanges: '%%8449'}
@@ -224,3 +226,14 @@
     - {Channel: Microsoft-Windows-Windows Defender/Operational, EventID: 5007,
        Computer: fs1.example,
        NewValue: HKLM\SOFTWARE\Microsoft\Windows Defender\Signature Updates\x = 0x1}
+- rule: Security feature disabled (registry event 4657)
+  fires:
+    - {Channel: Security, EventID: 4657, Computer: ws1.example, SubjectUserName: kim,
+       ObjectName: '\REGISTRY\MACHINE\SOFTWARE\Policies\Microsoft\Windows Defender',
+       ObjectValueName: DisableAntiSpyware, NewValue: '1',
+       ProcessName: 'C:\Windows\System32\reg.exe'}
+  quiet:
+    - {Channel: Security, EventID: 4657, Computer: ws1.example, SubjectUserName: kim,
+       ObjectName: '\REGISTRY\MACHINE\SOFTWARE\Policies\Microsoft\Windows Defender',
+       ObjectValueName: DisableAntiSpyware, NewValue: '1',
+       ProcessName: 'C:\Windows\System32\svchost.exe'}

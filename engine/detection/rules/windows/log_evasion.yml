@@ -92,6 +92,8 @@ detection:
       - 4719
       - 4906
       - 4912
+      - 4817
+      - 4885
   filter_machine:
     SubjectUserName|endswith: '$'
   condition: selection and not filter_machine
@@ -866,3 +868,48 @@ detection:
 falsepositives:
   - Installation of another antivirus product
 level: low
+---
+title: Security feature disabled (registry event 4657)
+id: d8bfd06d-0adb-4642-8b69-27d05b818e8f
+status: test
+description: >
+  A program other than Group Policy or Defender itself turned off a Defender feature, added an
+  exclusion or disabled a security service.
+author: Watchfire
+date: 2026-12-27
+tags:
+  - attack.defense-evasion
+  - attack.t1562.001
+logsource:
+  product: windows
+  service: security
+detection:
+  selection_defender:
+    EventID: 4657
+    ObjectName|contains: '\Windows Defender'
+    ObjectValueName|startswith: Disable
+    NewValue: 1
+  selection_exclusion:
+    EventID: 4657
+    ObjectName|contains: '\Windows Defender\Exclusions\'
+  selection_service:
+    EventID: 4657
+    ObjectName|endswith:
+      - '\Services\WinDefend'
+      - '\Services\Sense'
+      - '\Services\EventLog'
+      - '\Services\MpsSvc'
+      - '\Services\SysmonDrv'
+    ObjectValueName: Start
+    NewValue: 4
+  filter_system:
+    ProcessName|endswith:
+      - '\svchost.exe'
+      - '\MsMpEng.exe'
+      - '\omadmclient.exe'
+      - '\TiWorker.exe'
+      - '\msiexec.exe'
+  condition: 1 of selection_* and not filter_system
+falsepositives:
+  - Setup of another antivirus product
+level: medium

@@ -126,6 +126,8 @@
   fires:
     - {Channel: Security, EventID: 4717, Computer: fs1.example, SubjectUserName: kim,
        TargetSid: S-1-5-21-1-2-3-1101, AccessGranted: SeServiceLogonRight}
+    - {Channel: Security, EventID: 4718, Computer: ws1.example, SubjectUserName: kim,
+       AccessRemoved: SeDenyRemoteInteractiveLogonRight}
   quiet:
     - {Channel: Security, EventID: 4717, Computer: fs1.example, SubjectUserName: WS1$,
        TargetSid: S-1-5-21-1-2-3-1101, AccessGranted: SeServiceLogonRight}
@@ -133,6 +135,24 @@
   fires:
     - {Channel: Security, EventID: 4673, Computer: fs1.example, SubjectUserName: lee,
        PrivilegeList: SeDebugPrivilege, ProcessName: 'C:\Users\Public\a.exe'}
+    - {Channel: Security, EventID: 4703, Computer: ws1.example, SubjectUserName: kim,
+       EnabledPrivilegeList: SeDebugPrivilege, ProcessName: 'C:\Users\Public\a.exe'}
   quiet:
     - {Channel: Security, EventID: 4673, Computer: fs1.example, SubjectUserName: lee,
        PrivilegeList: SeDebugPrivilege, ProcessName: 'C:\Windows\System32\Taskmgr.exe'}
+- rule: Service opened to change its permissions
+  fires:
+    - {Channel: Security, EventID: 4674, Computer: ws1.example, SubjectUserName: kim,
+       ObjectType: SERVICE OBJECT, AccessMask: '%%1539'}
+  quiet:
+    - {Channel: Security, EventID: 4674, Computer: ws1.example, SubjectUserName: kim,
+       ObjectType: SERVICE OBJECT, AccessMask: '%%1538'}
+- rule: SYSTEM process started from a user's session
+  fires:
+    - {Channel: Security, EventID: 4688, Computer: ws1.example, SubjectUserName: kim,
+       SubjectUserSid: S-1-5-21-1-2-3-1104, NewProcessName: 'C:\Windows\System32\cmd.exe',
+       TargetLogonId: '0x3e7'}
+  quiet:
+    - {Channel: Security, EventID: 4688, Computer: ws1.example, SubjectUserName: kim,
+       SubjectUserSid: S-1-5-21-1-2-3-1104, NewProcessName: 'C:\Windows\System32\cmd.exe',
+       TargetLogonId: '0x0'}

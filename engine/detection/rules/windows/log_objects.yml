@@ -439,8 +439,8 @@ title: Logon right granted to an account
 id: 287486d0-c27a-47a0-863c-381fdfc5e9ed
 status: test
 description: >
-  An account was granted a logon right, such as remote, service or batch logon. Attackers use this
-  to keep their access.
+  An account was allowed a type of logon, such as Remote Desktop or service logon, or a restriction
+  on it was lifted. Attackers do this to keep access.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -452,9 +452,12 @@ logsource:
 detection:
   selection:
     EventID: 4717
+  selection_deny:
+    EventID: 4718
+    AccessRemoved|contains: SeDeny
   filter_machine:
     SubjectUserName|endswith: '$'
-  condition: selection and not filter_machine
+  condition: 1 of selection* and not filter_machine
 falsepositives:
   - Service setup
   - Administrators
@@ -489,7 +492,77 @@ detection:
       - \Downloads\
       - \Desktop\
       - \PerfLogs\
-  condition: selection
+  selection_enabled:
+    EventID: 4703
+    EnabledPrivilegeList|contains:
+      - SeDebugPrivilege
+      - SeTcbPrivilege
+      - SeLoadDriverPrivilege
+    ProcessName|contains:
+      - '\Users\Public\'
+      - '\PerfLogs\'
+  condition: 1 of selection*
 falsepositives:
   - Installers that run from a temporary directory
+level: medium
+---
+title: Service opened to change its permissions
+id: 1fcbbece-5719-4288-80ec-96f94c1f624e
+status: test
+description: >
+  A user changed the permissions of a service, or used a privilege to open it for such a change.
+  Attackers hide services or make them writable in this way.
+author: Watchfire
+date: 2026-12-27
+tags:
+  - attack.persistence
+  - attack.t1543.003
+logsource:
+  product: windows
+  service: security
+detection:
+  selection:
+    EventID: 4670
+    ObjectType: SERVICE OBJECT
+  selection_privilege:
+    EventID: 4674
+    ObjectType: SERVICE OBJECT
+    AccessMask|contains:
+      - '%%1539'
+      - '%%1540'
+  filter_machine:
+    SubjectUserName|endswith: '$'
+  condition: 1 of selection* and not filter_machine
+falsepositives:
+  - Service administration
+level: low
+---
+title: SYSTEM process started from a user's session
+id: a7addcf9-c18d-4497-b711-89be32a890d7
+status: test
+description: >
+  A process of an ordinary account started a shell with the token of SYSTEM. This follows the theft
+  of a token from a system process.
+author: Watchfire
+date: 2026-12-27
+tags:
+  - attack.privilege-escalation
+  - attack.t1134.002
+logsource:
+  product: windows
+  service: security
+detection:
+  selection:
+    EventID: 4688
+    SubjectUserSid|startswith: S-1-5-21-
+    TargetLogonId: '0x3e7'
+    NewProcessName|endswith:
+      - '\cmd.exe'
+      - '\powershell.exe'
+      - '\pwsh.exe'
+      - '\rundll32.exe'
+      - '\whoami.exe'
+  condition: selection
+falsepositives:
+  - Administrators who open a SYSTEM shell
 level: medium
