@@ -184,6 +184,10 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 12, Computer: ws1.example,
        Image: 'C:\Windows\system32\reg.exe',
        TargetObject: 'HKLM\System\CurrentControlSet\Control\MiniNt', EventType: CreateKey}
+    - {Channel: 'Microsoft-Windows-Sysmon/Operational', EventID: 13, Computer: ws1.example,
+       Image: 'C:\Windows\System32\regedit.exe',
+       TargetObject: 'HKLM\System\CurrentControlSet\Services\EventLog\Security\CustomSD',
+       Details: 'O:BAG:SYD:(D;;0x1;;;WD)'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
        Image: 'C:\Windows\system32\svchost.exe',

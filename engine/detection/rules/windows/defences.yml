@@ -595,6 +595,14 @@ detection:
   option_lock:
     TargetObject|endswith: '\Policies\System\Audit\ProcessCreationIncludeCmdLine_Enabled'
     Details: 'DWORD (0x00000000)'
+  option_access:
+    TargetObject|contains:
+      - '\WINEVT\Channels\'
+      - '\Services\EventLog\'
+    TargetObject|endswith:
+      - '\ChannelAccess'
+      - '\CustomSD'
+    Details|contains: '(D;'
   filter_system:
     Image|endswith:
       - '\svchost.exe'

@@ -1,0 +1,444 @@
+# Techniques whose only trace may be a Sysmon registry event.
+title: Authentication setting weakened in the registry
+id: 408b31a2-4fd8-4472-8279-168b1473ebba
+status: test
+description: >
+  A program other than Group Policy changed a setting that protects credentials or restricts remote
+  logons. Attackers do this to prepare credential theft or lateral movement.
+author: Watchfire
+date: 2026-12-27
+tags:
+  - attack.defense-evasion
+  - attack.t1112
+logsource:
+  product: windows
+  category: registry_set
+detection:
+  selection_on:
+    TargetObject|endswith:
+      - '\WDigest\UseLogonCredential'
+      - '\WDigest\Negotiate'
+      - '\Lsa\DsrmAdminLogonBehavior'
+      - '\Lsa\EveryoneIncludesAnonymous'
+      - '\Netlogon\Parameters\DisablePasswordChange'
+      - '\Netlogon\Parameters\RefusePasswordChange'
+      - '\CredSSP\Parameters\AllowEncryptionOracle'
+      - '\CredentialsDelegation\AllowDefaultCredentials'
+      - '\Kerberos\Parameters\AllowTgtSessionKey'
+      - '\LanmanWorkstation\Parameters\EnablePlainTextPassword'
+    Details:
+      - 'DWORD (0x00000001)'
+      - 'DWORD (0x00000002)'
+  selection_off:
+    TargetObject|endswith:
+      - '\Lsa\DisableRestrictedAdmin'
+      - '\Lsa\LimitBlankPasswordUse'
+      - '\MSV1_0\NtlmMinClientSec'
+      - '\MSV1_0\RestrictSendingNTLMTraffic'
+      - '\Parameters\RequireSecuritySignature'
+      - '\Parameters\RestrictNullSessAccess'
+      - '\Parameters\RequireSignOrSeal'
+      - '\Parameters\LDAPServerIntegrity'
+      - '\Kdc\StrongCertificateBindingEnforcement'
+      - '\PointAndPrint\RestrictDriverInstallationToAdministrators'
+    Details: 'DWORD (0x00000000)'
+  selection_anonymous:
+    TargetObject|endswith:
+      - '\LanmanServer\Parameters\NullSessionPipes'
+      - '\LanmanServer\Parameters\NullSessionShares'
+  filter_policy:
+    Image|endswith:
+      - '\svchost.exe'
+      - '\services.exe'
+      - '\lsass.exe'
+      - '\TiWorker.exe'
+      - '\poqexec.exe'
+      - '\setuphost.exe'
+      - '\omadmclient.exe'
+      - '\msiexec.exe'
+  condition: 1 of selection* and not 1 of filter_*
+falsepositives:
+  - Compatibility fixes for old applications
+level: medium
+---
+title: LSASS prepared for credential dumping in the registry
+id: cea13bb0-c696-43ec-b4e8-46707c097280
+status: test
+description: >
+  A setting makes Windows write a memory dump of LSASS, or makes LSASS keep plaintext passwords in
+  memory.
+author: Watchfire
+date: 2026-12-27
+tags:
+  - attack.credential-access
+  - attack.t1003.001
+logsource:
+  product: windows
+  category: registry_set
+detection:
+  selection_dump:
+    TargetObject|contains:
+      - '\SilentProcessExit\lsass.exe'
+      - '\LocalDumps\lsass.exe'
+      - '\Image File Execution Options\lsass.exe\GlobalFlag'
+  selection_plaintext:
+    TargetObject|endswith: '\WDigest\UseLogonCredential'
+    Details: 'DWORD (0x00000001)'
+  filter_policy:
+    Image|endswith:
+      - '\svchost.exe'
+      - '\services.exe'
+      - '\lsass.exe'
+      - '\TiWorker.exe'
+      - '\poqexec.exe'
+      - '\setuphost.exe'
+      - '\omadmclient.exe'
+      - '\msiexec.exe'
+  condition: 1 of selection* and not 1 of filter_*
+falsepositives:
+  - Support staff debugging an LSASS crash
+level: high
+---
+title: Local account added to the SAM registry hive
+id: 8d1d1801-d714-4a35-bd8d-87f5b90d458f
+status: test
+description: >
+  The SAM hive received a new account name. Attackers create local accounts to keep access to a
+  host.
+author: Watchfire
+date: 2026-12-27
+tags:
+  - attack.persistence
+  - attack.t1136.001
+logsource:
+  product: windows
+  category: registry_event
+detection:
+  selection:
+    TargetObject|contains: '\SAM\Domains\Account\Users\Names\'
+  filter_deleted:
+    EventType|startswith: Delete
+  filter_windows:
+    TargetObject|contains:
+      - '\Names\defaultuser'
+      - '\Names\WDAGUtilityAccount'
+      - '\Names\WsiAccount'
+      - '\Names\DefaultAccount'
+  condition: selection and not 1 of filter_*
+falsepositives:
+  - Administrators
+  - Software setup
+level: low
+---
+title: Local Administrators group changed in the SAM registry hive
+id: 4d84baca-3487-4e6e-855e-6a56e7303e37
+status: test
+description: >
+  The member list of Administrators or Remote Desktop Users was written. The groups are identified
+  by RID, which is the same in every language.
+author: Watchfire
+date: 2026-12-27
+tags:
+  - attack.persistence
+  - attack.t1098.007
+logsource:
+  product: windows
+  category: registry_set
+detection:
+  selection:
+    TargetObject|endswith:
+      - '\SAM\Domains\Builtin\Aliases\00000220\C'
+      - '\SAM\Domains\Builtin\Aliases\0000022B\C'
+  condition: selection
+falsepositives:
+  - Administrators
+  - Group Policy that manages local groups
+level: low
+---
+title: 'RID hijacking: account record edited outside LSASS'
+id: 630a4e13-8caf-43e7-bb07-b76be2034729
+status: test
+description: >
+  A program other than LSASS wrote an account record in the SAM hive. This can give an ordinary
+  account the Administrator's identity.
+author: Watchfire
+date: 2026-12-27
+tags:
+  - attack.persistence
+  - attack.t1098
+logsource:
+  product: windows
+  category: registry_set
+detection:
+  selection:
+    TargetObject|contains: '\SAM\Domains\Account\Users\0000'
+    TargetObject|endswith:
+      - '\F'
+      - '\V'
+  filter_policy:
+    Image|endswith:
+      - '\svchost.exe'
+      - '\services.exe'
+      - '\lsass.exe'
+      - '\TiWorker.exe'
+      - '\poqexec.exe'
+      - '\setuphost.exe'
+      - '\omadmclient.exe'
+      - '\msiexec.exe'
+  condition: 1 of selection* and not 1 of filter_*
+falsepositives:
+  - Password recovery tools
+level: high
+---
+title: Boot or logon autostart entry outside the Run keys
+id: 4b35e020-dba9-452e-b295-d2e2227b5a6b
+status: test
+description: >
+  A program registered a time provider, an Active Setup command, a boot-time program or a similar
+  entry. Windows runs these at boot or logon.
+author: Watchfire
+date: 2026-12-27
+tags:
+  - attack.persistence
+  - attack.t1547
+logsource:
+  product: windows
+  category: registry_set
+detection:
+  selection:
+    TargetObject|endswith:
+      - '\Session Manager\BootExecute'
+      - '\Session Manager\SetupExecute'
+      - '\CurrentVersion\Windows\Load'
+      - '\CurrentVersion\Windows\Run'
+      - '\Control\BootVerificationProgram\ImagePath'
+      - '\SafeBoot\AlternateShell'
+      - '\Wds\rdpwd\StartupPrograms'
+      - '\Policies\System\Shell'
+  selection_time:
+    TargetObject|contains: '\W32Time\TimeProviders\'
+    TargetObject|endswith: '\DllName'
+  selection_setup:
+    TargetObject|contains: '\Active Setup\Installed Components\'
+    TargetObject|endswith: '\StubPath'
+  filter_usual:
+    Details:
+      - '(Empty)'
+      - rdpclip
+  filter_installed:
+    Details|contains:
+      - '\Program Files'
+      - '\w32time.dll'
+      - '\vmictimeprovider.dll'
+  filter_policy:
+    Image|endswith:
+      - '\svchost.exe'
+      - '\services.exe'
+      - '\lsass.exe'
+      - '\TiWorker.exe'
+      - '\poqexec.exe'
+      - '\setuphost.exe'
+      - '\omadmclient.exe'
+      - '\msiexec.exe'
+      - '\smss.exe'
+      - '\autochk.exe'
+      - '\chkdsk.exe'
+      - '\chkntfs.exe'
+  condition: 1 of selection* and not 1 of filter_*
+falsepositives:
+  - Software setup
+level: medium
+---
+title: Print monitor added through the spooler
+id: e350483a-78fb-4bce-8ad6-f102364d1c7b
+status: test
+description: >
+  The spooler registered a port monitor that is not part of Windows. It loads the DLL as SYSTEM at
+  each start.
+author: Watchfire
+date: 2026-12-27
+tags:
+  - attack.persistence
+  - attack.t1547.010
+logsource:
+  product: windows
+  category: registry_set
+detection:
+  selection:
+    Image|endswith: '\spoolsv.exe'
+    TargetObject|contains: '\Control\Print\Monitors\'
+    TargetObject|endswith: '\Driver'
+  filter_windows:
+    Details:
+      - localspl.dll
+      - tcpmon.dll
+      - usbmon.dll
+      - WSDMon.dll
+      - APMon.dll
+      - AppMon.dll
+      - FXSMON.DLL
+      - IPPMon.dll
+  condition: selection and not filter_windows
+falsepositives:
+  - Printer and PDF software setup
+level: low
+---
+title: Password filter or network provider DLL set in the registry
+id: 75ef14d7-4842-423d-bd00-ee48ec19ba2c
+status: test
+description: >
+  A program registered a DLL that Windows passes plaintext passwords to at logon or when a password
+  changes.
+author: Watchfire
+date: 2026-12-27
+tags:
+  - attack.credential-access
+  - attack.t1556
+logsource:
+  product: windows
+  category: registry_set
+detection:
+  selection:
+    TargetObject|endswith:
+      - '\NetworkProvider\ProviderPath'
+      - '\Control\Lsa\Notification Packages'
+  filter_folder:
+    Image|startswith: 'C:\Program Files'
+  filter_driver:
+    Image|endswith: '\drvinst.exe'
+  filter_policy:
+    Image|endswith:
+      - '\svchost.exe'
+      - '\services.exe'
+      - '\lsass.exe'
+      - '\TiWorker.exe'
+      - '\poqexec.exe'
+      - '\setuphost.exe'
+      - '\omadmclient.exe'
+      - '\msiexec.exe'
+  condition: 1 of selection* and not 1 of filter_*
+falsepositives:
+  - Password policy products
+  - VPN and file sharing clients
+level: medium
+---
+title: Remote execution service added to the registry
+id: b91aff83-1d28-4c39-989a-8c2e7eb6d4b9
+status: test
+description: >
+  The service of PsExec or a similar tool was registered, so a remote user is running commands on
+  this host.
+author: Watchfire
+date: 2026-12-27
+tags:
+  - attack.execution
+  - attack.t1569.002
+logsource:
+  product: windows
+  category: registry_set
+detection:
+  selection:
+    TargetObject|contains:
+      - '\Services\PSEXESVC'
+      - '\Services\PAExec'
+      - '\Services\RemComSvc'
+      - '\Services\winexesvc'
+      - '\Services\csexecsvc'
+      - '\Services\BTOBTO'
+    TargetObject|endswith: '\ImagePath'
+  condition: selection
+falsepositives:
+  - Administrators
+level: low
+---
+title: Service registered with a program in an unusual directory
+id: 41423957-5056-421c-92f1-1792219091be
+status: test
+description: >
+  A service was set to run a program outside the system and program directories. Services provide
+  persistence with SYSTEM rights.
+author: Watchfire
+date: 2026-12-27
+tags:
+  - attack.persistence
+  - attack.t1543.003
+logsource:
+  product: windows
+  category: registry_set
+detection:
+  selection:
+    TargetObject|contains: '\Services\'
+    TargetObject|endswith:
+      - '\ImagePath'
+      - '\ServiceDll'
+    Details|contains: ':\'
+  filter_usual:
+    Details|contains:
+      - ':\Program Files'
+      - ':\ProgramData\'
+      - ':\Windows\'
+      - ':\WindowsAzure\'
+      - ':\Packages\Plugins\'
+  condition: selection and not filter_usual
+falsepositives:
+  - Software that is installed in its own top-level directory
+level: low
+---
+title: Network share added to the registry
+id: 0e1b0bb4-3f54-4616-9d7d-7ca18dbe79f0
+status: test
+description: >
+  The Server service stored a new or changed share. Attackers use shares to move tools and data
+  between hosts.
+author: Watchfire
+date: 2026-12-27
+tags:
+  - attack.lateral-movement
+  - attack.t1021.002
+logsource:
+  product: windows
+  category: registry_set
+detection:
+  selection:
+    TargetObject|contains: '\Services\LanmanServer\Shares\'
+  filter_permissions:
+    TargetObject|contains: '\Shares\Security\'
+  condition: selection and not filter_permissions
+falsepositives:
+  - File and print server administration
+level: low
+---
+title: Inbound firewall rule for remote access added to the registry
+id: 6fcedde0-8ffe-4fff-97d2-63abacf5b5ed
+status: test
+description: >
+  An active firewall rule allows inbound connections to a remote access port or to a program in a
+  temporary or public directory.
+author: Watchfire
+date: 2026-12-27
+tags:
+  - attack.defense-evasion
+  - attack.t1562.004
+logsource:
+  product: windows
+  category: registry_set
+detection:
+  selection:
+    TargetObject|contains: '\FirewallPolicy\FirewallRules\'
+    Details|contains|all:
+      - 'Action=Allow'
+      - 'Active=TRUE'
+      - 'Dir=In'
+  selection_target:
+    Details|contains:
+      - 'LPort=22|'
+      - 'LPort=3389|'
+      - 'LPort=4444|'
+      - 'LPort=5985|'
+      - 'LPort=5986|'
+      - '\Users\Public\'
+      - '\Temp\'
+  condition: all of selection*
+falsepositives:
+  - Administrators who enable remote management
+level: low
