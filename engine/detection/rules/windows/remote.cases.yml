@@ -35,6 +35,8 @@
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 17, Computer: ws1.example,
        Image: 'C:\Windows\PSEXESVC.exe', PipeName: '\PSEXESVC'}
+    - {Channel: 'Microsoft-Windows-Sysmon/Operational', EventID: 17, Computer: ws1.example,
+       Image: 'C:\Users\Public\a.exe', PipeName: '\update-WS2-4312-stdin'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 17, Computer: ws1.example,
        Image: 'C:\Windows\System32\svchost.exe', PipeName: '\wkssvc'}

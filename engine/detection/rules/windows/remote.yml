@@ -147,7 +147,13 @@ detection:
       - winexe
       - xcmd
     PipeName|re|i: '^\\(psexesvc|paexec|winexe|xcmd)'
-  condition: selection
+  selection_renamed:
+    PipeName|endswith:
+      - '-stdin'
+      - '-stdout'
+      - '-stderr'
+    PipeName|re|i: '-[0-9]+-std(in|out|err)$'
+  condition: 1 of selection*
 falsepositives:
   - Administrators
 level: low
