@@ -39,6 +39,10 @@
   fires:
     - {Channel: Microsoft-Windows-Bits-Client/Operational, EventID: 3, Computer: fs1.example,
        jobTitle: x, processPath: 'C:\Windows\System32\bitsadmin.exe'}
+    - {Channel: 'Microsoft-Windows-Bits-Client/Operational', EventID: 3, Computer: ws1.example,
+       processPath: 'C:\Windows\System32\wscript.exe'}
+    - {Channel: 'Microsoft-Windows-Bits-Client/Operational', EventID: 59, Computer: ws1.example,
+       name: BITS Transfer, url: 'https://x.example/a'}
   quiet:
     - {Channel: Microsoft-Windows-Bits-Client/Operational, EventID: 3, Computer: fs1.example,
        jobTitle: Font Download, processPath: 'C:\Windows\System32\svchost.exe'}
@@ -164,3 +168,21 @@
   quiet:
     - {Channel: Microsoft-Windows-VHDMP-Operational, EventID: 1, Computer: ws1.example,
        VhdFileName: '\??\D:\vm\a.vhdx'}
+- rule: BITS transfer of a script or to a public directory
+  fires:
+    - {Channel: 'Microsoft-Windows-Bits-Client/Operational', EventID: 59, Computer: ws1.example,
+       url: 'https://x.example/a.ps1'}
+    - {Channel: 'Microsoft-Windows-Bits-Client/Operational', EventID: 16403, Computer: ws1.example,
+       LocalName: 'C:\Users\Public\a.exe'}
+  quiet:
+    - {Channel: 'Microsoft-Windows-Bits-Client/Operational', EventID: 59, Computer: ws1.example,
+       url: 'https://x.example/update.cab'}
+    - {Channel: 'Microsoft-Windows-Bits-Client/Operational', EventID: 59, Computer: ws1.example,
+       url: 'http://cm1/SMS_DP_SMSPKG$/a/install.ps1'}
+- rule: BITS job tried to run a command
+  fires:
+    - {Channel: 'Microsoft-Windows-Bits-Client/Operational', EventID: 64, Computer: ws1.example,
+       program: 'C:\Windows\System32\cmd.exe'}
+  quiet:
+    - {Channel: 'Microsoft-Windows-Bits-Client/Operational', EventID: 64, Computer: ws1.example,
+       program: 'C:\Program Files\App\update.exe'}

@@ -147,7 +147,8 @@ title: BITS job created by a script or bitsadmin
 id: 46835083-7e22-49a6-b062-c813c3cc91f7
 status: test
 description: >
-  PowerShell or bitsadmin created a BITS job. Attackers use BITS to hide downloads and uploads.
+  Bitsadmin, a script host or a program in a public directory created a BITS job. Attackers use BITS
+  to hide downloads and uploads.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -161,13 +162,31 @@ detection:
     EventID:
       - 3
       - 16403
+      - 4
+      - 59
+      - 60
   selection_tool:
     processPath|endswith:
       - \bitsadmin.exe
       - \powershell.exe
       - \pwsh.exe
+      - '\powershell_ise.exe'
+      - '\wscript.exe'
+      - '\cscript.exe'
+      - '\mshta.exe'
+      - '\rundll32.exe'
+      - '\regsvr32.exe'
+      - '\wsmprovhost.exe'
+      - '\desktopimgdownldr.exe'
   selection_name:
     jobTitle: BITS Transfer
+  selection_place:
+    processPath|contains:
+      - '\Users\Public\'
+      - '\Windows\Temp\'
+      - '\PerfLogs\'
+  selection_transfer:
+    name: BITS Transfer
   condition: selection and 1 of selection_*
 falsepositives:
   - Administration scripts
@@ -616,3 +635,105 @@ detection:
 falsepositives:
   - Software that is distributed as an image
 level: low
+---
+title: BITS transfer of a script or to a public directory
+id: e91e2c2f-a5a0-4876-92c0-e6c79845a6e3
+status: test
+description: >
+  BITS transferred a script or library, used a file share or stored a file in a public directory.
+  Software updates rarely do this.
+author: Watchfire
+date: 2026-12-27
+tags:
+  - attack.persistence
+  - attack.t1197
+logsource:
+  product: windows
+  service: bits-client
+detection:
+  selection_source:
+    EventID:
+      - 59
+      - 60
+      - 61
+    url|endswith:
+      - '.ps1'
+      - '.bat'
+      - '.cmd'
+      - '.vbs'
+      - '.js'
+      - '.hta'
+      - '.sct'
+      - '.scr'
+      - '.dll'
+  selection_share:
+    EventID:
+      - 59
+      - 60
+      - 61
+    url|contains:
+      - '\C$\'
+      - '\ADMIN$\'
+  selection_target:
+    EventID: 16403
+    LocalName|contains:
+      - '\Users\Public\'
+      - '\PerfLogs\'
+      - '\Windows\Tasks\'
+      - '\Start Menu\Programs\Startup\'
+  selection_file:
+    EventID: 16403
+    RemoteName|endswith:
+      - '.ps1'
+      - '.bat'
+      - '.cmd'
+      - '.vbs'
+      - '.js'
+      - '.hta'
+      - '.sct'
+      - '.scr'
+      - '.dll'
+  filter_deployment:
+    url|contains:
+      - '/SMS_DP'
+      - '/CCM_Client'
+  filter_deployment_file:
+    RemoteName|contains:
+      - '/SMS_DP'
+      - '/CCM_Client'
+  condition: 1 of selection_* and not 1 of filter_*
+falsepositives:
+  - In-house deployment tools
+level: low
+---
+title: BITS job tried to run a command
+id: 04f082d8-72c5-462c-aef8-904035c82fb3
+status: test
+description: >
+  BITS could not start the shell or script that a job runs on completion, and will retry. Attackers
+  use such jobs for persistence.
+author: Watchfire
+date: 2026-12-27
+tags:
+  - attack.persistence
+  - attack.t1197
+logsource:
+  product: windows
+  service: bits-client
+detection:
+  selection:
+    EventID: 64
+    program|contains:
+      - cmd.exe
+      - powershell
+      - wscript
+      - cscript
+      - mshta
+      - rundll32
+      - regsvr32
+      - '\Users\Public\'
+      - '\Temp\'
+  condition: selection
+falsepositives:
+  - In-house update jobs
+level: medium
