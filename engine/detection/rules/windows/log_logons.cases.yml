@@ -283,9 +283,15 @@
   fires:
     - {Channel: Security, EventID: 4624, Computer: fs1.example, TargetUserName: lee, LogonType: 10,
        IpAddress: 127.0.0.1}
+    - {Channel: 'Microsoft-Windows-TerminalServices-LocalSessionManager/Operational', EventID: 21,
+       Computer: ws1.example, Address: '::%16777216'}
+    - {Channel: 'Microsoft-Windows-TerminalServices-RemoteConnectionManager/Operational',
+       EventID: 1149, Computer: ws1.example, Param3: '127.0.0.1'}
   quiet:
     - {Channel: Security, EventID: 4624, Computer: fs1.example, TargetUserName: lee, LogonType: 10,
        IpAddress: 10.0.0.9}
+    - {Channel: 'Microsoft-Windows-TerminalServices-LocalSessionManager/Operational', EventID: 21,
+       Computer: ws1.example, Address: LOCAL}
 - rule: Logon through WMI
   fires:
     - {Channel: Security, EventID: 4624, Computer: fs1.example, TargetUserName: lee, LogonType: 3,
@@ -406,3 +412,38 @@
   quiet:
     - {Channel: Security, EventID: 4624, Computer: ws1.example, LmPackageName: NTLM V1,
        TargetUserSid: S-1-5-7}
+- rule: RDP session from the internet (Terminal Services log)
+  fires:
+    - {Channel: 'Microsoft-Windows-TerminalServices-LocalSessionManager/Operational', EventID: 21,
+       Computer: ws1.example, Address: '203.0.113.7'}
+  quiet:
+    - {Channel: 'Microsoft-Windows-TerminalServices-LocalSessionManager/Operational', EventID: 21,
+       Computer: ws1.example, Address: '10.0.0.7'}
+    - {Channel: 'Microsoft-Windows-TerminalServices-LocalSessionManager/Operational', EventID: 21,
+       Computer: ws1.example, Address: LOCAL}
+- rule: RDP logon with the built-in Administrator
+  fires:
+    - {Channel: Security, EventID: 4624, Computer: ws1.example, LogonType: 10,
+       TargetUserSid: S-1-5-21-1-2-3-500}
+    - {Channel: 'Microsoft-Windows-TerminalServices-RemoteConnectionManager/Operational',
+       EventID: 1149, Computer: ws1.example, Param1: Administrateur}
+  quiet:
+    - {Channel: Security, EventID: 4624, Computer: ws1.example, LogonType: 10,
+       TargetUserSid: S-1-5-21-1-2-3-1104}
+- rule: RDP session connected or disconnected
+  fires:
+    - {Channel: Security, EventID: 4778, Computer: ws1.example, SessionName: 'RDP-Tcp#3',
+       ClientName: WS7, ClientAddress: '10.0.0.7', AccountName: kim}
+  quiet:
+    - {Channel: Security, EventID: 4778, Computer: ws1.example, SessionName: Console}
+- rule: 'Possible RDP hijacking: one connection moved between sessions'
+  fires:
+    - - {Channel: Security, EventID: 4779, Computer: ws1.example, SessionName: 'RDP-Tcp#3',
+         ClientName: WS7, ClientAddress: '10.0.0.7', AccountName: kim}
+      - {Channel: Security, EventID: 4778, Computer: ws1.example, SessionName: 'RDP-Tcp#3',
+         ClientName: WS7, ClientAddress: '10.0.0.7', AccountName: lee}
+  quiet:
+    - - {Channel: Security, EventID: 4779, Computer: ws1.example, SessionName: 'RDP-Tcp#3',
+         ClientName: WS7, ClientAddress: '10.0.0.7', AccountName: kim}
+      - {Channel: Security, EventID: 4778, Computer: ws1.example, SessionName: 'RDP-Tcp#3',
+         ClientName: WS7, ClientAddress: '10.0.0.7', AccountName: kim}

@@ -817,15 +817,38 @@ tags:
   - attack.t1572
 logsource:
   product: windows
-  service: security
 detection:
   selection:
+    Channel: Security
     EventID: 4624
     LogonType: 10
     IpAddress:
       - 127.0.0.1
       - ::1
-  condition: selection
+  selection_reconnect:
+    Channel: Security
+    EventID: 4778
+    ClientAddress:
+      - '127.0.0.1'
+      - '::1'
+      - '::%16777216'
+  selection_session:
+    Channel: 'Microsoft-Windows-TerminalServices-LocalSessionManager/Operational'
+    EventID:
+      - 21
+      - 25
+    Address:
+      - '127.0.0.1'
+      - '::1'
+      - '::%16777216'
+  selection_connection:
+    Channel: 'Microsoft-Windows-TerminalServices-RemoteConnectionManager/Operational'
+    EventID: 1149
+    Param3:
+      - '127.0.0.1'
+      - '::1'
+      - '::%16777216'
+  condition: 1 of selection*
 falsepositives:
   - Local tests of Remote Desktop
 level: medium
@@ -1238,3 +1261,131 @@ detection:
 falsepositives:
   - Old devices and applications
 level: low
+---
+title: RDP session from the internet (Terminal Services log)
+id: 78f810ad-bebd-4d3f-b0bc-2c128bf6f9ad
+status: test
+description: >
+  A Remote Desktop session was opened or resumed from a public address. Exposed RDP is a common
+  entry point for ransomware.
+author: Watchfire
+date: 2026-12-27
+tags:
+  - attack.initial-access
+  - attack.t1133
+logsource:
+  product: windows
+  service: terminalservices-localsessionmanager
+detection:
+  selection:
+    EventID:
+      - 21
+      - 25
+    Address|cidr:
+      - '0.0.0.0/0'
+      - '2000::/3'
+  filter_inside:
+    Address|cidr:
+      - '10.0.0.0/8'
+      - '100.64.0.0/10'
+      - '127.0.0.0/8'
+      - '169.254.0.0/16'
+      - '172.16.0.0/12'
+      - '192.168.0.0/16'
+      - '::1/128'
+      - 'fc00::/7'
+      - 'fe80::/10'
+      - '0.0.0.0/8'
+  condition: selection and not filter_inside
+falsepositives:
+  - Hosts that are deliberately reachable
+  - Networks that use public addresses internally
+level: medium
+---
+title: RDP logon with the built-in Administrator
+id: 64be3dc8-23b1-446b-bdac-ccafe6588558
+status: test
+description: >
+  The built-in Administrator logged on through Remote Desktop. The account is shared and often has
+  the same password on many hosts.
+author: Watchfire
+date: 2026-12-27
+tags:
+  - attack.lateral-movement
+  - attack.t1021.001
+logsource:
+  product: windows
+detection:
+  selection:
+    Channel: Security
+    EventID: 4624
+    LogonType: 10
+    TargetUserSid|endswith: '-500'
+  selection_connection:
+    Channel: 'Microsoft-Windows-TerminalServices-RemoteConnectionManager/Operational'
+    EventID: 1149
+    Param1:
+      - Administrator
+      - Administrateur
+      - Administrador
+      - Administratör
+      - 'Администратор'
+      - Rendszergazda
+      - Järjestelmänvalvoja
+  condition: 1 of selection*
+falsepositives:
+  - Administrators who use the built-in account
+level: low
+---
+title: RDP session connected or disconnected
+id: 7f04aec0-9a4a-4eac-8818-f75a3717185d
+name: windows_rdp_switch
+status: test
+description: >
+  A Remote Desktop client left or resumed a session. This is a building block for the session
+  hijacking correlation and harmless by itself.
+author: Watchfire
+date: 2026-12-27
+tags:
+  - attack.lateral-movement
+  - attack.t1563.002
+logsource:
+  product: windows
+  service: security
+detection:
+  selection:
+    EventID:
+      - 4778
+      - 4779
+    SessionName|startswith: RDP-
+  condition: selection
+falsepositives:
+  - Ordinary use of Remote Desktop
+level: informational
+---
+title: 'Possible RDP hijacking: one connection moved between sessions'
+id: 63aa9cb5-7b47-4bd0-b5d5-6b6aaccb8832
+status: test
+description: >
+  The same Remote Desktop connection was attached to the sessions of two accounts within 15 seconds.
+  Tscon takes over a session in this way, without its password.
+author: Watchfire
+date: 2026-12-27
+tags:
+  - attack.lateral-movement
+  - attack.t1563.002
+correlation:
+  type: value_count
+  rules:
+    - windows_rdp_switch
+  group-by:
+    - Computer
+    - SessionName
+    - ClientAddress
+  timespan: 15s
+  condition:
+    field: AccountName
+    gte: 2
+falsepositives:
+  - Administrators who switch between their own sessions
+level: medium

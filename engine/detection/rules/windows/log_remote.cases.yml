@@ -234,8 +234,12 @@
   fires:
     - {Channel: Microsoft-Windows-WinRM/Operational, EventID: 91, Computer: fs1.example,
        resourceUri: 'http://schemas.microsoft.com/powershell/Microsoft.PowerShell'}
+    - {Channel: 'Microsoft-Windows-WinRM/Operational', EventID: 81, Computer: ws1.example,
+       operationName: CreateShell}
   quiet:
     - {Channel: Microsoft-Windows-WinRM/Operational, EventID: 142, Computer: fs1.example}
+    - {Channel: 'Microsoft-Windows-WinRM/Operational', EventID: 81, Computer: ws1.example,
+       operationName: Enumeration}
 - rule: Outbound WinRM session
   fires:
     - {Channel: Microsoft-Windows-WinRM/Operational, EventID: 6, Computer: fs1.example,

@@ -835,7 +835,11 @@ detection:
   selection:
     Channel: Microsoft-Windows-WinRM/Operational
     EventID: 91
-  condition: selection
+  selection_request:
+    Channel: 'Microsoft-Windows-WinRM/Operational'
+    EventID: 81
+    operationName: CreateShell
+  condition: 1 of selection*
 falsepositives:
   - Administrators
   - Software deployment
