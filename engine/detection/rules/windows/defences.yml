@@ -1252,12 +1252,23 @@ detection:
       enablelua|consentpromptbehavior|promptonsecuredesktop|restrictanonymous|
       alwaysinstallelevated|disableexploreruntil|enableundockableprinters|writeprotect|
       disablesr|legalnotice|wallpaper
+  option_authentication:
+    CommandLine|contains:
+      - uselogoncredential
+      - disablerestrictedadmin
+      - dsrmadminlogonbehavior
+      - disablepasswordchange
+      - limitblankpassworduse
+    CommandLine|re|i: >-
+      (?x)
+      (uselogoncredential|dsrmadminlogonbehavior|disablepasswordchange).*(/d|-value)\s+"?(0x)?0*[12]\b|
+      (disablerestrictedadmin|limitblankpassworduse).*(/d|-value)\s+"?(0x)?0+\b
   filter_gpo:
     ParentImage|endswith:
       - '\gpscript.exe'
       - '\msiexec.exe'
       - '\ccmexec.exe'
-  condition: selection_write and selection_key and not filter_gpo
+  condition: selection_write and (selection_key or option_authentication) and not filter_gpo
 falsepositives:
   - Computer setup scripts
 level: medium

@@ -76,6 +76,9 @@
        Image: 'C:\Windows\System32\wbem\WMIC.exe',
        ParentImage: 'C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe',
        CommandLine: '"WMIC.exe" useraccount get /ALL /format:csv'}
+    - {Channel: 'Microsoft-Windows-Sysmon/Operational', EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\setspn.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
+       CommandLine: setspn -L web}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\net.exe', ParentImage: 'C:\Windows\System32\cmd.exe',

@@ -279,6 +279,9 @@ detection:
   option_folder:
     CommandLine|contains: 'c:\users'
     CommandLine|re|i: '(dir|get-childitem|gci)\s+["'']?c:\\users\\?["'']?\s*$'
+  option_spn:
+    Image|endswith: '\setspn.exe'
+    CommandLine|re|i: '\s[-/][lqx]\b'
   filter_write:
     CommandLine|re|i: '/(add|del|delete|active)'
   filter_system:

@@ -8,6 +8,10 @@
        Image: 'C:\Windows\System32\reg.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: 'reg add "HKLM\SOFTWARE\Microsoft\Windows\CurrentVersion\Explorer\User Shell
          Folders" /v "Common Startup" /t REG_SZ /d C:\a /f'}
+    - {Channel: 'Microsoft-Windows-Sysmon/Operational', EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\reg.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
+       CommandLine: 'reg add HKLM\SYSTEM\CurrentControlSet\Control\Print\Monitors\a /v Driver /d
+         a.dll'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\reg.exe', ParentImage: 'C:\Windows\System32\cmd.exe',

@@ -31,12 +31,20 @@ detection:
       (?x)
       \badd\b|set-itemproperty|new-itemproperty|\bsp\s|\bnp\s|setvalue|\bcopy\b|copy-item|
       regwrite|\bimport\b|setstringvalue|move|>|out-file
+  option_boot:
+    CommandLine|contains:
+      - '\print\'
+      - '\timeproviders\'
+      - '\control\lsa'
+    CommandLine|re|i: >-
+      (?x) \\print\\(monitors|environments\\.*print\sprocessors)\\|\\timeproviders\\.*dllname|
+      \\control\\lsa.*(security|authentication)\spackages
   filter_query:
     CommandLine|contains:
       - reg query
       - reg  query
       - '--processStart'
-  condition: selection_key and selection_write and not filter_query
+  condition: (selection_key or option_boot) and selection_write and not filter_query
 falsepositives:
   - Deployment scripts
 level: medium

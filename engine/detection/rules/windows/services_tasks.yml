@@ -593,3 +593,26 @@ detection:
 falsepositives:
   - Scripts that users schedule themselves
 level: low
+---
+title: Service created or started on a remote host with sc.exe
+id: 9eb2d1a4-6ad3-45cd-87df-180bd9891e81
+status: test
+description: >
+  A command created, changed or started a service on another host. Attackers run their tools
+  remotely in this way.
+author: Watchfire
+date: 2026-12-27
+tags:
+  - attack.execution
+  - attack.t1569.002
+logsource:
+  product: windows
+  category: process_creation
+detection:
+  selection:
+    Image|endswith: '\sc.exe'
+    CommandLine|re|i: '\s"?\\\\\S+\s+(create|config|start)\s'
+  condition: selection
+falsepositives:
+  - Administrators
+level: low
