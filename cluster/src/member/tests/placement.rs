@@ -169,7 +169,12 @@ async fn isolated_leader_moves_nothing_and_loses_leases() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn full_partition_expires_leases_but_keeps_owners() {
     let three = ThreeRegions::start().await;
-    let before = three.view(0).workloads;
+    // A site's failover region follows the measured latency, which a busy machine changes.
+    let owners = |node: usize| -> Vec<_> {
+        let workloads = three.view(node).workloads.into_iter();
+        workloads.map(|(number, it)| (number, it.home, it.owner, it.epoch)).collect()
+    };
+    let before = owners(0);
     three.world.partitions.isolate(&NAMES);
     three
         .poll_until("all leases lapse", || {
@@ -177,13 +182,10 @@ async fn full_partition_expires_leases_but_keeps_owners() {
         })
         .await;
     sleep(Duration::from_secs(3)).await;
-    assert!(
-        three.nodes.iter().all(|n| n.placement_status().workloads == before),
-        "a workload moved without a quorum"
-    );
+    assert!((0..3).all(|node| owners(node) == before), "a workload moved without a quorum");
     three.world.partitions.heal();
     three.wait_for_shares(&[22, 21, 21]).await;
-    assert_eq!(three.view(0).workloads, before, "owners changed although no single node failed");
+    assert_eq!(owners(0), before, "owners changed although no single node failed");
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
