@@ -49,7 +49,16 @@ fn log(events: usize) -> Vec<u8> {
 fn persisted_events(cluster: &TestCluster, nodes: &[&str]) -> u64 {
     let mut entries = BTreeMap::new();
     for node in nodes {
-        let store = Store::open(&cluster.path(node).join("events.redb")).unwrap();
+        // A node's process would exit. Here, its background tasks hold the store until they end.
+        let (path, start) = (cluster.path(node).join("events.redb"), Instant::now());
+        let store = loop {
+            match Store::open(&path) {
+                Err(store::Error::InUse { .. }) if start.elapsed() < LONG_TIMEOUT => {
+                    std::thread::sleep(Duration::from_millis(20));
+                }
+                opened => break opened.unwrap(),
+            }
+        };
         let view = store.view().unwrap();
         for source in view.ledger_sources().unwrap() {
             for entry in view.ledger(&source).unwrap().entries {
