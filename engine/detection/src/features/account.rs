@@ -42,6 +42,10 @@ const SAME_LOCATION_KM: f64 = 300.0;
 /// logon, and tools open several sessions at once.
 const VISIT_SECONDS: f64 = 60.0;
 
+/// A Windows session that is left open overnight keeps logging on to its usual servers, at least
+/// for Group Policy, which refreshes every 90 to 120 minutes. Its hours are not a choice.
+const POLICY_REFRESH_SECONDS: f64 = 2.5 * 3_600.0;
+
 /// Weight of the site-wide novelty rate in an account's own rate, in visits.
 const SITE_PRIOR: f32 = 3.0;
 
@@ -271,7 +275,7 @@ impl AccountState {
         site: &mut SiteNovelty,
         window: &mut WindowValues,
     ) -> f32 {
-        let mut evidence = 0.0;
+        let (mut evidence, known) = (0.0, (self.known_hosts.count, self.known_sources.count));
         let has_baseline = self.logons >= MIN_BASELINE_LOGONS;
         if let Some(host) = &event.dst {
             let (new, added) = self.known_hosts.add(host.host.hash64(), self.visits, site);
@@ -283,8 +287,11 @@ impl AccountState {
             window.set(W::AuthNewSourceForUser, f32::from(u8::from(new && has_baseline)));
             evidence += added;
         }
+        let is_left_open = event.origin.product == "windows"
+            && known == (self.known_hosts.count, self.known_sources.count)
+            && event.time.since(self.last_visit.1) <= POLICY_REFRESH_SECONDS;
         // Count each hour once, so that a burst of sessions is one visit.
-        if event.time.hour() != self.last_hour {
+        if event.time.hour() != self.last_hour && !is_left_open {
             let hour = window.get(W::AuthHourRarity) - HOUR_BITS;
             evidence += (hour * std::f32::consts::LN_2).clamp(0.0, MAX_HOUR_RISK);
             self.last_hour = event.time.hour();
@@ -408,6 +415,22 @@ mod tests {
         let at = Timestamp::from_secs_f64(24_240.0).unwrap();
         let (now, later) = (settled.risk(at), settled.risk(at.plus_secs(86_400.0)));
         assert!(now > 5.0 && (later - now / 2.0).abs() < 0.01, "risk halves in a day");
+    }
+
+    #[test]
+    fn windows_session_left_open_overnight_adds_no_risk() {
+        let risk_after_night = |first_hour: u32| {
+            let mut account = AccountState::default();
+            let days = (0..5).flat_map(|day| (9..18).map(move |hour| day * 24 + hour));
+            let risks = days.chain(4 * 24 + first_hour..5 * 24 + 6).map(|hour| {
+                let mut event = logon(f64::from(hour) * 3_600.0, "10.0.0.5", "dc1");
+                event.origin.product = "windows".into();
+                observe(&mut account, &event).get(W::AuthAccountRisk)
+            });
+            risks.skip(45).fold(0.0, f32::max)
+        };
+        assert_eq!(risk_after_night(18), 0.0);
+        assert!(risk_after_night(26) > 1.0, "a session that begins at night is unusual");
     }
 
     #[test]
