@@ -87,6 +87,31 @@ falsepositives:
   - A change of role or workplace
 level: medium
 ---
+title: First logon from a country
+id: 6f0d3b52-8a47-5c19-b7e4-3d91c2a05e68
+status: test
+description: >
+  An account logged on from a country that it has not used in the last 30 days. The rule needs a
+  country in the log or a GeoIP table.
+references:
+  - T1078
+author: Watchfire
+date: 2026-12-29
+tags:
+  - attack.initial-access
+  - attack.t1078
+logsource:
+  product: watchfire
+  category: authentication
+detection:
+  selection:
+    status: success
+    window.auth.new_country_for_user|gte: 1
+  condition: selection
+falsepositives:
+  - Travel, and VPNs with an exit in another country
+level: low
+---
 title: Impossible travel
 id: 2c4495bf-5172-5cdb-8273-fc17f3980914
 status: test

@@ -187,6 +187,9 @@ window_fields! {
     FloodSurge "flood.surge"
         "1 if this flow is part of a flood or of a burst that may become one. Such a flow does not \
          count for its source",
+    AuthNewCountryForUser "auth.new_country_for_user"
+        "1 if the account has not logged on from this country in 30 days, but from another one on \
+         an earlier day",
 }
 
 impl WindowField {

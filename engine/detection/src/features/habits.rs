@@ -58,6 +58,20 @@ impl Habits {
         habits
     }
 
+    /// Records a logon from a country. Returns whether that is new, and the account has had a known
+    /// country since an earlier day.
+    pub(super) fn add_country(&mut self, country: u64, time: Timestamp) -> bool {
+        // The bits of `observe` are below 8, so these keys differ from its own.
+        let [any, key] = [8, mix64(country) ^ 9].map(|value| mix64(value) as u32);
+        let hour = time.hour() as i32;
+        self.values.retain(|it| hour.saturating_sub(it.hour) < RETENTION_HOURS);
+        let is_new = self.values.iter().all(|it| it.key != key);
+        for key in [any, key] {
+            self.learn(key, hour);
+        }
+        is_new && self.values.iter().any(|it| it.key == any && it.days > 0)
+    }
+
     fn learn(&mut self, key: u32, hour: i32) {
         let new = HabitValue { key, hour, days: 0 };
         if let Some(existing) = self.values.iter_mut().find(|v| v.key == key) {

@@ -52,7 +52,8 @@ const ACCOUNT_COUNTS: [W; 6] = [
 ];
 
 /// Comparisons with an account's history, of which one site knows only a part.
-const ACCOUNT_PROFILE: [W; 5] = [
+const ACCOUNT_PROFILE: [W; 6] = [
+    W::AuthNewCountryForUser,
     W::AuthNewHostForUser,
     W::AuthNewSourceForUser,
     W::AuthHourRarity,

@@ -31,6 +31,7 @@ pub(super) fn add(terms: &mut Terms, finding: &Finding, event: &Event, verdict: 
     }
     collector.add_body(event);
     event.extra.iter().for_each(|(name, value)| collector.add_field(name, value));
+    collector.add_all(TermKind::Country, crate::features::geo::country(event));
     if !domain::context::split(event).1.is_empty() {
         for (attribute, _, kind) in Attribute::SEARCHABLE {
             collector.add_all(kind, Party::ALL.iter().filter_map(|it| attribute.get(event, *it)));

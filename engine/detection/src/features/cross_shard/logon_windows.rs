@@ -6,6 +6,7 @@ use super::logons::{LogonSource, network_hash, reporter_id};
 use super::{CrossShardState, SITE};
 use crate::domain_logon::DomainLogon;
 use crate::features::account::{AccountState, RiskLevel};
+use crate::features::geo;
 use crate::features::rows;
 use crate::features::timelines::{Timelines, WINDOW_SKEW};
 use crate::window_fields::{WindowField as W, WindowValues};
@@ -90,8 +91,14 @@ impl CrossShardState {
         if let [account @ 1..=u64::MAX, ref values @ ..] = row.categories[..] {
             let is_low_risk = RiskLevel::from_risk(state.risk(event.time)) == RiskLevel::Low;
             let trains = is_low_risk && !late && auth.outcome == AuthOutcome::Success;
-            let habits = self.habits.touch_by(account, owner).observe(values, event.time, trains);
-            window.set(W::AuthHabits, f32::from(habits));
+            let habits = self.habits.touch_by(account, owner);
+            window.set(W::AuthHabits, f32::from(habits.observe(values, event.time, trains)));
+            if let Some(country) = geo::country(event).filter(|it| !it.is_empty())
+                && auth.outcome == AuthOutcome::Success
+                && habits.add_country(text_hash(Some(country)), event.time)
+            {
+                window.set(W::AuthNewCountryForUser, 1.0);
+            }
         }
     }
 

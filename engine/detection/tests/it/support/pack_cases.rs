@@ -382,6 +382,7 @@ fn accounts() -> BTreeMap<&'static str, Case> {
         ),
         ("Lateral movement: account logs on to many new hosts", auth_case(Success, &many)),
         ("Repeated logons that deviate from the account's baseline", auth_case(Success, &[risk])),
+        ("First logon from a country", auth_case(Success, &[(W::AuthNewCountryForUser, 1.0)])),
         ("Impossible travel", auth_case(Success, &[journey])),
         ("Logon to a new host at an unusual hour", auth_case(Success, &odd)),
         (
