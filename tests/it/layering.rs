@@ -15,14 +15,16 @@ const LAYERS: &[&[&str]] = &[
     &["text", "traffic", "flow", "indicators", "coordination", "forecast", "response"],
     &["parsers"],
     &["detection"],
+    &["risk"],
     &["learning", "entities", "incidents", "host", "search"],
+    &["selection"],
     &["store"],
     &["actors", "cluster"],
     &["monitor", "pipeline", "telemetry", "triage"],
     &["report", "archive", "mcp", "chaos"],
     &["detect"],
     &["datapath", "notify", "respond", "models"],
-    &["ingest", "widgets", "rulebook", "export"],
+    &["ingest", "widgets", "rulebook", "export", "planning"],
     &["admin"],
     &["serving"],
     &["oidc"],
@@ -47,7 +49,9 @@ const MAX_CRATE_LINES: usize = 25_000;
 const MAX_NODE_CRATE_LINES: usize = 10_000;
 
 /// The engine crates, which contain the decision logic and perform no I/O.
-const ENGINE: [&str; 15] = [
+const ENGINE: [&str; 17] = [
+    "risk",
+    "selection",
     "search",
     "enrichment",
     "domain",
@@ -87,6 +91,7 @@ const ALLOWED: &[(&str, &[&str], &str)] = &[
     (
         "serde",
         &[
+            "risk",
             "search",
             "domain",
             "enrichment",
@@ -107,6 +112,7 @@ const ALLOWED: &[(&str, &[&str], &str)] = &[
     (
         "thiserror",
         &[
+            "selection",
             "search",
             "domain",
             "enrichment",
@@ -145,7 +151,15 @@ const ALLOWED: &[(&str, &[&str], &str)] = &[
     ("maxminddb", &["enrichment"], "GeoIP databases, read from bytes"),
     (
         "ipnet",
-        &["search", "coordination", "indicators", "detection", "response", "enrichment"],
+        &[
+            "search",
+            "coordination",
+            "indicators",
+            "detection",
+            "response",
+            "enrichment",
+            "selection",
+        ],
         "networks of sites, indicators, exceptions and protected addresses",
     ),
     ("memchr", &["parsers"], "finds line ends at memory speed"),
@@ -157,7 +171,7 @@ const ALLOWED: &[(&str, &[&str], &str)] = &[
         &["search", "text", "parsers", "indicators", "response"],
         "calendar dates to timestamps; its clock and time zone files are off",
     ),
-    ("ndarray", &["detection", "learning", "entities", "fitting"], "matrices of features"),
+    ("ndarray", &["detection", "learning", "entities", "fitting", "risk"], "matrices of features"),
     ("linfa", &["fitting"], "seeded training; never on the scoring path"),
     ("linfa-clustering", &["fitting"], "k-means; its threads only map rows, so results repeat"),
     ("linfa-logistic", &["fitting"], "logistic regression"),
@@ -165,7 +179,7 @@ const ALLOWED: &[(&str, &[&str], &str)] = &[
     ("rand_xoshiro", &["fitting"], "the seeded generator that k-means takes"),
     (
         "regex",
-        &["search", "parsers", "response"],
+        &["search", "selection", "parsers", "response"],
         "patterns of parsers and playbooks, in linear time",
     ),
     (
