@@ -143,6 +143,8 @@ impl WindowStage {
                 if let Some(alert) = self.monitor.decide(&batch, candidate, scores) {
                     self.store_models(candidate).await?;
                     processor.add_window_alert(&batch, alert, finalized);
+                } else if let Some(signal) = self.monitor.weak_signal(&batch, candidate, scores) {
+                    processor.add_weak_signal((&batch, candidate.event), signal, finalized);
                 }
             }
         }

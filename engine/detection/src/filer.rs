@@ -7,6 +7,7 @@ mod terms;
 use crate::incidents::{most_frequent_target, replicated_victim, short_name};
 use domain::entity::Entity;
 use domain::event::Value;
+use domain::filing::WeakSignal;
 use domain::terms::{TermKind, TermRank};
 use domain::{Event, Filing, Filings, Finding, FindingId, Host, SiteId, Text, Timestamp, Verdict};
 use std::collections::BTreeMap;
@@ -133,6 +134,17 @@ impl Filer {
             }
             None => {}
         }
+    }
+
+    /// Records a signal. It has no open finding, so nothing is retained here.
+    pub fn add_signal(&mut self, site: SiteId, signal: WeakSignal) {
+        let host_name = match &signal.entity {
+            Entity::Host(host) => self.names.get(&(site, host.clone())),
+            _ => None,
+        };
+        let (id, host_name) = (signal.id(), host_name.map(|name| (signal.time, name.clone())));
+        let filing = Filing { host_name, signal: Some(Box::new(signal)), ..Filing::default() };
+        self.changed.entry(id).or_default().join(&filing);
     }
 
     fn file_name(&mut self, id: FindingId, at: Timestamp, name: Text) {

@@ -1,8 +1,9 @@
 //! What grouping and search need beyond a finding's replicated record: its host name, its main
 //! target and its search terms.
 
+use crate::entity::Entity;
 use crate::terms::Terms;
-use crate::{FindingId, Host, Text, Timestamp};
+use crate::{FindingClass, FindingId, Host, Text, Timestamp};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
@@ -21,6 +22,35 @@ pub struct Filing {
     /// Whether the finding is about a public address that belongs to the organization.
     pub is_internal: bool,
     pub terms: Terms,
+    /// A model score below the threshold. It has the ID that its finding would have had, and is the
+    /// only part of a filing that matters without a finding.
+    pub signal: Option<Box<WeakSignal>>,
+}
+
+/// The time for which a finding or signal affects risk, in seconds.
+pub const RISK_HORIZON_SECS: f64 = 14.0 * 86_400.0;
+
+/// Activity that the models found unusual, but not enough to report. The greatest wins a merge.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub struct WeakSignal {
+    /// The closeness of the score to the threshold, from 1 to 10.
+    pub strength: u8,
+    pub time: Timestamp,
+    pub entity: Entity,
+    pub class: FindingClass,
+}
+
+impl WeakSignal {
+    pub fn id(&self) -> FindingId {
+        FindingId::new(&self.entity, self.class, self.time.hour())
+    }
+}
+
+/// Returns the time before which signals no longer matter. It follows the newest signal, so that
+/// the signals of old logs are not dropped on arrival.
+pub fn signal_horizon(filings: &Filings, now: Timestamp) -> Timestamp {
+    let newest = filings.values().filter_map(|it| Some(it.signal.as_ref()?.time)).max();
+    newest.map_or(now, |newest| newest.min(now)).plus_secs(-RISK_HORIZON_SECS)
 }
 
 impl Filing {
@@ -32,7 +62,11 @@ impl Filing {
         let is_changed =
             host_name != self.host_name || victim != self.victim || is_internal != self.is_internal;
         (self.host_name, self.victim, self.is_internal) = (host_name, victim, is_internal);
-        self.terms.join(&other.terms) || is_changed
+        let is_stronger = other.signal > self.signal;
+        if is_stronger {
+            self.signal.clone_from(&other.signal);
+        }
+        self.terms.join(&other.terms) || is_changed || is_stronger
     }
 
     /// Returns an upper bound of the encoded size of the filing and its finding's ID.
@@ -42,7 +76,11 @@ impl Filing {
             Some((_, Host::Name(name))) => name.len(),
             _ => 0,
         };
-        128 + name + victim + self.terms.iter().map(|(_, text)| 20 + text.len()).sum::<usize>()
+        let signal = self.signal.as_ref().map_or(0, |it| 32 + it.entity.with_text(str::len));
+        128 + name
+            + victim
+            + signal
+            + self.terms.iter().map(|(_, text)| 20 + text.len()).sum::<usize>()
     }
 }
 
@@ -58,6 +96,10 @@ mod tests {
                 .map(|(at, n)| (Timestamp::from_micros(at.into()), n.to_string().into())),
             victim: victim.map(|(count, n)| (count.into(), Host::parse(&format!("10.0.0.{n}")))),
             terms: Terms::default(),
+            signal: name.map(|(strength, at)| {
+                let (time, entity) = (Timestamp::from_micros(at.into()), Entity::User("a".into()));
+                Box::new(WeakSignal { strength, time, entity, class: FindingClass::Scan })
+            }),
         }
     }
 

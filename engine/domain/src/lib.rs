@@ -16,7 +16,7 @@ pub mod event_class;
 pub mod evidence;
 pub mod exception;
 pub mod explanation;
-mod filing;
+pub mod filing;
 pub mod findings;
 pub mod hours;
 pub mod label;

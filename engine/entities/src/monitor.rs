@@ -10,6 +10,7 @@ use crate::snapshot::{BundledModels, Snapshot};
 use crate::time::step;
 use detection::features::state::{StateEntry, StateKind};
 use detection::processor::WindowAlert;
+use domain::filing::WeakSignal;
 use domain::verdict::Absence;
 use domain::{
     Body, Classification, EntityId, EventBatch, EventClass, Label, SiteId, Timestamp, codec,
@@ -24,6 +25,10 @@ const STATE_FORMAT: u8 = 1;
 
 /// The growth in a row's length after which an entity alerts again within the same hour.
 const REALERT_LENGTH: f32 = 1.0;
+
+/// The distance below the threshold at which signals begin. They are then about three times as
+/// frequent as the budget's false incidents.
+const SIGNAL_MARGIN: f32 = 0.5;
 
 /// A window that the voters must score.
 #[derive(Clone, Debug)]
@@ -169,6 +174,24 @@ impl Monitor {
         example.replay.categories.push(*block as u64);
         let class = row.columns[*column].feature.class;
         Some(WindowAlert { entity: suspect.clone(), class, example })
+    }
+
+    /// Returns a signal if the `scores` fall short of the threshold by less than [`SIGNAL_MARGIN`].
+    pub fn weak_signal(
+        &self,
+        batch: &EventBatch,
+        candidate: &Candidate,
+        scores: [Score; 3],
+    ) -> Option<WeakSignal> {
+        let Window { row, column, suspect, .. } = &candidate.window;
+        let tail = candidate.models.models.decide(row.kind, scores, self.budget).tail?;
+        let closeness = 1.0 - (self.budget.threshold(row.kind) - tail) / SIGNAL_MARGIN;
+        (closeness > 0.0 && closeness < 1.0).then(|| WeakSignal {
+            strength: (closeness * 10.0).ceil() as u8,
+            time: batch.events[candidate.event as usize].time,
+            entity: suspect.clone(),
+            class: row.columns[*column].feature.class,
+        })
     }
 
     /// Like [`Self::observe`], but also scores the candidates, without actors.

@@ -15,6 +15,8 @@ use actors::supervise::Fatal;
 use cluster::replication::Replication;
 use cluster::topology::{ClusterView, Peer};
 use cluster::transport::Transport;
+use domain::Timestamp;
+use domain::filing::signal_horizon;
 use domain::{Filing, Filings, FindingId};
 use futures_util::future::join_all;
 use std::collections::{BTreeMap, BTreeSet};
@@ -96,7 +98,8 @@ impl FilingReplicator {
                 .collect()
         };
         // The peer may already have removed the filing of a deleted finding.
-        all.retain(|id, _| self.findings.contains(*id));
+        let horizon = signal_horizon(self.findings.filings().all(), self.clock.wall());
+        all.retain(|id, filing| has_signal_since(filing, horizon) || self.findings.contains(*id));
         self.send(peer, &all).await
     }
 
@@ -113,7 +116,12 @@ impl FilingReplicator {
 
     /// Removes the filings that had no finding in two sweeps. One may arrive before its finding.
     async fn sweep(&self, orphans: &mut BTreeSet<FindingId>) -> store::Result<()> {
-        let all: Vec<FindingId> = self.findings.filings().all().keys().copied().collect();
+        let all: Vec<FindingId> = {
+            let replica = self.findings.filings();
+            let horizon = signal_horizon(replica.all(), self.clock.wall());
+            let others = replica.all().iter().filter(|(_, it)| !has_signal_since(it, horizon));
+            others.map(|(id, _)| *id).collect()
+        };
         let missing = all.into_iter().filter(|id| !self.findings.contains(*id));
         let (remove_filings, new): (Vec<_>, Vec<_>) = missing.partition(|id| orphans.contains(id));
         *orphans = new.into_iter().collect();
@@ -153,6 +161,10 @@ impl FilingReplicator {
         let page = replica.all().range((after.map_or(Unbounded, Excluded), Unbounded));
         DataResponse::Filings(next_message(page))
     }
+}
+
+fn has_signal_since(filing: &Filing, horizon: Timestamp) -> bool {
+    filing.signal.as_ref().is_some_and(|signal| signal.time >= horizon)
 }
 
 /// Takes filings until they fill a message. The last one may exceed the size, by far less than the

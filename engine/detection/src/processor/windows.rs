@@ -5,6 +5,7 @@ use crate::aggregation::AggregateOutcome;
 use domain::entity::Entity;
 use domain::evidence::Selection;
 use domain::exception::SuppressionCounts;
+use domain::filing::WeakSignal;
 use domain::{CounterKind, EventBatch, Example, FindingClass, FindingId, Text};
 
 /// A flagged window of a host or account.
@@ -18,6 +19,21 @@ pub struct WindowAlert {
 }
 
 impl VerdictProcessor {
+    /// Records a signal from the event at `index` of `batch`, unless an alert would be dropped.
+    pub fn add_weak_signal(
+        &mut self,
+        (batch, index): (&EventBatch, u32),
+        signal: WeakSignal,
+        finalized: &FinalizedBatch,
+    ) {
+        let event = &batch.events[index as usize];
+        if !finalized.surging.contains(&(index - finalized.span.rows.start))
+            && self.exceptions.covering_models(event, &signal.entity).is_none()
+        {
+            self.filer.add_signal(batch.site, signal);
+        }
+    }
+
     /// Reports an alert on an event of `batch`, unless an exception covers the models there or the
     /// event is part of a flood, which has its own finding.
     pub fn add_window_alert(

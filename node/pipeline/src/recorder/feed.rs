@@ -126,7 +126,11 @@ impl ChangeFeed {
         for finding in record.findings.iter().chain(&record.closed) {
             retained.findings.insert(finding.id, finding.clone());
         }
-        for (id, filing) in &record.filings {
+        // A signal has no finding whose closing would drop it.
+        let keeps_signals = self.reporting != ReportingMode::Streaming;
+        for (id, filing) in
+            record.filings.iter().filter(|it| keeps_signals || it.1.signal.is_none())
+        {
             retained.filings.entry(*id).or_default().join(filing);
         }
         for ((_, hour, counted), count) in record.hours.iter().filter(|_| hours) {
