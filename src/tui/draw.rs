@@ -140,6 +140,7 @@ mod tests {
             actors: Vec::new(),
             actor_count: 0,
             advice: "Isolate it".into(),
+            escalations: Vec::new(),
         };
         let node = NodeSummary {
             name: "eu-1".into(),

@@ -10,6 +10,7 @@
 //! 4. Other external entities are grouped by activity and target, so 1,600 scanners of one host are
 //!    one incident with 1,600 actors. An anomaly joins its entity's classified findings.
 //! 5. The floods of one target are one incident, with the scans and anomalies that began with them.
+//! 6. The steps of an attack chain join the incident of its last step; see [`Escalations`].
 //!
 //! The number of incidents is not limited: unrelated hosts are never merged to shorten a list.
 //!
@@ -17,19 +18,29 @@
 //! sample of each finding's targets, without counts, and the finding's filing.
 
 mod calls;
+mod cascade;
+mod escalation;
 mod recommendations;
+pub mod subjects;
+mod targets;
 mod text;
+mod weak_signals;
 
 pub(crate) use calls::call_target;
 pub use calls::target_call;
+pub use escalation::{Benign, Escalation, Escalations};
+pub(crate) use targets::{ACCOUNT_PREFIX, short_name};
+pub use targets::{target_account, target_host};
 
 use crate::ensemble::raise;
 use crate::floods;
-use domain::entity::{Entity, hash_bytes};
-use domain::limits::{MAX_FINDING_INDICATORS, REPLICATED_INDICATORS};
+use crate::rules::Chains;
+use domain::entity::Entity;
+use domain::limits::MAX_FINDING_INDICATORS;
 use domain::{Filings, Finding, FindingClass, Host, Incident, Severity, Text, Timestamp};
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
+use targets::replicated_targets;
 
 /// Minimum number of internal hosts that an external entity must reach to get its own incident.
 /// Fewer is Internet background noise.
@@ -43,6 +54,9 @@ const MAX_SWEEPERS: usize = 5;
 
 /// Number of low-severity tactics on one host within an hour that exceeds normal administration.
 const LOW_SEVERITY_TACTICS: usize = 4;
+
+/// The reasons for escalation that an incident lists. Further ones repeat them for other hours.
+pub const MAX_REASONS: usize = 5;
 
 /// Seconds before and after a flood in which a scan or anomaly at its target is part of it.
 const FLOOD_MARGIN: f64 = 300.0;
@@ -129,35 +143,6 @@ struct FindingGroup<'a> {
     findings: Vec<&'a Finding>,
 }
 
-/// The prefix of a target that is an account to which an attacker logged on.
-pub(crate) const ACCOUNT_PREFIX: &str = "account ";
-
-/// Returns the account in a target indicator, if it names one.
-pub fn target_account(target: &str) -> Option<&str> {
-    target.strip_prefix(ACCOUNT_PREFIX)
-}
-
-/// Parses the host and port from a target indicator such as `host:port/proto` or an address.
-/// Returns `None` for a bare name, which may be an account or a domain.
-pub fn target_host(target: &str) -> Option<(Host, Option<u16>)> {
-    if target_account(target).is_some() || target_call(target).is_some() {
-        return None;
-    }
-    let body = match target.rsplit_once('/') {
-        Some((b, proto)) if proto.starts_with(|c: char| c.is_ascii_alphabetic()) => b,
-        _ => target,
-    };
-    let plain = body.trim_start_matches('[').trim_end_matches(']');
-    let portless = body.len() == target.len() || !body.contains(':');
-    if let (true, Ok(ip)) = (portless, plain.parse()) {
-        return Some((Host::Ip(ip), None));
-    }
-    let (host, port) = body.rsplit_once(':')?;
-    let port = port.parse().ok()?;
-    let host = host.trim_start_matches('[').trim_end_matches(']');
-    (!host.is_empty()).then(|| (Host::parse(host), Some(port)))
-}
-
 /// Returns `true` for an internal host, an account, or a log that names no entity.
 fn is_internal(entity: &Entity) -> bool {
     match entity {
@@ -186,15 +171,6 @@ fn target_counts<'a>(findings: impl IntoIterator<Item = &'a Finding>) -> BTreeMa
         }
     }
     seen
-}
-
-/// Returns the targets that a finding's replicated record retains: those with the smallest hashes.
-fn replicated_targets(finding: &Finding) -> impl Iterator<Item = &Text> {
-    let mut targets: Vec<&Text> = finding.targets.counts.keys().collect();
-    if targets.len() > REPLICATED_INDICATORS {
-        targets.sort_by_cached_key(|target| hash_bytes(target.as_bytes()));
-    }
-    targets.into_iter().take(REPLICATED_INDICATORS)
 }
 
 fn replicated_hosts(finding: &Finding) -> impl Iterator<Item = Host> {
@@ -416,7 +392,24 @@ fn join_hosts<'a>(mut groups: Vec<FindingGroup<'a>>, filings: &Filings) -> Vec<F
     groups
 }
 
-fn build_incident(group: &FindingGroup<'_>, filings: &Filings) -> Incident {
+/// Moves the steps of each attack chain to the group of its last step.
+fn join_chains<'a>(mut groups: Vec<FindingGroup<'a>>, all: &Escalations) -> Vec<FindingGroup<'a>> {
+    let is_chained = |finding: &&&Finding| all.chain_end(finding.id).is_some();
+    let ends = groups.iter().enumerate().flat_map(|(index, group)| {
+        group.findings.iter().filter(is_chained).map(move |finding| (finding.id, index))
+    });
+    let ends: BTreeMap<_, usize> = ends.collect();
+    for index in ends.values().copied().collect::<BTreeSet<_>>() {
+        for finding in std::mem::take(&mut groups[index].findings) {
+            let to = all.chain_end(finding.id).and_then(|end| ends.get(&end)).unwrap_or(&index);
+            groups[*to].findings.push(finding);
+        }
+    }
+    groups.retain(|group| !group.findings.is_empty());
+    groups
+}
+
+fn build_incident(group: &FindingGroup<'_>, filings: &Filings, all: &Escalations) -> Incident {
     let ts = &group.findings;
     let main = text::primary_finding(ts);
     let mut by_actor: BTreeMap<&Entity, u64> = BTreeMap::new();
@@ -425,7 +418,11 @@ fn build_incident(group: &FindingGroup<'_>, filings: &Filings) -> Incident {
     }
     let mut actors: Vec<(&Entity, u64)> = by_actor.into_iter().collect();
     actors.sort_by(|a, b| b.1.cmp(&a.1).then(a.0.cmp(b.0)));
-    let severity = severity(&group.key, ts);
+    let mut escalations: Vec<&Escalation> = ts.iter().filter_map(|it| all.get(it.id)).collect();
+    escalations.sort_by_key(|it| (Reverse(it.severity), &it.reason));
+    escalations.dedup_by_key(|it| &it.reason);
+    let escalated = escalations.first().map(|it| it.severity).unwrap_or_default();
+    let severity = severity(&group.key, ts).max(escalated);
     let techniques: BTreeSet<&Text> = ts.iter().filter_map(|t| t.technique.as_ref()).collect();
     let mut ids: Vec<_> = ts.iter().map(|t| (Reverse(t.severity), t.id)).collect();
     ids.sort_unstable();
@@ -451,6 +448,7 @@ fn build_incident(group: &FindingGroup<'_>, filings: &Filings) -> Incident {
         findings: ids.into_iter().map(|(_, id)| id).collect(),
         actor_count: actors.len() as u64,
         advice: recommendations::steps(main, is_internal).join(" "),
+        escalations: escalations.iter().take(MAX_REASONS).map(|it| it.reason.clone()).collect(),
         actors: top_actors.map(|(entity, count)| (entity.to_string().into(), *count)).collect(),
     }
 }
@@ -458,21 +456,20 @@ fn build_incident(group: &FindingGroup<'_>, filings: &Filings) -> Incident {
 /// Groups findings into incidents, ordered by descending severity, score and count, then by ID.
 /// Each finding is in exactly one incident.
 pub fn group(findings: &[Finding], filings: &Filings) -> Vec<Incident> {
-    let mut out = group_unsorted(findings, filings);
+    let all: Vec<&Finding> = findings.iter().collect();
+    group_with(
+        findings,
+        filings,
+        &Escalations::new(&all, filings, &Chains::default(), &Benign::default()),
+    )
+}
+
+/// Like [`group`], with escalations that may stem from other findings than these.
+pub fn group_with(findings: &[Finding], filings: &Filings, all: &Escalations) -> Vec<Incident> {
+    let groups = join_chains(join_hosts(assign(findings, filings), filings), all);
+    let mut out: Vec<_> = groups.iter().map(|it| build_incident(it, filings, all)).collect();
     out.sort_by_cached_key(text::rank);
     out
-}
-
-/// Returns the incidents of [`group`], unsorted.
-pub fn group_unsorted(findings: &[Finding], filings: &Filings) -> Vec<Incident> {
-    let groups = join_hosts(assign(findings, filings), filings);
-    groups.iter().map(|group| build_incident(group, filings)).collect()
-}
-
-/// Returns a host's lowercase name without its domain, or `None` for an address.
-pub(crate) fn short_name(host: &Host) -> Option<domain::Text> {
-    let Host::Name(name) = host else { return None };
-    Some(name.split('.').next().unwrap_or(name).to_ascii_lowercase().into())
 }
 
 #[cfg(test)]

@@ -154,6 +154,9 @@ pub struct Incident {
     pub actor_count: u64,
     /// The recommended steps, one sentence each.
     pub advice: String,
+    /// The reasons why findings were escalated or joined, one sentence each.
+    #[serde(default)]
+    pub escalations: Vec<String>,
 }
 
 impl Incident {

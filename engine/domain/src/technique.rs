@@ -47,6 +47,11 @@ pub fn tactic(id: &str) -> usize {
     at.unwrap_or(TACTICS.len() - 1)
 }
 
+/// Returns the name of the tactic that a class belongs to. Signatures and anomalies have none.
+pub fn class_tactic(class: FindingClass) -> Option<&'static str> {
+    TACTICS.iter().find(|(_, classes)| classes.contains(&class)).map(|(name, _)| *name)
+}
+
 /// Returns the name of a technique, or that of a sub-technique without its parent's.
 pub fn name(id: &str) -> Option<&'static str> {
     NAMES.get(id).copied()

@@ -6,7 +6,8 @@ use detection::bundle::Bundle;
 use detection::calibration::Budget;
 use detection::ensemble::{thresholds, voters};
 use detection::exceptions::Exceptions;
-use detection::incidents::group;
+use detection::incidents::{Escalations, group_with};
+use detection::rules::Chains;
 use detection::tally::{BIN_WIDTH, Tally};
 use domain::{CounterKind, Example, Finding, FindingId, HourCounts, Incident, Timestamp};
 use forecast::forecasters::ForecastersSnapshot;
@@ -54,7 +55,12 @@ pub fn build_report(inputs: ReportInputs<'_>) -> RunReport {
     let mut tally = totals.tally;
     let findings: Vec<Finding> = recorded.findings.into_values().collect();
     let filed = inputs.filed.unwrap_or_default();
-    let incidents = group_incidents(&findings, &recorded.filings, &recorded.examples, &filed);
+    let incidents = group_incidents(
+        &findings,
+        (&recorded.filings, &request.rules.chains),
+        &recorded.examples,
+        &filed,
+    );
     let seconds = inputs.elapsed.as_secs_f64();
     let mut shed = BTreeMap::new();
     for (reason, datagrams) in sources.iter().flat_map(|d| d.received.lost()) {
@@ -112,7 +118,7 @@ pub fn build_report(inputs: ReportInputs<'_>) -> RunReport {
 /// the `filed` incidents of the store, which an analyst may have merged or separated.
 fn group_incidents(
     findings: &[Finding],
-    filings: &domain::Filings,
+    (filings, chains): (&domain::Filings, &Chains),
     examples: &BTreeMap<FindingId, Vec<Example>>,
     filed: &IncidentList,
 ) -> Vec<Incident> {
@@ -120,7 +126,14 @@ fn group_incidents(
     let stored: BTreeMap<FindingId, IncidentId> = stored.collect();
     let by_id: BTreeMap<FindingId, &Finding> = findings.iter().map(|it| (it.id, it)).collect();
     let mut members = BTreeMap::<Option<IncidentId>, (usize, Vec<Incident>)>::new();
-    for (rank, whole) in group(findings, filings).into_iter().enumerate() {
+    let escalations = Escalations::new(
+        &findings.iter().collect::<Vec<_>>(),
+        filings,
+        chains,
+        &Default::default(),
+    );
+    let group = |findings: &[Finding]| group_with(findings, filings, &escalations);
+    for (rank, whole) in group(findings).into_iter().enumerate() {
         let own = || whole.findings.iter().filter_map(|id| by_id.get(id).copied());
         let first = own().find_map(|it| stored.get(&it.id).copied());
         let default = first.or_else(|| IncidentId::for_findings(own()));
@@ -131,7 +144,7 @@ fn group_incidents(
         }
         let mut whole = Some(whole).filter(|_| parts.len() == 1);
         for (id, part) in parts {
-            let groups = whole.take().map_or_else(|| group(&part, filings), |whole| vec![whole]);
+            let groups = whole.take().map_or_else(|| group(&part), |whole| vec![whole]);
             members.entry(id).or_insert((rank, Vec::new())).1.extend(groups);
         }
     }

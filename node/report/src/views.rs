@@ -57,6 +57,8 @@ pub struct IncidentSummary {
     findings: Vec<String>,
     /// The recommended next steps.
     advice: String,
+    /// The reasons why findings were escalated or joined as an attack chain.
+    escalations: Vec<String>,
 }
 
 /// An attacker in an incident.
@@ -90,6 +92,7 @@ impl From<&Incident> for IncidentSummary {
             actor_count: it.actor_count,
             findings: it.findings.iter().map(ToString::to_string).collect(),
             advice: it.advice.clone(),
+            escalations: it.escalations.clone(),
         }
     }
 }

@@ -9,7 +9,7 @@ use clap::Args;
 use detect::RunRequest;
 use detection::bundle::Bundle;
 use detection::calibration::Budget;
-use detection::incidents::group_unsorted;
+use detection::incidents::group;
 use detection::rules::RuleSet;
 use domain::{Finding, FindingId, Incident};
 use serde_json::json;
@@ -62,8 +62,7 @@ pub async fn run(it: &CompareArgs) -> Result<()> {
         };
         (found_by, counts, incident)
     };
-    let mut all: Vec<_> =
-        group_unsorted(&all, &domain::Filings::new()).into_iter().map(sides).collect();
+    let mut all: Vec<_> = group(&all, &domain::Filings::new()).into_iter().map(sides).collect();
     all.sort_by_key(|(found_by, _, incident)| (*found_by, std::cmp::Reverse(incident.severity)));
     let incidents = all.iter().map(|(_, [a, b], it)| json!({ "a": a, "b": b, "incident": it }));
     let value = json!({ "events": events, "incidents": incidents.collect::<Vec<_>>() });

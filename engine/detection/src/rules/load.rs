@@ -4,6 +4,7 @@
 //! others. Correlations are sorted topologically, and their references by ID, name or title are
 //! resolved to indices.
 
+use super::chains::Chains;
 use super::hit::HitTemplate;
 use super::semantics::normalize;
 use rsigma_eval::correlation::compile_correlation;
@@ -71,6 +72,8 @@ pub(super) struct LoadedRules {
     pub rules: Vec<LoadedRule>,
     /// In topological order.
     pub correlations: Vec<LoadedCorrelation>,
+    /// The correlations of findings. They are also in `correlations`, where no event reaches them.
+    pub chains: Chains,
     pub problems: Vec<LoadProblem>,
 }
 
@@ -278,9 +281,16 @@ pub(super) fn load<'f>(
         }
     }
     parsed.apply_filters(&indices);
+    let mut chains = Chains::default();
+    for (correlation, file) in std::mem::take(&mut parsed.correlations) {
+        match chains.add(&correlation, |name| Some(&parsed.rules[*indices.get(name)?].rule)) {
+            Ok(()) => parsed.correlations.push((correlation, file)),
+            Err(error) => parsed.problem(&file, format!("{}: {error}", correlation.title)),
+        }
+    }
     let mut names = indices.into_iter().map(|(name, index)| (name, rule_key(index))).collect();
     let (rules, problems) = (parsed.rules, parsed.problems);
-    let mut loaded = LoadedRules { rules, correlations: Vec::new(), problems };
+    let mut loaded = LoadedRules { rules, correlations: Vec::new(), chains, problems };
     order_correlations(parsed.correlations, &mut names, &mut loaded);
     set_generation(&mut loaded);
     loaded

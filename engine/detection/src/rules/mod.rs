@@ -8,6 +8,7 @@
 //!
 //! rsigma does the parsing and evaluation. This module reads neither files nor a clock.
 
+mod chains;
 mod correlation_state;
 mod correlator;
 mod diagnosis;
@@ -29,6 +30,7 @@ mod taxonomy;
 mod typed_value;
 
 pub use crate::window_fields::{WINDOW_FIELDS, WindowField, WindowValues};
+pub use chains::{Chains, Step};
 pub use correlator::{CorrelationInput, Correlator, CorrelatorCounts, FieldValue};
 pub use diagnosis::{Diagnosis, ItemResult, RuleDiagnoser, SelectionResult, field_names};
 pub use event_view::EventView;

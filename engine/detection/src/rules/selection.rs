@@ -3,7 +3,7 @@
 use super::event_view::EventView;
 use super::semantics::normalize;
 use rsigma_eval::{CompiledRule, EventValue, compile_rule, evaluate_rule};
-use rsigma_parser::{SigmaString, StringPart, parse_sigma_yaml};
+use rsigma_parser::{SigmaRule, SigmaString, StringPart, parse_sigma_yaml};
 use std::borrow::Cow;
 
 /// The detection of a rule.
@@ -12,7 +12,10 @@ pub struct Selection(CompiledRule);
 impl Selection {
     pub fn compile(yaml: &str) -> Result<Self, String> {
         let mut parsed = parse_sigma_yaml(yaml).map_err(|error| error.to_string())?;
-        let mut rule = parsed.rules.pop().ok_or_else(|| parsed.errors.join("; "))?;
+        Self::from_rule(parsed.rules.pop().ok_or_else(|| parsed.errors.join("; "))?)
+    }
+
+    pub(super) fn from_rule(mut rule: SigmaRule) -> Result<Self, String> {
         normalize(&mut rule.detection).map_err(|error| error.to_string())?;
         compile_rule(&rule).map(Self).map_err(|error| error.to_string())
     }
@@ -23,7 +26,12 @@ impl Selection {
 
     /// Evaluates a rule that reads a single field, given the value of that field.
     pub fn matches_value(&self, value: Option<EventValue<'_>>) -> bool {
-        evaluate_rule(&self.0, &SingleField(value)).is_some()
+        self.matches_fields(&|_| value.clone())
+    }
+
+    /// Evaluates the rule on the fields that `read` returns by name.
+    pub(super) fn matches_fields<'a>(&self, read: &dyn Fn(&str) -> Option<EventValue<'a>>) -> bool {
+        evaluate_rule(&self.0, &Fields(read)).is_some()
     }
 }
 
@@ -36,11 +44,11 @@ pub fn longest_literal(pattern: &str) -> String {
     literals.max_by_key(String::len).unwrap_or_default()
 }
 
-struct SingleField<'a>(Option<EventValue<'a>>);
+struct Fields<'r, 'a>(&'r dyn Fn(&str) -> Option<EventValue<'a>>);
 
-impl rsigma_eval::Event for SingleField<'_> {
-    fn get_field(&self, _: &str) -> Option<EventValue<'_>> {
-        self.0.clone()
+impl rsigma_eval::Event for Fields<'_, '_> {
+    fn get_field(&self, name: &str) -> Option<EventValue<'_>> {
+        self.0(name)
     }
 
     fn any_string_value(&self, _: &dyn Fn(&str) -> bool) -> bool {

@@ -4,6 +4,7 @@
 //! log source ([`Router`]), the rules' trigger strings ([`RuleIndex`]) and their [`Prefilter`].
 //! Only the remaining rules reach the rule engine, which lowercases text on every comparison.
 
+use super::chains::Chains;
 use super::correlator::{CorrelationInput, FieldValue};
 use super::event_view::EventView;
 use super::field::Field;
@@ -124,6 +125,8 @@ pub struct RuleSet {
     fields: Vec<Field>,
     /// Whether the set includes [`HOST_RULES`].
     hosts: bool,
+    /// The added attack chains.
+    pub chains: Arc<Chains>,
     version: Text,
     indicators: Arc<indicators::IndicatorSet>,
     /// The tables whose fields must be added to events before the rules see them.
@@ -181,7 +184,7 @@ impl RuleSet {
         built_in: impl Iterator<Item = RuleFile<'f>>,
         custom: impl Iterator<Item = RuleFile<'f>>,
     ) -> (Self, Vec<LoadProblem>) {
-        let LoadedRules { rules, correlations, problems } = load(built_in, custom);
+        let LoadedRules { rules, correlations, chains, problems } = load(built_in, custom);
 
         let (names, reads) = correlated_fields(&rules, &correlations);
         let fields = names.iter().map(|name| Field::parse(name)).collect();
@@ -201,6 +204,7 @@ impl RuleSet {
             names: names.into(),
             fields,
             hosts: false,
+            chains: Arc::new(chains),
             version: Text::default(),
             indicators: Arc::default(),
             context: Default::default(),
@@ -213,6 +217,7 @@ impl RuleSet {
     /// Lazily loaded rules are not affected; [`Self::load_eager`] has none.
     #[must_use]
     pub fn without(mut self, disabled: &BTreeSet<String>) -> Self {
+        self.chains = Arc::new(self.chains.without(disabled));
         self.version = self.version_without(disabled);
         let is_disabled = |template: &HitTemplate| disabled.contains(template.id.as_str());
         let rules = &mut self.rules;

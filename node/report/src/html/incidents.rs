@@ -139,6 +139,7 @@ fn card(r: &RunReport, i: &Incident, findings: &BTreeMap<FindingId, &Finding>) -
                 (badge(i.severity))
                 h3 { (t(&i.title)) }
             }
+            @for reason in &i.escalations { p { (t(reason)) } }
             p.advice { strong { "Recommended actions" } }
             ol.advice { @for step in i.steps() { li { (step) } } }
             div.cols {

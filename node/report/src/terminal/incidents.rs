@@ -63,6 +63,7 @@ pub fn incidents(all: &[Incident], style: &TerminalStyle) -> String {
 
 fn show_incident(page: &mut TextPage, i: &Incident) {
     page.severity(i.severity, &visible(&i.title));
+    i.escalations.iter().for_each(|reason| page.field("escalated", &visible(reason)));
     let mut attackers: Vec<String> =
         i.actors.iter().take(3).map(|(a, n)| format!("{} ({})", visible(a), number(*n))).collect();
     let others = i.actor_count.saturating_sub(attackers.len() as u64);

@@ -1,0 +1,160 @@
+//! Escalates findings that are part of an attack chain, a cascade or a slow intrusion.
+//!
+//! Escalations are derived and never stored. Leaving out a finding, as a false positive label does,
+//! therefore takes back everything that it caused, and all nodes agree without coordination.
+
+use super::subjects::Subjects;
+use super::{cascade, weak_signals};
+use crate::rules::{Chains, EventValue, Step};
+use domain::entity::Entity;
+use domain::terms::TermKind;
+use domain::{Filings, Finding, FindingId, Severity, Text, technique};
+use std::collections::{BTreeMap, BTreeSet};
+use text::{severity_key, time};
+
+/// The most chains that are followed when the last step of one is an earlier step of the next.
+const MAX_LINKED_CHAINS: usize = 8;
+
+/// The severity of a finding in its context.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub struct Escalation {
+    /// The finding's own severity.
+    pub from: Severity,
+    pub severity: Severity,
+    /// A sentence with text from logs, which may need escaping.
+    pub reason: String,
+}
+
+/// The false positives, and the findings that resemble them.
+#[derive(Default)]
+pub struct Benign {
+    pub false_positives: BTreeSet<FindingId>,
+    /// These cause nothing by themselves, but can follow a real attack.
+    pub noise: BTreeSet<FindingId>,
+}
+
+impl Benign {
+    pub fn contains(&self, finding: FindingId) -> bool {
+        self.false_positives.contains(&finding) || self.noise.contains(&finding)
+    }
+}
+
+/// The escalations and attack chains among some findings.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+pub struct Escalations {
+    by_finding: BTreeMap<FindingId, Escalation>,
+    /// The last step of the chain that each finding is part of.
+    chain_ends: BTreeMap<FindingId, FindingId>,
+}
+
+impl Escalations {
+    /// Evaluates the built-in and the `custom` chains, the cascade and the weak signals. They do
+    /// not add up: a finding has the highest severity that one of them gives it.
+    pub fn new(findings: &[&Finding], filings: &Filings, custom: &Chains, benign: &Benign) -> Self {
+        let mut findings = findings.to_vec();
+        findings.retain(|it| !benign.false_positives.contains(&it.id));
+        findings.sort_unstable_by_key(|it| (it.first_seen, it.id));
+        let (subjects, mut this) = (Subjects::new(&findings, filings), Self::default());
+        for chains in [Chains::built_in(), custom] {
+            this.add_chains(chains, &findings, (&subjects, filings), benign);
+        }
+        let cascades = cascade::escalate(&findings, &subjects, &|id| benign.contains(id));
+        let weak = weak_signals::escalate(&findings, &subjects, filings, &|id| benign.contains(id));
+        for (finding, severity, reason) in cascades.into_iter().chain(weak) {
+            this.raise(finding, severity, reason);
+        }
+        this
+    }
+
+    pub fn get(&self, finding: FindingId) -> Option<&Escalation> {
+        self.by_finding.get(&finding)
+    }
+
+    /// Returns whether a finding is escalated or part of a chain.
+    pub fn involves(&self, finding: FindingId) -> bool {
+        self.by_finding.contains_key(&finding) || self.chain_ends.contains_key(&finding)
+    }
+
+    /// Takes back a finding's escalation, because an analyst has chosen its severity.
+    pub fn remove(&mut self, finding: FindingId) {
+        self.by_finding.remove(&finding);
+    }
+
+    /// Returns the chains without their effect on severities.
+    pub fn chains_only(&self) -> Self {
+        Self { chain_ends: self.chain_ends.clone(), ..Self::default() }
+    }
+
+    /// Returns the finding whose incident a step of a chain belongs to.
+    pub(super) fn chain_end(&self, step: FindingId) -> Option<FindingId> {
+        let next = |id: &FindingId| self.chain_ends.get(id).copied();
+        std::iter::successors(next(&step), next).take(MAX_LINKED_CHAINS).last()
+    }
+
+    fn raise(&mut self, finding: &Finding, severity: Severity, reason: String) {
+        let (from, severity) = (finding.severity, severity.max(finding.severity));
+        if self.get(finding.id).is_none_or(|known| known.severity < severity) {
+            self.by_finding.insert(finding.id, Escalation { from, severity, reason });
+        }
+    }
+
+    fn add_chains(
+        &mut self,
+        chains: &Chains,
+        findings: &[&Finding],
+        (subjects, filings): (&Subjects<'_>, &Filings),
+        benign: &Benign,
+    ) {
+        let step = |finding: &&Finding| Step { first: finding.first_seen, last: finding.last_seen };
+        let field = |index: usize, name: &str| field(findings[index], name, subjects, filings);
+        for found in chains.find(&findings.iter().map(step).collect::<Vec<_>>(), &field) {
+            let steps: Vec<&Finding> = found.steps.iter().map(|index| findings[*index]).collect();
+            let is_routine = steps.iter().all(|step| benign.contains(step.id));
+            let Some((end, earlier)) = steps.split_last().filter(|_| !is_routine) else { continue };
+            for step in earlier {
+                // The end of one chain continues in the next.
+                let link = self.chain_ends.entry(step.id).or_insert(end.id);
+                *link = if *link == step.id { end.id } else { *link };
+            }
+            self.chain_ends.entry(end.id).or_insert(end.id);
+            let describe = |it: &&Finding| {
+                format!("{} by {} at {}", it.name(), it.entity, time(it.first_seen))
+            };
+            let steps = steps.iter().map(describe).collect::<Vec<_>>().join(", then ");
+            self.raise(end, found.level, format!("Attack chain \"{}\": {steps}.", found.title));
+        }
+    }
+}
+
+/// Returns a field of a finding, as the rules of a chain see it.
+fn field<'a>(
+    finding: &'a Finding,
+    name: &str,
+    subjects: &Subjects<'_>,
+    filings: &'a Filings,
+) -> Option<EventValue<'a>> {
+    fn list<'a>(all: impl Iterator<Item = EventValue<'a>>) -> Option<EventValue<'a>> {
+        Some(all.collect::<Vec<_>>()).filter(|all| !all.is_empty()).map(EventValue::Array)
+    }
+    let text = |text: &'a str| EventValue::Str(text.into());
+    let name_of = |entity: Entity| EventValue::Str(entity.to_string().into());
+    let terms = |kind| filings.get(&finding.id).into_iter().flat_map(move |it| it.terms.of(kind));
+    let subject = || subjects.of_finding(finding);
+    match name {
+        "class" => Some(text(finding.class.name())),
+        "tactic" => Some(text(technique::class_tactic(finding.class)?)),
+        "severity" => Some(text(severity_key(finding.severity))),
+        "technique" => {
+            list(terms(TermKind::Technique).chain(finding.technique.as_deref()).map(text))
+        }
+        "rule" => list(finding.rules.counts.keys().map(Text::as_str).map(text)),
+        "host" => matches!(finding.entity, Entity::Host(_)).then(|| name_of(subject())),
+        "target" => list(subjects.targets(finding).into_iter().map(name_of)),
+        "account" => {
+            let own = matches!(finding.entity, Entity::User(_)).then(subject);
+            list(subjects.acting_accounts(finding).chain(own).map(name_of))
+        }
+        "compromised_account" => list(Subjects::compromised_accounts(finding).map(name_of)),
+        _ => None,
+    }
+}

@@ -1,0 +1,145 @@
+//! The hosts and accounts that findings involve, under one name each.
+//!
+//! Network logs know a host by its address, and its own logs by its name. Findings are only related
+//! across logs and sites if both lead to the same subject.
+
+use super::calls::target_call;
+use super::targets::{replicated_targets, short_name, target_account, target_host};
+use domain::entity::Entity;
+use domain::filing::WeakSignal;
+use domain::terms::TermKind;
+use domain::{Filings, Finding, FindingClass, FindingId, Host, Text, Timestamp};
+use std::collections::{BTreeMap, BTreeSet};
+
+/// Accounts that exist separately on every host.
+const BUILT_IN_ACCOUNTS: [&str; 6] =
+    ["system", "local service", "network service", "anonymous logon", "root", "-"];
+
+/// Resolves entities to their canonical form: a host's short name if it is known, and an account's
+/// name without its Windows domain, both in lower case.
+pub struct Subjects<'a> {
+    filings: &'a Filings,
+    /// The names of each address, with the times at which it had them.
+    names: BTreeMap<Host, BTreeSet<(Timestamp, Text)>>,
+}
+
+/// Returns the canonical form of an entity without looking up its address.
+pub fn normalize(entity: &Entity) -> Entity {
+    match entity {
+        Entity::Host(host) => Entity::Host(short_name(host).map_or(host.clone(), Host::Name)),
+        Entity::User(name) => account(name),
+        Entity::Source(_) => entity.clone(),
+    }
+}
+
+fn account(name: &str) -> Entity {
+    Entity::User(name.rsplit('\\').next().unwrap_or(name).to_lowercase().into())
+}
+
+impl<'a> Subjects<'a> {
+    pub fn new(findings: &[&Finding], filings: &'a Filings) -> Self {
+        let mut names = BTreeMap::<Host, BTreeSet<_>>::new();
+        let mut learn = |address: Host, name: (Timestamp, Text)| {
+            names.entry(address).or_default().insert(name);
+        };
+        for finding in findings {
+            let (Entity::Host(host), Some(filing)) = (&finding.entity, filings.get(&finding.id))
+            else {
+                continue;
+            };
+            match short_name(host) {
+                Some(name) => filing.terms.of(TermKind::Alias).for_each(|address| {
+                    learn(Host::parse(address), (finding.first_seen, name.clone()));
+                }),
+                None => filing.host_name.iter().for_each(|name| learn(host.clone(), name.clone())),
+            }
+        }
+        Self { filings, names }
+    }
+
+    /// Returns each known address with the host that had it last.
+    pub fn addresses(&self) -> impl Iterator<Item = (&Host, Entity)> {
+        self.names
+            .keys()
+            .map(|address| (address, self.host(address, Timestamp::from_micros(i64::MAX))))
+    }
+
+    /// An address stands for the host that had it last at that time, or else first.
+    fn host(&self, host: &Host, at: Timestamp) -> Entity {
+        let name = short_name(host).or_else(|| {
+            let all = self.names.get(host)?;
+            let earlier = all.range(..(at.plus_secs(1.0), Text::default())).next_back();
+            Some(earlier.or(all.first())?.1.clone())
+        });
+        Entity::Host(name.map_or(host.clone(), Host::Name))
+    }
+
+    pub fn of_finding(&self, finding: &Finding) -> Entity {
+        self.subject(finding.id, &finding.entity, finding.last_seen)
+    }
+
+    pub fn of_signal(&self, id: FindingId, signal: &WeakSignal) -> Entity {
+        self.subject(id, &signal.entity, signal.time)
+    }
+
+    fn subject(&self, id: FindingId, entity: &Entity, at: Timestamp) -> Entity {
+        match (entity, self.filings.get(&id).and_then(|it| it.host_name.as_ref())) {
+            (Entity::Host(Host::Ip(_)), Some((_, name))) => Entity::Host(Host::Name(name.clone())),
+            (Entity::Host(host), _) => self.host(host, at),
+            _ => normalize(entity),
+        }
+    }
+
+    /// Returns whether the subject of a finding or signal belongs to the organization.
+    pub fn is_internal(&self, id: FindingId, entity: &Entity) -> bool {
+        match self.subject(id, entity, Timestamp::default()) {
+            Entity::Host(address @ Host::Ip(_)) => {
+                address.is_internal() || self.filings.get(&id).is_some_and(|it| it.is_internal)
+            }
+            Entity::Source(_) => false,
+            _ => true,
+        }
+    }
+
+    /// Returns the other hosts among a finding's replicated targets.
+    pub fn targets(&self, finding: &Finding) -> Vec<Entity> {
+        // In the other classes, a bare name is a domain or a service.
+        let names_hosts = matches!(
+            finding.class,
+            FindingClass::BruteForce
+                | FindingClass::LateralMovement
+                | FindingClass::InsiderMisuse
+                | FindingClass::InitialAccess
+        );
+        let host = |target: &Text| match target_host(target) {
+            Some((host, _)) => Some(host),
+            None if target_account(target).is_some() || target_call(target).is_some() => None,
+            None => names_hosts.then(|| Host::parse(target)),
+        };
+        let own = self.of_finding(finding);
+        let mut all: Vec<Entity> = replicated_targets(finding)
+            .filter_map(host)
+            .map(|it| self.host(&it, finding.last_seen))
+            .collect();
+        all.retain(|target| *target != own);
+        all.sort();
+        all.dedup();
+        all
+    }
+
+    /// Returns the accounts to which the finding's attacker logged on.
+    pub fn compromised_accounts(finding: &Finding) -> impl Iterator<Item = Entity> {
+        replicated_targets(finding).filter_map(|target| target_account(target)).map(account)
+    }
+
+    /// Returns the personal accounts that acted in a finding's events. Guessed names did not.
+    pub fn acting_accounts(&self, finding: &Finding) -> impl Iterator<Item = Entity> + use<'a> {
+        let has_actors = !matches!(finding.class, FindingClass::BruteForce | FindingClass::Scan);
+        let filing = self.filings.get(&finding.id).filter(|_| has_actors);
+        let is_personal = |account: &Entity| {
+            account.with_text(|name| !name.ends_with('$') && !BUILT_IN_ACCOUNTS.contains(&name))
+        };
+        let names = filing.into_iter().flat_map(|it| it.terms.of(TermKind::User));
+        names.map(account).filter(is_personal)
+    }
+}

@@ -1,0 +1,50 @@
+//! Reads the hosts and accounts in a finding's targets.
+
+use super::calls::target_call;
+use domain::entity::hash_bytes;
+use domain::limits::REPLICATED_INDICATORS;
+use domain::{Finding, Host, Text};
+
+/// The prefix of a target that is an account to which an attacker logged on.
+pub(crate) const ACCOUNT_PREFIX: &str = "account ";
+
+/// Returns the account in a target indicator, if it names one.
+pub fn target_account(target: &str) -> Option<&str> {
+    target.strip_prefix(ACCOUNT_PREFIX)
+}
+
+/// Parses the host and port from a target indicator such as `host:port/proto` or an address.
+/// Returns `None` for a bare name, which may be an account or a domain.
+pub fn target_host(target: &str) -> Option<(Host, Option<u16>)> {
+    if target_account(target).is_some() || target_call(target).is_some() {
+        return None;
+    }
+    let body = match target.rsplit_once('/') {
+        Some((b, proto)) if proto.starts_with(|c: char| c.is_ascii_alphabetic()) => b,
+        _ => target,
+    };
+    let plain = body.trim_start_matches('[').trim_end_matches(']');
+    let portless = body.len() == target.len() || !body.contains(':');
+    if let (true, Ok(ip)) = (portless, plain.parse()) {
+        return Some((Host::Ip(ip), None));
+    }
+    let (host, port) = body.rsplit_once(':')?;
+    let port = port.parse().ok()?;
+    let host = host.trim_start_matches('[').trim_end_matches(']');
+    (!host.is_empty()).then(|| (Host::parse(host), Some(port)))
+}
+
+/// Returns the targets that a finding's replicated record retains: those with the smallest hashes.
+pub(super) fn replicated_targets(finding: &Finding) -> impl Iterator<Item = &Text> {
+    let mut targets: Vec<&Text> = finding.targets.counts.keys().collect();
+    if targets.len() > REPLICATED_INDICATORS {
+        targets.sort_by_cached_key(|target| hash_bytes(target.as_bytes()));
+    }
+    targets.into_iter().take(REPLICATED_INDICATORS)
+}
+
+/// Returns a host's lowercase name without its domain, or `None` for an address.
+pub(crate) fn short_name(host: &Host) -> Option<Text> {
+    let Host::Name(name) = host else { return None };
+    Some(name.split('.').next().unwrap_or(name).to_ascii_lowercase().into())
+}

@@ -1,0 +1,206 @@
+//! Attack chains: Sigma's temporal correlations, evaluated over findings instead of events.
+//!
+//! Findings are replicated to all nodes, so a chain can span sites. A finding covers a period, and
+//! a step is in order if it did not end before the previous step began.
+
+use super::hit::HitTemplate;
+use super::selection::Selection;
+use super::{EventValue, OWN_PRODUCT};
+use domain::entity::hash_bytes;
+use domain::{Severity, Text, Timestamp};
+use rsigma_parser::{CorrelationRule, CorrelationType, SigmaRule, parse_sigma_yaml};
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::{Arc, LazyLock};
+
+/// The `service` of the log source of rules that select findings.
+const FINDINGS_SERVICE: &str = "findings";
+
+/// The fields that chains can group by.
+const GROUP_FIELDS: [&str; 4] = ["host", "target", "account", "compromised_account"];
+
+/// Returns a field of the finding at an index.
+pub type FieldReader<'r, 'a> = &'r dyn Fn(usize, &str) -> Option<EventValue<'a>>;
+
+/// The period of a finding.
+#[derive(Clone, Copy)]
+pub struct Step {
+    pub first: Timestamp,
+    pub last: Timestamp,
+}
+
+/// An occurrence of a chain.
+pub struct ChainMatch<'a> {
+    pub title: &'a str,
+    pub level: Severity,
+    /// The indices of at least two findings. The one that completed the chain is last.
+    pub steps: Vec<usize>,
+}
+
+struct Chain {
+    id: Text,
+    /// A hash of the definition.
+    digest: u64,
+    title: String,
+    level: Severity,
+    is_ordered: bool,
+    timespan_secs: f64,
+    /// The selection of each step, and the field that must have the same value in all steps.
+    steps: Vec<(Selection, String)>,
+}
+
+/// A set of compiled chains.
+#[derive(Default)]
+pub struct Chains(Vec<Arc<Chain>>);
+
+fn selects_findings(rule: &SigmaRule) -> bool {
+    let source = &rule.logsource;
+    (source.product.as_deref(), source.service.as_deref())
+        == (Some(OWN_PRODUCT), Some(FINDINGS_SERVICE))
+}
+
+impl Chains {
+    pub fn built_in() -> &'static Self {
+        static CHAINS: LazyLock<Chains> = LazyLock::new(|| {
+            let mut chains = Chains::default();
+            // A test checks that all of them compile.
+            if let Ok(parsed) = parse_sigma_yaml(include_str!("chains.yml")) {
+                let rule =
+                    |name: &str| parsed.rules.iter().find(|it| it.name.as_deref() == Some(name));
+                parsed.correlations.iter().for_each(|it| _ = chains.add(it, rule));
+            }
+            chains
+        });
+        &CHAINS
+    }
+
+    /// Adds a correlation if it refers to rules that select findings. `rule` resolves a reference.
+    pub(super) fn add<'r>(
+        &mut self,
+        correlation: &CorrelationRule,
+        rule: impl Fn(&str) -> Option<&'r SigmaRule>,
+    ) -> Result<(), String> {
+        let rules = correlation.rules.iter().filter_map(|name| Some((name, rule(name)?)));
+        let rules: Vec<_> = rules.filter(|(_, rule)| selects_findings(rule)).collect();
+        if rules.is_empty() {
+            return Ok(());
+        }
+        let is_ordered = correlation.correlation_type == CorrelationType::TemporalOrdered;
+        if !is_ordered && correlation.correlation_type != CorrelationType::Temporal {
+            return Err("a correlation of findings must be temporal or temporal_ordered".into());
+        }
+        if rules.len() < correlation.rules.len().max(2) {
+            return Err("a correlation of findings needs two or more rules, all of findings".into());
+        }
+        let invalid_group = || format!("`group-by` needs one of {}", GROUP_FIELDS.join(", "));
+        let [group] = &correlation.group_by[..] else { return Err(invalid_group()) };
+        let alias = correlation.aliases.iter().find(|it| it.alias == *group);
+        let step = |(name, rule): (&String, &SigmaRule)| {
+            let field = alias.and_then(|it| it.mapping.get(name)).unwrap_or(group);
+            match GROUP_FIELDS.contains(&field.as_str()) {
+                true => Ok((Selection::from_rule(rule.clone())?, field.clone())),
+                false => Err(invalid_group()),
+            }
+        };
+        let CorrelationRule { id, title, level, tags, .. } = correlation;
+        let template = HitTemplate::new(id.as_deref(), title, *level, tags);
+        let definition = serde_json::to_string(&(correlation, &rules)).unwrap_or_default();
+        self.0.push(Arc::new(Chain {
+            id: template.id,
+            digest: hash_bytes(definition.as_bytes()),
+            title: title.clone(),
+            level: template.severity,
+            is_ordered,
+            timespan_secs: correlation.timespan.seconds as f64,
+            steps: rules.into_iter().map(step).collect::<Result<_, _>>()?,
+        }));
+        Ok(())
+    }
+
+    pub(super) fn without(&self, disabled: &BTreeSet<String>) -> Self {
+        Self(self.0.iter().filter(|it| !disabled.contains(it.id.as_str())).cloned().collect())
+    }
+
+    /// Returns a number that changes whenever a chain does.
+    pub fn digest(&self) -> u64 {
+        self.0.iter().fold(0, |all, chain| all ^ chain.digest)
+    }
+
+    /// Finds the chains among findings, whose `periods` are ordered by their start.
+    pub fn find(&self, periods: &[Step], field: FieldReader<'_, '_>) -> Vec<ChainMatch<'_>> {
+        self.0.iter().flat_map(|chain| chain.find(periods, field)).collect()
+    }
+}
+
+impl Chain {
+    fn find(&self, periods: &[Step], field: FieldReader<'_, '_>) -> Vec<ChainMatch<'_>> {
+        // For each value of the group, the findings that match each step.
+        let mut groups = BTreeMap::<String, Vec<Vec<usize>>>::new();
+        for (step, (selection, group)) in self.steps.iter().enumerate() {
+            for index in 0..periods.len() {
+                if !selection.matches_fields(&|name| field(index, name)) {
+                    continue;
+                }
+                let values = match field(index, group) {
+                    Some(EventValue::Array(all)) => all,
+                    one => one.into_iter().collect(),
+                };
+                for value in values.iter().filter_map(EventValue::as_str) {
+                    let steps = groups.entry(value.into_owned());
+                    steps.or_insert_with(|| vec![Vec::new(); self.steps.len()])[step].push(index);
+                }
+            }
+            groups.retain(|_, steps| !steps[step].is_empty());
+            if groups.is_empty() {
+                break;
+            }
+        }
+        let mut found = Vec::new();
+        for steps in groups.values().filter(|steps| steps.iter().all(|it| !it.is_empty())) {
+            for end_step in if self.is_ordered { steps.len() - 1 } else { 0 }..steps.len() {
+                let others =
+                    || steps.iter().enumerate().filter(|it| it.0 != end_step).map(|it| it.1);
+                let trace = |end: &usize| self.trace(others().rev(), *end, periods);
+                found.extend(steps[end_step].iter().filter_map(trace));
+            }
+        }
+        found
+    }
+
+    /// Follows the chain back from `end`, through the latest finding of each `earlier` step.
+    fn trace<'s>(
+        &self,
+        earlier: impl Iterator<Item = &'s Vec<usize>>,
+        end: usize,
+        periods: &[Step],
+    ) -> Option<ChainMatch<'_>> {
+        let (mut steps, mut deadline) = (Vec::new(), periods[end].last);
+        for candidates in earlier {
+            let begun =
+                &candidates[..candidates.partition_point(|it| periods[*it].first <= deadline)];
+            let step = *begun.iter().rfind(|it| **it != end && (self.is_ordered || **it < end))?;
+            if periods[end].first.since(periods[step].last) > self.timespan_secs {
+                return None;
+            }
+            if self.is_ordered {
+                deadline = deadline.min(periods[step].last);
+            }
+            steps.push(step);
+        }
+        steps.reverse();
+        // One finding can hold consecutive steps, such as guesses and the logon that ends them.
+        steps.dedup();
+        steps.push(end);
+        Some(ChainMatch { title: &self.title, level: self.level, steps })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn every_built_in_chain_compiles() {
+        let declared = include_str!("chains.yml").matches("\ncorrelation:").count();
+        assert_eq!(Chains::built_in().0.len(), declared);
+    }
+}
