@@ -30,6 +30,7 @@ pub mod parsers;
 pub mod playbook;
 pub mod region;
 pub mod respond;
+pub mod risk;
 pub mod rules;
 pub mod search;
 pub mod send;

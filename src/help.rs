@@ -6,6 +6,7 @@ const GROUPS: [(&str, &[&str]); 7] = [
         &[
             "detect",
             "incidents",
+            "risk",
             "findings",
             "tail",
             "search",

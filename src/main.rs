@@ -155,6 +155,8 @@ enum Command {
     /// List, assign, comment on, merge and close incidents
     #[command(subcommand)]
     Incidents(Box<incidents::IncidentsCommand>),
+    /// Rank hosts and accounts by risk, or explain one score
+    Risk(Box<commands::risk::Arguments>),
     /// List and triage findings
     #[command(subcommand, alias = "threats")]
     Findings(Box<findings::FindingsCommand>),
@@ -271,6 +273,7 @@ fn run(command: Command, verbose: bool) -> Result<ExitCode> {
         Command::Forecast(arguments) => forecast::run(&arguments)?,
         Command::Generate(arguments) => generate::run(&arguments)?,
         Command::Up(arguments) => up::run(&arguments)?,
+        Command::Risk(args) => block_on(commands::risk::run(&args))?,
         Command::Incidents(command) => block_on(incidents::run(&command))?,
         Command::Findings(command) => block_on(findings::run(&command))?,
         Command::Learning(command) => block_on(learning::run(&command))?,

@@ -39,7 +39,7 @@ Exit codes: 0 done, 1 failed, or no node is reachable.";
 #[derive(Subcommand)]
 #[command(after_help = AFTER_HELP)]
 pub enum IncidentsCommand {
-    /// List incidents, most severe first
+    /// List incidents by severity, and then by risk and relevance
     List(ListArgs),
     /// Show an incident with its timeline, comments and history
     Show(IncidentArgs),
@@ -72,11 +72,11 @@ pub struct CommonArgs {
     node: Option<String>,
     /// Output format
     #[arg(long, value_enum, default_value_t = Output::Text)]
-    output: Output,
+    pub output: Output,
 }
 
 impl CommonArgs {
-    async fn open(&self) -> Result<(FindingSource, Backend)> {
+    pub async fn open(&self) -> Result<(FindingSource, Backend)> {
         let mut options = self.backend.clone();
         options.cluster = options.cluster.or(self.node.as_ref().map(|_| LOCAL_CLUSTER.into()));
         let backend = options.try_select(None).await?;
@@ -103,6 +103,12 @@ pub struct ListArgs {
     /// Only incidents without an assignee
     #[arg(long, conflicts_with = "assignee")]
     unassigned: bool,
+    /// Only the incidents that are folded as noise [default: left out as text, included as JSON]
+    #[arg(long)]
+    folded: bool,
+    /// Only incidents with a finding that matches this search, as in `findings list`
+    #[arg(long, value_name = "QUERY", allow_hyphen_values = true)]
+    search: Option<String>,
     /// Maximum number of incidents [default: 50 as text, all as JSON]
     #[arg(long, value_name = "N")]
     limit: Option<usize>,
@@ -251,11 +257,22 @@ async fn comment(args: &CommentArgs) -> Result<()> {
 
 async fn list(args: &ListArgs) -> Result<()> {
     let assignee = args.assignee.clone().or(args.unassigned.then(String::new));
-    let wanted =
+    let mut wanted =
         IncidentSelection::new(args.status.as_deref(), assignee).map_err(anyhow::Error::msg)?;
-    let list = args.common.open().await?.0.incident_list(None).await?;
-    let all: Vec<&IncidentRecord> = list.incidents.iter().filter(|it| wanted.matches(it)).collect();
+    let search =
+        admin::query::Query::parse(args.search.as_deref().unwrap_or_default(), admin::now())?;
+    let (source, _) = args.common.open().await?;
+    (wanted.is_folded, wanted.findings) =
+        (args.folded.then_some(true), source.matching_ids(&search).await?);
+    let list = source.incident_list(None).await?;
     let is_json = args.common.output == Output::Json;
+    let hides_noise = !is_json && !args.folded && args.search.is_none() && args.status.is_none();
+    let all = list.incidents.iter().filter(|it| wanted.matches(it));
+    let (folded, all): (Vec<&IncidentRecord>, Vec<_>) =
+        all.partition(|it| hides_noise && it.is_folded());
+    if !folded.is_empty() {
+        eprintln!("watchfire: {} folded as noise; `--folded` lists them", folded.len());
+    }
     let limit = args.limit.unwrap_or(if is_json { usize::MAX } else { PAGE_SIZE });
     let page = all.iter().copied().skip(args.offset).take(limit);
     if is_json {
@@ -324,6 +341,8 @@ async fn show(args: &IncidentArgs) -> Result<()> {
         ("acknowledged", incident.acknowledged_at.map(time)),
         ("contained", incident.contained_at.map(time)),
         ("closed", incident.closed_at.map(time)),
+        ("relevance", incident.relevance.map(|it| format!("{:.0}%", it * 100.0))),
+        ("folded", incident.is_folded().then(|| "its findings resemble false positives".into())),
         ("aliases", Some(aliases.join(", ")).filter(|all| !all.is_empty())),
         ("previous", incident.previous.map(String::from)),
         ("findings", Some(findings.join(", "))),

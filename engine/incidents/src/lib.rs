@@ -8,15 +8,18 @@
 //! finding that nobody has seen keeps its incident open.
 
 mod action;
+mod assessment;
 mod filing;
 mod id;
 mod journal;
 mod record;
 mod records;
 mod snapshot;
+pub mod targets;
 mod view;
 
 pub use action::{Action, Effects, Error, MAX_COMMENTS, Update};
+pub use assessment::Assessment;
 pub use coordination::findings::TriageStatus;
 pub use id::{CommentId, IncidentId};
 pub use record::{Change, ClosingReason, MAX_COMMENT_BYTES, Record, RecordKey};

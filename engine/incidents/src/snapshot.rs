@@ -1,14 +1,17 @@
 //! Derives every incident from the findings and the records.
 
+use crate::Assessment;
 use crate::filing::{Filer, Findings, key};
 use crate::journal::{Journal, Log};
 use crate::record::{Change, ClosingReason, Entry, Record};
 use crate::{Activity, HistoryItem, IncidentId, IncidentList, IncidentRecord, RecordKey, Records};
 use coordination::clock::Stamp;
 use coordination::findings::{ReplicatedFinding, TriageState, TriageStatus};
-use detection::incidents::group;
+use detection::incidents::{MAX_REASONS, group_with};
+use detection::rules::Chains;
 use domain::limits::MAX_FINDING_INDICATORS;
 use domain::{Classification, Filings, Finding, FindingId, Incident, Text};
+use risk::peak_score;
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -16,6 +19,7 @@ use std::collections::{BTreeMap, BTreeSet};
 #[derive(Debug, Default)]
 pub struct Snapshot {
     pub list: IncidentList,
+    pub assessment: Assessment,
     /// The records that filing has added. The list already reflects them.
     pub changes: Vec<Record>,
     pub(crate) records: Records,
@@ -48,14 +52,27 @@ impl Snapshot {
         records: Records,
         stamp: Stamp,
     ) -> Self {
+        Self::with_chains(all, (filings, &Chains::default()), records, stamp)
+    }
+
+    /// Like [`Self::new`], with attack chains in addition to the built-in ones.
+    pub fn with_chains(
+        all: &[ReplicatedFinding],
+        (filings, chains): (&Filings, &Chains),
+        records: Records,
+        stamp: Stamp,
+    ) -> Self {
         let triage = all.iter().filter_map(|it| Some((it.id, it.triage()?.clone()))).collect();
         let mut this = Self { journal: Journal::new(&records), records, triage, ..Self::default() };
         let (open, closed): (Vec<Finding>, Vec<Finding>) =
             all.iter().map(ReplicatedFinding::to_finding).partition(|it| this.is_open(it.id));
         let findings: Findings<'_> = open.iter().chain(&closed).map(|it| (it.id, it)).collect();
-        let groups = group(&open, filings);
+        let listed: Vec<&Finding> = findings.values().copied().collect();
+        this.assessment =
+            Assessment::new(&listed, (filings, chains), (&this.triage, &this.records), stamp.wall);
+        let groups = this.group(&open, filings);
         let unfiled = closed.iter().filter(|it| this.records.membership(it.id).is_none());
-        let unfiled = group(&unfiled.cloned().collect::<Vec<_>>(), filings);
+        let unfiled = this.group(&unfiled.cloned().collect::<Vec<_>>(), filings);
 
         let mut filer = Filer::new(&this.records, &this.journal, &findings, stamp);
         filer.file_closed(&unfiled);
@@ -67,6 +84,17 @@ impl Snapshot {
 
         this.list.incidents = this.incidents(&findings, groups, filings);
         this
+    }
+
+    /// Groups noise apart from the rest, so that an attack on a noisy host opens a new incident.
+    fn group(&self, findings: &[Finding], filings: &Filings) -> Vec<Incident> {
+        let group = |part: &[Finding]| group_with(part, filings, &self.assessment.escalations);
+        let is_noise = |finding: &Finding| self.assessment.is_noise(finding.id);
+        if !findings.iter().any(is_noise) {
+            return group(findings);
+        }
+        let (noise, rest): (Vec<_>, Vec<_>) = findings.iter().cloned().partition(is_noise);
+        [group(&rest), group(&noise)].concat()
     }
 
     fn apply(&mut self, changes: Vec<Record>) {
@@ -102,7 +130,7 @@ impl Snapshot {
         filings: &Filings,
     ) -> Vec<IncidentRecord> {
         let regroup = |ids: &[FindingId]| {
-            group(&ids.iter().map(|id| findings[id].clone()).collect::<Vec<_>>(), filings)
+            self.group(&ids.iter().map(|id| findings[id].clone()).collect::<Vec<_>>(), filings)
         };
         let mut members = BTreeMap::<IncidentId, (Vec<Incident>, Vec<FindingId>)>::new();
         for whole in groups {
@@ -127,11 +155,18 @@ impl Snapshot {
         let describe = |(id, (open, closed)): (IncidentId, (Vec<Incident>, Vec<FindingId>))| {
             let (groups, closed) =
                 if open.is_empty() { (regroup(&closed), Vec::new()) } else { (open, closed) };
-            self.describe(id, groups, closed, aliases.remove(&id).unwrap_or_default())
+            let mut record =
+                self.describe(id, groups, closed, aliases.remove(&id).unwrap_or_default())?;
+            let own = record.summary.findings.iter().map(|id| findings[id]);
+            record.risk = peak_score(own, filings, &self.assessment.escalations);
+            Some(record)
         };
         let mut all: Vec<IncidentRecord> = members.into_iter().filter_map(describe).collect();
         link_previous(&mut all);
-        all.sort_by_cached_key(|it| (it.is_closed(), rank(&it.summary)));
+        all.sort_by_cached_key(|it| {
+            let priority = Reverse((it.summary.severity, it.priority().to_bits()));
+            (it.is_closed(), it.is_folded(), priority, rank(&it.summary))
+        });
         all
     }
 
@@ -165,7 +200,11 @@ impl Snapshot {
         let acted = times(|it| matches!(it, Change::Status { .. } | Change::Assigned { .. }));
         let contained = log.entries.iter().rfind(|it| matches!(it.change, Change::Contained(_)));
         let reason = closing_reason(&log.entries, states().find_map(label));
+        let noise = summary.findings.iter().copied().filter(|id| self.assessment.is_noise(*id));
         Some(IncidentRecord {
+            risk: 0.0,
+            relevance: self.assessment.relevance(&summary.findings),
+            noise: noise.filter(|_| !is_closed).collect(),
             id,
             aliases,
             keys: keys.into_iter().collect(),
@@ -261,7 +300,9 @@ pub fn combine(mut groups: Vec<Incident>) -> Option<Incident> {
         group.actors.into_iter().for_each(|(name, n)| *actors.entry(name).or_default() += n);
         all.techniques.extend(group.techniques);
         all.findings.extend(group.findings);
+        all.escalations.extend(group.escalations);
     }
+    all.escalations.truncate(MAX_REASONS);
     all.techniques.sort();
     all.techniques.dedup();
     all.actors = actors.into_iter().collect();

@@ -3,7 +3,7 @@
 use crate::record::{Change, ClosingReason};
 use crate::{CommentId, IncidentId};
 use coordination::findings::TriageStatus;
-use domain::{FindingId, Incident, Text, Timestamp};
+use domain::{FindingId, Incident, Severity, Text, Timestamp};
 use serde::{Deserialize, Serialize};
 
 /// An incident with its triage state.
@@ -32,11 +32,31 @@ pub struct IncidentRecord {
     pub closed_at: Option<Timestamp>,
     /// The comments that are not erased.
     pub comments: u64,
+    /// The risk score of the summary's findings, without decay or upper limit.
+    pub risk: f64,
+    /// The probability of a true positive, if analysts have labelled every kind of its findings.
+    pub relevance: Option<f32>,
+    /// The open findings that resemble false positives.
+    pub noise: Vec<FindingId>,
 }
 
 impl IncidentRecord {
     pub fn is_closed(&self) -> bool {
         self.status == TriageStatus::Closed
+    }
+
+    /// Returns whether the incident is left out of the queue: it is all noise, and nobody works on
+    /// it. Noise is never critical, but several findings together can be.
+    pub fn is_folded(&self) -> bool {
+        self.noise.len() == self.summary.findings.len()
+            && self.status == TriageStatus::Open
+            && self.assignees.is_empty()
+            && self.summary.severity < Severity::Critical
+    }
+
+    /// Returns the rank within a severity. Without labels, an attack is as likely as not.
+    pub(crate) fn priority(&self) -> f64 {
+        self.risk * f64::from(self.relevance.unwrap_or(0.5))
     }
 
     /// Returns all findings, the open ones first.
@@ -45,7 +65,8 @@ impl IncidentRecord {
     }
 }
 
-/// All incidents: the open ones before the closed ones, and then the most severe first.
+/// All incidents: the queue, the folded ones and the closed ones. Each part is ordered by severity,
+/// and then by risk times relevance.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct IncidentList {
     /// Differs between lists with different incidents, histories or comments.
@@ -57,6 +78,11 @@ impl IncidentList {
     /// Returns the incidents that are not closed.
     pub fn open(&self) -> impl Iterator<Item = &IncidentRecord> + Clone {
         self.incidents.iter().take_while(|incident| !incident.is_closed())
+    }
+
+    /// Returns the incidents that need an analyst: those that are neither closed nor folded.
+    pub fn queue(&self) -> impl Iterator<Item = &IncidentRecord> + Clone {
+        self.open().take_while(|incident| !incident.is_folded())
     }
 
     /// Finds the incident for any ID that was shown: its own, an alias, an ID that another node

@@ -1,11 +1,13 @@
 //! The filters and the JSON form of incidents, which the API and the CLI share.
 
-use super::assignees::is_name_of;
+use domain::FindingId;
 use incidents::{Activity, ClosingReason, HistoryItem, IncidentRecord, TriageStatus};
 use pipeline::findings::view::status_name;
 use report::views::{IncidentSummary, TimeView};
+use selection::is_name_of;
 use serde::Serialize;
 use serde_json::{Value, json};
+use std::collections::BTreeSet;
 use utoipa::ToSchema;
 
 /// Selects incidents for a list.
@@ -13,6 +15,10 @@ use utoipa::ToSchema;
 pub struct IncidentSelection {
     statuses: &'static [TriageStatus],
     assignee: Option<String>,
+    /// Selects only the incidents that are folded as noise, or only the others.
+    pub is_folded: Option<bool>,
+    /// Selects only the incidents with one of these findings.
+    pub findings: Option<BTreeSet<FindingId>>,
 }
 
 impl IncidentSelection {
@@ -32,7 +38,7 @@ impl IncidentSelection {
                 ));
             }
         };
-        Ok(Self { statuses, assignee })
+        Ok(Self { statuses, assignee, is_folded: None, findings: None })
     }
 
     pub fn matches(&self, incident: &IncidentRecord) -> bool {
@@ -40,7 +46,13 @@ impl IncidentSelection {
             "" => incident.assignees.is_empty(),
             _ => incident.assignees.iter().any(|user| is_name_of(name, user)),
         };
-        self.statuses.contains(&incident.status) && self.assignee.as_deref().is_none_or(is_assigned)
+        self.statuses.contains(&incident.status)
+            && self
+                .findings
+                .as_ref()
+                .is_none_or(|all| incident.findings().any(|id| all.contains(&id)))
+            && self.is_folded.is_none_or(|it| it == incident.is_folded())
+            && self.assignee.as_deref().is_none_or(is_assigned)
     }
 }
 
@@ -51,6 +63,14 @@ pub struct IncidentView {
     summary: IncidentSummary,
     /// `open`, `in-progress` or `closed`.
     status: &'static str,
+    /// The risk score of its findings, without decay or upper limit.
+    risk: f64,
+    /// The learned probability of a true positive. Null if a kind of finding has no labels.
+    relevance: Option<f64>,
+    /// Whether it is left out of the queue, because all of its findings are noise.
+    folded: bool,
+    /// The IDs of its open findings that resemble false positives.
+    noise: Vec<String>,
     /// The assigned users.
     assignees: Vec<String>,
     /// The reason for closing it.
@@ -83,6 +103,10 @@ impl From<&IncidentRecord> for IncidentView {
         Self {
             summary: (&it.summary).into(),
             status: status_name(it.status),
+            risk: (it.risk * 10.0).round() / 10.0,
+            relevance: it.relevance.map(|it| (f64::from(it) * 1e3).round() / 1e3),
+            folded: it.is_folded(),
+            noise: to_strings(&it.noise),
             assignees: to_strings(&it.assignees),
             closing_reason: it.closing_reason,
             closed_findings: to_strings(&it.closed_findings),

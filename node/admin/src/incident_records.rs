@@ -2,11 +2,12 @@
 
 use super::{Error, FindingSource, NodeClient};
 use ::triage::client::IncidentClient;
-use ::triage::{Outcome, local};
+use ::triage::{Outcome, RiskQuery, local};
 use coordination::clock::Stamp;
 use domain::{Incident, Text};
 use host::clock::wall;
 use incidents::{Action, HistoryItem, IncidentId, IncidentList, IncidentRecord, Records, Snapshot};
+use risk::EntityRisk;
 use std::sync::Arc;
 
 impl NodeClient {
@@ -44,7 +45,7 @@ impl FindingSource {
         Ok(Snapshot::new(&findings, &filings, Records::default(), stamp).list)
     }
 
-    /// Returns the summaries of the incidents that are not closed, most severe first.
+    /// Returns the summaries of the incidents that are not closed, in queue order.
     pub async fn incidents(&self) -> Result<Vec<Incident>, Error> {
         Ok(self.incident_list(None).await?.open().map(|it| it.summary.clone()).collect())
     }
@@ -66,6 +67,13 @@ impl FindingSource {
             }
             Self::Cluster(_, node) => Ok(node.incidents().history(id).await??),
         }
+    }
+
+    pub async fn risk(&self, query: RiskQuery) -> Result<Vec<EntityRisk>, Error> {
+        Ok(match self {
+            Self::Local(store) => query.run(&local::snapshot(store, wall())?),
+            Self::Cluster(_, node) => node.incidents().risk(query).await?,
+        })
     }
 
     /// Carries out an action of `author`. A cluster records an operator under the name in their

@@ -91,6 +91,10 @@ struct IncidentQuery {
     status: Option<String>,
     /// Only this user's incidents, or the unassigned ones if the value is empty.
     assignee: Option<String>,
+    /// `false` selects the queue, and `true` the incidents folded as noise. Both by default.
+    folded: Option<bool>,
+    /// Only incidents with a finding that matches this search, as in `/api/v1/findings`.
+    q: Option<String>,
     /// The maximum number of incidents; all by default.
     limit: Option<u32>,
     /// The number of incidents to skip.
@@ -108,17 +112,20 @@ struct IncidentQuery {
     path = "/api/v1/incidents",
     tag = "findings",
     params(IncidentQuery),
-    responses((status = 200, description = "The incidents, most severe first.",
+    responses((status = 200, description = "By severity and then risk, folded ones last.",
                body = [IncidentView])),
     extensions(("x-permission" = json!("*:read"))),
 )]
 async fn incidents(
     api: SharedState,
-    Query(IncidentQuery { status, assignee, limit, offset }): Query<IncidentQuery>,
+    Query(IncidentQuery { status, assignee, folded, q, limit, offset }): Query<IncidentQuery>,
 ) -> Result<impl IntoResponse, Problem> {
-    let wanted =
+    let mut wanted =
         IncidentSelection::new(status.as_deref(), assignee).map_err(Problem::bad_request)?;
     let list = api.incident_list().await?;
+    wanted.is_folded = folded;
+    let search = selection::Query::parse(q.as_deref().unwrap_or_default(), api.wall());
+    wanted.findings = api.findings.matching_ids(&search.map_err(Problem::bad_request)?).await?;
     let all = || list.incidents.iter().filter(|it| wanted.matches(it));
     let page = all().skip(offset.unwrap_or(0) as usize).take(limit.unwrap_or(u32::MAX) as usize);
     let page: Vec<IncidentView> = page.map(Into::into).collect();

@@ -38,6 +38,8 @@ pub fn api_routes(in_cluster: bool, has_experiments: bool) -> OpenApiRouter<Arc<
         .routes(routes!(compat::bulk))
         .routes(routes!(events::events))
         .routes(routes!(socket::socket))
+        .routes(routes!(super::report_route::report))
+        .merge(super::risk_routes::routes())
         .merge(super::incident_routes::routes());
     if !in_cluster {
         return routes;

@@ -60,14 +60,15 @@ impl SystemProblem {
 
 impl WorkQueue<'_> {
     pub fn total(&self) -> usize {
-        self.approvals.total + self.incidents.open().count() + self.problems.len()
+        self.approvals.total + self.incidents.queue().count() + self.problems.len()
     }
 
     pub fn render(&self, now: Timestamp) -> Markup {
         let mut runs: Vec<&RunDetail> = self.approvals.oldest.iter().collect();
         runs.sort_by_cached_key(|run| deadline(run));
         let more_runs = self.approvals.total.saturating_sub(runs.len());
-        let more_incidents = self.incidents.open().count().saturating_sub(MAX_INCIDENTS);
+        let more_incidents = self.incidents.queue().count().saturating_sub(MAX_INCIDENTS);
+        let folded = self.incidents.open().count() - self.incidents.queue().count();
         let more = |section: &str, count: usize| {
             html! { @if count > 0 { li.rest id={ "more-" (section) } {
                 a href={ "/" (section) } { (number(count as u64)) " more in " (section) }
@@ -88,10 +89,13 @@ impl WorkQueue<'_> {
                 ol.queue #queue data-hold {
                     @for run in runs { (approval_row(run, now)) }
                     (more("responses", more_runs))
-                    @for incident in self.incidents.open().take(MAX_INCIDENTS) {
+                    @for incident in self.incidents.queue().take(MAX_INCIDENTS) {
                         (incident_row(incident, now))
                     }
                     (more("incidents", more_incidents))
+                    @if folded > 0 { li.rest #folded {
+                        a href="/incidents?view=folded" { (folded) " folded as noise" }
+                    } }
                     @for problem in &self.problems { (problem_row(problem)) }
                 }
             }

@@ -88,6 +88,7 @@ pub async fn page(
     } };
     if let Some((_, name, _)) = entity {
         content.left.push(incidents(&api, name).await);
+        content.left.extend(super::risk::details(&api, &request, None).await);
     }
     if query.is_none() {
         content.left.push(view::introduction());

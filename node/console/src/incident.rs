@@ -161,7 +161,13 @@ pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
         context::details(&case),
     ]);
     let title = visible(&case.incident.summary.title);
-    PageContent { title, class: "incident case", head: head(&case), left, right }
+    PageContent {
+        title,
+        class: "incident case",
+        head: head(&case, &api.response_targets),
+        left,
+        right,
+    }
 }
 
 /// Renders the playbooks that apply to the leading finding. A standalone run has none.
@@ -208,7 +214,7 @@ fn not_found(request: &PageRequest, snapshot: &FindingSnapshot) -> PageContent {
     PageContent::single_column("Not found", head, Vec::new())
 }
 
-fn head(case: &Case<'_>) -> Markup {
+fn head(case: &Case<'_>, targets: &incidents::targets::ResponseTargets) -> Markup {
     let (summary, now) = (&case.incident.summary, case.now);
     let length = summary.last_seen.since(summary.first_seen);
     html! {
@@ -225,8 +231,18 @@ fn head(case: &Case<'_>) -> Markup {
                 (plural(summary.findings.len() as u64, "finding", "findings")) " since "
                 (time_tag(summary.first_seen, now))
                 @if length >= 1.0 { ", over " (duration(length)) }
-                ". Last seen " (time_tag(summary.last_seen, now)) "."
+                ". Last seen " (time_tag(summary.last_seen, now)) ". "
+                a href=(::widgets::risk::risk_url(&summary.entity)) { "Risk" }
             }
+            @for reason in &summary.escalations { p.lede { (visible(reason)) } }
+            @if case.incident.is_folded() { p.lede {
+                "Folded as noise: its findings resemble labelled false positives."
+            } }
+            @if let Some(next) = targets.deadlines(case.incident).next() { p.lede {
+                "The target to " (next.milestone.name()) " it "
+                @if now > next.due_at { b { "was missed" } " at " } @else { "is " }
+                (time_tag(next.due_at, now)) "."
+            } }
         } }
     }
 }

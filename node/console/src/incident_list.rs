@@ -14,17 +14,19 @@ use text::{number, plural, visible};
 const PAGE_SIZE: usize = 50;
 
 /// The views, as (query value, label, the heading for one incident).
-const VIEWS: [(&str, &str, &str); 4] = [
+const VIEWS: [(&str, &str, &str); 5] = [
     ("open", "Open", "open incident"),
     ("mine", "Mine", "open incident"),
     ("unassigned", "Unassigned", "unassigned incident"),
+    ("folded", "Noise", "folded incident"),
     ("closed", "Closed", "closed incident"),
 ];
 
 fn is_in_view(request: &PageRequest, view: &str, incident: &IncidentRecord) -> bool {
     match view {
         "closed" => incident.is_closed(),
-        _ if incident.is_closed() => false,
+        "folded" => incident.is_folded(),
+        _ if incident.is_closed() || incident.is_folded() => false,
         "mine" => request.user.as_ref().is_some_and(|user| incident.assignees.contains(user)),
         "unassigned" => incident.assignees.is_empty(),
         _ => true,
@@ -67,7 +69,11 @@ pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
 fn table(request: &PageRequest, view: &str, all: &[&IncidentRecord], now: Timestamp) -> Markup {
     let last_page = all.len().saturating_sub(1) / PAGE_SIZE * PAGE_SIZE;
     let from = request.param("from").parse().unwrap_or(0).min(last_page);
-    let order = if view == "closed" { "Most recently closed first" } else { "Most severe first" };
+    let order = match view {
+        "closed" => "Most recently closed first",
+        "folded" => "These resemble findings that analysts labelled as false positives",
+        _ => "Most severe first, then by risk and relevance",
+    };
     let titles = ["Severity", "Incident", "Findings", "Last seen", "Status", "Assignee"];
     html! {
         section.panel #list aria-label="Incidents" {
@@ -101,6 +107,9 @@ fn row(incident: &IncidentRecord, now: Timestamp) -> Markup {
                 a.name href=(incident_url(summary)) { (visible(&summary.title)) } " "
                 span.soft {
                     span.mono { (incident.id) }
+                    @if let Some(it) = incident.relevance {
+                        (format!(" · relevance {:.0}%", it * 100.0))
+                    }
                     @if incident.comments > 0 {
                         " · " (plural(incident.comments, "comment", "comments"))
                     }

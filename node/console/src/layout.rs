@@ -64,6 +64,7 @@ const NAV_ITEMS: &[NavItem] = &[
     item("/playbooks", "Playbooks", "act", 'p', Some(MANAGE)),
     item("/notify", "Notifications", "bell", 'n', Some(MANAGE)),
     item("/users", "Users", "user", 'w', Some(MANAGE)),
+    item("/risk", "Risk", "warn", 'd', Some(REPORTS)),
     item("/summary", "Summary", "page", 'y', Some(REPORTS)),
     item("/forecast", "Forecast", "up", 'f', Some(REPORTS)),
     item("/audit", "Audit", "ask", 'u', Some(REPORTS)),
@@ -75,8 +76,8 @@ const NAV_ITEMS: &[NavItem] = &[
 ];
 
 /// The pages that need no cluster.
-const STANDALONE_PATHS: [&str; 6] =
-    ["/", "/incidents", "/threats", "/exceptions", "/summary", "/audit"];
+const STANDALONE_PATHS: [&str; 7] =
+    ["/", "/incidents", "/threats", "/exceptions", "/risk", "/summary", "/audit"];
 
 pub fn nav_items(api: &Console) -> impl Iterator<Item = &'static NavItem> + Clone {
     let (in_cluster, has_experiments) =

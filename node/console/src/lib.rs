@@ -36,6 +36,7 @@ mod peers;
 mod playbooks;
 mod response_actions;
 mod responses;
+mod risk;
 mod routes;
 mod rule_editor;
 mod rules;

@@ -3,7 +3,7 @@
 use super::{
     Console, PageContent, PageRequest, account, actors, audit, chaos, cluster, events, exceptions,
     findings, forecast, incident, incident_list, models, notify, overview, playbooks, responses,
-    rules, search, sites, sources, summary, users,
+    risk, rules, search, sites, sources, summary, users,
 };
 use ::cluster::BoxFuture;
 
@@ -30,6 +30,7 @@ pub const PAGES: &[Page] = &[
     page!("/summary", "/summary", summary::page),
     page!("/incidents", "/incidents", incident_list::page),
     page!("/incidents/{id}", "/incidents", incident::page),
+    page!("/risk", "/risk", risk::page),
     page!("/events", "/events", events::frame),
     page!("/entity", "/events", events::frame),
     page!("/sources", "/sources", sources::page),

@@ -1,11 +1,12 @@
 //! Calls a node's incident service.
 
 use crate::limits::{CLIENT_TIMEOUT, MAX_RECORDS_PER_MESSAGE};
-use crate::{IncidentRequest, IncidentResponse, IncidentService, Outcome};
+use crate::{IncidentRequest, IncidentResponse, IncidentService, Outcome, RiskQuery};
 use cluster::rpc;
 use cluster::transport::Transport;
 use domain::{Text, codec};
 use incidents::{Action, HistoryItem, IncidentId, IncidentList};
+use risk::EntityRisk;
 
 /// The attempts to fetch a list before it is replaced.
 const MAX_ATTEMPTS: usize = 5;
@@ -62,6 +63,13 @@ impl IncidentClient<'_> {
                 IncidentResponse::Refused(error) => return Ok(Err(error)),
                 other => return Err(rpc::Error::unexpected(&other)),
             }
+        }
+    }
+
+    pub async fn risk(self, query: RiskQuery) -> Result<Vec<EntityRisk>, rpc::Error> {
+        match self.call(IncidentRequest::Risk(query)).await? {
+            IncidentResponse::Risk(all) => Ok(all),
+            other => Err(rpc::Error::unexpected(&other)),
         }
     }
 

@@ -10,5 +10,6 @@ mod message;
 mod replica;
 mod service;
 
-pub use message::{IncidentRequest, IncidentResponse, Outcome};
+pub use limits::MAX_RANKED_ENTITIES;
+pub use message::{IncidentRequest, IncidentResponse, Outcome, RiskQuery};
 pub use service::{IncidentDeps, IncidentService};

@@ -31,3 +31,6 @@ pub const PEER_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// Concurrent updates of findings share the disk's writes.
 pub const MAX_CONCURRENT_UPDATES: usize = 256;
+
+/// The hosts and accounts in a ranking. With all their parts, they fit into one frame.
+pub const MAX_RANKED_ENTITIES: u16 = 500;

@@ -1,8 +1,10 @@
 //! The messages of the incident service. Their encoding is positional: only append variants.
 
+use crate::limits::MAX_RANKED_ENTITIES;
 use cluster::rpc::{self, Message};
-use domain::{Text, codec};
-use incidents::{Action, CommentId, Effects, HistoryItem, IncidentId, Record};
+use domain::{Text, Timestamp, codec};
+use incidents::{Action, CommentId, Effects, HistoryItem, IncidentId, Record, Snapshot};
+use risk::EntityRisk;
 use serde::{Deserialize, Serialize};
 
 const VERSION: u8 = 1;
@@ -32,6 +34,32 @@ pub enum IncidentRequest {
     /// Returns the buckets in which the node's records differ from these digests.
     Compare(Vec<u64>),
     Store(Vec<Record>),
+    Risk(RiskQuery),
+}
+
+/// A request for risk scores at a time.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub enum RiskQuery {
+    /// Returns one host or account; see [`risk::RiskIndex::lookup`].
+    Entity { name: String, is_account: Option<bool>, has_history: bool, at: Timestamp },
+    /// Returns the riskiest hosts and accounts.
+    Top { limit: u16, at: Timestamp },
+}
+
+impl RiskQuery {
+    pub fn run(&self, snapshot: &Snapshot) -> Vec<EntityRisk> {
+        let index = &snapshot.assessment.risk;
+        match *self {
+            Self::Top { limit, at } => index.top(limit.min(MAX_RANKED_ENTITIES).into(), at),
+            Self::Entity { ref name, is_account, has_history, at } => {
+                let mut risk = index.lookup(name, is_account, at);
+                if has_history {
+                    risk.history = index.history(&risk.entity, at);
+                }
+                vec![risk]
+            }
+        }
+    }
 }
 
 /// The response to an [`IncidentRequest`].
@@ -51,6 +79,7 @@ pub enum IncidentResponse {
     Refused(incidents::Error),
     Buckets(Vec<u16>),
     Stored,
+    Risk(Vec<EntityRisk>),
 }
 
 /// What an action has changed.

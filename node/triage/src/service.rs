@@ -12,6 +12,7 @@ use crate::limits::{
 };
 use crate::replica::Replica;
 use crate::{IncidentRequest, IncidentResponse, Outcome};
+use actors::detection::provider::ValueProvider;
 use actors::ports::{Clock, ThreadMode};
 use actors::service::{Service, observe_state};
 use actors::supervise::Fatal;
@@ -20,6 +21,7 @@ use cluster::topology::ClusterView;
 use cluster::transport::{Caller, Permission, Principal, Resource, Transport};
 use cluster::{BoxFuture, rpc};
 use coordination::control_log::features::Feature;
+use detection::rules::{Chains, RuleSet};
 use domain::entropy::mix64;
 use domain::{Text, codec, lock};
 use futures_util::future::try_join_all;
@@ -40,6 +42,8 @@ pub struct IncidentDeps {
     pub store: Arc<Store>,
     pub threads: ThreadMode,
     pub clock: Arc<dyn Clock>,
+    /// The rules, for their attack chains.
+    pub rules: Arc<dyn ValueProvider<RuleSet>>,
 }
 
 /// The latest snapshot, with the time at which it was finished and the time that it took.
@@ -102,7 +106,7 @@ impl IncidentService {
         loop {
             tokio::time::sleep(TICK).await;
             if self.is_filer()
-                && let Err(error) = self.snapshot_within(FILING_BUDGET_DIVISOR).await
+                && let Err(error) = self.background_snapshot().await
             {
                 return error;
             }
@@ -111,12 +115,22 @@ impl IncidentService {
 
     /// Returns the incidents. With many findings they lag by ten times the cost of grouping.
     pub async fn snapshot(&self) -> Result<Arc<Snapshot>, rpc::Error> {
-        self.snapshot_within(READING_BUDGET_DIVISOR).await
+        self.snapshot_within(READING_BUDGET_DIVISOR, NEGLIGIBLE_COST).await
     }
 
-    async fn snapshot_within(&self, divisor: u32) -> Result<Arc<Snapshot>, rpc::Error> {
+    /// Like [`Self::snapshot`], for callers that poll. It lags by forty times the cost.
+    pub async fn background_snapshot(&self) -> Result<Arc<Snapshot>, rpc::Error> {
+        self.snapshot_within(FILING_BUDGET_DIVISOR, Duration::ZERO).await
+    }
+
+    /// Regroups if that costs less than `negligible`, or one part in `divisor` of the time.
+    async fn snapshot_within(
+        &self,
+        divisor: u32,
+        negligible: Duration,
+    ) -> Result<Arc<Snapshot>, rpc::Error> {
         let mut latest = self.latest.lock().await;
-        let is_free = divisor == READING_BUDGET_DIVISOR && latest.cost < NEGLIGIBLE_COST;
+        let is_free = latest.cost < negligible;
         let is_recent = self.deps.clock.now() < latest.finished + latest.cost * divisor;
         match &latest.snapshot {
             Some(snapshot) if is_recent && !is_free => Ok(Arc::clone(snapshot)),
@@ -124,16 +138,18 @@ impl IncidentService {
         }
     }
 
-    /// Returns a digest of the findings and their filings.
-    fn findings_digest(&self) -> u64 {
+    /// Returns a digest of the findings, their filings and the attack chains.
+    fn findings_digest(&self, chains: &Chains) -> u64 {
         let findings = &self.deps.findings;
         let filings = findings.filings().digests().iter().fold(0, |all, it| all ^ it);
-        mix64(mix64(findings.digest()) ^ filings)
+        mix64(mix64(findings.digest()) ^ filings ^ chains.digest())
     }
 
     async fn refresh(&self, latest: &mut Latest) -> Result<Arc<Snapshot>, rpc::Error> {
         let IncidentDeps { findings, threads, clock, .. } = &self.deps;
-        let (started, inputs, is_filer) = (clock.now(), self.findings_digest(), self.is_filer());
+        let chains = Arc::clone(&self.deps.rules.current().chains);
+        let (started, inputs, is_filer) =
+            (clock.now(), self.findings_digest(&chains), self.is_filer());
         let version = inputs ^ self.replica.read().digest();
         let is_current = |it: &&Arc<Snapshot>| {
             it.list.version == version && (it.changes.is_empty() || !is_filer)
@@ -146,7 +162,7 @@ impl IncidentService {
         let filings = findings.filings().all().clone();
         let (records, stamp) = (self.replica.read().clone(), findings.stamp());
         let version = inputs ^ records.digest();
-        let build = move || Snapshot::new(&all, &filings, records, stamp);
+        let build = move || Snapshot::with_chains(&all, (&filings, &chains), records, stamp);
         let mut snapshot = threads.run_blocking(build).await.map_err(rpc::Error::rejected)?;
         snapshot.list.version = version;
         if is_filer {
@@ -251,6 +267,12 @@ impl IncidentService {
                 let author = operator.or(author).unwrap_or_default();
                 let outcome = self.act(id, &action, &author).await?;
                 Ok(outcome.map_or_else(IncidentResponse::Refused, IncidentResponse::Acted))
+            }
+            IncidentRequest::Risk(query) => {
+                // A gateway asks too often for even a negligible cost.
+                let snapshot = self.snapshot_within(READING_BUDGET_DIVISOR, Duration::ZERO).await?;
+                let risks = self.deps.threads.run_blocking(move || query.run(&snapshot)).await;
+                risks.map(IncidentResponse::Risk).map_err(rpc::Error::rejected)
             }
             _ if operator.is_some() => {
                 Err(rpc::Error::rejected("only nodes may send this request"))

@@ -6,6 +6,8 @@ pub mod evidence;
 pub mod graph;
 pub mod map;
 pub mod plot;
+pub mod risk;
+pub mod summary;
 
 use domain::{Classification, Incident, Severity, Text, Timestamp};
 use jiff::Timestamp as Instant;

@@ -145,6 +145,19 @@ pub fn rate_chart(all: &[(f64, f64)], height: f64) -> Markup {
     scale.figure("Events per second", &description, &times, &marks)
 }
 
+/// Renders hourly risk scores up to the present, oldest first.
+pub fn risk_chart(scores: &[f64]) -> Markup {
+    let (max, hours) = (scores.iter().copied().fold(0.0, f64::max), scores.len().max(2) - 1);
+    let scale = Scale::new(2, max.max(10.0), 110.0);
+    let point = |(hour, score): (usize, &f64)| {
+        format!("{:.1},{:.1} ", hour as f64 / hours as f64 * WIDTH, scale.y(*score))
+    };
+    let points: String = scores.iter().enumerate().map(point).collect();
+    let marks = html! { polyline.line points=(points) {} };
+    let times = [format!("{} days ago", hours / 24), "now".into()];
+    scale.figure("Risk score", &format!("risk score, peak {max:.0}"), &times, &marks)
+}
+
 /// Renders counts by the start of their interval, in seconds. `link` returns an interval's URL.
 pub fn histogram(counts: &[(i64, u64)], interval: i64, link: impl Fn(i64) -> String) -> Markup {
     let Some(((first, _), (last, _))) = counts.first().zip(counts.last()) else { return html! {} };

@@ -119,6 +119,7 @@ impl DetectionDeps {
             store: Arc::clone(&self.store),
             threads: ThreadMode::Inline,
             clock: Arc::clone(clock) as Arc<dyn Clock>,
+            rules: Arc::new(FixedValue(Arc::clone(&self.rules))),
         })?;
         self.registry.register(&incidents);
         *lock(&state.incidents) = Arc::downgrade(&incidents);

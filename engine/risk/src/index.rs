@@ -1,0 +1,257 @@
+//! The contributions to the risk of each host and account, from which it follows at any time.
+
+use crate::score::{self, HALF_LIFE_SECS, MAX_SCORE};
+use detection::incidents::Escalations;
+use detection::incidents::subjects::{Subjects, normalize};
+use domain::entity::Entity;
+use domain::filing::RISK_HORIZON_SECS;
+use domain::{Filings, Finding, FindingId, Host, Severity, Text, Timestamp};
+use serde::{Deserialize, Serialize};
+use std::collections::{BTreeMap, BTreeSet};
+
+const MAX_PARTS: usize = 20;
+
+/// The history has one score per hour for a week.
+const HISTORY_HOURS: i32 = 7 * 24;
+
+/// The points of a model score just below the threshold: half of those of a Low finding.
+const SIGNAL_POINTS: f64 = 5.0;
+
+/// The share of a host's finding for an account that acted in it.
+const ACTOR_SHARE: f64 = 0.5;
+
+/// The levels of OpenID CAEP.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub enum RiskLevel {
+    Low,
+    Medium,
+    High,
+}
+
+impl RiskLevel {
+    pub fn from_score(score: f64) -> Self {
+        match score {
+            60.0.. => Self::High,
+            25.0.. => Self::Medium,
+            _ => Self::Low,
+        }
+    }
+
+    pub const fn name(self) -> &'static str {
+        match self {
+            Self::Low => "low",
+            Self::Medium => "medium",
+            Self::High => "high",
+        }
+    }
+
+    pub const fn severity(self) -> Severity {
+        match self {
+            Self::Low => Severity::Low,
+            Self::Medium => Severity::Medium,
+            Self::High => Severity::High,
+        }
+    }
+}
+
+/// One part of a risk score.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct RiskPart {
+    /// The finding and its severity after escalation, or `None` for a score below the threshold.
+    pub finding: Option<(FindingId, Severity)>,
+    pub title: Text,
+    pub time: Timestamp,
+    /// The factor for the criticality of the assets involved.
+    pub criticality: f64,
+    pub points: f64,
+}
+
+/// The risk of a host or account at one time.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct EntityRisk {
+    pub entity: Entity,
+    pub at: Timestamp,
+    /// From 0 to 100.
+    pub score: f64,
+    /// The largest parts, largest first.
+    pub parts: Vec<RiskPart>,
+    /// The hourly scores up to `at`, oldest first, if they were requested.
+    pub history: Vec<f64>,
+}
+
+impl EntityRisk {
+    pub fn level(&self) -> RiskLevel {
+        RiskLevel::from_score(self.score)
+    }
+}
+
+/// A finding with the effect of its triage.
+pub struct TriagedFinding<'a> {
+    pub finding: &'a Finding,
+    /// The time at which it joined its incident, by the wall clock.
+    pub filed_at: Timestamp,
+    /// The time at which it was closed, and stopped counting.
+    pub closed_at: Option<Timestamp>,
+    /// Whether it is a false positive or folded as noise, and so never counted.
+    pub is_benign: bool,
+}
+
+#[derive(Clone, Debug)]
+struct Contribution {
+    kind: u64,
+    /// With the points at the time of the last event.
+    part: RiskPart,
+    since: Timestamp,
+    until: Option<Timestamp>,
+}
+
+#[derive(Debug, Default)]
+struct Profile {
+    is_internal: bool,
+    contributions: Vec<Contribution>,
+}
+
+/// The hosts and accounts with recent findings or signals.
+#[derive(Debug, Default)]
+pub struct RiskIndex {
+    profiles: BTreeMap<Entity, Profile>,
+    /// The host that had each address last.
+    addresses: BTreeMap<Entity, Entity>,
+}
+
+fn round(points: f64) -> f64 {
+    (points * 10.0).round() / 10.0
+}
+
+impl RiskIndex {
+    /// Indexes the findings and signals of the two weeks before the newest finding, or before `now`
+    /// if that is earlier.
+    pub fn new(
+        all: &[TriagedFinding<'_>],
+        filings: &Filings,
+        escalations: &Escalations,
+        now: Timestamp,
+    ) -> Self {
+        let newest = all.iter().map(|it| it.finding.last_seen).max().unwrap_or_default();
+        let horizon = newest.min(now).plus_secs(-RISK_HORIZON_SECS);
+        let mut recent: Vec<_> = all.iter().filter(|it| it.finding.last_seen >= horizon).collect();
+        recent.sort_unstable_by_key(|it| it.finding.id);
+        let subjects = Subjects::new(&all.iter().map(|it| it.finding).collect::<Vec<_>>(), filings);
+        let addresses = subjects.addresses().map(|(at, host)| (Entity::Host(at.clone()), host));
+        let mut this = Self { addresses: addresses.collect(), ..Self::default() };
+        recent.iter().for_each(|it| this.add_finding(it, &subjects, filings, escalations));
+        for (&id, filing) in filings {
+            let is_finding = || recent.binary_search_by_key(&id, |it| it.finding.id).is_ok();
+            let signal = filing.signal.as_ref().filter(|it| it.time >= horizon && !is_finding());
+            let Some(signal) = signal else { continue };
+            let part = RiskPart {
+                finding: None,
+                title: signal.class.hypothesis().into(),
+                time: signal.time,
+                criticality: 1.0,
+                points: SIGNAL_POINTS * f64::from(signal.strength) / 10.0,
+            };
+            // A finding of the models has the same kind, and so replaces the signal.
+            let kind = signal.class as u64;
+            let contribution = Contribution { kind, part, since: signal.time, until: None };
+            let is_internal = subjects.is_internal(id, &signal.entity);
+            this.add(subjects.of_signal(id, signal), is_internal, contribution);
+        }
+        this
+    }
+
+    fn add_finding(
+        &mut self,
+        &TriagedFinding { finding, filed_at, closed_at, is_benign }: &TriagedFinding<'_>,
+        subjects: &Subjects<'_>,
+        filings: &Filings,
+        escalations: &Escalations,
+    ) {
+        let (id, severity) = (finding.id, score::severity(finding, escalations));
+        let criticality = score::criticality(filings.get(&id));
+        let rule = finding.rules.counts.keys().next();
+        let contribution = |share: f64| Contribution {
+            kind: score::kind(finding),
+            part: RiskPart {
+                finding: Some((id, severity)),
+                title: rule.cloned().unwrap_or_else(|| finding.name().into()),
+                time: finding.last_seen.min(filed_at.plus_secs(3_600.0)),
+                criticality,
+                points: score::points(finding, severity) * criticality * share,
+            },
+            // A finding counts and decays at once, even if the clock of its log is ahead.
+            since: Timestamp::from_micros(finding.first_seen.min(filed_at).hour() * 3_600_000_000),
+            until: if is_benign { Some(Timestamp::from_micros(i64::MIN)) } else { closed_at },
+        };
+        let is_internal = subjects.is_internal(id, &finding.entity);
+        self.add(subjects.of_finding(finding), is_internal, contribution(1.0));
+        Subjects::compromised_accounts(finding)
+            .for_each(|it| self.add(it, true, contribution(1.0)));
+        // An outsider can put any name into a request.
+        for account in subjects.acting_accounts(finding).filter(|_| is_internal) {
+            self.add(account, true, contribution(ACTOR_SHARE));
+        }
+    }
+
+    fn add(&mut self, subject: Entity, is_internal: bool, contribution: Contribution) {
+        if !matches!(subject, Entity::Source(_)) {
+            let profile = self.profiles.entry(subject).or_default();
+            profile.is_internal |= is_internal;
+            profile.contributions.push(contribution);
+        }
+    }
+
+    fn weigh(&self, entity: &Entity, at: Timestamp) -> (f64, Vec<(f64, &RiskPart)>) {
+        let all = self.profiles.get(entity).into_iter().flat_map(|it| &it.contributions);
+        let active = all.filter(|it| it.since <= at && it.until.is_none_or(|until| at < until));
+        let parts = score::weigh(active.map(|Contribution { kind, part, .. }| {
+            (*kind, part.points * (-at.since(part.time).max(0.0) / HALF_LIFE_SECS).exp2(), part)
+        }));
+        (round(parts.iter().fold(0.0, |sum, it| sum + it.0).min(MAX_SCORE)), parts)
+    }
+
+    /// Returns the risk of an entity in canonical form, without its history.
+    pub fn risk(&self, entity: &Entity, at: Timestamp) -> EntityRisk {
+        let (score, parts) = self.weigh(entity, at);
+        let parts =
+            parts.into_iter().map(|(it, part)| RiskPart { points: round(it), ..part.clone() });
+        let parts = parts.filter(|part| part.points > 0.0).take(MAX_PARTS).collect();
+        EntityRisk { entity: entity.clone(), at, score, parts, history: Vec::new() }
+    }
+
+    /// Returns the risk of the host or account `name`. If `is_account` does not say which it is,
+    /// the higher risk is returned. An unknown name has none.
+    pub fn lookup(&self, name: &str, is_account: Option<bool>, at: Timestamp) -> EntityRisk {
+        let host = normalize(&Entity::Host(Host::parse(name)));
+        let host = self.addresses.get(&host).unwrap_or(&host);
+        let account = normalize(&Entity::User(name.into()));
+        let rank = |it: &Entity| (self.weigh(it, at).0, self.profiles.contains_key(it));
+        let is_account =
+            is_account.unwrap_or_else(|| name.contains(['@', '\\']) || rank(&account) > rank(host));
+        self.risk(if is_account { &account } else { host }, at)
+    }
+
+    /// Returns the hourly scores of the week up to `at`, oldest first.
+    pub fn history(&self, entity: &Entity, at: Timestamp) -> Vec<f64> {
+        let score = |hours: i32| self.weigh(entity, at.plus_secs(f64::from(hours) * -3_600.0)).0;
+        (0..=HISTORY_HOURS).rev().map(score).collect()
+    }
+
+    /// Returns the organization's hosts and accounts with their scores, which may have fallen to 0.
+    pub fn scores(&self, at: Timestamp) -> impl Iterator<Item = (&Entity, f64)> {
+        let internal = self.profiles.iter().filter(|(_, profile)| profile.is_internal);
+        internal.map(move |(entity, _)| (entity, self.weigh(entity, at).0))
+    }
+
+    /// Returns the addresses that now go by a host's name, with that host.
+    pub fn renamed(&self) -> impl Iterator<Item = (&Entity, &Entity)> {
+        self.addresses.iter().filter(|(address, _)| !self.profiles.contains_key(address))
+    }
+
+    /// Returns the organization's riskiest hosts and accounts, riskiest first.
+    pub fn top(&self, limit: usize, at: Timestamp) -> Vec<EntityRisk> {
+        let rank = |(entity, score): (_, f64)| (std::cmp::Reverse(score.to_bits()), entity);
+        let all: BTreeSet<_> = self.scores(at).filter(|it| it.1 > 0.0).map(rank).collect();
+        all.into_iter().take(limit).map(|(_, entity)| self.risk(entity, at)).collect()
+    }
+}

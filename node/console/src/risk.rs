@@ -1,0 +1,46 @@
+//! The risk page: the riskiest hosts and accounts, and the parts and history of one of them.
+
+use super::widgets::{error_panel, risk as view};
+use super::{Console, PageContent, PageRequest};
+use maud::{Markup, html};
+use triage::RiskQuery;
+
+const MAX_RANKED: u16 = 50;
+
+/// Renders the risk of the host or account that the request names, or else of `default`.
+pub async fn details(
+    api: &Console,
+    request: &PageRequest,
+    default: Option<String>,
+) -> Option<Markup> {
+    let (name, is_account) = match (request.param("host"), request.param("account")) {
+        ("", "") => (default?, None),
+        ("", name) => (name.into(), Some(true)),
+        (name, _) => (name.into(), Some(false)),
+    };
+    let query = RiskQuery::Entity { name, is_account, has_history: true, at: minute(api) };
+    match api.findings().risk(query).await {
+        Ok(all) => all.first().map(view::details),
+        Err(error) => Some(error_panel("risk", Some(&error.to_string()))),
+    }
+}
+
+/// Returns the end of the current minute, so that decay does not redraw the page every second.
+fn minute(api: &Console) -> domain::Timestamp {
+    domain::Timestamp::from_micros((api.wall().secs() / 60 + 1) * 60_000_000)
+}
+
+pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
+    let ranked = api.findings().risk(RiskQuery::Top { limit: MAX_RANKED, at: minute(api) }).await;
+    let first = ranked.iter().flatten().next().map(|it| it.entity.to_string());
+    let mut panels: Vec<_> = details(api, request, first).await.into_iter().collect();
+    panels.push(match ranked {
+        Ok(all) => view::ranking(&all),
+        Err(error) => error_panel("ranking", Some(&error.to_string())),
+    });
+    PageContent::single_column(
+        "Risk",
+        html! { div.head.slim #head { div { h1 { "Risk" } } } },
+        panels,
+    )
+}
