@@ -51,8 +51,11 @@ pub struct Arguments {
     /// Only findings whose host or account contains this text
     #[arg(long, value_name = "TEXT")]
     entity: Option<String>,
+    /// Only findings that match this search, such as "country:DE NOT class:scan"
+    #[arg(long, value_name = "SEARCH", allow_hyphen_values = true)]
+    query: Option<String>,
     /// Read this named consumer, and acknowledge each finding once it is printed
-    #[arg(long, value_name = "NAME", conflicts_with_all = ["severity", "class", "entity"])]
+    #[arg(long, value_name = "NAME", conflicts_with_all = ["severity", "class", "entity", "query"])]
     consumer: Option<String>,
     /// Print each finding as one line of JSON
     #[arg(long)]
@@ -147,11 +150,11 @@ impl Tail<'_> {
     }
 
     fn subscription(&self) -> Value {
-        let Arguments { severity, class, entity, consumer, .. } = self.arguments;
+        let Arguments { severity, class, entity, query, consumer, .. } = self.arguments;
         let wants = consumer.is_none().then(|| {
             json!({
                 "topics": "finding", "unfold": true, "severity": severity, "class": class,
-                "entity": entity, "after": self.position,
+                "entity": entity, "q": query, "after": self.position,
             })
         });
         json!({ "channel": CHANNEL, "confirm": true, "consumer": consumer, "wants": wants })

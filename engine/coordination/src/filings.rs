@@ -19,11 +19,14 @@ pub struct FilingReplica {
     digests: Vec<u64>,
     /// The filings that this node's analysis changed and that it has not sent yet.
     unsent: BTreeSet<FindingId>,
+    /// The filings that changed for any reason, until [`Self::take_changed`].
+    changed: BTreeSet<FindingId>,
 }
 
 impl Default for FilingReplica {
     fn default() -> Self {
-        Self { all: Filings::new(), digests: vec![0; BUCKETS], unsent: BTreeSet::new() }
+        let (unsent, changed) = Default::default();
+        Self { all: Filings::new(), digests: vec![0; BUCKETS], unsent, changed }
     }
 }
 
@@ -60,6 +63,7 @@ impl FilingReplica {
                 self.remove(*id);
                 self.toggle(*id, &merged);
                 self.all.insert(*id, merged);
+                self.changed.insert(*id);
             }
             is_changed
         });
@@ -77,7 +81,13 @@ impl FilingReplica {
         self.select(unsent)
     }
 
+    /// Returns the IDs of the filings that changed since the last call.
+    pub fn take_changed(&mut self) -> BTreeSet<FindingId> {
+        std::mem::take(&mut self.changed)
+    }
+
     pub fn remove(&mut self, id: FindingId) {
+        self.changed.remove(&id);
         if let Some(filing) = self.all.remove(&id) {
             self.toggle(id, &filing);
         }

@@ -4,6 +4,7 @@ use super::FindingSource;
 use cluster::transport::{Principal, Role};
 use coordination::control_log::access::{AccessControl, TokenKind};
 use domain::{Text, Timestamp};
+use selection::is_name_of;
 use text::visible;
 
 /// The number of names that an error suggests.
@@ -18,11 +19,6 @@ pub enum AssigneeError {
     Disabled(String),
     #[error("several users are called {0}; choose {1}")]
     Ambiguous(String, String),
-}
-
-/// Returns whether `name` is the name of `user`, with or without the suffix of an OIDC user.
-pub(super) fn is_name_of(name: &str, user: &str) -> bool {
-    user == name || user.rsplit_once('~').is_some_and(|(short, _)| short == name)
 }
 
 /// Returns the full name of an enabled or invited user, or of the caller. Operators, API keys and

@@ -1,256 +1,22 @@
-//! Finding search: one query language for the console, the CLI and the API.
-//!
-//! A [`Query`] reads only what a cluster replicates, a finding with its filing and incident, so
-//! all nodes return the same results.
+//! Searches the findings of a store or cluster. The language is in `selection`.
 
-mod parser;
+pub use selection::{FIELDS, Query, QueryError, quote};
 
-pub use parser::{FIELDS, QueryError, quote};
-
-use super::assignees::is_name_of;
-use super::{Error, FindingList, FindingSource, assignee};
-use cluster::replication::{FindingQuery, FindingRank, ReplicatedFinding};
-use coordination::findings::TriageStatus;
-use detection::incidents::{target_account, target_call, target_host};
-use domain::entity::Entity;
-use domain::terms::TermKind;
-use domain::{Filing, FindingClass, FindingId, Host, Severity, Text, Timestamp, technique};
-use incidents::{IncidentList, finding_status};
-use ipnet::IpNet;
-use std::borrow::Cow;
+use super::{Error, FindingList, FindingSource};
+use cluster::replication::{FindingQuery, FindingRank};
+use domain::FindingId;
 use std::collections::BTreeSet;
-use std::net::IpAddr;
-
-/// A group of a finding's values that a search can be limited to.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Field {
-    /// All values except hashes, which contain almost any short number.
-    Any,
-    Entity,
-    Host,
-    User,
-    Target,
-    Domain,
-    Process,
-    File,
-    Hash,
-    Signature,
-    Rule,
-    Technique,
-    Class,
-}
-
-/// One test of a finding. All text is in lower case.
-#[derive(Clone, Debug, PartialEq)]
-enum Test {
-    Text(Field, String),
-    Network(Field, IpNet),
-    Context(TermKind, String),
-    Severity(Severity),
-    Status(TriageStatus),
-    /// A user or nobody, and the findings whose incident is assigned to that user, or to anyone.
-    Assignee(Option<String>, BTreeSet<FindingId>),
-    Since(Timestamp),
-    /// An inclusive range of finding IDs.
-    Ids(FindingId, FindingId),
-    /// An incident ID or its prefix, and the findings that it was resolved to.
-    Incident(String, BTreeSet<FindingId>),
-}
-
-/// One word of a query. It holds if any of its tests does, unless it is negated.
-#[derive(Clone, Debug, PartialEq)]
-struct Condition {
-    is_negated: bool,
-    tests: Vec<Test>,
-}
-
-/// A parsed search. The default one matches every finding.
-#[derive(Clone, Debug, Default, PartialEq)]
-pub struct Query {
-    /// A finding must meet one condition of each group.
-    groups: Vec<Vec<Condition>>,
-}
-
-/// A searchable value of a finding.
-struct Value<'a> {
-    fields: &'static [Field],
-    text: Cow<'a, str>,
-    address: Option<IpAddr>,
-}
-
-impl Value<'_> {
-    fn is_in(&self, field: Field) -> bool {
-        self.fields.contains(&field) || (field == Field::Any && self.fields != [Field::Hash])
-    }
-}
-
-impl Query {
-    pub const fn is_empty(&self) -> bool {
-        self.groups.is_empty()
-    }
-
-    fn tests(&self) -> impl Iterator<Item = &Test> {
-        self.groups.iter().flatten().flat_map(|condition| &condition.tests)
-    }
-
-    /// Looks up the incidents that the query names or that have an assignee. Until then, they match
-    /// no finding.
-    pub fn resolve(&mut self, list: &IncidentList) {
-        for test in self.groups.iter_mut().flatten().flat_map(|condition| &mut condition.tests) {
-            let all = list.incidents.iter();
-            let (incidents, findings): (Vec<_>, _) = match test {
-                Test::Incident(id, findings) => match id.parse() {
-                    Ok(id) => (list.resolve(id).into_iter().collect(), findings),
-                    Err(_) => {
-                        (all.filter(|it| it.id.to_string().starts_with(&**id)).collect(), findings)
-                    }
-                },
-                Test::Assignee(name, findings) => {
-                    let is_wanted = |user: &Text| name.as_ref().is_none_or(|it| is_user(it, user));
-                    (all.filter(|it| it.assignees.iter().any(is_wanted)).collect(), findings)
-                }
-                _ => continue,
-            };
-            *findings = incidents.into_iter().flat_map(|it| it.findings()).collect();
-        }
-    }
-
-    pub fn matches(&self, record: &ReplicatedFinding, filing: Option<&Filing>) -> bool {
-        let values = std::cell::LazyCell::new(|| values(record, filing));
-        let passes = |test: &Test| match test {
-            Test::Text(field, text) => {
-                values.iter().any(|it| it.is_in(*field) && contains(&it.text, text))
-                    || (matches!(field, Field::Any | Field::Entity | Field::Host)
-                        && filing.is_some_and(|filing| is_qualified_name(filing, text)))
-            }
-            Test::Network(field, network) => values.iter().any(|it| {
-                it.address.is_some_and(|address| network.contains(&address)) && it.is_in(*field)
-            }),
-            Test::Context(kind, text) => filing
-                .iter()
-                .flat_map(|it| it.terms.of(*kind))
-                .any(|it| if *kind == TermKind::Asn { it == text } else { contains(it, text) }),
-            Test::Severity(severity) => record.effective_severity() == *severity,
-            Test::Status(status) => finding_status(record.triage()) == *status,
-            Test::Assignee(name, inherited) => match assignee(record) {
-                Some(own) => name.as_ref().is_some_and(|name| is_user(name, own)),
-                None => inherited.contains(&record.id) == name.is_some(),
-            },
-            Test::Since(time) => record.last_seen >= *time,
-            Test::Ids(from, to) => (from..=to).contains(&&record.id),
-            Test::Incident(_, findings) => findings.contains(&record.id),
-        };
-        let holds = |it: &Condition| it.tests.iter().any(passes) != it.is_negated;
-        self.groups.iter().all(|group| group.iter().any(holds))
-    }
-
-    /// Names the alerts of another product that make up a finding, such as
-    /// `ET SCAN Nmap (SID 2009582) and 2 more`. An alert that the query asks for comes first.
-    pub fn signatures(
-        &self,
-        record: &ReplicatedFinding,
-        filing: Option<&Filing>,
-    ) -> Option<String> {
-        let filing = filing.filter(|_| record.class == FindingClass::Signature)?;
-        let all: Vec<&str> = filing.terms.of(TermKind::Signature).collect();
-        let is_asked = |name: &&&str| {
-            self.tests().any(|test| {
-                matches!(test, Test::Text(Field::Any | Field::Signature, it) if contains(name, it))
-            })
-        };
-        let first = all.iter().find(is_asked).or(all.first())?;
-        Some(match all.len() - 1 {
-            0 => (*first).to_owned(),
-            more => format!("{first} and {more} more"),
-        })
-    }
-}
-
-/// Returns whether `name`, which is in lower case, means `user`.
-fn is_user(name: &str, user: &str) -> bool {
-    is_name_of(name, &user.to_lowercase())
-}
-
-/// Returns whether `text` contains `part`, which is in lower case and not empty.
-fn contains(text: &str, part: &str) -> bool {
-    if !part.is_ascii() {
-        return text.to_lowercase().contains(part);
-    }
-    let part = part.as_bytes();
-    let is_equal =
-        |it: &[u8]| it[0].to_ascii_lowercase() == part[0] && it.eq_ignore_ascii_case(part);
-    text.as_bytes().windows(part.len()).any(is_equal)
-}
-
-/// Returns whether `text` is the filed host name followed by a domain, which filings omit.
-fn is_qualified_name(filing: &Filing, text: &str) -> bool {
-    let rest = filing.host_name.as_ref().and_then(|(_, name)| text.strip_prefix(name.as_str()));
-    rest.is_some_and(|rest| rest.starts_with('.'))
-}
-
-const fn address_of(host: &Host) -> Option<IpAddr> {
-    if let Host::Ip(address) = host { Some(*address) } else { None }
-}
-
-fn values<'a>(record: &'a ReplicatedFinding, filing: Option<&'a Filing>) -> Vec<Value<'a>> {
-    const OWN_HOST: &[Field] = &[Field::Entity, Field::Host];
-    let mut all = Vec::with_capacity(32);
-    let mut add = |fields: &'static [Field], text: Cow<'a, str>, address: Option<IpAddr>| {
-        all.push(Value { fields, text, address });
-    };
-    match &record.entity {
-        Entity::Host(host) => {
-            add(OWN_HOST, record.entity.with_text(str::to_owned).into(), address_of(host));
-        }
-        Entity::User(name) => add(&[Field::Entity, Field::User], name.as_str().into(), None),
-        Entity::Source(name) => {
-            let target = record.entity.crowd_target();
-            add(OWN_HOST, name.as_str().into(), target.as_ref().and_then(address_of));
-        }
-    }
-    for name in [record.class.title(), record.class.name(), record.name()] {
-        add(&[Field::Class], name.into(), None);
-    }
-    record.rules.iter().for_each(|title| add(&[Field::Rule], title.as_str().into(), None));
-    for id in record.technique.iter() {
-        add(&[Field::Technique], technique::label(id).into(), None);
-    }
-    for target in record.targets.iter().map(|it| it.as_str()) {
-        match (target_account(target), target_host(target).and_then(|it| address_of(&it.0))) {
-            (Some(name), _) => add(&[Field::Target, Field::User], name.into(), None),
-            (None, None) if target_call(target).is_none() => {
-                add(&[Field::Target, Field::Domain], target.into(), None)
-            }
-            (None, address) => add(&[Field::Target], target.into(), address),
-        }
-    }
-    let Some(filing) = filing else { return all };
-    filing.host_name.iter().for_each(|(_, name)| add(OWN_HOST, name.as_str().into(), None));
-    for (_, host) in filing.victim.iter() {
-        add(&[Field::Target], host.to_string().into(), address_of(host));
-    }
-    for (kind, text) in filing.terms.iter() {
-        match kind {
-            TermKind::User => add(&[Field::User], text.into(), None),
-            TermKind::Alias => add(OWN_HOST, text.into(), text.parse().ok()),
-            TermKind::Peer => add(&[], text.into(), text.parse().ok()),
-            TermKind::Domain => add(&[Field::Domain], text.into(), text.parse().ok()),
-            TermKind::Process => add(&[Field::Process, Field::File], text.into(), None),
-            TermKind::File => add(&[Field::File], text.into(), None),
-            TermKind::Hash => add(&[Field::Hash], text.into(), None),
-            TermKind::Signature => add(&[Field::Signature], text.into(), None),
-            TermKind::Flood => {}
-            TermKind::Technique => add(&[Field::Technique], technique::label(text).into(), None),
-            TermKind::Criticality | TermKind::Country | TermKind::Asn => {}
-            TermKind::Asset | TermKind::Network | TermKind::Owner | TermKind::Zone => {
-                add(&[], text.into(), None);
-            }
-        }
-    }
-    all
-}
 
 impl FindingSource {
+    /// Returns the IDs of the findings that match, or `None` if the query is empty.
+    pub async fn matching_ids(&self, query: &Query) -> Result<Option<BTreeSet<FindingId>>, Error> {
+        if query.is_empty() {
+            return Ok(None);
+        }
+        let filter = FindingQuery { limit: u32::MAX, ..FindingQuery::default() };
+        Ok(Some(self.search(filter, query).await?.records.iter().map(|it| it.id).collect()))
+    }
+
     /// Like [`Self::list`], but only for the findings that also match `query`. Unless the query is
     /// empty, this reads all findings.
     pub async fn search(&self, filter: FindingQuery, query: &Query) -> Result<FindingList, Error> {
@@ -258,7 +24,7 @@ impl FindingSource {
             return self.list(filter).await;
         }
         let mut query = query.clone();
-        if query.tests().any(|test| matches!(test, Test::Incident(..) | Test::Assignee(..))) {
+        if query.needs_incidents() {
             query.resolve(&*self.incident_list(None).await?);
         }
         let list = self.list(FindingQuery { limit: 1, ..FindingQuery::default() }).await?;

@@ -11,13 +11,13 @@ use axum::extract::Query;
 use axum::http::HeaderMap;
 use axum::response::IntoResponse;
 use axum::response::sse::{Event, Sse};
-use domain::{FindingClass, Severity};
+use domain::{FindingClass, Severity, Timestamp};
 use futures_util::stream;
 use serde::Deserialize;
 use serde_json::json;
 use serving::stream_filter::{ChannelType, Condition, FindingFacts};
 use std::convert::Infallible;
-use std::sync::Arc;
+use std::sync::{Arc, Weak};
 use std::time::Duration;
 use tokio::sync::{OwnedSemaphorePermit, watch};
 use tokio::time::{Interval, MissedTickBehavior, interval};
@@ -41,7 +41,9 @@ pub struct StreamQuery {
     class: Option<String>,
     /// Only findings whose host, account or source name contains this text.
     entity: Option<String>,
-    /// Send each finding separately instead of grouping similar ones. Implied by `entity`.
+    /// Only findings that match this search, as in `/api/v1/findings`. They arrive a second later.
+    q: Option<String>,
+    /// Send each finding separately instead of grouping similar ones. Implied by `entity` and `q`.
     #[serde(default)]
     unfold: bool,
     /// The ID of the last event received, for clients that cannot send `Last-Event-ID`.
@@ -59,16 +61,20 @@ pub struct StreamFilter {
     classes: Option<Vec<FindingClass>>,
     entity: Option<String>,
     selection: (ChannelType, Vec<Condition>),
+    search: Option<selection::Query>,
     excluded_audience: Audience,
 }
 
 impl StreamFilter {
-    fn from_query(query: StreamQuery) -> Result<Self, Problem> {
+    fn from_query(query: StreamQuery, now: Timestamp) -> Result<Self, Problem> {
         let split_list = |all: &Option<String>| -> Option<Vec<String>> {
             Some(all.as_ref()?.split(',').map(|one| one.trim().to_owned()).collect())
         };
         let (kind, conditions) = &query.selection;
-        let is_findings_only = *kind != ChannelType::Custom || !conditions.is_empty();
+        let search = query.q.as_deref().map(|text| selection::Query::parse_standing(text, now));
+        let search = search.transpose().map_err(Problem::bad_request)?;
+        let is_findings_only =
+            search.is_some() || *kind != ChannelType::Custom || !conditions.is_empty();
         let topics = split_list(&query.topics).or(is_findings_only.then(|| vec![TOPICS[0].into()]));
         if let Some(other) = topics.iter().flatten().find(|one| !TOPICS.contains(&one.as_str())) {
             let known = TOPICS.join(" or ");
@@ -83,14 +89,18 @@ impl StreamFilter {
         let classes = split_list(&query.class).map(|all| all.into_iter().map(class).collect());
         // A group has no single entity, so filters on findings need each one separately.
         let is_by_entity = matches!(kind, ChannelType::Behavior | ChannelType::Network);
-        let is_ungrouped =
-            query.unfold || query.entity.is_some() || is_by_entity || !conditions.is_empty();
+        let is_ungrouped = query.unfold
+            || search.is_some()
+            || query.entity.is_some()
+            || is_by_entity
+            || !conditions.is_empty();
         Ok(Self {
             topics,
             severity: query.severity.as_deref().map_or(Ok(Severity::ALL[0]), parse_severity)?,
             classes: classes.transpose()?,
             entity: query.entity,
             selection: query.selection,
+            search,
             excluded_audience: if is_ungrouped { Audience::Grouped } else { Audience::Ungrouped },
         })
     }
@@ -99,10 +109,21 @@ impl StreamFilter {
         let topic = if event.class.is_some() { TOPICS[0] } else { event.name };
         let class = |class| self.classes.as_ref().is_none_or(|all| all.contains(&class));
         event.audience != self.excluded_audience
+            && (event.audience != Audience::Searching || self.search.is_some())
             && self.topics.as_ref().is_none_or(|all| all.iter().any(|one| one == topic))
             && event.severity >= self.severity
             && event.class.is_none_or(class)
             && event.finding.as_ref().is_none_or(|finding| self.matches_finding(finding))
+    }
+
+    fn matches_search(&self, event: &StreamEvent, api: &ApiState) -> bool {
+        let Some((search, record)) = self.search.as_ref().zip(event.record.as_ref()) else {
+            return true;
+        };
+        let replica = api.replica.get().and_then(Weak::upgrade);
+        let filings = replica.as_ref().map(|it| it.filings());
+        let filing = filings.as_ref().and_then(|it| it.all().get(&record.id));
+        search.matches(record, filing)
     }
 
     fn matches_finding(&self, finding: &FindingFacts) -> bool {
@@ -134,14 +155,15 @@ impl StreamCursor {
     /// client.
     ///
     /// # Errors
-    /// Returns 400 for an unknown topic, class or severity.
+    /// Returns 400 for an unknown topic, class or severity, or an invalid search.
     pub fn new(
         api: &ApiState,
         mut query: StreamQuery,
         last_event_id: Option<String>,
     ) -> Result<Self, Problem> {
         let after = last_event_id.or(query.after.take());
-        let (filter, next) = (StreamFilter::from_query(query)?, *api.hub.subscribe().borrow());
+        let (filter, next) =
+            (StreamFilter::from_query(query, api.wall())?, *api.hub.subscribe().borrow());
         let mut cursor = Self { filter, next, pending: None };
         if let Some(id) = after {
             match id.parse().ok().and_then(|position| api.hub.resume(&position)) {
@@ -163,8 +185,10 @@ impl StreamCursor {
             return Some(first);
         }
         let before = self.next;
+        let matches =
+            |it: &StreamEvent| self.filter.matches(it) && self.filter.matches_search(it, api);
         let (missed, found) =
-            api.hub.next_matching(&mut self.next, |event| self.filter.matches(event));
+            api.hub.next_matching(&mut self.next, self.filter.search.is_some(), matches);
         if missed > 0 {
             api.monitor.losses().record(Loss::StreamEventMissed, missed);
             // Rewind so that the next call returns the event just found.

@@ -43,7 +43,9 @@ pub mod openapi;
 mod openid;
 mod people;
 mod region_scope;
+mod report_route;
 mod responses;
+mod risk_routes;
 mod routes;
 mod rules;
 mod sessions;
@@ -178,6 +180,9 @@ pub struct ApiState {
     experiments: OnceLock<Arc<ExperimentRunner>>,
     /// The owner of the named consumers; set only on a cluster node.
     notifier: OnceLock<Weak<Notifier>>,
+    /// The source of the filings for streams; set only on a cluster node.
+    replica: OnceLock<Weak<Replication>>,
+    pub response_targets: incidents::targets::ResponseTargets,
     /// The origins that may make cross-origin requests.
     cors_origins: Vec<String>,
     /// The losses, warnings and metrics of the node's subsystems.
@@ -226,6 +231,8 @@ impl ApiState {
             issuer: None,
             experiments: OnceLock::new(),
             notifier: OnceLock::new(),
+            replica: OnceLock::new(),
+            response_targets: Default::default(),
             cors_origins: Vec::new(),
             monitor,
             requests: Meter::default(),
@@ -372,11 +379,12 @@ impl Api {
     /// Forwards changes of replicated findings to event streams, the console, traces and `changed`.
     pub fn follow_findings(
         &self,
-        findings: &Replication,
+        findings: &Arc<Replication>,
         traces: Arc<FindingTraces>,
         changed: FindingChanges,
     ) {
         let (state, frontend) = (Arc::clone(&self.state), self.frontend.clone());
+        let _ = state.replica.set(Arc::downgrade(findings));
         findings.set_listener(Box::new(move |records| {
             traces.on_published(&records);
             if changed.receiver_count() > 0 {
@@ -474,6 +482,10 @@ impl Api {
 
     /// Periodically flushes stream events and appends to the local audit file.
     async fn poll_changes(&self) {
+        // The filings that were loaded from disk are not changes.
+        if let Some(replica) = self.state.replica.get().and_then(Weak::upgrade) {
+            replica.filings().take_changed();
+        }
         let last = self.state.audit_file.as_ref().map_or(Ok(0), AuditFile::last_number);
         let mut last_audit_number = last.unwrap_or_else(|error| {
             let problem = format!("{error}; repair the audit file and restart the node");
@@ -482,6 +494,12 @@ impl Api {
         });
         loop {
             let ApiState { hub, clock, control, .. } = &*self.state;
+            if let Some(replica) = self.state.replica.get().and_then(Weak::upgrade) {
+                let changed = replica.filings().take_changed().into_iter();
+                hub.publish_refiled(
+                    changed.filter_map(|id| Some((id, replica.get(id)?))).collect(),
+                );
+            }
             hub.tick(clock.now(), clock.wall(), control.staleness());
             self.state.sync_audit_log(&mut last_audit_number);
             sleep(POLL_INTERVAL).await;

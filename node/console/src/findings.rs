@@ -272,7 +272,8 @@ pub fn query_help() -> Markup {
         details.query-help {
             summary { "Search syntax" }
             p { "A finding must match every word. Use " code { "a OR b" } " for either, "
-                code { "-a" } " to exclude, and " code { "\"a b\"" } " for a phrase." }
+                code { "NOT a" } " to exclude, " code { "\"a b\"" } " for a phrase, parentheses "
+                "to group, and " code { "*" } " as a wildcard." }
             dl { @for (name, example, meaning) in FIELDS {
                 div { dt { code { (name) ":" (example) } } dd { (meaning) } }
             } }

@@ -9,14 +9,14 @@ use super::limits::{CONVERGENCE_TIME, MAX_BUFFERED_BYTES, MAX_BUFFERED_EVENTS, M
 use super::stream_filter::FindingFacts;
 use admin::coalescer::{COALESCE_WINDOW, CoalescedChange, Coalescer, FindingGroup, GroupKey};
 use cluster::replication::ReplicatedFinding;
-use domain::{FindingClass, Severity, Timestamp, lock};
+use domain::{FindingClass, FindingId, Severity, Timestamp, lock};
 use pipeline::findings::view::{FindingView, classification_name, severity_name, status_name};
 use serde::Serialize;
 use serde_json::json;
-use std::collections::VecDeque;
+use std::collections::{BTreeMap, VecDeque};
 use std::fmt;
 use std::str::FromStr;
-use std::sync::atomic::{AtomicI64, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicI64, Ordering};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 use text::time;
@@ -24,6 +24,9 @@ use tokio::sync::{Semaphore, watch};
 
 /// The sentinel sequence number that closes all streams at shutdown.
 pub const CLOSED: u64 = u64::MAX;
+
+/// The time for which a search waits for a finding's filing, which is replicated separately.
+const FILING_DELAY_MS: i64 = 1_000;
 
 /// The subscribers that receive an event.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -33,6 +36,8 @@ pub enum Audience {
     Grouped,
     /// Subscribers that receive each finding separately.
     Ungrouped,
+    /// Subscribers with a search, which may only match once a late filing has arrived.
+    Searching,
 }
 
 /// An event in the ring buffer.
@@ -45,6 +50,8 @@ pub struct StreamEvent {
     pub audience: Audience,
     /// The finding of a single-finding event, for filters.
     pub finding: Option<FindingFacts>,
+    /// The same finding, for searches.
+    pub record: Option<ReplicatedFinding>,
     pub data: String,
     /// The publication time by this node's clock, in Unix milliseconds.
     published_at: i64,
@@ -103,6 +110,8 @@ pub struct EventHub {
     watermark: AtomicI64,
     /// Limits the number of concurrent streams.
     pub stream_permits: Arc<Semaphore>,
+    /// Whether a search waits for an event that is too recent.
+    has_waiting_search: AtomicBool,
 }
 
 impl EventHub {
@@ -116,6 +125,7 @@ impl EventHub {
             next: watch::Sender::new(0),
             now: AtomicI64::new(now.millis()),
             watermark: AtomicI64::new(0),
+            has_waiting_search: AtomicBool::new(false),
             stream_permits: Arc::new(Semaphore::new(MAX_STREAMS)),
         }
     }
@@ -137,11 +147,20 @@ impl EventHub {
         let data = serde_json::to_string(data).unwrap_or_default();
         let (published_at, watermark) =
             (self.now.load(Ordering::Relaxed), self.watermark.load(Ordering::Relaxed));
-        let finding = record.map(FindingFacts::from);
+        let (finding, record) = (record.map(FindingFacts::from), record.cloned());
         let mut ring = lock(&self.ring);
         ring.bytes += data.len();
-        let event =
-            StreamEvent { name, severity, class, audience, finding, data, published_at, watermark };
+        let event = StreamEvent {
+            name,
+            severity,
+            class,
+            audience,
+            finding,
+            record,
+            data,
+            published_at,
+            watermark,
+        };
         ring.events.push_back(Arc::new(event));
         while ring.events.len() > MAX_BUFFERED_EVENTS || ring.bytes > MAX_BUFFERED_BYTES {
             let Some(evicted) = ring.events.pop_front() else { break };
@@ -176,6 +195,27 @@ impl EventHub {
         self.now.store(wall.millis(), Ordering::Relaxed);
         self.watermark.store(lag.map_or(0, |lag| wall.millis() - lag), Ordering::Relaxed);
         lock(&self.coalescer).tick(now, |change| self.publish_change(change));
+        if self.has_waiting_search.swap(false, Ordering::Relaxed) {
+            self.next.send_modify(|_| ());
+        }
+    }
+
+    fn is_settled(&self, event: &StreamEvent) -> bool {
+        // An event from before a step back of the clock must not hold up the stream.
+        let age = self.now.load(Ordering::Relaxed) - event.published_at;
+        !(0..FILING_DELAY_MS).contains(&age)
+    }
+
+    /// Offers findings to the searches again, because their filings have changed.
+    pub fn publish_refiled(&self, mut records: BTreeMap<FindingId, ReplicatedFinding>) {
+        for event in lock(&self.ring).events.iter().rev().take_while(|it| !self.is_settled(it)) {
+            if let Some(record) =
+                event.record.as_ref().filter(|_| event.audience != Audience::Grouped)
+            {
+                records.remove(&record.id);
+            }
+        }
+        records.values().for_each(|record| self.publish_finding(record, Audience::Searching));
     }
 
     fn publish_change(&self, change: CoalescedChange) {
@@ -185,8 +225,12 @@ impl EventHub {
             CoalescedChange::Only(record) => (record, Audience::Grouped),
             CoalescedChange::Many(key, group) => return self.publish_group(&key, &group),
         };
-        let (class, view) = (Some(record.class), FindingView::from(&record));
-        self.push("finding", record.effective_severity(), class, Some(&record), audience, &view);
+        self.publish_finding(&record, audience);
+    }
+
+    fn publish_finding(&self, record: &ReplicatedFinding, audience: Audience) {
+        let (class, view) = (Some(record.class), FindingView::from(record));
+        self.push("finding", record.effective_severity(), class, Some(record), audience, &view);
     }
 
     fn publish_group(&self, key: &GroupKey, group: &FindingGroup) {
@@ -236,15 +280,21 @@ impl EventHub {
 
     /// Advances `next` to just past the first event that matches `filter`. Returns the number of
     /// events evicted before they were read, and the matching event with the new value of `next`.
+    /// A search stops at an event whose filing may be on its way.
     pub fn next_matching(
         &self,
         next: &mut u64,
+        is_search: bool,
         filter: impl Fn(&StreamEvent) -> bool,
     ) -> (u64, Option<(u64, Arc<StreamEvent>)>) {
         let ring = lock(&self.ring);
         let missed = ring.first.saturating_sub(*next);
         *next = (*next).max(ring.first);
         while let Some(event) = ring.events.get((*next - ring.first) as usize) {
+            if is_search && !self.is_settled(event) {
+                self.has_waiting_search.store(true, Ordering::Relaxed);
+                break;
+            }
             *next += 1;
             if filter(event) {
                 return (missed, Some((*next, Arc::clone(event))));

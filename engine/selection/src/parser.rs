@@ -7,12 +7,16 @@ use domain::context::{self, Attribute};
 use domain::event::file_name;
 use domain::{FindingClass, Host, Severity, Timestamp};
 use ipnet::IpNet;
+use regex::RegexBuilder;
+use std::cmp::Ordering;
 use std::collections::BTreeSet;
 use std::net::IpAddr;
 use text::{truncate, visible};
 
 /// Each word costs one pass over the values of every finding.
 const MAX_WORDS: usize = 32;
+
+const MAX_DEPTH: usize = 16;
 
 /// The shortest prefix of a finding's ID, as in commands.
 const MIN_ID_DIGITS: usize = 6;
@@ -43,7 +47,7 @@ pub const FIELDS: [(&str, &str, &str); 26] = [
     ("criticality", "high", "Exactly this criticality of a host or account"),
     ("country", "DE", "The country of an address"),
     ("asn", "64500", "The autonomous system of an address"),
-    ("severity", "high", "Exactly this severity"),
+    ("severity", "high", "Exactly this severity, or a comparison such as `>=high`"),
     ("status", "in-progress", "Open, in-progress or closed"),
     ("assignee", "none", "A user name, or none"),
     ("last", "24h", "Events in the last minutes (m), hours (h), days (d) or weeks (w)"),
@@ -78,7 +82,7 @@ fn shown(text: &str) -> String {
 
 /// Removes the first word from `rest`, which does not start with a space.
 fn next_word<'a>(rest: &mut &'a str) -> Result<Word<'a>, String> {
-    let end = rest.find(|c: char| c == '"' || c.is_whitespace()).unwrap_or(rest.len());
+    let end = rest.find(|c: char| "\"()".contains(c) || c.is_whitespace()).unwrap_or(rest.len());
     let (plain, mut after) = rest.split_at(end);
     let mut quoted: Option<String> = None;
     while let Some(inner) = after.strip_prefix('"') {
@@ -88,7 +92,9 @@ fn next_word<'a>(rest: &mut &'a str) -> Result<Word<'a>, String> {
         quoted = Some(quoted.map_or_else(|| part.to_owned(), |text| format!("{text}\"{part}")));
     }
     let is_separate = matches!(plain, "" | "-") || plain.ends_with(':');
-    if quoted.is_some() && (!is_separate || after.starts_with(|c: char| !c.is_whitespace())) {
+    if quoted.is_some()
+        && (!is_separate || after.starts_with(|c: char| c != ')' && !c.is_whitespace()))
+    {
         return Err("Quotes must enclose a whole value, as in `rule:\"log cleared\"`".into());
     }
     *rest = after.trim_start();
@@ -98,70 +104,197 @@ fn next_word<'a>(rest: &mut &'a str) -> Result<Word<'a>, String> {
 impl Query {
     /// Parses a search. `last:` counts back from `now`.
     pub fn parse(text: &str, now: Timestamp) -> Result<Self, QueryError> {
-        parse_groups(text, now)
-            .map(|groups| Self { groups })
-            .map_err(|problem| QueryError { problem })
+        let mut parser = Parser { rest: text.trim_start(), now, tests: Vec::new(), words: 0 };
+        let condition = (!parser.rest.is_empty()).then(|| parser.any("", 0)).transpose();
+        match condition.map_err(|problem| QueryError { problem })? {
+            _ if !parser.rest.is_empty() => Err(QueryError { problem: "A `)` has no `(`".into() }),
+            condition => Ok(Self { tests: parser.tests, condition }),
+        }
+    }
+
+    /// Parses a search that is applied to each finding as it changes, without its incident.
+    pub fn parse_standing(text: &str, now: Timestamp) -> Result<Self, QueryError> {
+        let problem = "Assignees and incident IDs can only be used in lists".into();
+        Some(Self::parse(text, now)?)
+            .filter(|it| !it.needs_incidents())
+            .ok_or(QueryError { problem })
     }
 }
 
-fn parse_groups(text: &str, now: Timestamp) -> Result<Vec<Vec<Condition>>, String> {
-    let misplaced = |operator: &str| format!("{} needs a word on each side", shown(operator));
-    let (mut rest, mut groups) = (text.trim_start(), Vec::<Vec<Condition>>::new());
-    let mut operator: Option<&str> = None;
-    while !rest.is_empty() {
-        let word = next_word(&mut rest)?;
-        if ["or", "and"].iter().any(|it| it.eq_ignore_ascii_case(word.plain)) {
-            if groups.is_empty() || operator.replace(word.plain).is_some() {
-                return Err(misplaced(word.plain));
+/// A recursive descent parser. `field` is that of an enclosing `field:(…)`, or else empty.
+struct Parser<'a> {
+    /// Never starts with a space.
+    rest: &'a str,
+    now: Timestamp,
+    tests: Vec<Test>,
+    words: usize,
+}
+
+impl Parser<'_> {
+    fn is_at(&self, operator: &str) -> bool {
+        let word = self.rest.split(|c: char| "()".contains(c) || c.is_whitespace()).next();
+        word.is_some_and(|word| word.eq_ignore_ascii_case(operator))
+    }
+
+    fn is_at_end(&self) -> bool {
+        self.rest.is_empty() || self.rest.starts_with(')')
+    }
+
+    fn skip(&mut self, text: &str) {
+        self.rest = self.rest[text.len()..].trim_start();
+    }
+
+    fn any(&mut self, field: &str, depth: usize) -> Result<Condition, String> {
+        let mut parts = vec![self.all(field, depth)?];
+        while self.is_at("or") {
+            self.skip("or");
+            parts.push(self.all(field, depth)?);
+        }
+        Ok(Condition::Any(parts))
+    }
+
+    fn all(&mut self, field: &str, depth: usize) -> Result<Condition, String> {
+        let mut parts = vec![self.operand(field, depth)?];
+        while !self.is_at_end() && !self.is_at("or") {
+            if self.is_at("and") {
+                self.skip("and");
             }
-            continue;
+            parts.push(self.operand(field, depth)?);
         }
-        let condition = condition(&word, now)?;
-        let is_alternative = operator.take().is_some_and(|it| it.eq_ignore_ascii_case("or"));
-        match groups.last_mut() {
-            Some(group) if is_alternative => group.push(condition),
-            _ => groups.push(vec![condition]),
-        }
-        if groups.iter().map(Vec::len).sum::<usize>() > MAX_WORDS {
-            return Err(format!("A search can have at most {MAX_WORDS} words"));
-        }
+        Ok(Condition::All(parts))
     }
-    operator.map_or(Ok(groups), |operator| Err(misplaced(operator)))
+
+    fn operand(&mut self, field: &str, depth: usize) -> Result<Condition, String> {
+        if depth > MAX_DEPTH {
+            return Err(format!("A search can have at most {MAX_DEPTH} levels"));
+        }
+        if self.is_at_end() || self.is_at("or") || self.is_at("and") {
+            return Err(
+                "`AND` and `OR` need a word on each side, and `NOT` and `(` one after".into()
+            );
+        }
+        if self.is_at("not") {
+            self.skip("not");
+            return Ok(Condition::Not(Box::new(self.operand(field, depth + 1)?)));
+        }
+        let start = self.rest;
+        let word = next_word(&mut self.rest)?;
+        let plain = word.plain.strip_prefix('-').unwrap_or(word.plain);
+        let condition = if start[word.plain.len()..].starts_with('(') {
+            let unquoted = || format!("Put text with a `(` in quotes: {}", shown(start));
+            let own = plain.strip_suffix(':').or(plain.is_empty().then_some(field));
+            let own = own.ok_or_else(unquoted)?;
+            check_field(&own.to_lowercase())?;
+            self.skip("(");
+            let inner = self.any(own, depth + 1)?;
+            self.rest = self.rest.strip_prefix(')').ok_or("A `(` is not closed")?.trim_start();
+            inner
+        } else {
+            self.words += 1;
+            if self.words > MAX_WORDS {
+                return Err(format!("A search can have at most {MAX_WORDS} words"));
+            }
+            let first = self.tests.len();
+            self.tests.extend(word_tests(&word, field, self.now)?);
+            Condition::Any((first..self.tests.len()).map(Condition::Test).collect())
+        };
+        Ok(if word.plain.starts_with('-') {
+            Condition::Not(Box::new(condition))
+        } else {
+            condition
+        })
+    }
 }
 
-fn condition(word: &Word<'_>, now: Timestamp) -> Result<Condition, String> {
+/// Returns the tests of a word, one of which must pass.
+fn word_tests(word: &Word<'_>, field: &str, now: Timestamp) -> Result<Vec<Test>, String> {
     let plain = word.plain.strip_prefix('-').unwrap_or(word.plain);
-    check_syntax(plain)?;
     let split = plain.split_once(':').filter(|_| word.quoted.is_some() || !is_literal(plain));
-    let (name, value) = split.unwrap_or(("", plain));
+    let (name, value) = split.unwrap_or((field, plain));
     if split.is_some() && (name.is_empty() || (word.quoted.is_some() && !value.is_empty())) {
         return Err(format!("{} is not a field", shown(plain)));
     }
     // Threat reports write `example[.]net` so that nobody follows the name by accident.
     let value = word.quoted.as_deref().unwrap_or(value).to_lowercase().replace("[.]", ".");
     let name = name.to_lowercase();
-    if !(matches!(&*name, "" | "account" | "is") || FIELDS.iter().any(|field| field.0 == name)) {
-        return Err(format!("Unknown field {}; put text with a colon in quotes", shown(&name)));
-    }
+    check_field(&name)?;
     if value.is_empty() {
         let word = if word.plain.is_empty() { "\"\"" } else { word.plain };
         return Err(format!("{} needs a value, with no space before it", shown(word)));
     }
-    Ok(Condition { is_negated: word.plain.starts_with('-'), tests: tests(&name, &value, now)? })
+    if word.quoted.is_some() {
+        return tests(&name, &value, now);
+    }
+    if name == "severity" && value.starts_with(['<', '>']) {
+        return severities(&value);
+    }
+    check_syntax(plain)?;
+    if value.contains(['*', '?']) {
+        Ok(vec![pattern(&name, &value)?])
+    } else {
+        tests(&name, &value, now)
+    }
+}
+
+fn check_field(name: &str) -> Result<(), String> {
+    if !(matches!(name, "" | "account" | "is") || FIELDS.iter().any(|field| field.0 == name)) {
+        return Err(format!("Unknown field {}; put text with a colon in quotes", shown(name)));
+    }
+    Ok(())
+}
+
+/// Returns a test for each severity that a comparison such as `>=high` includes.
+fn severities(comparison: &str) -> Result<Vec<Test>, String> {
+    let (operator, name) =
+        comparison.split_at(if comparison[1..].starts_with('=') { 2 } else { 1 });
+    let bound = Severity::parse(name).ok_or_else(|| format!("Unknown severity {}", shown(name)))?;
+    let holds = |it: &Severity| match it.cmp(&bound) {
+        Ordering::Less => operator.starts_with('<'),
+        Ordering::Equal => operator.ends_with('='),
+        Ordering::Greater => operator.starts_with('>'),
+    };
+    Ok(Severity::ALL.into_iter().filter(holds).map(Test::Severity).collect())
+}
+
+/// Returns the test for a value with wildcards.
+fn pattern(name: &str, value: &str) -> Result<Test, String> {
+    let context = Attribute::SEARCHABLE.into_iter().find(|it| it.1 == name && value == "*");
+    if let Some((.., kind)) = context {
+        return Ok(Test::HasContext(kind));
+    }
+    let field = match name {
+        "" => Field::Any,
+        "user" | "account" => Field::User,
+        "host" => Field::Host,
+        "entity" => Field::Entity,
+        "target" => Field::Target,
+        "domain" => Field::Domain,
+        "process" => Field::Process,
+        "file" => Field::File,
+        "hash" => Field::Hash,
+        "signature" => Field::Signature,
+        "rule" => Field::Rule,
+        "technique" => Field::Technique,
+        "class" => Field::Class,
+        _ => return Err(format!("`{name}:` does not support wildcards")),
+    };
+    let is_file = matches!(field, Field::Process | Field::File);
+    let escaped = regex::escape(if is_file { file_name(value) } else { value });
+    let pattern = format!("^{}$", escaped.replace(r"\*", ".*").replace(r"\?", "."));
+    let regex = RegexBuilder::new(&pattern).case_insensitive(true).size_limit(1 << 20).build();
+    regex.map(|it| Test::Pattern(field, it)).map_err(|_| format!("{} is too long", shown(value)))
 }
 
 /// Rejects the syntax of other search languages in unquoted text.
 fn check_syntax(word: &str) -> Result<(), String> {
-    let hint = if word.contains(['(', ')']) {
-        "Parentheses are not supported"
-    } else if word.contains(['*', '?', '^', '~']) {
-        "Wildcards and patterns are not supported, as text matches any part of a value"
+    let hint = if word.contains(['^', '~']) {
+        "Regular expressions are not supported; use the wildcards `*` and `?`"
     } else if word.contains(['=', '<', '>']) {
-        "Comparisons are not supported; write `field:value`"
+        "Comparisons only apply to `severity:`; write `field:value`"
     } else if word.contains(['|', '&', ',']) {
         "Separate words with spaces, and alternatives with `OR`"
-    } else if word == "NOT" || word.starts_with(['!', '-', '+']) || word.contains(":!") {
-        "To exclude a word, put one `-` before it"
+    } else if word.starts_with(['!', '-', '+']) || word.contains(":!") {
+        "To exclude a word, put `NOT` or one `-` before it"
     } else if word.contains(['\'', '“', '”']) {
         "Only straight double quotes are supported"
     } else {
