@@ -99,6 +99,9 @@ pub struct AddArgs {
     /// `*.corp.example`, and context is written as `zone=dmz` (repeatable)
     #[arg(long, value_name = "NAME", global = true)]
     about: Vec<Text>,
+    /// Only findings that match this search, such as "country:DE NOT class:scan"
+    #[arg(long, value_name = "SEARCH", global = true, allow_hyphen_values = true)]
+    query: Option<String>,
     /// Delivery hours, such as "Mon-Fri 08:00-18:00 +01:00"; findings outside them are held until
     /// then
     #[arg(long, value_name = "HOURS", global = true)]
@@ -183,6 +186,7 @@ async fn add(args: &AddArgs) -> Result<()> {
         severity: args.severity,
         classes: args.classes.iter().copied().collect(),
         about: args.about.clone(),
+        query: args.query.clone(),
         hours: args.hours,
     };
     let files = [&args.authorities, &args.client_certificate, &args.client_key];
@@ -229,6 +233,9 @@ fn format_channel(view: &ChannelView) -> String {
     let (name, kind, destination) = (&view.name, &view.kind, visible(&view.destination));
     let severity = view.filter.severity.map_or_else(|| "any".into(), severity_name);
     let mut text = format!("{name:16} {kind} at {destination}, minimum severity: {severity}");
+    if let Some(query) = &view.filter.query {
+        _ = write!(text, ", matching {}", visible(query));
+    }
     if let Some(hours) = view.filter.hours {
         _ = write!(text, ", {hours}");
     }

@@ -21,6 +21,7 @@ use domain::{Timestamp, lock};
 use host::files;
 use monitor::{Metrics, Reporter};
 use notify::Notifier;
+use notify::alerts::AlertKind;
 use notify::outages::SourceAlert;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -104,7 +105,7 @@ impl SourceMonitor {
                 SourceTable::default()
             })
         });
-        deps.notifier.set_source_alerts(table.alerts());
+        deps.notifier.set_alerts(AlertKind::SilentSource, table.alerts().iter().map(Into::into));
         Arc::new(Self { deps, table: Mutex::new(table), saving: Mutex::default() })
     }
 
@@ -151,10 +152,16 @@ impl SourceMonitor {
         Ok((reports.collect(), missing))
     }
 
+    fn publish_alerts(&self, table: &SourceTable) {
+        self.deps
+            .notifier
+            .set_alerts(AlertKind::SilentSource, table.alerts().iter().map(Into::into));
+    }
+
     fn adopt(&self, table: SourceTable) {
         let mut own = lock(&self.table);
         if table.version > own.version {
-            self.deps.notifier.set_source_alerts(table.alerts());
+            self.publish_alerts(&table);
             *own = table;
         }
     }
@@ -175,7 +182,7 @@ impl SourceMonitor {
             table.update_outages(&reports, now, self.min_secs());
             // The previous owner's clock may be ahead of this one.
             table.version = now.max(table.version.plus_secs(0.001));
-            self.deps.notifier.set_source_alerts(table.alerts());
+            self.publish_alerts(&table);
             Arc::new(SourceRequest::PutTable(Box::new(table.clone())))
         };
         // A node that misses this gets the next round's table.

@@ -4,6 +4,7 @@
 //! End the name of a credential field in `secret`, `token`, `key` or `password`, so that it is
 //! redacted from errors.
 
+pub mod caep;
 pub mod consumer;
 pub mod elastic;
 pub mod file;
@@ -65,6 +66,8 @@ channels! {
     Elastic(elastic::ElasticChannel),
     /// Microsoft Sentinel, through the Logs Ingestion API.
     Sentinel(sentinel::SentinelChannel),
+    /// A receiver of risk levels, as OpenID CAEP events.
+    Caep(caep::CaepChannel),
     /// A named consumer of the API, which fetches and acknowledges findings.
     Consumer(consumer::ConsumerChannel),
     /// A file in the data directory of the sending node.

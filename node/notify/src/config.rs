@@ -68,7 +68,10 @@ impl ChannelSpec {
 
     /// Returns whether release 0.1.0 can read these settings.
     pub fn is_legacy(&self) -> bool {
-        self.tls.is_default() && self.batch_size.is_none() && self.target.settings().is_legacy()
+        self.tls.is_default()
+            && self.batch_size.is_none()
+            && self.filter.query.is_none()
+            && self.target.settings().is_legacy()
     }
 
     pub const fn egress_policy(&self) -> EgressPolicy {
@@ -82,6 +85,10 @@ impl ChannelSpec {
     pub fn check(&self) -> Result<(), String> {
         self.filter.check()?;
         self.tls.check()?;
+        let is_risk = matches!(self.target, Channel::Caep(_));
+        if is_risk && (!self.filter.is_by_name() || self.batch_size.is_some()) {
+            return Err("risk levels are sent singly, and can only be filtered by name".into());
+        }
         match self.batch_size {
             Some(_) if self.target.is_human() => {
                 return Err("a channel that notifies people has no batch size".into());

@@ -1,35 +1,35 @@
 //! The delivery loop of one channel: find undelivered changes, send them and record them. It runs
 //! on one node at a time.
 
-mod sources;
+mod alerts;
+mod incident_notices;
+mod risk_levels;
 
 use super::change::FindingUpdate;
-use super::channel::Channel;
 use super::config::{ChannelConfig, ChannelSpec};
 use super::controls::Replay;
 use super::delivery_state::{DeliveryEntry, DeliveryState, DeliveryUpdate};
 use super::limits::{
-    GROUPING_INTERVAL, INITIAL_BACKOFF, MAX_BACKOFF, MAX_CHANGES_PER_SCAN, MAX_GROUPED_FINDINGS,
-    MAX_MESSAGES, MAX_RETRY_AFTER_SECS, PAUSE_FACTOR, RATE_WINDOW, REPLICATION_INTERVAL,
-    SCAN_INTERVAL,
+    GROUPING_INTERVAL, INITIAL_BACKOFF, MAX_BACKOFF, MAX_CHANGES_PER_SCAN, MAX_RETRY_AFTER_SECS,
+    PAUSE_FACTOR, REPLICATION_INTERVAL, RISK_INTERVAL_SECS, SCAN_INTERVAL,
 };
 use super::message::{DeliveryLogEntry, DeliveryOutcome};
-use super::notices::{self, IncidentNotice, TrackedFinding, group, rate_limit};
+use super::notices;
 use super::notifier::Notifier;
 use super::protocol::{
-    ChannelDriver, DeliveryContext, DeliveryStep, HumanChannel, MachineChannel, Payload,
-    SendOutcome,
+    ChannelDriver, DeliveryContext, DeliveryStep, MachineChannel, Payload, SendOutcome,
 };
 use super::redaction::Redactor;
 use super::rejections::{RejectionDecision, Rejections};
 use super::test_message;
 use crate::adapters::outgoing::ChannelClient;
 use actors::losses::Loss;
-use cluster::replication::{FindingRank, ReplicatedFinding};
+use cluster::replication::ReplicatedFinding;
 use cluster::trace::{self, TraceContext};
+use domain::entropy::mix64;
 use domain::{FindingId, Timestamp};
 use host::entropy::random;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;
 use text::{time, visible};
@@ -68,7 +68,7 @@ pub struct DeliveryLoop {
     batch: usize,
     /// The start of the rate limit window, and the messages sent in it.
     window: (Duration, usize),
-    sources: sources::SourceDelivery,
+    alerts: alerts::AlertDelivery,
     /// The last replay that was applied to `state`.
     replay: Replay,
 }
@@ -82,7 +82,7 @@ impl DeliveryLoop {
     /// Lets the next round retry the messages that were rejected.
     pub fn retry_now(&mut self) {
         self.rejections.retry_now();
-        self.sources.retry_at = Duration::ZERO;
+        self.alerts.retry_at = Duration::ZERO;
     }
 
     pub fn new(notifier: Arc<Notifier>, config: Arc<ChannelConfig>, state: DeliveryState) -> Self {
@@ -101,7 +101,7 @@ impl DeliveryLoop {
             failed: BTreeSet::new(),
             batch: usize::MAX,
             window: (Duration::ZERO, 0),
-            sources: sources::SourceDelivery::default(),
+            alerts: alerts::AlertDelivery::default(),
             replay: Replay::default(),
         }
     }
@@ -123,17 +123,27 @@ impl DeliveryLoop {
         if notifier.apply_replay(&config.name, &mut self.replay, &mut self.state).await {
             self.idle_digest = None;
         }
-        self.deliver_source_messages().await;
+        self.deliver_alerts().await;
         let is_human = config.spec.target.is_human();
         let interval = if is_human { GROUPING_INTERVAL } else { SCAN_INTERVAL };
-        let digest = notifier.digest(&config.spec);
+        let mut digest = notifier.digest(&config.spec);
+        let is_risk = matches!(config.spec.target.driver(), ChannelDriver::Risk(_));
+        let mut snapshot = Arc::default();
+        if is_human || is_risk {
+            let Some(assessed) = notifier.assessed().await else { return interval };
+            // Risk also changes with time.
+            let period = if is_risk { self.wall().secs() / RISK_INTERVAL_SECS } else { 0 };
+            digest = mix64(digest) ^ assessed.list.version ^ period as u64;
+            snapshot = assessed;
+        }
         let is_retry_due = self.rejections.is_due(notifier.deps.clock.now());
         let is_quiet = self.idle_digest == Some(digest) && !is_retry_due;
         if is_quiet || !config.spec.filter.is_active(self.wall()) {
             return interval;
         }
         let result = match config.spec.target.driver() {
-            ChannelDriver::Human(channel) => self.deliver_notices(channel).await,
+            ChannelDriver::Human(channel) => self.deliver_notices(channel, &snapshot).await,
+            ChannelDriver::Risk(channel) => self.deliver_risk(channel, &snapshot).await,
             ChannelDriver::Machine(channel) => self.deliver_updates(channel).await,
             ChannelDriver::Consumer(_) => return interval,
         };
@@ -265,95 +275,6 @@ impl DeliveryLoop {
         };
         let entries: Vec<DeliveryLogEntry> = changes.iter().enumerate().map(to_entry).collect();
         self.notifier.log(&entries);
-    }
-
-    async fn deliver_notices(
-        &mut self,
-        channel: &dyn HumanChannel,
-    ) -> Result<RoundResult, RoundFailure> {
-        let clock = Arc::clone(&self.notifier.deps.clock);
-        let started = clock.now();
-        let candidates = self.candidates().await;
-        let filings = self.notifier.deps.findings.filings().select(candidates.keys().copied());
-        let grouped = group(&candidates, &filings, self.notifier.now());
-        let pause = (clock.now() - started) * PAUSE_FACTOR;
-        self.mark(grouped.silent);
-        if clock.now() >= self.window.0 + RATE_WINDOW {
-            self.window = (clock.now(), 0);
-        }
-        let all = grouped.notices.len();
-        let mut notices = rate_limit(grouped.notices, MAX_MESSAGES.saturating_sub(self.window.1));
-        // Send failed messages last, so that they cannot block the others.
-        notices.sort_by_key(|notice| {
-            (self.failed.contains(&notice.id()), self.rejections.turn(notice.lead))
-        });
-        let covered: usize = notices.iter().map(IncidentNotice::incident_count).sum();
-        let (mut held, mut pending) = (0, all);
-        for notice in notices {
-            self.set_pending(pending);
-            if self.must_wait(notice.lead) {
-                held += 1;
-                continue;
-            }
-            let (id, summary) = (notice.id(), notice.title());
-            let findings = notice.marks.iter().map(|(id, _)| *id).collect();
-            match self.deliver(findings, |ctx| channel.step(&notice, ctx)).await {
-                SendOutcome::Accepted => self.record_notice(&notice, None),
-                SendOutcome::Partial(mut rejected) => {
-                    self.record_notice(&notice, rejected.pop().map(|(_, reason)| reason))
-                }
-                SendOutcome::Refused(reason) => {
-                    if !self.reject(notice.lead, &id, &summary, reason) {
-                        held += 1;
-                        continue;
-                    }
-                }
-                other => {
-                    self.failed.insert(id.clone());
-                    return Err(self.record_failure(other, &id, &summary));
-                }
-            }
-            self.failed.remove(&id);
-            pending -= notice.incident_count();
-            self.window.1 += 1;
-            self.mark(notice.delivered_entries());
-        }
-        self.rejections.end_round(held, clock.now());
-        // Notices over the rate limit stay pending.
-        self.set_pending(pending);
-        Ok(RoundResult { is_drained: covered == all, pause: pause.max(GROUPING_INTERVAL) })
-    }
-
-    /// Records an accepted notice. `undelivered` names a part that failed, such as a recipient.
-    fn record_notice(&mut self, notice: &IncidentNotice, undelivered: Option<String>) {
-        self.failures = 0;
-        self.rejections.accept([notice.lead]);
-        let losses = &self.notifier.deps.losses;
-        let is_mail = matches!(self.config.spec.target, Channel::Mail(_));
-        losses.record(Loss::MailRecipientRejected, u64::from(is_mail && undelivered.is_some()));
-        if let notices::NoticeReason::Overflow(attacks) = notice.reason {
-            losses.record(Loss::NotificationSummarized, attacks as u64);
-        }
-        self.log(&notice.id(), &notice.title(), DeliveryOutcome::Sent, undelivered);
-    }
-
-    /// Returns the findings to group: undelivered ones, and recent ones that they may belong with.
-    async fn candidates(&self) -> BTreeMap<FindingId, TrackedFinding> {
-        let (state, now) = (&self.state, self.notifier.now());
-        let matches = self.notifier.matcher(&self.config.spec);
-        let mut best: BTreeMap<(bool, FindingRank), TrackedFinding> = BTreeMap::new();
-        let visit = |record: &ReplicatedFinding| {
-            let (entry, is_new) = (state.get(record.id), state.is_pending(record));
-            let matters = is_new || entry.is_some_and(|entry| notices::is_covered(&entry, now));
-            if matters && matches(record) {
-                best.insert((!is_new, FindingRank::from_record(record)), (record.clone(), entry));
-                if best.len() > MAX_GROUPED_FINDINGS {
-                    best.pop_last();
-                }
-            }
-        };
-        self.notifier.deps.findings.for_each(visit).await;
-        best.into_values().map(|known| (known.0.id, known)).collect()
     }
 
     /// Sends one message, within the trace of the `findings` that it reports.
@@ -540,6 +461,9 @@ pub async fn send_test(notifier: &Notifier, config: &ChannelConfig) -> Result<()
     let outcome = match spec.target.driver() {
         ChannelDriver::Consumer(_) => {
             return Err("a consumer fetches its messages; try `watchfire tail --consumer`".into());
+        }
+        ChannelDriver::Risk(channel) => {
+            deliver(notifier, &client, spec, |ctx| channel.step(None, ctx)).await
         }
         ChannelDriver::Machine(channel) => {
             let changes = [FindingUpdate::since(None, test_message::record(now))];

@@ -3,7 +3,8 @@
 
 use cluster::replication::ReplicatedFinding;
 use coordination::findings::TriageStatus;
-use domain::{Classification, FindingId, Severity};
+use domain::entity::Entity;
+use domain::{Classification, FindingClass, FindingId, Severity};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
@@ -37,6 +38,11 @@ impl FindingState {
         Self(record.effective_severity().id() | status << 3 | classification << 5)
     }
 
+    /// Returns the state of a host or account whose risk level corresponds to `severity`.
+    pub const fn from_severity(severity: Severity) -> Self {
+        Self(severity.id())
+    }
+
     pub fn severity(self) -> Severity {
         let id = self.0 & 7;
         Severity::ALL.into_iter().find(|s| s.id() == id).unwrap_or_default()
@@ -54,6 +60,11 @@ impl FindingState {
     pub const fn with_lead(self, is_lead: bool) -> Self {
         Self(if is_lead { self.0 | LEAD } else { self.0 & !LEAD })
     }
+}
+
+/// Returns the key of a host's or account's risk level. No finding has that hour.
+pub fn risk_key(entity: &Entity) -> FindingId {
+    FindingId::new(entity, FindingClass::Anomaly, i64::MAX)
 }
 
 /// The delivered state of one finding. Times are in milliseconds, and the later entry wins a merge.

@@ -4,6 +4,7 @@ use cluster::replication::ReplicatedFinding;
 use domain::context::Selector;
 use domain::entity::Entity;
 use domain::{Filings, FindingClass, FindingId, Host, Severity, Text, Timestamp};
+use selection::{Query, QueryError};
 use serde::de::Error as _;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use std::collections::BTreeSet;
@@ -35,6 +36,9 @@ pub struct ChannelFilter {
     #[schema(value_type = Vec<String>)]
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub about: Vec<Text>,
+    /// A search that findings must match, such as `country:DE NOT class:scan`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub query: Option<String>,
     /// Active hours. Findings outside them are held until they next begin.
     #[schema(value_type = Option<String>, example = "Mon-Fri 08:00-18:00 +01:00")]
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -64,7 +68,17 @@ impl ChannelFilter {
     }
 
     pub fn uses_context(&self) -> bool {
-        self.selectors().next().is_some()
+        self.query.is_some() || self.selectors().next().is_some()
+    }
+
+    /// Parses the search. `last:` counts back from `now`.
+    pub fn search(&self, now: Timestamp) -> Result<Query, QueryError> {
+        Query::parse_standing(self.query.as_deref().unwrap_or_default(), now)
+    }
+
+    /// Returns whether the filter only names hosts and accounts, as that of risk levels must.
+    pub fn is_by_name(&self) -> bool {
+        self.severity.is_none() && self.classes.is_empty() && !self.uses_context()
     }
 
     fn selectors(&self) -> impl Iterator<Item = Selector> {
@@ -76,6 +90,7 @@ impl ChannelFilter {
     }
 
     pub fn check(&self) -> Result<(), String> {
+        self.search(Timestamp::default()).map_err(|error| format!("invalid query: {error}"))?;
         if self.about.len() > MAX_HOSTS {
             return Err(format!("`about` allows at most {MAX_HOSTS} hosts and networks"));
         }
@@ -96,7 +111,7 @@ fn net(text: &str) -> Option<ipnet::IpNet> {
 }
 
 /// Returns whether `entity` matches a name, wildcard or network.
-fn matches_entity(pattern: &str, entity: &Entity) -> bool {
+pub(crate) fn matches_entity(pattern: &str, entity: &Entity) -> bool {
     if let (Entity::Host(Host::Ip(ip)), Some(net)) = (entity, net(pattern)) {
         return net.contains(ip);
     }

@@ -15,6 +15,8 @@
 //! left to `cluster`, and the HTTP routes to `api`.
 
 pub mod adapters;
+mod alert_messages;
+pub mod alerts;
 mod cef;
 pub mod change;
 pub mod channel;
@@ -36,7 +38,6 @@ mod monitoring;
 pub mod notices;
 mod notifier;
 pub mod oauth;
-mod outage_messages;
 pub mod outages;
 mod parties;
 pub mod protocol;

@@ -58,3 +58,6 @@ pub const MAX_LOG_ENTRIES: usize = 500;
 
 /// Channels per cluster. Each one scans all findings.
 pub const MAX_CHANNELS: usize = 32;
+
+/// The interval at which risk levels are checked for decay, in seconds.
+pub const RISK_INTERVAL_SECS: i64 = 10;

@@ -1,11 +1,11 @@
 //! Groups findings into notices for people: one message per incident, and another if it escalates.
 
+use super::alerts::Alert;
 use super::delivery_state::{DeliveryEntry, FindingState};
 use super::limits::MAX_MESSAGES;
-use super::outages::SourceAlert;
 use cluster::replication::ReplicatedFinding;
 use coordination::findings::TriageStatus;
-use detection::incidents::group_unsorted;
+use detection::incidents::{Escalations, group_with};
 use domain::Filings;
 use domain::entity::hash_bytes;
 use domain::{Finding, FindingId, Incident, Severity};
@@ -38,13 +38,18 @@ pub struct IncidentNotice {
     pub since: i64,
     /// The delivery state to record after sending, before the lead is marked.
     pub marks: Vec<(FindingId, DeliveryEntry)>,
-    /// The silent source, if the notice is about one and not about an attack.
-    pub source: Option<SourceAlert>,
+    /// The alert, if the notice is about one and not about an attack.
+    pub alert: Option<Alert>,
 }
 
 impl IncidentNotice {
     pub const fn incident_count(&self) -> usize {
         if let NoticeReason::Overflow(more) = self.reason { more } else { 1 }
+    }
+
+    /// Returns the class of the attack, or the kind of the alert.
+    pub fn class_name(&self) -> &'static str {
+        self.alert.as_ref().map_or(self.incident.class.name(), |alert| alert.kind.name())
     }
 
     /// Returns the delivery state to record after sending. Summarized incidents get no lead, so
@@ -68,11 +73,11 @@ impl IncidentNotice {
     /// Returns a one-line title without control characters.
     pub fn title(&self) -> String {
         let (severity, title) = (self.incident.severity.name(), visible(&self.incident.title));
+        if let Some(alert) = &self.alert {
+            let NoticeReason::Overflow(more) = self.reason else { return title };
+            return format!("{more} {}", alert.kind.summary().0);
+        }
         match self.reason {
-            NoticeReason::Overflow(more) if self.source.is_some() => {
-                format!("{more} more log sources are silent")
-            }
-            _ if self.source.is_some() => title,
             NoticeReason::New => format!("{severity}: {title}"),
             NoticeReason::Escalated(before) => {
                 format!("{severity} (was {}): {title}", before.name().to_lowercase())
@@ -86,10 +91,11 @@ impl IncidentNotice {
 
     pub fn facts(&self) -> Vec<(&'static str, String)> {
         let incident = &self.incident;
-        if let Some(alert) = &self.source {
-            let summary = vec![("Details", "the Sources page of the console".into())];
+        if let Some(alert) = &self.alert {
+            let summary =
+                vec![("Details", format!("the {} page of the console", alert.kind.summary().1))];
             let is_summary = matches!(self.reason, NoticeReason::Overflow(_));
-            return if is_summary { summary } else { alert.facts() };
+            return if is_summary { summary } else { alert.facts.clone() };
         }
         if let NoticeReason::Overflow(_) = self.reason {
             return vec![("Details", "watchfire findings list --open".into())];
@@ -98,6 +104,7 @@ impl IncidentNotice {
         if !incident.techniques.is_empty() {
             facts.push(("ATT&CK", visible(&incident.technique_labels())));
         }
+        facts.extend(incident.escalations.first().map(|reason| ("Escalation", visible(reason))));
         facts.push(("Time", span(incident.first_seen, incident.last_seen)));
         facts.push(("Events", number(incident.count)));
         if self.reason != NoticeReason::Closed {
@@ -126,24 +133,27 @@ pub struct GroupedNotices {
 pub type TrackedFinding = (ReplicatedFinding, Option<DeliveryEntry>);
 
 /// Groups findings into notices. `all` must hold the open findings and the closed ones that lead an
-/// incident.
+/// incident, with their severities after escalation.
 pub fn group(
     all: &BTreeMap<FindingId, TrackedFinding>,
-    filings: &Filings,
+    (filings, escalations): (&Filings, &Escalations),
     now: i64,
 ) -> GroupedNotices {
-    let findings: Vec<_> = all.values().map(|(record, _)| record.to_finding()).collect();
-    let mut grouped = GroupedNotices::default();
-    for incident in group_unsorted(&findings, filings) {
+    let findings: Vec<_> =
+        all.values().map(|(record, _)| unescalated(record, escalations)).collect();
+    let (mut grouped, chains) = (GroupedNotices::default(), escalations.chains_only());
+    for incident in group_with(&findings, filings, escalations) {
         let found = incident.findings.iter().filter_map(|id| all.get(id));
         let members: Vec<&TrackedFinding> = found.collect();
         let since =
             members.iter().filter_map(|(_, delivered)| Some(delivered.as_ref()?.notified_at)).max();
         let since = since.unwrap_or_default();
-        if let Some(reason) = notice_reason(&members, &incident, filings, now) {
+        if let Some(reason) =
+            notice_reason(&members, &incident, filings, (escalations, &chains), now)
+        {
             let lead = lead(&members);
             let marks = members.iter().map(|tracked| mark(tracked, now, now)).collect();
-            let notice = IncidentNotice { reason, incident, lead, since, marks, source: None };
+            let notice = IncidentNotice { reason, incident, lead, since, marks, alert: None };
             grouped.notices.push(notice);
             continue;
         }
@@ -154,6 +164,15 @@ pub fn group(
     }
     grouped.notices.sort_by_key(|notice| std::cmp::Reverse(notice.incident.severity));
     grouped
+}
+
+/// Returns a finding with its own severity, which grouping would otherwise raise twice.
+fn unescalated(record: &ReplicatedFinding, escalations: &Escalations) -> Finding {
+    let finding = record.to_finding();
+    Finding {
+        severity: escalations.get(record.id).map_or(finding.severity, |it| it.from),
+        ..finding
+    }
 }
 
 fn is_undelivered((record, delivered): &TrackedFinding) -> bool {
@@ -170,6 +189,7 @@ fn notice_reason(
     members: &[&TrackedFinding],
     incident: &Incident,
     filings: &Filings,
+    (escalations, chains): (&Escalations, &Escalations),
     now: i64,
 ) -> Option<NoticeReason> {
     if members.iter().all(|(record, _)| record.status() == TriageStatus::Closed) {
@@ -180,12 +200,15 @@ fn notice_reason(
     // Closed findings belong to an earlier incident.
     let delivered = members.iter().filter_map(|(record, delivered)| {
         let delivered = delivered.filter(|delivered| is_covered(delivered, now))?;
-        Some(Finding { severity: delivered.state.severity(), ..record.to_finding() })
+        let (severity, own) = (delivered.state.severity(), unescalated(record, escalations));
+        let is_escalated = escalations.get(record.id).is_some();
+        let own_severity = if is_escalated { severity.min(own.severity) } else { severity };
+        Some((severity, Finding { severity: own_severity, ..own }))
     });
-    let delivered: Vec<Finding> = delivered.collect();
+    let (severities, delivered): (Vec<Severity>, Vec<Finding>) = delivered.unzip();
     // Several findings together can be more severe than each alone.
-    let before = group_unsorted(&delivered, filings);
-    match before.iter().map(|incident| incident.severity).max() {
+    let before = group_with(&delivered, filings, chains);
+    match before.iter().map(|incident| incident.severity).chain(severities).max() {
         None => members.iter().any(|tracked| is_undelivered(tracked)).then_some(NoticeReason::New),
         Some(before) => (incident.severity > before).then_some(NoticeReason::Escalated(before)),
     }
@@ -234,7 +257,7 @@ mod tests {
 
     /// Returns the reasons of the due notices and marks them as delivered.
     fn deliver(tracked: &mut BTreeMap<FindingId, TrackedFinding>, now: i64) -> Vec<NoticeReason> {
-        let grouped = group(tracked, &Default::default(), now);
+        let grouped = group(tracked, (&Default::default(), &Default::default()), now);
         for (id, mark) in
             grouped.notices.iter().flat_map(IncidentNotice::delivered_entries).chain(grouped.silent)
         {
@@ -269,7 +292,7 @@ mod tests {
         // An ongoing incident gets a reminder after a day, and one notice on closure.
         add(&mut tracked, record_with_class("10.0.0.6", FindingClass::Impact, Severity::Low));
         assert_eq!(deliver(&mut tracked, 3 * DAY), [NoticeReason::New]);
-        let lead = group(&tracked, &Default::default(), 0).notices.len();
+        let lead = group(&tracked, (&Default::default(), &Default::default()), 0).notices.len();
         assert_eq!(lead, 0);
         for record in tracked.values().map(|(record, _)| closed(record.clone())).collect::<Vec<_>>()
         {
@@ -287,7 +310,7 @@ mod tests {
         let one = |n: u8| record(&format!("10.0.0.{n}"), Severity::High);
         let mut tracked: BTreeMap<FindingId, TrackedFinding> =
             (0..50).map(one).map(|record| (record.id, (record, None))).collect();
-        let grouped = group(&tracked, &Default::default(), DAY);
+        let grouped = group(&tracked, (&Default::default(), &Default::default()), DAY);
         assert_eq!(grouped.notices.len(), 50);
         let selected = rate_limit(grouped.notices, 10);
         assert_eq!((selected.len(), selected[9].reason), (10, NoticeReason::Overflow(41)));
@@ -295,7 +318,9 @@ mod tests {
             tracked.get_mut(&id).unwrap().1 = Some(mark);
         }
         assert!(tracked.values().all(|(_, selected)| selected.is_some()));
-        assert!(group(&tracked, &Default::default(), DAY + 1).notices.is_empty());
+        assert!(
+            group(&tracked, (&Default::default(), &Default::default()), DAY + 1).notices.is_empty()
+        );
 
         // Closures are sent only for incidents that were named, a few at a time and after new ones.
         for (record, _) in tracked.values_mut() {
@@ -303,7 +328,7 @@ mod tests {
         }
         let late = record("10.0.1.1", Severity::Medium);
         tracked.insert(late.id, (late, None));
-        let grouped = group(&tracked, &Default::default(), DAY + 2);
+        let grouped = group(&tracked, (&Default::default(), &Default::default()), DAY + 2);
         assert_eq!(grouped.notices.len(), 9 + 1);
         let reason = |capacity| -> Vec<NoticeReason> {
             rate_limit(grouped.notices.clone(), capacity)

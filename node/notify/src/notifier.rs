@@ -1,14 +1,16 @@
 //! The state that the service and the channel actors share: channel configurations, statuses and
 //! replicated delivery state.
 
+use super::alerts::{Alert, AlertKind};
+use super::channel::Channel;
+use super::channel::caep::SigningKey;
 use super::config::ChannelConfig;
-use super::delivery_state::{DeliveryState, DeliveryUpdate};
-use super::limits::{MAX_CHANNELS, PAGE_SIZE, PEER_TIMEOUT, PRUNE_AFTER_MS};
+use super::delivery_state::{DeliveryState, DeliveryUpdate, risk_key};
+use super::limits::{MAX_CHANNELS, PAGE_SIZE, PEER_TIMEOUT, PRUNE_AFTER_MS, SCAN_INTERVAL};
 use super::mailbox::NotifierMessage;
 use super::message::{
     ChannelStatus, DeliveryLogEntry, DeliveryOutcome, NotifyRequest, NotifyResponse,
 };
-use super::outages::SourceAlert;
 use crate::adapters::delivery_store::{DeliveryStore, Error};
 use actors::losses::Losses;
 use actors::mailbox::Inbox;
@@ -21,11 +23,14 @@ use cluster::transport::Transport;
 use coordination::control_log::ControlLog;
 use domain::{FindingId, lock};
 use futures_util::future::join_all;
+use incidents::Snapshot;
 use pipeline::adapters::documents::{DocumentStore, channel_document, channel_of_document};
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
 use std::sync::{Arc, Mutex};
+use std::time::Duration;
 use telemetry::FindingTraces;
+use triage::IncidentService;
 
 pub struct NotifierDeps {
     pub transport: Arc<Transport>,
@@ -34,6 +39,8 @@ pub struct NotifierDeps {
     pub me: LocalNode,
     pub cluster: Arc<dyn ClusterView>,
     pub findings: Arc<Replication>,
+    /// Supplies escalations, noise and risk.
+    pub incidents: Arc<IncidentService>,
     pub data: PathBuf,
     /// Counts dropped notifications.
     pub losses: Losses,
@@ -50,25 +57,52 @@ pub struct Notifier {
     pub(super) deliveries: Mutex<BTreeMap<String, BTreeMap<DeliveryOutcome, u64>>>,
     /// Snapshots of delivery state that peers are reading page by page.
     snapshots: Mutex<BTreeMap<String, Arc<DeliveryState>>>,
-    source_alerts: Mutex<Arc<[SourceAlert]>>,
+    alerts: Mutex<Arc<[Alert]>>,
+    /// The public keys, and the time until which they are reused.
+    signing_keys: Mutex<(Duration, Vec<SigningKey>)>,
     pub(super) inbox: Inbox<NotifierMessage>,
 }
 
 impl Notifier {
     pub fn new(deps: NotifierDeps) -> Arc<Self> {
         let store = DeliveryStore::new(&deps.data);
-        let (statuses, deliveries, snapshots, source_alerts) = Default::default();
+        let (statuses, deliveries, snapshots, alerts, signing_keys) = Default::default();
         let inbox = Inbox::new();
-        Arc::new(Self { deps, store, statuses, deliveries, snapshots, source_alerts, inbox })
+        Arc::new(Self { deps, store, statuses, deliveries, snapshots, alerts, signing_keys, inbox })
     }
 
-    /// Replaces the outages of log sources. Each channel is sent those that it has not received.
-    pub fn set_source_alerts(&self, alerts: Vec<SourceAlert>) {
-        *lock(&self.source_alerts) = alerts.into();
+    /// Replaces the alerts of one kind. Each channel is sent those that it has not received.
+    pub fn set_alerts(&self, kind: AlertKind, new: impl IntoIterator<Item = Alert>) {
+        let mut alerts = lock(&self.alerts);
+        *alerts = alerts.iter().filter(|it| it.kind != kind).cloned().chain(new).collect();
     }
 
-    pub(super) fn source_alerts(&self) -> Arc<[SourceAlert]> {
-        Arc::clone(&lock(&self.source_alerts))
+    pub(super) fn alerts(&self) -> Arc<[Alert]> {
+        Arc::clone(&lock(&self.alerts))
+    }
+
+    /// Returns the incidents with their assessment. That only fails when the node is stopping.
+    pub(super) async fn assessed(&self) -> Option<Arc<Snapshot>> {
+        self.deps.incidents.background_snapshot().await.ok()
+    }
+
+    /// Returns the public keys of the channels that sign security events.
+    pub fn signing_keys(&self) -> Vec<SigningKey> {
+        let key = |(name, (hash, _)): (String, (String, String))| {
+            let Channel::Caep(channel) = self.config(&name, &hash)?.spec.target else {
+                return None;
+            };
+            channel.public_key()
+        };
+        // Anyone may ask, and reading a channel takes a file and an RSA key.
+        let (mut cached, now) = (lock(&self.signing_keys), self.deps.clock.now());
+        if now >= cached.0 {
+            let mut keys: Vec<_> = self.committed_channels().into_iter().filter_map(key).collect();
+            keys.sort();
+            keys.dedup();
+            *cached = (now + SCAN_INTERVAL, keys);
+        }
+        cached.1.clone()
     }
 
     /// Returns the committed channels, each with its document's hash and author.
@@ -179,7 +213,12 @@ impl Notifier {
         let mut state = self.with_store(move |store| store.load(&channel)).await?;
         let (mut existing, before) = (BTreeSet::new(), self.now() - PRUNE_AFTER_MS);
         self.deps.findings.for_each(|record| _ = existing.insert(record.id)).await;
-        existing.extend(self.source_alerts().iter().map(SourceAlert::key));
+        existing.extend(self.alerts().iter().map(Alert::key));
+        if let Some(snapshot) = self.assessed().await {
+            let index = &snapshot.assessment.risk;
+            let scored = index.scores(self.deps.clock.wall()).map(|it| it.0);
+            existing.extend(scored.chain(index.renamed().map(|it| it.0)).map(risk_key));
+        }
         if state.prune(before, |id| existing.contains(&id)) {
             return self.replace(name, state).await;
         }

@@ -1,7 +1,7 @@
 //! Describes log sources that have fallen silent. `admin` decides which are.
 
-use domain::entity::Entity;
-use domain::{FindingClass, FindingId, Severity, Timestamp};
+use crate::alerts::{Alert, AlertKind};
+use domain::{Severity, Timestamp};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use text::{duration, severity_key, time};
@@ -35,18 +35,26 @@ pub struct SourceAlert {
     pub outage: Outage,
 }
 
+impl From<&SourceAlert> for Alert {
+    fn from(it: &SourceAlert) -> Self {
+        Self {
+            kind: AlertKind::SilentSource,
+            name: it.source.clone(),
+            severity: it.severity(),
+            since: it.outage.since,
+            began: it.outage.last_received,
+            ended: it.outage.end.map(|(at, _)| at),
+            title: it.title(),
+            advice: it.advice(),
+            facts: it.facts(),
+            event: it.event(),
+        }
+    }
+}
+
 impl SourceAlert {
-    pub(crate) fn entity(&self) -> Entity {
-        Entity::Source(self.source.as_str().into())
-    }
-
-    /// Returns the source's key in the delivery state. No finding has that hour.
-    pub(crate) fn key(&self) -> FindingId {
-        FindingId::new(&self.entity(), FindingClass::Anomaly, i64::MIN)
-    }
-
     /// A silent sender takes all of its hosts with it.
-    pub(crate) fn severity(&self) -> Severity {
+    fn severity(&self) -> Severity {
         if self.source == self.sender { Severity::High } else { Severity::Medium }
     }
 
@@ -59,7 +67,7 @@ impl SourceAlert {
         }
     }
 
-    pub(crate) fn title(&self) -> String {
+    fn title(&self) -> String {
         format!("Log source {}: {}", self.verb(), self.source)
     }
 
@@ -71,7 +79,7 @@ impl SourceAlert {
         }
     }
 
-    pub(crate) fn facts(&self) -> Vec<(&'static str, String)> {
+    fn facts(&self) -> Vec<(&'static str, String)> {
         let Outage { last_received, threshold_secs, end, .. } = self.outage;
         let mut facts =
             vec![("Sender", self.sender.clone()), ("Silent since", time(last_received))];
@@ -86,7 +94,7 @@ impl SourceAlert {
     }
 
     /// Returns the type and the data of the webhook event.
-    pub(crate) fn event(&self) -> (String, Value) {
+    fn event(&self) -> (String, Value) {
         let data = json!({
             "source": self.source,
             "sender": self.sender,

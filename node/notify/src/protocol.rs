@@ -1,13 +1,14 @@
 //! The sans-I/O interface of channels: the payloads to send, and the interpretation of responses.
 
+use super::alerts::Alert;
 use super::change::FindingUpdate;
 use super::notices::IncidentNotice;
 use super::oauth::OAuthClient;
-use super::outages::SourceAlert;
 use super::secret::Secret;
 use domain::Timestamp;
 use host::address::EgressPolicy;
 use lettre::address::Envelope;
+use risk::{EntityRisk, RiskLevel};
 
 /// One unit of outbound data.
 #[derive(Clone, PartialEq)]
@@ -161,6 +162,8 @@ pub enum ChannelDriver<'a> {
     Machine(&'a dyn MachineChannel),
     /// Fetches those changes itself, as this user or API key.
     Consumer(&'a str),
+    /// Receives the changes of risk levels.
+    Risk(&'a dyn RiskChannel),
 }
 
 /// A channel that notifies people of incidents.
@@ -181,22 +184,38 @@ pub trait MachineChannel: Sync {
     }
 
     /// Returns whether the channel takes events of this type, such as `finding.closed`.
-    fn subscribes_to(&self, _event: &str) -> bool {
-        true
+    /// Forecasts and response targets have no form as a finding, so a channel must ask for them.
+    fn subscribes_to(&self, event: &str) -> bool {
+        event.starts_with("finding.") || event.starts_with("source.")
     }
 
     /// Like [`HumanChannel::step`], for a batch of findings.
     fn step(&self, changes: &[FindingUpdate], ctx: DeliveryContext<'_>) -> DeliveryStep;
 
-    /// Like [`Self::step`], for a silent source. `change` describes it as a finding.
-    fn source_step(
+    /// Like [`Self::step`], for an alert. `change` describes it as a finding.
+    fn alert_step(
         &self,
-        _alert: &SourceAlert,
+        _alert: &Alert,
         change: &FindingUpdate,
         ctx: DeliveryContext<'_>,
     ) -> DeliveryStep {
         self.step(std::slice::from_ref(change), ctx)
     }
+}
+
+/// A change of the risk level of a host or account.
+pub struct RiskChange {
+    /// The message ID, which is the same on retries.
+    pub id: String,
+    pub risk: EntityRisk,
+    /// The level that the channel was last sent.
+    pub previous: Option<RiskLevel>,
+}
+
+/// A channel that feeds risk levels to an identity provider or a gateway.
+pub trait RiskChannel: Sync {
+    /// Like [`HumanChannel::step`]. Without a change, it sends a test.
+    fn step(&self, change: Option<&RiskChange>, ctx: DeliveryContext<'_>) -> DeliveryStep;
 }
 
 pub fn single_request(

@@ -64,7 +64,15 @@ impl Notifier {
         &self,
         spec: &'a ChannelSpec,
     ) -> impl Fn(&ReplicatedFinding) -> bool + use<'a> {
-        spec.filter.matcher(spec.default_severity(), self.deps.findings.filings().all())
+        let findings = Arc::clone(&self.deps.findings);
+        let passes = spec.filter.matcher(spec.default_severity(), findings.filings().all());
+        // The search was validated with the configuration.
+        let search = spec.filter.search(self.deps.clock.wall()).unwrap_or_default();
+        move |record| {
+            passes(record)
+                && (search.is_empty()
+                    || search.matches(record, findings.filings().all().get(&record.id)))
+        }
     }
 
     /// Returns a digest that changes whenever the findings for a channel may have changed.

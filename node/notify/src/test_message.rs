@@ -1,5 +1,5 @@
 //! The test message of a channel. It is labelled as a test and names no real entity. Messages about
-//! sources, which have no finding either, are built from the same parts.
+//! alerts, which have no finding either, are built from the same parts.
 
 use super::notices::{IncidentNotice, NoticeReason};
 use cluster::replication::ReplicatedFinding;
@@ -63,7 +63,8 @@ pub fn notice_about(record: &ReplicatedFinding, title: String, advice: String) -
         actors: Vec::new(),
         actor_count: 0,
         advice,
+        escalations: Vec::new(),
     };
     let reason = NoticeReason::New;
-    IncidentNotice { reason, incident, lead, since: 0, marks: Vec::new(), source: None }
+    IncidentNotice { reason, incident, lead, since: 0, marks: Vec::new(), alert: None }
 }

@@ -3,18 +3,23 @@
 use super::notices::{IncidentNotice, group};
 use super::protocol::{ChannelResponse, DeliveryContext};
 use super::{Notifier, NotifierDeps};
+use actors::detection::provider::FixedValue;
+use actors::ports::ThreadMode;
 use cluster::replication::ReplicatedFinding;
 use cluster::testing::{MemberSpec, TestMember, TestNetwork};
 use cluster::topology::cluster_view;
 use cluster::transport::NoopHandler;
 use coordination::clock::{Replica, Stamp};
 use coordination::findings::{SourceCount, TriageState, TriageStatus, TriageUpdate};
+use detection::rules::RuleSet;
 use domain::entity::Entity;
 use domain::findings::Indicators;
 use domain::{Finding, FindingClass, FindingId, Host, Severity, Text, Timestamp};
 use host::SystemClock;
 use std::collections::BTreeMap;
 use std::sync::Arc;
+use store::Store;
+use triage::{IncidentDeps, IncidentService};
 
 /// Text with characters that are special in some output format.
 pub const HOSTILE: &str =
@@ -100,7 +105,9 @@ fn build_record(
 pub fn hostile_notice() -> IncidentNotice {
     let record = hostile();
     let known = BTreeMap::from([(record.id, (record, None))]);
-    let mut notice = group(&known, &Default::default(), 1_000_000_000_000).notices.remove(0);
+    let mut notice = group(&known, (&Default::default(), &Default::default()), 1_000_000_000_000)
+        .notices
+        .remove(0);
     notice.incident.advice += HOSTILE;
     notice
 }
@@ -129,7 +136,17 @@ impl TestNode {
         let spec = MemberSpec { name: "eu-1", id: Some(1), incarnation: 1, seed: "" };
         let running = TestNetwork::default().start(spec, dir.path(), Arc::new(NoopHandler)).await;
         let member = &running.member;
+        let incidents = IncidentService::open(IncidentDeps {
+            transport: Arc::clone(&running.transport),
+            view: Arc::new(cluster_view(member)),
+            findings: Arc::clone(member.replication()),
+            store: Arc::new(Store::open(&dir.path().join("events.redb")).unwrap()),
+            threads: ThreadMode::Inline,
+            clock: Arc::new(SystemClock::start()),
+            rules: Arc::new(FixedValue(Arc::new(RuleSet::load(false, &[]).0))),
+        });
         let service = Notifier::new(NotifierDeps {
+            incidents: incidents.unwrap(),
             transport: Arc::clone(&running.transport),
             view: member.reader(),
             me: member.me().clone(),

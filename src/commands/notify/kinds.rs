@@ -4,6 +4,7 @@ use anyhow::{Context, Result};
 use clap::{Args, Subcommand, ValueEnum};
 use host::entropy::random_bytes;
 use notify::channel::Channel;
+use notify::channel::caep::CaepChannel;
 use notify::channel::consumer::ConsumerChannel;
 use notify::channel::elastic::ElasticChannel;
 use notify::channel::file::FileChannel;
@@ -95,6 +96,23 @@ pub enum ChannelKind {
     Webhook(WebhookArgs),
     /// Microsoft Sentinel, through the Logs Ingestion API
     Sentinel(SentinelArgs),
+    /// An identity provider or gateway, which receives risk levels as signed OpenID CAEP events
+    Caep {
+        /// URL of the receiver's push endpoint, or @FILE
+        url: String,
+        /// The https URL under which the receiver knows this cluster
+        #[arg(long, value_name = "URL")]
+        issuer: String,
+        /// Audience that the receiver expects
+        #[arg(long)]
+        audience: String,
+        /// RSA private key in PEM, as @FILE
+        #[arg(long)]
+        key: String,
+        /// Bearer token that the endpoint requires, or @FILE
+        #[arg(long, value_name = "TOKEN")]
+        bearer: Option<String>,
+    },
     /// A named consumer, which fetches findings through the API and resumes where it stopped
     Consumer {
         /// Name of the API key or user that reads it
@@ -320,6 +338,13 @@ impl ChannelKind {
                 let secret = read_optional(&args.secret)?.or(generated.clone().map(Secret::new));
                 return Ok((Channel::Webhook(args.build(secret.unwrap_or_default())?), generated));
             }
+            Self::Caep { url, issuer, audience, key, bearer } => Channel::Caep(CaepChannel {
+                url: read_secret(url)?,
+                issuer: issuer.clone(),
+                audience: audience.clone(),
+                key: read_secret(key)?,
+                token: read_optional(bearer)?,
+            }),
             Self::Slack { url } => Channel::Slack(SlackChannel::new(read_secret(url)?)),
             Self::Teams { url } => Channel::Teams(TeamsChannel::new(read_secret(url)?)),
             Self::Pagerduty { key, url } => {

@@ -66,7 +66,7 @@ impl PagerDutyChannel {
                 "summary": truncate(&notice.title(), MAX_SUMMARY_CHARS),
                 "source": visible(&notice.incident.entity.to_string()),
                 "severity": severity,
-                "class": notice.source.as_ref().map_or(notice.incident.class.name(), |_| "source"),
+                "class": notice.class_name(),
                 "custom_details": facts,
             },
         })

@@ -1,7 +1,7 @@
 //! Delivers the changes of findings in requests that are signed according to Standard Webhooks 1.0.
 
+use crate::alerts::Alert;
 use crate::change::FindingUpdate;
-use crate::outages::SourceAlert;
 use crate::protocol::{
     ChannelDriver, DeliveryContext, DeliveryStep, HttpRequest, MachineChannel, NotificationChannel,
     single_request,
@@ -23,7 +23,7 @@ const SECRET_PREFIX: &str = "whsec_";
 const KEY_BYTES: std::ops::RangeInclusive<usize> = 24..=64;
 
 /// The types of events. A subscription may also name a group, as in `finding.*`.
-const EVENTS: [&str; 7] = [
+const EVENTS: [&str; 11] = [
     "finding.created",
     "finding.updated",
     "finding.closed",
@@ -31,6 +31,10 @@ const EVENTS: [&str; 7] = [
     "source.resumed",
     "source.dismissed",
     "source.expired",
+    "forecast.critical",
+    "forecast.ended",
+    "response_target.at_risk",
+    "response_target.ended",
 ];
 
 /// The credentials that a webhook's endpoint requires, in addition to the signature.
@@ -169,14 +173,14 @@ impl MachineChannel for WebhookChannel {
         })
     }
 
-    fn source_step(
+    fn alert_step(
         &self,
-        alert: &SourceAlert,
+        alert: &Alert,
         change: &FindingUpdate,
         ctx: DeliveryContext<'_>,
     ) -> DeliveryStep {
-        let (kind, data) = alert.event();
-        single_request(ctx, || self.request(change.id(), &kind, &data, ctx))
+        let (kind, data) = &alert.event;
+        single_request(ctx, || self.request(change.id(), kind, data, ctx))
     }
 }
 

@@ -1,0 +1,66 @@
+//! Decides which message about an alert a channel is due.
+
+use super::alerts::{Alert, AlertKind};
+use super::change::FindingUpdate;
+use super::delivery_state::DeliveryEntry;
+use super::notices::{IncidentNotice, NoticeReason};
+use super::test_message;
+use cluster::replication::ReplicatedFinding;
+use coordination::clock::{Replica, Stamp};
+use coordination::findings::{TriageState, TriageStatus, TriageUpdate};
+use domain::{FindingClass, FindingId};
+
+impl Alert {
+    /// Returns the occurrence that was noticed at `since`, in milliseconds, as a finding.
+    fn record(&self, since: i64) -> ReplicatedFinding {
+        let (entity, class) = (self.entity(), FindingClass::Anomaly);
+        let mut finding = test_message::finding(self.began, &self.title);
+        // The negative number distinguishes the ID from that of any hour.
+        finding.id = FindingId::new(&entity, class, -since);
+        finding.last_seen = self.ended.unwrap_or(self.since);
+        (finding.entity, finding.class, finding.severity) = (entity, class, self.severity);
+        let mut record = test_message::replicated(&finding);
+        if let Some(wall) = self.ended {
+            let (mut triage, replica) =
+                (TriageState::default(), Replica { node: 0, incarnation: 0 });
+            let close = TriageUpdate { status: Some(TriageStatus::Closed), ..Default::default() };
+            triage.apply(&close, Stamp { wall, counter: 0, replica });
+            record.merge_triage(&triage);
+        }
+        record
+    }
+
+    /// Returns the message that a channel is due, given its last one about this alert. The alert
+    /// may be older than that message, if this node has just rejoined.
+    pub(crate) fn pending(&self, last: Option<DeliveryEntry>, now: i64) -> Option<AlertMessage> {
+        let (since, open) = (self.since.millis(), last.filter(|it| !it.state.is_closed()));
+        // Each node dates a response target by itself, so there the times of the ends decide.
+        let is_local = self.kind == AlertKind::ResponseTarget;
+        let is_over = |it: DeliveryEntry| (if is_local { it.at } else { it.notified_at }) < since;
+        let covered_until = self.ended.filter(|_| is_local).map_or(since, |at| at.millis());
+        let (reason, since) = match (self.ended, open) {
+            (None, None) if last.is_none_or(is_over) => (NoticeReason::New, since),
+            (Some(_), Some(open)) if open.notified_at <= covered_until => {
+                (NoticeReason::Closed, open.notified_at)
+            }
+            _ => return None,
+        };
+        let record = self.record(since);
+        let notice = IncidentNotice {
+            reason,
+            marks: vec![(self.key(), DeliveryEntry::new(&record, now, since))],
+            alert: Some(self.clone()),
+            ..test_message::notice_about(&record, self.title.clone(), self.advice.clone())
+        };
+        let was_summarized = open.is_some_and(|it| !it.state.is_lead());
+        Some(AlertMessage { notice, update: FindingUpdate::since(None, record), was_summarized })
+    }
+}
+
+/// One message about an alert, in the forms for people and for programs.
+pub(crate) struct AlertMessage {
+    pub notice: IncidentNotice,
+    pub update: FindingUpdate,
+    /// Whether this ends an alert that the channel only received as part of a summary.
+    pub was_summarized: bool,
+}

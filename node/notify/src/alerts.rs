@@ -1,0 +1,62 @@
+//! Conditions other than attacks that channels are notified of when they begin and end.
+
+use domain::entity::Entity;
+use domain::{FindingClass, FindingId, Severity, Timestamp};
+use serde_json::Value;
+
+/// The subject of an alert.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum AlertKind {
+    SilentSource,
+    CriticalWindow,
+    ResponseTarget,
+}
+
+impl AlertKind {
+    pub(crate) const fn name(self) -> &'static str {
+        match self {
+            Self::SilentSource => "source",
+            Self::CriticalWindow => "forecast",
+            Self::ResponseTarget => "response_target",
+        }
+    }
+
+    /// Returns the title of a summary without its count, and the console's page with the details.
+    pub(crate) const fn summary(self) -> (&'static str, &'static str) {
+        match self {
+            Self::SilentSource => ("more log sources are silent", "Sources"),
+            Self::CriticalWindow => ("more critical windows are forecast", "Forecast"),
+            Self::ResponseTarget => ("more response targets are at risk", "Incidents"),
+        }
+    }
+}
+
+/// The latest occurrence of a condition. All text is printable.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Alert {
+    pub kind: AlertKind,
+    /// Identifies the condition on all nodes.
+    pub name: String,
+    pub severity: Severity,
+    /// Identifies the occurrence. A later one is notified again.
+    pub since: Timestamp,
+    /// The time that is reported as its beginning.
+    pub began: Timestamp,
+    pub ended: Option<Timestamp>,
+    pub title: String,
+    pub advice: String,
+    pub facts: Vec<(&'static str, String)>,
+    /// The type and the data of the webhook event.
+    pub event: (String, Value),
+}
+
+impl Alert {
+    pub(crate) fn entity(&self) -> Entity {
+        Entity::Source(self.name.as_str().into())
+    }
+
+    /// Returns the alert's key in the delivery state. No finding has that hour.
+    pub(crate) fn key(&self) -> FindingId {
+        FindingId::new(&self.entity(), FindingClass::Anomaly, i64::MIN + self.kind as i64)
+    }
+}

@@ -1,0 +1,133 @@
+//! Delivers one notice per incident to a channel that people read.
+
+use super::{DeliveryLoop, RoundFailure, RoundResult};
+use crate::channel::Channel;
+use crate::delivery_state::DeliveryEntry;
+use crate::limits::{
+    GROUPING_INTERVAL, MAX_GROUPED_FINDINGS, MAX_MESSAGES, PAUSE_FACTOR, RATE_WINDOW,
+};
+use crate::message::DeliveryOutcome;
+use crate::notices::{self, IncidentNotice, TrackedFinding, group, rate_limit};
+use crate::protocol::{HumanChannel, SendOutcome};
+use actors::losses::Loss;
+use cluster::replication::{FindingRank, ReplicatedFinding};
+use domain::FindingId;
+use incidents::{Assessment, Snapshot, TriageStatus};
+use std::borrow::Cow;
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+/// Returns a finding with the severity that people know it by. A false positive has no escalation,
+/// but its closing must still pass the filter that its opening did.
+fn as_notified<'a>(
+    record: &'a ReplicatedFinding,
+    delivered: Option<DeliveryEntry>,
+    assessment: &Assessment,
+) -> Cow<'a, ReplicatedFinding> {
+    let escalated = assessment.escalations.get(record.id).map(|it| it.severity);
+    let at_closing = delivered.filter(|_| record.status() == TriageStatus::Closed);
+    let severity = escalated.max(at_closing.map(|it| it.state.severity()));
+    let mut record = Cow::Borrowed(record);
+    if let Some(severity) = severity.filter(|it| *it > record.severity) {
+        record.to_mut().severity = severity;
+    }
+    record
+}
+
+impl DeliveryLoop {
+    pub(super) async fn deliver_notices(
+        &mut self,
+        channel: &dyn HumanChannel,
+        snapshot: &Snapshot,
+    ) -> Result<RoundResult, RoundFailure> {
+        let clock = Arc::clone(&self.notifier.deps.clock);
+        let started = clock.now();
+        let candidates = self.candidates(&snapshot.assessment).await;
+        let filings = self.notifier.deps.findings.filings().select(candidates.keys().copied());
+        let grouped =
+            group(&candidates, (&filings, &snapshot.assessment.escalations), self.notifier.now());
+        let pause = (clock.now() - started) * PAUSE_FACTOR;
+        self.mark(grouped.silent);
+        if clock.now() >= self.window.0 + RATE_WINDOW {
+            self.window = (clock.now(), 0);
+        }
+        let all = grouped.notices.len();
+        let mut notices = rate_limit(grouped.notices, MAX_MESSAGES.saturating_sub(self.window.1));
+        // Send failed messages last, so that they cannot block the others.
+        notices.sort_by_key(|notice| {
+            (self.failed.contains(&notice.id()), self.rejections.turn(notice.lead))
+        });
+        let covered: usize = notices.iter().map(IncidentNotice::incident_count).sum();
+        let (mut held, mut pending) = (0, all);
+        for notice in notices {
+            self.set_pending(pending);
+            if self.must_wait(notice.lead) {
+                held += 1;
+                continue;
+            }
+            let (id, summary) = (notice.id(), notice.title());
+            let findings = notice.marks.iter().map(|(id, _)| *id).collect();
+            match self.deliver(findings, |ctx| channel.step(&notice, ctx)).await {
+                SendOutcome::Accepted => self.record_notice(&notice, None),
+                SendOutcome::Partial(mut rejected) => {
+                    self.record_notice(&notice, rejected.pop().map(|(_, reason)| reason))
+                }
+                SendOutcome::Refused(reason) => {
+                    if !self.reject(notice.lead, &id, &summary, reason) {
+                        held += 1;
+                        continue;
+                    }
+                }
+                other => {
+                    self.failed.insert(id.clone());
+                    return Err(self.record_failure(other, &id, &summary));
+                }
+            }
+            self.failed.remove(&id);
+            pending -= notice.incident_count();
+            self.window.1 += 1;
+            self.mark(notice.delivered_entries());
+        }
+        self.rejections.end_round(held, clock.now());
+        // Notices over the rate limit stay pending.
+        self.set_pending(pending);
+        Ok(RoundResult { is_drained: covered == all, pause: pause.max(GROUPING_INTERVAL) })
+    }
+
+    /// Records an accepted notice. `undelivered` names a part that failed, such as a recipient.
+    fn record_notice(&mut self, notice: &IncidentNotice, undelivered: Option<String>) {
+        self.failures = 0;
+        self.rejections.accept([notice.lead]);
+        let losses = &self.notifier.deps.losses;
+        let is_mail = matches!(self.config.spec.target, Channel::Mail(_));
+        losses.record(Loss::MailRecipientRejected, u64::from(is_mail && undelivered.is_some()));
+        if let notices::NoticeReason::Overflow(attacks) = notice.reason {
+            losses.record(Loss::NotificationSummarized, attacks as u64);
+        }
+        self.log(&notice.id(), &notice.title(), DeliveryOutcome::Sent, undelivered);
+    }
+
+    /// Returns the findings to group: undelivered ones, and recent ones that they may belong with.
+    async fn candidates(&self, assessment: &Assessment) -> BTreeMap<FindingId, TrackedFinding> {
+        let (state, now) = (&self.state, self.notifier.now());
+        let matches = self.notifier.matcher(&self.config.spec);
+        let mut best: BTreeMap<(bool, FindingRank), TrackedFinding> = BTreeMap::new();
+        let visit = |record: &ReplicatedFinding| {
+            let entry = state.get(record.id);
+            if entry.is_none() && matches(record) && assessment.may_be_noise(record) {
+                return;
+            }
+            let record = &*as_notified(record, entry, assessment);
+            let is_new = state.is_pending(record);
+            let matters = is_new || entry.is_some_and(|entry| notices::is_covered(&entry, now));
+            if matters && matches(record) {
+                best.insert((!is_new, FindingRank::from_record(record)), (record.clone(), entry));
+                if best.len() > MAX_GROUPED_FINDINGS {
+                    best.pop_last();
+                }
+            }
+        };
+        self.notifier.deps.findings.for_each(visit).await;
+        best.into_values().map(|known| (known.0.id, known)).collect()
+    }
+}
