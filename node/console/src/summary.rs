@@ -1,5 +1,5 @@
-//! The summary page: a report over a day, week or month for occasional readers, suitable for
-//! printing or saving as PDF.
+//! The summary page: a report over a day, week or month for occasional readers, which can also
+//! be downloaded as a PDF.
 
 use super::attention::{describe_open, triage_state};
 use super::finding_cache::FindingSnapshot;
@@ -10,6 +10,7 @@ use cluster::replication::ReplicatedFinding;
 use domain::{Classification, Timestamp};
 use incidents::{IncidentList, IncidentRecord};
 use maud::{Markup, html};
+use report::summary::{Summary, SummaryInputs};
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 use text::{number, plural, visible};
@@ -60,8 +61,16 @@ pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
     let previous = PeriodFindings::between(&snapshot, periods_ago(2.0), periods_ago(1.0));
     let incidents = active_incidents(&snapshot.records, periods_ago(1.0));
     let head = head(days, now, incidents.len(), &snapshot.records, &current, &previous);
-    let panels =
-        vec![top_incidents(&incidents, now), kinds(&current, &previous), sources(&current)];
+    let inputs = SummaryInputs {
+        findings: snapshot.rows.iter().flat_map(|row| row.records()).collect(),
+        filings: &snapshot.filings,
+        incidents: &snapshot.records,
+        targets: api.response_targets,
+        sources: api.log_sources().await.value.map(|it| it.coverage()),
+    };
+    let mut panels = vec![top_incidents(&incidents, now)];
+    panels.extend(Summary::new(inputs, days, now).tables().iter().map(::widgets::summary::table));
+    panels.extend([kinds(&current, &previous), sources(&current)]);
     PageContent::single_column("Summary", head, panels)
 }
 
@@ -101,7 +110,7 @@ fn head(
             nav.acts aria-label="Period" { @for (one, name) in PERIODS {
                 a.chip aria-current=[(one == days).then_some("true")]
                     href={ "/summary?days=" (one) } { (name) }
-            } }
+            } a.chip href={ "/api/v1/report?format=pdf&days=" (days) } download { "PDF" } }
         }
     }
 }

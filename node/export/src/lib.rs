@@ -7,6 +7,7 @@ mod stix;
 mod text_formats;
 
 pub use pdf::MAX_LISTED_IN_PDF;
+pub use pdf::summary::summary_pdf;
 
 use coordination::findings::ReplicatedFinding;
 use domain::Timestamp;

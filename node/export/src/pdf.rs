@@ -1,6 +1,7 @@
 //! A PDF report: charts of all findings, and a table of the most severe ones.
 
 mod canvas;
+pub mod summary;
 
 use crate::{Exporter, Period};
 use canvas::{BLUE, Canvas, Colour, Font, GREY, INK, MARGIN, PAGE_HEIGHT, PAGE_WIDTH};

@@ -15,6 +15,7 @@ pub mod forecasting;
 pub mod forecasts;
 mod html;
 pub mod model;
+pub mod summary;
 pub mod terminal;
 pub mod timeline;
 pub mod views;

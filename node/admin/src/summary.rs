@@ -1,0 +1,52 @@
+//! Gathers the data of the manager's report.
+
+use super::source_monitor::SourceState;
+use super::{Error, FindingSource};
+use domain::Timestamp;
+use incidents::targets::ResponseTargets;
+use report::summary::{SourceCoverage, Summary, SummaryInputs};
+
+impl FindingSource {
+    /// Returns the report on the `days` before `now`. This reads all findings.
+    pub async fn summary(
+        &self,
+        days: u16,
+        targets: &ResponseTargets,
+        now: Timestamp,
+    ) -> Result<Summary, Error> {
+        let (findings, filings) = (self.list_all().await?, self.filings().await?);
+        let (incidents, targets) = (self.incident_list(None).await?, *targets);
+        let sources = match self.cluster() {
+            Some(cluster) => Some(cluster.sources().await?.coverage()),
+            None => None,
+        };
+        let build = move || {
+            let (findings, filings) = (findings.iter().collect(), &filings);
+            let inputs =
+                SummaryInputs { findings, filings, incidents: &incidents, targets, sources };
+            Summary::new(inputs, days, now)
+        };
+        tokio::task::spawn_blocking(build)
+            .await
+            .map_err(|error| Error::Unexpected(error.to_string()))
+    }
+}
+
+impl super::source_monitor::SourceList {
+    pub fn coverage(&self) -> SourceCoverage {
+        let named = |state| {
+            self.sources.iter().filter(move |it| it.state == state).map(|it| it.name.clone())
+        };
+        // A sender's records are also counted for each of its files and hosts.
+        let senders = || self.sources.iter().filter(|it| it.name == it.sender);
+        SourceCoverage {
+            active: named(SourceState::Active).count() as u64,
+            idle: named(SourceState::Idle).count() as u64,
+            silent: named(SourceState::Silent).collect(),
+            degraded: named(SourceState::Degraded).collect(),
+            received: senders().map(|it| it.received).sum(),
+            unanalyzed: senders().map(|it| it.unanalyzed).sum(),
+            unreachable_nodes: self.missing.keys().cloned().collect(),
+        }
+    }
+}

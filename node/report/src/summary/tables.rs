@@ -1,0 +1,128 @@
+//! The manager's report as tables of text, which the console and the PDF share.
+
+use super::{PeriodCounts, SourceCoverage, Summary};
+use text::{duration, number, percent, visible};
+
+/// The countries that are listed, and likewise the sources with a problem.
+const MAX_ROWS: usize = 15;
+
+/// A table whose first column names its rows.
+pub struct Table {
+    pub id: &'static str,
+    pub title: &'static str,
+    pub columns: &'static [&'static str],
+    pub rows: Vec<Vec<String>>,
+    /// The text for a table without rows.
+    pub empty: &'static str,
+}
+
+fn row(name: &str, counts: &[u64]) -> Vec<String> {
+    std::iter::once(visible(name)).chain(counts.iter().copied().map(number)).collect()
+}
+
+fn minute(time: &str) -> String {
+    time.replace('T', " ").chars().take(16).collect()
+}
+
+fn coverage(sources: &SourceCoverage) -> Vec<Vec<String>> {
+    let SourceCoverage { active, idle, silent, degraded, received, unanalyzed, .. } = sources;
+    let analyzed = percent(received.saturating_sub(*unanalyzed), *received);
+    let mut rows = vec![
+        row("Active sources", &[*active]),
+        row("Idle sources", &[*idle]),
+        row("Silent sources", &[silent.len() as u64]),
+        row("Degraded sources", &[degraded.len() as u64]),
+        row("Records in the last hour", &[*received]),
+    ];
+    rows.extend((*received > 0).then(|| vec!["Analyzed".into(), analyzed]));
+    let unreachable = &sources.unreachable_nodes;
+    for (names, state) in [(unreachable, "unreachable"), (silent, "silent"), (degraded, "degraded")]
+    {
+        rows.extend(names.iter().take(MAX_ROWS).map(|name| vec![visible(name), state.into()]));
+    }
+    rows
+}
+
+impl Summary {
+    /// Returns the period as a sentence.
+    pub fn period(&self) -> String {
+        let days = text::plural(self.days.len() as u64, "day", "days");
+        format!("The {days} from {} UTC.", minute(&self.total.from))
+    }
+
+    /// Returns the start and the number of findings of each day.
+    pub fn daily_findings(&self) -> impl Iterator<Item = (&str, u64)> {
+        self.days.iter().map(|day| (day.from.get(..10).unwrap_or_default(), day.findings))
+    }
+
+    fn trend(&self) -> Table {
+        let counts = |name: &str, it: &PeriodCounts| {
+            row(name, &[it.opened, it.closed, it.findings, it.false_positives, it.noise])
+        };
+        let days = self.days.iter().map(|it| counts(&minute(&it.from), it));
+        let totals =
+            [counts("This period", &self.total), counts("Previous period", &self.previous)];
+        Table {
+            id: "trend",
+            title: "Trend",
+            columns: &["24 hours from", "Opened", "Closed", "Findings", "False", "Noise"],
+            rows: days.chain(totals).collect(),
+            empty: "",
+        }
+    }
+
+    fn response_table(&self) -> Table {
+        let time = |secs: Option<f64>| secs.map_or("-".into(), duration);
+        let rows = self.response_times.iter().map(|it| {
+            let usual_name = match it.milestone {
+                "acknowledge" => " (MTTA)",
+                "close" => " (MTTR)",
+                _ => "",
+            };
+            let name = format!("Time to {} {}{usual_name}", it.milestone, it.severity);
+            let [target, median, p90] = [it.target_secs, it.median_secs, it.p90_secs].map(time);
+            vec![name, target, median, p90, number(it.reached), number(it.missed)]
+        });
+        Table {
+            id: "response-times",
+            title: "Response times",
+            columns: &["Incidents", "Target", "Median", "90th pct.", "Reached", "Missed"],
+            rows: rows.collect(),
+            empty: "No incident was opened.",
+        }
+    }
+
+    pub fn tables(&self) -> Vec<Table> {
+        let rules = self.noisy_rules.iter();
+        let rules = rules.map(|it| {
+            row(&it.rule, &[it.findings, it.true_positives, it.false_positives, it.noise])
+        });
+        let countries = self.countries.iter().take(MAX_ROWS);
+        let mut all = vec![
+            self.response_table(),
+            self.trend(),
+            Table {
+                id: "noisy-rules",
+                title: "Noisy rules",
+                columns: &["Rule", "Findings", "True", "False", "Noise"],
+                rows: rules.collect(),
+                empty: "No finding is labelled as a false positive.",
+            },
+            Table {
+                id: "countries",
+                title: "Top countries",
+                columns: &["Country", "Findings", "High or above"],
+                rows: countries.map(|it| row(&it.country, &[it.findings, it.severe])).collect(),
+                empty: "No finding has a country. Add a GeoIP table to see them.",
+            },
+        ];
+        all.extend(self.sources.iter().map(|sources| Table {
+            id: "coverage",
+            title: "Source coverage",
+            columns: &["Sources", "Now"],
+            rows: coverage(sources),
+            empty: "",
+        }));
+        all
+    }
+}
