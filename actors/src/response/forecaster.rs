@@ -25,6 +25,10 @@ pub const TICK_INTERVAL: Duration = Duration::from_secs(60);
 /// the counts of other nodes have propagated.
 pub const SETTLE_DELAY: Duration = Duration::from_secs(15 * 60);
 
+/// The check for late history runs at most this often, and uses one part in so many of a core.
+const MIN_RECHECK_INTERVAL: Duration = Duration::from_secs(2);
+const RECHECK_BUDGET_DIVISOR: u32 = 100;
+
 /// Maximum outlooks per response. At about 60 KB each, they fit into one transport frame.
 pub const MAX_OUTLOOKS: usize = 48;
 
@@ -68,6 +72,8 @@ pub enum ForecasterMessage {
     /// Sent once per minute.
     Tick,
     Query(OutlookQuery, oneshot::Sender<Vec<Outlook>>),
+    /// Returns the outlooks of the cluster's events, attacks and findings, without their classes.
+    Totals(oneshot::Sender<Vec<Outlook>>),
 }
 
 /// The published status of the forecaster.
@@ -103,6 +109,8 @@ pub struct ForecasterActor {
 pub struct ForecasterState {
     forecasters: Forecasters,
     status: ForecasterStatus,
+    /// The time from which the counts of past hours may be read again.
+    recheck_at: Duration,
 }
 
 impl ForecasterActor {
@@ -113,12 +121,24 @@ impl ForecasterActor {
 
     async fn tick(&self, state: &mut ForecasterState) -> Result<(), ActorProcessingErr> {
         self.store.sync_from_peer().await;
-        let end = self.settled_end();
-        if state.forecasters.end().is_some_and(|ingested| end <= ingested) {
+        self.update(state).await
+    }
+
+    /// Ingests a completed hour, and history that was sent after its hour.
+    async fn update(&self, state: &mut ForecasterState) -> Result<(), ActorProcessingErr> {
+        let (end, started) = (self.settled_end(), self.clock.now());
+        let is_new_hour = state.forecasters.end().is_none_or(|ingested| end > ingested);
+        if !is_new_hour && started < state.recheck_at {
             return Ok(());
         }
         let effects = self.advance(&mut state.forecasters, end).await?;
-        self.store.save_state(state.forecasters.snapshot()).await?;
+        let cost = self.clock.now().saturating_sub(started);
+        // More history often follows, and fitting is no cost of the check itself.
+        let pause = if effects.is_empty() { cost * RECHECK_BUDGET_DIVISOR } else { cost };
+        state.recheck_at = self.clock.now() + pause.max(MIN_RECHECK_INTERVAL);
+        if is_new_hour || !effects.is_empty() {
+            self.store.save_state(state.forecasters.snapshot()).await?;
+        }
         for (subject, effect) in &effects {
             match effect {
                 ForecasterEvent::Fitted(why) => {
@@ -205,7 +225,11 @@ impl Actor for ForecasterActor {
         inbox.tick(TICK_INTERVAL, || ForecasterMessage::Tick);
         let saved = self.store.load_state().await?;
         let forecasters = Forecasters::new(self.settings.clone(), saved);
-        Ok(ForecasterState { forecasters, status: ForecasterStatus::default() })
+        Ok(ForecasterState {
+            forecasters,
+            status: ForecasterStatus::default(),
+            recheck_at: Duration::ZERO,
+        })
     }
 
     async fn handle(
@@ -217,7 +241,14 @@ impl Actor for ForecasterActor {
         let (message, _guard) = envelope.open();
         match message {
             ForecasterMessage::Tick => self.tick(state).await?,
+            ForecasterMessage::Totals(reply) => {
+                self.update(state).await?;
+                let _gone = reply
+                    .send(state.forecasters.outlooks(Subject::is_total, MAX_OUTLOOKS))
+                    .is_err();
+            }
             ForecasterMessage::Query(query, reply) => {
+                self.update(state).await?;
                 let outlooks = self.outlooks(state, &query).await?;
                 // The caller may have stopped waiting.
                 let _gone = reply.send(outlooks).is_err();

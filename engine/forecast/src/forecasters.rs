@@ -56,15 +56,15 @@ impl Forecasters {
         Self { settings, restored: snapshot.into_iter().collect(), ..Self::default() }
     }
 
-    /// Processes the history before hour `end` and drops subjects that are absent from it. Does
-    /// nothing if `end` is not later than in the previous call.
+    /// Processes the history before hour `end` and drops subjects that are absent from it. A
+    /// subject starts afresh if its past has changed. An `end` before the previous one is ignored.
     pub fn step(
         &mut self,
         history: &History,
         end: i64,
         effects: &mut Vec<(Subject, ForecasterEvent)>,
     ) {
-        if self.end.is_some_and(|known| end <= known) {
+        if self.end.is_some_and(|known| end < known) {
             return;
         }
         self.end = Some(end);
@@ -72,7 +72,8 @@ impl Forecasters {
         self.all.retain(|subject, _| subjects.contains(subject));
         for subject in subjects {
             let Some(series) = history.series(&subject, end) else { continue };
-            let known = self.all.remove(&subject).map(|state| state.forecaster);
+            let known = self.all.remove(&subject).filter(|it| !is_rewritten(&it.series, &series));
+            let known = known.map(|state| state.forecaster);
             let known = known.or_else(|| self.restored.remove(&subject));
             let fresh = || Forecaster::new(self.settings.clone());
             // Invalid levels are reported when the caller that configured them first fits a model.
@@ -102,6 +103,14 @@ impl Forecasters {
         let all = self.all.iter().filter(|(subject, _)| filter(subject)).take(limit);
         all.map(|(subject, state)| state.outlook(subject.clone())).collect()
     }
+}
+
+/// Returns whether history was sent for hours that a forecaster has already seen. Its model and
+/// its errors then rest on wrong counts. Late events only change the last hour or two.
+fn is_rewritten(old: &Series, new: &Series) -> bool {
+    let Ok(skipped) = usize::try_from(new.time(0).hour() - old.time(0).hour()) else { return true };
+    let pairs = old.values().iter().skip(skipped).zip(new.values());
+    pairs.filter(|(old, new)| **new > 1.2 * **old + 1.0).count() > 2
 }
 
 impl SubjectState {

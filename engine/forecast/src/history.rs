@@ -71,6 +71,11 @@ pub struct Subject {
 }
 
 impl Subject {
+    /// Returns whether this covers all regions, sources and classes.
+    pub const fn is_total(&self) -> bool {
+        self.region.is_none() && self.source.is_none() && self.measure.class().is_none()
+    }
+
     pub const fn all(measure: Measure) -> Self {
         Self { region: None, source: None, measure }
     }

@@ -26,6 +26,7 @@ pub mod online;
 pub mod scale;
 pub mod series;
 pub mod shift;
+pub mod skill;
 pub mod spread;
 mod stats;
 pub mod strength;

@@ -7,6 +7,7 @@ use admin::source_monitor::SourceList;
 use admin::{ClusterClient, ClusterSurvey, Error, NodeResults, Rollouts, SitesStatus};
 use datapath::forecast_client::ForecastResponse as Forecasts;
 use domain::lock;
+use forecast::skill::{Skills, total_skills};
 use futures_util::future::join_all;
 use report::forecasting::OutlookQuery;
 use respond::message::RunDetail;
@@ -129,7 +130,7 @@ pub struct ClusterCache {
     actors: Arc<PollCache<Vec<NodeActors>>>,
     health: Arc<PollCache<NodeResults<HealthView>>>,
     rollouts: Arc<PollCache<Rollouts>>,
-    forecasts: Arc<PollCache<Forecasts>>,
+    forecasts: Arc<PollCache<(Forecasts, Skills)>>,
     approvals: Arc<PollCache<PendingApprovals>>,
 }
 
@@ -174,10 +175,17 @@ impl Console {
         self.sources.approvals.get(self, FAST_POLL_INTERVAL, fetch).await
     }
 
-    /// Returns the forecasts for all regions combined.
-    pub(super) async fn outlooks(&self) -> Cached<Forecasts> {
+    /// Returns the forecasts for all regions combined, and the accuracy of their totals.
+    pub(super) async fn outlooks(&self) -> Cached<(Forecasts, Skills)> {
         let fetch = async |cluster: ClusterClient| {
-            cluster.node(None).await?.forecasts(&OutlookQuery::default()).await
+            let all = cluster.node(None).await?.forecasts(&OutlookQuery::default()).await?;
+            let measure = move || {
+                let skills = total_skills(&all.outlooks);
+                (all, skills)
+            };
+            tokio::task::spawn_blocking(measure)
+                .await
+                .map_err(|it| Error::Unexpected(it.to_string()))
         };
         self.sources.forecasts.get(self, SLOW_POLL_INTERVAL, fetch).await
     }

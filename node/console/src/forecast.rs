@@ -7,7 +7,7 @@ use domain::Timestamp;
 use forecast::windows::WindowRule;
 use forecast::{ForecastConfig, Measure, Outlook};
 use maud::{Markup, html};
-use report::forecasting::{SETTLE_DELAY, SeriesForecast, notes, series_label};
+use report::forecasting::{SETTLE_DELAY, SeriesForecast, notes, series_label, skill_note};
 use std::mem::discriminant;
 use text::{list, visible};
 
@@ -24,17 +24,19 @@ const MAX_WINDOWS: usize = 12;
 struct SeriesView<'a> {
     outlook: &'a Outlook,
     analysis: Option<SeriesForecast>,
+    skill: Option<forecast::skill::Skill>,
 }
 
 pub async fn page(api: &Console, _: &PageRequest) -> PageContent {
     let (cached, now, wall) = (api.outlooks().await, api.now(), api.wall());
     let hours = ForecastConfig::default().horizon;
-    let outlooks = reconciled(cached.value.as_ref().map_or(&[], |cached| &cached.outlooks));
+    let outlooks = reconciled(cached.value.as_ref().map_or(&[], |cached| &cached.0.outlooks));
     let all: Vec<SeriesView<'_>> = outlooks
         .iter()
         .filter(|outlook| !outlook.series.is_empty())
         .map(|outlook| SeriesView {
             outlook,
+            skill: cached.value.as_ref().and_then(|it| it.1.get(&outlook.subject).copied()),
             analysis: SeriesForecast::from_outlook(outlook.clone(), hours, &WindowRule::default())
                 .ok(),
         })
@@ -152,7 +154,10 @@ fn large_chart(view: &SeriesView<'_>, now: Timestamp, fresh: Markup) -> Markup {
                 (plot::legend(view.outlook.forecast.as_ref().ok()))
                 @match (&view.analysis, &view.outlook.forecast) {
                     (Some(analysis), _) => {
-                        ul.notes { @for note in notes(analysis) { li { (visible(&note)) } } }
+                        ul.notes {
+                            li { (skill_note(view.skill)) }
+                            @for note in notes(analysis) { li { (visible(&note)) } }
+                        }
                     }
                     (None, Err(reason)) => { p.note { "No forecast yet: " (visible(reason)) "." } }
                     _ => {}

@@ -12,6 +12,7 @@ use admin::actor_admin::message::NodeActors;
 use admin::{ClusterSurvey, RegionsStatus};
 use datapath::forecast_client::ForecastResponse as Forecasts;
 use domain::Timestamp;
+use forecast::skill::Skills;
 use forecast::{Measure, Outlook};
 use maud::{Markup, html};
 use std::collections::BTreeMap;
@@ -170,21 +171,27 @@ pub async fn status_indicators(api: &Console) -> Indicators {
     };
     Indicators {
         lights,
-        open_incidents: snapshot.map_or(0, |snapshot| snapshot.records.open().count()),
+        open_incidents: snapshot.map_or(0, |snapshot| snapshot.records.queue().count()),
         pending_approvals: approvals.value.map_or(0, |approvals| approvals.total),
     }
 }
 
 /// Returns the forecast of total event volume.
-fn event_outlook(outlooks: &Cached<Forecasts>) -> Option<&Outlook> {
-    outlooks.value.as_ref()?.outlooks.iter().find(|it| it.subject.measure == Measure::Events(None))
+fn event_outlook(outlooks: &Cached<(Forecasts, Skills)>) -> Option<&Outlook> {
+    outlooks
+        .value
+        .as_ref()?
+        .0
+        .outlooks
+        .iter()
+        .find(|it| it.subject.measure == Measure::Events(None))
 }
 
 fn events(
     rates: &BTreeMap<String, NodeRate>,
     recent: &[(f64, f64)],
     actors: &Cached<Vec<NodeActors>>,
-    outlooks: &Cached<Forecasts>,
+    outlooks: &Cached<(Forecasts, Skills)>,
     (now, wall): (Duration, Timestamp),
 ) -> Markup {
     let sum = |field: fn(&NodeRate) -> f64| rates.values().map(field).sum::<f64>().round() as u64;

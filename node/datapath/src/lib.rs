@@ -156,6 +156,13 @@ impl DataPath {
         })
     }
 
+    /// Returns the outlooks of the cluster's totals, or `None` while the forecaster is down.
+    pub async fn total_outlooks(&self) -> Option<Vec<forecast::Outlook>> {
+        let (reply, response) = tokio::sync::oneshot::channel();
+        self.running.get()?.forecaster.send(ForecasterMessage::Totals(reply)).ok()?;
+        response.await.ok()
+    }
+
     /// Returns the actor directory, once the node is running.
     pub fn directory(&self) -> Option<&Directory> {
         Some(&self.running.get()?.ingest.local.engine.directory)

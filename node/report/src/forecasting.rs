@@ -7,6 +7,7 @@ pub mod table;
 
 pub use actors::response::forecaster::{OutlookQuery, SETTLE_DELAY};
 pub use notes::notes;
+pub use notes::skill_note;
 
 use forecast::backtest::{self, BacktestReport, MethodMetrics, Origins};
 use forecast::forecaster::LeadAccuracy;

@@ -3,6 +3,7 @@
 use super::{SeriesForecast, format_compact, percent};
 use forecast::series::RowStats;
 use forecast::shift::Shift;
+use forecast::skill::Skill;
 use forecast::strength::{Strength, WEAK};
 use text::{number, time};
 
@@ -84,4 +85,18 @@ fn describe_irregular_rows(treated: &RowStats) -> Option<String> {
         .map(|(count, label)| format!("{} {label}", number(*count as u64)))
         .collect();
     (!irregular.is_empty()).then(|| format!("Irregular input: {}.", irregular.join(", ")))
+}
+
+/// Describes a forecast's measured accuracy, and whether the cluster acts on it.
+pub fn skill_note(skill: Option<Skill>) -> String {
+    let Some(skill) = skill else {
+        return "Measuring its accuracy needs five days; until then it triggers nothing.".into();
+    };
+    let [error, naive] = [skill.error, skill.naive_error].map(super::format_compact);
+    let effect = if skill.beats_naive() { "can trigger alerts" } else { "triggers nothing" };
+    format!(
+        "Measured accuracy: over the last {} days, it was off by {error} an hour on average, and \
+         repeating the previous day by {naive}. It therefore {effect}.",
+        skill.days
+    )
 }
