@@ -70,6 +70,9 @@ pub struct NodeConfig {
     /// The detection of silent log sources.
     #[serde(default)]
     pub sources: SourcesConfig,
+    /// The targets for response times by severity. Use the same values on all nodes.
+    #[serde(default)]
+    pub response_targets: incidents::targets::ResponseTargets,
     /// The archive of received records.
     #[serde(default)]
     pub archive: archive::ArchiveConfig,
@@ -248,6 +251,7 @@ impl NodeConfig {
         for syslog in &config.syslog {
             syslog.check().map_err(|reason| value("syslog", reason))?;
         }
+        config.response_targets.check().map_err(|reason| value("response_targets", reason))?;
         config.archive.check().map_err(|reason| value("archive", reason))?;
         config.netflow.iter().try_for_each(|it| it.check()).map_err(|it| value("netflow", it))?;
         for nats in &config.nats {

@@ -34,6 +34,7 @@ use message::ModelInsights;
 use new_devices::NewDeviceTracker;
 use ractor::ActorProcessingErr;
 use std::path::PathBuf;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 use store::Store;
@@ -79,13 +80,34 @@ pub struct Retraining {
     insights: tokio::sync::Mutex<Option<(Duration, ModelInsights)>>,
     /// Serializes ad hoc scoring requests.
     scoring: Arc<Semaphore>,
+    is_postponed: AtomicBool,
 }
 
 impl Retraining {
     pub fn new(deps: RetrainingDeps) -> Arc<Self> {
-        let (recent, new_devices, loaded, save, trainer, insights) = Default::default();
+        let (recent, new_devices, loaded, save, trainer, insights, is_postponed) =
+            Default::default();
         let scoring = Arc::new(Semaphore::new(1));
-        Arc::new(Self { deps, recent, new_devices, loaded, save, trainer, insights, scoring })
+        Arc::new(Self {
+            deps,
+            recent,
+            new_devices,
+            loaded,
+            save,
+            trainer,
+            insights,
+            scoring,
+            is_postponed,
+        })
+    }
+
+    /// Holds back or releases the cycles that nobody has requested. A running cycle continues.
+    pub fn postpone(&self, is_postponed: bool) {
+        self.is_postponed.store(is_postponed, Ordering::Relaxed);
+    }
+
+    fn is_postponed(&self) -> bool {
+        self.is_postponed.load(Ordering::Relaxed)
     }
 
     pub fn services(self: &Arc<Self>) -> [Service; 2] {

@@ -123,7 +123,7 @@ pub const LEARNING: [&str; 2] = ["sampler", "trainer"];
 const ARCHIVE: [&str; 4] = ["writer", "sealer", "copier", "catch-up"];
 
 /// The children of the `edge` branch, in start order.
-pub const EDGE: [&str; 13] = [
+pub const EDGE: [&str; 15] = [
     "archive",
     "api",
     "channels",
@@ -133,6 +133,8 @@ pub const EDGE: [&str; 13] = [
     "nats",
     "kafka",
     "s3",
+    "deadlines",
+    "capacity",
     "runs",
     "responses",
     "selector",

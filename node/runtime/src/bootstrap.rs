@@ -6,6 +6,7 @@ mod first_start;
 mod model_switch;
 mod networks;
 mod pipeline;
+mod planning;
 mod services;
 
 use admin::actor_admin::ActorAdmin;
@@ -312,6 +313,7 @@ fn api_state(
         (ControlLogHandle::Cluster(member.reader()), config.api.certificate.is_some());
     let audit = AuditFile::in_dir(&config.data);
     let mut shared = ApiState::new(agreement, findings, &config.cluster, Some(audit), secure);
+    shared.response_targets = config.response_targets;
     shared.uploads = Some(Uploads::new(Arc::clone(gateway), config.api.timezones.clone()).into());
     shared
 }

@@ -32,6 +32,8 @@ pub(super) enum TrainerMessage {
 pub(super) struct TrainerStatus {
     /// Whether this node runs the cluster's cycles.
     is_trainer: bool,
+    /// Whether a forecast critical window holds back the scheduled cycles.
+    is_postponed: bool,
     step: Option<String>,
     cycles: u64,
 }
@@ -116,6 +118,6 @@ impl Behavior for Trainer {
     }
 
     fn status(&self) -> TrainerStatus {
-        self.status.clone()
+        TrainerStatus { is_postponed: self.retraining.is_postponed(), ..self.status.clone() }
     }
 }

@@ -54,6 +54,7 @@ impl Retraining {
         Ok(match state.mode {
             _ if state.rolling_out.is_some() => None,
             _ if state.requested => Some(CycleTrigger::Requested),
+            _ if self.is_postponed() => None,
             LearningMode::On | LearningMode::Pinned if counts_labels => {
                 self.due_cause(state).await?
             }

@@ -4,7 +4,7 @@ use super::archive::{self, DeferredAnalysis};
 use super::exceptions::ClusterExceptions;
 use super::model_switch::DisabledModels;
 use super::networks::ClusterNetworks;
-use super::{Error, RunningNode, services};
+use super::{Error, RunningNode, planning, services};
 use ::archive::Archive;
 use actors::detection::models::{Learner, ModelHost};
 use actors::detection::windows::WindowConfig;
@@ -90,9 +90,12 @@ pub fn prepare_pipeline<'a>(
         let clock: Arc<dyn Clock> = Arc::new(SystemClock::start());
         let (host, region, seed) = (models.clone(), config.region.clone(), settings.seed);
         let view: Arc<dyn ClusterView> = Arc::new(cluster_view(&running.member));
-        let notifications = notifier(config, running, &view, &clock);
+        let incidents = incidents(running, &view, &rules, &clock)?;
+        let notifications = notifier(config, running, (&view, &incidents), &clock);
         let responses = responses(config, running, &view, &clock);
         let retraining = retraining(config, running, &models, &clock);
+        let planning =
+            planning::services(config, running, (&incidents, &notifications, &retraining), &clock);
         let owners = vec![notifications.clone() as _, responses.clone() as _];
         let rollout = rollout_deps(config, running, &models, &rules, owners, &clock);
         let shadowing = running.rollout.init(rollout);
@@ -127,7 +130,7 @@ pub fn prepare_pipeline<'a>(
         let health =
             Arc::new(health(config, running, source_monitor(config, running, &notifications)));
         let logs = group("logs", log_follower(config, running).services());
-        let own = [feedback, health.service(), logs, incidents(running, &view, &pipeline)?];
+        let own = [feedback, health.service(), logs, incidents.service()];
         let (consensus, services) =
             services(&running.member, &running.rollout, &running.actor_admin, own);
         let archive = archive::open(config, running, &view, &pipeline);
@@ -142,15 +145,12 @@ pub fn prepare_pipeline<'a>(
             consensus,
             services,
             learning: retraining.services(),
-            edge: edge_services(config, running, &notifications, &responses, &archive),
+            edge: edge_services(config, running, &notifications, &responses, &archive, planning),
             archive: Some(archive),
             checkpoint_interval: datapath::limits::CHECKPOINT_INTERVAL,
             capacity: capacity(config),
         };
         init_admin(running, health, &responses);
-        running.api.enable_consumers(&notifications);
-        running.registry.register(&notifications);
-        running.registry.register(&responses);
         running.registry.register(&retraining);
         Ok(Arc::clone(&running.data).run(deps))
     })
@@ -175,22 +175,24 @@ fn inspector(
     inspector
 }
 
-/// Loads the incidents and serves them. Returns the actor that files and replicates them.
+/// Loads the incidents and serves them.
 fn incidents(
     running: &RunningNode,
     view: &Arc<dyn ClusterView>,
-    pipeline: &PipelineDeps,
-) -> Result<Service, Error> {
+    rules: &Arc<ReloadableRules>,
+    clock: &Arc<dyn Clock>,
+) -> Result<Arc<IncidentService>, Error> {
     let incidents = IncidentService::open(IncidentDeps {
         transport: Arc::clone(&running.transport),
         view: Arc::clone(view),
         findings: Arc::clone(running.member.replication()),
         store: Arc::clone(&running.events),
-        threads: pipeline.threads,
-        clock: Arc::clone(&pipeline.clock),
+        threads: ThreadMode::default(),
+        clock: Arc::clone(clock),
+        rules: rules.clone(),
     })?;
     running.registry.register(&incidents);
-    Ok(incidents.service())
+    Ok(incidents)
 }
 
 fn init_admin(running: &RunningNode, health: Arc<HealthChecker>, responses: &Arc<ResponseService>) {
@@ -214,6 +216,7 @@ fn edge_services(
     notifications: &Arc<Notifier>,
     responses: &Arc<ResponseService>,
     archive: &Arc<Archive>,
+    [deadlines, capacity]: [Service; 2],
 ) -> [Service; EDGE.len()] {
     let nats = NatsIngest { gateway: Arc::clone(&running.gateway), streams: config.nats.clone() };
     let syslog =
@@ -232,6 +235,8 @@ fn edge_services(
         group("nats", nats.services()),
         group("kafka", ingest::kafka::services(&running.gateway, &config.kafka)),
         group("s3", ingest::s3::services(&running.gateway, &config.s3)),
+        deadlines,
+        capacity,
         group("runs", Vec::new()),
         run_manager,
         selector,
@@ -309,7 +314,7 @@ fn health(
 fn notifier(
     config: &NodeConfig,
     running: &RunningNode,
-    view: &Arc<dyn ClusterView>,
+    (view, incidents): (&Arc<dyn ClusterView>, &Arc<IncidentService>),
     clock: &Arc<dyn Clock>,
 ) -> Arc<Notifier> {
     let notifications = Notifier::new(notify::NotifierDeps {
@@ -318,12 +323,15 @@ fn notifier(
         me: running.member.me().clone(),
         cluster: Arc::clone(view),
         findings: Arc::clone(running.member.replication()),
+        incidents: Arc::clone(incidents),
         data: config.data.clone(),
         traces: Arc::clone(&running.traces),
         losses: running.monitor.losses().clone(),
         clock: Arc::clone(clock),
     });
     running.monitor.register_weak(&notifications);
+    running.api.enable_consumers(&notifications);
+    running.registry.register(&notifications);
     notifications
 }
 
@@ -345,6 +353,7 @@ fn responses(
         clock: Arc::clone(clock),
     });
     running.monitor.register_weak(&responses);
+    running.registry.register(&responses);
     responses
 }
 

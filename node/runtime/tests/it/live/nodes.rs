@@ -84,6 +84,7 @@ impl TestCluster {
             detection: admin::config::DetectionConfig { shards: 1, ..Default::default() },
             findings: Default::default(),
             sources: Default::default(),
+            response_targets: Default::default(),
             archive: Default::default(),
             logs: Vec::new(),
             syslog: Vec::new(),

@@ -1,0 +1,234 @@
+//! The actor that turns the load and the forecasts into metrics, alerts and a pause in training.
+
+use crate::open_alerts::OpenAlerts;
+use crate::outlook::{Prospect, series_name};
+use crate::sizing::{Trend, nodes_needed};
+use actors::behavior::{Behavior, Context, Handled};
+use actors::mailbox::Inbox;
+use actors::ports::Clock;
+use actors::service::Service;
+use cluster::member::ControlLogReader;
+use datapath::DataPath;
+use domain::{Timestamp, lock};
+use forecast::{Measure, Outlook};
+use models::retraining::Retraining;
+use monitor::{Metrics, Reporter};
+use notify::Notifier;
+use notify::alerts::AlertKind;
+use serde::Serialize;
+use std::path::PathBuf;
+use std::sync::{Arc, Mutex, Weak};
+use std::time::Duration;
+
+const SAMPLE_INTERVAL: Duration = Duration::from_secs(5);
+const FORECAST_INTERVAL: Duration = Duration::from_secs(15);
+
+/// A rise of the load over this period is extrapolated by as much: the time to start a node.
+const LOAD_WINDOW: Duration = Duration::from_secs(300);
+
+const DISK_WINDOW: Duration = Duration::from_secs(6 * 3_600);
+
+/// The time before a forecast peak at which nodes are requested and training stops, in seconds.
+const LEAD_SECS: f64 = 3_600.0;
+
+/// The longest postponement. Models must not go stale under a load that has come to stay.
+const MAX_POSTPONEMENT_SECS: f64 = 12.0 * 3_600.0;
+
+/// The dependencies of a [`CapacityPlanner`].
+pub struct CapacityDeps {
+    pub node: u64,
+    pub view: ControlLogReader,
+    pub data: Weak<DataPath>,
+    pub data_dir: PathBuf,
+    pub notifier: Arc<Notifier>,
+    pub retraining: Arc<Retraining>,
+    pub clock: Arc<dyn Clock>,
+}
+
+/// Rates are in events per second.
+#[derive(Clone, Copy, Default, Serialize)]
+struct CapacityStatus {
+    nodes: usize,
+    nodes_needed: f64,
+    load: f64,
+    /// The load to plan for.
+    planned_load: f64,
+    /// The share of this node's capacity that its sites use.
+    utilization: f64,
+    disk_days: f64,
+    is_training_postponed: bool,
+}
+
+struct State {
+    load: Trend,
+    free_bytes: Trend,
+    prospects: Vec<Prospect>,
+    alerts: OpenAlerts,
+    postponed_since: Option<Timestamp>,
+    status: CapacityStatus,
+}
+
+/// Plans the cluster's capacity. Its state outlives a restart of its actor.
+pub struct CapacityPlanner {
+    deps: CapacityDeps,
+    state: Mutex<State>,
+}
+
+impl CapacityPlanner {
+    pub fn new(deps: CapacityDeps) -> Arc<Self> {
+        let (load, free_bytes) = (Trend::new(LOAD_WINDOW), Trend::new(DISK_WINDOW));
+        let (prospects, alerts, postponed_since, status) = Default::default();
+        let state = State { load, free_bytes, prospects, alerts, postponed_since, status };
+        let this = Self { deps, state: Mutex::new(state) };
+        this.sample();
+        Arc::new(this)
+    }
+
+    pub fn service(self: &Arc<Self>) -> Service {
+        let this = Arc::clone(self);
+        Service::actor("capacity", &Inbox::new(), move |_| CapacityActor(Arc::clone(&this)))
+    }
+
+    fn sample(&self) {
+        let CapacityDeps { node, view, data_dir, clock, .. } = &self.deps;
+        let (sites, free) = (view.sites(), host::usage::free_bytes(data_dir));
+        let (mut state, now, wall) = (lock(&self.state), clock.now(), clock.wall());
+        let (all, nodes) = sites.map(|it| (it.sites, it.nodes)).unwrap_or_default();
+        let load = all.values().map(|site| site.rate).sum::<u64>() as f64;
+        let capacity = nodes.values().map(|it| it.capacity).sum::<u64>() as f64;
+        let own =
+            nodes.get(node).map(|it| (it.report.load.rates.values().sum::<u64>(), it.capacity));
+        state.load.add(now, load);
+        free.into_iter().for_each(|bytes| state.free_bytes.add(now, bytes as f64));
+        let events = state.prospects.iter().find(|it| matches!(it.measure, Measure::Events(_)));
+        let forecast = events.and_then(|it| it.peak_rate(wall, LEAD_SECS));
+        let planned_load = state.load.rising_to(LOAD_WINDOW).max(forecast.unwrap_or(0.0));
+        state.status = CapacityStatus {
+            nodes: nodes.len(),
+            nodes_needed: nodes_needed(planned_load, capacity / nodes.len().max(1) as f64),
+            load,
+            planned_load,
+            utilization: own.map_or(0.0, |(rate, capacity)| rate as f64 / capacity.max(1) as f64),
+            disk_days: state.free_bytes.days_until_zero(),
+            is_training_postponed: self.act_on_windows(&mut state, wall),
+        };
+    }
+
+    /// Publishes the critical windows, and returns whether they postpone training.
+    fn act_on_windows(&self, state: &mut State, now: Timestamp) -> bool {
+        let alerts = state.prospects.iter().flat_map(|it| it.alerts(now)).collect();
+        self.deps.notifier.set_alerts(AlertKind::CriticalWindow, state.alerts.update(alerts, now));
+        let is_near = state.prospects.iter().any(|it| it.windows(now, LEAD_SECS).next().is_some());
+        state.postponed_since = is_near.then(|| state.postponed_since.unwrap_or(now));
+        let is_postponed =
+            state.postponed_since.is_some_and(|it| now.since(it) < MAX_POSTPONEMENT_SECS);
+        if is_postponed != state.status.is_training_postponed {
+            tracing::info!(is_postponed, "a critical window changes the training schedule");
+        }
+        self.deps.retraining.postpone(is_postponed);
+        is_postponed
+    }
+
+    /// Follows the forecasts. It runs beside the actor, because fitting must not delay samples.
+    async fn follow_forecasts(self: Arc<Self>) {
+        let mut known: Vec<Outlook> = Vec::new();
+        loop {
+            tokio::time::sleep(FORECAST_INTERVAL).await;
+            let Some(data) = self.deps.data.upgrade() else { return };
+            let Some(outlooks) = data.total_outlooks().await.filter(|it| *it != known) else {
+                continue;
+            };
+            known.clone_from(&outlooks);
+            let measure = move || outlooks.iter().map(Prospect::new).collect();
+            // Without accuracy, nothing is triggered.
+            let prospects = tokio::task::spawn_blocking(measure).await.unwrap_or_default();
+            lock(&self.state).prospects = prospects;
+        }
+    }
+}
+
+struct Sample;
+
+struct CapacityActor(Arc<CapacityPlanner>);
+
+impl Behavior for CapacityActor {
+    type Message = Sample;
+    type Status = CapacityStatus;
+
+    fn start(&mut self, cx: &mut Context<Sample>) {
+        cx.spawn(Arc::clone(&self.0).follow_forecasts());
+        cx.schedule(Duration::ZERO, Sample);
+    }
+
+    async fn handle(&mut self, _: Sample, cx: &mut Context<Sample>) -> Handled {
+        self.0.sample();
+        cx.schedule(SAMPLE_INTERVAL, Sample);
+        Ok(())
+    }
+
+    fn status(&self) -> CapacityStatus {
+        lock(&self.0.state).status
+    }
+}
+
+impl Reporter for CapacityPlanner {
+    fn metrics(&self, out: &mut Metrics) {
+        let (state, now) = (lock(&self.state), self.deps.clock.wall());
+        let status = state.status;
+        for (name, help, value) in [
+            ("nodes", "Members of the cluster.", status.nodes as f64),
+            (
+                "nodes_needed",
+                "Nodes that analyze the planned load at 70% of their capacity.",
+                status.nodes_needed,
+            ),
+            ("load_events_per_second", "The cluster's load over the last minute.", status.load),
+            (
+                "planned_load_events_per_second",
+                "The load after its current rise, or the next hour's forecast if that is higher.",
+                status.planned_load,
+            ),
+            (
+                "node_utilization_ratio",
+                "Share of this node's capacity that its sites use.",
+                status.utilization,
+            ),
+            (
+                "disk_time_until_full_seconds",
+                "Time until the data disk is full at the recent rate, at most ten years.",
+                status.disk_days * 86_400.0,
+            ),
+            (
+                "training_postponed",
+                "Whether a critical window postpones scheduled training.",
+                f64::from(status.is_training_postponed),
+            ),
+        ] {
+            out.one((name, "gauge", help), value);
+        }
+        let mut add = |name, help, value: &dyn Fn(&Prospect) -> Option<f64>, default: f64| {
+            let series = [Measure::Events(None), Measure::Attacks(None), Measure::Findings(None)]
+                .map(|measure| {
+                    let prospect = state.prospects.iter().find(|it| it.measure == measure);
+                    (
+                        [("series", series_name(measure))],
+                        prospect.and_then(value).unwrap_or(default),
+                    )
+                });
+            out.add((name, "gauge", help), series);
+        };
+        let help =
+            "Whether the forecast beats the seasonal naive one, and so may trigger anything.";
+        add("forecast_trusted", help, &|it| Some(it.is_trusted().into()), 0.0);
+        let help = "Day-ahead error relative to the seasonal naive forecast's, or 1 if unknown.";
+        let ratio = |it: &Prospect| {
+            it.skill.map(|it| it.error / it.naive_error).filter(|it| it.is_finite())
+        };
+        add("forecast_error_ratio", help, &ratio, 1.0);
+        let help = "Start of the critical window that is in progress or due within a day, or 0.";
+        let start = |it: &Prospect| Some(it.next_window(now)?.start.secs_f64());
+        add("forecast_critical_start_timestamp_seconds", help, &start, 0.0);
+        let end = |it: &Prospect| Some(it.next_window(now)?.end.secs_f64());
+        add("forecast_critical_end_timestamp_seconds", "End of that window, or 0.", &end, 0.0);
+    }
+}

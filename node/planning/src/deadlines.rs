@@ -1,0 +1,154 @@
+//! The actor that warns before an incident misses a response target.
+
+use crate::open_alerts::OpenAlerts;
+use actors::behavior::{Behavior, Context, Handled};
+use actors::mailbox::Inbox;
+use actors::ports::Clock;
+use actors::service::Service;
+use domain::{Timestamp, lock};
+use incidents::IncidentRecord;
+use incidents::targets::{Deadline, Milestone, ResponseTargets};
+use monitor::{Metrics, Reporter};
+use notify::Notifier;
+use notify::alerts::{Alert, AlertKind};
+use serde::Serialize;
+use serde_json::json;
+use std::sync::{Arc, Mutex};
+use std::time::Duration;
+use text::{severity_key, time, visible};
+use triage::IncidentService;
+
+const INTERVAL: Duration = Duration::from_secs(5);
+
+/// The warnings that are open at once, in queue order. The others wait, and count in the metrics.
+const MAX_ALERTS: usize = 1_000;
+
+/// The pending targets by milestone, and the incidents that have none because they are noise.
+#[derive(Clone, Copy, Default, Serialize)]
+struct DeadlineStatus {
+    at_risk: [u64; Milestone::ALL.len()],
+    overdue: [u64; Milestone::ALL.len()],
+    folded: u64,
+}
+
+/// Watches the response targets of the open incidents.
+pub struct DeadlineWatch {
+    targets: ResponseTargets,
+    incidents: Arc<IncidentService>,
+    notifier: Arc<Notifier>,
+    clock: Arc<dyn Clock>,
+    /// Outlives a restart of the actor, which must still end the alerts.
+    state: Mutex<(OpenAlerts, DeadlineStatus)>,
+}
+
+impl DeadlineWatch {
+    pub fn new(
+        targets: ResponseTargets,
+        incidents: Arc<IncidentService>,
+        notifier: Arc<Notifier>,
+        clock: Arc<dyn Clock>,
+    ) -> Arc<Self> {
+        Arc::new(Self { targets, incidents, notifier, clock, state: Mutex::default() })
+    }
+
+    pub fn service(self: &Arc<Self>) -> Service {
+        let this = Arc::clone(self);
+        Service::actor("deadlines", &Inbox::new(), move |_| DeadlineActor(Arc::clone(&this)))
+    }
+
+    async fn check(&self) -> Handled {
+        let (snapshot, now) = (self.incidents.background_snapshot().await?, self.clock.wall());
+        let (mut status, mut due) = (DeadlineStatus::default(), Vec::new());
+        for incident in snapshot.list.open() {
+            status.folded += u64::from(incident.is_folded());
+            for deadline in self.targets.deadlines(incident).filter(|it| now >= it.warn_at) {
+                let counts =
+                    if now > deadline.due_at { &mut status.overdue } else { &mut status.at_risk };
+                counts[deadline.milestone as usize] += 1;
+                due.push((incident, deadline));
+            }
+        }
+        let mut state = lock(&self.state);
+        let open_since =
+            |incident, it: &Deadline| state.0.since(&alert_name(incident, it.milestone));
+        // An alert that was displaced would be reported as resolved, so the open ones come first.
+        due.sort_by_cached_key(|(incident, it)| open_since(incident, it).is_none());
+        // An incident that is reopened or escalated is due anew, whatever its deadline.
+        let alert = |(incident, it)| alert(incident, it, open_since(incident, &it).unwrap_or(now));
+        let alerts = due.into_iter().take(MAX_ALERTS).map(alert).collect();
+        self.notifier.set_alerts(AlertKind::ResponseTarget, state.0.update(alerts, now));
+        state.1 = status;
+        Ok(())
+    }
+}
+
+fn alert_name(incident: &IncidentRecord, milestone: Milestone) -> String {
+    format!("{}/{}", incident.id, milestone.name())
+}
+
+fn alert(
+    incident: &IncidentRecord,
+    Deadline { milestone, warn_at, due_at }: Deadline,
+    since: Timestamp,
+) -> Alert {
+    let (id, summary, step) = (incident.id, &incident.summary, milestone.name());
+    let advice = format!("{step} the incident; see `watchfire incidents show {id}`");
+    let assignees = Some(visible(&incident.assignees.join(", "))).filter(|it| !it.is_empty());
+    let data = json!({
+        "incident": id, "title": summary.title, "severity": severity_key(summary.severity),
+        "milestone": step, "due": time(due_at), "assignees": incident.assignees,
+    });
+    Alert {
+        kind: AlertKind::ResponseTarget,
+        name: alert_name(incident, milestone),
+        severity: summary.severity,
+        since,
+        began: warn_at,
+        ended: None,
+        title: format!("Target to {step} {id} by {}: {}", time(due_at), visible(&summary.title)),
+        facts: vec![
+            ("Opened", time(incident.opened_at)),
+            ("Assignee", assignees.unwrap_or_else(|| "none".into())),
+            ("Recommended action", advice.clone()),
+        ],
+        advice,
+        event: ("response_target.at_risk".into(), data),
+    }
+}
+
+struct Tick;
+
+struct DeadlineActor(Arc<DeadlineWatch>);
+
+impl Behavior for DeadlineActor {
+    type Message = Tick;
+    type Status = DeadlineStatus;
+
+    fn start(&mut self, cx: &mut Context<Tick>) {
+        cx.schedule(INTERVAL, Tick);
+    }
+
+    async fn handle(&mut self, _: Tick, cx: &mut Context<Tick>) -> Handled {
+        cx.schedule(INTERVAL, Tick);
+        self.0.check().await
+    }
+
+    fn status(&self) -> DeadlineStatus {
+        lock(&self.0.state).1
+    }
+}
+
+impl Reporter for DeadlineWatch {
+    fn metrics(&self, out: &mut Metrics) {
+        let status = lock(&self.state).1;
+        let series = |counts: [u64; 3]| {
+            Milestone::ALL.map(|it| ([("milestone", it.name())], counts[it as usize] as f64))
+        };
+        let help = "Open incidents that have used three quarters of a response target's time.";
+        out.add(("incidents_at_risk", "gauge", help), series(status.at_risk));
+        let help = "Open incidents that are past a response target.";
+        out.add(("incidents_overdue", "gauge", help), series(status.overdue));
+        let help = "Open incidents that are folded as noise.";
+        out.one(("incidents_folded", "gauge", help), status.folded as f64);
+    }
+}

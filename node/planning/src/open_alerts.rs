@@ -1,0 +1,42 @@
+//! Ends the alerts whose condition no longer holds, so that pagers and tickets are resolved.
+
+use domain::Timestamp;
+use notify::alerts::Alert;
+use std::collections::BTreeMap;
+
+/// The time for which a channel that is down can still receive the end of an alert, in seconds.
+const RETENTION_SECS: f64 = 7.0 * 86_400.0;
+
+/// The current and the recently ended alerts of one kind.
+#[derive(Default)]
+pub struct OpenAlerts(BTreeMap<String, Alert>);
+
+impl OpenAlerts {
+    /// Returns the start of an alert's occurrence, if it is open.
+    pub fn since(&self, name: &str) -> Option<Timestamp> {
+        self.0.get(name).filter(|alert| alert.ended.is_none()).map(|alert| alert.since)
+    }
+
+    /// Replaces the current alerts, and returns them together with the ended ones.
+    pub fn update(&mut self, current: Vec<Alert>, now: Timestamp) -> Vec<Alert> {
+        let known = std::mem::take(&mut self.0);
+        self.0 = current.into_iter().map(|alert| (alert.name.clone(), alert)).collect();
+        for (name, alert) in known {
+            if alert.ended.is_none_or(|at| now.since(at) < RETENTION_SECS) {
+                self.0.entry(name).or_insert_with(|| end(alert, now));
+            }
+        }
+        self.0.values().cloned().collect()
+    }
+}
+
+/// Returns the alert as it is sent once it has ended.
+fn end(mut alert: Alert, at: Timestamp) -> Alert {
+    if alert.ended.is_none() {
+        let group = alert.event.0.split('.').next().unwrap_or_default();
+        (alert.event.0, alert.ended) = (format!("{group}.ended"), Some(at));
+        alert.title = format!("Resolved: {}", alert.title);
+        alert.facts.retain(|(name, _)| *name != "Recommended action");
+    }
+    alert
+}

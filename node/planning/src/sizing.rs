@@ -1,0 +1,92 @@
+//! Extrapolates the load and the free disk space from their recent samples.
+
+use std::collections::VecDeque;
+use std::time::Duration;
+
+/// The share of its capacity that a node should use, which leaves room for bursts and failovers.
+const TARGET_UTILIZATION: f64 = 0.7;
+
+/// The estimate for a disk that is not filling up.
+const MAX_DISK_DAYS: f64 = 3_650.0;
+
+/// The samples of a quantity within a sliding window.
+pub struct Trend {
+    window: Duration,
+    samples: VecDeque<(Duration, f64)>,
+}
+
+impl Trend {
+    pub const fn new(window: Duration) -> Self {
+        Self { window, samples: VecDeque::new() }
+    }
+
+    pub fn add(&mut self, now: Duration, value: f64) {
+        self.samples.push_back((now, value));
+        while self.samples.front().is_some_and(|(at, _)| *at + self.window < now) {
+            self.samples.pop_front();
+        }
+    }
+
+    fn latest(&self) -> f64 {
+        self.samples.back().map_or(0.0, |(_, value)| *value)
+    }
+
+    /// Returns the least-squares change per second, once a tenth of the window has samples.
+    fn slope(&self) -> Option<f64> {
+        let span = self.samples.back()?.0 - self.samples.front()?.0;
+        let points = || self.samples.iter().map(|(at, value)| (at.as_secs_f64(), *value));
+        let count = self.samples.len() as f64;
+        let (time, value) =
+            points().fold((0.0, 0.0), |sum, it| (sum.0 + it.0 / count, sum.1 + it.1 / count));
+        let covariance: f64 = points().map(|it| (it.0 - time) * (it.1 - value)).sum();
+        let variance: f64 = points().map(|it| (it.0 - time).powi(2)).sum();
+        (span >= self.window / 10).then(|| covariance / variance)
+    }
+
+    /// Returns the value `ahead` from now if it is rising, and otherwise the latest one. It at most
+    /// doubles, because a step up is no ramp.
+    pub fn rising_to(&self, ahead: Duration) -> f64 {
+        let rise = self.slope().unwrap_or(0.0) * ahead.as_secs_f64();
+        self.latest() + rise.clamp(0.0, self.latest())
+    }
+
+    pub fn days_until_zero(&self) -> f64 {
+        let falling = self.slope().filter(|slope| *slope < 0.0);
+        falling
+            .map_or(MAX_DISK_DAYS, |slope| (self.latest() / -slope / 86_400.0).min(MAX_DISK_DAYS))
+    }
+}
+
+/// Returns the nodes of this capacity that a rate needs. Both are in events per second.
+pub fn nodes_needed(rate: f64, capacity: f64) -> f64 {
+    (rate / (capacity.max(1.0) * TARGET_UTILIZATION)).ceil().max(1.0)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn trend(minutes: u64, value: impl Fn(f64) -> f64) -> Trend {
+        let mut trend = Trend::new(Duration::from_secs(6 * 3_600));
+        (0..=minutes).for_each(|it| trend.add(Duration::from_secs(it * 60), value(it as f64)));
+        trend
+    }
+
+    #[test]
+    fn disk_estimate_follows_the_recent_slope() {
+        // After 12 hours, two days' worth is left. The steeper start has left the window.
+        let filling = trend(720, |minute| 3_600.0 - minute + (300.0 - minute).max(0.0));
+        assert!((filling.days_until_zero() - 2.0).abs() < 1e-6);
+        assert_eq!(trend(720, |minute| 100.0 + minute).days_until_zero(), MAX_DISK_DAYS);
+        assert_eq!(trend(10, |minute| 100.0 - minute).days_until_zero(), MAX_DISK_DAYS);
+    }
+
+    #[test]
+    fn only_a_rise_is_extrapolated_and_at_most_doubles() {
+        let ahead = Duration::from_secs(600);
+        assert!((trend(60, f64::abs).rising_to(ahead) - 70.0).abs() < 1e-6);
+        assert_eq!(trend(60, f64::abs).rising_to(ahead * 100), 120.0);
+        assert_eq!(trend(60, |minute| 100.0 - minute).rising_to(ahead), 40.0);
+        assert_eq!([0.0, 700.0, 701.0].map(|rate| nodes_needed(rate, 1_000.0)), [1.0, 1.0, 2.0]);
+    }
+}
