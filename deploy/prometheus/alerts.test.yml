@@ -1,5 +1,6 @@
 # One firing case per alert. Run with `promtool test rules alerts.test.yml`.
-rule_files: [alerts.yml]
+rule_files: [alerts.yml, objectives.yml]
+group_eval_order: [watchfire-objectives, watchfire]
 evaluation_interval: 1m
 tests:
   - interval: 1m
@@ -202,3 +203,71 @@ tests:
             exp_annotations:
               summary: 'Over 90% of the records from http:fw are rejected'
               description: '`watchfire cluster status` shows the reason.'
+  - interval: 1m
+    input_series:
+      - { series: 'watchfire_nodes_needed{instance="eu-1"}', values: '2x10' }
+      - { series: 'watchfire_serving{instance="eu-1"}', values: '1x10' }
+    alert_rule_test:
+      - eval_time: 5m
+        alertname: WatchfireCapacityLow
+        exp_alerts:
+          - exp_labels: { severity: warning }
+            exp_annotations:
+              summary: 'The load is close to the capacity of the cluster or of one node'
+  - interval: 1m
+    input_series:
+      - { series: 'watchfire_disk_time_until_full_seconds{instance="eu-1"}', values: '259200x70' }
+    alert_rule_test:
+      - eval_time: 65m
+        alertname: WatchfireDiskFillsThisWeek
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: eu-1 }
+            exp_annotations:
+              summary: 'The data disk of eu-1 will fill within a week'
+  - interval: 1m
+    input_series:
+      - { series: 'watchfire_incidents_overdue{instance="eu-1", milestone="close"}', values: '1x10' }
+    alert_rule_test:
+      - eval_time: 5m
+        alertname: WatchfireResponseOverdue
+        exp_alerts:
+          - exp_labels: { severity: warning, milestone: close }
+            exp_annotations:
+              summary: 'Incidents are past their target to close'
+  - interval: 1m
+    input_series:
+      - { series: 'watchfire_serving{instance="eu-1"}', values: '1x60' }
+      - { series: 'watchfire_durable{instance="eu-1"}', values: '1x60' }
+      - { series: 'watchfire_ingest_to_finding_seconds_count{instance="eu-1"}', values: '0+100x60' }
+      - { series: 'watchfire_ingest_to_finding_seconds_bucket{instance="eu-1", le="1.0"}', values: '0+80x60' }
+    alert_rule_test:
+      - eval_time: 60m
+        alertname: WatchfireErrorBudgetBurns
+        exp_alerts:
+          - exp_labels: { severity: critical, slo: ingest_latency }
+            exp_annotations:
+              summary: 'The error budget for ingest_latency is being used up fast'
+  - interval: 1m
+    input_series:
+      - { series: 'watchfire_serving{instance="eu-1"}', values: '1x199' }
+      - { series: 'watchfire_durable{instance="eu-1"}', values: '1x199' }
+      - { series: 'watchfire_notification_channel_failing{instance="eu-1", channel="soc"}', values: '1 1 0x197' }
+    alert_rule_test:
+      - eval_time: 199m
+        alertname: WatchfireErrorBudgetErodes
+        exp_alerts:
+          - exp_labels: { severity: warning, slo: delivery }
+            exp_annotations:
+              summary: 'At this rate, the objective for delivery will be missed'
+  # One minute of 2,000 without a quorum uses half of the budget of 0.1%.
+  - interval: 1m
+    input_series:
+      - { series: 'watchfire_serving{instance="eu-1"}', values: '1x1999' }
+      - { series: 'watchfire_durable{instance="eu-1"}', values: '0 1x1998' }
+    promql_expr_test:
+      - expr: round(slo:watchfire_budget_left:ratio * 100)
+        eval_time: 1999m
+        exp_samples:
+          - { labels: '{slo="availability"}', value: 50 }
+          - { labels: '{slo="ingest_latency"}', value: 100 }
+          - { labels: '{slo="delivery"}', value: 100 }

@@ -136,3 +136,41 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $value }} critical findings are open"
+
+      - alert: WatchfireCapacityLow
+        expr: max(watchfire_nodes_needed) > count(watchfire_serving == 1) or max(watchfire_node_utilization_ratio) > 0.7
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: The load is close to the capacity of the cluster or of one node
+
+      - alert: WatchfireDiskFillsThisWeek
+        expr: watchfire_disk_time_until_full_seconds < 7 * 86400
+        for: 1h
+        labels: { severity: warning }
+        annotations:
+          summary: "The data disk of {{ $labels.instance }} will fill within a week"
+
+      - alert: WatchfireResponseOverdue
+        expr: max by (milestone) (watchfire_incidents_overdue) > 0
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: "Incidents are past their target to {{ $labels.milestone }}"
+
+      # These windows and rates are those of Google's SRE workbook: 2% of a 30-day budget in an
+      # hour, or 5% in six hours. The short window ends the alert soon after the errors do.
+      - alert: WatchfireErrorBudgetBurns
+        expr: >
+          (slo:watchfire_burn_rate:1h > 14.4 and slo:watchfire_burn_rate:5m > 14.4)
+          or (slo:watchfire_burn_rate:6h > 6 and slo:watchfire_burn_rate:30m > 6)
+        labels: { severity: critical }
+        annotations:
+          summary: "The error budget for {{ $labels.slo }} is being used up fast"
+
+      - alert: WatchfireErrorBudgetErodes
+        expr: slo:watchfire_burn_rate:3d > 1 and slo:watchfire_burn_rate:6h > 1
+        for: 1h
+        labels: { severity: warning }
+        annotations:
+          summary: "At this rate, the objective for {{ $labels.slo }} will be missed"

@@ -1,8 +1,9 @@
 # Scrapes a cluster. Create the API key with `watchfire access key prometheus --role viewer`.
 global:
   scrape_interval: 15s
+  evaluation_interval: 15s
 
-rule_files: [alerts.yml]
+rule_files: [alerts.yml, objectives.yml]
 
 scrape_configs:
   - job_name: watchfire

@@ -53,8 +53,8 @@ impl Prometheus {
 
 /// Returns the Watchfire metric names that occur in `text`.
 fn metrics(text: &str) -> BTreeSet<&str> {
-    let words = text.split(|c: char| !c.is_ascii_alphanumeric() && c != '_');
-    words.filter(|word| word.starts_with("watchfire_")).collect()
+    let words = text.split(|c: char| !c.is_ascii_alphanumeric() && !"_:".contains(c));
+    words.filter(|word| word.trim_start_matches("slo:").starts_with("watchfire_")).collect()
 }
 
 #[test]
@@ -85,17 +85,21 @@ fn prometheus_has_data_for_each_panel_and_each_alert() {
         config = config.replace(default_port, &(node + API_PORT_OFFSET).to_string());
     }
     fs::write(dir.join("prometheus.yml"), config.replace("15s", "1s")).unwrap();
-    fs::copy(alerts.join("alerts.yml"), dir.join("alerts.yml")).unwrap();
+    for file in ["alerts.yml", "objectives.yml"] {
+        fs::copy(alerts.join(file), dir.join(file)).unwrap();
+    }
     let prometheus = Prometheus::start(dir);
     until("all nodes are scraped", || (prometheus.count("up == 1") == Some(3)).then_some(()));
 
-    let alerts = fs::read_to_string(dir.join("alerts.yml")).unwrap();
+    let read = |file| fs::read_to_string(dir.join(file)).unwrap();
+    let alerts = read("alerts.yml") + &read("objectives.yml");
     for name in metrics(&alerts) {
         until(&format!("{name} has data"), || prometheus.count(name));
     }
-    let dashboard = fs::read_to_string(deploy.join("grafana/watchfire.json")).unwrap();
-    let dashboard: Value = serde_json::from_str(&dashboard).unwrap();
-    for panel in dashboard["panels"].as_array().unwrap() {
+    let dashboards = ["grafana/watchfire.json", "grafana/objectives.json"].map(|file| {
+        serde_json::from_slice::<Value>(&fs::read(deploy.join(file)).unwrap()).unwrap()
+    });
+    for panel in dashboards.iter().flat_map(|it| it["panels"].as_array().unwrap()) {
         for target in panel["targets"].as_array().unwrap() {
             let expression = target["expr"].as_str().unwrap().replace("$__rate_interval", "10s");
             until(&format!("{expression} has data"), || prometheus.count(&expression));
