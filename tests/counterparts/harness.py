@@ -118,8 +118,11 @@ class Cluster:
         assert result.returncode == 0, f"{arguments}: {result.stderr}"
         return result.stdout
 
-    def start(self, config="", names=NODES):
-        """Creates the cluster, and appends `config` to the configuration of each node."""
+    def start(self, config="", names=NODES, detection=""):
+        """Creates the cluster, and appends `config` to the configuration of each node.
+
+        `detection` holds further keys of the section of that name.
+        """
         regions = ",".join(name.split("-")[0] for name in names)
         up = self.spawn(os.environ["WATCHFIRE"], "up", "--port", self.port, "--regions", regions)
         for node in range(len(names)):
@@ -128,8 +131,9 @@ class Cluster:
         up.terminate()
         up.wait()
         for name in names:
-            with open(self.dir / f"watchfire-cluster/{name}.toml", "a") as file:
-                file.write(config(name) if callable(config) else config)
+            file = self.dir / f"watchfire-cluster/{name}.toml"
+            text = file.read_text().replace("[detection]\n", f"[detection]\n{detection}\n")
+            file.write_text(text + (config(name) if callable(config) else config))
             self.start_node(name)
         for node in range(len(names)):
             self.wait_ready(node)

@@ -46,6 +46,9 @@ python_tests! {
     streams,
     generated_client,
     single_sign_on,
+    risk_and_targets,
+    noisy_month,
+    capacity,
     #[ignore = "starts OpenSearch, which takes a minute"]
     opensearch,
 }

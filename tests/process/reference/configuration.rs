@@ -4,7 +4,8 @@ use super::{cell, check_page, read};
 use std::fmt::Write as _;
 
 /// The files that define configuration structs.
-const SOURCES: [&str; 10] = [
+const SOURCES: [&str; 11] = [
+    "engine/incidents/src/targets.rs",
     "io/host/src/http/proxy.rs",
     "node/ingest/src/adapters/kafka.rs",
     "node/ingest/src/s3.rs",
