@@ -63,13 +63,15 @@ def start_prometheus(cluster):
 
 def check_ramp(cluster):
     is_firing = start_prometheus(cluster)
-    for second in range(200):
-        started, rate = time.time(), 2 * second
+    started, sent, rate = time.time(), 0, 0
+    while rate < CAPACITY and not is_firing():
+        time.sleep(1)
+        # The ramp follows the clock, so a slow machine only sends larger batches.
+        elapsed = time.time() - started
+        rate, due = round(2 * elapsed), round(elapsed ** 2)
         for node in range(3):
-            send(cluster, [flow(started, f"10.{node}.0.1", "10.1.0.2", 443)] * rate, node=node)
-        if is_firing():
-            break
-        time.sleep(max(0, started + 1 - time.time()))
+            send(cluster, [flow(time.time(), f"10.{node}.0.1", "10.1.0.2", 443)] * (due - sent), node=node)
+        sent = due
     print(f"the alert fired at {rate} of {CAPACITY} events per second and node")
     assert 20 < rate < CAPACITY and metric(cluster, "nodes_needed") > metric(cluster, "nodes")
     assert 0 < metric(cluster, "disk_time_until_full_seconds") <= 3650 * 86400
