@@ -6,6 +6,7 @@ use crate::fixtures::{Cluster, items, log_cleared};
 use crate::limits::key;
 use crate::nodes::NODE_NAMES;
 use serde_json::{Value, json};
+use std::cell::Cell;
 use std::collections::BTreeSet;
 use std::path::Path;
 
@@ -138,13 +139,23 @@ fn cli_triages_and_merges_in_a_cluster() {
     let cluster = Cluster::start();
     let (dir, cli) = (cluster.dir(), Cli::on_node(&cluster, 1));
     cluster.run("access invite ann --role analyst");
-    let attack = |host: &str, hour| {
-        // A filing node that lacks the records would open a second incident, and so add an alias.
-        until("the filing node has the records", || {
-            let all = |node| cluster.get(node, "/api/v1/incidents?status=all");
-            (all(0) == all(1) && all(2) == all(1)).then_some(())
+    // Reading makes the filing node file. If it lacked a record, or saw a closing before it had
+    // filed the other findings, it would open a second incident, and so add an alias.
+    let wait_for_all_nodes = |findings: usize| {
+        until("all nodes have filed the findings", || {
+            let all = [0, 1, 2].map(|node| cluster.get(node, "/api/v1/incidents?status=all"));
+            let count =
+                |it: &Value| items(&it["findings"]).chain(items(&it["closed_findings"])).count();
+            let is_complete = items(&all[0]).map(count).sum::<usize>() == findings;
+            (is_complete && all.iter().all(|it| *it == all[0])).then_some(())
         });
+    };
+    let sent = Cell::new(0);
+    let attack = |host: &str, hour| {
+        wait_for_all_nodes(sent.get());
         cluster.run(&format!("send {}", write_attack(dir, host, hour)));
+        sent.set(sent.get() + 1);
+        wait_for_all_nodes(sent.get());
     };
     let id = check_triage(&cli, &attack);
     check_merging(&cli, &attack, &id);
