@@ -49,6 +49,7 @@ python_tests! {
     risk_and_targets,
     noisy_month,
     capacity,
+    kubernetes,
     #[ignore = "starts OpenSearch, which takes a minute"]
     opensearch,
 }
