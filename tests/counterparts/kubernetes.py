@@ -527,6 +527,21 @@ def check_lost_volume(release: Release) -> None:
     assert release.members()[EU] == 5
 
 
+def check_key_rotation(release: Release) -> None:
+    """Replaces the vault key. The reinstallation then shows that the old one is not needed."""
+    names, new = release.members(), os.urandom(32).hex() + "\n"
+
+    def store(keys: str) -> None:
+        release.api.call("PATCH", f"{CORE}/secrets/watchfire-vault", {"stringData": {"keys": keys}})
+        for name in names:
+            release.kubelet.ready(name).main.volume("vault")
+
+    store(new + release.api.secret("watchfire-vault")["keys"])
+    release.exec("vault", "rotate")
+    assert release.exec("vault", "status").count(" all ") == len(names)
+    store(new)
+
+
 def check_reinstall(release: Release) -> None:
     members = release.members()
     release.api.run("helm", "uninstall", "watchfire")
@@ -556,6 +571,7 @@ def run(cluster: Cluster) -> None:
                       check_scale_up, check_lost_volume):
             check(release)
         assert release.secrets() == secrets
+        check_key_rotation(release)
         check_reinstall(release)
         founders = [pod.exit_codes for pod in kubelet.history("watchfire-found") if pod.exit_codes]
         assert founders == [[0]], founders
