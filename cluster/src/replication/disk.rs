@@ -19,19 +19,16 @@ const GC_METADATA_VERSION: u8 = 1;
 /// The closing stamp of each collected finding, by id.
 const TOMBSTONES: TableDefinition<u128, &[u8]> = TableDefinition::new("tombstones");
 const TOMBSTONE_VERSION: u8 = 1;
-const SCHEMA: Schema = Schema { first: 1, steps: &[add_sequence_numbers, add_tombstones], create };
+const SCHEMA: Schema = Schema {
+    first: 1,
+    steps: &[add_sequence_numbers, add_tombstones],
+    tables: &[&FINDINGS, &GC_METADATA, &TOMBSTONES],
+};
 
 /// The record version with a sequence number.
 const VERSION: u8 = 2;
 /// The record version without one.
 const UNNUMBERED: u8 = 1;
-
-fn create(txn: &WriteTransaction) -> Result<()> {
-    txn.open_table(FINDINGS)?;
-    txn.open_table(GC_METADATA)?;
-    txn.open_table(TOMBSTONES)?;
-    Ok(())
-}
 
 /// Migrates schema 1 to 2: gives each record sequence number 0, which no peer has acknowledged.
 fn add_sequence_numbers(txn: &WriteTransaction) -> Result<()> {
@@ -172,8 +169,8 @@ mod tests {
     #[test]
     fn schema_1_migrates_and_acks_persist() {
         let disk = SimDisk::new(1);
-        let old = Schema { first: 1, steps: &[], create: create_v1 };
-        drop(Database::with_backend(disk.backend(), &old).unwrap());
+        let old = Schema { first: 1, steps: &[], tables: &[&FINDINGS] };
+        Database::with_backend(disk.backend(), &old).unwrap().write(true, create_v1).unwrap();
         let open = || {
             let disk = FindingDisk::with_backend(disk.backend()).unwrap();
             let mut state = FindingReplica::new([1; 32]);

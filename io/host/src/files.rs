@@ -24,8 +24,9 @@ pub fn create_private_dir(path: &Path) -> Result<(), Error> {
     fs::DirBuilder::new().recursive(true).mode(0o700).create(path).map_err(io_error(path))
 }
 
+/// Reads a text file, which may be [sealed](crate::sealed).
 pub fn read(path: &Path) -> Result<String, Error> {
-    fs::read_to_string(path).map_err(io_error(path))
+    crate::sealed::read_to_string(path).map_err(io_error(path))
 }
 
 /// Writes a file atomically and durably. A `secret` file is readable only by its owner.
@@ -39,19 +40,33 @@ pub fn write_with(
     secret: bool,
     content: impl FnOnce(&File) -> io::Result<Vec<u8>>,
 ) -> Result<(), Error> {
-    let failed = io_error(path);
     let new = path.with_extension("new");
-    let dir = path.parent().filter(|p| !p.as_os_str().is_empty()).unwrap_or(Path::new("."));
-    fs::create_dir_all(dir).map_err(&failed)?;
+    let written = create(&new, secret, |mut file| file.write_all(&content(file)?));
+    written.and_then(|()| rename(&new, path)).map_err(io_error(path))
+}
+
+fn parent(path: &Path) -> &Path {
+    path.parent().filter(|p| !p.as_os_str().is_empty()).unwrap_or(Path::new("."))
+}
+
+/// Creates and syncs a temporary file.
+pub(crate) fn create(
+    path: &Path,
+    secret: bool,
+    fill: impl FnOnce(&File) -> io::Result<()>,
+) -> io::Result<()> {
+    fs::create_dir_all(parent(path))?;
     let mode = if secret { 0o600 } else { 0o644 };
     // A file left by a crash may have other permissions.
-    let _ = fs::remove_file(&new);
-    let mut file =
-        OpenOptions::new().write(true).create_new(true).mode(mode).open(&new).map_err(&failed)?;
-    let content = content(&file).map_err(&failed)?;
-    file.write_all(&content).and_then(|()| file.sync_all()).map_err(&failed)?;
-    fs::rename(&new, path).map_err(&failed)?;
-    File::open(dir).and_then(|f| f.sync_all()).map_err(&failed)
+    let _ = fs::remove_file(path);
+    let file = OpenOptions::new().write(true).create_new(true).mode(mode).open(path)?;
+    fill(&file).and_then(|()| file.sync_all())
+}
+
+/// Renames a file durably.
+pub(crate) fn rename(from: &Path, to: &Path) -> io::Result<()> {
+    fs::rename(from, to)?;
+    File::open(parent(to))?.sync_all()
 }
 
 #[cfg(test)]

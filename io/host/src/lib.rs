@@ -18,6 +18,7 @@ pub mod http;
 pub mod paths;
 pub mod read;
 pub mod rotation;
+pub mod sealed;
 pub mod segment;
 pub mod timezone;
 pub mod tls;

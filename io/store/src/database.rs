@@ -3,22 +3,59 @@
 use crate::file::{self, FileLock};
 use crate::limits::CACHE_BYTES_SIMULATED;
 use crate::migrate::migrate;
+use crate::sealed_file::{DATABASE, SealedFile};
 use crate::{Error, Result};
+use domain::lock;
 use redb::{Durability, ReadTransaction, ReadableDatabase, StorageBackend, WriteTransaction};
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Arc, Mutex};
+use vault::{KeyVersion, OpenFile, Vault};
 
 pub use crate::migrate::{MigrationStep, Schema, raise_schema};
 
 /// A database file locked by this process. Readers run concurrently with the single writer.
-#[derive(Debug)]
-pub struct Database {
+pub struct Database(Arc<Shared>);
+
+struct Shared {
     // Fields drop in order, and the file must be closed before the lock lets another process in.
-    db: redb::Database,
+    /// `None` once the database is closed.
+    current: Mutex<Option<Arc<Instance>>>,
+    /// Held by a write, and by a rewrite from its snapshot to the switch.
+    writer: Mutex<()>,
+    schema: Schema,
+    vault: Arc<Vault>,
     incarnation: u64,
     /// Set after a fatal error, after which all writes are refused.
     failed: AtomicBool,
-    _lock: Option<FileLock>,
+    location: Option<Location>,
+}
+
+/// One file of the database. A rewrite replaces it, while snapshots continue to read it.
+struct Instance {
+    db: redb::Database,
+    version: Option<KeyVersion>,
+}
+
+struct Location {
+    path: PathBuf,
+    cache: usize,
+    _lock: FileLock,
+}
+
+/// A read transaction, which keeps its file open.
+pub struct Snapshot {
+    txn: ReadTransaction,
+    pub(crate) vault: Arc<Vault>,
+    _instance: Option<Arc<Instance>>,
+}
+
+impl std::ops::Deref for Snapshot {
+    type Target = ReadTransaction;
+
+    fn deref(&self) -> &ReadTransaction {
+        &self.txn
+    }
 }
 
 /// Returns the builder used for every database.
@@ -44,21 +81,26 @@ impl Database {
     /// and are only written by [`raise_schema`].
     pub fn open_up_to(path: &Path, schema: &Schema, newest: u32, cache: usize) -> Result<Self> {
         file::create_parent_dir(path)?;
-        let lock = FileLock::acquire(path)?;
+        let location = Location { path: path.to_owned(), cache, _lock: FileLock::acquire(path)? };
+        let vault = Vault::at(path);
+        file::remove_unfinished(path)?;
         if !path.try_exists().map_err(Error::files(path))? {
-            file::create(path, |new| {
-                let db = builder(cache).create(new)?;
-                let txn = begin(&db, true)?;
-                schema.create(&txn)?;
-                txn.commit()?;
-                Ok(db.close()?)
-            })?;
+            let create =
+                |new: &Path| Instance::create(new, &vault, cache, |txn| schema.create(txn));
+            file::create(path, |new| Ok(create(new)?.db.close()?))?;
         }
-        let db = builder(cache).open(path).map_err(|e| match Error::from(e) {
+        let file = SealedFile::open(path, &vault.policy(), DATABASE)?;
+        // redb would initialize it.
+        if file.len().map_err(Error::files(path))? == 0 {
+            return Err(Error::Corrupt { detail: format!("{} is empty", path.display()) });
+        }
+        let instance = Instance::open(file, cache).map_err(|error| match error {
             Error::InUse { holder, .. } => Error::InUse { path: path.to_owned(), holder },
             other => other,
         })?;
-        Self::new(db, schema, newest, Some(lock))
+        let this = Self::new(instance, schema, newest, vault, Some(location))?;
+        this.0.vault.register(Arc::<Shared>::downgrade(&this.0));
+        Ok(this)
     }
 
     /// Opens or creates a database on any backend, for tests and simulations.
@@ -75,23 +117,35 @@ impl Database {
         newest: u32,
     ) -> Result<Self> {
         let db = builder(CACHE_BYTES_SIMULATED).create_with_backend(backend)?;
-        Self::new(db, schema, newest, None)
+        Self::new(Instance { db, version: None }, schema, newest, Vault::without_keys(), None)
     }
 
     fn new(
-        db: redb::Database,
+        instance: Instance,
         schema: &Schema,
         newest: u32,
-        lock: Option<FileLock>,
+        vault: Arc<Vault>,
+        location: Option<Location>,
     ) -> Result<Self> {
-        let incarnation = migrate(&db, schema, newest)?;
-        Ok(Self { db, incarnation, failed: AtomicBool::new(false), _lock: lock })
+        Ok(Self(Arc::new(Shared {
+            incarnation: migrate(&instance.db, schema, newest)?,
+            current: Mutex::new(Some(Arc::new(instance))),
+            writer: Mutex::default(),
+            schema: *schema,
+            vault,
+            failed: AtomicBool::new(false),
+            location,
+        })))
+    }
+
+    pub(crate) fn vault(&self) -> &Vault {
+        &self.0.vault
     }
 
     /// Returns how often this database has been opened, including this time. It makes identifiers
     /// unique across restarts.
-    pub const fn incarnation(&self) -> u64 {
-        self.incarnation
+    pub fn incarnation(&self) -> u64 {
+        self.0.incarnation
     }
 
     /// Runs `f` in a transaction and commits atomically. If `durable`, returns only after the data
@@ -103,10 +157,9 @@ impl Database {
         durable: bool,
         f: impl FnOnce(&WriteTransaction) -> Result<T>,
     ) -> Result<T> {
-        if self.failed.load(Ordering::Acquire) {
-            return Err(Error::Fatal(Box::new(redb::Error::PreviousIo)));
-        }
-        self.track_failure(begin(&self.db, durable).and_then(|txn| {
+        let _writer = lock(&self.0.writer);
+        let instance = self.0.writable()?;
+        self.track_failure(begin(&instance.db, durable).and_then(|txn| {
             let value = f(&txn)?;
             txn.commit()?;
             Ok(value)
@@ -114,21 +167,96 @@ impl Database {
     }
 
     /// Returns a snapshot as of the last commit.
-    pub fn read(&self) -> Result<ReadTransaction> {
-        self.track_failure(self.db.begin_read().map_err(Error::from))
+    pub fn read(&self) -> Result<Snapshot> {
+        let instance = self.0.instance()?;
+        let txn = self.track_failure(instance.db.begin_read().map_err(Error::from))?;
+        Ok(Snapshot { txn, vault: Arc::clone(&self.0.vault), _instance: Some(instance) })
+    }
+
+    /// Atomically replaces the file with a copy, which is sealed as the vault now requires and has
+    /// no traces of deleted records. Writes wait until it is done.
+    pub fn rewrite(&self) -> Result<()> {
+        self.0.replace_file()
     }
 
     /// Closes the file. Dropping the database does so too, but ignores errors.
     pub fn close(self) -> Result<()> {
-        Ok(self.db.close()?)
+        let _writer = lock(&self.0.writer);
+        let instance = lock(&self.0.current).take().and_then(Arc::into_inner);
+        Ok(instance.map_or(Ok(()), |instance| instance.db.close())?)
     }
 
     /// Marks the database as failed if `result` is a fatal error.
     fn track_failure<T>(&self, result: Result<T>) -> Result<T> {
         if result.as_ref().is_err_and(Error::is_fatal) {
-            self.failed.store(true, Ordering::Release);
+            self.0.failed.store(true, Ordering::Release);
         }
         result
+    }
+}
+
+impl std::fmt::Debug for Database {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.debug_tuple("Database").field(&self.0.path()).finish()
+    }
+}
+
+impl Instance {
+    fn open(file: SealedFile, cache: usize) -> Result<Self> {
+        Ok(Self { version: file.version(), db: builder(cache).create_with_backend(file)? })
+    }
+
+    fn create(
+        path: &Path,
+        vault: &Vault,
+        cache: usize,
+        fill: impl FnOnce(&WriteTransaction) -> Result<()>,
+    ) -> Result<Self> {
+        let instance = Self::open(SealedFile::create(path, &vault.policy(), DATABASE)?, cache)?;
+        let txn = begin(&instance.db, true)?;
+        fill(&txn)?;
+        txn.commit()?;
+        Ok(instance)
+    }
+}
+
+impl Shared {
+    fn instance(&self) -> Result<Arc<Instance>> {
+        lock(&self.current).clone().ok_or_else(|| redb::Error::DatabaseClosed.into())
+    }
+
+    fn writable(&self) -> Result<Arc<Instance>> {
+        if self.failed.load(Ordering::Acquire) {
+            return Err(Error::Fatal(Box::new(redb::Error::PreviousIo)));
+        }
+        self.instance()
+    }
+
+    fn replace_file(&self) -> Result<()> {
+        let Some(Location { path, cache, .. }) = &self.location else { return Ok(()) };
+        let writer = lock(&self.writer);
+        let old = self.writable()?;
+        let copy = |to: &WriteTransaction| self.schema.copy(&old.db.begin_read()?, to);
+        let new = file::prepare(path, |new| Instance::create(new, &self.vault, *cache, copy))?;
+        file::install(path).inspect_err(|_| self.failed.store(true, Ordering::Release))?;
+        *lock(&self.current) = Some(Arc::new(new));
+        // Closing the old file takes a while.
+        drop(writer);
+        Ok(())
+    }
+}
+
+impl OpenFile for Shared {
+    fn path(&self) -> &Path {
+        self.location.as_ref().map_or(Path::new(""), |location| &location.path)
+    }
+
+    fn version(&self) -> Option<KeyVersion> {
+        lock(&self.current).as_ref()?.version
+    }
+
+    fn rewrite(&self) -> std::io::Result<()> {
+        self.replace_file().map_err(std::io::Error::other)
     }
 }
 
@@ -139,4 +267,11 @@ fn begin(db: &redb::Database, durable: bool) -> Result<WriteTransaction> {
     txn.set_durability(if durable { Durability::Immediate } else { Durability::None })?;
     txn.set_two_phase_commit(true);
     Ok(txn)
+}
+
+#[cfg(test)]
+impl From<ReadTransaction> for Snapshot {
+    fn from(txn: ReadTransaction) -> Self {
+        Self { txn, vault: Vault::without_keys(), _instance: None }
+    }
 }

@@ -65,15 +65,32 @@ impl FileLock {
 ///
 /// `create` writes it under a temporary name. It is then synced and renamed, and the directory is
 /// synced. A crash before the rename leaves no file at `path`.
-pub(crate) fn create(path: &Path, create: impl FnOnce(&Path) -> Result<()>) -> Result<()> {
+pub(crate) fn create<T>(path: &Path, create: impl FnOnce(&Path) -> Result<T>) -> Result<T> {
+    let created = prepare(path, create)?;
+    install(path).map(|()| created)
+}
+
+/// The first half of [`create`]. After an error, the file at `path` is unaffected.
+pub(crate) fn prepare<T>(path: &Path, create: impl FnOnce(&Path) -> Result<T>) -> Result<T> {
     let new = with_suffix(path, ".new");
-    match fs::remove_file(&new) {
-        Err(e) if e.kind() != std::io::ErrorKind::NotFound => return Err(Error::files(&new)(e)),
-        _ => {}
-    }
-    create(&new)?;
-    File::open(&new).and_then(|f| f.sync_all()).map_err(Error::files(&new))?;
-    fs::rename(&new, path).map_err(Error::files(path))?;
+    remove_unfinished(path)?;
+    let sync = |created| File::open(&new).and_then(|f| f.sync_all()).map(|()| created);
+    let created = create(&new).and_then(|created| sync(created).map_err(Error::files(&new)));
+    created.inspect_err(|_| _ = fs::remove_file(&new))
+}
+
+/// The second half of [`create`]. After an error, it is unknown which file a restart will find.
+pub(crate) fn install(path: &Path) -> Result<()> {
+    fs::rename(with_suffix(path, ".new"), path).map_err(Error::files(path))?;
     let dir = parent_dir(path);
     File::open(dir).and_then(|f| f.sync_all()).map_err(Error::files(dir))
+}
+
+/// Removes what an interrupted [`create`] has left.
+pub(crate) fn remove_unfinished(path: &Path) -> Result<()> {
+    let new = with_suffix(path, ".new");
+    match fs::remove_file(&new) {
+        Err(e) if e.kind() != std::io::ErrorKind::NotFound => Err(Error::files(&new)(e)),
+        _ => Ok(()),
+    }
 }

@@ -13,14 +13,17 @@
 //! After a failed fsync, the page cache may show frames that are not on disk. The reader must
 //! therefore commit replayed frames durably to the database before doing anything else.
 
+mod disk;
+
 use crate::limits::SECTOR;
 use crate::record::checksum;
+use crate::sealed_file::{JOURNAL, SealedFile};
 use crate::{Error, Result, file};
+use disk::JournalFile;
 use domain::mutants::{Mutant, is_live};
 use redb::StorageBackend;
-use redb::backends::FileBackend;
-use std::fs::OpenOptions;
 use std::path::Path;
+use vault::Vault;
 
 /// The size of a frame header: generation, frame count of the previous generation, index within
 /// this generation, length and checksum.
@@ -65,16 +68,15 @@ impl Journal {
     /// Opens the journal at `path`, or creates it with two areas of `area` bytes. The database's
     /// lock also protects the journal.
     pub fn open(path: &Path, area: u64) -> Result<Self> {
-        let files = || Error::files(path);
-        if !path.try_exists().map_err(files())? {
-            file::create(path, |new| {
-                let created = OpenOptions::new().read(true).write(true).create_new(true).open(new);
-                let backend = FileBackend::new(created.map_err(Error::files(new))?)?;
-                Self::with_backend(backend, area).map(|_| ())
+        let (vault, path) = (Vault::at(path), path.to_owned());
+        file::remove_unfinished(&path)?;
+        if !path.try_exists().map_err(Error::files(&path))? {
+            file::create(&path, |new| {
+                Self::with_backend(SealedFile::create(new, &vault.policy(), JOURNAL)?, area)
+                    .map(drop)
             })?;
         }
-        let file = OpenOptions::new().read(true).write(true).open(path).map_err(files())?;
-        Self::with_backend(FileBackend::new(file)?, area)
+        Self::with_backend(JournalFile::open(path, vault)?, area)
     }
 
     pub fn with_backend(backend: impl StorageBackend, area: u64) -> Result<Self> {

@@ -13,6 +13,7 @@
 //! version 3 (with entities), feature schema version 3, entity state of kind 15 (account habits),
 //! and randomized trees as a labeled model. It also reads the earlier formats.
 
+mod any_table;
 mod commit;
 pub mod database;
 mod error;
@@ -21,6 +22,7 @@ pub mod journal;
 pub mod limits;
 mod migrate;
 pub mod record;
+mod sealed_file;
 #[cfg(any(test, feature = "sim"))]
 pub mod sim;
 mod store;

@@ -2,32 +2,45 @@
 //!
 //! To change a table, append a [`MigrationStep`] that rewrites it. Never edit or remove a step.
 
+use crate::any_table::AnyTable;
 use crate::tables::{self, meta};
 use crate::{Error, Result};
-use redb::{Database, WriteTransaction};
+use redb::{Database, ReadTransaction, TableHandle as _, WriteTransaction};
 
 /// A function that migrates a file from one schema version to the next.
 pub type MigrationStep = fn(&WriteTransaction) -> Result<()>;
 
 /// The tables of a file and the migrations that lead to them.
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Copy)]
 pub struct Schema {
     /// The schema version before the first step.
     pub first: u32,
     /// Step `i` migrates from version `first + i` to the next.
     pub steps: &'static [MigrationStep],
-    /// Creates all missing tables, so that reads succeed on an empty file.
-    pub create: MigrationStep,
+    /// All tables. Missing ones are created, so that reads succeed on an empty file.
+    pub tables: &'static [&'static dyn AnyTable],
 }
 
 impl Schema {
     pub(crate) fn create(&self, txn: &WriteTransaction) -> Result<()> {
-        txn.open_table(meta::TABLE)?;
-        (self.create)(txn)
+        self.all_tables().try_for_each(|table| table.create(txn))
+    }
+
+    /// Copies the content of a file with this schema into an empty one.
+    pub(crate) fn copy(&self, from: &ReadTransaction, to: &WriteTransaction) -> Result<()> {
+        let is_known = |name: &str| self.all_tables().any(|table| table.table_name() == name);
+        if let Some(unknown) = from.list_tables()?.find(|table| !is_known(table.name())) {
+            return Err(Error::NewerRecord { detail: format!("table {}", unknown.name()) });
+        }
+        self.all_tables().try_for_each(|table| table.copy(from, to))
+    }
+
+    fn all_tables(&self) -> impl Iterator<Item = &'static dyn AnyTable> {
+        self.tables.iter().copied().chain([&meta::TABLE as &dyn AnyTable])
     }
 }
 
-pub(crate) const SCHEMA: Schema = Schema { first: 1, steps: &[], create: tables::create };
+pub(crate) const SCHEMA: Schema = Schema { first: 1, steps: &[], tables: tables::ALL };
 
 /// Creates a new file's tables or migrates an older one, and returns the next incarnation.
 pub(crate) fn migrate(db: &Database, schema: &Schema, newest: u32) -> Result<u64> {
@@ -120,11 +133,11 @@ mod tests {
     }
 
     const fn schema_with(steps: &'static [MigrationStep]) -> Schema {
-        Schema { first: 0, steps, create: tables::create }
+        Schema { first: 0, steps, tables: tables::ALL }
     }
 
     fn names(db: &Database) -> Vec<String> {
-        crate::StoreView { txn: db.begin_read().unwrap() }.checkpoint_names("").unwrap()
+        crate::StoreView { txn: db.begin_read().unwrap().into() }.checkpoint_names("").unwrap()
     }
 
     #[test]
@@ -137,7 +150,7 @@ mod tests {
         assert_eq!(migrate(&db, &schema_with(&[seal, rename]), 0).unwrap(), 2);
         assert_eq!(migrate(&db, &schema_with(&[seal, rename]), 0).unwrap(), 3);
         assert_eq!(names(&db), ["source/a", "source/b"]);
-        let view = crate::StoreView { txn: db.begin_read().unwrap() };
+        let view = crate::StoreView { txn: db.begin_read().unwrap().into() };
         assert_eq!(view.checkpoint("source/b").unwrap().unwrap(), b"two");
         let newer = migrate(&db, &schema_with(&[seal]), 0).unwrap_err();
         assert!(matches!(newer, Error::Newer { found: 2, known: 1 }), "{newer}");

@@ -30,7 +30,7 @@ impl Store {
         Ok(Self { db: Database::with_backend(backend, &SCHEMA)?, evicted: AtomicU64::new(0) })
     }
 
-    pub const fn incarnation(&self) -> u64 {
+    pub fn incarnation(&self) -> u64 {
         self.db.incarnation()
     }
 
@@ -54,6 +54,28 @@ impl Store {
     /// Stores a blob durably and returns its BLAKE3 hash.
     pub fn put_blob(&self, bytes: &[u8]) -> Result<[u8; 32]> {
         self.db.write(true, |txn| blobs::write(txn, bytes))
+    }
+
+    /// Like [`Self::put_blob`], but seals the blob even if the vault covers only secrets.
+    pub fn put_secret_blob(&self, bytes: &[u8]) -> Result<()> {
+        self.db.write(true, |txn| blobs::write_secret(txn, bytes, &self.db.vault().policy()))
+    }
+
+    /// Seals a stored blob as a secret, unless it already has the current key.
+    pub fn reseal_secret_blob(&self, hash: [u8; 32]) -> Result<()> {
+        if !self.view()?.is_stale_secret(hash)? {
+            return Ok(());
+        }
+        // Reading inside the write keeps a concurrent removal from being undone.
+        self.db.write(true, |txn| match self.view()?.blob(hash)? {
+            Some(bytes) => blobs::write_secret(txn, &bytes, &self.db.vault().policy()),
+            None => Ok(()),
+        })
+    }
+
+    /// See [`Database::rewrite`].
+    pub fn rewrite(&self) -> Result<()> {
+        self.db.rewrite()
     }
 
     /// Durably removes a blob that belongs to no bundle, and returns whether it existed.

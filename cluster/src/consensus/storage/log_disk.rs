@@ -4,7 +4,7 @@
 use super::OpenGuard;
 use crate::consensus::limits::CACHE_BYTES;
 use crate::consensus::types::{Entry, LogId, NodeId, Vote};
-use redb::{ReadableTable, StorageBackend, TableDefinition, WriteTransaction};
+use redb::{ReadableTable, StorageBackend, TableDefinition};
 use serde::{Serialize, de::DeserializeOwned};
 use std::path::Path;
 use store::database::{Database, Schema};
@@ -12,7 +12,7 @@ use store::{Result, record};
 
 const ENTRIES: TableDefinition<u64, &[u8]> = TableDefinition::new("entries");
 const METADATA: TableDefinition<&str, &[u8]> = TableDefinition::new("marks");
-const SCHEMA: Schema = Schema { first: 1, steps: &[], create };
+const SCHEMA: Schema = Schema { first: 1, steps: &[], tables: &[&ENTRIES, &METADATA] };
 
 /// The record version of both tables.
 pub(super) const VERSION: u8 = 1;
@@ -23,12 +23,6 @@ const PURGED: &str = "purged";
 const OWNER: &str = "owner";
 /// The key of the first journal generation that has not been flushed here.
 const JOURNAL: &str = "journal";
-
-fn create(txn: &WriteTransaction) -> Result<()> {
-    txn.open_table(ENTRIES)?;
-    txn.open_table(METADATA)?;
-    Ok(())
-}
 
 /// One change to the log.
 #[derive(Debug, PartialEq)]

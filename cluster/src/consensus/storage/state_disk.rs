@@ -8,25 +8,20 @@ use super::OpenGuard;
 use crate::consensus::limits::CACHE_BYTES;
 use crate::consensus::types::{LogId, SnapshotMeta, StoredMembership};
 use coordination::features::FeatureLevel;
-use redb::{StorageBackend, TableDefinition, WriteTransaction};
+use redb::{StorageBackend, TableDefinition};
 use serde::{Deserialize, Serialize, de::DeserializeOwned};
 use std::path::Path;
 use store::database::{Database, Schema, raise_schema};
 use store::{Result, record};
 
 const TABLE: TableDefinition<&str, &[u8]> = TableDefinition::new("state");
-const SCHEMA: Schema = Schema { first: 1, steps: &[], create };
+const SCHEMA: Schema = Schema { first: 1, steps: &[], tables: &[&TABLE] };
 const NEWEST_SCHEMA: u32 = schema_for(FeatureLevel::CURRENT);
 
 const VERSION: u8 = 1;
 
 const CHECKPOINT: &str = "checkpoint";
 const SNAPSHOT: &str = "snapshot";
-
-fn create(txn: &WriteTransaction) -> Result<()> {
-    txn.open_table(TABLE)?;
-    Ok(())
-}
 
 /// Returns the schema number of a file whose control log has this feature level: 1 up to level 2,
 /// then one more per level. Every release checks the number before it reads the log, so an older

@@ -4,9 +4,12 @@ use crate::error::check_limit;
 use crate::limits::MAX_BLOB_BYTES;
 use crate::{Error, Result, StoreView, record};
 use redb::{TableDefinition, WriteTransaction};
+use vault::{Content, Header, Policy};
 
 pub(crate) const TABLE: TableDefinition<[u8; 32], &[u8]> = TableDefinition::new("blobs");
 pub const VERSION: u8 = 1;
+/// The version of a blob that the vault has sealed.
+const SEALED_VERSION: u8 = 2;
 
 pub(crate) fn write(txn: &WriteTransaction, bytes: &[u8]) -> Result<[u8; 32]> {
     check_limit("bytes in a stored file", bytes.len(), MAX_BLOB_BYTES)?;
@@ -16,19 +19,49 @@ pub(crate) fn write(txn: &WriteTransaction, bytes: &[u8]) -> Result<[u8; 32]> {
     Ok(hash)
 }
 
+pub(crate) fn write_secret(txn: &WriteTransaction, bytes: &[u8], policy: &Policy) -> Result<()> {
+    let Some(sealed) = policy.seal(Content::Secret, bytes) else {
+        return write(txn, bytes).map(drop);
+    };
+    check_limit("bytes in a stored file", bytes.len(), MAX_BLOB_BYTES)?;
+    let hash = *blake3::hash(bytes).as_bytes();
+    let record = record::seal_bytes(SEALED_VERSION, &hash, &sealed);
+    txn.open_table(TABLE)?.insert(hash, record.as_slice())?;
+    Ok(())
+}
+
+/// Returns whether a record is sealed, and its value.
+fn open<'a>(hash: &[u8; 32], stored: &'a [u8]) -> Result<(bool, &'a [u8])> {
+    let is_sealed = stored.first() == Some(&SEALED_VERSION);
+    let version = if is_sealed { SEALED_VERSION } else { VERSION };
+    Ok((is_sealed, record::open_bytes("blobs", version, hash, stored)?))
+}
+
 /// Removes a blob, which no bundle may reference. Returns whether it existed.
 pub(crate) fn remove(txn: &WriteTransaction, hash: [u8; 32]) -> Result<bool> {
     Ok(txn.open_table(TABLE)?.remove(hash)?.is_some())
 }
 
 impl StoreView {
-    /// Returns a blob after verifying its BLAKE3 hash.
+    /// Returns a blob after verifying its BLAKE3 hash. A secret whose master key has been retired
+    /// counts as missing, so that it is fetched again.
     pub fn blob(&self, hash: [u8; 32]) -> Result<Option<Vec<u8>>> {
         let Some(stored) = self.txn.open_table(TABLE)?.get(hash)? else { return Ok(None) };
-        let bytes = record::open_bytes("blobs", VERSION, &hash, stored.value())?;
-        if blake3::hash(bytes).as_bytes() != &hash {
-            return Err(Error::Corrupt { detail: "a stored file has the wrong hash".into() });
+        let bytes = match open(&hash, stored.value())? {
+            (false, plain) => Ok(plain.to_vec()),
+            (true, sealed) => self.txn.vault.policy().unseal(sealed.to_vec()),
+        };
+        match bytes {
+            Ok(bytes) if blake3::hash(&bytes).as_bytes() == &hash => Ok(Some(bytes)),
+            Err(vault::Error::UnknownKey(_)) => Ok(None),
+            _ => Err(Error::Corrupt { detail: "a stored file has the wrong hash".into() }),
         }
-        Ok(Some(bytes.to_vec()))
+    }
+
+    pub(crate) fn is_stale_secret(&self, hash: [u8; 32]) -> Result<bool> {
+        let Some(stored) = self.txn.open_table(TABLE)?.get(hash)? else { return Ok(false) };
+        let (is_sealed, bytes) = open(&hash, stored.value())?;
+        let header = Header::parse(bytes).ok().flatten().filter(|_| is_sealed);
+        Ok(self.txn.vault.policy().is_stale(Content::Secret, header.map(|it| it.version)))
     }
 }

@@ -18,7 +18,8 @@ pub mod ledger;
 pub mod meta;
 
 use crate::Result;
-use redb::{Key, ReadableTable, Value, WriteTransaction};
+use crate::any_table::AnyTable;
+use redb::{Key, ReadableTable, Value};
 
 /// Decodes every record of a table, in key order.
 fn collect<K, T, C: FromIterator<T>>(
@@ -37,24 +38,22 @@ where
         .collect()
 }
 
-/// Creates every table, so that reads succeed on an empty store.
-pub(crate) fn create(txn: &WriteTransaction) -> Result<()> {
-    txn.open_table(checkpoints::TABLE)?;
-    txn.open_table(ledger::TABLE)?;
-    txn.open_table(ledger::HEADS)?;
-    txn.open_table(findings::TABLE)?;
-    txn.open_table(findings::INDEX)?;
-    txn.open_table(counts::TABLE)?;
-    txn.open_table(entities::TABLE)?;
-    txn.open_table(examples::TABLE)?;
-    txn.open_table(exceptions::TABLE)?;
-    txn.open_table(exceptions::SUPPRESSED)?;
-    txn.open_table(filings::TABLE)?;
-    txn.open_table(hours::TABLE)?;
-    txn.open_table(incidents::TABLE)?;
-    txn.open_table(incidents::TRIAGE)?;
-    txn.open_table(labels::TABLE)?;
-    txn.open_table(blobs::TABLE)?;
-    txn.open_table(bundles::TABLE)?;
-    Ok(())
-}
+pub(crate) const ALL: &[&dyn AnyTable] = &[
+    &checkpoints::TABLE,
+    &ledger::TABLE,
+    &ledger::HEADS,
+    &findings::TABLE,
+    &findings::INDEX,
+    &counts::TABLE,
+    &entities::TABLE,
+    &examples::TABLE,
+    &exceptions::TABLE,
+    &exceptions::SUPPRESSED,
+    &filings::TABLE,
+    &hours::TABLE,
+    &incidents::TABLE,
+    &incidents::TRIAGE,
+    &labels::TABLE,
+    &blobs::TABLE,
+    &bundles::TABLE,
+];

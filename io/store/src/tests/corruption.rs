@@ -80,7 +80,7 @@ fn bit_flip_at_runtime_is_detected_on_read() {
     for offset in offsets {
         disk.flip(offset + 5, 3);
     }
-    let view = crate::StoreView { txn: db.begin_read().unwrap() };
+    let view = crate::StoreView { txn: db.begin_read().unwrap().into() };
     let error = view.checkpoint("mine").unwrap_err();
     assert!(matches!(error, Error::Corrupt { .. }), "{error}");
 }

@@ -5,6 +5,7 @@ mod files;
 mod power_cuts;
 mod reads;
 mod records;
+mod sealing;
 
 use crate::{Commit, EntityState, LedgerEntry, SegmentCount};
 use domain::entity::Entity;

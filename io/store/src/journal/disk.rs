@@ -1,0 +1,86 @@
+//! The file of a journal, which the vault can replace between two operations.
+
+use crate::sealed_file::{JOURNAL, SealedFile};
+use crate::{Error, Result, file};
+use domain::lock;
+use redb::StorageBackend;
+use std::io;
+use std::path::{Path, PathBuf};
+use std::sync::{Arc, Mutex};
+use vault::{KeyVersion, OpenFile, Vault};
+
+#[derive(Debug)]
+pub(super) struct JournalFile(Arc<Shared>);
+
+#[derive(Debug)]
+struct Shared {
+    path: PathBuf,
+    vault: Arc<Vault>,
+    /// `None` after a replacement whose outcome is unknown.
+    file: Mutex<Option<SealedFile>>,
+}
+
+fn failed_earlier() -> io::Error {
+    io::Error::other("the journal could not be replaced")
+}
+
+impl JournalFile {
+    pub fn open(path: PathBuf, vault: Arc<Vault>) -> Result<Self> {
+        let file = Mutex::new(Some(SealedFile::open(&path, &vault.policy(), JOURNAL)?));
+        let shared = Arc::new(Shared { path, vault, file });
+        shared.vault.register(Arc::<Shared>::downgrade(&shared));
+        Ok(Self(shared))
+    }
+
+    fn with<T>(&self, act: impl FnOnce(&SealedFile) -> io::Result<T>) -> io::Result<T> {
+        act(lock(&self.0.file).as_ref().ok_or_else(failed_earlier)?)
+    }
+}
+
+impl StorageBackend for JournalFile {
+    fn len(&self) -> io::Result<u64> {
+        self.with(SealedFile::len)
+    }
+
+    fn read(&self, offset: u64, out: &mut [u8]) -> io::Result<()> {
+        self.with(|file| file.read(offset, out))
+    }
+
+    fn set_len(&self, length: u64) -> io::Result<()> {
+        self.with(|file| file.set_len(length))
+    }
+
+    fn sync_data(&self) -> io::Result<()> {
+        self.with(SealedFile::sync_data)
+    }
+
+    fn write(&self, offset: u64, data: &[u8]) -> io::Result<()> {
+        self.with(|file| file.write(offset, data))
+    }
+}
+
+impl OpenFile for Shared {
+    fn path(&self) -> &Path {
+        &self.path
+    }
+
+    fn version(&self) -> Option<KeyVersion> {
+        lock(&self.file).as_ref()?.version()
+    }
+
+    fn rewrite(&self) -> io::Result<()> {
+        let mut slot = lock(&self.file);
+        let old = slot.as_ref().ok_or_else(failed_earlier)?;
+        let mut content = vec![0; old.len()? as usize];
+        old.read(0, &mut content)?;
+        let copy = |path: &Path| {
+            let new = SealedFile::create(path, &self.vault.policy(), JOURNAL)?;
+            new.write(0, &content).map_err(Error::files(path)).map(|()| new)
+        };
+        let new = file::prepare(&self.path, copy).map_err(io::Error::other)?;
+        *slot = None;
+        file::install(&self.path).map_err(io::Error::other)?;
+        *slot = Some(new);
+        Ok(())
+    }
+}

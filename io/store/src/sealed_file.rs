@@ -1,0 +1,178 @@
+//! A storage backend that encrypts a file in blocks.
+//!
+//! ```text
+//! envelope header, padded | clear bytes | nonce, block, tag | nonce, block, tag | ...
+//! ```
+//!
+//! Sealed blocks straddle sectors. Like redb itself, this relies on powersafe overwrite: a torn
+//! write leaves the bytes outside its range as they were.
+
+use crate::limits::SECTOR;
+use crate::{Error, Result};
+use redb::backends::FileBackend;
+use redb::{BackendError, StorageBackend};
+use std::fs::File;
+use std::io::{self, Read as _, Write as _};
+use std::ops::Bound;
+use std::path::Path;
+use vault::{Content, FileKey, HEADER_BYTES, KeyVersion, Layout, OVERHEAD, Policy};
+
+const PAGE: u64 = 4_096;
+
+/// How a kind of file is divided.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Geometry {
+    /// The leading bytes that are not encrypted.
+    clear: u64,
+    block: u64,
+    /// Whether a damaged block reads as garbage, for the reader's own checksums to detect.
+    tolerates_damage: bool,
+}
+
+/// redb's first page holds only page numbers and checksums. It stays clear, because commits rely on
+/// single bytes of it being written atomically.
+pub(crate) const DATABASE: Geometry =
+    Geometry { clear: PAGE, block: PAGE, tolerates_damage: false };
+
+/// A journal's last frame may be torn.
+pub(crate) const JOURNAL: Geometry = Geometry { clear: 0, block: SECTOR, tolerates_damage: true };
+
+/// A file that is sealed if it has a key.
+#[derive(Debug)]
+pub(crate) struct SealedFile {
+    file: FileBackend,
+    key: Option<FileKey>,
+    geometry: Geometry,
+}
+
+impl SealedFile {
+    pub fn create(path: &Path, policy: &Policy, geometry: Geometry) -> Result<Self> {
+        let key = policy.new_key(Content::Data, Layout::Blocks);
+        let file = File::options().read(true).write(true).create_new(true).open(path);
+        let mut file = file.map_err(Error::files(path))?;
+        let header = key.as_ref().map(FileKey::encoded_header).unwrap_or_default();
+        file.write_all(header).map_err(Error::files(path))?;
+        Ok(Self { file: FileBackend::new(file)?, key, geometry })
+    }
+
+    pub fn open(path: &Path, policy: &Policy, geometry: Geometry) -> Result<Self> {
+        let file = File::options().read(true).write(true).open(path).map_err(Error::files(path))?;
+        let mut start = Vec::new();
+        (&file).take(HEADER_BYTES as u64).read_to_end(&mut start).map_err(Error::files(path))?;
+        let key = policy.unwrap_key(&start).map_err(|error| match error {
+            vault::Error::Damaged => {
+                Error::Corrupt { detail: format!("{}: {error}", path.display()) }
+            }
+            _ => Error::files(path)(error.into()),
+        })?;
+        Ok(Self { file: FileBackend::new(file)?, key, geometry })
+    }
+
+    pub fn version(&self) -> Option<KeyVersion> {
+        self.key.as_ref().map(|key| key.header.version)
+    }
+
+    const fn sealed_block(&self) -> u64 {
+        self.geometry.block + OVERHEAD as u64
+    }
+
+    /// Returns the position in the file of the block that contains `offset`.
+    const fn position(&self, offset: u64) -> u64 {
+        let Geometry { clear, block, .. } = self.geometry;
+        PAGE + clear + (offset - clear) / block * self.sealed_block()
+    }
+
+    fn check_aligned(&self, offset: u64, length: usize) -> io::Result<()> {
+        let Geometry { clear, block, .. } = self.geometry;
+        if offset >= clear && offset.is_multiple_of(block) && (length as u64).is_multiple_of(block)
+        {
+            return Ok(());
+        }
+        Err(io::Error::other(format!("{length} bytes at {offset} are not whole blocks")))
+    }
+}
+
+/// Forwards redb's locks to the file.
+macro_rules! forward_locks {
+    ($($name:ident -> $result:ty),*) => {$(
+        fn $name(&self, start: Bound<u64>, end: Bound<u64>) -> std::result::Result<$result, BackendError> {
+            self.file.$name(start, end)
+        }
+    )*};
+}
+
+impl StorageBackend for SealedFile {
+    fn len(&self) -> io::Result<u64> {
+        let (length, Geometry { clear, block, .. }) = (self.file.len()?, self.geometry);
+        if self.key.is_none() {
+            return Ok(length);
+        }
+        let blocks = length.checked_sub(PAGE + clear).map(|body| body / self.sealed_block());
+        Ok(blocks.map_or(0, |blocks| clear + blocks * block))
+    }
+
+    fn read(&self, offset: u64, out: &mut [u8]) -> io::Result<()> {
+        let Some(key) = &self.key else { return self.file.read(offset, out) };
+        let Geometry { clear, block, tolerates_damage } = self.geometry;
+        if offset + out.len() as u64 <= clear {
+            return self.file.read(PAGE + offset, out);
+        }
+        self.check_aligned(offset, 0)?;
+        let (block, size) = (block as usize, self.sealed_block() as usize);
+        let mut stored = vec![0; out.len().div_ceil(block) * size];
+        self.file.read(self.position(offset), &mut stored)?;
+        let blocks = stored.chunks_mut(size).zip(out.chunks_mut(block));
+        for (at, (sealed, out)) in (offset..).step_by(block).zip(blocks) {
+            // The block was never written.
+            if sealed.iter().all(|byte| *byte == 0) {
+                out.fill(0);
+                continue;
+            }
+            match key.open(at, sealed) {
+                Ok(plain) => out.copy_from_slice(&plain[..out.len()]),
+                Err(_) if tolerates_damage => out.fill(0xff),
+                Err(error) => return Err(error.into()),
+            }
+        }
+        Ok(())
+    }
+
+    fn set_len(&self, length: u64) -> io::Result<()> {
+        if self.key.is_none() {
+            return self.file.set_len(length);
+        }
+        self.check_aligned(length, 0)?;
+        self.file.set_len(self.position(length))
+    }
+
+    fn sync_data(&self) -> io::Result<()> {
+        self.file.sync_data()
+    }
+
+    fn write(&self, offset: u64, data: &[u8]) -> io::Result<()> {
+        let Some(key) = &self.key else { return self.file.write(offset, data) };
+        if offset + data.len() as u64 <= self.geometry.clear {
+            return self.file.write(PAGE + offset, data);
+        }
+        self.check_aligned(offset, data.len())?;
+        let block = self.geometry.block as usize;
+        let mut stored = Vec::with_capacity(data.len() / block * (block + OVERHEAD));
+        for (at, plain) in (offset..).step_by(block).zip(data.chunks(block)) {
+            key.seal(at, plain, &mut stored);
+        }
+        self.file.write(self.position(offset), &stored)
+    }
+
+    fn close(&self) -> io::Result<()> {
+        self.file.close()
+    }
+
+    forward_locks!(
+        try_lock_range -> bool,
+        try_lock_shared_range -> bool,
+        lock_range -> (),
+        lock_shared_range -> (),
+        unlock_range -> (),
+        query_lock_range -> bool
+    );
+}

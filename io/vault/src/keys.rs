@@ -1,0 +1,93 @@
+//! Master keys and their text format: one per line, the current one first.
+
+use crate::Error;
+use base64::prelude::{BASE64_STANDARD, Engine as _};
+use ring::aead::{AES_256_GCM, LessSafeKey, UnboundKey};
+use ring::rand::{SecureRandom as _, SystemRandom};
+use std::fmt;
+
+pub(crate) type KeyBytes = [u8; 32];
+
+/// A one-way fingerprint of a master key.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct KeyId(pub(crate) [u8; 8]);
+
+impl fmt::Display for KeyId {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{:016x}", u64::from_be_bytes(self.0))
+    }
+}
+
+/// The current master key, followed by earlier ones that are only used for reading.
+#[derive(Clone, Debug, Default)]
+pub struct MasterKeys(Vec<(KeyId, LessSafeKey)>);
+
+impl MasterKeys {
+    pub fn parse(text: &str) -> Result<Self, Error> {
+        let master = |key: KeyBytes| {
+            let hash = blake3::derive_key("Watchfire 2026 master key ID", &key);
+            (KeyId(std::array::from_fn(|at| hash[at])), cipher(&key))
+        };
+        Ok(Self(parse_keys(text)?.into_iter().map(master).collect()))
+    }
+
+    pub fn ids(&self) -> impl Iterator<Item = KeyId> {
+        self.0.iter().map(|(id, _)| *id)
+    }
+
+    pub(crate) fn get(&self, id: KeyId) -> Option<&LessSafeKey> {
+        self.0.iter().find(|(known, _)| *known == id).map(|(_, key)| key)
+    }
+}
+
+/// Parses at least one key. Errors never quote the text.
+pub(crate) fn parse_keys(text: &str) -> Result<Vec<KeyBytes>, Error> {
+    let lines = text.trim_start_matches('\u{feff}').lines().map(str::trim).zip(1..);
+    let parse = |(line, number): (&str, usize)| {
+        let base64 = || BASE64_STANDARD.decode(line).ok()?.try_into().ok();
+        parse_hex(line).or_else(base64).ok_or(Error::InvalidKey(number))
+    };
+    let keys = lines.filter(|(line, _)| !line.is_empty() && !line.starts_with('#')).map(parse);
+    Some(keys.collect::<Result<Vec<_>, _>>()?).filter(|it| !it.is_empty()).ok_or(Error::NoKey)
+}
+
+pub(crate) fn parse_hex(text: &str) -> Option<KeyBytes> {
+    blake3::Hash::from_hex(text).ok().map(Into::into)
+}
+
+/// Returns a line with a new random key.
+pub fn generate_key() -> String {
+    text::hex(&random::<32>()) + "\n"
+}
+
+#[expect(clippy::expect_used, reason = "a fallback key would be guessable")]
+pub(crate) fn random<const N: usize>() -> [u8; N] {
+    let mut bytes = [0; N];
+    SystemRandom::new().fill(&mut bytes).expect("the host must have an entropy source");
+    bytes
+}
+
+#[expect(clippy::expect_used, reason = "ring only checks the length, which the type ensures")]
+pub(crate) fn cipher(key: &KeyBytes) -> LessSafeKey {
+    LessSafeKey::new(UnboundKey::new(&AES_256_GCM, key).expect("AES-256 takes 32 bytes"))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn hex_and_base64_give_the_same_key() {
+        let base64 = BASE64_STANDARD.encode([0xab; 32]);
+        let text = format!("\u{feff}# current\r\n {} \r\n\n{base64}", "AB".repeat(32));
+        let ids: Vec<KeyId> = MasterKeys::parse(&text).unwrap().ids().collect();
+        assert_eq!((ids.len(), ids[0]), (2, ids[1]));
+    }
+
+    #[test]
+    fn an_error_names_the_line_but_not_its_text() {
+        let error = MasterKeys::parse(&(generate_key() + "hunter2")).unwrap_err().to_string();
+        assert!(error.starts_with("line 2 ") && !error.contains("hunter2"), "{error}");
+        assert!(matches!(MasterKeys::parse("# none\n"), Err(Error::NoKey)));
+    }
+}

@@ -1,0 +1,96 @@
+//! Detached Ed25519 signatures of model bundles.
+
+use crate::Error;
+use crate::keys::{parse_hex, parse_keys};
+use ring::signature::{ED25519, Ed25519KeyPair, KeyPair as _, UnparsedPublicKey};
+use std::fmt;
+use std::str::FromStr;
+use text::hex;
+
+/// Precedes the hash, so that a signature cannot be used for anything else.
+const CONTEXT: &[u8] = b"Watchfire model bundle, BLAKE3\0";
+
+/// A private key, in the text format of a master key.
+pub struct SigningKey(Ed25519KeyPair);
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct PublicKey([u8; 32]);
+
+/// A signature with its signer. Its text form is `PUBLIC_KEY:SIGNATURE` in hex.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Signature {
+    pub signer: PublicKey,
+    halves: [[u8; 32]; 2],
+}
+
+impl SigningKey {
+    pub fn parse(text: &str) -> Result<Self, Error> {
+        let pair = Ed25519KeyPair::from_seed_unchecked(&parse_keys(text)?[0]);
+        pair.map(Self).map_err(|_| Error::InvalidKey(1))
+    }
+
+    /// Signs the bundle with this BLAKE3 hash.
+    pub fn sign(&self, hash: &[u8; 32]) -> Signature {
+        let signature = self.0.sign(&[CONTEXT, hash].concat());
+        let part = |bytes: &[u8], from: usize| std::array::from_fn(|at| bytes[from + at]);
+        Signature {
+            signer: PublicKey(part(self.0.public_key().as_ref(), 0)),
+            halves: [0, 32].map(|from| part(signature.as_ref(), from)),
+        }
+    }
+}
+
+impl Signature {
+    pub fn is_valid_for(&self, hash: &[u8; 32]) -> bool {
+        let key = UnparsedPublicKey::new(&ED25519, &self.signer.0);
+        key.verify(&[CONTEXT, hash].concat(), self.halves.as_flattened()).is_ok()
+    }
+}
+
+impl fmt::Display for PublicKey {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&hex(&self.0))
+    }
+}
+
+impl FromStr for PublicKey {
+    type Err = &'static str;
+
+    fn from_str(text: &str) -> Result<Self, Self::Err> {
+        parse_hex(text).map(Self).ok_or("expected a public key of 64 hex digits")
+    }
+}
+
+impl fmt::Display for Signature {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}:{}{}", self.signer, hex(&self.halves[0]), hex(&self.halves[1]))
+    }
+}
+
+impl FromStr for Signature {
+    type Err = &'static str;
+
+    fn from_str(text: &str) -> Result<Self, Self::Err> {
+        let parse = || {
+            let (signer, signature) = text.trim().split_once(':')?;
+            let (first, second) = signature.split_at_checked(64)?;
+            let halves = [parse_hex(first)?, parse_hex(second)?];
+            Some(Self { signer: signer.parse().ok()?, halves })
+        };
+        parse().ok_or("this is not a signature from `watchfire bundle sign`")
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_signature_holds_for_one_hash_and_one_signer() {
+        let [own, other] = [(); 2].map(|()| SigningKey::parse(&crate::generate_key()).unwrap());
+        let signature: Signature = own.sign(&[1; 32]).to_string().parse().unwrap();
+        assert!(signature.is_valid_for(&[1; 32]) && !signature.is_valid_for(&[2; 32]));
+        let signer = other.sign(&[1; 32]).signer;
+        assert!(!Signature { signer, ..signature }.is_valid_for(&[1; 32]));
+    }
+}
