@@ -9,6 +9,7 @@ use coordination::control_log::Command;
 use coordination::control_log::access::AccessControl;
 use coordination::control_log::audit::AuditEntry;
 use coordination::control_log::limits::MAX_AUDIT_ENTRY_BYTES;
+use coordination::features::Feature;
 use domain::Text;
 use std::sync::atomic::Ordering;
 
@@ -18,9 +19,10 @@ impl Inner {
         let (action, detail) = split(change);
         let phrase = text::visible(detail);
         tracing::info!(target: "audit", action, "audit: {who}: {phrase}: {outcome}");
-        // Releases without an audit log cannot decode these entries. Once users or tokens exist, no
-        // such node is a member.
-        if self.consensus.read(|log| *log.access() == AccessControl::default()).1 {
+        // Releases without an audit log cannot decode these entries. Once users or tokens exist, or
+        // a level is negotiated, no such node is a member.
+        let has_users = self.consensus.read(|log| *log.access() != AccessControl::default()).1;
+        if !has_users && !self.supports(Feature::Negotiation) {
             return;
         }
         let detail = format!("{outcome}: {detail}");
