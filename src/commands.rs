@@ -2,6 +2,7 @@
 
 pub mod access;
 pub mod actors;
+pub mod archive;
 pub mod audit;
 pub mod backup;
 pub mod bench;
@@ -40,4 +41,5 @@ pub mod site;
 pub mod tail;
 pub mod train;
 pub mod up;
+pub mod vault;
 pub mod workload;

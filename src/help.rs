@@ -1,6 +1,6 @@
 //! The top-level help, with the commands grouped by task. clap supports only one heading for them.
 
-const GROUPS: [(&str, &[&str]); 7] = [
+const GROUPS: [(&str, &[&str]); 8] = [
     (
         "Detect and investigate",
         &[
@@ -37,6 +37,7 @@ const GROUPS: [(&str, &[&str]); 7] = [
         "Operate a cluster",
         &["cluster", "region", "site", "workload", "actors", "access", "audit", "backup"],
     ),
+    ("Protect data", &["vault", "archive"]),
     ("Test and measure", &["generate", "evaluate", "bench", "simulate"]),
     ("Shell integration", &["completions", "man"]),
 ];

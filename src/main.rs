@@ -199,6 +199,12 @@ enum Command {
     /// Back up and restore the state of a stopped node
     #[command(subcommand)]
     Backup(backup::BackupCommand),
+    /// Encrypt a cluster's stored data, and rotate its keys
+    #[command(subcommand)]
+    Vault(commands::vault::VaultCommand),
+    /// Export a cluster's archive as plain Parquet files
+    #[command(subcommand)]
+    Archive(commands::archive::ArchiveCommand),
     /// Measure throughput, latency and memory, end to end and per stage
     Bench(bench::Arguments),
     /// Run chaos experiments: inject faults into a cluster and check its invariants
@@ -255,6 +261,8 @@ fn run(command: Command, verbose: bool) -> Result<ExitCode> {
         Command::Workload(command) => return block_on(workload::run(&command)),
         Command::Actors(arguments) => return block_on(actors::run(&arguments)),
         Command::Audit(arguments) => return block_on(audit::run(&arguments)),
+        Command::Vault(command) => return block_on(commands::vault::run(&command)),
+        Command::Archive(command) => return block_on(commands::archive::run(&command)),
         Command::Config(command) => return config::run(&command),
         Command::Bench(arguments) => return bench::run(&arguments),
         #[cfg(feature = "simulate")]

@@ -47,6 +47,9 @@ struct VerifyArgs {
     /// Also verify this audit file from a node
     #[arg(long, value_name = "FILE")]
     file: Option<PathBuf>,
+    /// That node's master key, if the file is encrypted
+    #[arg(long, value_name = "FILE", requires = "file")]
+    key_file: Option<PathBuf>,
     #[command(flatten)]
     common: ClusterArgs,
 }
@@ -82,6 +85,8 @@ async fn verify(args: &VerifyArgs) -> Result<ExitCode> {
     let mut problems: Vec<String> = broken.iter().map(|it| format!("cluster: {it}")).collect();
     let mut checked = lines.len();
     if let Some(path) = &args.file {
+        let _vault =
+            args.key_file.as_deref().map(|key| super::vault::mount(key, path)).transpose()?;
         let file_lines = read(path).with_context(|| path.display().to_string())?;
         checked += file_lines.len();
         let name = path.display();

@@ -1,6 +1,7 @@
 //! `watchfire bundle`: rolls out a model bundle to the nodes of a cluster.
 
 mod compare;
+mod signing;
 
 use crate::exit;
 use crate::prompt::{ClusterArgs, Output, emit, emit_field, print_json};
@@ -52,11 +53,15 @@ pub enum BundleCommand {
     List(ClusterArgs),
     /// Analyze the same logs with two bundles and compare the incidents
     Compare(compare::CompareArgs),
+    /// Sign a bundle file with your own key
+    Sign(signing::SignArgs),
+    /// List, add or remove the keys whose signatures the cluster accepts
+    Trust(signing::TrustArgs),
 }
 
 #[derive(Args)]
 pub struct RegisterArgs {
-    /// Bundle file
+    /// Bundle file; FILE.sig is sent too, if it exists
     #[arg(value_name = "FILE")]
     file: PathBuf,
     /// Advance through shadow, canary and activation automatically, as each stage's checks pass
@@ -105,6 +110,8 @@ pub async fn run(command: &BundleCommand) -> Result<ExitCode> {
         BundleCommand::List(common) => return list(common).await,
         BundleCommand::Register(args) => register(args).await?,
         BundleCommand::Compare(args) => compare::run(args).await?,
+        BundleCommand::Sign(args) => signing::sign(args)?,
+        BundleCommand::Trust(args) => signing::trust(args).await?,
         BundleCommand::Retire(args) => retire(args).await?,
         BundleCommand::Canary(args) => {
             step(&args.step, BundleStep::Canary(args.region.clone())).await?
@@ -127,7 +134,8 @@ async fn register(args: &RegisterArgs) -> Result<()> {
         let plan = cluster.plan_bundle(&bytes, args.auto).await.with_context(file)?;
         return emit_field(output, "plan", &plan);
     }
-    let version = cluster.register_bundle(&bytes, args.auto).await.with_context(file)?;
+    let signature = signing::read_signature(&args.file)?;
+    let version = cluster.register_bundle(&bytes, signature, args.auto).await.with_context(file)?;
     let next = match args.auto {
         true => "watchfire bundle list".to_owned(),
         false => format!("watchfire bundle shadow {version}"),

@@ -1,7 +1,7 @@
 //! `watchfire node`: runs one node of a cluster until it is stopped.
 
 use crate::commands::rules::RuleStore;
-use admin::adapters::cluster_files::node_config;
+use admin::adapters::cluster_files::{node_config, open_vault};
 use admin::config::{DetectionConfig, NodeConfig};
 use anyhow::{Error, Result, anyhow};
 #[cfg(feature = "simulate")]
@@ -74,13 +74,15 @@ pub async fn run(arguments: &Arguments) -> Result<ExitCode> {
         eprintln!("watchfire: the disk failed, stopping this node: {error}");
         std::process::exit(i32::from(crate::exit::FAILED));
     });
+    // First, because the cluster's rules may be sealed.
+    let vault = open_vault(&config, true)?;
     let rules = Arc::new(reloadable_rules(&config)?);
     let mode = match (arguments.found, arguments.restored) {
         (true, _) => StartMode::Bootstrap,
         (_, true) => StartMode::Restore,
         _ => StartMode::Join,
     };
-    let running = start(&config, mode, fatal).await?;
+    let running = start(&config, vault, mode, fatal).await?;
     #[cfg(feature = "simulate")]
     running.api.enable_experiments(ExperimentRunner::open(
         &config.data,

@@ -50,6 +50,7 @@ python_tests! {
     noisy_month,
     capacity,
     kubernetes,
+    encryption,
     #[ignore = "starts OpenSearch, which takes a minute"]
     opensearch,
 }

@@ -41,6 +41,7 @@ pub use runs::{RESPONSES_STOPPED_FLAG, RunRecord, Runs};
 pub use scopes::RegionScopes;
 pub use settings::{
     CHANNEL_FLAG_PREFIX, ClusterSettings, GcFloor, INTERNAL_NETWORKS_FLAG, PARSERS_DOCUMENT,
+    is_key_flag, signature_flag,
 };
 pub use sites::Sites;
 pub use snapshot::Error;
@@ -401,7 +402,12 @@ impl ControlLog {
             Command::RollbackBundle { version, expected_epoch, evidence } => {
                 bundles.rollback(index, *version, *expected_epoch, evidence, epoch)
             }
-            Command::RetireBundle { version } => bundles.retire(*version),
+            Command::RetireBundle { version } => {
+                let flag = bundles.all().get(version).map(|bundle| signature_flag(&bundle.hash));
+                let reply = bundles.retire(*version)?;
+                flag.map(|flag| self.settings.set_flag(&flag, None));
+                Ok(reply)
+            }
             _ => Ok(CommandReply::Unchanged),
         }
     }

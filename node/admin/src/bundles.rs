@@ -6,7 +6,9 @@ use coordination::control_log::Command;
 use detection::bundle::Bundle;
 use models::rollout::client::{self, hex_hash};
 use models::rollout::message::{BundleView, RolloutStatus};
+use models::rollout::signatures::Provenance;
 use std::collections::BTreeSet;
+use vault::signing::Signature;
 
 /// A step in a bundle's rollout.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -115,9 +117,17 @@ impl ClusterClient {
     /// Uploads a bundle to the first node that accepts it, which tests and registers it, and
     /// returns its version. With `auto`, the rollout continues automatically as far as the evidence
     /// allows.
-    pub async fn register_bundle(&self, bytes: &[u8], auto: bool) -> Result<u64, Error> {
+    pub async fn register_bundle(
+        &self,
+        bytes: &[u8],
+        signature: Option<Signature>,
+        auto: bool,
+    ) -> Result<u64, Error> {
+        let provenance = signature.map_or(Provenance::Unsigned, Provenance::Signed);
         self.try_nodes(|address| {
-            Box::pin(async move { client::register(&self.transport, &address, bytes, auto).await })
+            Box::pin(async move {
+                client::register(&self.transport, &address, bytes, provenance, auto).await
+            })
         })
         .await
     }

@@ -76,6 +76,9 @@ pub struct NodeConfig {
     /// The archive of received records.
     #[serde(default)]
     pub archive: archive::ArchiveConfig,
+    /// Encryption at rest.
+    #[serde(default)]
+    pub vault: encryption::VaultConfig,
     /// Local logs that the node follows. None by default.
     #[serde(default)]
     pub logs: Vec<LogsConfig>,
@@ -253,6 +256,7 @@ impl NodeConfig {
         }
         config.response_targets.check().map_err(|reason| value("response_targets", reason))?;
         config.archive.check().map_err(|reason| value("archive", reason))?;
+        config.vault.check().map_err(|reason| value("vault", reason))?;
         config.netflow.iter().try_for_each(|it| it.check()).map_err(|it| value("netflow", it))?;
         for nats in &config.nats {
             nats.check().map_err(|reason| value("nats", reason))?;
@@ -276,6 +280,10 @@ impl NodeConfig {
             return Err(value("threats.retention_days", reason));
         }
         Ok(config)
+    }
+
+    pub fn archive_dir(&self) -> PathBuf {
+        self.archive.path.clone().unwrap_or_else(|| self.data.join("archive"))
     }
 
     pub fn profile(&self) -> Option<TimingProfile> {
@@ -385,6 +393,9 @@ impl NodeConfigTemplate {
              \n\
              [threats]\n\
              retention_days = {days}  # for closed findings; the same on all nodes\n\
+             \n\
+             # [vault]  # encryption at rest; see docs/operations/encryption.md\n\
+             # key_file = \"{name}.vault-key\"  # the default; back it up separately\n\
              \n\
              # [api]\n\
              # listen = \"127.0.0.1:8300\"  # or \"off\"; remote access requires TLS\n\

@@ -13,7 +13,8 @@ use ::cluster::transport::{Credentials, Error as LinkError, Lane, Transport, ver
 pub use authority::RenewalServer;
 use domain::codec;
 use host::clock;
-use host::files::{self, read, write};
+use host::files::{self, read};
+use host::sealed::{self, Content};
 use serde::{Deserialize, Serialize};
 use std::path::PathBuf;
 use std::time::Duration;
@@ -92,7 +93,7 @@ impl CertificateRenewer {
             return Err(Error::Unusable);
         }
         let pem = format!("{certificate}{}", pair.key);
-        write(&self.data_dir.join(RENEWED_FILE), pem.as_bytes(), true)?;
+        sealed::write(&self.data_dir.join(RENEWED_FILE), pem.as_bytes(), Content::Secret)?;
         tracing::info!(target: "audit", ca = address, "node certificate renewed");
         transport.rotate(new);
         Ok(())

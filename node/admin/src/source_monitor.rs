@@ -19,6 +19,7 @@ use cluster::transport::{Caller, Principal};
 use datapath::accounting::{ActivityReport, IngestStats, LogType};
 use domain::{Timestamp, lock};
 use host::files;
+use host::sealed::{self, Content};
 use monitor::{Metrics, Reporter};
 use notify::Notifier;
 use notify::alerts::AlertKind;
@@ -193,7 +194,7 @@ impl SourceMonitor {
     fn save(&self) {
         let _saving = lock(&self.saving);
         let text = serde_json::to_vec(&*lock(&self.table)).unwrap_or_default();
-        if let Err(error) = files::write(&self.deps.path, &text, false) {
+        if let Err(error) = sealed::write(&self.deps.path, &text, Content::Data) {
             tracing::warn!(%error, "cannot store the sources");
         }
     }

@@ -77,6 +77,8 @@ pub struct UploadBundleQuery {
     /// checks at each stage pass.
     #[serde(default)]
     auto: bool,
+    /// The content of the `.sig` file from `watchfire bundle sign`.
+    signature: Option<String>,
 }
 
 /// A registered bundle.
@@ -101,10 +103,14 @@ pub struct RegisteredBundle {
 )]
 pub async fn register(
     api: SharedState,
-    Query(UploadBundleQuery { auto }): Query<UploadBundleQuery>,
+    Query(UploadBundleQuery { auto, signature }): Query<UploadBundleQuery>,
     bundle: Bytes,
 ) -> Result<(StatusCode, Json<RegisteredBundle>), Problem> {
-    let version = api.cluster()?.register_bundle(&bundle, auto).await.map_err(unprocessable)?;
+    let signature = signature.map(|text| text.parse()).transpose();
+    let signature =
+        signature.map_err(|reason| Problem::bad_request(format!("signature: {reason}")))?;
+    let version =
+        api.cluster()?.register_bundle(&bundle, signature, auto).await.map_err(unprocessable)?;
     Ok((StatusCode::CREATED, Json(RegisteredBundle { version })))
 }
 

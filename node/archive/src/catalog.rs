@@ -137,8 +137,8 @@ impl Catalog {
     }
 
     fn read_info(&self, id: &str) -> Result<SegmentInfo> {
-        let file = self.dir.open(id, SEGMENT).map_err(reason)?;
-        let bytes = file.metadata().map_err(reason)?.len();
+        let file = self.dir.open(id).map_err(reason)?;
+        let bytes = file.reader.size();
         let mut info = read::info(&SerializedFileReader::new(file).map_err(reason)?)?;
         (info.id, info.bytes) = (id.to_owned(), bytes);
         Ok(info)
@@ -256,7 +256,7 @@ impl Catalog {
     /// Opens a segment, or a journal with at least `rows` rows, for a search.
     pub fn open(&self, id: &str, rows: u64) -> Result<Box<dyn FileReader>> {
         let sealed = || {
-            let file = self.dir.open(id, SEGMENT).map_err(reason)?;
+            let file = self.dir.open(id).map_err(reason)?;
             Ok(Box::new(SerializedFileReader::new(file).map_err(reason)?) as _)
         };
         let entry = lock(&self.state).entries.get(id).map(|it| it.info.is_sealed);
@@ -268,7 +268,7 @@ impl Catalog {
             Some(known) => snapshot.insert(known).2.clone(),
             None => {
                 // The journal disappears when it is sealed.
-                let Ok(journal) = self.dir.read(id, JOURNAL) else { return sealed() };
+                let Ok((journal, _)) = self.dir.read_journal(id) else { return sealed() };
                 let info = self.new_info(id);
                 let (_, bytes) =
                     segment::write(info, &frame::decode(&journal), false).map_err(reason)?;

@@ -1,13 +1,16 @@
-//! Runs searches and backtests through one node, which asks the others.
+//! Runs searches and backtests through one node, which asks the others, and downloads segments.
 
 use crate::Archive;
 use crate::message::{ArchiveRequest, ArchiveResponse, Job};
 use cluster::rpc::{self, Error};
 use cluster::transport::Transport;
-use search::{BacktestReport, BacktestRequest, SearchRequest, SearchResponse};
+use search::{BacktestReport, BacktestRequest, SearchRequest, SearchResponse, TimeRange};
 use std::time::Duration;
 
 pub(crate) const CALL_TIMEOUT: Duration = Duration::from_secs(4);
+
+const WAIT: Duration = Duration::from_millis(250);
+const MAX_WAITS: u32 = 240;
 
 pub async fn search(
     transport: &Transport,
@@ -29,6 +32,50 @@ pub async fn backtest(
         ArchiveResponse::Backtest(report) => Ok(*report),
         _ => Err(Error::unexpected(&"to a backtest")),
     }
+}
+
+/// Returns the IDs of a node's segments with records in `range`, for [`fetch`]. It is audited.
+pub async fn export(
+    transport: &Transport,
+    address: &str,
+    range: TimeRange,
+) -> Result<Vec<String>, Error> {
+    let mut ids: Vec<String> = Vec::new();
+    loop {
+        let request =
+            ArchiveRequest::Export { range, after: ids.last().cloned().unwrap_or_default() };
+        let response = rpc::call::<Archive>(transport, address, &request, CALL_TIMEOUT).await?;
+        let ArchiveResponse::Segments { segments, has_more, .. } = response else {
+            return Err(Error::unexpected(&"to an export"));
+        };
+        ids.extend(segments.into_iter().map(|info| info.id));
+        if !has_more {
+            return Ok(ids);
+        }
+    }
+}
+
+/// Downloads a segment as plain Parquet. It waits for one that is still being written.
+pub async fn fetch(transport: &Transport, address: &str, id: &str) -> Result<Vec<u8>, Error> {
+    let (mut content, mut expected, mut waits) = (Vec::new(), None, 0);
+    while expected != Some(content.len() as u64) {
+        let request = ArchiveRequest::Fetch { id: id.to_owned(), offset: content.len() as u64 };
+        match rpc::call::<Archive>(transport, address, &request, CALL_TIMEOUT).await? {
+            // The segment was rewritten between two parts.
+            ArchiveResponse::Part(_, size)
+                if expected.replace(size).is_some_and(|it| it != size) =>
+            {
+                content.clear();
+            }
+            ArchiveResponse::Part(part, _) if !part.is_empty() => content.extend(part),
+            ArchiveResponse::Pending if waits < MAX_WAITS => {
+                waits += 1;
+                tokio::time::sleep(WAIT).await;
+            }
+            _ => return Err(Error::rejected(format!("segment {id} is not ready; retry later"))),
+        }
+    }
+    Ok(content)
 }
 
 /// Runs a job to its end, which its deadline ensures.

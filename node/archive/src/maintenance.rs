@@ -3,10 +3,9 @@
 use crate::adapters::bucket::Bucket;
 use crate::adapters::files::SEGMENT;
 use crate::catalog::{Catalog, Entry};
-use crate::message::{ArchiveRequest, ArchiveResponse};
 use crate::segment::SegmentInfo;
 use crate::segment::read::Group;
-use crate::{Archive, Member};
+use crate::{Archive, Member, client};
 use actors::behavior::{Behavior, Context, Handled};
 use actors::losses::Loss;
 use actors::mailbox::Inbox;
@@ -163,15 +162,9 @@ impl Archive {
         };
         segments
             .retain(|it| it.is_sealed && it.origin == partner.name && self.catalog.wants_copy(it));
-        let Some(SegmentInfo { id, bytes, .. }) = segments.pop() else { return Ok(false) };
-        let mut content = Vec::new();
-        while (content.len() as u64) < bytes {
-            let request = ArchiveRequest::Fetch { id: id.clone(), offset: content.len() as u64 };
-            match self.call(&partner, request).await? {
-                ArchiveResponse::Part(part) if !part.is_empty() => content.extend(part),
-                _ => return Err(format!("{} sent only a part of {id}", partner.name)),
-            }
-        }
+        let Some(SegmentInfo { id, .. }) = segments.pop() else { return Ok(false) };
+        let content = client::fetch(&self.deps.transport, &partner.address, &id).await;
+        let content = content.map_err(|error| format!("{}: {error}", partner.name))?;
         self.with_catalog(move |catalog| catalog.add_copy(&id, content.into())).await.map(|()| true)
     }
 

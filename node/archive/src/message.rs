@@ -15,7 +15,7 @@ const VERSION: u8 = 1;
 /// The records that a node lacks: the reason and their times.
 pub(crate) type Gaps = Vec<(String, TimeRange)>;
 
-/// A request. Only searches and backtests are open to operators.
+/// A request. Only searches, backtests and exports are open to operators.
 #[derive(Serialize, Deserialize)]
 pub enum ArchiveRequest {
     /// Starts a job under a random ID. A connection allows a request only a few seconds, so the
@@ -33,6 +33,11 @@ pub enum ArchiveRequest {
         offset: u64,
     },
     Append(Frame),
+    /// Closes the journals and lists segments for an operator, who may then fetch them.
+    Export {
+        range: TimeRange,
+        after: String,
+    },
 }
 
 /// Work that may take longer than one request.
@@ -77,8 +82,13 @@ pub enum ArchiveResponse {
     Search(Box<SearchResponse>),
     Backtest(Box<BacktestReport>),
     Scanned(Collector, Gaps),
-    Segments { segments: Vec<SegmentInfo>, gaps: Gaps, has_more: bool },
-    Part(Vec<u8>),
+    Segments {
+        segments: Vec<SegmentInfo>,
+        gaps: Gaps,
+        has_more: bool,
+    },
+    /// A part of a segment, and the size of all of it.
+    Part(Vec<u8>, u64),
 }
 
 macro_rules! binary_message {

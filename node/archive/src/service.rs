@@ -1,7 +1,7 @@
 //! Serves the requests of operators and of other nodes.
 
 use crate::Archive;
-use crate::catalog::Entry;
+use crate::catalog::{Catalog, Entry};
 use crate::message::{ArchiveRequest, ArchiveResponse, Job};
 use cluster::BoxFuture;
 use cluster::rpc::{self, Error};
@@ -23,7 +23,7 @@ const ABANDONED_AFTER: Duration = Duration::from_secs(15);
 const MAX_JOBS: usize = 32;
 
 /// The size of a fetched part, and the segments and ranges on a page of the list.
-const PART_BYTES: u64 = 1 << 20;
+const PART_BYTES: usize = 1 << 20;
 const PAGE_ITEMS: usize = 20_000;
 
 type Result<T> = std::result::Result<T, String>;
@@ -73,11 +73,25 @@ impl Archive {
                 self.list_page(range, &after, has_coverage)
             }
             ArchiveRequest::Fetch { id, offset } => {
-                self.catalog.first(|entry| entry.info.id == id).ok_or("no such segment")?;
-                let part = self.with_catalog(move |catalog| {
-                    catalog.dir.read_part(&id, offset, PART_BYTES).map_err(|it| it.to_string())
-                });
-                part.await.map(ArchiveResponse::Part)
+                let info =
+                    self.catalog.first(|entry| entry.info.id == id).ok_or("no such segment")?;
+                if !info.is_sealed {
+                    return Ok(ArchiveResponse::Pending);
+                }
+                let read = move |catalog: &Catalog| {
+                    let reader = catalog.dir.open(&id)?.reader;
+                    Ok(ArchiveResponse::Part(reader.read_at(offset, PART_BYTES)?, reader.size()))
+                };
+                self.with_catalog(move |it| read(it).map_err(|it: std::io::Error| it.to_string()))
+                    .await
+            }
+            ArchiveRequest::Export { range, after } => {
+                let (page, now) = (self.list_page(range, &after, false), self.deps.clock.wall());
+                let close = move |catalog: &Catalog| {
+                    [false, true].into_iter().for_each(|it| catalog.close_journal(it, now));
+                    page
+                };
+                self.with_catalog(close).await
             }
             ArchiveRequest::Append(frame) => {
                 // This node reports a failure, and the sender could not do better.
@@ -147,6 +161,12 @@ impl rpc::Service for Archive {
     }
 
     fn audit(request: &ArchiveRequest) -> Option<String> {
+        if let ArchiveRequest::Export { range: TimeRange { from, to }, .. } = request {
+            let is_open = |time| time == TimeRange::ALL.from || time == TimeRange::ALL.to;
+            let format = |time| if is_open(time) { "any time".into() } else { text::time(time) };
+            let [from, to] = [*from, *to].map(format);
+            return Some(format!("ExportArchive export the records from {from} to {to}"));
+        }
         let ArchiveRequest::Start(_, job) = request else { return None };
         let (action, since, until) = match job {
             Job::Search(it) => (format!("Search {}", it.query), &it.since, &it.until),
@@ -172,12 +192,16 @@ impl rpc::Service for Archive {
     ) -> BoxFuture<'_, std::result::Result<ArchiveResponse, Error>> {
         let is_audited = matches!(
             request,
-            ArchiveRequest::Start(_, Job::Search(_) | Job::Backtest(_)) | ArchiveRequest::Poll(_)
+            ArchiveRequest::Start(_, Job::Search(_) | Job::Backtest(_))
+                | ArchiveRequest::Poll(_)
+                | ArchiveRequest::Export { .. }
+                // Only an export reveals a segment's ID, which is partly random.
+                | ArchiveRequest::Fetch { .. }
         );
         let is_allowed = is_audited || caller.operator().is_none();
         Box::pin(async move {
             if !is_allowed {
-                return Err(Error::rejected("only nodes may read or write segments"));
+                return Err(Error::rejected("only nodes may list, scan or write segments"));
             }
             Ok(self.serve(request).await?)
         })

@@ -26,6 +26,7 @@ pub mod message;
 pub mod parsers;
 mod registration;
 mod shadow;
+pub mod signatures;
 mod status;
 mod uploads;
 
@@ -54,6 +55,7 @@ use monitor::Reporter;
 use monitor::control_log::ControlLogUsage;
 use pipeline::adapters::documents::{DocumentOwner, is_private};
 use shadow::Shadowing;
+use signatures::Provenance;
 use std::collections::BTreeMap;
 use std::convert::Infallible;
 use std::sync::{Arc, Mutex, OnceLock};
@@ -64,6 +66,8 @@ use uploads::UploadBuffers;
 pub struct RolloutDeps {
     /// Holds blobs and bundles.
     pub store: Arc<Store>,
+    /// The data directory, for the node's signing key.
+    pub data: std::path::PathBuf,
     pub transport: Arc<Transport>,
     pub view: ControlLogReader,
     pub me: LocalNode,
@@ -103,6 +107,8 @@ enum BundleState {
     Missing(String),
     /// Failed its self-test on this node.
     Rejected(String),
+    /// Lacks a valid signature of a trusted signer.
+    Untrusted(String),
 }
 
 struct RolloutCore {
@@ -125,6 +131,9 @@ impl Reporter for Rollout {
         let documents = core.deps.documents.try_lock().map(|documents| documents.warnings());
         let mut all = documents.unwrap_or_default();
         for (version, state) in lock(&core.bundles).iter() {
+            if let BundleState::Untrusted(reason) = state {
+                all.push(format!("this node refuses model bundle {version}, because {reason}"));
+            }
             if let BundleState::Rejected(reason) = state {
                 all.push(format!(
                     "this node cannot use model bundle {version}: {reason}; upgrade the node or \
@@ -216,7 +225,8 @@ impl Rollout {
                 result.map(|()| ModelResponse::Accepted).map_err(rpc::Error::Rejected)
             }
             ModelRequest::Register { upload, hash, auto } => {
-                core.register(hash, take_upload(upload, hash)?, auto, by).await
+                let provenance = Provenance::decode(payload, caller.operator().is_none())?;
+                core.register((hash, take_upload(upload, hash)?), provenance, auto, by).await
             }
             ModelRequest::Publish { upload, hash } => {
                 core.publish(hash, take_upload(upload, hash)?).await

@@ -123,7 +123,7 @@ pub const LEARNING: [&str; 2] = ["sampler", "trainer"];
 const ARCHIVE: [&str; 4] = ["writer", "sealer", "copier", "catch-up"];
 
 /// The children of the `edge` branch, in start order.
-pub const EDGE: [&str; 15] = [
+pub const EDGE: [&str; 16] = [
     "archive",
     "api",
     "channels",
@@ -135,6 +135,7 @@ pub const EDGE: [&str; 15] = [
     "s3",
     "deadlines",
     "capacity",
+    "vault",
     "runs",
     "responses",
     "selector",

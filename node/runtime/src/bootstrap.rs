@@ -25,6 +25,7 @@ use cluster::transport::{Credentials, RegionDelay, Transport};
 use cluster::{BoxFuture, replication};
 use console::Console;
 use datapath::DataPath;
+use encryption::NodeVault;
 use host::clock;
 use host::entropy::{self, random};
 use host::files;
@@ -144,6 +145,7 @@ pub struct RunningNode {
     pub traces: Arc<FindingTraces>,
     pub changed: FindingChanges,
     pub monitor: Arc<Monitor>,
+    vault: Arc<NodeVault>,
     registry: Arc<Registry>,
     identity: NodeIdentity,
 }
@@ -171,6 +173,7 @@ fn credentials(config: &NodeConfig) -> Result<Credentials, Error> {
 /// terminates the process if the disk fails.
 pub fn start(
     config: &NodeConfig,
+    vault: Arc<NodeVault>,
     mode: StartMode,
     fatal: FatalHandler,
 ) -> BoxFuture<'_, Result<RunningNode, Error>> {
@@ -183,6 +186,7 @@ pub fn start(
         // The files are locked from here on, so two processes cannot run as one node.
         files::create_private_dir(&config.data)?;
         let (storage, findings) = open_storage(config, fatal)?;
+        vault.save().map_err(cluster_files::Error::from)?;
         let storage = mark_restored(storage, mode, stored.as_ref());
         // Opening can be slow. Do it before the node can be elected, so it never leads idly.
         let events = pipeline::open_event_store(config)?;
@@ -228,10 +232,8 @@ pub fn start(
         let monitor = Arc::clone(&shared.monitor);
         let api =
             Arc::new(Api::new(shared, config.api.clone(), api_address).with_frontend(Console::new));
-        let (traces, changed) = (
-            start_tracing(config, &member, &transport, &monitor),
-            FindingChanges::new(FINDING_CHANNEL_CAPACITY),
-        );
+        let traces = start_tracing(config, &member, &transport, &monitor);
+        let changed = FindingChanges::new(FINDING_CHANNEL_CAPACITY);
         api.follow_findings(member.replication(), traces.clone(), changed.clone());
         Ok(RunningNode {
             events,
@@ -240,6 +242,7 @@ pub fn start(
             gateway,
             rollout,
             actor_admin: Arc::default(),
+            vault,
             registry,
             api,
             transport,

@@ -12,6 +12,7 @@ use coordination::control_log::Command;
 use domain::Text;
 use models::rollout::client::{call, register};
 use models::rollout::message::{ModelRequest, ModelResponse};
+use models::rollout::signatures::Provenance;
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::time::{sleep, timeout};
@@ -83,7 +84,9 @@ async fn roll_out(
     region: Text,
 ) -> Result<u64, String> {
     let first = addresses.first().ok_or("the cluster has no nodes")?;
-    let version = register(transport, first, bytes, false).await.map_err(|e| e.to_string())?;
+    let version = register(transport, first, bytes, Provenance::Unsigned, false)
+        .await
+        .map_err(|e| e.to_string())?;
     let shadow = Command::ShadowBundle { version, evidence: evidence() };
     if !propose(transport, addresses, shadow).await {
         return Err("the cluster refused to start the bundle's shadow stage".into());

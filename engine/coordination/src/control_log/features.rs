@@ -8,6 +8,7 @@
 //! does not compile until it declares the feature that a node needs to decode it.
 
 use crate::control_log::access::{AccessToken, TokenKind};
+use crate::control_log::is_key_flag;
 use crate::control_log::{CHANNEL_FLAG_PREFIX, Command, INTERNAL_NETWORKS_FLAG, PARSERS_DOCUMENT};
 use crate::model_switch::ModelScope;
 use crate::roles::Role;
@@ -59,6 +60,7 @@ pub enum Feature {
     Context,
     Integrations,
     ManyUsers,
+    Vault,
 }
 
 impl Feature {
@@ -79,6 +81,7 @@ impl Feature {
             | Self::Context
             | Self::Integrations
             | Self::ManyUsers
+            | Self::Vault
             | Self::Parsers
             | Self::Incidents => 3,
         })
@@ -111,6 +114,7 @@ impl fmt::Display for Feature {
             Self::Incidents => "incident records",
             Self::Parsers => "added parsers",
             Self::Integrations => "pausing and replaying notification channels",
+            Self::Vault => "encryption at rest and signed bundles",
             Self::ManyUsers => "more than 256 users",
         })
     }
@@ -130,6 +134,7 @@ impl Command {
             Self::SetFlag { name, value: Some(_) } if name.starts_with(CHANNEL_FLAG_PREFIX) => {
                 Feature::Integrations
             }
+            Self::SetFlag { name, .. } if is_key_flag(name) => Feature::Vault,
             Self::PutDocument { name, .. } if name == PARSERS_DOCUMENT => Feature::Parsers,
             Self::PutDocument { name, hash: Some(_), .. } if name.starts_with(DOCUMENT_PREFIX) => {
                 Feature::Context

@@ -15,6 +15,23 @@ pub const INTERNAL_NETWORKS_FLAG: &str = "internal-networks";
 /// The prefix of the flags that pause and replay notification channels.
 pub const CHANNEL_FLAG_PREFIX: &str = "notify.";
 
+/// The prefix of the flags that control encryption at rest.
+const VAULT_FLAG_PREFIX: &str = "vault.";
+
+/// The prefix of the flags that hold the signatures of bundles and their trusted signers.
+const SIGNING_FLAG_PREFIX: &str = "signing.";
+
+/// Returns whether a flag belongs to the vault or to bundle signatures.
+pub fn is_key_flag(name: &str) -> bool {
+    name.starts_with(VAULT_FLAG_PREFIX) || name.starts_with(SIGNING_FLAG_PREFIX)
+}
+
+/// Returns the flag that holds a bundle's signature until the bundle is retired.
+pub fn signature_flag(hash: &[u8; 32]) -> Text {
+    format!("{SIGNING_FLAG_PREFIX}bundle.{:.32}", blake3::Hash::from(*hash).to_hex().as_str())
+        .into()
+}
+
 /// The document with the added parsers.
 pub const PARSERS_DOCUMENT: &str = "parsers.json";
 

@@ -139,7 +139,7 @@ pub fn create(config: &Path, to: &Path) -> Result<BackupManifest, Error> {
 /// Restores a backup into the node's data directory, which must be empty.
 ///
 /// # Errors
-/// Fails if the backup belongs to another node or is corrupt.
+/// Fails if the backup belongs to another node, is corrupt, or needs a master key that is missing.
 pub fn restore(config: &Path, from: &Path) -> Result<BackupManifest, Error> {
     let config = node_config(config)?;
     let path = from.join(MANIFEST_FILE);
@@ -175,6 +175,7 @@ pub fn restore(config: &Path, from: &Path) -> Result<BackupManifest, Error> {
     let Some((identity, _)) = cluster_files::load_identity(&saved)? else {
         return Err(content_error(&path, "the backup contains no node identity"));
     };
+    cluster_files::open_vault(&saved, false)?;
     for file in manifest.files.keys() {
         copy(&data.join(file), &config.data.join(file))?;
     }

@@ -2,12 +2,14 @@
 
 use crate::config::{NodeConfig, OperatorConfig, TlsConfig};
 use cluster::transport::{Credentials, authority, verify_certificate};
+use encryption::{NodeVault, VaultSetup};
 use host::clock::now;
 use host::files::{self, io_error, read, write, write_with};
 use serde::{Deserialize, Serialize};
 use std::fs;
 use std::os::unix::fs::MetadataExt as _;
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
 use std::time::SystemTime;
 
 const IDENTITY_FILE: &str = "node.json";
@@ -21,6 +23,8 @@ const CONSENSUS_FILES: [&str; 2] = ["raft.redb", "state.redb"];
 pub enum Error {
     #[error(transparent)]
     File(#[from] files::Error),
+    #[error(transparent)]
+    Vault(#[from] encryption::Error),
     /// The certificate has expired.
     #[error(
         "{path}: the certificate expired on {on}; issue a new one with `{command}` on the host \
@@ -46,9 +50,10 @@ pub(super) fn content_error(path: &Path, reason: impl ToString) -> Error {
 pub fn node_config(path: &Path) -> Result<NodeConfig, Error> {
     let mut config = NodeConfig::parse(&read(path)?).map_err(|e| content_error(path, e))?;
     let dir = path.parent().unwrap_or(Path::new("."));
-    let NodeConfig { data, detection, logs, api, syslog, archive, nats, kafka, .. } = &mut config;
+    let NodeConfig { data, detection, logs, api, syslog, archive, nats, kafka, vault, .. } =
+        &mut config;
     let mut paths = vec![data];
-    paths.extend(&mut archive.path);
+    paths.extend(archive.path.iter_mut().chain(&mut vault.key_file));
     paths.extend(detection.rules.iter_mut().chain(&mut detection.indicators));
     paths.extend(logs.iter_mut().map(|logs| &mut logs.path));
     paths.extend(api.openid.iter_mut().flat_map(|openid| &mut openid.client_secret));
@@ -79,6 +84,19 @@ fn resolve(tls: &mut TlsConfig, dir: &Path) {
     for path in [&mut tls.authorities, &mut tls.certificate, &mut tls.key] {
         *path = dir.join(&path);
     }
+}
+
+/// Checks the node's master key and makes its sealed files readable, until the result is dropped.
+/// With `is_starting`, a new node creates its key if necessary.
+pub fn open_vault(config: &NodeConfig, is_starting: bool) -> Result<Arc<NodeVault>, Error> {
+    Ok(NodeVault::open(VaultSetup {
+        config: config.vault.clone(),
+        default_key_file: encryption::default_key_file(&config.tls.key, &config.name),
+        data: config.data.clone(),
+        archive: config.archive_dir(),
+        is_archiving: config.archive.enabled,
+        is_new: is_starting && !config.data.join(IDENTITY_FILE).exists(),
+    })?)
 }
 
 /// Reads the certificates and private key.

@@ -193,6 +193,7 @@ pub fn join<'a>(token: &'a str, to: &'a JoinConfig) -> BoxFuture<'a, Result<Join
             return Err(Error::AlreadyExists(node_file("key")));
         }
         write(&node_file("key"), pair.key.as_bytes(), true)?;
+        encryption::create_key_file(&encryption::default_key_file(&node_file("key"), name))?;
         write(&node_file("pem"), welcome.certificate.as_bytes(), false)?;
         write(&to.dir.join("ca.pem"), welcome.authorities.as_bytes(), false)?;
         // Write the configuration last: it marks the directory as complete.

@@ -1,6 +1,7 @@
 //! The directory of the audit spool, which has one JSON file per entry.
 
 use host::files::{self, Error, io_error};
+use host::sealed::{self, Content};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use std::collections::BTreeSet;
@@ -37,11 +38,11 @@ pub(crate) async fn write(path: &Path, value: &impl Serialize) -> Result<(), Err
             let parent = fs::File::open(dir.join("..")).and_then(|it| it.sync_all());
             parent.map_err(io_error(dir))?;
         }
-        files::write(&file, &bytes, true)
+        sealed::write(&file, &bytes, Content::Data)
     };
     tokio::task::spawn_blocking(write).await.map_err(|error| invalid(path, error))?
 }
 
 pub(crate) fn remove(path: &Path) -> Result<(), Error> {
-    fs::remove_file(path).map_err(io_error(path))
+    sealed::remove(path).map_err(io_error(path))
 }

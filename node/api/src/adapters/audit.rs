@@ -3,10 +3,9 @@
 use coordination::control_log::audit::{AuditEntry, ChainHash};
 use domain::Timestamp;
 use host::files::Error;
+use host::sealed::{self, Content};
 use serde::{Deserialize, Serialize};
-use std::fs::{File, OpenOptions};
-use std::io::{self, BufRead as _, BufReader, Write as _};
-use std::os::unix::fs::OpenOptionsExt as _;
+use std::io::{self, BufRead as _, BufReader};
 use std::path::{Path, PathBuf};
 use text::time;
 use utoipa::ToSchema;
@@ -117,12 +116,11 @@ impl AuditFile {
         if !self.0.exists() {
             return Ok(0);
         }
-        let text = std::fs::read(&self.0).map_err(self.io_error())?;
+        let text = sealed::read(&self.0).map_err(self.io_error())?;
         let whole = text.iter().rposition(|byte| *byte == b'\n').map_or(0, |end| end + 1);
         if whole < text.len() {
             // Drop a torn write, so that the next entry starts on a new line.
-            let file = OpenOptions::new().write(true).open(&self.0).map_err(self.io_error())?;
-            file.set_len(whole as u64).map_err(self.io_error())?;
+            sealed::write(&self.0, &text[..whole], Content::Data)?;
         }
         Ok(read(&self.0)?.last().map_or(0, |line| line.number))
     }
@@ -134,9 +132,7 @@ impl AuditFile {
             text.extend(serde_json::to_vec(line).unwrap_or_default());
             text.push(b'\n');
         }
-        let file = OpenOptions::new().create(true).append(true).mode(0o600).open(&self.0);
-        let mut file = file.map_err(self.io_error())?;
-        file.write_all(&text).and_then(|()| file.sync_all()).map_err(self.io_error())
+        sealed::append(&self.0, &text, true).map_err(self.io_error())
     }
 }
 
@@ -144,7 +140,7 @@ impl AuditFile {
 pub fn read(path: &Path) -> Result<Vec<AuditLine>, Error> {
     let io_error = |error| Error::Io { path: path.to_owned(), error };
     let mut lines = Vec::new();
-    let mut all = BufReader::new(File::open(path).map_err(io_error)?).lines().peekable();
+    let mut all = BufReader::new(sealed::open(path).map_err(io_error)?).lines().peekable();
     while let Some(text) = all.next() {
         match serde_json::from_str(&text.map_err(io_error)?) {
             Ok(line) => lines.push(line),
@@ -161,6 +157,7 @@ pub fn read(path: &Path) -> Result<Vec<AuditLine>, Error> {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use std::io::Write as _;
 
     const GENESIS: (u64, ChainHash) = (0, [0; 32]);
 

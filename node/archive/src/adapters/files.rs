@@ -1,9 +1,12 @@
 //! The files of the archive's directory. Each is named after a segment, with an extension.
 
-use std::fs::{self, File};
-use std::io::{self, ErrorKind, Read as _, Seek as _, SeekFrom, Write as _};
-use std::os::unix::fs::OpenOptionsExt as _;
+use bytes::Bytes;
+use host::sealed::{self, Content, LogWriter, Reader};
+use parquet::file::reader::{ChunkReader, Length};
+use std::fs;
+use std::io::{self, ErrorKind};
 use std::path::PathBuf;
+use std::sync::Arc;
 
 pub(crate) const JOURNAL: &str = "journal";
 pub(crate) const SEGMENT: &str = "parquet";
@@ -14,7 +17,7 @@ pub(crate) const PENDING: &str = "pending";
 /// Marks a segment that is in the bucket.
 pub(crate) const UPLOADED: &str = "uploaded";
 
-/// The extension of a file that `host::files::write` did not finish.
+/// The extension of a file that a write did not finish.
 pub(crate) const UNFINISHED: &str = "new";
 
 #[derive(Clone)]
@@ -36,48 +39,66 @@ impl Directory {
         Ok(all)
     }
 
-    pub fn open(&self, id: &str, extension: &str) -> io::Result<File> {
-        File::open(self.path(id, extension))
+    pub fn open(&self, id: &str) -> io::Result<SegmentFile> {
+        Ok(SegmentFile { reader: Arc::new(Reader::open(&self.path(id, SEGMENT))?), offset: 0 })
     }
 
     pub fn read(&self, id: &str, extension: &str) -> io::Result<Vec<u8>> {
-        fs::read(self.path(id, extension))
+        sealed::read(&self.path(id, extension))
     }
 
-    pub fn read_part(&self, id: &str, offset: u64, length: u64) -> io::Result<Vec<u8>> {
-        let (mut file, mut part) = (self.open(id, SEGMENT)?, Vec::new());
-        file.seek(SeekFrom::Start(offset))?;
-        file.take(length).read_to_end(&mut part).map(|_| part)
+    /// Returns a journal's frames, without those that cannot be decrypted, and their number.
+    pub fn read_journal(&self, id: &str) -> io::Result<(Vec<u8>, u64)> {
+        sealed::read_lossy(&self.path(id, JOURNAL))
     }
 
     /// Writes a file atomically and durably.
     pub fn write(&self, id: &str, extension: &str, content: &[u8]) -> io::Result<()> {
-        let written = host::files::write(&self.path(id, extension), content, true);
-        written.map_err(io::Error::other).inspect_err(|_| _ = self.remove(id, UNFINISHED))
+        sealed::write(&self.path(id, extension), content, Content::Data).map_err(io::Error::other)
     }
 
     pub fn remove(&self, id: &str, extension: &str) -> io::Result<()> {
-        match fs::remove_file(self.path(id, extension)) {
+        match sealed::remove(&self.path(id, extension)) {
             Err(error) if error.kind() == ErrorKind::NotFound => Ok(()),
             result => result,
         }
     }
 
-    pub fn create_journal(&self, id: &str) -> io::Result<JournalFile> {
-        let mut options = File::options();
-        let file =
-            options.append(true).create_new(true).mode(0o600).open(self.path(id, JOURNAL))?;
-        File::open(&self.0)?.sync_all()?;
-        Ok(JournalFile(file))
+    pub fn create_journal(&self, id: &str) -> io::Result<LogWriter> {
+        LogWriter::create(&self.path(id, JOURNAL))
     }
 }
 
-pub(crate) struct JournalFile(File);
+/// The Parquet content of a segment's file, with a position from which it is read.
+pub(crate) struct SegmentFile {
+    pub reader: Arc<Reader>,
+    offset: u64,
+}
 
-impl JournalFile {
-    /// Appends durably. After an error, the file may end with a partial frame.
-    pub fn append<'a>(&mut self, mut frames: impl Iterator<Item = &'a [u8]>) -> io::Result<()> {
-        frames.try_for_each(|frame| self.0.write_all(frame))?;
-        self.0.sync_data()
+impl io::Read for SegmentFile {
+    fn read(&mut self, out: &mut [u8]) -> io::Result<usize> {
+        let bytes = self.reader.read_at(self.offset, out.len())?;
+        out[..bytes.len()].copy_from_slice(&bytes);
+        self.offset += bytes.len() as u64;
+        Ok(bytes.len())
+    }
+}
+
+impl Length for SegmentFile {
+    fn len(&self) -> u64 {
+        self.reader.size()
+    }
+}
+
+impl ChunkReader for SegmentFile {
+    type T = io::BufReader<Self>;
+
+    fn get_read(&self, offset: u64) -> parquet::errors::Result<Self::T> {
+        Ok(io::BufReader::new(Self { reader: Arc::clone(&self.reader), offset }))
+    }
+
+    fn get_bytes(&self, offset: u64, length: usize) -> parquet::errors::Result<Bytes> {
+        let bytes = Some(self.reader.read_at(offset, length)?).filter(|it| it.len() == length);
+        Ok(bytes.ok_or(io::Error::from(ErrorKind::UnexpectedEof))?.into())
     }
 }

@@ -1,10 +1,11 @@
 //! Appends to journals, recovers them after a restart, and seals them.
 
 use super::{Catalog, Entry, Result, reason};
-use crate::adapters::files::{JOURNAL, JournalFile, PENDING, SEGMENT};
+use crate::adapters::files::{JOURNAL, PENDING, SEGMENT};
 use crate::frame::{self, Frame};
 use crate::segment::{self, SegmentInfo};
 use domain::{Timestamp, lock};
+use host::sealed::LogWriter;
 use search::TimeRange;
 
 /// The size at which a journal is closed. Sealing or searching it takes a few times as much memory.
@@ -18,7 +19,7 @@ const TIME_DIGITS: usize = 16;
 
 pub(super) struct Journal {
     id: String,
-    file: JournalFile,
+    file: LogWriter,
     created: Timestamp,
     bytes: u64,
 }
@@ -31,7 +32,8 @@ impl Catalog {
     }
 
     pub(super) fn recover_journal(&self, id: &str) -> Result<SegmentInfo> {
-        let (bytes, mut info) = (self.dir.read(id, JOURNAL).map_err(reason)?, self.new_info(id));
+        let ((bytes, _), mut info) =
+            (self.dir.read_journal(id).map_err(reason)?, self.new_info(id));
         frame::decode(&bytes).frames.iter().for_each(|(header, _)| _ = info.add(header));
         info.bytes = bytes.len() as u64;
         Ok(info)
@@ -82,10 +84,13 @@ impl Catalog {
         Ok(Journal { id, file, created, bytes: 0 })
     }
 
-    /// Closes the journal for analyzed or for deferred records if it was created before `limit`.
+    /// Closes the journal for analyzed or for deferred records if it was created before `limit`,
+    /// or before the vault changed.
     pub fn close_journal(&self, is_deferred: bool, limit: Timestamp) {
         let slot = &mut lock(&self.journals)[usize::from(is_deferred)];
-        if let Some(journal) = slot.take_if(|journal| journal.created <= limit) {
+        if let Some(journal) =
+            slot.take_if(|journal| journal.created <= limit || journal.file.is_stale())
+        {
             self.update(&journal.id, |entry| entry.is_open = false);
         }
     }
@@ -97,8 +102,9 @@ impl Catalog {
         else {
             return Ok(false);
         };
-        let bytes = self.dir.read(&id, JOURNAL).map_err(reason)?;
-        let journal = frame::decode(&bytes);
+        let (bytes, damaged) = self.dir.read_journal(&id).map_err(reason)?;
+        let mut journal = frame::decode(&bytes);
+        journal.damaged += damaged;
         if journal.damaged > 0 {
             self.add_gap("a journal was damaged", times.unwrap_or(TimeRange::ALL));
             self.losses.record(actors::losses::Loss::ArchiveFrameDamaged, journal.damaged);

@@ -1,6 +1,7 @@
 //! Stores a node's training samples, one file each. A corrupt or lost file only costs its rows.
 
-use host::files::{Error, write};
+use host::files::Error;
+use host::sealed::{self, Content};
 use learning::recent::{RecentSamples, SampleKey};
 use std::collections::BTreeSet;
 use std::fs;
@@ -18,7 +19,7 @@ fn files(data: &Path) -> impl Iterator<Item = PathBuf> {
 }
 
 pub fn read(data: &Path) -> impl Iterator<Item = Vec<u8>> {
-    files(data).filter_map(|path| fs::read(path).ok())
+    files(data).filter_map(|path| sealed::read(&path).ok())
 }
 
 /// Writes the changed samples and deletes the expired ones.
@@ -29,8 +30,8 @@ pub fn save(
 ) -> Result<(), Error> {
     let live: BTreeSet<PathBuf> = recent.keys().into_iter().map(|it| path(data, it)).collect();
     for old in files(data).filter(|file| !live.contains(file)) {
-        let _ignored = fs::remove_file(old);
+        let _ignored = sealed::remove(&old);
     }
     let mut all = changed.iter().filter_map(|key| Some((*key, recent.encode(*key)?)));
-    all.try_for_each(|(key, bytes)| write(&path(data, key), &bytes, true))
+    all.try_for_each(|(key, bytes)| sealed::write(&path(data, key), &bytes, Content::Data))
 }

@@ -7,6 +7,7 @@ use super::cluster_state::{
 use super::message::LearningRequest;
 use super::trainer::TrainerMessage;
 use crate::rollout::client::{self, REQUEST_TIMEOUT};
+use crate::rollout::signatures::Provenance;
 use actors::gate::Gate;
 use cluster::replication::ReplicatedFinding;
 use cluster::rpc;
@@ -219,7 +220,8 @@ impl Retraining {
     async fn register(&self, bundle: &Bundle, auto: bool) -> Result<u64, Error> {
         self.set_step("registering the bundle");
         let (transport, address) = (&self.deps.transport, &self.deps.me.address);
-        Ok(client::register(transport, address, &bundle.encode()?, auto).await?)
+        Ok(client::register(transport, address, &bundle.encode()?, Provenance::Trained, auto)
+            .await?)
     }
 }
 

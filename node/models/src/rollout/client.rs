@@ -3,6 +3,7 @@
 use super::Rollout;
 use super::limits::CHUNK_BYTES;
 use super::message::{Framed, ModelRequest, ModelResponse, RolloutStatus};
+use super::signatures::Provenance;
 use cluster::BoxFuture;
 use cluster::rpc::{self, Error};
 use cluster::transport::Transport;
@@ -59,11 +60,13 @@ pub fn register<'a>(
     transport: &'a Transport,
     address: &'a str,
     bytes: &'a [u8],
+    provenance: Provenance,
     auto: bool,
 ) -> BoxFuture<'a, Result<u64, Error>> {
     Box::pin(async move {
         let (upload, hash) = upload(transport, address, bytes).await?;
-        match call(transport, address, &ModelRequest::Register { upload, hash, auto }, &[]).await? {
+        let request = ModelRequest::Register { upload, hash, auto };
+        match call(transport, address, &request, provenance.encode().as_bytes()).await? {
             ModelResponse::Version(version) => Ok(version),
             other => Err(Error::unexpected(&other)),
         }

@@ -163,7 +163,7 @@ impl RolloutCore {
                         missing = true;
                         continue;
                     };
-                    self.put_blob(compressed.clone()).await?;
+                    self.put_document_blob(name, compressed.clone()).await?;
                     Arc::new(compressed)
                 }
             };
@@ -216,7 +216,7 @@ impl RolloutCore {
             None => Err(format!("this release does not support the cluster-wide file {name}")),
         };
         checked?;
-        self.put_blob(bytes).await.map_err(rpc::Error::rejected)?;
+        self.put_document_blob(&name, bytes).await.map_err(rpc::Error::rejected)?;
         let (is_secret, name, by) = (is_private(&name), name.into(), by.into());
         let put = Command::PutDocument { name, expected, hash: Some(hash), by };
         match self.deps.view.propose(put).await.map_err(rpc::Error::outcome_unknown)? {

@@ -2,9 +2,10 @@
 //! store or else from a peer. They are tested before use.
 
 use super::limits::{MAX_BUNDLE_BYTES, MAX_PLAYBOOK_BYTES, RETRY_DELAY};
-use super::{BundleState, Error, RolloutCore, blobs, lock};
+use super::{BundleState, Error, RolloutCore, blobs, lock, signatures};
 use coordination::control_log::{BundleStage, ControlLog, Hash};
 use detection::bundle::Bundle;
+use pipeline::adapters::documents::is_private;
 use pipeline::recorder::store_cluster_bundle;
 use std::collections::{BTreeMap, BTreeSet};
 use std::convert::Infallible;
@@ -62,12 +63,15 @@ impl RolloutCore {
             let mut missing = false;
             for (version, (hash, used)) in &referenced.bundles {
                 let known = lock(&self.bundles).get(version).cloned();
+                let verified = self.deps.view.read(|log| signatures::verify(log, *version, hash));
                 let state = match known {
                     Some(BundleState::Ready(_) | BundleState::Rejected(_)) => continue,
+                    _ if let Some(Err(reason)) = verified => BundleState::Untrusted(reason),
                     Some(BundleState::Stored) if !used => continue,
                     _ => self.fetch_bundle(*hash, *used, &referenced.peers).await?,
                 };
-                missing |= matches!(state, BundleState::Missing(_));
+                // A change of the trusted signers wakes nobody.
+                missing |= matches!(state, BundleState::Missing(_) | BundleState::Untrusted(_));
                 lock(&self.bundles).insert(*version, state);
                 self.fetched.notify_one();
             }
@@ -143,6 +147,15 @@ impl RolloutCore {
             Ok(bytes) => self.put_blob(bytes).await.map(|()| true),
             Err(_) => Ok(false),
         }
+    }
+
+    pub(super) async fn put_document_blob(&self, name: &str, bytes: Vec<u8>) -> Result<(), Error> {
+        if !is_private(name) {
+            return self.put_blob(bytes).await;
+        }
+        let store = Arc::clone(&self.deps.store);
+        let put = tokio::task::spawn_blocking(move || store.put_secret_blob(&bytes)).await;
+        Ok(put.unwrap_or(Ok(()))?)
     }
 
     pub(super) async fn put_blob(&self, bytes: Vec<u8>) -> Result<(), Error> {

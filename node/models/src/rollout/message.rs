@@ -20,6 +20,7 @@ pub enum ModelRequest {
     /// Adds the payload to an upload, whose random ID the uploader chooses.
     Upload { upload: u64, offset: u64 },
     /// Tests, stores and registers an upload as a bundle. With `auto`, its rollout continues alone.
+    /// The payload is its [`Provenance`](super::signatures::Provenance).
     Register { upload: u64, hash: Hash, auto: bool },
     /// Validates, stores and publishes an upload as a playbook.
     Publish { upload: u64, hash: Hash },

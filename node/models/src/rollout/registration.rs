@@ -1,10 +1,11 @@
 //! Validates and stores uploaded bundles and playbooks, and registers them with the cluster.
 
 use super::message::ModelResponse;
+use super::signatures::Provenance;
 use super::{RolloutCore, playbook_name};
 use cluster::rpc;
 use coordination::control_log::features::Feature;
-use coordination::control_log::{Command, CommandReply, Hash};
+use coordination::control_log::{Command, CommandReply, ControlLog, Hash, signature_flag};
 use coordination::rollout::auto_flag;
 use detection::bundle::Bundle;
 use domain::{EventClass, Text};
@@ -15,11 +16,12 @@ impl RolloutCore {
     /// Registers a bundle on behalf of the operator `by`, and returns its version.
     pub(super) async fn register(
         &self,
-        hash: Hash,
-        bytes: Vec<u8>,
+        (hash, bytes): (Hash, Vec<u8>),
+        provenance: Provenance,
         auto: bool,
         by: &str,
     ) -> Result<ModelResponse, rpc::Error> {
+        self.admit(&hash, provenance)?;
         let bundle = self.test_and_store(Arc::new(bytes)).await.map_err(rpc::Error::rejected)?;
         let bundle =
             bundle.map_err(|reason| format!("the bundle failed its self-test: {reason}"))?;
@@ -35,7 +37,16 @@ impl RolloutCore {
             }
         }
         let evidence = Text::from(self::evidence(&bundle, by));
-        let version = match self.commit(Command::RegisterBundle { hash, evidence }).await? {
+        self.commit_signature(hash, provenance).await?;
+        let reply = self.commit(Command::RegisterBundle { hash, evidence }).await;
+        let is_unknown = |log: &ControlLog| !super::is_bundle(log, &hash);
+        if matches!(reply, Err(rpc::Error::Rejected(_)))
+            && self.deps.view.read(is_unknown) == Some(true)
+        {
+            let _ =
+                self.commit(Command::SetFlag { name: signature_flag(&hash), value: None }).await;
+        }
+        let version = match reply? {
             CommandReply::Version(version) => version,
             other => return Err(rpc::Error::unexpected(&other)),
         };

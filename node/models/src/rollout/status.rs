@@ -61,7 +61,9 @@ impl RolloutCore {
             BundleState::Missing(reason) => {
                 format!("missing: download from peers failed ({reason})")
             }
-            BundleState::Rejected(reason) => format!("refused: {reason}"),
+            BundleState::Rejected(reason) | BundleState::Untrusted(reason) => {
+                format!("refused: {reason}")
+            }
         };
         status.local_state =
             lock(&self.bundles).iter().map(|(v, state)| (*v, describe(state))).collect();

@@ -3,13 +3,13 @@
 use crate::delivery_state::{self, DeliveryState, DeliveryUpdate};
 use crate::message::DeliveryLogEntry;
 use domain::lock;
-use host::files::{self, write};
+use host::files;
+use host::sealed::{self, Content};
 use std::collections::BTreeMap;
-use std::fs::{self, File, OpenOptions};
-use std::io::{self, Write as _};
 use std::path::{Path, PathBuf};
 use std::sync::Mutex;
 use std::time::Duration;
+use std::{fs, io};
 use tokio::task::JoinError;
 
 const DIR: &str = "notify";
@@ -71,7 +71,7 @@ impl DeliveryStore {
     /// Loads this node's state for a channel without locking. A torn last line is ignored.
     pub fn load(&self, channel: &str) -> Result<DeliveryState, Error> {
         let path = self.path(channel);
-        match fs::read_to_string(&path) {
+        match sealed::read_to_string(&path) {
             Ok(text) => {
                 DeliveryState::read(&text).map_err(|error| Error::InvalidState { path, error })
             }
@@ -92,7 +92,7 @@ impl DeliveryStore {
     ) -> Result<(), Error> {
         let text = state.text();
         compact_at.insert(channel.to_owned(), 2 * text.len() as u64 + COMPACTION_SLACK);
-        Ok(write(&self.path(channel), text.as_bytes(), false)?)
+        Ok(sealed::write(&self.path(channel), text.as_bytes(), Content::Data)?)
     }
 
     /// Appends an update to a channel's delivery state. A crash may truncate the last line, whose
@@ -112,8 +112,7 @@ impl DeliveryStore {
             state.merge(update);
             return self.rewrite(&mut compact_at, channel, &state);
         }
-        let mut file = OpenOptions::new().append(true).open(&path).map_err(io_error(&path))?;
-        file.write_all(update.lines().as_bytes()).map_err(io_error(&path))
+        sealed::append(&path, update.lines().as_bytes(), false).map_err(io_error(&path))
     }
 
     /// Deletes the state of removed channels, sparing files younger than [`ORPHAN_GRACE`].
@@ -128,7 +127,7 @@ impl DeliveryStore {
             if let Some(name) = name.filter(|name| !is_new && !exists(name)) {
                 compact_at.remove(name);
                 // On failure, the next call retries.
-                let _ = fs::remove_file(&path);
+                let _ = sealed::remove(&path);
             }
         }
     }
@@ -140,17 +139,15 @@ impl DeliveryStore {
         let lines: String = entries.iter().map(line).collect();
         fs::create_dir_all(&self.dir).map_err(io_error(&self.dir))?;
         if fs::metadata(&path).is_ok_and(|file| file.len() > MAX_LOG_BYTES) {
-            fs::rename(&path, self.dir.join(ROTATED_LOG)).map_err(io_error(&path))?;
+            sealed::rename(&path, &self.dir.join(ROTATED_LOG)).map_err(io_error(&path))?;
         }
-        let mut file: File =
-            OpenOptions::new().create(true).append(true).open(&path).map_err(io_error(&path))?;
-        file.write_all(lines.as_bytes()).map_err(io_error(&path))
+        sealed::append(&path, lines.as_bytes(), false).map_err(io_error(&path))
     }
 
     /// Returns up to `limit` of the latest log entries, oldest first.
     pub fn recent_log(&self, limit: usize) -> Vec<DeliveryLogEntry> {
         let _guard = lock(&self.compact_at);
-        let text = |name| fs::read_to_string(self.dir.join(name)).unwrap_or_default();
+        let text = |name| sealed::read_to_string(&self.dir.join(name)).unwrap_or_default();
         let all = text(ROTATED_LOG) + &text(LOG);
         let lines: Vec<&str> = all.lines().rev().take(limit).collect();
         lines.into_iter().rev().filter_map(|line| serde_json::from_str(line).ok()).collect()
@@ -162,6 +159,7 @@ mod tests {
     use super::*;
     use crate::delivery_state::{DeliveryEntry, FindingState, header};
     use domain::FindingId;
+    use std::fs::File;
     use std::time::SystemTime;
 
     #[test]

@@ -3,7 +3,7 @@
 use domain::context::DOCUMENT_PREFIX;
 use enrichment::{ContextTables, Table, TableSummary};
 use flate2::read::MultiGzDecoder;
-use std::fs::{self, File};
+use std::fs;
 use std::io::{self, BufRead as _, BufReader, Read};
 use std::path::{Path, PathBuf};
 use std::time::SystemTime;
@@ -42,7 +42,7 @@ pub fn table_of_document(document: &str) -> Option<&str> {
 /// Returns the content of a file, which may be compressed with gzip.
 fn read_bytes(path: &Path) -> Result<Vec<u8>, Error> {
     let read = || -> io::Result<Vec<u8>> {
-        let (mut file, mut bytes) = (BufReader::new(File::open(path)?), Vec::new());
+        let (mut file, mut bytes) = (BufReader::new(host::sealed::open(path)?), Vec::new());
         let content: Box<dyn Read> = match file.fill_buf()? {
             [0x1f, 0x8b, 0x08, ..] => Box::new(MultiGzDecoder::new(file)),
             _ => Box::new(file),

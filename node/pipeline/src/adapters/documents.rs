@@ -7,7 +7,8 @@ use cluster::BoxFuture;
 use flate2::Compression;
 use flate2::read::GzDecoder;
 use flate2::write::GzEncoder;
-use host::files::{Error, write};
+use host::files::Error;
+use host::sealed::{self, Content};
 use std::collections::BTreeMap;
 use std::fs;
 use std::io::{self, Read as _, Write as _};
@@ -97,7 +98,7 @@ impl DocumentStore {
     pub fn open(data: &Path) -> Self {
         let dir = documents_dir(data);
         // Documents missing from the index are written again.
-        let index = fs::read(dir.join(INDEX)).ok();
+        let index = sealed::read(&dir.join(INDEX)).ok();
         let index = index.and_then(|bytes| serde_json::from_slice(&bytes).ok()).unwrap_or_default();
         Self { dir, index }
     }
@@ -108,18 +109,18 @@ impl DocumentStore {
 
     /// Returns a stored document's hash and compressed content.
     pub fn get(&self, name: &str) -> Option<(String, Vec<u8>)> {
-        let text = fs::read(self.dir.join(name)).ok()?;
+        let text = sealed::read(&self.dir.join(name)).ok()?;
         Some((self.index.get(name)?.clone(), compress(&text)))
     }
 
     /// Returns a document's content if it is stored with this hash.
     pub fn text(&self, name: &str, hash: &str) -> Option<Vec<u8>> {
-        self.has(name, hash).then(|| fs::read(self.dir.join(name)).ok())?
+        self.has(name, hash).then(|| sealed::read(&self.dir.join(name)).ok())?
     }
 
     pub fn remove(&mut self, name: &str) -> Result<(), Error> {
         let path = self.dir.join(name);
-        ignore_missing(fs::remove_file(&path), path)?;
+        ignore_missing(sealed::remove(&path), path)?;
         self.index.remove(name);
         self.save_index()
     }
@@ -148,7 +149,7 @@ impl DocumentStore {
         // Unlist the document while it is being replaced.
         self.index.remove(name);
         self.save_index()?;
-        write(&path, &text, is_private)?;
+        sealed::write(&path, &text, if is_private { Content::Secret } else { Content::Data })?;
         self.index.insert(name.to_owned(), hash.to_owned());
         self.save_index()
     }
@@ -158,7 +159,7 @@ impl DocumentStore {
         self.index.remove(name);
         self.save_index()?;
         let path = self.dir.join(name);
-        ignore_missing(fs::rename(&path, self.dir.join(format!("{name}.unread"))), path)
+        ignore_missing(sealed::rename(&path, &self.dir.join(format!("{name}.unread"))), path)
     }
 
     /// Quarantines all rules and lists, whether indexed or not, and returns their number.
@@ -187,7 +188,7 @@ impl DocumentStore {
         let path = self.dir.join(INDEX);
         let text = serde_json::to_vec(&self.index)
             .map_err(|e| Error::Content { path: path.clone(), reason: e.to_string() })?;
-        write(&path, &text, false)
+        sealed::write(&path, &text, Content::Data)
     }
 }
 

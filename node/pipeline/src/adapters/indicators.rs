@@ -240,7 +240,7 @@ fn io_error(path: &Path) -> impl Fn(io::Error) -> Error + use<> {
 }
 
 fn text(path: &Path) -> Result<String, Error> {
-    fs::read_to_string(path).map_err(io_error(path))
+    host::sealed::read_to_string(path).map_err(io_error(path))
 }
 
 /// Parses the header line and returns it with the remaining text.

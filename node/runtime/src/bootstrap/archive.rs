@@ -12,8 +12,6 @@ use domain::{EventBatch, Text};
 use pipeline::supervision_tree::PipelineDeps;
 use std::sync::{Arc, Weak};
 
-const DEFAULT_DIR: &str = "archive";
-
 /// Creates the archive and serves it.
 pub(super) fn open(
     config: &NodeConfig,
@@ -24,7 +22,7 @@ pub(super) fn open(
     let log = running.member.reader();
     let archive = Archive::new(ArchiveDeps {
         config: config.archive.clone(),
-        dir: config.archive.path.clone().unwrap_or_else(|| config.data.join(DEFAULT_DIR)),
+        dir: config.archive_dir(),
         name: config.name.clone(),
         members: Box::new(move || log.read(members).unwrap_or_default()),
         transport: Arc::clone(&running.transport),

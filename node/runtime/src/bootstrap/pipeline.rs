@@ -24,6 +24,7 @@ use datapath::message::Durability;
 use datapath::{DataPathDeps, NodeCapacity};
 use detect::{LIVE_STALL_TIMEOUT, shard_count};
 use domain::SourceNames;
+use encryption::VaultService;
 use host::{SystemClock, usage};
 use ingest::nats::NatsIngest;
 use ingest::netflow::NetflowIngest;
@@ -237,11 +238,20 @@ fn edge_services(
         group("s3", ingest::s3::services(&running.gateway, &config.s3)),
         deadlines,
         capacity,
+        vault(running).service(),
         group("runs", Vec::new()),
         run_manager,
         selector,
         optimizer,
     ]
+}
+
+fn vault(running: &RunningNode) -> Arc<VaultService> {
+    let (local, store) = (Arc::clone(&running.vault), Arc::clone(&running.events));
+    let vault = VaultService::new(local, running.member.reader(), store);
+    running.monitor.register_weak(&vault);
+    running.registry.register(&vault);
+    vault
 }
 
 fn rollout_deps(
@@ -255,6 +265,7 @@ fn rollout_deps(
     let documents = DocumentStore::open(&config.data);
     rollout::RolloutDeps {
         store: Arc::clone(&running.events),
+        data: config.data.clone(),
         transport: Arc::clone(&running.transport),
         view: running.member.reader(),
         me: running.member.me().clone(),

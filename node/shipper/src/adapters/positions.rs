@@ -3,9 +3,10 @@
 
 use admin::adapters::cluster_files::{self, operator_config};
 use domain::SourceId;
-use host::files::{self, read, write};
+use host::files::{self, read};
 use host::read::ByteSource;
 use host::rotation::{HEAD_BYTES, LogFile, MAX_PREFIX_BYTES, identifying_prefix, is_same_log};
+use host::sealed::{self, Content};
 use host::segment::FollowCheckpoint;
 use host::{Fingerprint, InputLocation, Packing, read as reading};
 use parsers::{Checkpoint, Decoder, DecoderOptions};
@@ -261,7 +262,7 @@ impl PositionStore {
         let bytes = serde_json::to_vec(position)
             .map_err(|e| files::Error::Content { path: path.clone(), reason: e.to_string() })?;
         self.all.insert(position.source.clone(), position.clone());
-        Ok(write(&path, &bytes, false)?)
+        Ok(sealed::write(&path, &bytes, Content::Data)?)
     }
 }
 

@@ -89,6 +89,7 @@ impl TestCluster {
             logs: Vec::new(),
             syslog: Vec::new(),
             netflow: Vec::new(),
+            vault: Default::default(),
             nats: Vec::new(),
             kafka: Vec::new(),
             s3: Vec::new(),
@@ -98,7 +99,8 @@ impl TestCluster {
         };
         let fatal = FatalHandler::new(|error| panic!("{error}"));
         let mode = if bootstraps { StartMode::Bootstrap } else { StartMode::Join };
-        let running = start(&config, mode, fatal).await.unwrap();
+        let vault = admin::adapters::cluster_files::open_vault(&config, true).unwrap();
+        let running = start(&config, vault, mode, fatal).await.unwrap();
         let rules = Arc::clone(&self.rules);
         let rules = ReloadableRules::new(Box::new(move || Ok(Arc::clone(&rules)))).unwrap();
         let detecting = prepare_pipeline(&config, &running, Arc::new(rules)).await.unwrap();

@@ -1,0 +1,41 @@
+//! Downloads the archive's segments from all nodes.
+
+use super::client::node_errors;
+use super::{ClusterClient, Error, NodeClient};
+use archive::client;
+use search::TimeRange;
+use std::collections::BTreeMap;
+
+/// The segments of an export.
+pub struct ArchiveListing {
+    /// The addresses of the nodes that have each segment, by its ID.
+    pub segments: BTreeMap<String, Vec<String>>,
+    /// The name and error of each node that did not list its segments.
+    pub failures: Vec<(String, String)>,
+}
+
+impl ClusterClient {
+    /// Lists the segments with records in `range`. Each node audits the request.
+    pub async fn list_segments(&self, range: TimeRange) -> Result<ArchiveListing, Error> {
+        let list = |NodeClient { transport, address }| async move {
+            Ok((client::export(&transport, &address, range).await?, address))
+        };
+        let (results, mut segments) = (self.broadcast(list).await?, BTreeMap::<_, Vec<_>>::new());
+        for (ids, address) in results.values().flatten() {
+            ids.iter().for_each(|id| segments.entry(id.clone()).or_default().push(address.clone()));
+        }
+        Ok(ArchiveListing { segments, failures: node_errors(&results).collect() })
+    }
+
+    /// Downloads a segment as plain Parquet from the first of `holders` that delivers it.
+    pub async fn segment(&self, id: &str, holders: &[String]) -> Result<Vec<u8>, Error> {
+        let mut errors = Vec::new();
+        for address in holders {
+            match client::fetch(&self.transport, address, id).await {
+                Ok(content) => return Ok(content),
+                Err(error) => errors.push((address.clone(), error.to_string())),
+            }
+        }
+        Err(Error::Unreachable(errors))
+    }
+}

@@ -1,0 +1,78 @@
+//! Operations on encryption at rest and on the signers of model bundles.
+
+use super::{ClusterClient, CommitOutcome, Error, NodeClient, NodeResults};
+use cluster::rpc;
+use encryption::{GENERATION_FLAG, SCOPE_FLAG, Scope, VaultRequest, VaultService, VaultStatus};
+use models::rollout::signatures::{Signer, signer_flag};
+use std::time::Duration;
+use vault::signing::PublicKey;
+
+/// Covers a key command that calls a remote service.
+const VAULT_TIMEOUT: Duration = Duration::from_secs(10);
+
+impl ClusterClient {
+    async fn call_vaults(
+        &self,
+        request: fn() -> VaultRequest,
+    ) -> Result<NodeResults<VaultStatus>, Error> {
+        self.broadcast(|NodeClient { transport, address }| async move {
+            Ok(rpc::call::<VaultService>(&transport, &address, &request(), VAULT_TIMEOUT).await?)
+        })
+        .await
+    }
+
+    pub async fn vault_status(&self) -> Result<NodeResults<VaultStatus>, Error> {
+        self.call_vaults(|| VaultRequest::Status).await
+    }
+
+    /// Fails if a reachable node cannot load its keys. The others follow when they return.
+    async fn prepare_vaults(&self) -> Result<Vec<VaultStatus>, Error> {
+        let results = self.call_vaults(|| VaultRequest::Prepare).await?;
+        let problem = |(name, result): (&String, &Result<_, Error>)| match result {
+            Err(Error::Declined(reason)) => Some(format!("{name}: {reason}")),
+            _ => None,
+        };
+        let problems: Vec<String> = results.iter().filter_map(problem).collect();
+        if !problems.is_empty() {
+            return Err(Error::Declined(problems.join("\n")));
+        }
+        Ok(results.into_values().flatten().collect())
+    }
+
+    /// Makes all nodes seal at least `scope`.
+    pub async fn enable_vault(&self, scope: Scope) -> Result<(), Error> {
+        self.prepare_vaults().await?;
+        if self.flags(false).await?.1.get(SCOPE_FLAG).is_none_or(|it| it != Scope::All.name()) {
+            self.set_flag(SCOPE_FLAG, Some(scope.name())).await?;
+        }
+        Ok(())
+    }
+
+    /// Makes all nodes reload their master keys and replace all data keys. Returns the generation.
+    pub async fn rotate_vault(&self) -> Result<u64, Error> {
+        if self.vault_status().await?.values().flatten().all(|it| it.scope == Scope::Nothing) {
+            return Err(Error::Declined("nothing is sealed; run `watchfire vault enable`".into()));
+        }
+        let applied = self.prepare_vaults().await?.into_iter().map(|status| status.generation);
+        let committed =
+            self.flags(false).await?.1.get(GENERATION_FLAG).and_then(|it| it.parse().ok());
+        let next = applied.chain(committed).max().unwrap_or(0) + 1;
+        let generation = next.max(super::now().secs().unsigned_abs());
+        self.set_flag(GENERATION_FLAG, Some(&generation.to_string())).await.map(|_| generation)
+    }
+
+    pub async fn bundle_signers(&self) -> Result<Vec<Signer>, Error> {
+        let (_, flags) = self.flags(false).await?;
+        Ok(flags.iter().filter_map(|(name, value)| Signer::from_flag(name, value)).collect())
+    }
+
+    /// Trusts a key under a name, or withdraws the trust if `name` is `None`.
+    pub async fn trust_signer(
+        &self,
+        key: PublicKey,
+        name: Option<&str>,
+    ) -> Result<CommitOutcome, Error> {
+        let signer = name.map(|name| Signer { key, is_node: false, name: name.to_owned() });
+        self.set_flag(&signer_flag(key), signer.map(|it| it.flag_value()).as_deref()).await
+    }
+}

@@ -1,0 +1,92 @@
+//! Finds the files that a node writes, other than its databases.
+//!
+//! Files that operators put into the data directory, and outputs for other programs, stay plain.
+
+use host::files::{Error, io_error};
+use host::sealed::{Content, RESEALING};
+use pipeline::adapters::documents::{documents_dir, is_private};
+use std::ffi::OsStr;
+use std::fs;
+use std::io::{self, ErrorKind};
+use std::path::{Path, PathBuf};
+
+const FILES: [(&str, Content); 4] = [
+    ("audit.jsonl", Content::Data),
+    ("sources.json", Content::Data),
+    ("renewed.pem", Content::Secret),
+    ("signing.key", Content::Secret),
+];
+const DIRS: [&str; 4] = ["audit-spool", "notify", "recent", "sent"];
+/// The extension of the output of a `file` notification channel.
+const OUTPUT: &str = "findings";
+/// The extensions of the files that an interrupted write leaves.
+const TEMPORARY: [&str; 2] = ["new", RESEALING];
+
+/// The space that a rewrite must leave, because a full disk stops the node.
+const RESERVED_BYTES: u64 = 64 << 20;
+
+#[derive(Default)]
+pub(crate) struct Listing {
+    pub files: Vec<(PathBuf, Content)>,
+    pub temporary: Vec<PathBuf>,
+}
+
+pub(crate) fn list(data: &Path, archive: &Path) -> Result<Listing, Error> {
+    let (mut all, documents) = (Listing::default(), documents_dir(data));
+    for (name, content) in FILES {
+        let path = data.join(name);
+        let temporary = [path.with_extension("new"), path.with_added_extension(RESEALING)];
+        all.temporary.extend(temporary.into_iter().filter(|path| path.exists()));
+        all.files.push((path, content));
+    }
+    let mut dirs = Vec::from(DIRS.map(|name| data.join(name)));
+    dirs.extend([documents.clone(), archive.to_owned()]);
+    while let Some(dir) = dirs.pop() {
+        let entries = fs::read_dir(&dir).and_then(Iterator::collect::<io::Result<Vec<_>>>);
+        for path in if_found(entries, &dir)?.into_iter().flatten().map(|entry| entry.path()) {
+            let extension = path.extension().and_then(OsStr::to_str).unwrap_or_default();
+            let document = path.strip_prefix(&documents).ok().and_then(Path::to_str);
+            let content =
+                if document.is_some_and(is_private) { Content::Secret } else { Content::Data };
+            // The archive may be on a volume that holds other things.
+            let is_foreign = dir == archive && !is_archive_file(&path);
+            match extension {
+                _ if is_foreign => {}
+                _ if path.is_dir() => dirs.push(path),
+                _ if TEMPORARY.contains(&extension) => all.temporary.push(path),
+                OUTPUT => {}
+                _ => all.files.push((path, content)),
+            }
+        }
+    }
+    Ok(all)
+}
+
+/// Returns whether a file is named after a segment, whose ID begins with 16 digits and a dash.
+fn is_archive_file(path: &Path) -> bool {
+    let name = path.file_name().and_then(OsStr::to_str).unwrap_or_default();
+    let time = name.split_once('-').map(|(time, _)| time);
+    name.starts_with("gaps.") || time.is_some_and(|it| it.len() == 16 && it.parse::<u64>().is_ok())
+}
+
+/// Returns `None` for a file that its owner has deleted or never written.
+pub(crate) fn if_found<T>(result: io::Result<T>, path: &Path) -> Result<Option<T>, Error> {
+    match result {
+        Err(error) if error.kind() == ErrorKind::NotFound => Ok(None),
+        result => result.map(Some).map_err(io_error(path)),
+    }
+}
+
+pub(crate) fn remove(path: &Path) -> Result<(), Error> {
+    if_found(fs::remove_file(path), path).map(drop)
+}
+
+/// Fails unless there is room for a second copy of a file.
+pub(crate) fn check_space(path: &Path) -> Result<(), Error> {
+    let needed = fs::metadata(path).map_or(0, |file| file.len()) + RESERVED_BYTES;
+    if host::usage::free_bytes(path).is_none_or(|free| free >= needed) {
+        return Ok(());
+    }
+    let reason = format!("rewriting it needs {} of free space", text::bytes(needed));
+    Err(Error::Content { path: path.to_owned(), reason })
+}

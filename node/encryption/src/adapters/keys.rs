@@ -1,0 +1,142 @@
+//! Loads master keys from a file, a systemd credential or a command.
+
+use crate::Error;
+use crate::config::VaultConfig;
+use std::io::{self, Read};
+use std::path::{Path, PathBuf};
+use std::process::{Command, Stdio};
+use std::sync::mpsc;
+use std::time::Duration;
+use std::{fmt, fs, thread};
+use vault::MasterKeys;
+
+const COMMAND_TIMEOUT: Duration = Duration::from_secs(30);
+const MAX_KEY_TEXT_BYTES: u64 = 64 << 10;
+
+#[derive(Debug)]
+pub(crate) enum KeySource {
+    /// The first of these files that exists, or else that can be created.
+    Default([PathBuf; 2]),
+    File(PathBuf),
+    Credential(String),
+    Command(String, Vec<String>),
+}
+
+/// Returns the default key file of the node `name`, whose TLS key is `tls_key`.
+pub fn default_key_file(tls_key: &Path, name: &str) -> PathBuf {
+    tls_key.with_file_name(format!("{name}.vault-key"))
+}
+
+/// Creates a file with a new key, unless the file exists.
+pub fn create_key_file(path: &Path) -> Result<(), host::files::Error> {
+    match path.try_exists().map_err(host::files::io_error(path))? {
+        true => Ok(()),
+        false => host::files::write(path, vault::generate_key().as_bytes(), true),
+    }
+}
+
+pub fn read_key_file(path: &Path) -> Result<MasterKeys, Error> {
+    KeySource::File(path.to_owned()).load()
+}
+
+impl KeySource {
+    pub fn new(config: &VaultConfig, beside_tls_key: &Path, data: &Path) -> Self {
+        match (&config.key_file, &config.credential, config.command.split_first()) {
+            (Some(path), ..) => Self::File(path.clone()),
+            (_, Some(name), _) => Self::Credential(name.clone()),
+            (.., Some((program, arguments))) => Self::Command(program.clone(), arguments.to_vec()),
+            // A service often cannot write to its configuration directory.
+            _ => {
+                let beside_data =
+                    data.with_file_name(beside_tls_key.file_name().unwrap_or_default());
+                Self::Default([beside_tls_key.to_owned(), beside_data])
+            }
+        }
+    }
+
+    fn file(&self) -> Option<&Path> {
+        match self {
+            Self::Default(paths) => Some(paths.iter().find(|it| it.exists()).unwrap_or(&paths[0])),
+            Self::File(path) => Some(path),
+            Self::Credential(_) | Self::Command(..) => None,
+        }
+    }
+
+    fn error(&self, reason: impl ToString) -> Error {
+        Error::Key { origin: self.to_string(), reason: reason.to_string() }
+    }
+
+    /// Refuses a key that backups of `data` would contain.
+    pub fn check_outside(&self, data: &Path) -> Result<(), Error> {
+        let Some(path) = self.file() else { return Ok(()) };
+        let real = |dir: &Path| Path::new(".").join(dir).canonicalize().ok();
+        match path.parent().and_then(real).zip(real(data)) {
+            Some((dir, data)) if dir.starts_with(&data) => Err(self.error(
+                "the key must not be in the data directory; set `vault.key_file` to another place",
+            )),
+            _ => Ok(()),
+        }
+    }
+
+    /// Creates the default key file if it is the source and does not exist.
+    pub fn create_default(&self) -> Result<(), Error> {
+        let (Self::Default([_, fallback]), Some(path)) = (self, self.file()) else { return Ok(()) };
+        create_key_file(path).or_else(|error| create_key_file(fallback).or(Err(error))).map_err(
+            |error| {
+                self.error(format!(
+                    "{error}; create it with `watchfire vault keygen {}`",
+                    path.display()
+                ))
+            },
+        )
+    }
+
+    pub fn load(&self) -> Result<MasterKeys, Error> {
+        let text = match self {
+            Self::Default([path, _]) | Self::File(path) => {
+                fs::File::open(self.file().unwrap_or(path)).and_then(read_limited)
+            }
+            Self::Credential(name) => match std::env::var_os("CREDENTIALS_DIRECTORY") {
+                Some(dir) => fs::File::open(Path::new(&dir).join(name)).and_then(read_limited),
+                None => Err(io::Error::other(
+                    "CREDENTIALS_DIRECTORY is not set; add `LoadCredential=` to the systemd unit",
+                )),
+            },
+            Self::Command(program, arguments) => run(program, arguments),
+        };
+        MasterKeys::parse(&text.map_err(|error| self.error(error))?).map_err(|it| self.error(it))
+    }
+}
+
+fn read_limited(source: impl Read) -> io::Result<String> {
+    let mut bytes = Vec::new();
+    source.take(MAX_KEY_TEXT_BYTES).read_to_end(&mut bytes)?;
+    Ok(String::from_utf8_lossy(&bytes).into_owned())
+}
+
+/// Returns a command's output. Its diagnostics go to this process's standard error.
+fn run(program: &str, arguments: &[String]) -> io::Result<String> {
+    let mut command = Command::new(program);
+    let mut child = command.args(arguments).stdin(Stdio::null()).stdout(Stdio::piped()).spawn()?;
+    let (stdout, (sender, output)) = (child.stdout.take(), mpsc::channel());
+    thread::spawn(move || sender.send(stdout.map(read_limited)));
+    let Ok(Some(text)) = output.recv_timeout(COMMAND_TIMEOUT) else {
+        child.kill().and_then(|()| child.wait())?;
+        return Err(io::Error::other(format!("it did not finish within {COMMAND_TIMEOUT:?}")));
+    };
+    let status = child.wait()?;
+    if status.success() { text } else { Err(io::Error::other(format!("it failed ({status})"))) }
+}
+
+impl fmt::Display for KeySource {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Default([path, _]) | Self::File(path) => {
+                self.file().unwrap_or(path).display().fmt(f)
+            }
+            Self::Credential(name) => write!(f, "the systemd credential {name}"),
+            // The arguments may be confidential.
+            Self::Command(program, _) => write!(f, "the command {program}"),
+        }
+    }
+}

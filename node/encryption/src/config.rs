@@ -1,0 +1,44 @@
+//! The `[vault]` section of a node's configuration.
+
+use serde::{Deserialize, Serialize};
+use std::path::PathBuf;
+use vault::Scope;
+
+/// The `[vault]` section. At most one source of the master key may be set. A source supplies one
+/// key per line, the current one first.
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+#[serde(deny_unknown_fields, default)]
+pub struct VaultConfig {
+    /// The file with the master key. Defaults to `NAME.vault-key` beside `tls.key` or, if a new
+    /// node cannot create it there, beside the data directory.
+    pub key_file: Option<PathBuf>,
+    /// The name of a systemd credential with the master key. None by default.
+    pub credential: Option<String>,
+    /// A program and its arguments that print the master key, such as a KMS client. None by
+    /// default.
+    pub command: Vec<String>,
+    /// The least that the node encrypts: `secrets`, the default, or `all`. `watchfire vault enable`
+    /// raises it for the whole cluster.
+    pub seal: Option<Scope>,
+}
+
+impl VaultConfig {
+    pub fn check(&self) -> Result<(), String> {
+        let problem = if self.sources() > 1 {
+            "set only one of `key_file`, `credential` and `command`"
+        } else if self.seal == Some(Scope::Nothing) {
+            "`seal` must be `secrets` or `all`"
+        } else if self.credential.as_ref().is_some_and(|name| name.is_empty() || name.contains('/'))
+        {
+            "`credential` must be a name, as in `LoadCredential=`"
+        } else {
+            return Ok(());
+        };
+        Err(problem.into())
+    }
+
+    pub(crate) fn sources(&self) -> usize {
+        let is_set = [self.key_file.is_some(), self.credential.is_some(), !self.command.is_empty()];
+        is_set.into_iter().filter(|it| *it).count()
+    }
+}

@@ -1,0 +1,204 @@
+//! The vault of one node: its keys, its recorded state and the migration of its files. All methods
+//! block.
+
+use crate::Error;
+use crate::adapters::files::{self, check_space, if_found};
+use crate::adapters::keys::KeySource;
+use crate::config::VaultConfig;
+use coordination::control_log::Hash;
+use domain::lock;
+use host::files::io_error;
+use host::sealed::{self, Content};
+use serde::{Deserialize, Serialize};
+use std::path::{Path, PathBuf};
+use std::sync::atomic::{AtomicUsize, Ordering};
+use std::sync::{Arc, Mutex};
+use store::Store;
+use vault::{MasterKeys, Policy, Scope, Vault};
+
+const STATE_FILE: &str = "vault.json";
+const STATE_FORMAT: u32 = 1;
+
+/// What a node needs to know before it can open its control log.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub(crate) struct State {
+    format: u32,
+    pub scope: Scope,
+    pub generation: u64,
+    /// The master keys that files may need, the current one first.
+    pub keys: Vec<String>,
+    /// Whether all files have been migrated to this scope, generation and key.
+    pub is_complete: bool,
+}
+
+pub struct VaultSetup {
+    pub config: VaultConfig,
+    pub default_key_file: PathBuf,
+    pub data: PathBuf,
+    pub archive: PathBuf,
+    /// Whether the archive's actors run, which replace its journals themselves.
+    pub is_archiving: bool,
+    /// Whether the node is about to start for the first time. It then seals its secrets.
+    pub is_new: bool,
+}
+
+/// A mounted vault.
+pub struct NodeVault {
+    setup: VaultSetup,
+    pub(crate) source: KeySource,
+    pub(crate) vault: Arc<Vault>,
+    pub(crate) state: Mutex<State>,
+    /// The files that the running migration has yet to rewrite.
+    pub(crate) pending: AtomicUsize,
+}
+
+impl NodeVault {
+    /// Loads and checks the keys, and mounts the vault. It writes nothing to the data directory.
+    pub fn open(setup: VaultSetup) -> Result<Arc<Self>, Error> {
+        let state = read_state(&setup.data.join(STATE_FILE))?;
+        let is_explicit = setup.config.sources() > 0 || setup.config.seal.is_some();
+        let least = if is_explicit || setup.is_new { Scope::Secrets } else { Scope::Nothing };
+        let scope = state.scope.max(setup.config.seal.unwrap_or(least));
+        let (generation, is_unused) = (state.generation, state.keys.is_empty());
+        let this = Self {
+            source: KeySource::new(&setup.config, &setup.default_key_file, &setup.data),
+            vault: Vault::mount(&[setup.data.clone(), setup.archive.clone()], Policy::default()),
+            state: Mutex::new(State { scope, ..state.clone() }),
+            pending: AtomicUsize::new(0),
+            setup,
+        };
+        if scope == Scope::Nothing {
+            return Ok(Arc::new(this));
+        }
+        match this.load_keys(this.setup.is_new) {
+            Ok(keys) => {
+                let policy = Policy { keys, scope, generation };
+                *lock(&this.state) = advance(&state, &policy);
+                this.vault.set_policy(policy);
+            }
+            // Configurations from before the vault must still start. The actor retries and warns.
+            Err(_) if is_unused && !is_explicit => {}
+            Err(error) => return Err(error),
+        }
+        Ok(Arc::new(this))
+    }
+
+    /// Loads the keys, which must include all that files may need.
+    pub(crate) fn load_keys(&self, may_create: bool) -> Result<MasterKeys, Error> {
+        let needed = lock(&self.state).keys.clone();
+        if needed.is_empty() {
+            self.source.check_outside(&self.setup.data)?;
+            may_create.then(|| self.source.create_default()).transpose()?;
+            return self.source.load();
+        }
+        let keys = self.source.load().map_err(|error| Error::MissingKey(error.into()))?;
+        let found: Vec<String> = keys.ids().map(|id| id.to_string()).collect();
+        match needed.into_iter().find(|id| !found.contains(id)) {
+            Some(needed) => Err(Error::WrongKey {
+                needed,
+                origin: self.source.to_string(),
+                found: found.join(", "),
+            }),
+            None => Ok(keys),
+        }
+    }
+
+    /// Records the state. Call this once the data directory is locked.
+    pub fn save(&self) -> Result<(), Error> {
+        let state = lock(&self.state).clone();
+        if state.scope == Scope::Nothing { Ok(()) } else { self.store(state) }
+    }
+
+    fn store(&self, state: State) -> Result<(), Error> {
+        let json = serde_json::to_vec_pretty(&State { format: STATE_FORMAT, ..state.clone() });
+        // A struct of strings and numbers always serializes.
+        host::files::write(&self.setup.data.join(STATE_FILE), &json.unwrap_or_default(), false)?;
+        *lock(&self.state) = state;
+        Ok(())
+    }
+
+    /// Applies the cluster's scope and generation to new files, if either has risen.
+    pub(crate) fn apply(&self, scope: Scope, generation: u64) -> Result<(), Error> {
+        let (state, current) = (lock(&self.state).clone(), self.vault.policy());
+        let (scope, generation) = (scope.max(state.scope), generation.max(state.generation));
+        if scope == Scope::Nothing || (scope, generation) == (current.scope, current.generation) {
+            return Ok(());
+        }
+        let policy = Policy { keys: self.load_keys(true)?, scope, generation };
+        // First, so that a restart demands the new key as soon as any file may need it.
+        self.store(advance(&state, &policy))?;
+        self.vault.set_policy(policy);
+        Ok(())
+    }
+
+    /// Rewrites the stale files. `secrets` are the blobs in `store` that hold credentials.
+    pub(crate) fn migrate(&self, store: &Store, secrets: &[Hash]) -> Result<(), Error> {
+        let (mut state, policy) = (lock(&self.state).clone(), self.vault.policy());
+        if policy.scope == Scope::Nothing {
+            return Ok(());
+        }
+        secrets.iter().try_for_each(|hash| store.reseal_secret_blob(*hash))?;
+        if !state.is_complete && policy.scope == Scope::Secrets && !self.setup.is_new {
+            // Free pages still hold the plain secrets.
+            store.rewrite()?;
+        }
+        let listing = files::list(&self.setup.data, &self.setup.archive)?;
+        self.vault.exclusively(|| listing.temporary.iter().try_for_each(|it| files::remove(it)))?;
+        let (mut stale, mut result) = (Vec::new(), Ok(()));
+        for (path, content) in listing.files {
+            match if_found(sealed::is_stale(&path, content), &path) {
+                Ok(is_stale) => stale.extend((is_stale == Some(true)).then_some((path, content))),
+                Err(error) => result = Err(error),
+            }
+        }
+        let mut open = self.vault.open_files();
+        open.retain(|it| {
+            it.upgrade().is_some_and(|it| policy.is_stale(Content::Data, it.version()))
+        });
+        self.pending.store(open.len() + stale.len(), Ordering::Relaxed);
+        // One file that cannot be rewritten must not keep the others plain.
+        let mut count = |rewritten: Result<bool, _>| match rewritten {
+            Ok(is_done) => _ = self.pending.fetch_sub(is_done.into(), Ordering::Relaxed),
+            Err(error) => result = Err(error),
+        };
+        for file in open.iter().filter_map(|file| file.upgrade()) {
+            let rewrite = |()| file.rewrite().map_err(io_error(file.path()));
+            count(check_space(file.path()).and_then(rewrite).map(|()| true));
+        }
+        stale.iter().for_each(|(path, content)| count(self.reseal(path, *content)));
+        result?;
+        // A file may have been renamed during the listing, so only a pass without work is final.
+        if !state.is_complete && open.is_empty() && stale.is_empty() {
+            state.keys.truncate(1);
+            self.store(State { is_complete: true, ..state })?;
+        }
+        Ok(())
+    }
+
+    fn reseal(&self, path: &Path, content: Content) -> Result<bool, host::files::Error> {
+        if self.setup.is_archiving && path.extension().is_some_and(|it| it == "journal") {
+            return Ok(false);
+        }
+        check_space(path)?;
+        Ok(if_found(sealed::reseal(path, content), path)?.unwrap_or(true))
+    }
+}
+
+/// Returns the state after a change to `policy`.
+fn advance(state: &State, policy: &Policy) -> State {
+    let mut keys: Vec<String> = policy.keys.ids().take(1).map(|id| id.to_string()).collect();
+    let earlier: Vec<String> = state.keys.iter().filter(|id| !keys.contains(id)).cloned().collect();
+    keys.extend(earlier);
+    let next = State { scope: policy.scope, generation: policy.generation, keys, ..state.clone() };
+    State { is_complete: state.is_complete && next == *state, ..next }
+}
+
+fn read_state(path: &Path) -> Result<State, host::files::Error> {
+    let Some(text) = if_found(sealed::read(path), path)? else { return Ok(State::default()) };
+    let invalid = |reason| host::files::Error::Content { path: path.to_owned(), reason };
+    let state: State = serde_json::from_slice(&text).map_err(|it| invalid(it.to_string()))?;
+    match state.format {
+        STATE_FORMAT => Ok(state),
+        _ => Err(invalid("the file was written by a newer release".into())),
+    }
+}

@@ -1,0 +1,172 @@
+//! The actor that follows the cluster's vault flags, and the requests of operators.
+
+use crate::local::NodeVault;
+use actors::behavior::{Behavior, Context, Handled};
+use actors::mailbox::Inbox;
+use actors::service::Service;
+use cluster::member::ControlLogReader;
+use cluster::transport::{Caller, Permission, Resource};
+use cluster::{BoxFuture, rpc};
+use coordination::control_log::{ControlLog, Hash};
+use domain::lock;
+use monitor::{Metrics, Reporter};
+use pipeline::adapters::documents::is_private;
+use serde::{Deserialize, Serialize};
+use std::sync::atomic::Ordering;
+use std::sync::{Arc, Mutex};
+use std::time::Duration;
+use store::Store;
+use tokio::task::spawn_blocking;
+use vault::Scope;
+
+pub const SCOPE_FLAG: &str = "vault.scope";
+pub const GENERATION_FLAG: &str = "vault.generation";
+
+const INTERVAL: Duration = Duration::from_millis(500);
+/// The pause after a failure, which may have run the key command.
+const RETRY_INTERVAL: Duration = Duration::from_secs(10);
+/// The ticks between checks for plain files that someone has copied into the directory.
+const TICKS_PER_CHECK: u32 = 1_200;
+
+#[derive(Serialize, Deserialize)]
+pub enum VaultRequest {
+    Status,
+    /// Checks that the keys can be loaded, after creating the default key file if there is none.
+    Prepare,
+}
+
+/// The state of one node's vault.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub struct VaultStatus {
+    /// What is sealed when it is written.
+    pub scope: Scope,
+    /// The time of the last rotation in seconds since the Unix epoch, or 0.
+    pub generation: u64,
+    pub key_source: String,
+    /// The IDs of the master keys that the node needs, the current one first.
+    pub keys: Vec<String>,
+    pub pending_files: usize,
+    pub complete: bool,
+    pub error: Option<String>,
+}
+
+impl rpc::JsonMessage for VaultRequest {}
+impl rpc::JsonMessage for VaultStatus {}
+
+/// Keeps a node's files sealed as the cluster requires.
+pub struct VaultService {
+    local: Arc<NodeVault>,
+    log: ControlLogReader,
+    store: Arc<Store>,
+    error: Mutex<Option<String>>,
+}
+
+fn target(log: &ControlLog) -> (Scope, u64, Vec<Hash>) {
+    let flag = |name: &str| log.settings().flags().get(name).map(|value| value.as_str());
+    let scope =
+        [Scope::Secrets, Scope::All].into_iter().find(|it| Some(it.name()) == flag(SCOPE_FLAG));
+    let generation = flag(GENERATION_FLAG).and_then(|value| value.parse().ok());
+    let secrets = log.documents().all().iter().filter(|(name, _)| is_private(name));
+    (scope.unwrap_or_default(), generation.unwrap_or(0), secrets.map(|(_, it)| it.hash).collect())
+}
+
+impl VaultService {
+    pub fn new(local: Arc<NodeVault>, log: ControlLogReader, store: Arc<Store>) -> Arc<Self> {
+        Arc::new(Self { local, log, store, error: Mutex::default() })
+    }
+
+    pub fn service(self: &Arc<Self>) -> Service {
+        let this = Arc::clone(self);
+        Service::actor("vault", &Inbox::new(), move |_| VaultActor(Arc::clone(&this)))
+    }
+
+    pub fn status(&self) -> VaultStatus {
+        let (state, policy) = (lock(&self.local.state).clone(), self.local.vault.policy());
+        let pending_files = self.local.pending.load(Ordering::Relaxed);
+        VaultStatus {
+            scope: policy.scope,
+            generation: policy.generation,
+            key_source: self.local.source.to_string(),
+            complete: state.scope == Scope::Nothing || state.is_complete && pending_files == 0,
+            keys: state.keys,
+            pending_files,
+            error: lock(&self.error).clone(),
+        }
+    }
+
+    fn reconcile(&self, is_check_due: bool) -> Result<(), crate::Error> {
+        let Some((scope, generation, secrets)) = self.log.read(target) else { return Ok(()) };
+        self.local.apply(scope, generation)?;
+        let status = self.status();
+        if is_check_due || !status.complete || status.error.is_some() {
+            self.local.migrate(&self.store, &secrets)?;
+        }
+        Ok(())
+    }
+}
+
+struct Tick(u32);
+
+struct VaultActor(Arc<VaultService>);
+
+impl Behavior for VaultActor {
+    type Message = Tick;
+    type Status = VaultStatus;
+
+    fn start(&mut self, cx: &mut Context<Tick>) {
+        cx.schedule(Duration::ZERO, Tick(0));
+    }
+
+    async fn handle(&mut self, Tick(count): Tick, cx: &mut Context<Tick>) -> Handled {
+        let service = Arc::clone(&self.0);
+        let result = spawn_blocking(move || service.reconcile(count == 0)).await?;
+        let pause = if result.is_ok() { INTERVAL } else { RETRY_INTERVAL };
+        *lock(&self.0.error) = result.err().map(|error| error.to_string());
+        cx.schedule(pause, Tick((count + 1) % TICKS_PER_CHECK));
+        Ok(())
+    }
+
+    fn status(&self) -> VaultStatus {
+        self.0.status()
+    }
+}
+
+impl Reporter for VaultService {
+    fn warnings(&self) -> Vec<String> {
+        let error = lock(&self.error).clone();
+        Vec::from_iter(error.map(|error| format!("some data is not sealed as required: {error}")))
+    }
+
+    fn metrics(&self, out: &mut Metrics) {
+        let help = "Files that the vault has yet to encrypt with the current key.";
+        out.one(("vault_pending_files", "gauge", help), self.status().pending_files as f64);
+    }
+}
+
+impl rpc::Service for VaultService {
+    const NAME: &'static str = "vault";
+    type Request = VaultRequest;
+    type Response = VaultStatus;
+
+    fn permission(request: &VaultRequest) -> Permission {
+        match request {
+            VaultRequest::Status => Permission::Read,
+            VaultRequest::Prepare => Permission::Write(Resource::Keys),
+        }
+    }
+
+    fn handle(
+        self: Arc<Self>,
+        _: &Caller,
+        request: VaultRequest,
+    ) -> BoxFuture<'_, Result<VaultStatus, rpc::Error>> {
+        Box::pin(async move {
+            if matches!(request, VaultRequest::Prepare) {
+                let local = Arc::clone(&self.local);
+                let loaded = spawn_blocking(move || local.load_keys(true)).await;
+                loaded.map_err(rpc::Error::rejected)?.map_err(rpc::Error::rejected)?;
+            }
+            Ok(self.status())
+        })
+    }
+}

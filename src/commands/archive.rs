@@ -1,0 +1,68 @@
+//! `watchfire archive`: exports the archived records.
+
+use crate::exit;
+use crate::prompt::{ClusterArgs, emit, progress_bar};
+use anyhow::{Result, anyhow, ensure};
+use clap::{Args, Subcommand};
+use search::TimeRange;
+use serde_json::json;
+use std::path::PathBuf;
+use std::process::ExitCode;
+
+const AFTER_HELP: &str = "\
+Writes each segment with records in the period once, as an unencrypted Parquet file. Segments are
+whole, so they may include earlier and later records. The export is audited.
+
+Examples:
+  watchfire archive export --to march --since 2026-03-01 --until 2026-04-01
+  duckdb -c \"SELECT count(*) FROM 'march/*.parquet'\"
+
+Exit codes: 0 done, 1 failed or incomplete.";
+
+#[derive(Subcommand)]
+pub enum ArchiveCommand {
+    /// Download the segments of all nodes
+    #[command(after_help = AFTER_HELP)]
+    Export(ExportArgs),
+}
+
+#[derive(Args)]
+pub struct ExportArgs {
+    /// Directory for the files
+    #[arg(long, value_name = "DIR")]
+    to: PathBuf,
+    /// Start of the period: a time, a date or an age such as 7d [default: all records]
+    #[arg(long, value_name = "TIME")]
+    since: Option<String>,
+    /// End of the period
+    #[arg(long, value_name = "TIME")]
+    until: Option<String>,
+    #[command(flatten)]
+    common: ClusterArgs,
+}
+
+pub async fn run(ArchiveCommand::Export(args): &ArchiveCommand) -> Result<ExitCode> {
+    let range = TimeRange::parse(args.since.as_deref(), args.until.as_deref(), admin::now());
+    let (range, cluster) = (range.map_err(|error| anyhow!(error.0))?, args.common.open()?);
+    let admin::ArchiveListing { segments, mut failures } = cluster.list_segments(range).await?;
+    host::files::create_private_dir(&args.to)?;
+    let (bar, mut files) = (progress_bar(Some(segments.len() as u64), "{bar} {pos}/{len}"), 0);
+    for (id, holders) in bar.wrap_iter(segments.iter()) {
+        ensure!(!id.contains(['/', '.']), "a node listed the invalid segment {id:?}");
+        match cluster.segment(id, holders).await {
+            Ok(content) => {
+                host::files::write(&args.to.join(format!("{id}.parquet")), &content, true)?;
+                files += 1;
+            }
+            Err(error) => failures.push((format!("segment {id}"), error.to_string())),
+        }
+    }
+    bar.finish_and_clear();
+    let missing: Vec<String> =
+        failures.iter().map(|(part, error)| format!("{part}: {error}")).collect();
+    missing.iter().for_each(|problem| eprintln!("watchfire: not exported: {problem}"));
+    emit(args.common.output, &json!({ "files": files, "missing": missing }), || {
+        format!("wrote {files} segments to {}", args.to.display())
+    })?;
+    Ok(exit::success_if(missing.is_empty()))
+}

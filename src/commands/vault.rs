@@ -1,0 +1,194 @@
+//! `watchfire vault`: encryption at rest.
+
+use crate::exit;
+use crate::prompt::{ClusterArgs, emit, progress_bar};
+use admin::{ClusterClient, NodeResults};
+use anyhow::{Context as _, Result, bail};
+use clap::{Args, Subcommand};
+use encryption::{Scope, VaultStatus};
+use serde_json::json;
+use std::collections::BTreeMap;
+use std::io::Write as _;
+use std::path::{Path, PathBuf};
+use std::process::ExitCode;
+use std::sync::Arc;
+use std::time::Duration;
+use vault::{MasterKeys, Policy, Vault};
+
+const POLL_INTERVAL: Duration = Duration::from_millis(250);
+
+const AFTER_HELP: &str = "\
+Each node has a master key, by default in NAME.vault-key beside its TLS key. Without that key, its
+data and backups cannot be read, so store a copy elsewhere. New clusters always encrypt secrets.
+
+Examples:
+  watchfire vault enable                        encrypt everything, while the cluster runs
+  watchfire vault status
+  watchfire vault rotate                        replace all data keys
+  watchfire vault keygen --add eu-1.vault-key   add a master key, which `rotate` then applies
+
+Exit codes: 0 all nodes are done, 1 a node failed, is unreachable or is still migrating.";
+
+#[derive(Subcommand)]
+#[command(after_help = AFTER_HELP)]
+pub enum VaultCommand {
+    /// Encrypt all existing and future data on all nodes; this cannot be undone
+    Enable {
+        /// Encrypt only credentials and private keys, as new clusters do
+        #[arg(long)]
+        secrets_only: bool,
+        #[command(flatten)]
+        change: ChangeArgs,
+    },
+    /// Show what each node encrypts, and the master keys that it needs
+    Status(ClusterArgs),
+    /// Reload the master keys, and encrypt everything again with new data keys
+    Rotate(ChangeArgs),
+    /// Create a file with a random key
+    Keygen {
+        /// Key file
+        file: PathBuf,
+        /// Put the new key before those in an existing file
+        #[arg(long)]
+        add: bool,
+    },
+    /// Write the content of an encrypted file, such as a segment from a bucket, to standard output
+    Decrypt {
+        /// Encrypted file
+        file: PathBuf,
+        /// File with the master key of the node that wrote it
+        #[arg(long, value_name = "FILE")]
+        key_file: PathBuf,
+    },
+}
+
+#[derive(Args)]
+pub struct ChangeArgs {
+    /// Return at once; the nodes migrate in the background
+    #[arg(long)]
+    no_wait: bool,
+    #[command(flatten)]
+    common: ClusterArgs,
+}
+
+pub async fn run(command: &VaultCommand) -> Result<ExitCode> {
+    match command {
+        VaultCommand::Enable { secrets_only, change } => {
+            let scope = if *secrets_only { Scope::Secrets } else { Scope::All };
+            let cluster = change.common.open()?;
+            cluster.enable_vault(scope).await?;
+            eprintln!("watchfire: back up each node's master key; its data is lost without it");
+            return wait(&cluster, change, |status| status.scope >= scope).await;
+        }
+        VaultCommand::Rotate(change) => {
+            let cluster = change.common.open()?;
+            let generation = cluster.rotate_vault().await?;
+            let has_begun = |it: &VaultStatus| it.generation >= generation || it.keys.is_empty();
+            return wait(&cluster, change, has_begun).await;
+        }
+        VaultCommand::Status(common) => {
+            return report(common, &common.open()?.vault_status().await?);
+        }
+        VaultCommand::Keygen { file, add } => keygen(file, *add)?,
+        VaultCommand::Decrypt { file, key_file } => {
+            let _vault = mount(key_file, file)?;
+            let content = host::sealed::read(file).with_context(|| file.display().to_string())?;
+            std::io::stdout().lock().write_all(&content)?;
+        }
+    }
+    Ok(ExitCode::SUCCESS)
+}
+
+/// Makes a sealed file readable until the result is dropped.
+pub fn mount(key_file: &Path, file: &Path) -> Result<Arc<Vault>> {
+    let policy = Policy { keys: encryption::read_key_file(key_file)?, ..Policy::default() };
+    Ok(Vault::mount(&[file.to_owned()], policy))
+}
+
+fn keygen(file: &Path, add: bool) -> Result<()> {
+    use std::os::unix::fs::{MetadataExt as _, fchown};
+    let name = file.display();
+    if !add && file.exists() {
+        bail!("{name} exists; use --add to make a new key the current one and keep the others");
+    }
+    let text = vault::generate_key()
+        + &add.then(|| host::files::read(file)).transpose()?.unwrap_or_default();
+    let keys = MasterKeys::parse(&text).with_context(|| name.to_string())?;
+    let earlier = std::fs::metadata(file).ok();
+    host::files::write_with(file, true, |new| {
+        // The node must still be able to read the file after root has changed it.
+        if let Some(earlier) = earlier {
+            fchown(new, Some(earlier.uid()), Some(earlier.gid()))?;
+            new.set_permissions(earlier.permissions())?;
+        }
+        Ok(text.into_bytes())
+    })?;
+    let ids: Vec<String> = keys.ids().map(|id| id.to_string()).collect();
+    println!("{name} has the keys {}; store a copy elsewhere", ids.join(", "));
+    Ok(())
+}
+
+/// Waits until each reachable node has begun and finished, or has failed.
+async fn wait(
+    cluster: &ClusterClient,
+    change: &ChangeArgs,
+    has_begun: impl Fn(&VaultStatus) -> bool,
+) -> Result<ExitCode> {
+    if change.no_wait {
+        let text = || "the nodes are migrating; see `watchfire vault status`".to_owned();
+        return emit(change.common.output, &json!({ "started": true }), text)
+            .map(|()| ExitCode::SUCCESS);
+    }
+    let bar = progress_bar(None, "{spinner} {msg}");
+    loop {
+        let nodes = cluster.vault_status().await?;
+        let reachable = || nodes.values().flatten();
+        if reachable().all(|it| it.error.is_some() || has_begun(it) && it.complete) {
+            bar.finish_and_clear();
+            return report(&change.common, &nodes);
+        }
+        bar.set_message(format!(
+            "{} files left",
+            reachable().map(|it| it.pending_files).sum::<usize>()
+        ));
+        tokio::time::sleep(POLL_INTERVAL).await;
+    }
+}
+
+fn report(common: &ClusterArgs, nodes: &NodeResults<VaultStatus>) -> Result<ExitCode> {
+    let value = |result: &Result<_, admin::Error>| match result {
+        Ok(status) => json!(status),
+        Err(error) => json!({ "unreachable": error.to_string() }),
+    };
+    let values: BTreeMap<_, _> = nodes.iter().map(|(name, it)| (name, value(it))).collect();
+    emit(common.output, &json!({ "nodes": values }), || {
+        let line = |(name, result): (&String, &Result<_, _>)| match result {
+            Ok(status) => format!("{name:12} {}", describe(status)),
+            Err(error) => format!("{name:12} unreachable; it migrates when it returns: {error}"),
+        };
+        nodes.iter().map(line).collect::<Vec<_>>().join("\n")
+    })?;
+    let is_done = |status: &VaultStatus| status.complete && status.error.is_none();
+    Ok(exit::success_if(nodes.values().all(|result| result.as_ref().is_ok_and(is_done))))
+}
+
+fn describe(status: &VaultStatus) -> String {
+    let sealed = match status.scope {
+        Scope::Nothing => "nothing is encrypted",
+        Scope::Secrets => "secrets are encrypted",
+        Scope::All => "all data is encrypted",
+    };
+    let mut text = match &status.error {
+        Some(error) => format!("FAILED: {error}"),
+        None if status.complete => sealed.to_owned(),
+        None => format!("migrating, {} files left", status.pending_files),
+    };
+    if !status.keys.is_empty() {
+        text += &format!("; needs key {} from {}", status.keys.join(" and "), status.key_source);
+    }
+    if status.generation > 0 {
+        let at = domain::Timestamp::default().plus_secs(status.generation as f64);
+        text += &format!("; rotated {}", text::time(at));
+    }
+    text
+}
