@@ -88,6 +88,26 @@ pub fn progress_bar(length: Option<u64>, template: &str) -> ProgressBar {
     length.map_or_else(ProgressBar::no_length, ProgressBar::new).with_style(style)
 }
 
+/// Detects that work which is being waited for has stopped making progress.
+pub struct Stall(String, std::time::Instant);
+
+impl Stall {
+    const AFTER: std::time::Duration = std::time::Duration::from_secs(120);
+
+    pub fn new() -> Self {
+        Self(String::new(), std::time::Instant::now())
+    }
+
+    /// Shows the progress, and returns whether it has been the same for two minutes.
+    pub fn is_stalled(&mut self, bar: &ProgressBar, progress: String) -> bool {
+        if progress != self.0 {
+            bar.set_message(progress.clone());
+            *self = Self(progress, std::time::Instant::now());
+        }
+        self.1.elapsed() > Self::AFTER
+    }
+}
+
 /// Formats a health indicator so that failures stand out.
 pub const fn yes_no(healthy: bool) -> &'static str {
     if healthy { "yes" } else { "NO" }

@@ -12,8 +12,8 @@ A cluster replicates its state, so a node that loses its disk can simply rejoin.
 against the loss of many nodes at once, and protect single-node clusters.
 
 Stop the node first; the other nodes keep running. A restored node does not vote until it has caught
-up with the others. Backups are encrypted like the data directory, and do not contain the master key:
-store a copy of that key elsewhere.
+up with the others. Backups are encrypted like the data directory, and do not contain the master
+key: store a copy of it elsewhere.
 
 Examples:
   watchfire backup create --config eu-1.toml --to /backup/eu-1

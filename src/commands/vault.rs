@@ -1,7 +1,7 @@
 //! `watchfire vault`: encryption at rest.
 
 use crate::exit;
-use crate::prompt::{ClusterArgs, emit, progress_bar};
+use crate::prompt::{ClusterArgs, Stall, emit, progress_bar};
 use admin::{ClusterClient, NodeResults};
 use anyhow::{Context as _, Result, bail};
 use clap::{Args, Subcommand};
@@ -92,8 +92,12 @@ pub async fn run(command: &VaultCommand) -> Result<ExitCode> {
         VaultCommand::Keygen { file, add } => keygen(file, *add)?,
         VaultCommand::Decrypt { file, key_file } => {
             let _vault = mount(key_file, file)?;
-            let content = host::sealed::read(file).with_context(|| file.display().to_string())?;
+            let (content, damaged) =
+                host::sealed::read_lossy(file).with_context(|| file.display().to_string())?;
             std::io::stdout().lock().write_all(&content)?;
+            if damaged > 0 {
+                bail!("{}: {damaged} damaged parts were left out", file.display());
+            }
         }
     }
     Ok(ExitCode::SUCCESS)
@@ -128,7 +132,7 @@ fn keygen(file: &Path, add: bool) -> Result<()> {
     Ok(())
 }
 
-/// Waits until each reachable node has begun and finished, or has failed.
+/// Waits until each reachable node has begun and finished, has failed or makes no progress.
 async fn wait(
     cluster: &ClusterClient,
     change: &ChangeArgs,
@@ -139,18 +143,19 @@ async fn wait(
         return emit(change.common.output, &json!({ "started": true }), text)
             .map(|()| ExitCode::SUCCESS);
     }
-    let bar = progress_bar(None, "{spinner} {msg}");
+    let (bar, mut stall) = (progress_bar(None, "{spinner} {msg}"), Stall::new());
     loop {
-        let nodes = cluster.vault_status().await?;
+        let mut nodes = cluster.vault_status().await?;
+        nodes.values_mut().flatten().for_each(|status| status.complete &= has_begun(status));
         let reachable = || nodes.values().flatten();
-        if reachable().all(|it| it.error.is_some() || has_begun(it) && it.complete) {
+        let progress =
+            format!("{} files left", reachable().map(|it| it.pending_files).sum::<usize>());
+        if stall.is_stalled(&bar, progress)
+            || reachable().all(|it| it.complete || it.error.is_some())
+        {
             bar.finish_and_clear();
             return report(&change.common, &nodes);
         }
-        bar.set_message(format!(
-            "{} files left",
-            reachable().map(|it| it.pending_files).sum::<usize>()
-        ));
         tokio::time::sleep(POLL_INTERVAL).await;
     }
 }
@@ -181,6 +186,7 @@ fn describe(status: &VaultStatus) -> String {
     let mut text = match &status.error {
         Some(error) => format!("FAILED: {error}"),
         None if status.complete => sealed.to_owned(),
+        None if status.pending_files == 0 => "has not finished yet".into(),
         None => format!("migrating, {} files left", status.pending_files),
     };
     if !status.keys.is_empty() {

@@ -154,6 +154,15 @@ def refuses_other_keys(cluster):
     cluster.run(*restore)
 
 
+def restores_with_the_key_beside_the_data(cluster):
+    """That is where a node creates its key if it cannot write to its configuration directory."""
+    text = data(cluster, "us-1.toml").read_text().replace('data = "us-1"', 'data = "../state/us-1"')
+    (cluster.dir / "state").mkdir()
+    data(cluster, "us-1.vault-key").rename(cluster.dir / "state/us-1.vault-key")
+    cluster.run("backup", "restore", "--config", cluster.write("watchfire-cluster/moved.toml", text), "--from", "backup")
+    (cluster.dir / "state/us-1.vault-key").rename(data(cluster, "us-1.vault-key"))
+
+
 def restart_with(cluster, name, source):
     cluster.kill(name)
     config = data(cluster, f"{name}.toml")
@@ -225,6 +234,7 @@ def run(cluster):
     cluster.run("backup", "create", "--config", data(cluster, "us-1.toml"), "--to", "backup")
     assert_sealed(cluster.dir / "backup")
     refuses_other_keys(cluster)
+    restores_with_the_key_beside_the_data(cluster)
     cluster.env["CREDENTIALS_DIRECTORY"] = str(cluster.dir / "credentials")
     (cluster.dir / "credentials").mkdir()
     data(cluster, "us-1.vault-key").rename(cluster.dir / "credentials/master")

@@ -69,6 +69,7 @@ const HOST_EXEMPTIONS: &[(&str, &str)] = &[
     ("engine/parsers/build.rs", "lists the built-in parsers at build time"),
     ("io/store/src/file.rs", "opens, locks and replaces the database's file"),
     ("io/store/src/journal.rs", "opens the journal's file"),
+    ("io/store/src/sealed_file.rs", "reads and writes the blocks of both"),
     ("cluster/src/consensus/network.rs", "tokio's clock, which simulations pause"),
     ("cluster/src/consensus/node.rs", "tokio's clock, which simulations pause"),
     ("cluster/src/consensus/election.rs", "tokio's clock, which simulations pause"),

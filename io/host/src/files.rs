@@ -1,23 +1,12 @@
 //! Reads files, and writes them atomically and durably.
 
-use std::fs::{self, File, OpenOptions};
+pub use crate::durable::{Error, io_error};
+
+use crate::durable::{create, rename};
+use std::fs::{self, File};
 use std::io::{self, Write as _};
-use std::os::unix::fs::{DirBuilderExt as _, OpenOptionsExt as _};
-use std::path::{Path, PathBuf};
-
-/// A file that cannot be accessed, or whose content is invalid.
-#[derive(Debug, thiserror::Error)]
-pub enum Error {
-    #[error("{path}: {error}", path = .path.display())]
-    Io { path: PathBuf, error: io::Error },
-    #[error("{path}: {reason}", path = .path.display())]
-    Content { path: PathBuf, reason: String },
-}
-
-pub fn io_error(path: &Path) -> impl Fn(io::Error) -> Error {
-    let path = path.to_owned();
-    move |error| Error::Io { path: path.clone(), error }
-}
+use std::os::unix::fs::DirBuilderExt as _;
+use std::path::Path;
 
 /// Creates a directory and its parents with mode 0700, because node state contains log lines.
 pub fn create_private_dir(path: &Path) -> Result<(), Error> {
@@ -43,30 +32,6 @@ pub fn write_with(
     let new = path.with_extension("new");
     let written = create(&new, secret, |mut file| file.write_all(&content(file)?));
     written.and_then(|()| rename(&new, path)).map_err(io_error(path))
-}
-
-fn parent(path: &Path) -> &Path {
-    path.parent().filter(|p| !p.as_os_str().is_empty()).unwrap_or(Path::new("."))
-}
-
-/// Creates and syncs a temporary file.
-pub(crate) fn create(
-    path: &Path,
-    secret: bool,
-    fill: impl FnOnce(&File) -> io::Result<()>,
-) -> io::Result<()> {
-    fs::create_dir_all(parent(path))?;
-    let mode = if secret { 0o600 } else { 0o644 };
-    // A file left by a crash may have other permissions.
-    let _ = fs::remove_file(path);
-    let file = OpenOptions::new().write(true).create_new(true).mode(mode).open(path)?;
-    fill(&file).and_then(|()| file.sync_all())
-}
-
-/// Renames a file durably.
-pub(crate) fn rename(from: &Path, to: &Path) -> io::Result<()> {
-    fs::rename(from, to)?;
-    File::open(parent(to))?.sync_all()
 }
 
 #[cfg(test)]

@@ -9,6 +9,7 @@
 pub mod address;
 pub mod clock;
 pub mod datagrams;
+mod durable;
 pub mod entropy;
 pub mod file_range;
 pub mod files;

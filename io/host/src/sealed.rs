@@ -8,7 +8,7 @@ mod reader;
 pub use reader::Reader;
 pub use vault::Content;
 
-use crate::files::{self, Error, io_error};
+use crate::durable::{self, Error, io_error};
 use std::fs::{self, File};
 use std::io::{self, ErrorKind, Read as _, Write as _};
 use std::os::unix::fs::{FileExt as _, MetadataExt as _, OpenOptionsExt as _};
@@ -38,6 +38,12 @@ pub fn open(path: &Path) -> io::Result<Box<dyn io::Read>> {
     })
 }
 
+/// Returns a file's content as a new file would store it, for a copy elsewhere.
+pub fn read_sealed(path: &Path) -> io::Result<Vec<u8>> {
+    let plain = read(path)?;
+    Ok(Vault::at(path).policy().seal(Content::Data, &plain).unwrap_or(plain))
+}
+
 /// Returns the intact records of a log, and the number of damaged ones.
 pub fn read_lossy(path: &Path) -> io::Result<(Vec<u8>, u64)> {
     let file = fs::read(path)?;
@@ -53,13 +59,13 @@ pub fn write(path: &Path, plain: &[u8], content: Content) -> Result<(), Error> {
 
 fn replace(path: &Path, key: Option<FileKey>, plain: &[u8]) -> io::Result<()> {
     let new = path.with_extension("new");
-    create(&new, key, plain).and_then(|()| files::rename(&new, path))
+    create(&new, key, plain).and_then(|()| durable::rename(&new, path))
 }
 
 fn create(path: &Path, key: Option<FileKey>, plain: &[u8]) -> io::Result<()> {
     let sealed = key.map(|key| records::encode(&key, plain));
     let written =
-        files::create(path, true, |mut it| it.write_all(sealed.as_deref().unwrap_or(plain)));
+        durable::create(path, true, |mut it| it.write_all(sealed.as_deref().unwrap_or(plain)));
     written.inspect_err(|_| _ = fs::remove_file(path))
 }
 
@@ -124,8 +130,8 @@ impl LogWriter {
             let (header, new) =
                 (key.as_ref().map(FileKey::encoded_header), path.with_extension("new"));
             let header = header.unwrap_or_default();
-            files::create(&new, true, |mut file| file.write_all(header))?;
-            files::rename(&new, path)?;
+            durable::create(&new, true, |mut file| file.write_all(header))?;
+            durable::rename(&new, path)?;
             let (file, length) = (File::options().append(true).open(path)?, header.len() as u64);
             Ok(Self { file, key, length, vault: Arc::clone(&vault) })
         })
@@ -174,7 +180,7 @@ pub fn reseal(path: &Path, content: Content) -> io::Result<bool> {
     new.add_extension(RESEALING);
     create(&new, policy.new_key(content, layout), &policy.unseal(file)?)?;
     vault.exclusively(|| match identity().is_ok_and(|now| now == before) {
-        true => files::rename(&new, path).map(|()| true),
+        true => durable::rename(&new, path).map(|()| true),
         false => fs::remove_file(&new).map(|()| false),
     })
 }

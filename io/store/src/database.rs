@@ -3,16 +3,17 @@
 use crate::file::{self, FileLock};
 use crate::limits::CACHE_BYTES_SIMULATED;
 use crate::migrate::migrate;
-use crate::sealed_file::{DATABASE, SealedFile};
+use crate::sealed_file::{DATABASE, SealedBackend};
 use crate::{Error, Result};
 use domain::lock;
-use redb::{Durability, ReadTransaction, ReadableDatabase, StorageBackend, WriteTransaction};
+use redb::{Durability, ReadableDatabase, StorageBackend, WriteTransaction};
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex};
 use vault::{KeyVersion, OpenFile, Vault};
 
 pub use crate::migrate::{MigrationStep, Schema, raise_schema};
+pub use crate::snapshot::Snapshot;
 
 /// A database file locked by this process. Readers run concurrently with the single writer.
 pub struct Database(Arc<Shared>);
@@ -41,21 +42,6 @@ struct Location {
     path: PathBuf,
     cache: usize,
     _lock: FileLock,
-}
-
-/// A read transaction, which keeps its file open.
-pub struct Snapshot {
-    txn: ReadTransaction,
-    pub(crate) vault: Arc<Vault>,
-    _instance: Option<Arc<Instance>>,
-}
-
-impl std::ops::Deref for Snapshot {
-    type Target = ReadTransaction;
-
-    fn deref(&self) -> &ReadTransaction {
-        &self.txn
-    }
 }
 
 /// Returns the builder used for every database.
@@ -89,7 +75,7 @@ impl Database {
                 |new: &Path| Instance::create(new, &vault, cache, |txn| schema.create(txn));
             file::create(path, |new| Ok(create(new)?.db.close()?))?;
         }
-        let file = SealedFile::open(path, &vault.policy(), DATABASE)?;
+        let file = SealedBackend::open(path, &vault.policy(), DATABASE)?;
         // redb would initialize it.
         if file.len().map_err(Error::files(path))? == 0 {
             return Err(Error::Corrupt { detail: format!("{} is empty", path.display()) });
@@ -170,13 +156,7 @@ impl Database {
     pub fn read(&self) -> Result<Snapshot> {
         let instance = self.0.instance()?;
         let txn = self.track_failure(instance.db.begin_read().map_err(Error::from))?;
-        Ok(Snapshot { txn, vault: Arc::clone(&self.0.vault), _instance: Some(instance) })
-    }
-
-    /// Atomically replaces the file with a copy, which is sealed as the vault now requires and has
-    /// no traces of deleted records. Writes wait until it is done.
-    pub fn rewrite(&self) -> Result<()> {
-        self.0.replace_file()
+        Ok(Snapshot { txn, vault: Arc::clone(&self.0.vault), _file: instance })
     }
 
     /// Closes the file. Dropping the database does so too, but ignores errors.
@@ -202,7 +182,7 @@ impl std::fmt::Debug for Database {
 }
 
 impl Instance {
-    fn open(file: SealedFile, cache: usize) -> Result<Self> {
+    fn open(file: SealedBackend, cache: usize) -> Result<Self> {
         Ok(Self { version: file.version(), db: builder(cache).create_with_backend(file)? })
     }
 
@@ -212,7 +192,7 @@ impl Instance {
         cache: usize,
         fill: impl FnOnce(&WriteTransaction) -> Result<()>,
     ) -> Result<Self> {
-        let instance = Self::open(SealedFile::create(path, &vault.policy(), DATABASE)?, cache)?;
+        let instance = Self::open(SealedBackend::create(path, &vault.policy(), DATABASE)?, cache)?;
         let txn = begin(&instance.db, true)?;
         fill(&txn)?;
         txn.commit()?;
@@ -232,6 +212,8 @@ impl Shared {
         self.instance()
     }
 
+    /// Atomically replaces the file with a copy, which is sealed as the vault now requires and has
+    /// no traces of deleted records. Writes wait until it is done.
     fn replace_file(&self) -> Result<()> {
         let Some(Location { path, cache, .. }) = &self.location else { return Ok(()) };
         let writer = lock(&self.writer);
@@ -267,11 +249,4 @@ fn begin(db: &redb::Database, durable: bool) -> Result<WriteTransaction> {
     txn.set_durability(if durable { Durability::Immediate } else { Durability::None })?;
     txn.set_two_phase_commit(true);
     Ok(txn)
-}
-
-#[cfg(test)]
-impl From<ReadTransaction> for Snapshot {
-    fn from(txn: ReadTransaction) -> Self {
-        Self { txn, vault: Vault::without_keys(), _instance: None }
-    }
 }

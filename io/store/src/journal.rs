@@ -17,7 +17,7 @@ mod disk;
 
 use crate::limits::SECTOR;
 use crate::record::checksum;
-use crate::sealed_file::{JOURNAL, SealedFile};
+use crate::sealed_file::{JOURNAL, SealedBackend};
 use crate::{Error, Result, file};
 use disk::JournalFile;
 use domain::mutants::{Mutant, is_live};
@@ -72,7 +72,7 @@ impl Journal {
         file::remove_unfinished(&path)?;
         if !path.try_exists().map_err(Error::files(&path))? {
             file::create(&path, |new| {
-                Self::with_backend(SealedFile::create(new, &vault.policy(), JOURNAL)?, area)
+                Self::with_backend(SealedBackend::create(new, &vault.policy(), JOURNAL)?, area)
                     .map(drop)
             })?;
         }

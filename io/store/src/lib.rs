@@ -25,6 +25,7 @@ pub mod record;
 mod sealed_file;
 #[cfg(any(test, feature = "sim"))]
 pub mod sim;
+mod snapshot;
 mod store;
 pub mod tables;
 #[cfg(test)]

@@ -4,8 +4,8 @@
 //! envelope header, padded | clear bytes | nonce, block, tag | nonce, block, tag | ...
 //! ```
 //!
-//! Sealed blocks straddle sectors. Like redb itself, this relies on powersafe overwrite: a torn
-//! write leaves the bytes outside its range as they were.
+//! A database's sealed pages straddle sectors. Like redb itself, this relies on powersafe
+//! overwrite: a torn write leaves the bytes outside its range as they were.
 
 use crate::limits::SECTOR;
 use crate::{Error, Result};
@@ -25,6 +25,8 @@ pub(crate) struct Geometry {
     /// The leading bytes that are not encrypted.
     clear: u64,
     block: u64,
+    /// The space that a sealed block takes.
+    stride: u64,
     /// Whether a damaged block reads as garbage, for the reader's own checksums to detect.
     tolerates_damage: bool,
 }
@@ -32,20 +34,21 @@ pub(crate) struct Geometry {
 /// redb's first page holds only page numbers and checksums. It stays clear, because commits rely on
 /// single bytes of it being written atomically.
 pub(crate) const DATABASE: Geometry =
-    Geometry { clear: PAGE, block: PAGE, tolerates_damage: false };
+    Geometry { clear: PAGE, block: PAGE, stride: PAGE + OVERHEAD as u64, tolerates_damage: false };
 
-/// A journal's last frame may be torn.
-pub(crate) const JOURNAL: Geometry = Geometry { clear: 0, block: SECTOR, tolerates_damage: true };
+/// A journal's last frame may be torn, so it must share no sector with the one before.
+pub(crate) const JOURNAL: Geometry =
+    Geometry { clear: 0, block: SECTOR, stride: 2 * SECTOR, tolerates_damage: true };
 
 /// A file that is sealed if it has a key.
 #[derive(Debug)]
-pub(crate) struct SealedFile {
+pub(crate) struct SealedBackend {
     file: FileBackend,
     key: Option<FileKey>,
     geometry: Geometry,
 }
 
-impl SealedFile {
+impl SealedBackend {
     pub fn create(path: &Path, policy: &Policy, geometry: Geometry) -> Result<Self> {
         let key = policy.new_key(Content::Data, Layout::Blocks);
         let file = File::options().read(true).write(true).create_new(true).open(path);
@@ -72,14 +75,10 @@ impl SealedFile {
         self.key.as_ref().map(|key| key.header.version)
     }
 
-    const fn sealed_block(&self) -> u64 {
-        self.geometry.block + OVERHEAD as u64
-    }
-
     /// Returns the position in the file of the block that contains `offset`.
     const fn position(&self, offset: u64) -> u64 {
         let Geometry { clear, block, .. } = self.geometry;
-        PAGE + clear + (offset - clear) / block * self.sealed_block()
+        PAGE + clear + (offset - clear) / block * self.geometry.stride
     }
 
     fn check_aligned(&self, offset: u64, length: usize) -> io::Result<()> {
@@ -95,30 +94,31 @@ impl SealedFile {
 /// Forwards redb's locks to the file.
 macro_rules! forward_locks {
     ($($name:ident -> $result:ty),*) => {$(
-        fn $name(&self, start: Bound<u64>, end: Bound<u64>) -> std::result::Result<$result, BackendError> {
+        fn $name(&self, start: Bound<u64>, end: Bound<u64>)
+            -> std::result::Result<$result, BackendError> {
             self.file.$name(start, end)
         }
     )*};
 }
 
-impl StorageBackend for SealedFile {
+impl StorageBackend for SealedBackend {
     fn len(&self) -> io::Result<u64> {
         let (length, Geometry { clear, block, .. }) = (self.file.len()?, self.geometry);
         if self.key.is_none() {
             return Ok(length);
         }
-        let blocks = length.checked_sub(PAGE + clear).map(|body| body / self.sealed_block());
+        let blocks = length.checked_sub(PAGE + clear).map(|body| body / self.geometry.stride);
         Ok(blocks.map_or(0, |blocks| clear + blocks * block))
     }
 
     fn read(&self, offset: u64, out: &mut [u8]) -> io::Result<()> {
         let Some(key) = &self.key else { return self.file.read(offset, out) };
-        let Geometry { clear, block, tolerates_damage } = self.geometry;
+        let Geometry { clear, block, tolerates_damage, .. } = self.geometry;
         if offset + out.len() as u64 <= clear {
             return self.file.read(PAGE + offset, out);
         }
         self.check_aligned(offset, 0)?;
-        let (block, size) = (block as usize, self.sealed_block() as usize);
+        let (block, size) = (block as usize, self.geometry.stride as usize);
         let mut stored = vec![0; out.len().div_ceil(block) * size];
         self.file.read(self.position(offset), &mut stored)?;
         let blocks = stored.chunks_mut(size).zip(out.chunks_mut(block));
@@ -128,7 +128,7 @@ impl StorageBackend for SealedFile {
                 out.fill(0);
                 continue;
             }
-            match key.open(at, sealed) {
+            match key.open(at, &mut sealed[..block + OVERHEAD]) {
                 Ok(plain) => out.copy_from_slice(&plain[..out.len()]),
                 Err(_) if tolerates_damage => out.fill(0xff),
                 Err(error) => return Err(error.into()),
@@ -155,10 +155,11 @@ impl StorageBackend for SealedFile {
             return self.file.write(PAGE + offset, data);
         }
         self.check_aligned(offset, data.len())?;
-        let block = self.geometry.block as usize;
-        let mut stored = Vec::with_capacity(data.len() / block * (block + OVERHEAD));
+        let (block, stride) = (self.geometry.block as usize, self.geometry.stride as usize);
+        let mut stored = Vec::with_capacity(data.len() / block * stride);
         for (at, plain) in (offset..).step_by(block).zip(data.chunks(block)) {
             key.seal(at, plain, &mut stored);
+            stored.resize(stored.len().next_multiple_of(stride), 0);
         }
         self.file.write(self.position(offset), &stored)
     }

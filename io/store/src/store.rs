@@ -73,11 +73,6 @@ impl Store {
         })
     }
 
-    /// See [`Database::rewrite`].
-    pub fn rewrite(&self) -> Result<()> {
-        self.db.rewrite()
-    }
-
     /// Durably removes a blob that belongs to no bundle, and returns whether it existed.
     pub fn remove_blob(&self, hash: [u8; 32]) -> Result<bool> {
         self.db.write(true, |txn| blobs::remove(txn, hash))

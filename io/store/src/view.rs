@@ -4,5 +4,5 @@
 /// yields [`Error::Corrupt`](crate::Error::Corrupt). Each module of [`tables`](crate::tables) adds
 /// the methods that read its table.
 pub struct StoreView {
-    pub(crate) txn: crate::database::Snapshot,
+    pub(crate) txn: crate::snapshot::Snapshot,
 }

@@ -21,6 +21,7 @@ use std::io;
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, LazyLock, Mutex, PoisonError, RwLock, Weak};
 
+/// A key that is missing or invalid, or data that fails authentication.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
     #[error("it is encrypted with master key {0}, which is not among the configured keys")]

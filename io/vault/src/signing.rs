@@ -13,6 +13,7 @@ const CONTEXT: &[u8] = b"Watchfire model bundle, BLAKE3\0";
 /// A private key, in the text format of a master key.
 pub struct SigningKey(Ed25519KeyPair);
 
+/// The Ed25519 key that identifies a signer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct PublicKey([u8; 32]);
 

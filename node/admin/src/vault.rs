@@ -27,9 +27,13 @@ impl ClusterClient {
 
     /// Fails if a reachable node cannot load its keys. The others follow when they return.
     async fn prepare_vaults(&self) -> Result<Vec<VaultStatus>, Error> {
-        let results = self.call_vaults(|| VaultRequest::Prepare).await?;
+        let (results, statuses) =
+            (self.call_vaults(|| VaultRequest::Prepare).await?, self.vault_status().await?);
         let problem = |(name, result): (&String, &Result<_, Error>)| match result {
             Err(Error::Declined(reason)) => Some(format!("{name}: {reason}")),
+            Err(error) if statuses.get(name).is_some_and(Result::is_ok) => {
+                Some(format!("{name} did not load its master key in time: {error}"))
+            }
             _ => None,
         };
         let problems: Vec<String> = results.iter().filter_map(problem).collect();

@@ -18,6 +18,7 @@ pub use local::{NodeVault, VaultSetup};
 pub use service::{GENERATION_FLAG, SCOPE_FLAG, VaultRequest, VaultService, VaultStatus};
 pub use vault::Scope;
 
+/// A failure to load the master keys or to migrate the data.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
     #[error("cannot load the master key from {origin}: {reason}")]

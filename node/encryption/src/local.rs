@@ -14,9 +14,10 @@ use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Arc, Mutex};
 use store::Store;
-use vault::{MasterKeys, Policy, Scope, Vault};
+use vault::{KeyVersion, MasterKeys, Policy, Scope, Vault};
 
 const STATE_FILE: &str = "vault.json";
+const STORE_FILE: &str = "events.redb";
 const STATE_FORMAT: u32 = 1;
 
 /// What a node needs to know before it can open its control log.
@@ -35,6 +36,8 @@ pub struct VaultSetup {
     pub config: VaultConfig,
     pub default_key_file: PathBuf,
     pub data: PathBuf,
+    /// The directory with the recorded state: `data`, or a backup that is about to replace it.
+    pub state_dir: PathBuf,
     pub archive: PathBuf,
     /// Whether the archive's actors run, which replace its journals themselves.
     pub is_archiving: bool,
@@ -50,12 +53,14 @@ pub struct NodeVault {
     pub(crate) state: Mutex<State>,
     /// The files that the running migration has yet to rewrite.
     pub(crate) pending: AtomicUsize,
+    /// The key under which this process has purged the plain secrets from the store.
+    purged: Mutex<Option<KeyVersion>>,
 }
 
 impl NodeVault {
     /// Loads and checks the keys, and mounts the vault. It writes nothing to the data directory.
     pub fn open(setup: VaultSetup) -> Result<Arc<Self>, Error> {
-        let state = read_state(&setup.data.join(STATE_FILE))?;
+        let state = read_state(&setup.state_dir.join(STATE_FILE))?;
         let is_explicit = setup.config.sources() > 0 || setup.config.seal.is_some();
         let least = if is_explicit || setup.is_new { Scope::Secrets } else { Scope::Nothing };
         let scope = state.scope.max(setup.config.seal.unwrap_or(least));
@@ -65,15 +70,24 @@ impl NodeVault {
             vault: Vault::mount(&[setup.data.clone(), setup.archive.clone()], Policy::default()),
             state: Mutex::new(State { scope, ..state.clone() }),
             pending: AtomicUsize::new(0),
+            purged: Mutex::default(),
             setup,
         };
         if scope == Scope::Nothing {
+            // An archive elsewhere may be newer than a restored data directory.
+            this.vault.set_policy(Policy {
+                keys: this.source.load().unwrap_or_default(),
+                ..Policy::default()
+            });
             return Ok(Arc::new(this));
         }
         match this.load_keys(this.setup.is_new) {
             Ok(keys) => {
                 let policy = Policy { keys, scope, generation };
                 *lock(&this.state) = advance(&state, &policy);
+                if this.setup.is_new {
+                    *lock(&this.purged) = policy.version(Content::Secret);
+                }
                 this.vault.set_policy(policy);
             }
             // Configurations from before the vault must still start. The actor retries and warns.
@@ -137,11 +151,7 @@ impl NodeVault {
         if policy.scope == Scope::Nothing {
             return Ok(());
         }
-        secrets.iter().try_for_each(|hash| store.reseal_secret_blob(*hash))?;
-        if !state.is_complete && policy.scope == Scope::Secrets && !self.setup.is_new {
-            // Free pages still hold the plain secrets.
-            store.rewrite()?;
-        }
+        let purged = self.reseal_secrets(store, secrets, state.is_complete);
         let listing = files::list(&self.setup.data, &self.setup.archive)?;
         self.vault.exclusively(|| listing.temporary.iter().try_for_each(|it| files::remove(it)))?;
         let (mut stale, mut result) = (Vec::new(), Ok(()));
@@ -167,10 +177,40 @@ impl NodeVault {
         }
         stale.iter().for_each(|(path, content)| count(self.reseal(path, *content)));
         result?;
+        purged?;
         // A file may have been renamed during the listing, so only a pass without work is final.
         if !state.is_complete && open.is_empty() && stale.is_empty() {
             state.keys.truncate(1);
             self.store(State { is_complete: true, ..state })?;
+        }
+        Ok(())
+    }
+
+    fn reseal_secrets(
+        &self,
+        store: &Store,
+        secrets: &[Hash],
+        is_complete: bool,
+    ) -> Result<(), Error> {
+        secrets.iter().try_for_each(|hash| store.reseal_secret_blob(*hash))?;
+        let (policy, mut purged) = (self.vault.policy(), lock(&self.purged));
+        let version = policy.version(Content::Secret);
+        // Free pages still hold the earlier blobs, unless the whole file is rewritten anyway.
+        if !is_complete && policy.scope == Scope::Secrets && *purged != version {
+            self.compact(&[STORE_FILE])?;
+            *purged = version;
+        }
+        Ok(())
+    }
+
+    /// Rewrites the open databases with these file names, which drops their deleted records.
+    pub fn compact(&self, names: &[&str]) -> Result<(), Error> {
+        let all = self.vault.open_files();
+        for file in all.iter().filter_map(|file| file.upgrade()) {
+            if names.iter().any(|name| file.path().ends_with(name)) {
+                check_space(file.path())?;
+                file.rewrite().map_err(io_error(file.path()))?;
+            }
         }
         Ok(())
     }

@@ -1,6 +1,6 @@
 //! The file of a journal, which the vault can replace between two operations.
 
-use crate::sealed_file::{JOURNAL, SealedFile};
+use crate::sealed_file::{JOURNAL, SealedBackend};
 use crate::{Error, Result, file};
 use domain::lock;
 use redb::StorageBackend;
@@ -17,7 +17,7 @@ struct Shared {
     path: PathBuf,
     vault: Arc<Vault>,
     /// `None` after a replacement whose outcome is unknown.
-    file: Mutex<Option<SealedFile>>,
+    file: Mutex<Option<SealedBackend>>,
 }
 
 fn failed_earlier() -> io::Error {
@@ -26,20 +26,20 @@ fn failed_earlier() -> io::Error {
 
 impl JournalFile {
     pub fn open(path: PathBuf, vault: Arc<Vault>) -> Result<Self> {
-        let file = Mutex::new(Some(SealedFile::open(&path, &vault.policy(), JOURNAL)?));
+        let file = Mutex::new(Some(SealedBackend::open(&path, &vault.policy(), JOURNAL)?));
         let shared = Arc::new(Shared { path, vault, file });
         shared.vault.register(Arc::<Shared>::downgrade(&shared));
         Ok(Self(shared))
     }
 
-    fn with<T>(&self, act: impl FnOnce(&SealedFile) -> io::Result<T>) -> io::Result<T> {
+    fn with<T>(&self, act: impl FnOnce(&SealedBackend) -> io::Result<T>) -> io::Result<T> {
         act(lock(&self.0.file).as_ref().ok_or_else(failed_earlier)?)
     }
 }
 
 impl StorageBackend for JournalFile {
     fn len(&self) -> io::Result<u64> {
-        self.with(SealedFile::len)
+        self.with(SealedBackend::len)
     }
 
     fn read(&self, offset: u64, out: &mut [u8]) -> io::Result<()> {
@@ -51,7 +51,7 @@ impl StorageBackend for JournalFile {
     }
 
     fn sync_data(&self) -> io::Result<()> {
-        self.with(SealedFile::sync_data)
+        self.with(SealedBackend::sync_data)
     }
 
     fn write(&self, offset: u64, data: &[u8]) -> io::Result<()> {
@@ -74,7 +74,7 @@ impl OpenFile for Shared {
         let mut content = vec![0; old.len()? as usize];
         old.read(0, &mut content)?;
         let copy = |path: &Path| {
-            let new = SealedFile::create(path, &self.vault.policy(), JOURNAL)?;
+            let new = SealedBackend::create(path, &self.vault.policy(), JOURNAL)?;
             new.write(0, &content).map_err(Error::files(path)).map(|()| new)
         };
         let new = file::prepare(&self.path, copy).map_err(io::Error::other)?;

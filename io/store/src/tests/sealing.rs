@@ -64,7 +64,7 @@ fn a_secret_blob_leaves_no_trace_in_a_plain_store() {
     let hash = store.put_blob(b"hunter2").unwrap();
     vault.set_policy(policy(&generate_key(), Scope::Secrets, 0));
     store.reseal_secret_blob(hash).unwrap();
-    store.rewrite().unwrap();
+    rewrite_all(&vault);
     assert!(!contains(&path, b"hunter2") && contains(&path, b"checkpoints"));
     assert_eq!(store.view().unwrap().blob(hash).unwrap().unwrap(), b"hunter2");
 }

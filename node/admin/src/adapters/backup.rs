@@ -2,6 +2,7 @@
 
 use crate::adapters::cluster_files::{self, Error, content_error, node_config};
 use crate::config::NodeConfig;
+use encryption::{NodeVault, VaultSetup};
 use host::files::{self, create_private_dir, read, write};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -175,7 +176,10 @@ pub fn restore(config: &Path, from: &Path) -> Result<BackupManifest, Error> {
     let Some((identity, _)) = cluster_files::load_identity(&saved)? else {
         return Err(content_error(&path, "the backup contains no node identity"));
     };
-    cluster_files::open_vault(&saved, false)?;
+    NodeVault::open(VaultSetup {
+        state_dir: saved.data,
+        ..cluster_files::vault_setup(&config, false)
+    })?;
     for file in manifest.files.keys() {
         copy(&data.join(file), &config.data.join(file))?;
     }

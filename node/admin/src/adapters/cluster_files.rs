@@ -89,14 +89,19 @@ fn resolve(tls: &mut TlsConfig, dir: &Path) {
 /// Checks the node's master key and makes its sealed files readable, until the result is dropped.
 /// With `is_starting`, a new node creates its key if necessary.
 pub fn open_vault(config: &NodeConfig, is_starting: bool) -> Result<Arc<NodeVault>, Error> {
-    Ok(NodeVault::open(VaultSetup {
+    Ok(NodeVault::open(vault_setup(config, is_starting))?)
+}
+
+pub(super) fn vault_setup(config: &NodeConfig, is_starting: bool) -> VaultSetup {
+    VaultSetup {
+        state_dir: config.data.clone(),
         config: config.vault.clone(),
         default_key_file: encryption::default_key_file(&config.tls.key, &config.name),
         data: config.data.clone(),
         archive: config.archive_dir(),
         is_archiving: config.archive.enabled,
         is_new: is_starting && !config.data.join(IDENTITY_FILE).exists(),
-    })?)
+    }
 }
 
 /// Reads the certificates and private key.

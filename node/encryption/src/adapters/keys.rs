@@ -2,6 +2,7 @@
 
 use crate::Error;
 use crate::config::VaultConfig;
+use host::files::io_error;
 use std::io::{self, Read};
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
@@ -29,10 +30,19 @@ pub fn default_key_file(tls_key: &Path, name: &str) -> PathBuf {
 
 /// Creates a file with a new key, unless the file exists.
 pub fn create_key_file(path: &Path) -> Result<(), host::files::Error> {
-    match path.try_exists().map_err(host::files::io_error(path))? {
-        true => Ok(()),
-        false => host::files::write(path, vault::generate_key().as_bytes(), true),
+    if path.try_exists().map_err(io_error(path))? {
+        return Ok(());
     }
+    // Unlike a rename, a link never replaces a key that another caller has just created.
+    let draft = path.with_added_extension(format!("{:x}.draft", host::entropy::random()));
+    host::files::write(&draft, vault::generate_key().as_bytes(), true)?;
+    let linked = match fs::hard_link(&draft, path) {
+        Err(error) if error.kind() == io::ErrorKind::AlreadyExists => Ok(()),
+        linked => linked,
+    };
+    let dir = Path::new(".").join(path.parent().unwrap_or(path));
+    let synced = fs::remove_file(&draft).and_then(|()| fs::File::open(dir)?.sync_all());
+    linked.and(synced).map_err(io_error(path))
 }
 
 pub fn read_key_file(path: &Path) -> Result<MasterKeys, Error> {

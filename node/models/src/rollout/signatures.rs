@@ -1,7 +1,8 @@
 //! Signs bundles when they are registered, and verifies them on every node before they are loaded.
 //!
-//! Signatures and trusted signers are flags that only nodes and administrators may set. A node signs
-//! what it has trained, and also unsigned uploads until an administrator trusts a key of their own.
+//! Signatures and trusted signers are flags that only nodes and administrators may set. A node
+//! signs what it has trained, and also unsigned uploads until an administrator trusts a key of
+//! their own.
 
 use super::RolloutCore;
 use cluster::rpc;
@@ -106,13 +107,22 @@ pub(super) fn verify(log: &ControlLog, version: u64, hash: &Hash) -> Result<(), 
     }
 }
 
-/// Signs with the node's key, which is created on first use.
-fn sign(data: &Path, hash: &Hash) -> Result<Signature, Box<dyn std::error::Error + Send + Sync>> {
+/// Signs with the node's key. One that is not `trusted` has been revoked, and is replaced.
+fn sign(
+    data: &Path,
+    hash: &Hash,
+    trusted: &[PublicKey],
+) -> Result<Signature, Box<dyn std::error::Error + Send + Sync>> {
     let path = data.join(KEY_FILE);
-    if !path.try_exists()? {
-        sealed::write(&path, vault::generate_key().as_bytes(), Content::Secret)?;
+    let known = host::files::read(&path).ok().and_then(|text| SigningKey::parse(&text).ok());
+    if let Some(signature) =
+        known.map(|key| key.sign(hash)).filter(|it| trusted.contains(&it.signer))
+    {
+        return Ok(signature);
     }
-    Ok(SigningKey::parse(&host::files::read(&path)?)?.sign(hash))
+    let key = vault::generate_key();
+    sealed::write(&path, key.as_bytes(), Content::Secret)?;
+    Ok(SigningKey::parse(&key)?.sign(hash))
 }
 
 impl RolloutCore {
@@ -145,8 +155,11 @@ impl RolloutCore {
         let signature = match provenance {
             Provenance::Signed(signature) => signature,
             Provenance::Unsigned | Provenance::Trained => {
+                let trusted: Vec<PublicKey> =
+                    self.read_log(|log| signers(log).map(|it| it.key).collect())?;
                 let data = self.deps.data.clone();
-                let signed = tokio::task::spawn_blocking(move || sign(&data, &hash)).await;
+                let signed =
+                    tokio::task::spawn_blocking(move || sign(&data, &hash, &trusted)).await;
                 let signature =
                     signed.map_err(rpc::Error::rejected)?.map_err(rpc::Error::rejected)?;
                 let (key, name) = (signature.signer, self.deps.me.name.clone());

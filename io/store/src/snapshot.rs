@@ -1,0 +1,27 @@
+//! Read transactions that outlive a rewrite of their database.
+
+use redb::ReadTransaction;
+use std::sync::Arc;
+use vault::Vault;
+
+/// A read transaction, which keeps its file open.
+pub struct Snapshot {
+    pub(crate) txn: ReadTransaction,
+    pub(crate) vault: Arc<Vault>,
+    pub(crate) _file: Arc<dyn Send + Sync>,
+}
+
+impl std::ops::Deref for Snapshot {
+    type Target = ReadTransaction;
+
+    fn deref(&self) -> &ReadTransaction {
+        &self.txn
+    }
+}
+
+#[cfg(test)]
+impl From<ReadTransaction> for Snapshot {
+    fn from(txn: ReadTransaction) -> Self {
+        Self { txn, vault: Vault::without_keys(), _file: Arc::new(()) }
+    }
+}
