@@ -29,6 +29,7 @@ pub mod node;
 pub mod notify;
 pub mod parsers;
 pub mod playbook;
+pub mod privacy;
 pub mod region;
 pub mod respond;
 pub mod risk;

@@ -202,6 +202,9 @@ enum Command {
     /// Encrypt a cluster's stored data, and rotate its keys
     #[command(subcommand)]
     Vault(commands::vault::VaultCommand),
+    /// Export or erase a person's data, place legal holds, and limit roles to pseudonyms
+    #[command(subcommand)]
+    Privacy(commands::privacy::PrivacyCommand),
     /// Export a cluster's archive as plain Parquet files
     #[command(subcommand)]
     Archive(commands::archive::ArchiveCommand),
@@ -263,6 +266,7 @@ fn run(command: Command, verbose: bool) -> Result<ExitCode> {
         Command::Audit(arguments) => return block_on(audit::run(&arguments)),
         Command::Vault(command) => return block_on(commands::vault::run(&command)),
         Command::Archive(command) => return block_on(commands::archive::run(&command)),
+        Command::Privacy(command) => return block_on(commands::privacy::run(&command)),
         Command::Config(command) => return config::run(&command),
         Command::Bench(arguments) => return bench::run(&arguments),
         #[cfg(feature = "simulate")]

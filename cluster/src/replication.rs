@@ -6,6 +6,7 @@
 //! retention period, once all nodes have them ([`coordination::findings::gc`]).
 
 mod disk;
+mod erase;
 mod gc;
 mod gossip;
 mod handlers;
@@ -185,6 +186,7 @@ struct Counters {
     merged: AtomicU64,
     sent: AtomicU64,
     floor_mismatches: AtomicU64,
+    erased: AtomicU64,
 }
 
 /// One node's replica of the findings, with its persistence and gossip.
@@ -313,6 +315,11 @@ impl Replication {
 
     pub fn contains(&self, id: FindingId) -> bool {
         lock(&self.shared).state.get(id).is_some()
+    }
+
+    /// Returns whether retention has removed a finding.
+    pub fn has_expired(&self, id: FindingId) -> bool {
+        lock(&self.shared).state.has_tombstone(id)
     }
 
     /// Locks the findings' filings, which the data path stores and replicates.

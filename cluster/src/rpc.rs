@@ -19,6 +19,9 @@ use std::sync::Arc;
 use std::time::Duration;
 use tokio::time::Instant;
 
+/// The start of the audit text of a request that must fail unless it is recorded.
+pub(crate) const EXPORT: &str = "Export";
+
 /// A subsystem that handles requests from operators and other nodes.
 pub trait Service: Send + Sync + 'static {
     /// The name on the wire. A released name never changes.
@@ -33,6 +36,7 @@ pub trait Service: Send + Sync + 'static {
 
     /// Returns the audit log's text for a request that changes something. Only an operator's
     /// requests are audited here: those of a node came through its API, which has audited them.
+    /// If the text begins with `Export`, the response is withheld unless the entry is committed.
     fn audit(_request: &Self::Request) -> Option<String> {
         None
     }

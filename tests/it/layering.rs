@@ -11,7 +11,7 @@ const LAYERS: &[&[&str]] = &[
     &["testkit"],
     &["packets", "netflow"],
     &["domain", "unpacking", "fitting"],
-    &["enrichment"],
+    &["enrichment", "erasure"],
     &["text", "traffic", "flow", "indicators", "coordination", "forecast", "response"],
     &["parsers", "vault"],
     &["detection"],
@@ -24,6 +24,7 @@ const LAYERS: &[&[&str]] = &[
     &["report", "archive", "mcp", "chaos", "encryption"],
     &["detect"],
     &["datapath", "notify", "respond", "models"],
+    &["privacy"],
     &["ingest", "widgets", "rulebook", "export", "planning"],
     &["admin"],
     &["serving"],
@@ -49,7 +50,8 @@ const MAX_CRATE_LINES: usize = 25_000;
 const MAX_NODE_CRATE_LINES: usize = 10_000;
 
 /// The engine crates, which contain the decision logic and perform no I/O.
-const ENGINE: [&str; 17] = [
+const ENGINE: [&str; 18] = [
+    "erasure",
     "risk",
     "selection",
     "search",
@@ -91,6 +93,7 @@ const ALLOWED: &[(&str, &[&str], &str)] = &[
     (
         "serde",
         &[
+            "erasure",
             "risk",
             "search",
             "domain",
@@ -136,7 +139,7 @@ const ALLOWED: &[(&str, &[&str], &str)] = &[
     ("bincode", &["domain"], "the codec of everything stored; used in one file"),
     (
         "blake3",
-        &["domain", "detection", "coordination", "incidents", "response"],
+        &["domain", "detection", "coordination", "incidents", "response", "erasure"],
         "ids of threats, bundles and orders are hashes, digests keyed ones",
     ),
     ("crdts", &["coordination", "incidents"], "registers; its maps and sets hold hash maps"),

@@ -51,6 +51,7 @@ python_tests! {
     capacity,
     kubernetes,
     encryption,
+    privacy,
     #[ignore = "starts OpenSearch, which takes a minute"]
     opensearch,
 }

@@ -77,6 +77,9 @@ impl Actor for FeaturesActor {
                 // The caller may have stopped waiting.
                 let _gone = reply.send(state.featurizer.take_changed());
             }
+            FeaturesMessage::Forget(erasures) => {
+                state.featurizer.forget(&|key| erasures.covers_profile(key, erasure::UNDATED));
+            }
             FeaturesMessage::Restore(entries) => {
                 let before = state.status.not_restored;
                 state.restore(&entries);

@@ -47,6 +47,8 @@ pub enum FindingsMessage {
     TakeChanges(u64, oneshot::Sender<Vec<StateEntry>>),
     /// Restores the state of windows that another process checkpointed.
     Restore(Vec<StateEntry>),
+    /// Resets the windows and baselines of erased subjects.
+    Forget(Arc<erasure::Erasures>),
     /// The input ends before this batch number. Writes the last record and replies.
     Finish(u64, oneshot::Sender<RunOutcome>),
 }
@@ -419,6 +421,7 @@ impl Actor for FindingsActor {
                 state.answer_captures();
             }
             FindingsMessage::Restore(entries) => state.windows.restore(&entries),
+            FindingsMessage::Forget(erasures) => state.windows.forget(&erasures),
             FindingsMessage::Finish(end, reply) => state.finish = Some((end, reply)),
         }
         self.try_finish(state).await

@@ -27,6 +27,8 @@ pub enum FeaturesMessage {
     TakeChanges(oneshot::Sender<Vec<StateEntry>>),
     /// Restores entity state checkpointed by another process.
     Restore(Vec<StateEntry>),
+    /// Resets the state of erased subjects.
+    Forget(std::sync::Arc<erasure::Erasures>),
 }
 
 /// A batch dispatched to one shard.

@@ -114,6 +114,10 @@ impl WindowStage {
         stage
     }
 
+    pub(super) fn forget(&mut self, erasures: &erasure::Erasures) {
+        self.monitor.forget(&|key| erasures.covers_profile(key, erasure::UNDATED));
+    }
+
     pub(super) fn restore(&mut self, entries: &[StateEntry]) {
         let unreadable = entries.iter().filter(|entry| self.monitor.restore(entry).is_err());
         self.deps.losses.record(Loss::EntityStateUnreadable, unreadable.count() as u64);

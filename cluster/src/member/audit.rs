@@ -14,8 +14,8 @@ use domain::Text;
 use std::sync::atomic::Ordering;
 
 impl Inner {
-    /// Records a performed or denied change and its outcome.
-    pub(super) async fn audit(&self, who: &str, change: &str, outcome: &str) {
+    /// Records a performed or denied change and its outcome. Returns `false` if that failed.
+    pub(super) async fn audit(&self, who: &str, change: &str, outcome: &str) -> bool {
         let (action, detail) = split(change);
         let phrase = text::visible(detail);
         tracing::info!(target: "audit", action, "audit: {who}: {phrase}: {outcome}");
@@ -23,7 +23,7 @@ impl Inner {
         // a level is negotiated, no such node is a member.
         let has_users = self.consensus.read(|log| *log.access() != AccessControl::default()).1;
         if !has_users && !self.supports(Feature::Negotiation) {
-            return;
+            return true;
         }
         let detail = format!("{outcome}: {detail}");
         let end = detail.floor_char_boundary(MAX_AUDIT_ENTRY_BYTES - action.len());
@@ -32,7 +32,9 @@ impl Inner {
         if let Err(error) = self.command(Command::Note(Box::new(entry))).await {
             self.failed_audit_entries.fetch_add(1, Ordering::Relaxed);
             tracing::warn!(who, change, outcome, %error, "failed to commit audit entry");
+            return false;
         }
+        true
     }
 }
 

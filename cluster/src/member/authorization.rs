@@ -36,6 +36,11 @@ pub(super) fn classify(log: &ControlLog, caller: &Caller) -> Result<PeerKind, St
         Principal::Operator { name, .. } if log.barred().operators().contains(&**name) => {
             barred(" --operator", name)
         }
+        Principal::Operator { role, .. } if log.privacy().pseudonymous_roles().contains(role) => {
+            Err(format!(
+                "role {role} is limited to pseudonyms, which only the console and the API show"
+            ))
+        }
         Principal::Operator { .. } => Ok(PeerKind::Operator),
         Principal::Node { name, .. } if log.barred().nodes().contains(&**name) => barred("", name),
         Principal::Node { name, region } => match log.nodes().members().get(&id) {

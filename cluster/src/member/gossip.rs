@@ -57,7 +57,12 @@ async fn run_gc(inner: &Inner) {
     loop {
         sleep(interval).await;
         let (consensus, replication) = (&inner.consensus, &inner.replication);
-        if consensus.leader_term().is_none() || replication.next_floor_command().is_none() {
+        // A legal hold suspends retention.
+        let is_held = consensus.read(|log| log.privacy().holds().len() > 0).1;
+        if is_held
+            || consensus.leader_term().is_none()
+            || replication.next_floor_command().is_none()
+        {
             continue;
         }
         // The leader must apply the latest floor before it lists the away members for the next.

@@ -161,7 +161,13 @@ impl Inner {
         // An unknown outcome keeps its prefix, by which the client recognizes it.
         let result = handled.result.map_err(|error| error.to_string());
         if let Some((operator, change)) = caller.operator().zip(handled.change) {
-            self.audit(operator, &change, result.as_ref().err().map_or("done", |it| it)).await;
+            let outcome = result.as_ref().err().map_or("done", |it| it);
+            // Unlike a change, an export can still be withheld.
+            if !self.audit(operator, &change, outcome).await
+                && change.starts_with(crate::rpc::EXPORT)
+            {
+                return Err(HandlerError::Refused("exports need a quorum, to be audited".into()));
+            }
         }
         result.map_err(HandlerError::Refused)
     }

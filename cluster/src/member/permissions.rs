@@ -59,6 +59,7 @@ fn resource(command: &Command) -> Resource {
         | Command::EndPass(_)
         | Command::BindKey { .. }
         | Command::UseLink { .. }
+        | Command::Privacy(_)
         | Command::Note(_) => Resource::People,
         Command::RequestApproval { .. }
         | Command::Decide { .. }

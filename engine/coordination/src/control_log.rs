@@ -18,6 +18,7 @@ pub mod features;
 pub mod limits;
 mod nodes;
 mod playbooks;
+mod privacy;
 mod reply;
 mod runs;
 mod scopes;
@@ -36,6 +37,7 @@ pub use documents::{Document, Documents};
 pub use exceptions::Exceptions;
 pub use nodes::{Node, Nodes};
 pub use playbooks::{PlaybookVersions, Playbooks};
+pub use privacy::{Privacy, PrivacyChange};
 pub use reply::{CommandReply, ObjectKind, Rejection};
 pub use runs::{RESPONSES_STOPPED_FLAG, RunRecord, Runs};
 pub use scopes::RegionScopes;
@@ -85,6 +87,9 @@ pub struct ControlLog {
     /// Appended to the snapshot like `reach`.
     #[serde(skip)]
     sites: Sites,
+    /// Appended to the snapshot like `reach`.
+    #[serde(skip)]
+    privacy: Privacy,
 }
 
 impl ControlLog {
@@ -179,6 +184,10 @@ impl ControlLog {
         &self.documents
     }
 
+    pub const fn privacy(&self) -> &Privacy {
+        &self.privacy
+    }
+
     pub const fn runs(&self) -> &Runs {
         &self.runs
     }
@@ -261,6 +270,7 @@ impl ControlLog {
                 let run = RunRecord { version: index, state: state.clone(), ended: None };
                 self.runs.put(id, *expected, run, outcome.as_ref().map(|one| (one, *lasts)))
             }
+            Command::Privacy(change) => self.privacy.apply(change),
             Command::RaiseLevel(level) => Ok(self.raise_level(*level)),
             Command::RequestApproval { .. }
             | Command::Decide { .. }

@@ -3,7 +3,9 @@
 use crate::findings::limits::MAX_RECORDS;
 use domain::entity::hash_bytes;
 use domain::{Filing, Filings, FindingId, codec};
+use erasure::Erasures;
 use std::collections::BTreeSet;
+use std::sync::Arc;
 
 /// The ranges of finding IDs that have a digest. A repair resends a range, which holds a few
 /// hundred filings in a large cluster.
@@ -21,12 +23,13 @@ pub struct FilingReplica {
     unsent: BTreeSet<FindingId>,
     /// The filings that changed for any reason, until [`Self::take_changed`].
     changed: BTreeSet<FindingId>,
+    erasures: Arc<Erasures>,
 }
 
 impl Default for FilingReplica {
     fn default() -> Self {
-        let (unsent, changed) = Default::default();
-        Self { all: Filings::new(), digests: vec![0; BUCKETS], unsent, changed }
+        let (unsent, changed, erasures) = Default::default();
+        Self { all: Filings::new(), digests: vec![0; BUCKETS], unsent, changed, erasures }
     }
 }
 
@@ -55,6 +58,7 @@ impl FilingReplica {
     /// findings, and none above [`MAX_FILING_BYTES`].
     pub fn merge(&mut self, mut filings: Filings) -> Filings {
         filings.retain(|id, filing| {
+            self.erasures.filter_filing(filing);
             let known = self.all.get(id);
             let mut merged = known.cloned().unwrap_or_default();
             let has_room = known.is_some() || self.all.len() < MAX_RECORDS;
@@ -84,6 +88,23 @@ impl FilingReplica {
     /// Returns the IDs of the filings that changed since the last call.
     pub fn take_changed(&mut self) -> BTreeSet<FindingId> {
         std::mem::take(&mut self.changed)
+    }
+
+    /// Sets the filter for all filings that are merged from now on.
+    pub fn set_erasures(&mut self, erasures: Arc<Erasures>) {
+        self.erasures = erasures;
+    }
+
+    /// Applies the filter to the filings of a bucket.
+    pub fn erase(&mut self, bucket: u8) {
+        let changed = |(id, filing): (&FindingId, &Filing)| {
+            let mut kept = filing.clone();
+            self.erasures.filter_filing(&mut kept);
+            (kept != *filing).then_some((*id, kept))
+        };
+        let kept: Filings = self.bucket(bucket).filter_map(changed).collect();
+        kept.keys().for_each(|id| self.remove(*id));
+        self.merge(kept);
     }
 
     pub fn remove(&mut self, id: FindingId) {

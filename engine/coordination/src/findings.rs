@@ -5,6 +5,7 @@
 //! or reordered, and regions may be partitioned for days. Nothing depends on exactly-once or
 //! in-order delivery.
 
+mod erase;
 pub mod gc;
 pub mod limits;
 mod record;
@@ -20,9 +21,11 @@ use crate::digest::{self, BucketId, DigestKey, Digests};
 use domain::mutants::{Mutant, is_live};
 use domain::quota::{Quota, QuotaHolder};
 use domain::{FindingId, Timestamp};
+use erasure::Erasures;
 use gc::{GcState, is_below_floor};
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 
 /// The capacity of a replica.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -62,6 +65,7 @@ pub struct FindingReplica {
     /// Local and remote changes that have not been persisted.
     dirty: BTreeSet<FindingId>,
     gc: GcState,
+    erasures: Arc<Erasures>,
 }
 
 /// A record with its cached hash, so that an update need not re-encode the old value.
@@ -105,7 +109,21 @@ impl FindingReplica {
         let (records, digests) = (BTreeMap::new(), Digests::default());
         let (bytes, dropped, gc) = (0, 0, GcState::default());
         let (quota, overflowed) = (Quota::new(limits.records), 0);
-        Self { key, limits, records, digests, bytes, dropped, quota, overflowed, unsent, dirty, gc }
+        let erasures = Arc::default();
+        Self {
+            key,
+            limits,
+            records,
+            digests,
+            bytes,
+            dropped,
+            quota,
+            overflowed,
+            unsent,
+            dirty,
+            gc,
+            erasures,
+        }
     }
 
     /// Merges a locally created record and queues it for the peers. In a crowded replica, a new
@@ -185,6 +203,9 @@ impl FindingReplica {
             self.gc.stats.below += 1;
             return Ok(MergeOutcome::BelowFloor);
         }
+        let Some(record) = erase::filter(&self.erasures, record) else {
+            return Ok(MergeOutcome::Unchanged);
+        };
         let sequence = sequence.unwrap_or(self.gc.sequence + 1);
         let (id, records) = (record.id, self.records.len());
         let (outcome, before, after) = match self.records.get_mut(&id) {

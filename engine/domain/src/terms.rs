@@ -90,6 +90,10 @@ impl Terms {
         added.count() > 0
     }
 
+    pub fn retain(&mut self, keep: impl Fn(&str) -> bool) {
+        self.0.retain(|(_, _, text)| keep(text));
+    }
+
     pub fn iter(&self) -> impl Iterator<Item = (TermKind, &str)> {
         self.0.iter().map(|(kind, _, text)| (*kind, text.as_str()))
     }

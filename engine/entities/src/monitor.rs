@@ -239,6 +239,11 @@ impl Monitor {
         is_valid.then_some(()).ok_or(Error::Invalid("state"))
     }
 
+    /// Resets the state under the selected keys.
+    pub fn forget(&mut self, is_selected: &dyn Fn(u64) -> bool) {
+        self.sites.values_mut().for_each(|site| site.profiles.reset(is_selected));
+    }
+
     pub fn status(&self) -> MonitorStatus {
         let sites = self.sites.values();
         let trained = sites.clone().filter(|site| site.models.is_some());

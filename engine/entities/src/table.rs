@@ -98,6 +98,12 @@ impl ProfileTable {
         victim.inspect(|position| _ = self.index.remove(&self.slots[*position].id.0))
     }
 
+    pub(crate) fn reset(&mut self, is_selected: &dyn Fn(u64) -> bool) {
+        for Slot { profile, .. } in self.slots.iter_mut().filter(|slot| is_selected(slot.id.0)) {
+            **profile = Profile::new(profile.kind, profile.now(), profile.group);
+        }
+    }
+
     pub(crate) fn len(&self) -> usize {
         self.slots.len()
     }

@@ -179,6 +179,15 @@ impl Record {
         }
     }
 
+    /// Returns a comment with its erased names masked, or `None` if the record has none.
+    pub fn redacted(&self, erasures: &erasure::Erasures) -> Option<Self> {
+        let Self::Comment(comment) = self else { return None };
+        let LWWReg { val, marker } = &comment.text;
+        let text =
+            LWWReg { val: Some(erasures.redact(val.as_ref()?, marker.wall)?), marker: *marker };
+        Some(Self::Comment(Box::new(Comment { text, ..(**comment).clone() })))
+    }
+
     pub(crate) fn is_within_limits(&self) -> bool {
         encode(self).len() <= MAX_RECORD_BYTES
     }
@@ -187,6 +196,14 @@ impl Record {
     pub(crate) fn join(&mut self, other: Self) {
         match (self, other) {
             (Self::Membership(_, own), Self::Membership(_, other)) => own.merge(other),
+            // Nodes that applied overlapping erasures in another order have masked it differently.
+            (Self::Comment(own), Self::Comment(other)) if own.text.marker == other.text.marker => {
+                let length = |text: &Option<String>| text.as_ref().map(String::len);
+                let (ours, theirs) = (&own.text.val, &other.text.val);
+                if (length(theirs), theirs) < (length(ours), ours) {
+                    own.text = other.text;
+                }
+            }
             (Self::Comment(own), Self::Comment(other)) => own.text.merge(other.text),
             (Self::Entry(own), Self::Entry(other)) if other.stamp < own.stamp => *own = other,
             _ => {}

@@ -149,6 +149,20 @@ impl RecentSamples {
         self.samples.range(key(i64::MIN)..=key(i64::MAX))
     }
 
+    /// Removes the rows for which `keep` is false.
+    pub fn retain(&mut self, keep: impl Fn(&SampleRow) -> bool) {
+        for (key, rows) in &mut self.samples {
+            if !rows.values().all(|row| keep(row)) {
+                Arc::make_mut(rows).retain(|_, row| keep(row));
+                self.changed.insert(*key);
+            }
+        }
+    }
+
+    pub fn iter(&self) -> impl Iterator<Item = &SampleRow> {
+        self.samples.values().flat_map(|rows| rows.values().map(|row| &**row))
+    }
+
     pub fn keys(&self) -> Vec<SampleKey> {
         self.samples.keys().copied().collect()
     }

@@ -99,7 +99,7 @@ pub(crate) fn apply(txn: &WriteTransaction, commit: &Commit) -> Result<CommitOut
     Ok(outcome)
 }
 
-fn remove_findings(txn: &WriteTransaction, ids: &[FindingId]) -> Result<()> {
+pub(crate) fn remove_findings(txn: &WriteTransaction, ids: &[FindingId]) -> Result<()> {
     if !ids.is_empty() {
         findings::remove(txn, ids)?;
         counts::remove(txn, ids)?;

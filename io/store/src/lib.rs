@@ -16,6 +16,7 @@
 mod any_table;
 mod commit;
 pub mod database;
+mod erase;
 mod error;
 mod file;
 pub mod journal;
@@ -33,6 +34,7 @@ mod tests;
 mod view;
 
 pub use commit::{Commit, CommitOutcome};
+pub use erase::PersonalRecord;
 pub use error::Error;
 pub use file::FileLock;
 pub use store::Store;

@@ -4,30 +4,56 @@ use crate::database::Database;
 use crate::limits::CACHE_BYTES;
 use crate::migrate::SCHEMA;
 use crate::tables::{blobs, bundles, exceptions, incidents, labels};
-use crate::{BundleEntry, Commit, CommitOutcome, Result, StoreView, commit};
+use crate::{BundleEntry, Commit, CommitOutcome, Result, StoreView, commit, erase};
 use domain::exception::{Exception, ExceptionId};
-use domain::{FindingId, Label};
+use domain::{FindingId, Label, lock};
+use erasure::Erasures;
 use redb::StorageBackend;
 use serde::Serialize;
 use std::path::Path;
 use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::{Arc, Mutex};
 
 /// The durable state of a node, in one file. Readers run concurrently with the single writer.
 #[derive(Debug)]
 pub struct Store {
     db: Database,
     evicted: AtomicU64,
+    erasures: Mutex<Arc<Erasures>>,
 }
 
 impl Store {
     /// Opens the store at `path`, creating it and its directory if needed.
     pub fn open(path: &Path) -> Result<Self> {
-        Ok(Self { db: Database::open(path, &SCHEMA, CACHE_BYTES)?, evicted: AtomicU64::new(0) })
+        Database::open(path, &SCHEMA, CACHE_BYTES).map(Self::new)
     }
 
     /// Opens or creates a store on any backend. See [`Database::with_backend`].
     pub fn with_backend(backend: impl StorageBackend) -> Result<Self> {
-        Ok(Self { db: Database::with_backend(backend, &SCHEMA)?, evicted: AtomicU64::new(0) })
+        Database::with_backend(backend, &SCHEMA).map(Self::new)
+    }
+
+    fn new(db: Database) -> Self {
+        Self { db, evicted: AtomicU64::new(0), erasures: Mutex::default() }
+    }
+
+    /// Sets the filter for all that is written from now on.
+    pub fn set_erasures(&self, erasures: Arc<Erasures>) {
+        *lock(&self.erasures) = erasures;
+    }
+
+    pub fn erasures(&self) -> Arc<Erasures> {
+        Arc::clone(&lock(&self.erasures))
+    }
+
+    /// Applies the filter to all that is stored, and returns the number of records that changed.
+    /// Their bytes remain in the file until the vault rewrites it.
+    pub fn erase(&self) -> Result<usize> {
+        // A write that began before the filter was set must be in the snapshot.
+        self.flush()?;
+        let erasures = self.erasures();
+        let covered = erase::Covered::find(&self.view()?, &erasures)?;
+        self.db.write(true, |txn| covered.remove(txn, &erasures))
     }
 
     pub fn incarnation(&self) -> u64 {
@@ -36,7 +62,9 @@ impl Store {
 
     /// Stores `commit` atomically. See [`Database::write`] for durability and failures.
     pub fn commit(&self, commit: &Commit) -> Result<CommitOutcome> {
-        let outcome = self.db.write(commit.durable, |txn| commit::apply(txn, commit))?;
+        let outcome = self.db.write(commit.durable, |txn| {
+            commit::apply(txn, &erase::filter(&self.erasures(), commit))
+        })?;
         self.evicted.fetch_add(outcome.evicted, Ordering::Relaxed);
         Ok(outcome)
     }
@@ -95,7 +123,11 @@ impl Store {
     /// Stores a label durably, replacing any earlier label of the same finding. Returns
     /// [`Error::Limit`](crate::Error::Limit) beyond [`MAX_LABELS`](crate::limits::MAX_LABELS).
     pub fn put_label(&self, label: &Label) -> Result<()> {
-        self.db.write(true, |txn| labels::write(txn, label))
+        self.db.write(true, |txn| {
+            let mut label = label.clone();
+            self.erasures().filter_label(&mut label);
+            labels::write(txn, &label)
+        })
     }
 
     /// Durably removes a finding's label, and returns whether it existed.

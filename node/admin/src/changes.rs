@@ -115,6 +115,10 @@ fn describe_request((method, path): (&str, &str), body: &str, fields: &Value) ->
     };
     let route = (method, segments.as_slice());
     let phrase = match route {
+        ("GET", _) => {
+            format!("export {}", if path.ends_with("/export") { "findings" } else { "a report" })
+        }
+        ("POST", ["pseudonyms", pseudonym, "reveal"]) => format!("reveal the name of {pseudonym}"),
         ("PATCH", ["incidents", id]) => return describe_triage(fields, id),
         ("PATCH", ["findings", id]) => {
             return describe_triage(fields, &format!("finding {}", id.get(..12).unwrap_or(id)));

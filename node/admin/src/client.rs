@@ -96,7 +96,7 @@ impl ClusterClient {
     }
 
     /// Runs `request` concurrently against all members known to the first reachable node.
-    pub(super) async fn broadcast<T: Send + 'static, F>(
+    pub async fn broadcast<T: Send + 'static, F>(
         &self,
         request: impl Fn(NodeClient) -> F,
     ) -> Result<NodeResults<T>, Error>

@@ -76,6 +76,9 @@ pub struct NodeConfig {
     /// The archive of received records.
     #[serde(default)]
     pub archive: archive::ArchiveConfig,
+    /// The retention of each kind of data.
+    #[serde(default)]
+    pub retention: privacy::RetentionConfig,
     /// Encryption at rest.
     #[serde(default)]
     pub vault: encryption::VaultConfig,
@@ -229,8 +232,10 @@ fn lan() -> String {
 
 impl NodeConfig {
     pub fn parse(text: &str) -> Result<Self, Error> {
-        let config: Self = toml::from_str(text)?;
+        let mut config: Self = toml::from_str(text)?;
         let value = |field, reason: String| Error::Value { field, reason };
+        config.retention.check().map_err(|reason| value("retention", reason))?;
+        config.merge_retention();
         let (cluster, region, name) = (&config.cluster, &config.region, &config.name);
         Identity::node(cluster, region, name)
             .map_err(|e| value("cluster, region, name", e.to_string()))?;
@@ -280,6 +285,13 @@ impl NodeConfig {
             return Err(value("threats.retention_days", reason));
         }
         Ok(config)
+    }
+
+    /// Applies `[retention]`, which takes precedence over the keys that preceded it.
+    fn merge_retention(&mut self) {
+        let Self { retention, findings, archive, .. } = self;
+        findings.retention_days = *retention.findings_days.get_or_insert(findings.retention_days);
+        archive.retention_days = *retention.archive_days.get_or_insert(archive.retention_days);
     }
 
     pub fn archive_dir(&self) -> PathBuf {
@@ -393,6 +405,9 @@ impl NodeConfigTemplate {
              \n\
              [threats]\n\
              retention_days = {days}  # for closed findings; the same on all nodes\n\
+             \n\
+             # [retention]  # all kinds of data; see docs/operations/privacy.md\n\
+             # archive_days = 30\n\
              \n\
              # [vault]  # encryption at rest; see docs/operations/encryption.md\n\
              # key_file = \"{name}.vault-key\"  # the default; back it up separately\n\

@@ -40,6 +40,7 @@ pub mod node_health;
 mod notify;
 mod placement;
 mod playbooks;
+mod privacy;
 pub mod query;
 mod record_fields;
 mod regions;

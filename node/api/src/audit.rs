@@ -3,9 +3,9 @@
 use super::limits::{MAX_AUDIT_TEXT_BYTES, MAX_BODY_BYTES};
 use super::problem::Problem;
 use super::{ApiState, ControlLogHandle, SharedState, notify, responses};
-use crate::adapters::audit::{AuditFile, AuditLine};
 use actors::losses::Loss;
 use admin::FindingSource;
+use admin::adapters::audit::{AuditFile, AuditLine};
 use admin::audit_spool::{AuditSpool, SPOOL_CAPACITY};
 use axum::Json;
 use axum::extract::Query;
@@ -110,6 +110,14 @@ pub(super) fn open_spool(
 pub(super) fn is_triage(path: &str) -> bool {
     let prefixes = ["/api/v1/findings/", "/api/v1/incidents/", "/api/threat/bulk-operations"];
     prefixes.iter().any(|prefix| path.starts_with(prefix))
+}
+
+/// Returns whether a read produces a file of data, and is therefore audited.
+pub(super) fn is_export(uri: &axum::http::Uri) -> bool {
+    let is_report = matches!(uri.path(), "/api/v1/report" | "/api/v1/evidence");
+    let query = Query::<std::collections::BTreeMap<String, String>>::try_from_uri(uri);
+    let is_file = query.is_ok_and(|query| query.get("format").is_some_and(|it| it != "json"));
+    uri.path() == "/api/threat/export" || is_report && is_file
 }
 
 /// Returns the action and the detail of a request. Passwords and channel secrets are redacted, and

@@ -1,7 +1,7 @@
 //! Authentication, RBAC and audit logging for all routes. Each route declares its required
 //! permission as `x-permission` in its OpenAPI description.
 
-use super::audit::{describe_request, is_triage};
+use super::audit::{describe_request, is_export, is_triage};
 use super::auth_schemes::normalize_authorization;
 use super::body::read_body;
 use super::health::is_probe;
@@ -18,7 +18,7 @@ use axum::http::{Method, StatusCode};
 use axum::middleware::Next;
 use axum::response::{AppendHeaders, IntoResponse, Response};
 use coordination::control_log::access::{AuthenticatedCaller, TokenId};
-use coordination::roles::{Permission, Resource};
+use coordination::roles::{Permission, Resource, Role};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use tracing::Instrument as _;
@@ -116,6 +116,9 @@ pub async fn authorize(
         }
     })?;
     require_permission(&caller, permission)?;
+    if guard.state.is_pseudonymous(caller.role) && !path.as_deref().is_some_and(shows_no_names) {
+        return refuse_pseudonymous(&caller, request.uri().path());
+    }
     request.extensions_mut().insert(caller.clone());
     // Logs are not audited, and their routes read the body themselves under other limits.
     if is_ingest {
@@ -130,6 +133,10 @@ pub async fn authorize(
     guard.state.check_region_scope(&caller, permission, parts.uri.path(), &body)?;
     // Some reads use `POST` because the query is too long for a URL.
     if permission == Permission::Read {
+        if is_export(&parts.uri) {
+            let entry = guard.state.audit_entry(&caller.name, &format!("GET {}", parts.uri), "");
+            guard.state.record_audit(entry, true).await?;
+        }
         let mut response = next.run(Request::from_parts(parts, Body::from(body))).await;
         if let Some(age) = guard.state.control.staleness() {
             response.headers_mut().insert("x-staleness-ms", age.into());
@@ -145,6 +152,27 @@ pub async fn authorize(
     tokio::spawn(change.in_current_span()).await.unwrap_or_else(|_| {
         Err(Problem::internal("the request failed and may be partly applied; see the node log"))
     })
+}
+
+/// The console's only page for roles that are limited to pseudonyms.
+pub const PSEUDONYMS_PAGE: &str = "/pseudonyms";
+
+/// Returns whether a role that is limited to pseudonyms may use a route. New routes are closed to
+/// it.
+fn shows_no_names(route: &str) -> bool {
+    route.starts_with("/api/v1/pseudonyms/")
+        || [PSEUDONYMS_PAGE, "/api/v1/me", "/api/v1/me/password", "/api/v1/sessions/current"]
+            .contains(&route)
+}
+
+fn refuse_pseudonymous(caller: &AuthenticatedCaller, path: &str) -> Result<Response, Problem> {
+    if !path.starts_with("/api/") && path != "/metrics" {
+        return Ok(axum::response::Redirect::to(PSEUDONYMS_PAGE).into_response());
+    }
+    Err(Problem::forbidden(format!(
+        "role {} is limited to pseudonyms; use /api/v1/pseudonyms/incidents",
+        caller.role
+    )))
 }
 
 /// Returns 403 unless the caller's role has `permission`.
@@ -275,7 +303,7 @@ impl StreamCredentials {
             Self::Other(headers) => return api.can_read(headers),
         };
         let caller = api.control.read(|log| log.authenticate(id, api.clock.wall()));
-        caller.ok().flatten().is_some_and(|caller| caller.role.allows(Permission::Read))
+        caller.ok().flatten().is_some_and(|caller| api.may_read_names(caller.role))
     }
 }
 
@@ -291,7 +319,16 @@ impl ApiState {
 
     /// Returns whether the request's credentials are still valid and allow reading.
     pub fn can_read(&self, headers: &HeaderMap) -> bool {
-        self.authenticate(headers).is_ok_and(|caller| caller.role.allows(Permission::Read))
+        self.authenticate(headers).is_ok_and(|caller| self.may_read_names(caller.role))
+    }
+
+    fn may_read_names(&self, role: Role) -> bool {
+        role.allows(Permission::Read) && !self.is_pseudonymous(role)
+    }
+
+    /// Returns whether a role is limited to pseudonyms, as all are while the node shuts down.
+    pub fn is_pseudonymous(&self, role: Role) -> bool {
+        self.control.read(|log| log.privacy().pseudonymous_roles().contains(&role)).unwrap_or(true)
     }
 
     /// Authenticates a request.

@@ -8,7 +8,6 @@
 //! (connections), `common` (middleware) and [`guard`] (access control) to its handler.
 
 mod actor_commands;
-pub mod adapters;
 mod analysis;
 mod archive;
 mod audit;
@@ -42,6 +41,7 @@ mod notify;
 pub mod openapi;
 mod openid;
 mod people;
+pub mod pseudonyms;
 mod region_scope;
 mod report_route;
 mod responses;
@@ -69,10 +69,10 @@ pub use problem::PROBLEM_MEDIA_TYPE;
 use serving::{cursor, hub, idempotency, passwords, rate_limit, server};
 pub use tokens::is_oidc_user;
 
-use crate::adapters::audit::AuditFile;
 use ::domain::Timestamp;
 use actors::ports::Clock;
 use actors::service::Service;
+use admin::adapters::audit::AuditFile;
 use admin::{ClusterClient, FindingSource, issue_token};
 use axum::extract::{DefaultBodyLimit, State};
 use axum::{Router, middleware};
@@ -257,6 +257,11 @@ impl ApiState {
     /// Returns the monotonic time.
     pub fn now(&self) -> Duration {
         self.clock.now()
+    }
+
+    /// See [`Replication::erased`].
+    pub fn erased(&self) -> u64 {
+        self.replica.get().and_then(Weak::upgrade).map_or(0, |replica| replica.erased())
     }
 
     pub fn wall(&self) -> Timestamp {
@@ -492,8 +497,13 @@ impl Api {
             self.state.audit_file_problem.set(Some(problem));
             u64::MAX
         });
+        let mut erased = 0;
         loop {
             let ApiState { hub, clock, control, .. } = &*self.state;
+            if erased < self.state.erased() {
+                erased = self.state.erased();
+                hub.clear();
+            }
             if let Some(replica) = self.state.replica.get().and_then(Weak::upgrade) {
                 let changed = replica.filings().take_changed().into_iter();
                 hub.publish_refiled(

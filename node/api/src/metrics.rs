@@ -3,9 +3,9 @@
 
 use super::problem::Problem;
 use super::{ApiState, SharedState};
-use crate::adapters::audit::AuditFile;
 use admin::FindingSource;
 use admin::actor_admin::message::HealthView;
+use admin::adapters::audit::AuditFile;
 use axum::http::HeaderName;
 use axum::http::header::CONTENT_TYPE;
 use cluster::control::NodeStatus;

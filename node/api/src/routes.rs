@@ -71,6 +71,8 @@ pub fn api_routes(in_cluster: bool, has_experiments: bool) -> OpenApiRouter<Arc<
         .routes(routes!(documents::document, documents::put_document, documents::remove_document))
         .merge(notify_routes())
         .routes(routes!(nodes::forecasts))
+        .routes(routes!(super::pseudonyms::incidents))
+        .routes(routes!(super::pseudonyms::reveal))
         .merge(super::sources::routes())
         .merge(super::rules::routes())
         .merge(super::archive::routes())

@@ -1,23 +1,26 @@
 //! The archive's files and their descriptions in memory. Methods that touch files block.
 
+mod erase;
 mod journals;
 
-use crate::adapters::files::{Directory, JOURNAL, PENDING, SEGMENT, UNFINISHED, UPLOADED};
+use crate::adapters::files::{CHECKED, Directory, JOURNAL, PENDING, SEGMENT, UNFINISHED, UPLOADED};
 use crate::frame;
 use crate::segment::{self, SegmentInfo, read};
 use actors::losses::{Loss, Losses};
 use bytes::Bytes;
 use domain::{Timestamp, lock};
+use erasure::Erasures;
 use parquet::file::reader::{FileReader, SerializedFileReader};
 use search::TimeRange;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::path::PathBuf;
-use std::sync::Mutex;
+use std::sync::{Arc, Mutex};
 
 /// The name of the file with the [`History`].
 const HISTORY: (&str, &str) = ("gaps", "json");
 
+pub(crate) const SEALING: &str = "seal or delete segments";
 pub(crate) const NOT_ARCHIVED: &str = "some records could not be archived";
 
 /// The reason of an error.
@@ -35,11 +38,13 @@ pub(crate) struct Entry {
     pub is_open: bool,
     pub is_pending: bool,
     pub is_uploaded: bool,
+    /// The digest of the erasures that were last applied to it.
+    checked: u64,
 }
 
 impl Entry {
     const fn new(info: SegmentInfo) -> Self {
-        Self { info, is_open: false, is_pending: false, is_uploaded: false }
+        Self { info, is_open: false, is_pending: false, is_uploaded: false, checked: 0 }
     }
 }
 
@@ -60,6 +65,9 @@ struct State {
     entries: BTreeMap<String, Entry>,
     history: History,
     saved: History,
+    erasures: Arc<Erasures>,
+    /// Whether a legal hold suspends the expiry of segments.
+    is_held: bool,
     /// The files that could not be loaded.
     unreadable: Vec<String>,
     /// The current problem of each activity.
@@ -81,14 +89,16 @@ pub(crate) struct Catalog {
     state: Mutex<State>,
     /// The open journals for analyzed and for deferred records.
     journals: Mutex<[Option<journals::Journal>; 2]>,
+    /// Held while a segment is replaced, or marked as uploaded.
+    rewriting: Mutex<()>,
     /// The last journal that was searched, as an uncompressed segment, with its ID and rows.
     snapshot: Mutex<Option<(String, u64, Bytes)>>,
 }
 
 impl Catalog {
     pub fn new(dir: PathBuf, node: String, losses: Losses) -> Self {
-        let (state, journals, snapshot) = Default::default();
-        Self { dir: Directory(dir), node, losses, state, journals, snapshot }
+        let (state, journals, rewriting, snapshot) = Default::default();
+        Self { dir: Directory(dir), node, losses, state, journals, rewriting, snapshot }
     }
 
     /// Reads the directory, unless that has been done.
@@ -115,9 +125,12 @@ impl Catalog {
                 _ => continue,
             };
             let (is_pending, is_uploaded) = (has(&id, PENDING), has(&id, UPLOADED));
+            let checked = self.dir.read(&id, CHECKED).ok().and_then(|it| it.try_into().ok());
+            let checked = checked.map_or(0, u64::from_le_bytes);
             match info {
                 Ok(it) => {
-                    _ = entries.insert(id, Entry { is_pending, is_uploaded, ..Entry::new(it) })
+                    _ = entries
+                        .insert(id, Entry { is_pending, is_uploaded, checked, ..Entry::new(it) })
                 }
                 Err(error) => unreadable.push(format!("{id}.{extension} is unreadable: {error}")),
             }
@@ -189,6 +202,10 @@ impl Catalog {
                 problems.insert(activity, format!("the archive cannot {activity}: {error}"))
             }
         };
+    }
+
+    pub fn problem(&self, activity: &str) -> Option<String> {
+        lock(&self.state).problems.get(activity).cloned()
     }
 
     pub fn problems(&self) -> Vec<String> {
@@ -297,7 +314,12 @@ impl Catalog {
         Ok(())
     }
 
-    pub fn mark_uploaded(&self, id: &str) -> Result<()> {
+    /// Marks a segment as uploaded, unless an erasure has changed its number of rows meanwhile.
+    pub fn mark_uploaded(&self, id: &str, rows: u64) -> Result<()> {
+        let _exclusive = lock(&self.rewriting);
+        if self.first(|it| it.info.id == id && it.info.rows == rows).is_none() {
+            return Ok(());
+        }
         self.dir.write(id, UPLOADED, &[]).map_err(reason)?;
         self.update(id, |entry| entry.is_uploaded = true);
         Ok(())
@@ -314,11 +336,12 @@ impl Catalog {
     pub fn retain(&self, expiry: Timestamp, max_bytes: u64, has_bucket: bool) -> Result<()> {
         let sizes = self.select("", usize::MAX, |it| it.info.is_sealed.then_some(it.info.bytes));
         let mut bytes: u64 = sizes.iter().sum();
+        let expiry = if lock(&self.state).is_held { TimeRange::ALL.from } else { expiry };
         while let Some(Entry { info, is_pending, is_uploaded, .. }) =
             self.select("", 1, |it| it.info.is_sealed.then(|| it.clone())).pop()
             && (info.created < expiry || bytes > max_bytes)
         {
-            for extension in [SEGMENT, PENDING, UPLOADED] {
+            for extension in [SEGMENT, PENDING, UPLOADED, CHECKED] {
                 self.dir.remove(&info.id, extension).map_err(reason)?;
             }
             bytes = bytes.saturating_sub(info.bytes);

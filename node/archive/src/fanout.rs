@@ -270,8 +270,11 @@ impl Archive {
             let (mut scanner, mut gaps) = (Scanner::new(&selector, &goal, &rules), Gaps::new());
             while let Some(task) = { lock(&queue).next() } {
                 if goal.is_counting || scanner.found.wants_range(&goal, task.times) {
+                    let erased = self.catalog.row_filter(&task.id);
                     let file = check().and_then(|()| self.catalog.open(&task.id, task.rows));
-                    let result = file.and_then(|it| scanner.scan(&*it, task.only.as_ref(), check));
+                    let result = file.and_then(|it| {
+                        scanner.scan(&*it, task.only.as_ref(), erased.as_ref(), check)
+                    });
                     gaps.extend(result.err().map(|reason| match &*reason {
                         DEADLINE => (reason, task.times),
                         _ => (format!("segment {} is unreadable: {reason}", task.id), task.times),

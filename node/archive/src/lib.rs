@@ -21,6 +21,7 @@ mod intake;
 mod load;
 mod maintenance;
 mod message;
+mod personal;
 mod scan;
 mod segment;
 mod service;

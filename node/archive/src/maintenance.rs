@@ -2,7 +2,7 @@
 
 use crate::adapters::bucket::Bucket;
 use crate::adapters::files::SEGMENT;
-use crate::catalog::{Catalog, Entry};
+use crate::catalog::{Catalog, Entry, SEALING};
 use crate::segment::SegmentInfo;
 use crate::segment::read::Group;
 use crate::{Archive, Member, client};
@@ -89,7 +89,7 @@ impl Behavior for Maintainer {
         let archive = &self.archive;
         let seal_interval = Duration::from_secs(archive.deps.config.seal_secs);
         let (activity, result, pause) = match &self.duty {
-            Duty::Seal => ("seal or delete segments", archive.seal().await, INTERVAL),
+            Duty::Seal => (SEALING, archive.seal().await, INTERVAL),
             _ if !archive.catalog.is_loaded() => ("", Ok(false), INTERVAL),
             Duty::Copy => {
                 ("copy segments", archive.copy().await, seal_interval.min(MAX_COPY_INTERVAL))
@@ -135,7 +135,9 @@ impl Archive {
             let disk = host::usage::disk_space(&catalog.dir.0).map_or(u64::MAX, |it| it.1);
             let expiry = now.plus_secs(-86_400.0 * f64::from(config.retention_days));
             catalog.retain(expiry, config.max_bytes(disk), config.bucket.is_some())?;
-            saved.and(catalog.seal_next())
+            // On this actor, because retention must not delete a segment that is being rewritten.
+            let (sealed, erased) = (catalog.seal_next(), catalog.erase_next());
+            saved.and(Ok(sealed? | erased?))
         })
         .await
     }
@@ -171,19 +173,19 @@ impl Archive {
     async fn upload(self: &Arc<Self>) -> Result<bool> {
         let Some(config) = &self.deps.config.bucket else { return Ok(false) };
         let is_own = |info: &SegmentInfo| info.is_sealed && info.origin == self.deps.name;
-        let Some(SegmentInfo { id, origin, .. }) =
+        let Some(SegmentInfo { id, origin, rows, .. }) =
             self.catalog.first(|it| is_own(&it.info) && !it.is_uploaded)
         else {
             return Ok(false);
         };
         let (config, own) = (config.clone(), id.clone());
         let prepare = move |catalog: &Catalog| {
-            let content = catalog.dir.read(&own, SEGMENT).map_err(|error| error.to_string())?;
+            let content = catalog.dir.read_sealed(&own).map_err(|error| error.to_string())?;
             Ok((Bucket::new(&config)?, content))
         };
         let (bucket, content) = self.with_catalog(prepare).await?;
         bucket.put(&format!("{origin}/{id}.{SEGMENT}"), content).await?;
-        self.with_catalog(move |catalog| catalog.mark_uploaded(&id)).await.map(|()| true)
+        self.with_catalog(move |catalog| catalog.mark_uploaded(&id, rows)).await.map(|()| true)
     }
 
     /// Analyzes the deferred segments, oldest first. One that fails does not hold up the others.

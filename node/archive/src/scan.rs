@@ -1,6 +1,7 @@
 //! Searches one segment. Key columns decide first, then the raw text, and only the rows that are
 //! still undecided are parsed.
 
+use crate::segment::filter::RowFilter;
 use crate::segment::read::{Column, Group, Result};
 use crate::segment::{EVENT, RAW, SCHEMA, SITE, SOURCE};
 use detection::rules::{EventView, RuleSet, WindowValues};
@@ -37,6 +38,7 @@ impl<'a> Scanner<'a> {
         &mut self,
         file: &dyn FileReader,
         only: Option<&Coverage>,
+        erased: Option<&RowFilter>,
         check: impl Fn() -> Result<()>,
     ) -> Result<()> {
         let count = file.num_row_groups();
@@ -51,7 +53,10 @@ impl<'a> Scanner<'a> {
             check()?;
             let rows = self.rows_in_scope(&group, only)?;
             self.found.searched += rows.len() as u64;
-            let rows = self.select(&group, rows)?;
+            let mut rows = self.select(&group, rows)?;
+            if let Some(erased) = erased {
+                rows = try_retain(rows, |row| Ok(!erased.covers(&group, row)?))?;
+            }
             if !rows.is_empty() {
                 self.count(&group, &rows)?;
                 self.collect_page(&group, rows)?;

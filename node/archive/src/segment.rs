@@ -1,5 +1,6 @@
 //! The Parquet format of a segment. `docs/operations/archive.md` describes it for other tools.
 
+pub(crate) mod filter;
 pub(crate) mod read;
 
 use crate::frame::{self, Contents, Header};

@@ -75,7 +75,7 @@ impl Archive {
             ArchiveRequest::Fetch { id, offset } => {
                 let info =
                     self.catalog.first(|entry| entry.info.id == id).ok_or("no such segment")?;
-                if !info.is_sealed {
+                if !info.is_sealed || self.catalog.row_filter(&id).is_some() {
                     return Ok(ArchiveResponse::Pending);
                 }
                 let read = move |catalog: &Catalog| {
@@ -86,9 +86,9 @@ impl Archive {
                     .await
             }
             ArchiveRequest::Export { range, after } => {
-                let (page, now) = (self.list_page(range, &after, false), self.deps.clock.wall());
+                let page = self.list_page(range, &after, false);
                 let close = move |catalog: &Catalog| {
-                    [false, true].into_iter().for_each(|it| catalog.close_journal(it, now));
+                    catalog.close_journals();
                     page
                 };
                 self.with_catalog(close).await

@@ -86,8 +86,8 @@ pub async fn handle_form(
         return Redirect::to(&sign_in_url(to)).into_response();
     };
     // Some forms read findings before they call the API.
-    if !api.can_read(headers) {
-        return render_error(StatusCode::FORBIDDEN, "this role can only ingest logs");
+    if !api.can_read(headers) && action != "sign-out" {
+        return render_error(StatusCode::FORBIDDEN, "this role may not read findings");
     }
     let planned = match action {
         "sign-out" => return sign_out(routes, headers).await,
@@ -179,7 +179,7 @@ pub async fn call_api(routes: &ApiRouter, headers: &HeaderMap, call: ApiCall) ->
     response.into_response()
 }
 
-async fn json_body(response: Response) -> Value {
+pub async fn json_body(response: Response) -> Value {
     let bytes = to_bytes(response.into_body(), MAX_RESPONSE_BYTES).await.unwrap_or_default();
     serde_json::from_slice(&bytes).unwrap_or_default()
 }

@@ -1,11 +1,11 @@
 //! The audit page: recent changes, and the integrity of their hash chain.
 
-use super::widgets::{empty_state, icon, time_tag, url_encode};
+use super::widgets::{empty_state, time_tag, url_encode};
 use super::{Console, PageContent, PageRequest, changes};
-use api::adapters::audit::{AuditLine, verify_chain};
+use admin::adapters::audit::{AuditLine, verify_chain};
 use coordination::control_log::audit::{AuditEntry, ChainHash};
-use maud::{Markup, html};
-use text::{number, plural, visible};
+use maud::html;
+use text::{number, visible};
 
 const PAGE_SIZE: usize = 100;
 
@@ -68,43 +68,10 @@ pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
         }
     };
     let broken = broken.first().map(ToString::to_string);
-    let head = head(request, (count, retained, api.spooled_audit() as u64), broken);
+    let head = ::widgets::audit::head(
+        request.param("q"),
+        (count, retained, api.spooled_audit() as u64),
+        broken,
+    );
     PageContent::single_column("Audit", head, vec![table])
-}
-
-fn head(
-    request: &PageRequest,
-    (count, retained, spooled): (u64, u64, u64),
-    broken: Option<String>,
-) -> Markup {
-    let headline = match (&broken, count) {
-        (Some(_), _) => "The audit log has been modified".to_owned(),
-        (None, 0) => "No changes yet".to_owned(),
-        (None, count) => format!("{}, integrity verified", plural(count, "entry", "entries")),
-    };
-    html! {
-        div #head {
-            div.head { div {
-                h1 { (headline) }
-                @match broken {
-                    Some(error) => { p.say.bad { (icon("bad", "bad")) span { (error) } } }
-                    None => { p.lede {
-                        "A hash chain makes changes to entries detectable. The latest "
-                            (number(retained))
-                        " are shown and verified; " code { "watchfire audit verify --file" }
-                        " verifies a node's full audit file."
-                    } }
-                }
-                @if spooled > 0 { p.say { (icon("warn", "warn")) span {
-                    (plural(spooled, "entry is", "entries are")) " stored on this node, and will \
-                    join the log when it reaches the quorum."
-                } } }
-            } }
-            form.filter role="search" action="/audit" { label.query {
-                (icon("find", "")) span.sr { "Filter" }
-                input type="search" name="q" data-filter value=(request.param("q"))
-                    placeholder="ann  findings  regions";
-            } }
-        }
-    }
 }

@@ -326,8 +326,9 @@ impl FindingCache {
             return Ok(Arc::clone(&last.snapshot));
         }
         // A standalone store sends no change notifications, but every change adds an audit entry.
+        // A cluster sends none for an erasure.
         let audited = match source.cluster() {
-            Some(_) => 0,
+            Some(_) => api.erased(),
             None => api.control.read(|log| log.audit().count()).unwrap_or_default(),
         };
         let is_stale =

@@ -1,9 +1,9 @@
 //! The table of pages. A new page is a module with a function `page`, and a row here.
 
 use super::{
-    Console, PageContent, PageRequest, account, actors, audit, chaos, cluster, events, exceptions,
-    findings, forecast, incident, incident_list, models, notify, overview, playbooks, responses,
-    risk, rules, search, sites, sources, summary, users,
+    Console, PageContent, PageRequest, account, actors, audit, chaos, cluster, events,
+    exceptions, findings, forecast, incident, incident_list, models, notify, overview, playbooks,
+    responses, risk, rules, search, sites, sources, summary, users,
 };
 use ::cluster::BoxFuture;
 
@@ -58,7 +58,9 @@ impl Page {
     pub fn is_served(&self, console: &Console) -> bool {
         match self.section {
             "/chaos" => console.experiments().is_some(),
-            "/events" | "/sources" | "/rules" | "/users" => console.findings().cluster().is_some(),
+            "/events" | "/evidence" | "/sources" | "/rules" | "/users" => {
+                console.findings().cluster().is_some()
+            }
             _ => true,
         }
     }

@@ -2,7 +2,7 @@
 
 use super::actions::{self, ApiRouter};
 use super::forms::Form;
-use super::{Console, events, layout, live, pages};
+use super::{Console, events, layout, live, pages, pseudonyms};
 use ::widgets::api_docs::render_docs;
 use api::Frontend;
 use api::body::read_body;
@@ -33,7 +33,14 @@ impl Frontend for Console {
         };
         // The API authorizes whatever these change or search.
         let others = [(LIVE, "GET"), (EXPORT, "GET"), ("/rules", "POST"), ("/events", "POST")];
-        pages::PAGES.iter().map(|page| (page.path, "GET")).chain(others).map(read).collect()
+        let pseudonyms = ["GET", "POST"].map(|method| (guard::PSEUDONYMS_PAGE, method));
+        pages::PAGES
+            .iter()
+            .map(|page| (page.path, "GET"))
+            .chain(others)
+            .chain(pseudonyms)
+            .map(read)
+            .collect()
     }
 
     fn routes(self: Arc<Self>, guard: Arc<guard::Guard>, api: Router, openapi: &Value) -> Router {
@@ -61,6 +68,7 @@ impl Frontend for Console {
             .route(EXPORT, get(events::export))
             .route("/events", post(events::save_rule))
             .route("/rules", post(super::rule_editor::submit))
+            .route(guard::PSEUDONYMS_PAGE, get(pseudonyms::page).post(pseudonyms::page))
             .route_layer(api)
             .route_layer(middleware::from_fn_with_state(guard, guard::authorize))
             .route_layer(middleware::from_fn(layout::handle_errors))

@@ -125,6 +125,7 @@ impl Engine {
             sources: SourceTable::new(MAX_TRACKED_SOURCES),
             jobs: 0,
             live_until: Duration::ZERO,
+            erased: 0,
             open: BTreeSet::new(),
             closed: 0,
             loading: JoinSet::new(),
@@ -193,6 +194,8 @@ struct DispatchLoop {
     load: LoadMeter,
     /// The time until which live events take priority over waiting for models.
     live_until: Duration,
+    /// The digest of the erasures that were last applied to the state in memory.
+    erased: u64,
 }
 
 impl DispatchLoop {
@@ -228,7 +231,10 @@ impl DispatchLoop {
                 },
                 timer = next_timer => match timer {
                     Timer::Checkpoint => self.capture_changes().await?,
-                    Timer::Claim => self.claim(),
+                    Timer::Claim => {
+                        self.forget_erased().await;
+                        self.claim();
+                    }
                     Timer::Load => {
                         let load = self.load.measure(self.deps.pipeline.clock.now());
                         self.deps.view.report_load(load);

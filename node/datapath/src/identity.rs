@@ -56,6 +56,10 @@ impl IdentitySite {
         entries.into_iter().map(|entry| StateEntry { site, ..entry }).collect()
     }
 
+    pub fn forget(&self, erasures: &erasure::Erasures) {
+        lock(&self.state).0.forget(&|key| erasures.covers_profile(key, erasure::UNDATED));
+    }
+
     /// Restores the state for `epoch`, and returns the number of unreadable entries.
     pub fn restore(&self, epoch: u64, entries: impl Iterator<Item = StateEntry>) -> u64 {
         let (state, loaded) = &mut *lock(&self.state);

@@ -29,7 +29,7 @@ use detection::calibration::Budget;
 use detection::features::FeatureBatch;
 use detection::tally::NewDeviceDigest;
 use domain::{Verdict, lock};
-use learning::recent::RecentSamples;
+use learning::recent::{RecentSamples, SampleRow};
 use message::ModelInsights;
 use new_devices::NewDeviceTracker;
 use ractor::ActorProcessingErr;
@@ -76,6 +76,8 @@ pub struct Retraining {
     loaded: watch::Sender<bool>,
     /// Triggers a save when a cycle starts, so that its samples survive a restart.
     save: Notify,
+    /// Keeps an older copy of the samples from being written after a newer one.
+    saving: tokio::sync::Mutex<()>,
     trainer: Inbox<TrainerMessage>,
     insights: tokio::sync::Mutex<Option<(Duration, ModelInsights)>>,
     /// Serializes ad hoc scoring requests.
@@ -94,6 +96,7 @@ impl Retraining {
             new_devices,
             loaded,
             save,
+            saving: Default::default(),
             trainer,
             insights,
             scoring,
@@ -137,14 +140,30 @@ impl Retraining {
         self.loaded.send_replace(true);
         loop {
             let _due = timeout(SAVE_INTERVAL, self.save.notified()).await;
-            let changed = lock(&self.recent).take_changed();
-            let (rows, data) = (self.samples().await, self.deps.data.clone());
-            spawn_blocking(move || recent::save(&data, &rows, &changed)).await??;
+            self.save_samples().await?;
         }
     }
 
+    async fn save_samples(&self) -> Result<(), ActorProcessingErr> {
+        let _saving = self.saving.lock().await;
+        let changed = lock(&self.recent).take_changed();
+        let (rows, data) = (self.samples().await, self.deps.data.clone());
+        Ok(spawn_blocking(move || recent::save(&data, &rows, &changed)).await??)
+    }
+
+    /// Removes the rows for which `keep` is false, from memory and from the disk.
+    pub async fn retain_samples(
+        &self,
+        keep: impl Fn(&SampleRow) -> bool,
+    ) -> Result<(), ActorProcessingErr> {
+        // Those on disk must be in memory first.
+        drop(self.samples().await);
+        lock(&self.recent).retain(keep);
+        self.save_samples().await
+    }
+
     /// Returns this node's samples, once they are loaded.
-    async fn samples(&self) -> RecentSamples {
+    pub async fn samples(&self) -> RecentSamples {
         // The channel cannot close while `self` is alive.
         let _never = self.loaded.subscribe().wait_for(|done| *done).await.is_err();
         lock(&self.recent).clone()

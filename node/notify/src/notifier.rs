@@ -71,6 +71,11 @@ impl Notifier {
         Arc::new(Self { deps, store, statuses, deliveries, snapshots, alerts, signing_keys, inbox })
     }
 
+    /// Changes or, if `edit` returns false, removes entries of the delivery log. It blocks.
+    pub fn edit_log(&self, edit: impl FnMut(&mut DeliveryLogEntry) -> bool) -> Result<(), String> {
+        self.store.edit_log(edit).map_err(|error| error.to_string())
+    }
+
     /// Replaces the alerts of one kind. Each channel is sent those that it has not received.
     pub fn set_alerts(&self, kind: AlertKind, new: impl IntoIterator<Item = Alert>) {
         let mut alerts = lock(&self.alerts);

@@ -222,6 +222,16 @@ impl ShardDispatcher {
         let _shutting_down = self.findings.send(FindingsMessage::Restore(entries));
     }
 
+    /// Resets the state of erased subjects, after the events that were dispatched before.
+    pub async fn forget(&mut self, erasures: &Arc<erasure::Erasures>) {
+        self.flush().await;
+        self.cross_shard.forget(&|key| erasures.covers_profile(key, erasure::UNDATED));
+        for shard in &self.shards {
+            shard.send(FeaturesMessage::Forget(Arc::clone(erasures))).await;
+        }
+        let _shutting_down = self.findings.send(FindingsMessage::Forget(Arc::clone(erasures)));
+    }
+
     /// Commits everything dispatched since the previous barrier, with the source `positions`.
     pub async fn barrier(&mut self, positions: Barrier) {
         self.flush().await;

@@ -123,7 +123,7 @@ pub const LEARNING: [&str; 2] = ["sampler", "trainer"];
 const ARCHIVE: [&str; 4] = ["writer", "sealer", "copier", "catch-up"];
 
 /// The children of the `edge` branch, in start order.
-pub const EDGE: [&str; 16] = [
+pub const EDGE: [&str; 17] = [
     "archive",
     "api",
     "channels",
@@ -136,6 +136,7 @@ pub const EDGE: [&str; 16] = [
     "deadlines",
     "capacity",
     "vault",
+    "privacy",
     "runs",
     "responses",
     "selector",

@@ -7,13 +7,14 @@ mod model_switch;
 mod networks;
 mod pipeline;
 mod planning;
+mod protection;
 mod services;
 
 use admin::actor_admin::ActorAdmin;
+use admin::adapters::audit::AuditFile;
 use admin::adapters::cluster_files::{self, NodeIdentity};
 use admin::config::NodeConfig;
 use admin::{ClusterClient, FindingSource, NodeClient};
-use api::adapters::audit::AuditFile;
 use api::{Api, ApiState, ControlLogHandle, Uploads};
 use cluster::consensus::{ConsensusStorage, MissingVoters};
 use cluster::coordinator::BootClock;

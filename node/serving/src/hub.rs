@@ -249,6 +249,14 @@ impl EventHub {
         self.push("findings", key.severity, class, None, Audience::Grouped, &data);
     }
 
+    /// Evicts all events, so that a client that resumes earlier must list the findings again.
+    pub fn clear(&self) {
+        let mut ring = lock(&self.ring);
+        let (first, since) =
+            (ring.first + ring.events.len() as u64, self.now.load(Ordering::Relaxed));
+        *ring = Ring { first, events: VecDeque::new(), bytes: 0, since };
+    }
+
     pub fn open_streams(&self) -> usize {
         MAX_STREAMS - self.stream_permits.available_permits()
     }

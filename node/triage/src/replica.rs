@@ -57,6 +57,8 @@ impl Replica {
     /// Merges records durably, and returns those that changed.
     async fn merge(&self, records: Vec<Record>) -> Result<Vec<Record>, rpc::Error> {
         let _writing = self.writing.lock().await;
+        let erasures = self.store.erasures();
+        let records = records.into_iter().map(|it| it.redacted(&erasures).unwrap_or(it));
         let changes = self.read().changes(records);
         if !changes.is_empty() {
             let stored = changes.clone();
@@ -83,6 +85,20 @@ impl Replica {
         let _writing = self.writing.lock().await;
         keys.iter().for_each(|key| self.read().remove(*key));
         self.on_disk(move |store| store.remove_incident_records(&keys)).await
+    }
+
+    /// Masks the erased names in the stored comments, and returns the number that changed.
+    pub(crate) async fn erase(&self) -> Result<usize, rpc::Error> {
+        let (_writing, erasures) = (self.writing.lock().await, self.store.erasures());
+        let masked: Vec<Record> =
+            self.read().iter().filter_map(|it| it.1.redacted(&erasures)).collect();
+        let (stored, count) = (masked.clone(), masked.len());
+        self.on_disk(move |store| save(store, &stored)).await?;
+        let mut records = self.read();
+        // The stamp is unchanged, so a merge alone would keep the old text.
+        masked.iter().for_each(|record| records.remove(record.key()));
+        records.merge(masked);
+        Ok(count)
     }
 
     pub(crate) fn take_unsent(&self) -> Vec<Record> {

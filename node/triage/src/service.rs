@@ -93,6 +93,26 @@ impl IncidentService {
         .with_observer(observe_state(count))
     }
 
+    /// Applies the store's erasures to the comments, and returns the number that changed.
+    pub async fn erase(&self) -> Result<usize, rpc::Error> {
+        let changed = self.replica.erase().await?;
+        // Readers must not be served a snapshot from before.
+        *self.latest.lock().await = Latest::default();
+        *lock(&self.published) = None;
+        Ok(changed)
+    }
+
+    /// Returns the comments that `erasures` would change.
+    pub fn covered_comments(&self, erasures: &erasure::Erasures) -> Vec<incidents::Record> {
+        let records = self.replica.read();
+        records
+            .iter()
+            .map(|it| it.1)
+            .filter(|it| it.redacted(erasures).is_some())
+            .cloned()
+            .collect()
+    }
+
     fn is_enabled(&self) -> bool {
         !self.deps.view.lacks(Feature::Incidents)
     }

@@ -1,11 +1,14 @@
 //! Small widgets shared by all pages: icons, severities, times and freshness indicators.
 
 pub mod api_docs;
+pub mod audit;
 pub mod events;
 pub mod evidence;
+pub mod forms;
 pub mod graph;
 pub mod map;
 pub mod plot;
+pub mod pseudonyms;
 pub mod risk;
 pub mod summary;
 

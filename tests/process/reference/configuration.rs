@@ -4,7 +4,9 @@ use super::{cell, check_page, read};
 use std::fmt::Write as _;
 
 /// The files that define configuration structs.
-const SOURCES: [&str; 11] = [
+const SOURCES: [&str; 13] = [
+    "node/encryption/src/config.rs",
+    "node/privacy/src/retention.rs",
     "engine/incidents/src/targets.rs",
     "io/host/src/http/proxy.rs",
     "node/ingest/src/adapters/kafka.rs",
@@ -63,7 +65,7 @@ fn describe(source: &str, prefix: &str, all: Vec<Key>, page: &mut String) {
         let kind = match inner {
             _ if nested.is_some() || rust_type.starts_with("BTreeMap") => "table",
             "String" | "Budget" | "Role" | "Timezone" => "string",
-            "SaslMechanism" | "StartOffset" | "SyslogProtocol" => "string",
+            "SaslMechanism" | "Scope" | "StartOffset" | "SyslogProtocol" => "string",
             "PathBuf" => "path",
             "bool" => "boolean",
             "u32" | "u64" | "NonZeroU64" | "usize" | "FeatureLevel" => "integer",

@@ -3,7 +3,7 @@
 use crate::control::ControlRequest;
 use coordination::control_log::access::{AccessToken, TokenKind};
 use coordination::control_log::sites::SiteSettings;
-use coordination::control_log::{Command, RESPONSES_STOPPED_FLAG};
+use coordination::control_log::{Command, PrivacyChange, RESPONSES_STOPPED_FLAG};
 use coordination::directives;
 use coordination::findings::{TriageStatus, TriageUpdate};
 use domain::{Classification, Text};
@@ -81,6 +81,13 @@ fn describe_command(command: &Command) -> String {
         Command::EndPass(id) => format!("revoke API key or invitation {id}"),
         Command::PutDocument { name, hash: Some(_), .. } => format!("update {name}"),
         Command::PutDocument { name, hash: None, .. } => format!("remove {name}"),
+        Command::Privacy(change) => match &**change {
+            PrivacyChange::Erase(it) => format!("erase the data of subject {}", it.subject.id),
+            PrivacyChange::Hold(it) => format!("place a legal hold on subject {}", it.subject.id),
+            PrivacyChange::Release(id) => format!("release the legal hold on subject {id}"),
+            PrivacyChange::Pseudonymize { role, .. } => format!("limit role {role} to pseudonyms"),
+            PrivacyChange::Unpseudonymize(role) => format!("allow role {role} to see names"),
+        },
         // The CLI does not send the others, so they are recorded in full.
         other => format!("send {other:?}"),
     }

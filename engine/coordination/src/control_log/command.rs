@@ -175,6 +175,8 @@ pub enum Command {
     RemoveSite { name: Text },
     /// Assigns all logs that are sent with an API key to a site.
     BindKey { key: TokenId, site: Text },
+    /// Changes the erasures, the legal holds or the roles that see pseudonyms.
+    Privacy(Box<super::privacy::PrivacyChange>),
 }
 
 impl Command {

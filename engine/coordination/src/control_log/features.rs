@@ -61,6 +61,7 @@ pub enum Feature {
     Integrations,
     ManyUsers,
     Vault,
+    Privacy,
 }
 
 impl Feature {
@@ -82,6 +83,7 @@ impl Feature {
             | Self::Integrations
             | Self::ManyUsers
             | Self::Vault
+            | Self::Privacy
             | Self::Parsers
             | Self::Incidents => 3,
         })
@@ -115,6 +117,7 @@ impl fmt::Display for Feature {
             Self::Parsers => "added parsers",
             Self::Integrations => "pausing and replaying notification channels",
             Self::Vault => "encryption at rest and signed bundles",
+            Self::Privacy => "erasure, legal holds and pseudonyms",
             Self::ManyUsers => "more than 256 users",
         })
     }
@@ -179,6 +182,7 @@ impl Command {
             | Self::Note(_) => Feature::Access,
             Self::PutDocument { .. } => Feature::Documents,
             Self::PutRun { .. } => Feature::Runs,
+            Self::Privacy(_) => Feature::Privacy,
             Self::RaiseLevel(_) => Feature::Negotiation,
             Self::AddSite { .. }
             | Self::UpdateSite { .. }

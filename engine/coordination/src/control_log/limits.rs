@@ -131,3 +131,8 @@ pub const MAX_SITES: usize = 256;
 
 /// Networks per division of a site. Every event of its parent is compared with all of them.
 pub const MAX_SITE_NETWORKS: usize = 32;
+
+/// Erasures are never removed. Each takes up to 800 bytes.
+pub const MAX_ERASURES: usize = 8_192;
+
+pub const MAX_HOLDS: usize = 256;

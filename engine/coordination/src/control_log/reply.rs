@@ -60,6 +60,8 @@ pub enum ObjectKind {
     Document,
     Run,
     Site,
+    Erasure,
+    Hold,
 }
 
 impl std::fmt::Display for ObjectKind {
@@ -87,6 +89,8 @@ impl std::fmt::Display for ObjectKind {
             Self::Document => "document",
             Self::Run => "run",
             Self::Site => "site",
+            Self::Erasure => "erasure",
+            Self::Hold => "legal hold",
         })
     }
 }
@@ -161,6 +165,14 @@ pub enum Rejection {
     Unsupported(Text),
     #[error("{0}")]
     InvalidSite(Text),
+    #[error(
+        "subject {0} is under a legal hold, which takes precedence; see `watchfire privacy list`"
+    )]
+    Held(Text),
+    #[error(
+        "role {0} cannot be limited to pseudonyms; only viewer, auditor, analyst and responder can"
+    )]
+    NotLimitable(crate::roles::Role),
 }
 
 /// Returns the unit of a size limit. A region's limit is on either its name or a count.

@@ -2,8 +2,8 @@
 
 use super::clients::ReplyCache;
 use super::{
-    Approvals, Bundles, ClusterSettings, ControlLog, Exceptions, Nodes, Playbooks, RegionScopes,
-    Runs, Sites, Workloads,
+    Approvals, Bundles, ClusterSettings, ControlLog, Exceptions, Nodes, Playbooks, Privacy,
+    RegionScopes, Runs, Sites, Workloads,
 };
 use domain::codec;
 use domain::mutants::{Mutant, is_live};
@@ -15,6 +15,7 @@ pub(super) const FORMAT_WITH_SCOPES: u8 = 5;
 pub(super) const FORMAT_WITH_RUNS: u8 = 6;
 pub(super) const FORMAT_WITH_LEVEL: u8 = 7;
 pub(super) const FORMAT_WITH_SITES: u8 = 8;
+pub(super) const FORMAT_WITH_PRIVACY: u8 = 9;
 
 /// The fields of format 1, in order.
 type LegacySnapshot =
@@ -42,7 +43,10 @@ impl ControlLog {
     }
 
     fn encode_snapshot(&self) -> Result<Vec<u8>, Error> {
-        Ok(if self.sites != Sites::default() {
+        Ok(if self.privacy != Privacy::default() {
+            let parts = (self, &self.reach, &self.runs, self.level, &self.sites, &self.privacy);
+            codec::encode(FORMAT_WITH_PRIVACY, &parts)?
+        } else if self.sites != Sites::default() {
             let parts = (self, &self.reach, &self.runs, self.level, &self.sites);
             codec::encode(FORMAT_WITH_SITES, &parts)?
         } else if self.level.is_some() {
@@ -73,9 +77,14 @@ impl ControlLog {
                 let (log, reach, runs, level) = codec::decode(FORMAT_WITH_LEVEL, bytes)?;
                 Self { reach, runs, level, ..log }
             }
-            _ => {
+            Some(FORMAT_WITH_SITES) => {
                 let (log, reach, runs, level, sites) = codec::decode(FORMAT_WITH_SITES, bytes)?;
                 Self { reach, runs, level, sites, ..log }
+            }
+            _ => {
+                let (log, reach, runs, level, sites, privacy) =
+                    codec::decode(FORMAT_WITH_PRIVACY, bytes)?;
+                Self { reach, runs, level, sites, privacy, ..log }
             }
         })
     }

@@ -122,6 +122,10 @@ impl FindingReplica {
         self.gc.floor
     }
 
+    pub fn has_tombstone(&self, id: FindingId) -> bool {
+        self.gc.tombstones.contains_key(&id)
+    }
+
     pub const fn gc_stats(&self) -> GcStats {
         self.gc.stats
     }
@@ -212,6 +216,12 @@ impl FindingReplica {
         let (holder, units) = stored.charge();
         self.quota.release(holder, units);
         Some(*stored)
+    }
+
+    /// Removes a record from memory and from the disk, without a tombstone.
+    pub(super) fn discard(&mut self, id: FindingId) -> Option<ReplicatedFinding> {
+        self.gc.tombstone_changes.insert(id, None);
+        self.remove_record(id).map(|stored| stored.record)
     }
 
     fn collect(&mut self, id: FindingId) {

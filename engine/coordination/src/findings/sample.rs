@@ -51,6 +51,10 @@ impl TextSample {
         other.kept.iter().fold(false, |changed, text| self.add(text) | changed)
     }
 
+    pub(super) fn retain(&mut self, keep: impl FnMut(&Text) -> bool) {
+        self.kept.retain(keep);
+    }
+
     pub fn iter(&self) -> impl Iterator<Item = &Text> {
         self.kept.iter()
     }

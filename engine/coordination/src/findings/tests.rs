@@ -292,3 +292,34 @@ fn long_texts_are_truncated_and_long_entities_rejected() {
     let endless = finding_for(Entity::User("x".repeat(limits::MAX_ENTITY_BYTES + 1).into()));
     assert!(state([]).merge_local(ReplicatedFinding::from_finding(&endless, count)).is_err());
 }
+
+proptest! {
+    #[test]
+    fn replicas_converge_whenever_they_erase(all in records(24), turns in [0..25u8, 0..25u8]) {
+        let at = Timestamp::from_micros(9 * HOUR);
+        let target = all.iter().flat_map(|it| it.targets.iter()).find(|it| it.len() >= 3);
+        let subject = |name| erasure::Subject::new(name).unwrap();
+        let erasure = |name| erasure::Erasure { subject: subject(name), at, until: at };
+        let names = ["10.0.0.1"].into_iter().chain(target.map(|it| it.as_str()));
+        let erasures = Arc::new(Erasures::new(&Vec::from_iter(names.map(erasure)), []));
+        let mut replicas = turns.map(|turn| {
+            let mut state = FindingReplica::new([1; 32]);
+            let (before, after) = all.split_at(all.len().min(turn.into()));
+            before.iter().for_each(|it| _ = state.merge_local(it.clone()).unwrap());
+            state.set_erasures(Arc::clone(&erasures));
+            state.erase(FindingId(0), FindingId(u128::MAX));
+            after.iter().for_each(|it| _ = state.merge_local(it.clone()).unwrap());
+            state
+        });
+        for (from, to) in [(0, 1), (1, 0)] {
+            let sent: Vec<_> = replicas[from].iter().cloned().collect();
+            sent.into_iter().for_each(|it| _ = replicas[to].merge_local(it).unwrap());
+        }
+        prop_assert_eq!(replicas[0].digests().root(), replicas[1].digests().root());
+        for record in replicas[0].iter() {
+            let names = record.targets.iter().map(ToString::to_string);
+            let names = names.chain([record.entity.to_string()]);
+            prop_assert!(!erasures.covers(names, record.first_seen));
+        }
+    }
+}

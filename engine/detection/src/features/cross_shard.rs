@@ -11,7 +11,7 @@ mod lateness;
 mod logon_history;
 mod logon_windows;
 mod logons;
-mod principals;
+pub(super) mod principals;
 
 use super::account::{AccountState, SiteNovelty};
 use super::habits::Habits;
@@ -209,6 +209,11 @@ impl CrossShardState {
             &mut self.flood_meters,
             &mut self.watched_networks,
         ]
+    }
+
+    /// Resets the state under the selected keys.
+    pub fn forget(&mut self, is_selected: &dyn Fn(u64) -> bool) {
+        self.tables().into_iter().for_each(|table| table.forget(is_selected));
     }
 
     /// Returns the state that the node-wide tables have discarded since the last call.

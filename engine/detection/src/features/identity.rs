@@ -179,6 +179,12 @@ impl IdentityState {
         !is_alone
     }
 
+    /// Resets the state under the selected keys.
+    pub fn forget(&mut self, is_selected: &dyn Fn(u64) -> bool) {
+        self.windows.forget(is_selected);
+        self.presences.forget(is_selected);
+    }
+
     pub fn take_losses(&mut self) -> TableLosses {
         [self.windows.take_losses(), self.presences.take_losses()].into_iter().sum()
     }

@@ -7,6 +7,7 @@
 
 use super::account::{AccountProfile, AccountState, SiteNovelty};
 use super::cross_shard::floods::{FloodMeter, WatchedNetwork};
+use super::cross_shard::principals::principal_key;
 use super::cross_shard::{Attempts, DestinationState, FailureReports, LogonHistory, LogonSource};
 use super::habits::Habits;
 use super::packed::{pack, unpack};
@@ -16,6 +17,7 @@ use super::source_state::{CompactState, PairState, SourceState};
 use super::table::EntryId;
 use crate::block::{HISTORY_TOKENS, History, Token};
 use crate::tokens;
+use domain::entity::{Entity, Host, hash_bytes};
 use domain::{EntityId, SiteId, codec};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
@@ -169,6 +171,13 @@ impl StateEntry {
     pub fn account_profile(&self) -> Result<AccountProfile, Error> {
         Ok(decode_entry::<AccountState>(self)?.profile())
     }
+}
+
+/// Returns the keys of the state of an account or host with exactly this name, at `products`.
+pub fn profile_keys<'a>(name: &str, products: impl IntoIterator<Item = &'a str>) -> Vec<u64> {
+    let account = Entity::User(name.into()).id();
+    let own = [account.0, hash_bytes(name.as_bytes()), Host::parse(name).hash64()];
+    own.into_iter().chain(products.into_iter().map(|it| principal_key(account, it))).collect()
 }
 
 /// Returns the mask bit of an entity's group.

@@ -78,9 +78,12 @@ pub trait Table {
 
     /// Returns the losses since the last call.
     fn take_losses(&mut self) -> TableLosses;
+
+    /// Resets the entries whose keys are selected, at all sites.
+    fn forget(&mut self, is_selected: &dyn Fn(u64) -> bool);
 }
 
-impl<V> Table for StateTable<V> {
+impl<V: Default> Table for StateTable<V> {
     fn set_tenant(&mut self, tenant: u8) {
         self.tenant = tenant;
     }
@@ -91,6 +94,11 @@ impl<V> Table for StateTable<V> {
 
     fn take_losses(&mut self) -> TableLosses {
         std::mem::take(&mut self.losses)
+    }
+
+    fn forget(&mut self, is_selected: &dyn Fn(u64) -> bool) {
+        let selected = self.slots.iter_mut().filter(|slot| is_selected(slot.key));
+        selected.for_each(|slot| slot.value = V::default());
     }
 }
 

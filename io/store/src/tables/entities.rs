@@ -79,7 +79,7 @@ pub(crate) fn write(
     Ok(())
 }
 
-fn decode(key: Key, stored: &[u8]) -> Result<EntityState> {
+pub(crate) fn decode(key: Key, stored: &[u8]) -> Result<EntityState> {
     let mut rest = record::open_bytes("entities", VERSION, &key_bytes(key), stored)?;
     let mut number = || {
         let short = || Error::Corrupt { detail: "a record in table entities is too short".into() };

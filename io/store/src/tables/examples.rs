@@ -54,7 +54,11 @@ pub(crate) fn remove(txn: &WriteTransaction, findings: &[FindingId]) -> Result<(
     Ok(())
 }
 
-fn indexed(
+pub(crate) fn decode(id: FindingId, index: u32, stored: &[u8]) -> Result<Example> {
+    record::open("examples", VERSION, &key_bytes(id, index), stored)
+}
+
+pub(crate) fn indexed(
     table: &impl ReadableTable<(u128, u32), &'static [u8]>,
     id: FindingId,
 ) -> Result<Vec<(u32, Example)>> {
@@ -62,7 +66,7 @@ fn indexed(
     for entry in table.range((id.0, 0)..=(id.0, u32::MAX))? {
         let (key, stored) = entry?;
         let n = key.value().1;
-        examples.push((n, record::open("examples", VERSION, &key_bytes(id, n), stored.value())?));
+        examples.push((n, decode(id, n, stored.value())?));
     }
     Ok(examples)
 }

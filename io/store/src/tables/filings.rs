@@ -7,7 +7,7 @@ use redb::{ReadableTable, TableDefinition, WriteTransaction};
 pub(crate) const TABLE: TableDefinition<u128, &[u8]> = TableDefinition::new("filings");
 pub const VERSION: u8 = 2;
 
-fn decode(id: u128, stored: &[u8]) -> Result<Filing> {
+pub(crate) fn decode(id: u128, stored: &[u8]) -> Result<Filing> {
     let key = id.to_le_bytes();
     // Version 1 has no search terms.
     if stored.first() == Some(&1) {

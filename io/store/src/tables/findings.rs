@@ -67,7 +67,7 @@ impl Default for FindingQuery {
     }
 }
 
-fn decode(id: u128, stored: &[u8]) -> Result<Finding> {
+pub(crate) fn decode(id: u128, stored: &[u8]) -> Result<Finding> {
     record::open("threats", VERSION, &id.to_le_bytes(), stored)
 }
 

@@ -22,11 +22,13 @@ pub(crate) fn remove(txn: &WriteTransaction, finding: FindingId) -> Result<bool>
     Ok(txn.open_table(TABLE)?.remove(finding.0)?.is_some())
 }
 
+pub(crate) fn decode(id: u128, stored: &[u8]) -> Result<Label> {
+    record::open("labels", VERSION, &id.to_le_bytes(), stored)
+}
+
 impl StoreView {
     /// Returns all labels, ordered by finding ID.
     pub fn labels(&self) -> Result<Vec<Label>> {
-        let decode =
-            |id: u128, stored: &[u8]| record::open("labels", VERSION, &id.to_le_bytes(), stored);
         super::collect(&self.txn.open_table(TABLE)?, decode)
     }
 }

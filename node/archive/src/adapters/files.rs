@@ -17,6 +17,8 @@ pub(crate) const PENDING: &str = "pending";
 /// Marks a segment that is in the bucket.
 pub(crate) const UPLOADED: &str = "uploaded";
 
+/// Holds the digest of the erasures that were last applied to a segment.
+pub(crate) const CHECKED: &str = "checked";
 /// The extension of a file that a write did not finish.
 pub(crate) const UNFINISHED: &str = "new";
 
@@ -45,6 +47,11 @@ impl Directory {
 
     pub fn read(&self, id: &str, extension: &str) -> io::Result<Vec<u8>> {
         sealed::read(&self.path(id, extension))
+    }
+
+    /// Returns a segment sealed as the vault requires, which its file may not be yet.
+    pub fn read_sealed(&self, id: &str) -> io::Result<Vec<u8>> {
+        sealed::read_sealed(&self.path(id, SEGMENT))
     }
 
     /// Returns a journal's frames, without those that cannot be decrypted, and their number.

@@ -70,6 +70,15 @@ impl DispatchLoop {
         still.map(|(workload, epoch)| (*workload, *epoch)).collect()
     }
 
+    /// Resets the state of erased subjects if the erasures have changed.
+    pub(super) async fn forget_erased(&mut self) {
+        let erasures = self.deps.findings.erasures();
+        if std::mem::replace(&mut self.erased, erasures.digest()) != erasures.digest() {
+            self.deps.identity.forget(&erasures);
+            self.dispatcher.forget(&erasures).await;
+        }
+    }
+
     /// Starts loading the state of newly owned workloads.
     pub(super) fn claim(&mut self) {
         let mut new = self.deps.view.analysis_epochs();
@@ -115,7 +124,10 @@ impl DispatchLoop {
     pub(super) async fn restore(&mut self, loaded: Vec<LoadedState>) {
         // Restoring can take seconds, and dispatched jobs need not wait for it.
         self.send_barrier().await;
-        for LoadedState { workload, epoch, states } in loaded {
+        let erasures = self.deps.findings.erasures();
+        for LoadedState { workload, epoch, mut states } in loaded {
+            // The store may not have been swept yet.
+            states.retain(|state| !erasures.covers_profile(state.key, erasure::UNDATED));
             let entry = |site, EntityState { kind, key, owner, bytes, .. }| StateEntry {
                 site,
                 kind,

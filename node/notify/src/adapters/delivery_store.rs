@@ -144,6 +144,33 @@ impl DeliveryStore {
         sealed::append(&path, lines.as_bytes(), false).map_err(io_error(&path))
     }
 
+    /// Rewrites the log with the entries as `edit` leaves them, without those that it rejects.
+    pub fn edit_log(
+        &self,
+        mut edit: impl FnMut(&mut DeliveryLogEntry) -> bool,
+    ) -> Result<(), Error> {
+        let _guard = lock(&self.compact_at);
+        for path in
+            [LOG, ROTATED_LOG].map(|name| self.dir.join(name)).iter().filter(|it| it.exists())
+        {
+            let (text, _damaged) = sealed::read_lossy(path).map_err(io_error(path))?;
+            let mut edited = Vec::new();
+            for line in text.split(|byte| *byte == b'\n') {
+                if let Ok(mut entry) = serde_json::from_slice(line)
+                    && edit(&mut entry)
+                {
+                    edited.extend(
+                        serde_json::to_vec(&entry).unwrap_or_default().into_iter().chain(*b"\n"),
+                    );
+                }
+            }
+            if edited != text {
+                sealed::write(path, &edited, Content::Data)?;
+            }
+        }
+        Ok(())
+    }
+
     /// Returns up to `limit` of the latest log entries, oldest first.
     pub fn recent_log(&self, limit: usize) -> Vec<DeliveryLogEntry> {
         let _guard = lock(&self.compact_at);

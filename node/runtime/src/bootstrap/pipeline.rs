@@ -4,7 +4,7 @@ use super::archive::{self, DeferredAnalysis};
 use super::exceptions::ClusterExceptions;
 use super::model_switch::DisabledModels;
 use super::networks::ClusterNetworks;
-use super::{Error, RunningNode, planning, services};
+use super::{Error, RunningNode, planning, protection, services};
 use ::archive::Archive;
 use actors::detection::models::{Learner, ModelHost};
 use actors::detection::windows::WindowConfig;
@@ -24,7 +24,6 @@ use datapath::message::Durability;
 use datapath::{DataPathDeps, NodeCapacity};
 use detect::{LIVE_STALL_TIMEOUT, shard_count};
 use domain::SourceNames;
-use encryption::VaultService;
 use host::{SystemClock, usage};
 use ingest::nats::NatsIngest;
 use ingest::netflow::NetflowIngest;
@@ -70,6 +69,13 @@ fn capacity(config: &NodeConfig) -> NodeCapacity {
     }
 }
 
+fn load_models(store: &Store) -> Result<ModelHost, Error> {
+    let trained = recorder::latest_bundle(store)?.map(Arc::new);
+    let models = ModelHost::with_learning(trained.clone());
+    models.set_trained(trained);
+    Ok(models)
+}
+
 fn window_config(config: &NodeConfig, store: Arc<Bundles>) -> WindowConfig {
     let (budget, seed) = (config.detection.incident_budget, config.detection.seed);
     WindowConfig { budget, seed, store: Some(store), requires_site: true, resumed: None }
@@ -85,9 +91,7 @@ pub fn prepare_pipeline<'a>(
     Box::pin(async move {
         let store = Arc::clone(&running.events);
         let (settings, bundle_store) = (&config.detection, Arc::new(Bundles(Some(store.clone()))));
-        let trained = recorder::latest_bundle(&store)?.map(Arc::new);
-        let models = ModelHost::with_learning(trained.clone());
-        models.set_trained(trained);
+        let models = load_models(&store)?;
         let clock: Arc<dyn Clock> = Arc::new(SystemClock::start());
         let (host, region, seed) = (models.clone(), config.region.clone(), settings.seed);
         let view: Arc<dyn ClusterView> = Arc::new(cluster_view(&running.member));
@@ -135,6 +139,8 @@ pub fn prepare_pipeline<'a>(
         let (consensus, services) =
             services(&running.member, &running.rollout, &running.actor_admin, own);
         let archive = archive::open(config, running, &view, &pipeline);
+        let stores = (&incidents, &retraining, &notifications, &archive);
+        let others = [planning, protection::services(config, running, stores, &pipeline.clock)];
         let deps = DataPathDeps {
             pipeline,
             output: open_output(config, &store)?,
@@ -146,7 +152,7 @@ pub fn prepare_pipeline<'a>(
             consensus,
             services,
             learning: retraining.services(),
-            edge: edge_services(config, running, &notifications, &responses, &archive, planning),
+            edge: edge_services(config, running, &notifications, &responses, &archive, others),
             archive: Some(archive),
             checkpoint_interval: datapath::limits::CHECKPOINT_INTERVAL,
             capacity: capacity(config),
@@ -217,7 +223,7 @@ fn edge_services(
     notifications: &Arc<Notifier>,
     responses: &Arc<ResponseService>,
     archive: &Arc<Archive>,
-    [deadlines, capacity]: [Service; 2],
+    [[deadlines, capacity], [vault, privacy]]: [[Service; 2]; 2],
 ) -> [Service; EDGE.len()] {
     let nats = NatsIngest { gateway: Arc::clone(&running.gateway), streams: config.nats.clone() };
     let syslog =
@@ -238,20 +244,13 @@ fn edge_services(
         group("s3", ingest::s3::services(&running.gateway, &config.s3)),
         deadlines,
         capacity,
-        vault(running).service(),
+        vault,
+        privacy,
         group("runs", Vec::new()),
         run_manager,
         selector,
         optimizer,
     ]
-}
-
-fn vault(running: &RunningNode) -> Arc<VaultService> {
-    let (local, store) = (Arc::clone(&running.vault), Arc::clone(&running.events));
-    let vault = VaultService::new(local, running.member.reader(), store);
-    running.monitor.register_weak(&vault);
-    running.registry.register(&vault);
-    vault
 }
 
 fn rollout_deps(

@@ -145,6 +145,10 @@ impl Checkpointed for PrincipalWindows {
     const KIND: StateKind = StateKind::PrincipalWindows;
 }
 
+pub(in crate::features) fn principal_key(actor: domain::EntityId, product: &str) -> u64 {
+    mix64(actor.0 ^ text_hash(product))
+}
+
 fn text_hash(text: &str) -> u64 {
     hash_bytes(text.as_bytes())
 }
@@ -169,7 +173,7 @@ impl CrossShardState {
         window: &mut WindowValues,
     ) {
         // One name on two platforms has two histories, which begin at different times.
-        let key = mix64(event.actor().id().0 ^ text_hash(&event.origin.product));
+        let key = principal_key(event.actor().id(), &event.origin.product);
         let client = call.user_agent.map(|agent| text_hash(&client_name(agent)));
         let hashes =
             [Some(operation_hash(call)), call.region.map(text_hash), network_hash(event), client];

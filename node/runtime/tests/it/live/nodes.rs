@@ -90,6 +90,7 @@ impl TestCluster {
             syslog: Vec::new(),
             netflow: Vec::new(),
             vault: Default::default(),
+            retention: Default::default(),
             nats: Vec::new(),
             kafka: Vec::new(),
             s3: Vec::new(),

@@ -57,11 +57,13 @@ impl AuditLine {
 
     /// Returns the hash that this entry must have after `before`.
     fn expected_hash(&self, before: &ChainHash) -> String {
-        let at = Timestamp::from_micros(self.micros);
+        blake3::Hash::from_bytes(self.entry().chain_hash(before)).to_hex().to_string()
+    }
+
+    pub fn entry(&self) -> AuditEntry {
         let (actor, action, detail) =
             ((&*self.actor).into(), (&*self.action).into(), (&*self.detail).into());
-        let link = AuditEntry { at, actor, action, detail }.chain_hash(before);
-        blake3::Hash::from_bytes(link).to_hex().to_string()
+        AuditEntry { at: Timestamp::from_micros(self.micros), actor, action, detail }
     }
 }
 
@@ -95,6 +97,11 @@ pub struct AuditFile(PathBuf);
 impl AuditFile {
     pub fn in_dir(data: &Path) -> Self {
         Self(data.join("audit.jsonl"))
+    }
+
+    /// Returns all entries. A node that has had none has no file.
+    pub fn entries(&self) -> Result<Vec<AuditLine>, Error> {
+        if self.0.exists() { read(&self.0) } else { Ok(Vec::new()) }
     }
 
     pub fn dir(&self) -> Option<&Path> {

@@ -1,0 +1,41 @@
+//! Applies erasures to the replicated findings and their filings.
+
+use super::{Error, Replication};
+use domain::{FindingId, lock};
+use erasure::Erasures;
+use std::sync::Arc;
+use std::sync::atomic::Ordering;
+
+impl Replication {
+    /// Sets the filter for all that is merged from now on.
+    pub fn set_erasures(&self, erasures: &Arc<Erasures>) {
+        lock(&self.shared).state.set_erasures(Arc::clone(erasures));
+        self.filings().set_erasures(Arc::clone(erasures));
+    }
+
+    pub fn erasures(&self) -> Arc<Erasures> {
+        Arc::clone(lock(&self.shared).state.erasures())
+    }
+
+    /// Returns how many findings erasures have changed since the start. Caches must then be
+    /// dropped.
+    pub fn erased(&self) -> u64 {
+        self.counters.erased.load(Ordering::Relaxed)
+    }
+
+    /// Applies the filter to all that is stored, and returns the number of findings that changed.
+    pub async fn erase(&self) -> Result<usize, Error> {
+        let mut changed = 0;
+        // In parts, because ingestion needs the same locks.
+        for part in 0..=u8::MAX {
+            let from = u128::from(part) << (u128::BITS - u8::BITS);
+            changed += lock(&self.shared)
+                .state
+                .erase(FindingId(from), FindingId(from | u128::MAX >> u8::BITS));
+            self.filings().erase(part);
+            tokio::task::yield_now().await;
+        }
+        self.counters.erased.fetch_add(changed as u64, Ordering::Relaxed);
+        self.writer.flush().await.map(|()| changed)
+    }
+}

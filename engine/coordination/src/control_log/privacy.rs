@@ -1,0 +1,122 @@
+//! Erasures, legal holds, and the roles that see only pseudonyms.
+
+use super::limits::{MAX_ERASURES, MAX_HOLDS, MAX_SUBJECT_BYTES};
+use super::reply::{ApplyResult, CommandReply, ObjectKind, Rejection, check_capacity, check_size};
+use crate::roles::Role;
+use erasure::{Erasure, Erasures, Hold, MAX_PROFILE_KEYS, Subject, SubjectId};
+use serde::{Deserialize, Serialize};
+use std::collections::{BTreeMap, BTreeSet};
+
+/// A change of the privacy settings. Its encoding is positional: only append variants.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum PrivacyChange {
+    /// Adds an erasure, or widens an earlier one of the same subject.
+    Erase(Erasure),
+    Hold(Hold),
+    Release(SubjectId),
+    /// Limits a role to pseudonyms. Only the first `key` is used, so pseudonyms never change.
+    Pseudonymize {
+        role: Role,
+        key: [u8; 32],
+    },
+    Unpseudonymize(Role),
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Privacy {
+    /// Rises with each change of the erasures or holds.
+    version: u64,
+    erasures: BTreeMap<SubjectId, Erasure>,
+    holds: BTreeMap<SubjectId, Hold>,
+    pseudonymous: BTreeSet<Role>,
+    pseudonym_key: Option<[u8; 32]>,
+}
+
+impl Privacy {
+    /// The roles that can be limited. The others administer what holds names.
+    pub const LIMITABLE: [Role; 4] = [Role::Viewer, Role::Auditor, Role::Analyst, Role::Responder];
+
+    pub const fn version(&self) -> u64 {
+        self.version
+    }
+
+    pub fn erasures(&self) -> impl ExactSizeIterator<Item = &Erasure> {
+        self.erasures.values()
+    }
+
+    pub fn holds(&self) -> impl ExactSizeIterator<Item = &Hold> {
+        self.holds.values()
+    }
+
+    pub fn filter(&self) -> Erasures {
+        Erasures::new(self.erasures(), self.holds())
+    }
+
+    pub const fn pseudonymous_roles(&self) -> &BTreeSet<Role> {
+        &self.pseudonymous
+    }
+
+    /// Returns the secret from which pseudonyms are derived, once a role has been limited.
+    pub const fn pseudonym_key(&self) -> Option<[u8; 32]> {
+        self.pseudonym_key
+    }
+
+    pub(super) fn apply(&mut self, change: &PrivacyChange) -> ApplyResult {
+        let is_changed = match change {
+            PrivacyChange::Erase(erasure) => self.erase(erasure)?,
+            PrivacyChange::Hold(hold) => {
+                check_subject(&hold.subject)?;
+                check_size(ObjectKind::Hold, hold.reason.len(), MAX_SUBJECT_BYTES)?;
+                if !self.holds.contains_key(&hold.subject.id) {
+                    check_capacity(ObjectKind::Hold, self.holds.len(), MAX_HOLDS)?;
+                }
+                self.holds.insert(hold.subject.id, hold.clone()).as_ref() != Some(hold)
+            }
+            PrivacyChange::Release(id) => {
+                let unknown = || Rejection::Unknown(ObjectKind::Hold, id.to_string().into());
+                self.holds.remove(id).map(|_| true).ok_or_else(unknown)?
+            }
+            PrivacyChange::Pseudonymize { role, key } => {
+                if !Self::LIMITABLE.contains(role) {
+                    return Err(Rejection::NotLimitable(*role));
+                }
+                self.pseudonym_key.get_or_insert(*key);
+                return Ok(CommandReply::done_if(self.pseudonymous.insert(*role)));
+            }
+            PrivacyChange::Unpseudonymize(role) => {
+                return Ok(CommandReply::done_if(self.pseudonymous.remove(role)));
+            }
+        };
+        self.version += u64::from(is_changed);
+        Ok(CommandReply::done_if(is_changed))
+    }
+
+    fn erase(&mut self, erasure: &Erasure) -> Result<bool, Rejection> {
+        let (id, mut merged) = (erasure.subject.id, erasure.clone());
+        check_subject(&erasure.subject)?;
+        // One forged time stamp must not blind detection for good.
+        merged.until = merged.until.min(merged.at.plus_secs(erasure::MAX_LEAD_SECS));
+        match self.erasures.get(&id) {
+            None => check_capacity(ObjectKind::Erasure, self.erasures.len(), MAX_ERASURES)?,
+            Some(known) => {
+                (merged.at, merged.until) =
+                    (merged.at.max(known.at), merged.until.max(known.until));
+                let added = erasure.subject.profiles.difference(&known.subject.profiles);
+                let all = known.subject.profiles.iter().chain(added);
+                merged.subject.profiles = all.take(MAX_PROFILE_KEYS).copied().collect();
+                if merged == *known {
+                    return Ok(false);
+                }
+            }
+        }
+        if self.holds.contains_key(&id) {
+            return Err(Rejection::Held(id.to_string().into()));
+        }
+        self.erasures.insert(id, merged);
+        Ok(true)
+    }
+}
+
+fn check_subject(subject: &Subject) -> Result<(), Rejection> {
+    if subject.is_valid() { Ok(()) } else { Err(Rejection::Empty(ObjectKind::Erasure)) }
+}

@@ -1,0 +1,50 @@
+//! Applies erasures to a replica. All nodes filter alike, so they converge without tombstones.
+
+use super::{FindingReplica, ReplicatedFinding};
+use domain::FindingId;
+use erasure::Erasures;
+use std::borrow::Cow;
+use std::sync::Arc;
+
+/// Returns what may be kept of a record.
+pub(super) fn filter<'a>(
+    erasures: &Erasures,
+    mut record: Cow<'a, ReplicatedFinding>,
+) -> Option<Cow<'a, ReplicatedFinding>> {
+    let ReplicatedFinding { entity, targets, first_seen, .. } = &*record;
+    if erasures.covers_finding(entity, targets.iter(), *first_seen) {
+        return None;
+    }
+    if targets.iter().any(|target| erasures.covers_target(entity, target, *first_seen)) {
+        let ReplicatedFinding { entity, targets, first_seen, .. } = record.to_mut();
+        targets.retain(|target| !erasures.covers_target(entity, target, *first_seen));
+    }
+    Some(record)
+}
+
+impl FindingReplica {
+    /// Sets the filter for all records that are merged from now on.
+    pub fn set_erasures(&mut self, erasures: Arc<Erasures>) {
+        self.erasures = erasures;
+    }
+
+    pub const fn erasures(&self) -> &Arc<Erasures> {
+        &self.erasures
+    }
+
+    /// Applies the filter to the stored records in `from..=to`. Returns the number that changed.
+    pub fn erase(&mut self, from: FindingId, to: FindingId) -> usize {
+        let is_intact =
+            |it| matches!(filter(&self.erasures, Cow::Borrowed(it)), Some(Cow::Borrowed(_)));
+        let ids: Vec<FindingId> =
+            self.range(from, to).filter(|it| !is_intact(it)).map(|it| it.id).collect();
+        for id in &ids {
+            // What remains of it is smaller, and was valid before.
+            if let Some(record) = self.discard(*id) {
+                let _ = self.join(record.into(), None);
+                self.dirty.insert(*id);
+            }
+        }
+        ids.len()
+    }
+}

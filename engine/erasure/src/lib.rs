@@ -1,0 +1,227 @@
+//! Decides which stored data an erasure covers.
+//!
+//! An erasure is a permanent filter and not a deletion: every node applies it to what it has stored
+//! and to whatever it receives, so a replica that missed it cannot bring the data back. It covers
+//! events up to a point in time. Later ones are new data, because a name that detection ignored for
+//! good would be a gift to an attacker. A record that mentions a name under legal hold is kept.
+//!
+//! Names appear only as digests. Start with [`Subject`] and [`Erasures`].
+
+mod records;
+mod subject;
+
+pub use subject::{MAX_PROFILE_KEYS, Subject, SubjectId};
+
+use domain::{Text, Timestamp};
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
+use std::ops::Range;
+use subject::{fold, hint, is_word_end, is_word_start, key_digest};
+
+/// Replaces a name in text that is kept. No name is shorter.
+const MASK: &str = "***";
+
+/// The furthest that an erasure reaches past its order. It allows for a log in the wrong time zone.
+pub const MAX_LEAD_SECS: f64 = 86_400.0;
+
+/// An order to erase a subject's data.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Erasure {
+    pub subject: Subject,
+    /// The time of the order.
+    pub at: Timestamp,
+    /// The last event time that is covered. It is later than `at` if a log's clock was ahead.
+    pub until: Timestamp,
+}
+
+/// An order to keep a subject's data.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Hold {
+    pub subject: Subject,
+    pub at: Timestamp,
+    pub reason: Text,
+}
+
+#[derive(Clone, Copy, Debug)]
+enum Rule {
+    EraseUntil(Timestamp),
+    Keep,
+}
+
+/// All erasures and holds, indexed for matching.
+#[derive(Clone, Debug, Default)]
+pub struct Erasures {
+    names: BTreeMap<SubjectId, Rule>,
+    profiles: BTreeMap<u64, Rule>,
+    /// For each length of a name, the hints that occur. They spare most words the digest.
+    lengths: BTreeMap<usize, [bool; 256]>,
+    /// The greatest `until`, or `None` if nothing is erased.
+    latest: Option<Timestamp>,
+    digest: u64,
+}
+
+impl Erasures {
+    pub fn new<'a>(
+        erasures: impl IntoIterator<Item = &'a Erasure>,
+        holds: impl IntoIterator<Item = &'a Hold>,
+    ) -> Self {
+        let (mut all, mut hasher) = (Self::default(), blake3::Hasher::new());
+        let erasures = erasures.into_iter().map(|it| (&it.subject, Some(it.until)));
+        // Holds come last, and replace the erasure of the same subject.
+        for (subject, until) in erasures.chain(holds.into_iter().map(|it| (&it.subject, None))) {
+            let rule = until.map_or(Rule::Keep, Rule::EraseUntil);
+            all.names.insert(subject.id, rule);
+            all.profiles.extend(subject.profiles.iter().map(|key| (*key, rule)));
+            all.lengths.entry(subject.length.into()).or_insert([false; 256])
+                [usize::from(subject.hint)] = true;
+            all.latest = all.latest.max(until);
+            hasher.update(&domain::codec::encode(1, &(subject, until)).unwrap_or_default());
+        }
+        all.digest = all.latest.map_or(0, |_| subject::prefix(hasher.finalize()));
+        all
+    }
+
+    /// Returns a filter that covers all data of one subject, for finding it.
+    pub fn only(subject: &Subject) -> Self {
+        let end = Timestamp::from_micros(i64::MAX);
+        Self::new([&Erasure { subject: subject.clone(), at: end, until: end }], [])
+    }
+
+    /// Returns a value that changes with the filter. It is 0 if nothing is erased.
+    pub const fn digest(&self) -> u64 {
+        self.digest
+    }
+
+    /// Returns whether any data of this time or later can be covered.
+    pub fn reaches(&self, time: Timestamp) -> bool {
+        Some(time) <= self.latest
+    }
+
+    /// Calls `found` with each name that occurs in `text` as whole words, in any case.
+    fn find(&self, text: &str, mut found: impl FnMut(Range<usize>, Rule)) {
+        let text = fold(text);
+        for start in (0..text.len()).filter(|at| is_word_start(&text, *at)) {
+            for (length, hints) in self.lengths.range(..=text.len() - start) {
+                let word = &text.as_bytes()[start..start + length];
+                if hints[usize::from(hint(word))]
+                    && is_word_end(&text, start + length)
+                    && let Some(rule) = self.names.get(&SubjectId::of(word))
+                {
+                    found(start..start + length, *rule);
+                }
+            }
+        }
+    }
+
+    /// Returns whether a record of this time with these texts must be deleted.
+    pub fn covers(
+        &self,
+        texts: impl IntoIterator<Item = impl AsRef<str>>,
+        time: Timestamp,
+    ) -> bool {
+        if !self.reaches(time) {
+            return false;
+        }
+        let (mut is_erased, mut is_held) = (false, false);
+        for text in texts {
+            self.find(text.as_ref(), |_, rule| match rule {
+                Rule::EraseUntil(until) => is_erased |= time <= until,
+                Rule::Keep => is_held = true,
+            });
+        }
+        is_erased && !is_held
+    }
+
+    /// Returns whether a text mentions a name under legal hold.
+    pub fn is_held(&self, text: &str) -> bool {
+        let mut is_held = false;
+        self.find(text, |_, rule| is_held |= matches!(rule, Rule::Keep));
+        is_held
+    }
+
+    /// Returns whether detection state under this key, or a sample of this time, must be deleted.
+    pub fn covers_profile(&self, key: u64, time: Timestamp) -> bool {
+        let rule = self.reaches(time).then(|| self.profiles.get(&key_digest(key))).flatten();
+        matches!(rule, Some(Rule::EraseUntil(until)) if time <= *until)
+    }
+
+    /// Returns `text` with the erased names masked, if it is covered.
+    pub fn redact(&self, text: &str, time: Timestamp) -> Option<String> {
+        let (mut redacted, mut end) = (self.covers([text], time).then(String::new)?, 0);
+        self.find(text, |range, rule| {
+            if matches!(rule, Rule::EraseUntil(until) if time <= until) {
+                redacted
+                    .extend(text.get(end..range.start).into_iter().flat_map(|kept| [kept, MASK]));
+                end = end.max(range.end);
+            }
+        });
+        Some(redacted + &text[end..])
+    }
+}
+
+/// The time of data that has none. Every erasure covers it, however late it arose.
+pub const UNDATED: Timestamp = Timestamp::from_micros(i64::MIN);
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const NOON: Timestamp = Timestamp::from_micros(1_000_000_000);
+
+    fn erasure(name: &str) -> Erasure {
+        Erasure { subject: Subject::new(name).unwrap().with_profiles([7]), at: NOON, until: NOON }
+    }
+
+    #[test]
+    fn a_name_matches_as_whole_words_in_any_case_and_after_escapes() {
+        let erasures = Erasures::new(&["Alice", "10.0.0.1", "Zoë Ünal"].map(erasure), []);
+        for text in [
+            "alice",
+            "for ALICE from",
+            "alice@example.com",
+            r"CORP\\alice",
+            r"C:\Users\alice\x",
+            r"Name:\t\talice\r\n",
+            "Name:#011alice#012",
+            "CORP%5Calice",
+            "It was alice.",
+            "«alice»",
+            "10.0.0.1:22",
+            "ZOË ÜNAL left",
+        ] {
+            assert!(erasures.covers([text], NOON), "{text}");
+        }
+        for text in [
+            "",
+            "malice",
+            "alice2",
+            "alice.smith",
+            "svc_alice",
+            "alice-admin",
+            "éalice",
+            "10.0.0.10",
+            "10.0.0.1.5",
+        ] {
+            assert!(!erasures.covers([text], NOON), "{text}");
+        }
+    }
+
+    #[test]
+    fn later_events_and_held_records_are_kept() {
+        let hold =
+            |name| Hold { subject: Subject::new(name).unwrap(), at: NOON, reason: "".into() };
+        let erasures = Erasures::new(&["alice", "carol"].map(erasure), &["bob", "carol"].map(hold));
+        assert!(
+            erasures.covers(["alice"], NOON) && !erasures.covers(["alice"], NOON.plus_secs(1.0))
+        );
+        assert!(!erasures.covers(["alice", "and bob"], NOON) && !erasures.covers(["carol"], NOON));
+        assert!(erasures.covers_profile(7, UNDATED) && !erasures.covers_profile(8, UNDATED));
+    }
+
+    #[test]
+    fn redaction_masks_overlapping_names_once() {
+        let erasures = Erasures::new(&["ann", "ann lee", "lee"].map(erasure), []);
+        assert_eq!(erasures.redact("É: Ann Lee, ann!", NOON).unwrap(), "É: ***, ***!");
+        assert_eq!(erasures.redact("anna", NOON), None);
+    }
+}

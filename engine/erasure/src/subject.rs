@@ -1,0 +1,140 @@
+//! A name in a form that can be searched for but not read, and the boundaries of words.
+
+use serde::{Deserialize, Serialize};
+use std::borrow::Cow;
+use std::collections::BTreeSet;
+use std::fmt;
+use std::sync::LazyLock;
+
+const MIN_NAME_BYTES: usize = 3;
+const MAX_NAME_BYTES: usize = 160;
+/// Enough for several spellings of an account on every supported platform.
+pub const MAX_PROFILE_KEYS: usize = 96;
+
+/// The key is public, so that an erasure list applies to a rebuilt cluster too. Whoever guesses a
+/// name can therefore confirm it.
+static KEY: LazyLock<[u8; 32]> =
+    LazyLock::new(|| blake3::derive_key("Watchfire 2026 erasure", b""));
+
+/// The digest of a name in lower case.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub struct SubjectId([u8; 16]);
+
+impl SubjectId {
+    pub(crate) fn of(folded: &[u8]) -> Self {
+        let hash = blake3::keyed_hash(&KEY, folded);
+        Self(std::array::from_fn(|at| hash.as_bytes()[at]))
+    }
+}
+
+impl fmt::Display for SubjectId {
+    /// Writes the short form that users and the audit log see.
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        self.0[..6].iter().try_for_each(|byte| write!(f, "{byte:02x}"))
+    }
+}
+
+/// The person, account, host or address that a request is about.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Subject {
+    pub id: SubjectId,
+    pub(crate) length: u8,
+    pub(crate) hint: u8,
+    /// The digests of the keys of its detection state. The keys themselves can be inverted.
+    pub profiles: BTreeSet<u64>,
+}
+
+impl Subject {
+    pub fn new(name: &str) -> Result<Self, &'static str> {
+        let name = fold(name.trim());
+        let length = u8::try_from(name.len()).ok();
+        let length =
+            length.filter(|it| (MIN_NAME_BYTES..=MAX_NAME_BYTES).contains(&usize::from(*it)));
+        let length = length.ok_or("a name must have 3 to 160 bytes")?;
+        if name.contains('\\') {
+            return Err(
+                "give an account without its domain, since logs write that in several ways",
+            );
+        }
+        if !is_word_start(&name, 0) {
+            return Err("a name must begin with a letter, a digit or an underscore");
+        }
+        let (id, hint) = (SubjectId::of(name.as_bytes()), hint(name.as_bytes()));
+        Ok(Self { id, length, hint, profiles: BTreeSet::new() })
+    }
+
+    /// Adds the keys under which detection stores the subject's state, the likeliest first.
+    #[must_use]
+    pub fn with_profiles(mut self, keys: impl IntoIterator<Item = u64>) -> Self {
+        for key in keys {
+            if self.profiles.len() < MAX_PROFILE_KEYS {
+                self.profiles.insert(key_digest(key));
+            }
+        }
+        self
+    }
+
+    pub fn is_valid(&self) -> bool {
+        usize::from(self.length) >= MIN_NAME_BYTES && self.profiles.len() <= MAX_PROFILE_KEYS
+    }
+}
+
+/// Returns 53 bits of a hash, which any JSON tool preserves.
+pub(crate) fn prefix(hash: blake3::Hash) -> u64 {
+    u64::from_le_bytes(std::array::from_fn(|at| hash.as_bytes()[at])) >> 11
+}
+
+pub(crate) fn key_digest(key: u64) -> u64 {
+    prefix(blake3::keyed_hash(&KEY, &key.to_le_bytes()))
+}
+
+/// Returns a cheap hash of a word that is not empty.
+pub(crate) fn hint(word: &[u8]) -> u8 {
+    word[0]
+        .wrapping_mul(31)
+        .wrapping_add(word[word.len() / 2])
+        .wrapping_mul(31)
+        .wrapping_add(word[word.len() - 1])
+}
+
+/// Converts text to lower case, as far as that keeps all byte offsets.
+pub(crate) fn fold(text: &str) -> Cow<'_, str> {
+    if text.is_ascii() {
+        let has_upper = text.bytes().any(|byte| byte.is_ascii_uppercase());
+        return if has_upper { text.to_ascii_lowercase().into() } else { text.into() };
+    }
+    let lower = |c: char| {
+        let mut lower = c.to_lowercase();
+        lower.next().filter(|it| lower.len() == 0 && it.len_utf8() == c.len_utf8()).unwrap_or(c)
+    };
+    text.chars().map(lower).collect()
+}
+
+fn is_word(c: char) -> bool {
+    c.is_alphanumeric() || c == '_'
+}
+
+/// Returns whether a word goes on with these characters, as `alice` does in `alice.smith`.
+fn continues(mut chars: impl Iterator<Item = char>) -> bool {
+    match chars.next() {
+        Some('.' | '-') => chars.next().is_some_and(is_word),
+        next => next.is_some_and(is_word),
+    }
+}
+
+pub(crate) fn is_word_start(text: &str, at: usize) -> bool {
+    let Some((before, rest)) = text.split_at_checked(at) else { return false };
+    // JSON, URLs and rsyslog escape the separator before a name.
+    let follows_escape = || match before.as_bytes() {
+        [.., b'\\', b't' | b'n' | b'r'] | [.., b'#', b'0', b'0'..=b'7', b'0'..=b'7'] => true,
+        [.., b'%', a, b] | [.., b'\\', b'u', b'0', b'0', a, b] => {
+            a.is_ascii_hexdigit() && b.is_ascii_hexdigit()
+        }
+        _ => false,
+    };
+    rest.starts_with(is_word) && (!continues(before.chars().rev()) || follows_escape())
+}
+
+pub(crate) fn is_word_end(text: &str, at: usize) -> bool {
+    text.get(at..).is_some_and(|rest| !continues(rest.chars()))
+}

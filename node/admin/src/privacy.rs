@@ -1,0 +1,94 @@
+//! Operations on personal data: export, erasure, legal holds and pseudonyms.
+
+use super::client::{node_errors, unexpected};
+use super::{ClusterClient, CommitOutcome, Error, NodeClient, NodeResults};
+use cluster::rpc;
+use coordination::control_log::{Command, PrivacyChange};
+use erasure::Subject;
+use privacy::{
+    ErasureList, Preview, PrivacyRequest, PrivacyResponse, PrivacyService, PrivacyStatus,
+};
+use std::time::Duration;
+
+const TIMEOUT: Duration = Duration::from_secs(10);
+
+impl NodeClient {
+    async fn privacy(&self, request: &PrivacyRequest) -> Result<PrivacyResponse, Error> {
+        Ok(rpc::call::<PrivacyService>(&self.transport, &self.address, request, TIMEOUT).await?)
+    }
+
+    /// Passes each record of a subject on this node to `write`, as a line of JSON. It is audited.
+    pub async fn export_subject<E: From<Error>>(
+        &self,
+        subject: &Subject,
+        mut write: impl FnMut(String) -> Result<(), E>,
+    ) -> Result<(), E> {
+        let request = match self.privacy(&PrivacyRequest::Export(subject.clone())).await? {
+            PrivacyResponse::Started(id) => PrivacyRequest::Read(id),
+            other => unexpected(&other)?,
+        };
+        loop {
+            let (lines, is_last) = match self.privacy(&request).await? {
+                PrivacyResponse::Lines { lines, is_last } => (lines, is_last),
+                other => unexpected(&other)?,
+            };
+            lines.into_iter().try_for_each(&mut write)?;
+            if is_last {
+                return Ok(());
+            }
+        }
+    }
+}
+
+impl ClusterClient {
+    pub async fn privacy_status(&self) -> Result<NodeResults<PrivacyStatus>, Error> {
+        self.broadcast(|node| async move {
+            match node.privacy(&PrivacyRequest::Status).await? {
+                PrivacyResponse::Status(status) => Ok(status),
+                other => unexpected(&other),
+            }
+        })
+        .await
+    }
+
+    /// Returns the erasures and holds, from the reachable node that knows the most.
+    pub async fn erasure_list(&self) -> Result<ErasureList, Error> {
+        let statuses = self.privacy_status().await?;
+        let versions =
+            statuses.iter().filter_map(|(name, it)| Some((it.as_ref().ok()?.version, name)));
+        let (_, name) =
+            versions.max().ok_or_else(|| Error::Unreachable(node_errors(&statuses).collect()))?;
+        let (node, mut all) = (self.node(Some(name)).await?, ErasureList::default());
+        loop {
+            let after = all.erasures.last().map(|erasure| erasure.subject.id);
+            let page = match node.privacy(&PrivacyRequest::List { after }).await? {
+                PrivacyResponse::List(page) => page,
+                other => return unexpected(&other),
+            };
+            all.holds.extend(page.holds);
+            if page.erasures.is_empty() {
+                return Ok(all);
+            }
+            all.erasures.extend(page.erasures);
+        }
+    }
+
+    /// Returns the subject with this name, and the findings that concern it.
+    pub async fn find_subject(&self, name: &str) -> Result<(Subject, Preview), Error> {
+        let subject =
+            |known: &_| privacy::subject(name, known).map_err(|it| Error::Declined(it.into()));
+        match self
+            .node(None)
+            .await?
+            .privacy(&PrivacyRequest::Preview(subject(&Default::default())?))
+            .await?
+        {
+            PrivacyResponse::Preview(preview) => Ok((subject(&preview.spellings)?, preview)),
+            other => unexpected(&other),
+        }
+    }
+
+    pub async fn change_privacy(&self, change: PrivacyChange) -> Result<CommitOutcome, Error> {
+        self.propose(Command::Privacy(change.into())).await
+    }
+}

@@ -1,0 +1,93 @@
+//! Applies erasures to the segments. Searches skip the covered rows until a segment is rewritten.
+
+use super::{Catalog, Entry, Result, State, reason};
+use crate::adapters::files::{CHECKED, SEGMENT, UPLOADED};
+use crate::segment::filter::{self, RowFilter};
+use domain::lock;
+use erasure::Erasures;
+use search::TimeRange;
+use std::sync::Arc;
+
+/// The segments that one round tries, so that a damaged one does not hold up the others.
+const ATTEMPTS: usize = 16;
+
+impl State {
+    /// Returns the filter that has yet to be applied to an entry.
+    fn filter(&self, Entry { info, checked, .. }: &Entry) -> Option<RowFilter> {
+        let earliest = info.times?.from.min(info.created);
+        let is_due = *checked != self.erasures.digest() && self.erasures.reaches(earliest);
+        is_due.then(|| RowFilter { erasures: Arc::clone(&self.erasures), arrived: info.created })
+    }
+}
+
+impl Catalog {
+    pub fn set_erasures(&self, erasures: Arc<Erasures>) {
+        lock(&self.state).erasures = erasures;
+    }
+
+    pub fn suspend_expiry(&self, is_suspended: bool) {
+        lock(&self.state).is_held = is_suspended;
+    }
+
+    /// Returns the filter that a reader of this segment must apply. Call this before opening it.
+    pub fn row_filter(&self, id: &str) -> Option<RowFilter> {
+        let state = lock(&self.state);
+        state.filter(state.entries.get(id)?)
+    }
+
+    /// Returns the number of closed journals and of segments that may hold erased records.
+    pub fn unchecked(&self, has_bucket: bool) -> usize {
+        let state = lock(&self.state);
+        let awaits_upload = |it: &Entry| {
+            has_bucket && it.checked != 0 && !it.is_uploaded && it.info.origin == self.node
+        };
+        let due = state
+            .entries
+            .values()
+            .filter(|it| !it.is_open && state.filter(it).is_some() || awaits_upload(it));
+        due.count() + state.unreadable.len()
+    }
+
+    pub fn first_unreadable(&self) -> Option<String> {
+        lock(&self.state).unreadable.first().cloned()
+    }
+
+    pub fn close_journals(&self) {
+        [false, true].into_iter().for_each(|it| self.close_journal(it, TimeRange::ALL.to));
+    }
+
+    /// Removes the erased records from the next segment. Returns whether there was one.
+    pub fn erase_next(&self) -> Result<bool> {
+        let state = lock(&self.state);
+        // Deferred analysis identifies a record by its position in the segment.
+        let ready = state.entries.values().filter(|it| it.info.is_sealed && !it.is_pending);
+        let due: Vec<_> = ready
+            .filter_map(|it| Some((it.info.id.clone(), state.filter(it)?)))
+            .take(ATTEMPTS)
+            .collect();
+        drop(state);
+        let mut result = Ok(false);
+        for (id, filter) in due {
+            result = self.erase(&id, &filter).map(|()| true).map_err(|it| format!("{id}: {it}"));
+            if result.is_ok() {
+                break;
+            }
+        }
+        result
+    }
+
+    fn erase(&self, id: &str, filter: &RowFilter) -> Result<()> {
+        if let Some((mut info, content)) = filter::without_covered(&*self.open(id, 0)?, filter)? {
+            let _exclusive = lock(&self.rewriting);
+            // The upload is repeated, and replaces the object in the bucket.
+            self.dir.remove(id, UPLOADED).map_err(reason)?;
+            self.dir.write(id, SEGMENT, &content).map_err(reason)?;
+            (info.id, info.bytes) = (id.to_owned(), content.len() as u64);
+            self.update(id, |entry| (entry.info, entry.is_uploaded) = (info, false));
+        }
+        let digest = filter.erasures.digest();
+        self.dir.write(id, CHECKED, &digest.to_le_bytes()).map_err(reason)?;
+        self.update(id, |entry| entry.checked = digest);
+        Ok(())
+    }
+}

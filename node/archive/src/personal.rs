@@ -1,0 +1,97 @@
+//! Finds and erases a subject's records in this node's archive.
+
+use crate::Archive;
+use crate::catalog::SEALING;
+use crate::segment::filter::RowFilter;
+use crate::segment::read::Group;
+use erasure::Erasures;
+use search::StoredRow;
+use std::ops::ControlFlow;
+use std::sync::Arc;
+
+/// The segments of which a sample takes one row group each.
+const SAMPLED_SEGMENTS: usize = 8;
+
+impl Archive {
+    /// Hides the covered records at once. They leave the files in the background.
+    pub fn set_erasures(&self, erasures: Arc<Erasures>) {
+        self.catalog.set_erasures(erasures);
+    }
+
+    /// Keeps segments beyond their retention, but not beyond the size limit.
+    pub fn suspend_expiry(&self, is_suspended: bool) {
+        self.catalog.suspend_expiry(is_suspended);
+    }
+
+    /// Closes the journals, so that the erasures reach their records too. It blocks.
+    pub fn close_journals(&self) -> Result<(), String> {
+        self.load_if_present()?;
+        self.catalog.close_journals();
+        Ok(())
+    }
+
+    /// Returns the number of files, here or in the bucket, that may still hold erased records.
+    pub fn unchecked_files(&self) -> usize {
+        self.catalog.unchecked(self.deps.config.bucket.is_some())
+    }
+
+    /// Returns why those files will not be rewritten without an operator's help, if so.
+    pub fn erasure_obstacle(&self) -> Option<String> {
+        let disabled = || {
+            (!self.is_enabled())
+                .then(|| "the archive is disabled but has files; enable it or delete them".into())
+        };
+        let obstacle = self.catalog.problem(SEALING).or_else(|| self.catalog.first_unreadable());
+        obstacle.or_else(disabled).filter(|_| self.unchecked_files() > 0)
+    }
+
+    /// A disabled archive has no actors, but may have files from before.
+    fn load_if_present(&self) -> Result<(), String> {
+        if self.is_enabled() || self.catalog.dir.0.exists() { self.catalog.load() } else { Ok(()) }
+    }
+
+    /// Returns the covered records in a sample of the archive, and the sample's size. It blocks.
+    pub fn sample(&self, erasures: &Arc<Erasures>) -> Result<(u64, u64), String> {
+        self.load_if_present()?;
+        let all =
+            self.catalog.select("", usize::MAX, |it| (it.info.rows > 0).then(|| it.info.clone()));
+        let (mut covered, mut rows) = (0, 0);
+        for info in all.iter().step_by(all.len().div_ceil(SAMPLED_SEGMENTS).max(1)) {
+            let Ok(file) = self.catalog.open(&info.id, 0) else { continue };
+            if file.num_row_groups() > 0 {
+                let filter = RowFilter { erasures: Arc::clone(erasures), arrived: info.created };
+                let group = Group::open(&*file, 0)?;
+                (covered, rows) =
+                    (covered + filter.rows(&group, true)?.len() as u64, rows + group.len() as u64);
+            }
+        }
+        Ok((covered, rows))
+    }
+
+    /// Calls `found` with each record that `erasures` cover, and with `None` after each row group
+    /// so that it can stop the scan. It blocks.
+    pub fn for_each_covered(
+        &self,
+        erasures: &Arc<Erasures>,
+        mut found: impl FnMut(Option<StoredRow>) -> ControlFlow<()>,
+    ) -> Result<(), String> {
+        self.load_if_present()?;
+        for info in self.catalog.select("", usize::MAX, |it| Some(it.info.clone())) {
+            let filter = RowFilter { erasures: Arc::clone(erasures), arrived: info.created };
+            let file = match self.catalog.open(&info.id, info.rows) {
+                // Retention has deleted it.
+                Err(_) if self.catalog.first(|it| it.info.id == info.id).is_none() => continue,
+                file => file?,
+            };
+            for index in 0..file.num_row_groups() {
+                let group = Group::open(&*file, index)?;
+                for row in filter.rows(&group, true)?.into_iter().map(Some).chain([None]) {
+                    if found(row.map(|row| group.row(row)).transpose()?).is_break() {
+                        return Ok(());
+                    }
+                }
+            }
+        }
+        self.catalog.first_unreadable().map_or(Ok(()), Err)
+    }
+}

@@ -1,0 +1,37 @@
+//! The page for roles that are limited to pseudonyms. It has no navigation and no live updates,
+//! because both show names.
+
+use super::actions::{ApiRouter, call_api, error_detail, json_body};
+use super::forms::{ApiCall, Form};
+use super::{Console, layout};
+use ::widgets::{pseudonyms::PseudonymPage, url_encode};
+use api::{problem::Problem, pseudonyms::PseudonymQuery};
+use axum::extract::{Extension, Query, State};
+use axum::http::{HeaderMap, Method};
+use axum::response::Html;
+use coordination::control_log::access::AuthenticatedCaller;
+use coordination::roles::Resource;
+use std::sync::Arc;
+
+pub async fn page(
+    State(api): State<Arc<Console>>,
+    (Extension(caller), Extension(routes)): (Extension<AuthenticatedCaller>, Extension<ApiRouter>),
+    (method, headers, Query(query)): (Method, HeaderMap, Query<PseudonymQuery>),
+    axum::Form(fields): axum::Form<Vec<(String, String)>>,
+) -> Result<Html<String>, Problem> {
+    let (form, mut revealed) = (Form(fields), None);
+    if let Some(pseudonym) = form.get("pseudonym").filter(|_| method == Method::POST) {
+        let path = format!("/api/v1/pseudonyms/{}/reveal", url_encode(pseudonym));
+        let call = ApiCall::new("POST", path, serde_json::json!({ "reason": form.get("reason") }));
+        let response = call_api(&routes, &headers, call).await;
+        revealed = Some(match response.status().is_success() {
+            true => Ok(format!("{pseudonym} is {}", json_body(response).await["name"])),
+            false => Err(error_detail(response).await),
+        });
+    }
+    let (incidents, PseudonymQuery { closed, offset }) =
+        (api.pseudonymous_incidents(&query).await?, query);
+    let may_reveal = caller.role.writes().contains(&Resource::Threats);
+    let page = PseudonymPage { incidents, closed, offset, may_reveal, revealed };
+    Ok(Html(layout::bare_page("Incidents", &headers, &page.render()).into_string()))
+}

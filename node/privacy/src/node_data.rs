@@ -1,0 +1,125 @@
+//! The stores of one node that hold personal data, and the sweeps over them.
+
+use crate::retention::RetentionConfig;
+use archive::Archive;
+use cluster::replication::{self, Replication};
+use domain::Timestamp;
+use encryption::NodeVault;
+use erasure::{Erasures, UNDATED};
+use learning::recent::SampleRow;
+use models::retraining::Retraining;
+use notify::Notifier;
+use std::sync::Arc;
+use store::{Commit, Store};
+use tokio::task::spawn_blocking;
+use triage::IncidentService;
+
+pub(crate) type Result<T> = std::result::Result<T, Box<dyn std::error::Error + Send + Sync>>;
+
+/// The checkpoint with the digest of the erasures that have left no trace in the databases.
+const PURGED: &str = "privacy/purged";
+const DATABASES: [&str; 2] = ["events.redb", replication::FILE_NAME];
+
+/// Every place where a node holds personal data.
+#[derive(Clone)]
+pub struct NodeData {
+    pub findings: Arc<Replication>,
+    pub store: Arc<Store>,
+    pub incidents: Arc<IncidentService>,
+    pub retraining: Arc<Retraining>,
+    pub notifier: Arc<Notifier>,
+    pub archive: Arc<Archive>,
+    pub vault: Arc<NodeVault>,
+}
+
+pub(crate) fn covers_sample(erasures: &Erasures, row: &SampleRow) -> bool {
+    let mut keys = row.parties.iter().chain([&row.entity]);
+    let is_party = keys.any(|key| erasures.covers_profile(key.0, row.time));
+    erasures.covers([&row.name], row.time) || is_party && !erasures.is_held(&row.name)
+}
+
+/// Returns the time of a delivery, or the beginning of time if it cannot be read.
+pub(crate) fn delivery_time(text: &str) -> Timestamp {
+    search::TimeRange::parse(Some(text), None, UNDATED).map_or(UNDATED, |range| range.from)
+}
+
+impl NodeData {
+    /// Keeps the covered data from being stored again, and hides it in the archive.
+    pub(crate) fn set_erasures(&self, erasures: &Arc<Erasures>) {
+        self.store.set_erasures(Arc::clone(erasures));
+        self.findings.set_erasures(erasures);
+        self.archive.set_erasures(Arc::clone(erasures));
+    }
+
+    /// Deletes the covered data. The archive continues in the background.
+    pub(crate) async fn erase(&self) -> Result<()> {
+        let erasures = self.store.erasures();
+        if erasures.digest() == 0 {
+            return Ok(());
+        }
+        let changed = self.findings.erase().await? + self.incidents.erase().await?;
+        self.retraining.retain_samples(|row| !covers_sample(&erasures, row)).await?;
+        let this = self.clone();
+        spawn_blocking(move || this.erase_from_files(&erasures, changed)).await?
+    }
+
+    fn erase_from_files(&self, erasures: &Erasures, changed: usize) -> Result<()> {
+        self.archive.close_journals()?;
+        self.notifier.edit_log(|entry| {
+            let time = delivery_time(&entry.at);
+            for text in [&mut entry.summary].into_iter().chain(&mut entry.reason) {
+                if let Some(redacted) = erasures.redact(text, time) {
+                    *text = redacted;
+                }
+            }
+            true
+        })?;
+        let (changed, digest) = (changed + self.store.erase()?, erasures.digest().to_le_bytes());
+        if changed == 0 && self.store.view()?.checkpoint(PURGED)?.is_some_and(|it| it == digest) {
+            return Ok(());
+        }
+        let record = |digest: &[u8]| {
+            let checkpoints = vec![(PURGED.into(), digest.to_vec())];
+            self.store.commit(&Commit { checkpoints, durable: true, ..Commit::default() })
+        };
+        record(&[])?;
+        self.vault.compact(&DATABASES)?;
+        Ok(record(&digest).map(drop)?)
+    }
+
+    /// Deletes what has outlived its retention, other than findings and segments, which their own
+    /// actors delete.
+    pub(crate) async fn expire(&self, retention: RetentionConfig, now: Timestamp) -> Result<()> {
+        let limit = move |days: Option<u32>| {
+            days.map_or(UNDATED, |it| now.plus_secs(-86_400.0 * f64::from(it)))
+        };
+        if retention.samples_days.is_some() {
+            self.retraining.retain_samples(|row| row.time >= limit(retention.samples_days)).await?;
+        }
+        let Self { findings, store, notifier, .. } = self.clone();
+        spawn_blocking(move || {
+            if retention.deliveries_days.is_some() {
+                notifier
+                    .edit_log(|it| delivery_time(&it.at) >= limit(retention.deliveries_days))?;
+            }
+            let (view, mut remove_findings) = (store.view()?, Vec::new());
+            view.for_each_finding(|finding| {
+                if finding.last_seen < limit(retention.findings_days)
+                    && findings.has_expired(finding.id)
+                {
+                    remove_findings.push(finding.id);
+                }
+            })?;
+            for label in view.labels()? {
+                if label.given < limit(retention.labels_days) && !findings.contains(label.finding) {
+                    store.remove_label(label.finding)?;
+                }
+            }
+            if !remove_findings.is_empty() {
+                store.commit(&Commit { remove_findings, ..Commit::default() })?;
+            }
+            Ok(())
+        })
+        .await?
+    }
+}

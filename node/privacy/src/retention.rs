@@ -1,0 +1,75 @@
+//! The retention of each kind of data.
+
+use learning::recent::RETAINED_DAYS;
+use serde::{Deserialize, Serialize};
+
+const DEFAULT_DAYS: u32 = 30;
+/// Ten years, as auditors require.
+const MAX_DAYS: u32 = 3_660;
+
+/// The `[retention]` section. Use the same values, from 1 to 3,660 days, on all nodes. A legal hold
+/// suspends them all.
+#[derive(Clone, Copy, Debug, Default, Serialize, Deserialize)]
+#[serde(deny_unknown_fields, default)]
+pub struct RetentionConfig {
+    /// The days after closing for findings, with their events, incidents and comments. Defaults to
+    /// `threats.retention_days`, which is 30.
+    pub findings_days: Option<u32>,
+    /// The days after arrival for archived records. Defaults to `archive.retention_days`, which is
+    /// 30.
+    pub archive_days: Option<u32>,
+    /// The days after labeling for the events of a label whose finding has expired. Unlimited by
+    /// default.
+    pub labels_days: Option<u32>,
+    /// The days after an event for its training sample. By default, the latest 8 days that have
+    /// events are kept.
+    pub samples_days: Option<u32>,
+    /// The days for entries of the delivery log. By default, only its size is limited.
+    pub deliveries_days: Option<u32>,
+}
+
+/// One row of the retention table.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub struct RetentionRule {
+    pub data: String,
+    pub days: Option<u32>,
+    /// The period in words, with any other limit.
+    pub kept: String,
+    /// Whether `watchfire privacy erase` covers it.
+    pub erasable: bool,
+}
+
+impl RetentionConfig {
+    pub fn check(&self) -> Result<(), String> {
+        let Self { findings_days, archive_days, labels_days, samples_days, deliveries_days } =
+            *self;
+        let all = [findings_days, archive_days, labels_days, samples_days, deliveries_days];
+        match all.into_iter().flatten().find(|days| !(1..=MAX_DAYS).contains(days)) {
+            Some(days) => Err(format!("{days} days is not between 1 and {MAX_DAYS}")),
+            None => Ok(()),
+        }
+    }
+
+    pub(crate) fn table(&self) -> Vec<RetentionRule> {
+        let rule = |data: &str, days: Option<u32>, since: &str, limit: &str, erasable| {
+            let period = days
+                .map(|days| format!("{} after {since}", text::plural(days.into(), "day", "days")));
+            let parts: Vec<&str> = period.as_deref().into_iter().chain([limit]).collect();
+            RetentionRule { data: data.into(), days, kept: parts.join("; "), erasable }
+        };
+        let [findings, archive] =
+            [self.findings_days, self.archive_days].map(|it| it.or(Some(DEFAULT_DAYS)));
+        let samples = format!("at most the latest {RETAINED_DAYS} days with events");
+        vec![
+            rule("findings", findings, "closing", "open ones stay", true),
+            rule("incidents", findings, "closing", "comments and history go with them", true),
+            rule("archive", archive, "arrival", "within `archive.max_gb`", true),
+            rule("labels", self.labels_days, "labeling", "at least as long as the finding", true),
+            rule("samples", self.samples_days, "the event", &samples, true),
+            rule("profiles", None, "", "until more active entities displace them", true),
+            rule("deliveries", self.deliveries_days, "sending", "at most 4 MB per node", true),
+            rule("responses", None, "", "the latest 256 runs and 4,096 approvals", false),
+            rule("audit", None, "", "without limit, as a hash chain", false),
+        ]
+    }
+}

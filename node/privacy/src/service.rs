@@ -1,0 +1,330 @@
+//! The actor that applies erasures and retention, and the requests of operators.
+
+use crate::export::Preview;
+use crate::node_data::{NodeData, Result};
+use crate::retention::{RetentionConfig, RetentionRule};
+use actors::behavior::{Behavior, Context, Handled};
+use actors::mailbox::Inbox;
+use actors::ports::Clock;
+use actors::service::Service;
+use cluster::member::{ControlLogReader, LocalNode};
+use cluster::transport::{Caller, Permission, Resource};
+use cluster::{BoxFuture, rpc};
+use coordination::control_log::ControlLog;
+use coordination::roles::Role;
+use domain::lock;
+use erasure::{Erasure, Hold, Subject, SubjectId};
+use monitor::{Metrics, Reporter};
+use serde::{Deserialize, Serialize};
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::{Arc, Mutex};
+use std::time::Duration;
+use tokio::sync::mpsc;
+use tokio::task::JoinHandle;
+use tokio::time::{Instant, timeout_at};
+
+const INTERVAL: Duration = Duration::from_millis(250);
+const RETRY_INTERVAL: Duration = Duration::from_secs(10);
+/// The interval of retention, and of sweeps for samples of old logs that were sent again.
+const SWEEP_INTERVAL: Duration = Duration::from_secs(3_600);
+const FIRST_EXPIRY: Duration = Duration::from_secs(600);
+
+/// The erasures and the bytes of export lines in one response.
+const PAGE_ERASURES: usize = 512;
+const PAGE_BYTES: usize = 512 << 10;
+const PAGE_TIME: Duration = Duration::from_secs(1);
+const QUEUED_LINES: usize = 1_024;
+/// An export ends if it is not read for this long.
+const ABANDONED_AFTER: Duration = Duration::from_secs(60);
+
+#[derive(Serialize, Deserialize)]
+pub enum PrivacyRequest {
+    Status,
+    List {
+        after: Option<SubjectId>,
+    },
+    Preview(Subject),
+    Export(Subject),
+    /// Returns the next lines of an export.
+    Read(u64),
+}
+
+#[derive(Debug, Serialize, Deserialize)]
+pub enum PrivacyResponse {
+    Status(PrivacyStatus),
+    /// A page of the erasures, which is empty after the last one.
+    List(ErasureList),
+    Preview(Preview),
+    /// The random ID of an export, which the caller learns only if it has been audited.
+    Started(u64),
+    Lines {
+        lines: Vec<String>,
+        is_last: bool,
+    },
+}
+
+impl rpc::JsonMessage for PrivacyRequest {}
+impl rpc::JsonMessage for PrivacyResponse {}
+
+/// The erasures and holds of a cluster, in the format of `watchfire privacy list --output json`.
+#[derive(Debug, Default, Serialize, Deserialize)]
+pub struct ErasureList {
+    pub erasures: Vec<Erasure>,
+    pub holds: Vec<Hold>,
+}
+
+/// The progress of one node.
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+pub struct PrivacyStatus {
+    /// The version of the erasures and holds in the node's control log.
+    pub version: u64,
+    /// Whether its files hold nothing that they cover.
+    pub complete: bool,
+    pub pending_segments: usize,
+    pub error: Option<String>,
+    pub erasures: usize,
+    pub holds: usize,
+    pub pseudonymous_roles: BTreeSet<Role>,
+    pub retention: Vec<RetentionRule>,
+}
+
+struct RunningExport {
+    lines: mpsc::Receiver<String>,
+    task: JoinHandle<Result<()>>,
+    read_at: Duration,
+}
+
+#[derive(Default)]
+struct Progress {
+    /// The version that is set as a filter, and the one that was last swept for.
+    filtered: Option<u64>,
+    swept: Option<u64>,
+    error: Option<String>,
+}
+
+/// Keeps a node's data in line with the erasures and the retention table.
+pub struct PrivacyService {
+    data: NodeData,
+    log: ControlLogReader,
+    me: LocalNode,
+    retention: RetentionConfig,
+    clock: Arc<dyn Clock>,
+    progress: Mutex<Progress>,
+    exports: Mutex<BTreeMap<u64, RunningExport>>,
+}
+
+impl PrivacyService {
+    /// Creates the service and sets the filters, before any peer can send erased data.
+    pub fn new(
+        data: NodeData,
+        (log, me): (ControlLogReader, LocalNode),
+        retention: RetentionConfig,
+        clock: Arc<dyn Clock>,
+    ) -> Arc<Self> {
+        let (progress, exports) = Default::default();
+        let this = Self { data, log, me, retention, clock, progress, exports };
+        this.update_filters();
+        Arc::new(this)
+    }
+
+    pub fn service(self: &Arc<Self>) -> Service {
+        let this = Arc::clone(self);
+        Service::actor("privacy", &Inbox::new(), move |_| PrivacyActor {
+            service: Arc::clone(&this),
+            is_sweeping: false,
+            sweep_at: this.clock.now() + FIRST_EXPIRY,
+        })
+    }
+
+    /// Applies the control log's erasures and holds to all writes, and returns their version.
+    fn update_filters(&self) -> Option<u64> {
+        let mut progress = lock(&self.progress);
+        let changed = self.log.read(|log| {
+            Some(log.privacy()).filter(|it| Some(it.version()) != progress.filtered).cloned()
+        });
+        if let Some(privacy) = changed? {
+            self.data.set_erasures(&privacy.filter().into());
+            progress.filtered = Some(privacy.version());
+        }
+        self.data.archive.suspend_expiry(self.log.read(|log| self.may_expire(log)) != Some(true));
+        progress.filtered
+    }
+
+    /// Returns whether retention applies. Until the log shows this start, it may lack a hold.
+    fn may_expire(&self, log: &ControlLog) -> bool {
+        let me = log.nodes().members().get(&self.me.id);
+        log.privacy().holds().len() == 0
+            && me.is_some_and(|it| it.incarnation >= self.me.incarnation)
+    }
+
+    pub fn status(&self) -> PrivacyStatus {
+        let read = |log: &ControlLog| PrivacyStatus {
+            version: log.privacy().version(),
+            erasures: log.privacy().erasures().len(),
+            holds: log.privacy().holds().len(),
+            pseudonymous_roles: log.privacy().pseudonymous_roles().clone(),
+            ..PrivacyStatus::default()
+        };
+        let (status, progress) = (self.log.read(read).unwrap_or_default(), lock(&self.progress));
+        let (archive, has_erasures) = (&self.data.archive, status.erasures > 0);
+        let pending_segments = if has_erasures { archive.unchecked_files() } else { 0 };
+        PrivacyStatus {
+            complete: progress.swept == Some(status.version) && pending_segments == 0,
+            pending_segments,
+            error: progress
+                .error
+                .clone()
+                .or_else(|| archive.erasure_obstacle().filter(|_| has_erasures)),
+            retention: self.retention.table(),
+            ..status
+        }
+    }
+
+    async fn sweep(&self, with_retention: bool) -> Result<()> {
+        self.data.erase().await?;
+        if with_retention && self.log.read(|log| self.may_expire(log)) == Some(true) {
+            self.data.expire(self.retention, self.clock.wall()).await?;
+        }
+        Ok(())
+    }
+
+    fn list(&self, after: Option<SubjectId>) -> ErasureList {
+        let read = |log: &ControlLog| {
+            let rest = log.privacy().erasures().filter(|it| Some(it.subject.id) > after);
+            let holds = log.privacy().holds().filter(|_| after.is_none()).cloned().collect();
+            ErasureList { erasures: rest.take(PAGE_ERASURES).cloned().collect(), holds }
+        };
+        self.log.read(read).unwrap_or_default()
+    }
+
+    async fn read_export(&self, id: u64) -> std::result::Result<PrivacyResponse, rpc::Error> {
+        let export = lock(&self.exports).remove(&id);
+        let mut export =
+            export.ok_or_else(|| rpc::Error::rejected("the export was interrupted; repeat it"))?;
+        let (mut lines, mut bytes, deadline) = (Vec::new(), 0, Instant::now() + PAGE_TIME);
+        while bytes < PAGE_BYTES
+            && let Ok(line) = timeout_at(deadline, export.lines.recv()).await
+        {
+            let Some(line) = line else {
+                export.task.await.map_err(rpc::Error::rejected)?.map_err(rpc::Error::rejected)?;
+                return Ok(PrivacyResponse::Lines { lines, is_last: true });
+            };
+            bytes += line.len();
+            lines.push(line);
+        }
+        lock(&self.exports).insert(id, RunningExport { read_at: self.clock.now(), ..export });
+        Ok(PrivacyResponse::Lines { lines, is_last: false })
+    }
+}
+
+enum Message {
+    Tick,
+    Swept(Option<u64>, Result<()>),
+}
+
+struct PrivacyActor {
+    service: Arc<PrivacyService>,
+    is_sweeping: bool,
+    /// The time of the next periodic sweep, or of the retry of a failed one.
+    sweep_at: Duration,
+}
+
+impl Behavior for PrivacyActor {
+    type Message = Message;
+    type Status = PrivacyStatus;
+
+    fn start(&mut self, cx: &mut Context<Message>) {
+        cx.schedule(Duration::ZERO, Message::Tick);
+    }
+
+    async fn handle(&mut self, message: Message, cx: &mut Context<Message>) -> Handled {
+        let (service, now) = (Arc::clone(&self.service), self.service.clock.now());
+        if let Message::Swept(version, result) = message {
+            let mut progress = lock(&service.progress);
+            match result {
+                Ok(()) => (progress.swept, progress.error) = (version, None),
+                Err(error) => {
+                    (progress.error, self.sweep_at) =
+                        (Some(error.to_string()), now + RETRY_INTERVAL)
+                }
+            }
+            self.is_sweeping = false;
+            return Ok(());
+        }
+        cx.schedule(INTERVAL, Message::Tick);
+        lock(&service.exports).retain(|_, export| now < export.read_at + ABANDONED_AFTER);
+        // The filters follow the log even during a sweep, so that a hold applies at once.
+        let (version, is_due) = (service.update_filters(), now >= self.sweep_at);
+        let is_behind = |progress: &Progress| progress.swept != version && progress.error.is_none();
+        if !self.is_sweeping && (is_due || is_behind(&lock(&service.progress))) {
+            (self.is_sweeping, self.sweep_at) =
+                (true, if is_due { now + SWEEP_INTERVAL } else { self.sweep_at });
+            let inbox = cx.inbox().clone();
+            cx.spawn(async move {
+                let _stopping = inbox.send(Message::Swept(version, service.sweep(is_due).await));
+            });
+        }
+        Ok(())
+    }
+
+    fn status(&self) -> PrivacyStatus {
+        PrivacyStatus { retention: Vec::new(), ..self.service.status() }
+    }
+}
+
+impl Reporter for PrivacyService {
+    fn warnings(&self) -> Vec<String> {
+        Vec::from_iter(self.status().error.map(|it| format!("cannot erase or expire data: {it}")))
+    }
+
+    fn metrics(&self, out: &mut Metrics) {
+        let help = "Files of the archive that may still hold erased records.";
+        out.one(("erasure_pending_segments", "gauge", help), self.status().pending_segments as f64);
+    }
+}
+
+impl rpc::Service for PrivacyService {
+    const NAME: &'static str = "privacy";
+    type Request = PrivacyRequest;
+    type Response = PrivacyResponse;
+
+    fn permission(request: &PrivacyRequest) -> Permission {
+        match request {
+            PrivacyRequest::Status => Permission::Read,
+            _ => Permission::Write(Resource::People),
+        }
+    }
+
+    fn audit(request: &PrivacyRequest) -> Option<String> {
+        let PrivacyRequest::Export(subject) = request else { return None };
+        Some(format!("ExportSubject export the data of subject {}", subject.id))
+    }
+
+    fn handle(
+        self: Arc<Self>,
+        _: &Caller,
+        request: PrivacyRequest,
+    ) -> BoxFuture<'_, std::result::Result<PrivacyResponse, rpc::Error>> {
+        Box::pin(async move {
+            Ok(match request {
+                PrivacyRequest::Preview(it) | PrivacyRequest::Export(it) if !it.is_valid() => {
+                    return Err(rpc::Error::rejected("the subject is invalid"));
+                }
+                PrivacyRequest::Status => PrivacyResponse::Status(self.status()),
+                PrivacyRequest::List { after } => PrivacyResponse::List(self.list(after)),
+                PrivacyRequest::Preview(it) => PrivacyResponse::Preview(
+                    self.data.preview(&it).await.map_err(rpc::Error::rejected)?,
+                ),
+                PrivacyRequest::Export(subject) => {
+                    let id = host::entropy::random();
+                    let (sender, lines) = mpsc::channel(QUEUED_LINES);
+                    let task = tokio::spawn(self.data.clone().export(subject, sender));
+                    lock(&self.exports)
+                        .insert(id, RunningExport { lines, task, read_at: self.clock.now() });
+                    PrivacyResponse::Started(id)
+                }
+                PrivacyRequest::Read(id) => self.read_export(id).await?,
+            })
+        })
+    }
+}

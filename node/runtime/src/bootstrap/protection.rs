@@ -1,0 +1,49 @@
+//! Wires up encryption at rest, erasure and retention, and the audit file's evidence.
+
+use super::RunningNode;
+use actors::ports::Clock;
+use actors::service::Service;
+use admin::config::NodeConfig;
+use archive::Archive;
+use encryption::VaultService;
+use models::retraining::Retraining;
+use notify::Notifier;
+use privacy::{NodeData, PrivacyService};
+use std::sync::Arc;
+use triage::IncidentService;
+
+/// Returns the actors `vault` and `privacy`, and registers their services.
+pub(super) fn services(
+    config: &NodeConfig,
+    running: &RunningNode,
+    (incidents, retraining, notifier, archive): (
+        &Arc<IncidentService>,
+        &Arc<Retraining>,
+        &Arc<Notifier>,
+        &Arc<Archive>,
+    ),
+    clock: &Arc<dyn Clock>,
+) -> [Service; 2] {
+    let data = NodeData {
+        findings: Arc::clone(running.member.replication()),
+        store: Arc::clone(&running.events),
+        incidents: Arc::clone(incidents),
+        retraining: Arc::clone(retraining),
+        notifier: Arc::clone(notifier),
+        archive: Arc::clone(archive),
+        vault: Arc::clone(&running.vault),
+    };
+    let log = running.member.reader();
+    let vault = VaultService::new(Arc::clone(&data.vault), log.clone(), Arc::clone(&data.store));
+    let privacy = PrivacyService::new(
+        data,
+        (log.clone(), running.member.me().clone()),
+        config.retention,
+        Arc::clone(clock),
+    );
+    running.monitor.register_weak(&vault);
+    running.monitor.register_weak(&privacy);
+    running.registry.register(&vault);
+    running.registry.register(&privacy);
+    [vault.service(), privacy.service()]
+}

@@ -1,0 +1,311 @@
+//! `watchfire privacy`: personal data in a cluster.
+
+mod export;
+
+use crate::exit;
+use crate::prompt::{ClusterArgs, Output, Stall, emit, emit_field, print_json, progress_bar};
+use admin::{ClusterClient, NodeResults};
+use anyhow::{Context as _, Result, bail};
+use clap::{Args, Subcommand};
+use coordination::control_log::{PrivacyChange, Rejection};
+use coordination::roles::Role;
+use erasure::{Erasure, Hold, MAX_LEAD_SECS, Subject};
+use privacy::{ErasureList, PrivacyStatus, RetentionRule};
+use serde_json::json;
+use std::collections::BTreeMap;
+use std::path::PathBuf;
+use std::process::ExitCode;
+use std::time::Duration;
+use text::{plural, time, visible};
+
+const POLL_INTERVAL: Duration = Duration::from_millis(250);
+
+/// The time to wait for a node that responds but has not received the change.
+const CATCH_UP_TIME: Duration = Duration::from_secs(10);
+
+/// The sampled records from which their share says whether a name is a common word.
+const MIN_SAMPLE: u64 = 1_000;
+
+const AFTER_HELP: &str = "\
+NAME is an account without its domain, a mail address, a person, a host or an IP address. It matches
+as whole words, in any case. The cluster and its audit log record only a digest of it.
+
+Examples:
+  watchfire privacy export alice --to alice.jsonl
+  watchfire privacy erase alice                 show what would be erased
+  watchfire privacy erase alice --yes
+  watchfire privacy hold bob --reason 'case 2026-17'
+  watchfire privacy list --output json > erasures.json
+  watchfire privacy apply erasures.json         after the whole cluster was restored
+  watchfire privacy pseudonyms viewer
+
+Exit codes: 0 done on all nodes, 1 failed, or a node is unreachable or still erasing.";
+
+#[derive(Subcommand)]
+#[command(after_help = AFTER_HELP)]
+pub enum PrivacyCommand {
+    /// Write all data about a name, from all nodes, as JSON lines
+    Export(export::ExportArgs),
+    /// Erase all data about a name on all nodes; this cannot be undone
+    Erase(EraseArgs),
+    /// Keep all data about a name, and suspend retention
+    Hold {
+        #[command(flatten)]
+        subject: NameArgs,
+        /// Case or ticket; do not include the name
+        #[arg(long, value_name = "TEXT")]
+        reason: String,
+    },
+    /// Lift a legal hold
+    Release(NameArgs),
+    /// List the erasures and legal holds; keep the JSON output with your backups
+    List(ClusterArgs),
+    /// Add the erasures and legal holds from the JSON output of `list`
+    Apply {
+        /// The saved list
+        file: PathBuf,
+        #[command(flatten)]
+        common: ClusterArgs,
+    },
+    /// Show whether each node has finished erasing
+    Status(ClusterArgs),
+    /// Show how long each kind of data is kept
+    Retention(ClusterArgs),
+    /// Limit a role to incidents with pseudonyms in place of names
+    Pseudonyms {
+        /// viewer, auditor, analyst or responder
+        role: Role,
+        /// Let the role see names again
+        #[arg(long)]
+        off: bool,
+        #[command(flatten)]
+        common: ClusterArgs,
+    },
+}
+
+#[derive(Args)]
+pub struct NameArgs {
+    /// Account, mail address, person, host or IP address
+    name: String,
+    #[command(flatten)]
+    common: ClusterArgs,
+}
+
+#[derive(Args)]
+pub struct EraseArgs {
+    #[command(flatten)]
+    subject: NameArgs,
+    /// Erase; without this, only the plan is shown
+    #[arg(long)]
+    yes: bool,
+    /// Erase even if the name is in over a tenth of the archived records
+    #[arg(long, requires = "yes")]
+    force: bool,
+}
+
+pub async fn run(command: &PrivacyCommand) -> Result<ExitCode> {
+    let (common, change, done) = match command {
+        PrivacyCommand::Export(args) => return export::run(args).await,
+        PrivacyCommand::Erase(args) => return erase(args).await,
+        PrivacyCommand::Apply { file, common } => return apply(file, common).await,
+        PrivacyCommand::List(common) => return list(common).await.map(|()| ExitCode::SUCCESS),
+        PrivacyCommand::Retention(common) => return retention(common).await,
+        PrivacyCommand::Status(common) => {
+            return report(common, &common.open()?.privacy_status().await?);
+        }
+        PrivacyCommand::Hold { subject: NameArgs { name, common }, reason } => {
+            let (subject, _) = common.open()?.find_subject(name).await?;
+            let done =
+                format!("subject {} is under a legal hold, and retention is suspended", subject.id);
+            (
+                common,
+                PrivacyChange::Hold(Hold { subject, at: admin::now(), reason: reason.into() }),
+                done,
+            )
+        }
+        PrivacyCommand::Release(NameArgs { name, common }) => {
+            let id = Subject::new(name).map_err(anyhow::Error::msg)?.id;
+            (
+                common,
+                PrivacyChange::Release(id),
+                format!("the legal hold on subject {id} is lifted"),
+            )
+        }
+        PrivacyCommand::Pseudonyms { role, off: true, common } => {
+            (common, PrivacyChange::Unpseudonymize(*role), format!("role {role} sees names"))
+        }
+        PrivacyCommand::Pseudonyms { role, common, .. } => {
+            let change =
+                PrivacyChange::Pseudonymize { role: *role, key: host::entropy::random_bytes() };
+            (common, change, format!("role {role} sees only pseudonyms"))
+        }
+    };
+    common.open()?.change_privacy(change).await?;
+    emit_field(common.output, "done", &done).map(|()| ExitCode::SUCCESS)
+}
+
+async fn erase(
+    EraseArgs { subject: NameArgs { name, common }, yes, force }: &EraseArgs,
+) -> Result<ExitCode> {
+    let (cluster, at) = (common.open()?, admin::now());
+    let (subject, preview) = cluster.find_subject(name).await?;
+    let until = preview.latest.map_or(at, |latest| latest.clamp(at, at.plus_secs(MAX_LEAD_SECS)));
+    let (covered, sampled) = preview.sampled;
+    let plan = format!(
+        "delete {} about subject {}, remove the name from {}, and delete its events, profiles, \
+         samples and archived records ({covered} in a sample of {sampled}) up to {}",
+        plural(preview.findings, "finding", "findings"),
+        subject.id,
+        plural(preview.mentions, "other finding", "other findings"),
+        time(until),
+    );
+    if preview.latest > Some(until) {
+        eprintln!(
+            "watchfire: findings dated after {} are not erased; check their logs' clock",
+            time(until)
+        );
+    }
+    if !force && sampled >= MIN_SAMPLE && covered * 10 > sampled {
+        emit_field(common.output, "plan", &plan)?;
+        bail!(
+            "nothing was erased: this looks like a common word; if it is a name, add --yes --force"
+        );
+    }
+    if !yes {
+        emit_field(common.output, "plan", &plan)?;
+        bail!("nothing was erased: review the data with `privacy export`, then add --yes");
+    }
+    cluster
+        .change_privacy(PrivacyChange::Erase(Erasure { subject: subject.clone(), at, until }))
+        .await?;
+    eprintln!("watchfire: the nodes {plan}");
+    wait(&cluster, common, &[Erasure { subject, at, until }]).await
+}
+
+async fn apply(file: &std::path::Path, common: &ClusterArgs) -> Result<ExitCode> {
+    let list: ErasureList = serde_json::from_str(&host::files::read(file)?)
+        .with_context(|| format!("{} is not the JSON output of `privacy list`", file.display()))?;
+    let (cluster, mut applied) = (common.open()?, Vec::new());
+    // Holds come first, because they protect records that also mention an erased name.
+    for hold in list.holds {
+        cluster.change_privacy(PrivacyChange::Hold(hold)).await?;
+    }
+    for erasure in list.erasures {
+        match cluster.change_privacy(PrivacyChange::Erase(erasure.clone())).await {
+            Err(admin::Error::Refused(held @ Rejection::Held(_))) => {
+                eprintln!("watchfire: skipped; apply the list again after the release: {held}");
+            }
+            result => applied.push(result.map(|_| erasure)?),
+        }
+    }
+    eprintln!("watchfire: applied {}", plural(applied.len() as u64, "erasure", "erasures"));
+    wait(&cluster, common, &applied).await
+}
+
+/// Waits until each reachable node has applied `erasures`, or has failed.
+async fn wait(
+    cluster: &ClusterClient,
+    common: &ClusterArgs,
+    erasures: &[Erasure],
+) -> Result<ExitCode> {
+    let bar = progress_bar(None, "{spinner} {msg}");
+    // Followers learn of a commit a moment after the leader.
+    loop {
+        let known = cluster.erasure_list().await?.erasures;
+        let known: BTreeMap<_, _> = known.iter().map(|it| (it.subject.id, it.until)).collect();
+        if erasures.iter().all(|it| known.get(&it.subject.id) >= Some(&it.until.min(it.at))) {
+            break;
+        }
+        tokio::time::sleep(POLL_INTERVAL).await;
+    }
+    let (patience, mut stall) = (tokio::time::Instant::now() + CATCH_UP_TIME, Stall::new());
+    loop {
+        let nodes = cluster.privacy_status().await?;
+        let reachable = || nodes.values().flatten();
+        let is_settled = |it: &PrivacyStatus| match it.version == newest(&nodes) {
+            true => it.complete || it.error.is_some(),
+            false => tokio::time::Instant::now() > patience,
+        };
+        let progress =
+            format!("{} segments left", reachable().map(|it| it.pending_segments).sum::<usize>());
+        if stall.is_stalled(&bar, progress) || reachable().all(is_settled) {
+            bar.finish_and_clear();
+            return report(common, &nodes);
+        }
+        tokio::time::sleep(POLL_INTERVAL).await;
+    }
+}
+
+fn newest(nodes: &NodeResults<PrivacyStatus>) -> u64 {
+    nodes.values().flatten().map(|status| status.version).max().unwrap_or(0)
+}
+
+fn report(common: &ClusterArgs, nodes: &NodeResults<PrivacyStatus>) -> Result<ExitCode> {
+    let describe = |result: &Result<PrivacyStatus, admin::Error>| match result {
+        Err(error) => Err(format!("unreachable; it erases when it returns: {error}")),
+        Ok(PrivacyStatus { error: Some(error), .. }) => Err(format!("FAILED: {error}")),
+        Ok(it) if it.version < newest(nodes) => {
+            Err("behind; it erases when it has caught up".into())
+        }
+        Ok(it) if !it.complete => Err(format!("erasing, {} segments left", it.pending_segments)),
+        Ok(it) => Ok(format!("has applied {}", plural(it.erasures as u64, "erasure", "erasures"))),
+    };
+    let states: BTreeMap<&String, _> =
+        nodes.iter().map(|(name, it)| (name, describe(it))).collect();
+    let text = |(Ok(text) | Err(text)): &Result<String, String>| text.clone();
+    let value = |state: &Result<_, _>| json!({ "complete": state.is_ok(), "state": text(state) });
+    let values: BTreeMap<_, _> = states.iter().map(|(name, it)| (name, value(it))).collect();
+    let roles =
+        nodes.values().flatten().next().map(|it| it.pseudonymous_roles.clone()).unwrap_or_default();
+    emit(common.output, &json!({ "nodes": values, "pseudonymous_roles": roles }), || {
+        let lines = states.iter().map(|(name, state)| format!("{name:12} {}", text(state)));
+        let limited = roles.iter().map(|role| format!("role {role} sees only pseudonyms"));
+        lines.chain(limited).collect::<Vec<_>>().join("\n")
+    })?;
+    Ok(exit::success_if(states.values().all(Result::is_ok)))
+}
+
+async fn list(common: &ClusterArgs) -> Result<()> {
+    let list = common.open()?.erasure_list().await?;
+    if common.output == Output::Json {
+        return print_json(&json!(list));
+    }
+    for Erasure { subject, at, until } in &list.erasures {
+        println!("{}  erased {}, events until {}", subject.id, time(*at), time(*until));
+    }
+    for Hold { subject, at, reason } in &list.holds {
+        println!("{}  held since {}: {}", subject.id, time(*at), visible(reason));
+    }
+    if list.erasures.is_empty() && list.holds.is_empty() {
+        println!("no erasures and no legal holds");
+    }
+    Ok(())
+}
+
+async fn retention(common: &ClusterArgs) -> Result<ExitCode> {
+    let nodes = common.open()?.privacy_status().await?;
+    // Nodes with equal settings share a table.
+    let mut tables: BTreeMap<&[RetentionRule], Vec<&str>> = BTreeMap::new();
+    for (name, result) in &nodes {
+        match result {
+            Ok(status) => tables.entry(&status.retention).or_default().push(name),
+            Err(error) => eprintln!("watchfire: {name} is unreachable: {error}"),
+        }
+    }
+    let is_suspended = nodes.values().flatten().any(|status| status.holds > 0);
+    let values: Vec<_> =
+        tables.iter().map(|(rules, nodes)| json!({ "nodes": nodes, "rules": rules })).collect();
+    emit(common.output, &json!({ "tables": values, "suspended": is_suspended }), || {
+        let mut lines = Vec::new();
+        for (rules, nodes) in &tables {
+            lines.push(format!("{:12} {:9} kept on {}", "data", "erasable", nodes.join(", ")));
+            let erasable = |rule: &RetentionRule| if rule.erasable { "yes" } else { "no" };
+            lines.extend(
+                rules.iter().map(|it| format!("{:12} {:9} {}", it.data, erasable(it), it.kept)),
+            );
+        }
+        lines.extend(is_suspended.then(|| "a legal hold suspends all periods".to_owned()));
+        lines.join("\n")
+    })?;
+    Ok(exit::success_if(nodes.values().all(Result::is_ok)))
+}

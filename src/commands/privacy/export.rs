@@ -1,0 +1,64 @@
+//! `watchfire privacy export`: collects a subject's data from all nodes.
+
+use super::NameArgs;
+use crate::exit;
+use crate::prompt::progress_bar;
+use anyhow::{Context as _, Result};
+use clap::Args;
+use std::collections::HashSet;
+use std::fs::File;
+use std::io::{BufWriter, Write};
+use std::os::unix::fs::OpenOptionsExt as _;
+use std::path::PathBuf;
+use std::process::ExitCode;
+
+#[derive(Args)]
+pub struct ExportArgs {
+    #[command(flatten)]
+    subject: NameArgs,
+    /// New file for the data [default: standard output]
+    #[arg(long, value_name = "FILE")]
+    to: Option<PathBuf>,
+}
+
+pub async fn run(
+    ExportArgs { subject: NameArgs { name, common }, to }: &ExportArgs,
+) -> Result<ExitCode> {
+    let cluster = common.open()?;
+    let (subject, _) = cluster.find_subject(name).await?;
+    let out: Box<dyn Write> = match to {
+        Some(path) => {
+            let file = File::options().write(true).create_new(true).mode(0o600).open(path);
+            Box::new(file.with_context(|| path.display().to_string())?)
+        }
+        None => Box::new(std::io::stdout()),
+    };
+    let (mut out, mut seen, mut is_complete) = (BufWriter::new(out), HashSet::new(), true);
+    let bar = progress_bar(None, "{spinner} {msg}: {pos} records");
+    for (name, node) in cluster.broadcast(|node| async { Ok(node) }).await? {
+        bar.set_message(name.clone());
+        // Most records are on several nodes.
+        let write = |line: String| {
+            if seen.insert(blake3::hash(line.as_bytes())) {
+                bar.inc(1);
+                writeln!(out, "{line}")?;
+            }
+            anyhow::Ok(())
+        };
+        match node?.export_subject(&subject, write).await {
+            Err(error) if error.is::<admin::Error>() => {
+                bar.suspend(|| eprintln!("watchfire: the data of {name} is missing: {error}"));
+                is_complete = false;
+            }
+            result => result?,
+        }
+    }
+    out.flush()?;
+    bar.finish_and_clear();
+    let count = text::plural(seen.len() as u64, "record", "records");
+    eprintln!(
+        "watchfire: exported {count} of subject {}; they may also name other people",
+        subject.id
+    );
+    Ok(exit::success_if(is_complete))
+}
