@@ -31,6 +31,7 @@ pub mod parsers;
 pub mod playbook;
 pub mod privacy;
 pub mod region;
+pub mod report;
 pub mod respond;
 pub mod risk;
 pub mod rules;

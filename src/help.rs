@@ -37,7 +37,7 @@ const GROUPS: [(&str, &[&str]); 8] = [
         "Operate a cluster",
         &["cluster", "region", "site", "workload", "actors", "access", "audit", "backup"],
     ),
-    ("Protect data", &["vault", "privacy", "archive"]),
+    ("Protect data", &["vault", "privacy", "archive", "report"]),
     ("Test and measure", &["generate", "evaluate", "bench", "simulate"]),
     ("Shell integration", &["completions", "man"]),
 ];

@@ -205,6 +205,8 @@ enum Command {
     /// Export or erase a person's data, place legal holds, and limit roles to pseudonyms
     #[command(subcommand)]
     Privacy(commands::privacy::PrivacyCommand),
+    /// Collect evidence for a SOC 2, PCI DSS or GDPR audit, as PDF and CSV
+    Report(commands::report::Arguments),
     /// Export a cluster's archive as plain Parquet files
     #[command(subcommand)]
     Archive(commands::archive::ArchiveCommand),
@@ -267,6 +269,7 @@ fn run(command: Command, verbose: bool) -> Result<ExitCode> {
         Command::Vault(command) => return block_on(commands::vault::run(&command)),
         Command::Archive(command) => return block_on(commands::archive::run(&command)),
         Command::Privacy(command) => return block_on(commands::privacy::run(&command)),
+        Command::Report(arguments) => return block_on(commands::report::run(&arguments)),
         Command::Config(command) => return config::run(&command),
         Command::Bench(arguments) => return bench::run(&arguments),
         #[cfg(feature = "simulate")]

@@ -27,7 +27,7 @@ const LAYERS: &[&[&str]] = &[
     &["privacy"],
     &["ingest", "widgets", "rulebook", "export", "planning"],
     &["admin"],
-    &["serving"],
+    &["serving", "compliance"],
     &["oidc"],
     &["shipper", "api"],
     &["console"],

@@ -52,6 +52,7 @@ python_tests! {
     kubernetes,
     encryption,
     privacy,
+    evidence,
     #[ignore = "starts OpenSearch, which takes a minute"]
     opensearch,
 }

@@ -12,14 +12,23 @@ impl FindingSource {
     /// cluster, one node supplies its copy of all nodes' counts.
     pub async fn history(&self, hours: Range<i64>) -> Result<History, Error> {
         let mut history = History::default();
+        self.for_each_hour(hours, |counts| history.add(counts)).await.map(|()| history)
+    }
+
+    /// Calls `visit` with each node's counts for each of the `hours`.
+    pub async fn for_each_hour(
+        &self,
+        hours: Range<i64>,
+        mut visit: impl FnMut(&domain::HourCounts),
+    ) -> Result<(), Error> {
         let node = match self {
             Self::Local(store) => {
                 store.view()?.for_each_hour(hours.start, |counts| {
                     if hours.contains(&counts.hour) {
-                        history.add(&counts);
+                        visit(&counts);
                     }
                 })?;
-                return Ok(history);
+                return Ok(());
             }
             Self::Cluster(_, node) => node,
         };
@@ -43,11 +52,11 @@ impl FindingSource {
                     DataResponse::Hours(_) => break,
                     other => return unexpected(&other),
                 };
-                rows.iter().for_each(|counts| history.add(counts));
+                rows.iter().for_each(&mut visit);
                 pending.retain(|key| !rows.iter().any(|counts| (counts.hour, counts.node) == *key));
             }
             if is_last_page {
-                return Ok(history);
+                return Ok(());
             }
         }
     }

@@ -20,6 +20,7 @@ mod cors;
 mod dashboard;
 mod documents;
 mod events;
+mod evidence;
 mod exceptions;
 mod experiments;
 mod explanations;
@@ -174,6 +175,7 @@ pub struct ApiState {
     /// The latest list of incidents.
     known_incidents: serving::shared_read::SharedRead<Arc<incidents::IncidentList>>,
     rules: admin::rules::RuleCache,
+    evidence: evidence::EvidenceCache,
     /// The trusted OIDC issuer, if configured.
     issuer: Option<Arc<Issuer>>,
     /// Chaos experiments; set only if the binary includes the simulator.
@@ -228,6 +230,7 @@ impl ApiState {
             triage_lock: tokio::sync::Mutex::default(),
             known_incidents: Default::default(),
             rules: Default::default(),
+            evidence: Default::default(),
             issuer: None,
             experiments: OnceLock::new(),
             notifier: OnceLock::new(),

@@ -73,6 +73,7 @@ pub fn api_routes(in_cluster: bool, has_experiments: bool) -> OpenApiRouter<Arc<
         .routes(routes!(nodes::forecasts))
         .routes(routes!(super::pseudonyms::incidents))
         .routes(routes!(super::pseudonyms::reveal))
+        .routes(routes!(super::evidence::evidence))
         .merge(super::sources::routes())
         .merge(super::rules::routes())
         .merge(super::archive::routes())

@@ -68,6 +68,7 @@ const NAV_ITEMS: &[NavItem] = &[
     item("/summary", "Summary", "page", 'y', Some(REPORTS)),
     item("/forecast", "Forecast", "up", 'f', Some(REPORTS)),
     item("/audit", "Audit", "ask", 'u', Some(REPORTS)),
+    item("/evidence", "Evidence", "page", 'b', Some(REPORTS)),
     item("/actors", "System health", "tree", 'a', Some(SYSTEM)),
     item("/cluster", "Cluster", "net", 'c', Some(SYSTEM)),
     item("/sites", "Sites", "host", 'x', Some(SYSTEM)),

@@ -15,6 +15,7 @@ mod audit;
 mod chaos;
 mod cluster;
 mod cluster_cache;
+mod controls;
 mod events;
 mod exceptions;
 mod finding_actions;

@@ -1,7 +1,7 @@
 //! The table of pages. A new page is a module with a function `page`, and a row here.
 
 use super::{
-    Console, PageContent, PageRequest, account, actors, audit, chaos, cluster, events,
+    Console, PageContent, PageRequest, account, actors, audit, chaos, cluster, controls, events,
     exceptions, findings, forecast, incident, incident_list, models, notify, overview, playbooks,
     responses, risk, rules, search, sites, sources, summary, users,
 };
@@ -49,6 +49,7 @@ pub const PAGES: &[Page] = &[
     page!("/forecast", "/forecast", forecast::page),
     page!("/chaos", "/chaos", chaos::page),
     page!("/audit", "/audit", audit::page),
+    page!("/evidence", "/evidence", controls::page),
     page!("/search", "/search", search::page),
     page!("/me", "/me", account::page),
 ];

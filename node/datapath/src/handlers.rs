@@ -160,15 +160,15 @@ fn authorize(caller: &Caller, request: &DataRequest) -> Result<(), String> {
         | DataRequest::CheckpointVersions
         | DataRequest::Fetch { .. }
         | DataRequest::FetchChanges { .. }
-        | DataRequest::HourHeads { .. }
-        | DataRequest::Hours(_)
         | DataRequest::ReadRegisters { .. }
         | DataRequest::WriteRegister(_)
             if !matches!(caller.identity.principal, Principal::Node { .. }) =>
         {
             Err("only nodes may send this request".into())
         }
-        DataRequest::Filings { .. } => caller.authorize(Permission::Read),
+        DataRequest::Filings { .. } | DataRequest::HourHeads { .. } | DataRequest::Hours(_) => {
+            caller.authorize(Permission::Read)
+        }
         _ => Ok(()),
     }
 }

@@ -7,7 +7,9 @@ mod stix;
 mod text_formats;
 
 pub use pdf::MAX_LISTED_IN_PDF;
+pub use pdf::evidence::evidence_pdf;
 pub use pdf::summary::summary_pdf;
+pub use text_formats::evidence_csv;
 
 use coordination::findings::ReplicatedFinding;
 use domain::Timestamp;

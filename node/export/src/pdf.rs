@@ -1,6 +1,8 @@
 //! A PDF report: charts of all findings, and a table of the most severe ones.
 
 mod canvas;
+pub mod evidence;
+mod pages;
 pub mod summary;
 
 use crate::{Exporter, Period};

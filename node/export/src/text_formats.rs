@@ -55,6 +55,42 @@ fn escape_formula(cell: String) -> String {
     if cell.starts_with(['=', '+', '-', '@', '\t', '\r']) { format!("'{cell}") } else { cell }
 }
 
+/// Returns audit evidence with one line per cell, so that all sections share the same columns.
+pub fn evidence_csv(evidence: &report::controls::ControlEvidence) -> Vec<u8> {
+    let mut table =
+        csv::Writer::from_writer(Vec::from("framework,controls,section,row,field,value\n"));
+    let mut write = |controls: &str, section: &str, row: usize, field: &str, value: &str| {
+        let cells = [evidence.framework.title(), controls, section, &row.to_string(), field, value];
+        // Writing to memory cannot fail.
+        let _ = table.write_record(cells.map(|cell| escape_formula(cell.to_owned())));
+    };
+    let head = [
+        ("From", &*evidence.from),
+        ("To", &evidence.to),
+        ("Collected", &evidence.collected),
+        ("Note", evidence.disclaimer),
+    ];
+    let incomplete = evidence.incomplete.iter().map(|problem| ("Incomplete", &**problem));
+    head.into_iter()
+        .chain(incomplete)
+        .for_each(|(field, value)| write("", "report", 0, field, value));
+    for section in &evidence.sections {
+        write(section.controls, section.id, 0, "Note", &section.note);
+        for (number, row) in (1..).zip(&section.rows) {
+            for (field, value) in section.columns.iter().zip(row) {
+                write(
+                    section.controls,
+                    section.id,
+                    number,
+                    field,
+                    if value == "-" { "" } else { value },
+                );
+            }
+        }
+    }
+    table.into_inner().unwrap_or_default()
+}
+
 /// An array of findings, as the API lists them.
 #[derive(Default)]
 pub struct Json {

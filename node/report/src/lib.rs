@@ -6,6 +6,7 @@
 //! [`terminal`] and [`page`].
 
 pub mod accounts;
+pub mod controls;
 pub mod digest;
 mod document;
 pub mod evaluation;

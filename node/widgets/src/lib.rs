@@ -2,6 +2,7 @@
 
 pub mod api_docs;
 pub mod audit;
+pub mod controls;
 pub mod events;
 pub mod evidence;
 pub mod forms;

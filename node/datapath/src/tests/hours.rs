@@ -45,7 +45,7 @@ async fn new_node_pulls_hourly_counts_without_duplicates() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn operator_can_read_forecasts_but_not_raw_counts() {
+async fn operator_can_read_forecasts_and_counts() {
     let cluster = TestCluster::new(&[(1, "eu")]);
     let node = cluster.start(1).await;
     assert!(cluster.send(&log(500), &[1], Durability::Local, &mut SendProgress::default()).await);
@@ -66,12 +66,8 @@ async fn operator_can_read_forecasts_but_not_raw_counts() {
     assert_eq!(events.series.values(), [500.0]);
     let error = events.forecast.as_ref().unwrap_err();
     assert!(error.contains("not enough data"), "{error}");
-    for request in [DataRequest::HourHeads { after: None }, DataRequest::Hours(vec![(HOUR, 1)])] {
-        let response = call(&request).await;
-        assert!(
-            matches!(&response, DataResponse::Refused(reason) if reason.contains("only nodes")),
-            "{response:?}"
-        );
-    }
+    // Audit evidence is built from the counts themselves.
+    let response = call(&DataRequest::Hours(vec![(HOUR, 1)])).await;
+    assert!(matches!(&response, DataResponse::Hours(rows) if rows.len() == 1), "{response:?}");
     node.kill().await;
 }

@@ -1,41 +1,18 @@
 //! The manager's report as a PDF.
 
-use super::canvas::{self, BLUE, Canvas, Font, GREY, INK, MARGIN, PAGE_HEIGHT, PAGE_WIDTH};
+use super::canvas::{self, BLUE, Font, GREY, INK, MARGIN};
+use super::pages::{Pages, TABLE_CHARS, WIDTH};
 use report::summary::{Summary, Table};
 
 const TITLE: &str = "Watchfire security report";
 
-const WIDTH: f32 = PAGE_WIDTH - 2.0 * MARGIN;
 const ROW_HEIGHT: f32 = 13.0;
 const CHART_HEIGHT: f32 = 80.0;
 
-/// The widths of a table and of its columns after the first, in characters.
-const TABLE_CHARS: usize = 116;
+/// The width of the columns after the first, in characters.
 const COLUMN_CHARS: usize = 14;
 
-/// Lays out content from top to bottom, over as many pages as it needs.
-struct Pages {
-    full: Vec<Canvas>,
-    page: Canvas,
-    top: f32,
-}
-
 impl Pages {
-    /// Starts a page unless `height` is left. Returns whether it did.
-    fn reserve(&mut self, height: f32) -> bool {
-        let is_full = self.top + height > PAGE_HEIGHT - 50.0;
-        if is_full {
-            self.full.push(std::mem::take(&mut self.page));
-            self.top = 55.0;
-        }
-        is_full
-    }
-
-    fn line(&mut self, font: Font, colour: canvas::Colour, text: &str, height: f32) {
-        self.page.text((MARGIN, self.top), font, colour, text);
-        self.top += height;
-    }
-
     fn row(&mut self, cells: &[impl AsRef<str>], colour: canvas::Colour) {
         let first = TABLE_CHARS - (cells.len() - 1) * COLUMN_CHARS;
         self.page.text((MARGIN, self.top), Font::Cell(first), colour, cells[0].as_ref());
@@ -87,11 +64,10 @@ impl Pages {
 }
 
 pub fn summary_pdf(summary: &Summary) -> Vec<u8> {
-    let mut pages = Pages { full: Vec::new(), page: Canvas::default(), top: 60.0 };
+    let mut pages = Pages::new();
     pages.line(Font::Bold(20.0), INK, TITLE, 22.0);
     pages.line(Font::Plain(11.0), INK, &summary.period(), 32.0);
     pages.chart(&summary.daily_findings().collect::<Vec<_>>());
     summary.tables().iter().for_each(|table| pages.table(table));
-    pages.full.push(pages.page);
-    canvas::document(TITLE, pages.full)
+    pages.finish(TITLE)
 }

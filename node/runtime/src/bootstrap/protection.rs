@@ -3,8 +3,10 @@
 use super::RunningNode;
 use actors::ports::Clock;
 use actors::service::Service;
+use admin::adapters::audit::AuditFile;
 use admin::config::NodeConfig;
 use archive::Archive;
+use compliance::AuditService;
 use encryption::VaultService;
 use models::retraining::Retraining;
 use notify::Notifier;
@@ -41,6 +43,8 @@ pub(super) fn services(
         config.retention,
         Arc::clone(clock),
     );
+    let (file, targets) = (AuditFile::in_dir(&config.data), config.response_targets);
+    running.registry.register(&Arc::new(AuditService { file, log, targets }));
     running.monitor.register_weak(&vault);
     running.monitor.register_weak(&privacy);
     running.registry.register(&vault);

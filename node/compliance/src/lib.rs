@@ -1,0 +1,103 @@
+//! Collects evidence for SOC 2, PCI DSS and GDPR audits from a running cluster.
+//!
+//! The CLI, the API and the console all call [`collect`], which only makes requests that any reader
+//! may make. `export` turns the result into PDF and CSV.
+
+mod audit;
+mod coverage;
+mod sections;
+mod state;
+
+pub use audit::AuditService;
+
+use admin::{Error, FindingSource, NodeResults};
+use domain::Timestamp;
+use report::controls::{ControlEvidence, DISCLAIMER, Framework};
+use search::TimeRange;
+use text::time;
+
+const MAX_DAYS: f64 = 400.0;
+
+/// The time that evidence covers. `to` is excluded.
+#[derive(Clone, Copy, Debug)]
+pub struct Period {
+    from: Timestamp,
+    to: Timestamp,
+}
+
+impl Period {
+    /// Parses two times, dates or ages. A date as the end includes that day. The default is the
+    /// last 30 days.
+    pub fn parse(from: Option<&str>, to: Option<&str>, now: Timestamp) -> Result<Self, String> {
+        let parse =
+            |text| TimeRange::parse(Some(text), None, now).map(|it| it.from).map_err(|it| it.0);
+        let is_date =
+            |text: &str| text.len() == "2026-01-31".len() && text.matches('-').count() == 2;
+        let end = |text| {
+            Ok::<_, String>(parse(text)?.plus_secs(if is_date(text) { 86_400.0 } else { 0.0 }))
+        };
+        let to = to.map(end).transpose()?.map_or(now, |to| to.min(now));
+        let from = from.map(parse).transpose()?.unwrap_or(to.plus_secs(-30.0 * 86_400.0));
+        match to.since(from) {
+            ..=0.0 => Err("the period must begin before its end, and in the past".into()),
+            secs if secs > MAX_DAYS * 86_400.0 => {
+                Err(format!("the period exceeds {MAX_DAYS} days"))
+            }
+            _ => Ok(Self { from, to }),
+        }
+    }
+
+    fn contains(self, time: Timestamp) -> bool {
+        (self.from..self.to).contains(&time)
+    }
+}
+
+/// Returns the results of the reachable nodes, and notes the others in `incomplete`.
+fn reachable<T>(
+    results: NodeResults<T>,
+    subject: &str,
+    incomplete: &mut Vec<String>,
+) -> Vec<(String, T)> {
+    let mut all = Vec::new();
+    for (name, result) in results {
+        match result {
+            Ok(value) => all.push((name, value)),
+            Err(error) => incomplete.push(format!("{name} did not report its {subject}: {error}")),
+        }
+    }
+    all
+}
+
+pub async fn collect(
+    source: &FindingSource,
+    framework: Framework,
+    period: Period,
+    now: Timestamp,
+) -> Result<ControlEvidence, Error> {
+    let cluster =
+        source.cluster().ok_or_else(|| Error::Declined("evidence needs a cluster".into()))?;
+    let mut incomplete = Vec::new();
+    let audit = audit::collect(cluster, period, &mut incomplete).await?;
+    let privacy = reachable(cluster.privacy_status().await?, "retention", &mut incomplete);
+    let vaults = reachable(cluster.vault_status().await?, "encryption", &mut incomplete);
+    let incidents = source.incident_list(None).await?;
+    let mut tables = vec![
+        coverage::sources(&cluster.sources().await?),
+        coverage::gaps(source, period).await?,
+        state::retention(&privacy),
+        state::encryption(&vaults),
+        state::access(&cluster.access().await?, &privacy, now),
+    ];
+    tables.extend(state::response_times(&incidents, &audit.targets, period, now));
+    tables.extend(audit.tables);
+    tables.sort_by_key(|table| table.topic);
+    Ok(ControlEvidence {
+        framework,
+        from: time(period.from),
+        to: time(period.to),
+        collected: time(now),
+        disclaimer: DISCLAIMER,
+        incomplete,
+        sections: tables.into_iter().map(|table| table.into_section(framework)).collect(),
+    })
+}

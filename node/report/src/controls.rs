@@ -1,0 +1,85 @@
+//! Evidence for an audit: tables from the running system, each mapped to the controls it supports.
+
+use serde::{Deserialize, Serialize};
+use std::str::FromStr;
+use utoipa::ToSchema;
+
+pub const DISCLAIMER: &str = "This is evidence from Watchfire for an auditor to assess. It does \
+    not claim or certify compliance, and each control also depends on systems and processes that \
+    Watchfire cannot see.";
+
+/// A set of controls.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[serde(rename_all = "lowercase")]
+pub enum Framework {
+    #[default]
+    Soc2,
+    Pci,
+    Gdpr,
+}
+
+impl Framework {
+    pub const ALL: [Self; 3] = [Self::Soc2, Self::Pci, Self::Gdpr];
+
+    pub const fn key(self) -> &'static str {
+        ["soc2", "pci", "gdpr"][self as usize]
+    }
+
+    pub const fn title(self) -> &'static str {
+        ["SOC 2", "PCI DSS 4.0.1", "GDPR"][self as usize]
+    }
+}
+
+impl FromStr for Framework {
+    type Err = &'static str;
+
+    fn from_str(text: &str) -> Result<Self, Self::Err> {
+        Self::ALL.into_iter().find(|it| it.key() == text).ok_or("expected soc2, pci or gdpr")
+    }
+}
+
+/// The evidence for one framework and period.
+#[derive(Serialize, ToSchema)]
+pub struct ControlEvidence {
+    /// The framework whose controls the sections name.
+    pub framework: Framework,
+    /// The start of the period.
+    pub from: String,
+    /// Its end, which is excluded.
+    pub to: String,
+    /// The time at which the evidence was collected.
+    pub collected: String,
+    /// What the evidence is and is not.
+    pub disclaimer: &'static str,
+    /// What could not be collected, such as the data of an unreachable node.
+    pub incomplete: Vec<String>,
+    /// The tables.
+    pub sections: Vec<EvidenceSection>,
+}
+
+/// One table of evidence.
+#[derive(Serialize, ToSchema)]
+pub struct EvidenceSection {
+    /// A stable name.
+    pub id: &'static str,
+    /// The heading.
+    pub title: &'static str,
+    /// The controls that it supports.
+    pub controls: &'static str,
+    /// What it shows, and its limits.
+    pub note: String,
+    /// The names of the columns.
+    pub columns: Vec<&'static str>,
+    /// The cells, as printable text.
+    pub rows: Vec<Vec<String>>,
+}
+
+impl ControlEvidence {
+    pub fn title(&self) -> String {
+        format!("Evidence for {}", self.framework.title())
+    }
+
+    pub fn period(&self) -> String {
+        format!("From {} to {}, collected {}.", self.from, self.to, self.collected)
+    }
+}

@@ -1,0 +1,75 @@
+//! `watchfire report`: evidence for an audit.
+
+use crate::exit;
+use crate::prompt::{ClusterArgs, emit};
+use admin::FindingSource;
+use anyhow::{Error, Result};
+use clap::Args;
+use compliance::Period;
+use report::controls::Framework;
+use serde_json::json;
+use std::path::PathBuf;
+use std::process::ExitCode;
+
+const AFTER_HELP: &str = "\
+Collects source coverage and gaps, retention, encryption, access, changes of rules, response times
+and the verification of the audit log, and maps each to its controls. The result is evidence for an
+auditor. It does not claim compliance.
+
+Examples:
+  watchfire report --controls soc2 --from 2026-01-01 --to 2026-03-31
+  watchfire report --controls pci --from 90d --out evidence/
+
+Exit codes: 0 done, 1 failed or a node is missing from the evidence.";
+
+#[derive(Args)]
+#[command(after_help = AFTER_HELP)]
+pub struct Arguments {
+    /// Framework whose controls are named: soc2, pci or gdpr
+    #[arg(long, value_name = "NAME")]
+    controls: Framework,
+    /// Start of the period: a time, a date or an age [default: 30 days before its end]
+    #[arg(long, value_name = "TIME")]
+    from: Option<String>,
+    /// End of the period; a date is included [default: now]
+    #[arg(long, value_name = "TIME")]
+    to: Option<String>,
+    /// Directory for the PDF and the CSV file
+    #[arg(long, value_name = "DIR", default_value = ".")]
+    out: PathBuf,
+    #[command(flatten)]
+    common: ClusterArgs,
+}
+
+pub async fn run(args: &Arguments) -> Result<ExitCode> {
+    let now = admin::now();
+    let period =
+        Period::parse(args.from.as_deref(), args.to.as_deref(), now).map_err(Error::msg)?;
+    let source = FindingSource::connect(&args.common.cluster, None).await?;
+    let evidence = compliance::collect(&source, args.controls, period, now).await?;
+    let date = |time: &str| time.split('T').next().unwrap_or_default().to_owned();
+    let name = format!(
+        "watchfire-{}-{}-{}",
+        args.controls.key(),
+        date(&evidence.from),
+        date(&evidence.to)
+    );
+    let [pdf, csv] = ["pdf", "csv"].map(|extension| args.out.join(format!("{name}.{extension}")));
+    host::files::write(&pdf, &export::evidence_pdf(&evidence), true)?;
+    host::files::write(&csv, &export::evidence_csv(&evidence), true)?;
+    evidence.incomplete.iter().for_each(|problem| eprintln!("watchfire: incomplete: {problem}"));
+    emit(args.common.output, &json!({ "pdf": pdf, "csv": csv, "evidence": evidence }), || {
+        let line = |it: &report::controls::EvidenceSection| {
+            format!("{:46} {:>6} rows  {}\n", it.title, it.rows.len(), it.controls)
+        };
+        let sections: String = evidence.sections.iter().map(line).collect();
+        format!(
+            "{}. {}\n{sections}wrote {} and {}",
+            evidence.title(),
+            evidence.period(),
+            pdf.display(),
+            csv.display()
+        )
+    })?;
+    Ok(exit::success_if(evidence.incomplete.is_empty()))
+}
