@@ -79,6 +79,11 @@ impl Coordinator {
         Self { me, incarnation, ready: true, ..Self::default() }
     }
 
+    /// Makes the heartbeats ask any leader to move this node's workloads away.
+    pub const fn stop_accepting(&mut self) {
+        self.ready = false;
+    }
+
     /// Sets the nodes that are being drained before their removal.
     pub fn set_leaving(&mut self, nodes: &BTreeSet<u64>) {
         self.leaving.clone_from(nodes);

@@ -14,7 +14,6 @@ cluster: watchfire
 # One StatefulSet each. The first pod of the first region founds the cluster.
 #   replicas      The number of nodes. Defaults to 1.
 #   voters        How many of them are Raft voters. Defaults to 1. Use three or five in total.
-#   drain         Whether to drain the region before one of its pods stops. Defaults to true.
 #   nodeSelector, tolerations   The machines of the region, such as one zone.
 regions:
   - name: eu

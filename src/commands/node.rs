@@ -33,6 +33,8 @@ Examples:
   watchfire node --config eu-1.toml --found --end-when-ready    bootstrap, then exit
   watchfire node --config us-1.toml            join through the seeds, or rejoin";
 
+const DRAIN_TIMEOUT: std::time::Duration = std::time::Duration::from_secs(20);
+
 /// The hint that is printed while no user can sign in.
 const INVITE_HINT: &str = "no users yet; invite the first administrator with `watchfire access \
      invite NAME --role admin`";
@@ -56,6 +58,9 @@ pub struct Arguments {
     /// Address for the HTTP API, overriding `listen` under [api]; `off` disables it
     #[arg(long, value_name = "ADDRESS:PORT|off")]
     pub api: Option<String>,
+    /// On SIGTERM or Ctrl-C, first hand the node's workloads to other nodes, for up to 20 seconds
+    #[arg(long)]
+    pub drain: bool,
     /// Exit when standard input closes, so that the node ends with its parent process
     #[arg(long, hide = true)]
     pub while_stdin: bool,
@@ -112,6 +117,9 @@ pub async fn run(arguments: &Arguments) -> Result<ExitCode> {
         ready = ready => ready,
         ended = async {
             let ended = until_stopped(&config, &running.member, sighup, while_stdin).await;
+            if arguments.drain {
+                drain(&running.member).await;
+            }
             running.api.shutdown().await;
             ended
         } => ended,
@@ -129,6 +137,14 @@ pub async fn run(arguments: &Arguments) -> Result<ExitCode> {
     ended?;
     println!("{} has stopped", status.name);
     Ok(if was_ready.get() { ExitCode::SUCCESS } else { crate::exit::INTERRUPTED.into() })
+}
+
+async fn drain(member: &Member) {
+    let name = &member.me().name;
+    match member.hand_over(DRAIN_TIMEOUT).await {
+        0 => println!("{name} has handed over its workloads"),
+        left => println!("{name} still owns {left} workloads, which fail over if they can"),
+    }
 }
 
 /// Prints the first administrator's link if `create` is set, or else how to invite a first user.

@@ -20,7 +20,6 @@ import socket
 import ssl
 import subprocess
 import threading
-from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
@@ -209,8 +208,6 @@ class Container:
     def probe(self, name: str) -> bool:
         probe = self.spec.get(name, {})
         try:
-            if action := probe.get("exec"):
-                return self.exec(action["command"]).returncode == 0
             if action := probe.get("httpGet"):
                 assert action["scheme"] == "HTTPS"
                 return fetch(self.endpoint(action["port"]), "GET", action["path"])[0] == 200
@@ -228,10 +225,8 @@ class Pod(threading.Thread):
         self.name, self.dir = metadata["name"], api.cluster.dir / "pods" / metadata["uid"]
         self.role = next(name for name in ADDRESSES if self.name.startswith(name))
         self.address, self.path = ADDRESSES[self.role], f"{CORE}/pods/{self.name}"
-        self.deleted, self.is_ready, self.runs_hook = threading.Event(), False, True
+        self.deleted, self.is_ready = threading.Event(), False
         self.exit_codes: list[int] = []
-        # Called with the result of the preStop hook, before the container receives SIGTERM.
-        self.after_hook: Callable[[subprocess.CompletedProcess], None] = lambda _: None
 
     def report(self, phase: str, is_ready: bool = False) -> None:
         status = {"phase": phase, "conditions": [{"type": "Ready", "status": str(is_ready)}]}
@@ -266,8 +261,6 @@ class Pod(threading.Thread):
             if (is_ready := has_started and self.main.probe("readinessProbe")) != self.is_ready:
                 self.report("Running", is_ready)
         if self.process.poll() is None:
-            if self.runs_hook and (hook := self.main.spec.get("lifecycle")):
-                self.after_hook(self.main.exec(hook["preStop"]["exec"]["command"]))
             self.process.terminate()
         self.is_ready = False
         grace = self.manifest["spec"]["terminationGracePeriodSeconds"]
@@ -296,8 +289,10 @@ class Kubelet(threading.Thread):
         self.stopped.set()
         self.join()
         for pod in self.pods.values():
-            pod.runs_hook = False
             pod.deleted.set()
+            if pod.is_ready:
+                # No node would be left to take over.
+                pod.process.kill()
         for pod in self.pods.values():
             pod.join()
 
@@ -472,20 +467,19 @@ def check_scrape(release: Release) -> None:
 def check_eviction(release: Release) -> None:
     api, kubelet, members = release.api, release.kubelet, release.members()
     until("the site is at home", lambda: release.site_owner("eu") == EU)
-    pod, drained = kubelet.ready(EU), []
-    pod.after_hook = lambda hook: drained.append((hook, release.owners()))
+    pod = kubelet.ready(EU)
     kubelet.held.add(EU)
     until("the eviction is allowed", lambda: api.evict(EU) == 201)
     assert api.evict(US) == 429, "the budget must refuse a second eviction"
     until("the node has stopped", lambda: pod.exit_codes)
-    ((hook, owners),) = drained
-    assert hook.returncode == 0 and EU not in owners and pod.exit_codes == [0], drained
+    log = (api.cluster.dir / "programs.log").read_text()
+    assert pod.exit_codes == [0] and f"{EU} has handed over its workloads" in log
+    until("no workload has stayed", lambda: EU not in release.owners())
     # The founder is normally the leader, so this write needs an election.
     release.exec("cluster", "flag", "maintenance", "eu")
     kubelet.held.clear()
     kubelet.ready(EU)
     assert release.members() == members
-    assert "region:" not in release.exec("cluster", "flag")
     until("the site has returned", lambda: release.site_owner("eu") == EU)
 
 

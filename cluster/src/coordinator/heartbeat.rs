@@ -41,7 +41,7 @@ pub struct Heartbeat {
     pub incarnation: u64,
     /// Increases with each heartbeat of this incarnation.
     pub number: u64,
-    /// Whether the node accepts new workloads.
+    /// Whether the node accepts workloads. One that is about to stop does not.
     pub ready: bool,
     pub load: NodeLoad,
     /// Every subject that the sender considers dead, repeated in each heartbeat.

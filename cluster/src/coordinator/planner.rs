@@ -135,6 +135,8 @@ impl Coordinator {
             let Some(node) = members.get(&id) else { continue };
             if ready {
                 conditions.capacity.insert(id, load.capacity);
+            } else {
+                conditions.draining.insert(Subject::Node(id));
             }
             if !self.is_alive(id) {
                 // Assign no work to a node that this one cannot hear, even without a quorum.

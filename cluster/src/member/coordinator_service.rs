@@ -99,6 +99,25 @@ impl Member {
         self.inner.coordination.ownership.clone()
     }
 
+    /// Hands this node's workloads over before it stops, for at most `within`. Returns the number
+    /// that remain, such as sites that no other node may take.
+    pub async fn hand_over(&self, within: std::time::Duration) -> usize {
+        let Inner { coordination, consensus, me, .. } = &*self.inner;
+        let read = |log: &ControlLog| {
+            let owned = log.workloads().all().values().filter(|it| it.owner == Some(me.id));
+            (owned.count(), log.nodes().members().len())
+        };
+        if consensus.read(read).1.1 > 1 {
+            lock(&coordination.coordinator).stop_accepting();
+            coordination.replan.notify_one();
+            let mut changes = consensus.watched_changes();
+            let moved =
+                async { while consensus.read(read).1.0 > 0 && changes.changed().await.is_ok() {} };
+            let _late = timeout(within, moved).await;
+        }
+        consensus.read(read).1.0
+    }
+
     pub fn fence(&self) -> SharedFence {
         self.inner.coordination.fence.clone()
     }

@@ -1,8 +1,6 @@
 {{- range $region := .Values.regions }}
 {{- $name := printf "%s-%s" $.Release.Name $region.name }}
 {{- $replicas := int (dig "replicas" 1 $region) }}
-{{- /* Draining the only region would leave no node that may take over. */}}
-{{- $drains := and (dig "drain" true $region) (gt (len $.Values.regions) 1) }}
 ---
 apiVersion: v1
 kind: ConfigMap
@@ -22,9 +20,6 @@ data:
     {{- . | nindent 4 }}
     {{- end }}
   {{- end }}
-  {{- $self := list (printf "127.0.0.1:%v" $.Values.ports.peer) | toJson }}
-  drain.toml: |
-    {{- include "watchfire.operatorConfig" (list $self "kubernetes-drain") | nindent 4 }}
 ---
 apiVersion: apps/v1
 kind: StatefulSet
@@ -66,14 +61,10 @@ spec:
                   matchLabels: {{- include "watchfire.selector" (list $ "node") | nindent 20 }}
       initContainers:
         {{- include "watchfire.issueNode" (list $ $region "$(POD_NAME)") | nindent 8 }}
-        {{- if $drains }}
-        {{- $operator := list $ "kubernetes-drain" "chaos-operator" }}
-        {{- include "watchfire.issueOperator" $operator | nindent 8 }}
-        {{- end }}
       containers:
         - name: node
           {{- include "watchfire.container" $ | nindent 10 }}
-          args: [node, --config, /etc/watchfire/$(POD_NAME).toml]
+          args: [node, --drain, --config, /etc/watchfire/$(POD_NAME).toml]
           env:
             - name: POD_NAME
               valueFrom: {fieldRef: {fieldPath: metadata.name}}
@@ -83,34 +74,10 @@ spec:
           ports:
             - {name: peer, containerPort: {{ $.Values.ports.peer }}}
             - {name: https, containerPort: {{ $.Values.ports.api }}}
-          {{- if $drains }}
-          lifecycle:
-            preStop:
-              exec:
-                command:
-                  - /bin/watchfire
-                  - region
-                  - drain
-                  - {{ $region.name | quote }}
-                  - --cluster=/etc/watchfire/drain.toml
-          {{- end }}
           startupProbe:
-            {{- if $drains }}
-            # Ends the drain. Unlike a postStart hook, a startup probe is retried until there is a
-            # quorum. `region failback` would also fail for as long as any workload is unplaced.
-            exec:
-              command:
-                - /bin/watchfire
-                - cluster
-                - flag
-                - region:{{ $region.name }}
-                - --unset
-                - --cluster=/etc/watchfire/drain.toml
-            {{- else }}
             httpGet: {path: /livez, port: https, scheme: HTTPS}
-            {{- end }}
             periodSeconds: 5
-            timeoutSeconds: 20
+            timeoutSeconds: 5
             failureThreshold: 360
           livenessProbe:
             httpGet: {path: /livez, port: https, scheme: HTTPS}
