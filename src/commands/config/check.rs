@@ -19,11 +19,11 @@ pub fn run(ConfigFileArgs { file, printed }: &ConfigFileArgs) -> Result<ExitCode
     // It stays open for the renewed certificate.
     let vault = admin::adapters::cluster_files::open_vault(&config, false);
     let certificate = check_certificate(&config);
-    let problems: Vec<String> =
-        [certificate, check_data_dir(&config.data), vault.map(drop).map_err(Into::into)]
-            .into_iter()
-            .filter_map(|checked| checked.err().map(|error| crate::format_error(&error)))
-            .collect();
+    let data = check_data_dir(&config.data).and_then(|()| Ok(vault.map(drop)?));
+    let problems: Vec<String> = [certificate, data]
+        .into_iter()
+        .filter_map(|checked| checked.err().map(|error| crate::format_error(&error)))
+        .collect();
     let file = file.display().to_string();
     let value = json!({
         "file": file, "node": config.name, "cluster": config.cluster, "problems": problems,
