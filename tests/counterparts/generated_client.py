@@ -80,6 +80,7 @@ def run(cluster):
 
     cluster.call("POST", "/api/v1/exceptions", {"host": "10.0.0.5", "reason": "scanner"})
     cluster.run("notify", "add", "log", "file")
+    cluster.run("privacy", "pseudonyms", "viewer")
     rule = cluster.call("GET", "/api/v1/rules")["rules"][0]["id"]
     for method, path, it in operations:
         is_stream = path in ("/api/v1/events", "/api/v1/socket", "/api/v1/openid")

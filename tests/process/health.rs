@@ -246,7 +246,9 @@ fn node_renews_and_uses_its_certificate() {
         (node_status(dir)["certificate_days_left"] == 89).then_some(())
     });
     assert!(run(dir, &[&rotate[..], &["--finish"]].concat()).status.success());
-    let renewed = read(&dir.join("watchfire-cluster/eu-1/renewed.pem")).unwrap();
+    let (file, key) = ("watchfire-cluster/eu-1/renewed.pem", "watchfire-cluster/eu-1.vault-key");
+    let renewed =
+        String::from_utf8(run(dir, &["vault", "decrypt", file, "--key-file", key]).stdout).unwrap();
     let authority = read(&dir.join("watchfire-cluster/ca.pem")).unwrap();
     assert!(verify_certificate(&authority, &renewed, SystemTime::now()).is_ok());
     issue_backdated(dir, "operator", 1);

@@ -443,6 +443,7 @@ async fn restarted_node_catches_up_and_missing_bundle_is_reported() {
     let us = cluster.start("us-1", Some(id), 3, "eu-1").await;
     wait_until("us uses the bundle again", || us.bundles_used() == [good.id()].into()).await;
     // If no node has a bundle, all keep their current one and report it as missing.
+    eu.rollout.core.get().unwrap().commit_signature([7; 32], Unsigned).await.unwrap();
     let unknown = Command::RegisterBundle { hash: [7; 32], evidence: "test".into() };
     let CommandReply::Version(lost) = eu.running.member.propose(unknown).await.unwrap() else {
         panic!()
