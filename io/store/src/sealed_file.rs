@@ -19,7 +19,7 @@ use vault::{Content, FileKey, HEADER_BYTES, KeyVersion, Layout, OVERHEAD, Policy
 
 const PAGE: u64 = 4_096;
 
-/// How a kind of file is divided.
+/// The block layout of a kind of file.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Geometry {
     /// The leading bytes that are not encrypted.

@@ -71,7 +71,7 @@ pub enum Content {
     Data,
 }
 
-/// What to seal, and with which keys.
+/// The scope of encryption and its keys.
 #[derive(Debug, Default)]
 pub struct Policy {
     pub keys: MasterKeys,

@@ -1,4 +1,4 @@
-//! Which logs the cluster receives, and the hours for which it has none.
+//! Evidence of the log sources, and of the hours without events.
 
 use crate::Period;
 use crate::sections::{Table, Topic};

@@ -20,7 +20,7 @@ const STATE_FILE: &str = "vault.json";
 const STORE_FILE: &str = "events.redb";
 const STATE_FORMAT: u32 = 1;
 
-/// What a node needs to know before it can open its control log.
+/// The settings that a node needs before it can open its control log.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub(crate) struct State {
     format: u32,

@@ -38,7 +38,7 @@ pub enum VaultRequest {
 /// The state of one node's vault.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct VaultStatus {
-    /// What is sealed when it is written.
+    /// The scope of encryption for new writes.
     pub scope: Scope,
     /// The time of the last rotation in seconds since the Unix epoch, or 0.
     pub generation: u64,

@@ -41,9 +41,9 @@ pub fn subject(
 /// The findings that an erasure would affect.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub struct Preview {
-    /// Those about the subject, which are deleted.
+    /// The findings about the subject, which are deleted.
     pub findings: u64,
-    /// Those about others, from which the name is removed.
+    /// The findings about others, from which the name is removed.
     pub mentions: u64,
     /// The time of their last event.
     pub latest: Option<Timestamp>,

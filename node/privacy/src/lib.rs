@@ -2,8 +2,8 @@
 //!
 //! The erasures and legal holds are in the control log, so a node that was down, cut off or
 //! restored from a backup applies them as soon as it has caught up. It first sets them as filters
-//! on all writes, then sweeps what it has stored, and finally rewrites the files. What they cover
-//! is decided in `erasure`. Start with [`PrivacyService`].
+//! on all writes, then sweeps what it has stored, and finally rewrites the files. The crate
+//! `erasure` decides which records they cover. Start with [`PrivacyService`].
 
 mod export;
 mod node_data;

@@ -45,13 +45,13 @@ pub struct ControlEvidence {
     pub framework: Framework,
     /// The start of the period.
     pub from: String,
-    /// Its end, which is excluded.
+    /// The exclusive end of the period.
     pub to: String,
     /// The time at which the evidence was collected.
     pub collected: String,
-    /// What the evidence is and is not.
+    /// The statement that this is no claim of compliance.
     pub disclaimer: &'static str,
-    /// What could not be collected, such as the data of an unreachable node.
+    /// The parts that could not be collected, such as the data of an unreachable node.
     pub incomplete: Vec<String>,
     /// The tables.
     pub sections: Vec<EvidenceSection>,
@@ -66,7 +66,7 @@ pub struct EvidenceSection {
     pub title: &'static str,
     /// The controls that it supports.
     pub controls: &'static str,
-    /// What it shows, and its limits.
+    /// The meaning and the limits of the section.
     pub note: String,
     /// The names of the columns.
     pub columns: Vec<&'static str>,
