@@ -60,7 +60,8 @@ pub async fn run(args: &Arguments) -> Result<ExitCode> {
     evidence.incomplete.iter().for_each(|problem| eprintln!("watchfire: incomplete: {problem}"));
     emit(args.common.output, &json!({ "pdf": pdf, "csv": csv, "evidence": evidence }), || {
         let line = |it: &report::controls::EvidenceSection| {
-            format!("{:46} {:>6} rows  {}\n", it.title, it.rows.len(), it.controls)
+            let rows = text::plural(it.rows.len() as u64, "row", "rows");
+            format!("{:46} {rows:>11}  {}\n", it.title, it.controls)
         };
         let sections: String = evidence.sections.iter().map(line).collect();
         format!(

@@ -28,8 +28,8 @@ def rows(result, section):
 def run(cluster):
     cluster.start()
     cluster.run("vault", "enable")
-    for hours_ago in (6, 5, 1):
-        send(cluster, guesses(HOUR - hours_ago * 3_600, "gate1", "root", "203.0.113.9"))
+    for node, hours_ago in enumerate((6, 5, 1)):
+        send(cluster, guesses(HOUR - hours_ago * 3_600, "gate1", "root", "203.0.113.9"), node)
     send(cluster, [process(HOUR - 60, "pc1", "ann", "procdump.exe -ma lsass.exe out.dmp")])
     incident = until("an incident", lambda: cluster.call("GET", "/api/v1/incidents?q=pc1"))[0]["id"]
     cluster.run("incidents", "set", incident, "--status", "closed", "--reason", "true-positive")
@@ -49,6 +49,7 @@ def run(cluster):
         assert any(control in it["controls"] for it in table) and {it["section"] for it in table} == {"report", *SECTIONS}
         assert "'=SUM(1)<b>" in [it["value"] for it in table]
     assert rows(result, "gaps")[0][4].startswith(f"3 h from {utc(HOUR - 4 * 3_600)}"), rows(result, "gaps")
+    assert [it[0] for it in rows(result, "gaps")] == ["(all sources)", "http:admin"]
     assert any("rules.json" in it[3] for it in rows(result, "rule_changes"))
     assert any("=SUM(1)" in it[3] for it in rows(result, "access_changes"))
     assert any("erase the data" in it[3] for it in rows(result, "data_requests"))

@@ -42,6 +42,13 @@ fn missing(active: impl Iterator<Item = i64>, hours: &Range<i64>) -> Vec<Range<i
     gaps.filter(|gap| !gap.is_empty()).collect()
 }
 
+/// Returns the source of a stream. Rotations, restarts, partitions and objects all begin new
+/// streams, whose ends are not gaps.
+fn stream_source(stream: &str) -> &str {
+    let has_parts = stream.starts_with("s3:") || stream.starts_with("kafka:");
+    stream.split(|c| c == '#' || has_parts && c == '/').next().unwrap_or(stream)
+}
+
 pub(crate) async fn gaps(source: &FindingSource, period: Period) -> Result<Table, Error> {
     let hours = period.from.hour()..period.to.plus_secs(-1e-6).hour() + 1;
     let mut events: BTreeMap<String, BTreeMap<i64, u64>> = BTreeMap::new();
@@ -49,7 +56,8 @@ pub(crate) async fn gaps(source: &FindingSource, period: Period) -> Result<Table
     source
         .for_each_hour(hours.clone(), |counts| {
             for ((source, kind), count) in counts.counts.iter().filter(|(_, count)| **count > 0) {
-                let source = if source.is_empty() { "(other sources)" } else { source };
+                let source =
+                    if source.is_empty() { "(other sources)" } else { stream_source(source) };
                 if matches!(kind, CounterKind::Events(_)) {
                     for name in ["(all sources)", source] {
                         *events
@@ -92,6 +100,14 @@ pub(crate) async fn gaps(source: &FindingSource, period: Period) -> Result<Table
 
 #[cfg(test)]
 mod tests {
+    #[test]
+    fn streams_are_grouped_by_source() {
+        let streams =
+            ["http:a#7461", "web1:/log/auth#0a1b2c3d", "s3:trail/2026/a.gz#01", "kafka:b/3#1"];
+        let sources = ["http:a", "web1:/log/auth", "s3:trail", "kafka:b"];
+        assert_eq!(streams.map(super::stream_source), sources);
+    }
+
     #[test]
     fn gaps_include_both_ends_of_the_period() {
         assert_eq!(super::missing([2, 3, 6].into_iter(), &(0..9)), [0..2, 4..6, 7..9]);
