@@ -40,13 +40,17 @@ impl PseudonymPage {
                 None => {}
             }
             @if self.may_reveal {
-                form.panel method="post" action=(url(*closed, *offset)) { div.body.stack {
-                    label.field {
-                        span { "Pseudonym" } input name="pseudonym" required pattern="p-[0-9a-f]+";
+                form.panel method="post" action=(url(*closed, *offset)) {
+                    header { h2 { "Reveal a name" } }
+                    div.body.stack {
+                        label.field {
+                            span { "Pseudonym" }
+                            input name="pseudonym" required pattern="p-[0-9a-f]+";
+                        }
+                        (reason_field("the owner must be contacted"))
+                        div.acts { button.btn { "Reveal" } }
                     }
-                    (reason_field("the owner must be contacted"))
-                    div.acts { button.btn { "Reveal the name" } }
-                } }
+                }
             }
             @if incidents.is_empty() { p.none { "None." } }
             @for incident in incidents { (panel(incident)) }
