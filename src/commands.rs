@@ -27,6 +27,7 @@ pub mod mcp;
 pub mod models;
 pub mod node;
 pub mod notify;
+pub mod packs;
 pub mod parsers;
 pub mod playbook;
 pub mod privacy;

@@ -19,7 +19,7 @@ impl BackendArgs {
         prefix: &str,
         read: impl FnOnce(Option<PathBuf>) -> Result<T>,
     ) -> Result<T> {
-        with_documents(&crate::runtime()?.block_on(self.select(None)), prefix, read)
+        with_documents(&crate::runtime()?.block_on(self.select(None)), &[prefix], read)
     }
 
     /// Like [`Self::read`], for a change. In a cluster, it is distributed to all nodes.
@@ -29,23 +29,26 @@ impl BackendArgs {
         edit: impl FnOnce(Option<PathBuf>) -> Result<T>,
     ) -> Result<T> {
         let backend = crate::runtime()?.block_on(self.select(None));
-        with_documents(&backend, prefix, edit).inspect(|_| backend.report_change())
+        with_documents(&backend, &[prefix], edit).inspect(|_| backend.report_change())
     }
 }
 
-fn with_documents<T>(
+/// Calls `edit` with a state directory that contains the documents under `prefixes`.
+pub fn with_documents<T>(
     backend: &Backend,
-    prefix: &str,
+    prefixes: &[&str],
     edit: impl FnOnce(Option<PathBuf>) -> Result<T>,
 ) -> Result<T> {
     let cluster = match backend {
         Backend::Local(dir) => return edit(dir.clone()),
         Backend::Cluster(config) => ClusterClient::open(config)?,
     };
+    let is_wanted =
+        |name: &str| is_valid_name(name) && prefixes.iter().any(|it| name.starts_with(it));
     let runtime = crate::runtime()?;
-    let checkout = runtime.block_on(Checkout::fetch(&cluster, prefix))?;
+    let checkout = runtime.block_on(Checkout::fetch(&cluster, is_wanted))?;
     let result = edit(Some(checkout.dir.path().to_owned()))?;
-    runtime.block_on(checkout.upload_changes(&cluster, prefix))?;
+    runtime.block_on(checkout.upload_changes(&cluster, is_wanted))?;
     Ok(result)
 }
 
@@ -57,10 +60,10 @@ struct Checkout {
 }
 
 impl Checkout {
-    async fn fetch(cluster: &ClusterClient, prefix: &str) -> Result<Self> {
+    async fn fetch(cluster: &ClusterClient, is_wanted: impl Fn(&str) -> bool) -> Result<Self> {
         let (dir, mut original) = (tempfile::tempdir()?, BTreeMap::new());
         for (name, view) in cluster.documents().await? {
-            if !name.starts_with(prefix) || !is_valid_name(&name) {
+            if !is_wanted(&name) {
                 continue;
             }
             let (path, text) = (dir.path().join(&name), cluster.document(&view).await?);
@@ -71,8 +74,12 @@ impl Checkout {
         Ok(Self { dir, original })
     }
 
-    async fn upload_changes(self, cluster: &ClusterClient, prefix: &str) -> Result<()> {
-        let current = read_documents(self.dir.path(), prefix)?;
+    async fn upload_changes(
+        self,
+        cluster: &ClusterClient,
+        is_wanted: impl Fn(&str) -> bool,
+    ) -> Result<()> {
+        let current = read_documents(self.dir.path(), is_wanted)?;
         let mut changed = false;
         for (name, text) in &current {
             let previous = self.original.get(name);
@@ -96,7 +103,10 @@ impl Checkout {
     }
 }
 
-fn read_documents(dir: &Path, prefix: &str) -> Result<BTreeMap<String, Vec<u8>>> {
+fn read_documents(
+    dir: &Path,
+    is_wanted: impl Fn(&str) -> bool,
+) -> Result<BTreeMap<String, Vec<u8>>> {
     let mut all = BTreeMap::new();
     let mut pending = vec![dir.to_owned()];
     while let Some(next) = pending.pop() {
@@ -104,7 +114,7 @@ fn read_documents(dir: &Path, prefix: &str) -> Result<BTreeMap<String, Vec<u8>>>
             let name = path.strip_prefix(dir)?.display().to_string();
             if path.is_dir() {
                 pending.push(path);
-            } else if name.starts_with(prefix) && is_valid_name(&name) {
+            } else if is_wanted(&name) {
                 all.insert(name, fs::read(&path)?);
             }
         }

@@ -22,6 +22,7 @@ const GROUPS: [(&str, &[&str]); 8] = [
         &[
             "rules",
             "parsers",
+            "packs",
             "exceptions",
             "indicators",
             "context",

@@ -118,6 +118,9 @@ enum Command {
     /// List, test, explain and add parsers for cloud, firewall, web and application logs
     #[command(subcommand)]
     Parsers(commands::parsers::ParsersCommand),
+    /// Create, find and install signed packs of parsers, rules and playbooks
+    #[command(subcommand)]
+    Packs(commands::packs::PacksCommand),
     /// Suppress known benign findings for a limited time
     #[command(subcommand)]
     Exceptions(exceptions::ExceptionsCommand),
@@ -255,6 +258,7 @@ fn run(command: Command, verbose: bool) -> Result<ExitCode> {
         Command::Explain(arguments) => return block_on(explain::run(&arguments)),
         Command::Rules(command) => return rules::run(&command),
         Command::Parsers(command) => return commands::parsers::run(&command),
+        Command::Packs(command) => commands::packs::run(&command)?,
         Command::Node(arguments) => return block_on(node::run(&arguments)),
         Command::Join(arguments) => return join::run(&arguments),
         Command::Send(arguments) => return send::run(&arguments),

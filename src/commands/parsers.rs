@@ -3,6 +3,8 @@
 mod explain;
 mod test;
 
+pub use test::failures;
+
 use crate::backend::BackendArgs;
 use crate::parser_files::{self, ParserArgs};
 use crate::prompt::{print, print_json};
@@ -139,8 +141,7 @@ fn add(paths: &[PathBuf], dir: Option<PathBuf>) -> Result<String> {
     }
     // A new parser may take the records of one that was added earlier.
     let parsers = store.compile().map_err(Error::msg)?;
-    if let Some(failure) = parsers.added().iter().flat_map(|it| test::failures(it, &parsers)).next()
-    {
+    if let Some(failure) = parsers.added().iter().flat_map(|it| failures(it, &parsers)).next() {
         bail!("{}; nothing was added", visible(&failure));
     }
     host::files::create_private_dir(&dir)?;

@@ -53,6 +53,7 @@ python_tests! {
     encryption,
     privacy,
     evidence,
+    content_packs,
     #[ignore = "starts OpenSearch, which takes a minute"]
     opensearch,
 }

@@ -42,8 +42,8 @@ pub use reply::{CommandReply, ObjectKind, Rejection};
 pub use runs::{RESPONSES_STOPPED_FLAG, RunRecord, Runs};
 pub use scopes::RegionScopes;
 pub use settings::{
-    CHANNEL_FLAG_PREFIX, ClusterSettings, GcFloor, INTERNAL_NETWORKS_FLAG, PARSERS_DOCUMENT,
-    is_key_flag, signature_flag,
+    CHANNEL_FLAG_PREFIX, ClusterSettings, GcFloor, INTERNAL_NETWORKS_FLAG, PACKS_DOCUMENT,
+    PARSERS_DOCUMENT, is_key_flag, signature_flag,
 };
 pub use sites::Sites;
 pub use snapshot::Error;

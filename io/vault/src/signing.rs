@@ -1,4 +1,4 @@
-//! Detached Ed25519 signatures of model bundles.
+//! Detached Ed25519 signatures of model bundles and content packs.
 
 use crate::Error;
 use crate::keys::{parse_hex, parse_keys};
@@ -30,7 +30,8 @@ impl SigningKey {
         pair.map(Self).map_err(|_| Error::InvalidKey(1))
     }
 
-    /// Signs the bundle with this BLAKE3 hash.
+    /// Signs a BLAKE3 hash. Anything but a bundle is hashed in the key derivation mode, with its
+    /// own context.
     pub fn sign(&self, hash: &[u8; 32]) -> Signature {
         let signature = self.0.sign(&[CONTEXT, hash].concat());
         let part = |bytes: &[u8], from: usize| std::array::from_fn(|at| bytes[from + at]);

@@ -196,13 +196,21 @@ fn print_changes(before: &RuleTexts<'_>, after: &RuleTexts<'_>) {
 
 pub fn remove(args: &RemoveArgs, state: Option<PathBuf>) -> Result<()> {
     let mut store = RuleStore::open(state)?;
-    let Some(removed) = store.sources.remove(&args.name) else {
+    if !remove_source(&mut store, &args.name) {
         let known: Vec<&str> = store.sources.keys().map(String::as_str).collect();
         match known.is_empty() {
             true => bail!("no rule sources have been added"),
             false => bail!("unknown source {}; available sources: {}", args.name, known.join(", ")),
         }
-    };
+    }
+    store.save()?;
+    println!("removed {}", args.name);
+    Ok(())
+}
+
+/// Removes a source together with the edits of its rules, and returns whether it existed.
+pub fn remove_source(store: &mut RuleStore, name: &str) -> bool {
+    let Some(removed) = store.sources.remove(name) else { return false };
     let own = rule_texts(&removed);
     // A source may hold a copy of a built-in rule or of another source's rule.
     let is_elsewhere = |id: &str| {
@@ -210,9 +218,7 @@ pub fn remove(args: &RemoveArgs, state: Option<PathBuf>) -> Result<()> {
             || store.sources.values().any(|source| rule_texts(source).contains_key(id))
     };
     store.edits.retain(|id, _| !own.contains_key(id) || is_elsewhere(id));
-    store.save()?;
-    println!("removed {}", args.name);
-    Ok(())
+    true
 }
 
 pub fn switch(args: &SwitchArgs, on: bool, state: Option<PathBuf>) -> Result<()> {

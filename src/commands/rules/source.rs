@@ -95,7 +95,7 @@ fn read_archive(archive: impl Read + Send + 'static) -> Result<BTreeMap<String, 
 }
 
 /// Downloads a file over HTTPS, trusting the system's root certificates.
-fn fetch(url: &str) -> Result<Vec<u8>> {
+pub fn fetch(url: &str) -> Result<Vec<u8>> {
     let options = http::ClientOptions::new(DOWNLOAD_TIMEOUT);
     let agent = http::ClientOptions { redirects: MAX_REDIRECTS, ..options }.build();
     let mut response = agent.map_err(anyhow::Error::msg)?.get(url).call()?;

@@ -13,7 +13,7 @@ use detection::rules::pack::{CASES, CASES_SUFFIX, current_title};
 use detection::rules::{RuleInfo, RuleSet};
 use domain::RuleHit;
 use host::InputLocation;
-use parsers::{DecoderOptions, Quarantine};
+use parsers::{DecoderOptions, Parsers, Quarantine};
 use serde_json::{Value, json};
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
@@ -91,6 +91,27 @@ pub fn run(arguments: &Arguments) -> Result<ExitCode> {
         print_results(&outcomes, &untested);
     }
     Ok(exit::success_if(outcomes.iter().all(|o| o.failure.is_none())))
+}
+
+/// Runs the cases among `files` against the rules among them. Returns the rules and the number of
+/// cases, or the first problem. Unlike the command, it reads no other file.
+pub fn test_files(files: Vec<(String, String)>, parsers: Parsers) -> Result<(RuleSet, usize)> {
+    let (cases, rules): (Vec<_>, Vec<_>) =
+        files.into_iter().partition(|(name, _)| name.ends_with(CASES_SUFFIX));
+    let (rules, problems) = RuleSet::load(false, &rules);
+    if let Some(problem) = problems.first() {
+        bail!("{}: {}", problem.file, problem.reason);
+    }
+    let (rules, mut count) = (rules.with_all_hits().with_parsers(parsers), 0);
+    for (name, text) in &cases {
+        for case in cases::read(name, text)? {
+            if let CaseOutcome { case, failure: Some(failure), .. } = run_case(&rules, case) {
+                bail!("{}: {}: {}: {failure}", case.file, case.rule, case.name);
+            }
+            count += 1;
+        }
+    }
+    Ok((rules, count))
 }
 
 impl Suite {

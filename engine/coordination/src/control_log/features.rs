@@ -9,7 +9,9 @@
 
 use crate::control_log::access::{AccessToken, TokenKind};
 use crate::control_log::is_key_flag;
-use crate::control_log::{CHANNEL_FLAG_PREFIX, Command, INTERNAL_NETWORKS_FLAG, PARSERS_DOCUMENT};
+use crate::control_log::{
+    CHANNEL_FLAG_PREFIX, Command, INTERNAL_NETWORKS_FLAG, PACKS_DOCUMENT, PARSERS_DOCUMENT,
+};
 use crate::model_switch::ModelScope;
 use crate::roles::Role;
 use domain::context::DOCUMENT_PREFIX;
@@ -62,6 +64,7 @@ pub enum Feature {
     ManyUsers,
     Vault,
     Privacy,
+    Packs,
 }
 
 impl Feature {
@@ -84,6 +87,7 @@ impl Feature {
             | Self::ManyUsers
             | Self::Vault
             | Self::Privacy
+            | Self::Packs
             | Self::Parsers
             | Self::Incidents => 3,
         })
@@ -118,6 +122,7 @@ impl fmt::Display for Feature {
             Self::Integrations => "pausing and replaying notification channels",
             Self::Vault => "encryption at rest and signed bundles",
             Self::Privacy => "erasure, legal holds and pseudonyms",
+            Self::Packs => "content packs",
             Self::ManyUsers => "more than 256 users",
         })
     }
@@ -139,6 +144,7 @@ impl Command {
             }
             Self::SetFlag { name, .. } if is_key_flag(name) => Feature::Vault,
             Self::PutDocument { name, .. } if name == PARSERS_DOCUMENT => Feature::Parsers,
+            Self::PutDocument { name, .. } if name == PACKS_DOCUMENT => Feature::Packs,
             Self::PutDocument { name, hash: Some(_), .. } if name.starts_with(DOCUMENT_PREFIX) => {
                 Feature::Context
             }

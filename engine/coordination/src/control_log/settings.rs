@@ -35,6 +35,9 @@ pub fn signature_flag(hash: &[u8; 32]) -> Text {
 /// The document with the added parsers.
 pub const PARSERS_DOCUMENT: &str = "parsers.json";
 
+/// The document that lists the installed content packs.
+pub const PACKS_DOCUMENT: &str = "packs.json";
+
 /// The committed garbage collection horizon.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct GcFloor {

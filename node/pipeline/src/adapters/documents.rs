@@ -2,6 +2,8 @@
 //! and response integrations. Rules and indicators have the same layout as in a state directory, so
 //! the same code reads both.
 
+pub use coordination::control_log::PACKS_DOCUMENT as PACKS;
+
 use super::parsers::PARSERS;
 use cluster::BoxFuture;
 use flate2::Compression;
@@ -69,7 +71,7 @@ pub fn is_valid_name(name: &str) -> bool {
         return true;
     }
     let list = name.strip_prefix(LISTS).and_then(|rest| rest.strip_suffix(LIST_SUFFIX));
-    name == RULES || name == PARSERS || list.is_some_and(super::indicators::is_valid_name)
+    [RULES, PARSERS, PACKS].contains(&name) || list.is_some_and(super::indicators::is_valid_name)
 }
 
 /// Returns whether a document holds secrets that only nodes may read: a notification channel or the

@@ -15,11 +15,17 @@ const FORMAT_VERSION: u32 = 1;
 pub const MAX_ADDED_PARSERS: usize = 200;
 
 /// The added parsers.
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct ParserStore {
     format: u32,
     /// The YAML of each parser, by name.
     pub parsers: BTreeMap<String, String>,
+}
+
+impl Default for ParserStore {
+    fn default() -> Self {
+        Self { format: FORMAT_VERSION, parsers: BTreeMap::new() }
+    }
 }
 
 impl ParserStore {
@@ -28,7 +34,7 @@ impl ParserStore {
         let path = dir.join(PARSERS);
         match files::read(&path) {
             Err(Error::Io { error, .. }) if error.kind() == ErrorKind::NotFound => {
-                Ok(Self { format: FORMAT_VERSION, parsers: BTreeMap::new() })
+                Ok(Self::default())
             }
             text => {
                 Self::from_json(text?.as_bytes()).map_err(|reason| Error::Content { path, reason })

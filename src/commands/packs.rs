@@ -1,0 +1,157 @@
+//! `watchfire packs`: signed archives of parsers, rules, playbooks and their test cases.
+
+mod archive;
+mod content;
+mod index;
+mod install;
+
+use crate::backend::BackendArgs;
+use crate::prompt::{OutputArgs, emit};
+use anyhow::{Context, Result};
+use archive::Pack;
+use clap::{Args, Subcommand};
+use index::Index;
+use install::{Installed, Origin};
+use pipeline::adapters::documents::PACKS;
+use serde_json::json;
+use std::path::PathBuf;
+use text::visible;
+use vault::signing::{PublicKey, SigningKey};
+
+const AFTER_HELP: &str = "\
+A pack is installed only if its signature is valid, its signer is the one that you name, and its
+tests pass. There is no default index. See docs/guides/packs.md.
+
+Examples:
+  watchfire packs create shop/ --key publisher.key --out site/
+  watchfire packs search --index https://example.com/packs
+  watchfire packs add shop --index https://example.com/packs --signer PUBLIC_KEY
+  watchfire packs add shop-1.0.0.tar.gz --signer PUBLIC_KEY
+  watchfire packs update";
+
+#[derive(Subcommand)]
+#[command(after_help = AFTER_HELP)]
+pub enum PacksCommand {
+    /// Test and sign a directory, and write it as a pack together with an index
+    Create(CreateArgs),
+    /// List the packs of an index
+    Search(SearchArgs),
+    /// Verify, test and install a pack, or replace the installed version with any other
+    Add(AddArgs),
+    /// Install the latest version of packs from where they were added
+    Update {
+        /// Names of the packs [default: all]
+        #[arg(value_name = "NAME")]
+        names: Vec<String>,
+        #[command(flatten)]
+        store: BackendArgs,
+    },
+    /// Remove a pack's rules and parsers
+    Remove {
+        /// Name of the pack
+        name: String,
+        #[command(flatten)]
+        store: BackendArgs,
+    },
+    /// List the installed packs
+    List {
+        #[command(flatten)]
+        store: BackendArgs,
+        #[command(flatten)]
+        printed: OutputArgs,
+    },
+}
+
+#[derive(Args)]
+pub struct CreateArgs {
+    /// Directory with pack.toml, and with parsers/, rules/ or playbooks/
+    dir: PathBuf,
+    /// Private key, from `watchfire vault keygen`
+    #[arg(long, value_name = "FILE")]
+    key: PathBuf,
+    /// Directory for the pack and index.json, which any web server can serve
+    #[arg(long, value_name = "DIR", default_value = ".")]
+    out: PathBuf,
+}
+
+#[derive(Args)]
+pub struct SearchArgs {
+    /// Words that the name or the description must contain [default: list all packs]
+    words: Vec<String>,
+    /// URL or directory that contains index.json
+    #[arg(long, value_name = "URL|DIR")]
+    index: String,
+    #[command(flatten)]
+    printed: OutputArgs,
+}
+
+#[derive(Args)]
+pub struct AddArgs {
+    /// File or URL of a pack, or its name in --index
+    #[arg(value_name = "FILE|URL|NAME")]
+    pack: String,
+    /// URL or directory that contains index.json
+    #[arg(long, value_name = "URL|DIR")]
+    index: Option<String>,
+    /// Public key of the publisher [default: the signer of the installed version]
+    #[arg(long, value_name = "KEY")]
+    signer: Option<PublicKey>,
+    #[command(flatten)]
+    store: BackendArgs,
+}
+
+pub fn run(command: &PacksCommand) -> Result<()> {
+    match command {
+        PacksCommand::Create(args) => create(args),
+        PacksCommand::Search(args) => search(args),
+        PacksCommand::Add(AddArgs { pack, index, signer, store }) => {
+            let origin = match index {
+                Some(index) => Origin::Index(index::absolute(index)?),
+                None => Origin::File(
+                    index::absolute(pack).context("to add a pack by name, pass --index")?,
+                ),
+            };
+            install::add(pack, origin, *signer, store)
+        }
+        PacksCommand::Update { names, store } => install::update(names, store),
+        PacksCommand::Remove { name, store } => install::remove(name, store),
+        PacksCommand::List { store, printed } => {
+            list(&store.read(PACKS, Installed::open)?, printed)
+        }
+    }
+}
+
+fn create(CreateArgs { dir, key, out }: &CreateArgs) -> Result<()> {
+    let key =
+        SigningKey::parse(&host::files::read(key)?).with_context(|| key.display().to_string())?;
+    let pack = Pack::from_dir(dir, &key).with_context(|| dir.display().to_string())?;
+    let summary = content::test(&pack, &Default::default()).context("no pack was created")?;
+    let path = Index::publish(out, &pack)?;
+    println!("wrote {}: {summary}", path.display());
+    println!("users add it with --signer {}", pack.signer());
+    Ok(())
+}
+
+fn search(SearchArgs { words, index, printed }: &SearchArgs) -> Result<()> {
+    let mut packs = Index::fetch(index)?.packs;
+    packs.retain(|it| {
+        let text = format!("{} {}", it.name, it.description).to_lowercase();
+        words.iter().all(|word| text.contains(&word.to_lowercase()))
+    });
+    emit(printed.output, &json!({ "packs": packs }), || {
+        let lines = packs.iter().map(|it| format!("{it}  {}", visible(&it.description)));
+        lines.reduce(|all, line| all + "\n" + &line).unwrap_or_else(|| "no pack matches".into())
+    })
+}
+
+fn list(installed: &Installed, printed: &OutputArgs) -> Result<()> {
+    emit(printed.output, &json!({ "packs": Vec::from_iter(installed.packs.values()) }), || {
+        let lines = installed.packs.values().map(|it| {
+            let (Origin::File(from) | Origin::Index(from)) = &it.origin;
+            format!("{}  from {}, signed by {}", it.manifest, visible(from), visible(&it.signer))
+        });
+        lines
+            .reduce(|all, line| all + "\n" + &line)
+            .unwrap_or_else(|| "no packs; see `watchfire packs add`".into())
+    })
+}
