@@ -54,6 +54,8 @@ python_tests! {
     privacy,
     evidence,
     content_packs,
+    #[ignore = "waits ten minutes for the first expiry"]
+    retention,
     #[ignore = "starts OpenSearch, which takes a minute"]
     opensearch,
 }
