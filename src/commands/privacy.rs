@@ -165,6 +165,12 @@ async fn erase(
             time(until)
         );
     }
+    if subject.is_full() {
+        eprintln!(
+            "watchfire: the name has many spellings, so some of their profiles may remain; also \
+             erase each full name, such as NAME@DOMAIN"
+        );
+    }
     if !force && sampled >= MIN_SAMPLE && covered * 10 > sampled {
         emit_field(common.output, "plan", &plan)?;
         bail!(

@@ -94,6 +94,7 @@ def erases(cluster, incident):
     assert "suspends" in until("all nodes", lambda: (it := cluster.try_run("privacy", "retention")).returncode == 0 and it.stdout)
     plan = cluster.try_run("privacy", "erase", ERASED)
     assert plan.returncode == 1 and "delete 1 finding" in plan.stdout and kinds(cluster, ERASED), plan
+    assert "many spellings" not in plan.stderr
 
     # A stopped process is cut off but keeps its memory, as in a partition.
     cluster.nodes["ap-1"].send_signal(signal.SIGSTOP)
@@ -175,6 +176,8 @@ def limits_roles(cluster):
 
 
 def refuses_risky_requests(cluster):
+    send(cluster, [adds_provider(NOW - 600 + n, f"zq.many@d{n}.example") for n in range(8)])
+    until("the warning", lambda: "many spellings" in cluster.try_run("privacy", "erase", "zq.many").stderr)
     send(cluster, [f"Jan  5 10:00:00 gate3 sshd[7]: Connection closed by 10.2.0.{n % 200} port {n}" for n in range(1_500)])
     assert "common word" in cluster.try_run("privacy", "erase", "jan", "--yes").stderr
     for name in NODES[1:]:

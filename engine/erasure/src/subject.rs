@@ -74,6 +74,11 @@ impl Subject {
         self
     }
 
+    /// Returns whether profile keys may have been left out.
+    pub fn is_full(&self) -> bool {
+        self.profiles.len() >= MAX_PROFILE_KEYS
+    }
+
     pub fn is_valid(&self) -> bool {
         usize::from(self.length) >= MIN_NAME_BYTES && self.profiles.len() <= MAX_PROFILE_KEYS
     }

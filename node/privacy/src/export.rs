@@ -15,8 +15,9 @@ use std::sync::Arc;
 use store::PersonalRecord;
 use tokio::sync::mpsc;
 
-/// The spellings of a name that a preview returns.
-const MAX_SPELLINGS: usize = 4;
+/// The spellings of a name that a preview returns. More would not fit into a subject, which then
+/// reports that it is full.
+const MAX_SPELLINGS: usize = erasure::MAX_PROFILE_KEYS;
 
 /// Returns the subject with this name. Profiles are stored by exact spelling, so it covers the
 /// usual ones and those `observed`.
