@@ -166,3 +166,23 @@ fn linfa_baselines_are_measured_beside_the_ensemble() {
     std::fs::write(dir.path().join("train.csv"), table(1_000, 0, true)).unwrap();
     assert!(auc("linfa-logistic") > Some(0.9));
 }
+
+#[test]
+fn federated_models_detect_attacks_that_one_region_calls_benign() {
+    let dir = fixture();
+    let caught = |more: &[&str]| {
+        let output = evaluate(dir.path(), &[&["--label", "label"], more].concat());
+        assert!(output.status.success(), "{}", error(&output));
+        let scores = std::fs::read_to_string(dir.path().join("scores.csv")).unwrap();
+        let is_caught =
+            |line: &&str| line.contains(",theft,") && line.split(',').nth(3) == Some("1");
+        scores.lines().filter(is_caught).count()
+    };
+    let too_small = evaluate(dir.path(), &["--label", "label", "--regions", "3"]);
+    assert!(error(&too_small).contains("3 regions need 1200 benign rows, but there are 900"));
+    let poisoned = table(1_000, 2_000, true).replace("theft", "ok");
+    let train = table(2_000, 0, false) + poisoned.split_once('\n').unwrap().1;
+    std::fs::write(dir.path().join("train.csv"), train).unwrap();
+    assert!(caught(&[]) < 15, "the poison works on central training");
+    assert_eq!(caught(&["--regions", "3", "--consecutive"]), 30);
+}

@@ -10,13 +10,14 @@ use crate::tuner::maximise;
 use detection::bundle::{Bundle, ClassModels};
 use detection::calibration::Budget;
 use domain::entropy::Rng;
-use domain::{Classification, EventClass, Label};
+use domain::{Classification, EventClass, Label, Text};
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
 use utoipa::ToSchema;
 
 /// Maximum number of training rows. This is most of a week's sample, which leaves the sampling
 /// recipe some choice.
-const MAX_TRAINING_ROWS: usize = 20_000;
+pub(crate) const MAX_TRAINING_ROWS: usize = 20_000;
 
 /// Training rows per tuner trial. Ten trials cost as much as the final training.
 const TUNING_ROWS: usize = 2_000;
@@ -51,6 +52,21 @@ pub struct ClassOutcome {
     pub recipe: SamplingRecipe,
     pub evidence: TrialEvidence,
     pub ruling: TrialDecision,
+    /// Present after a federated cycle.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub federation: Option<Participation>,
+}
+
+/// The regions' part in the federated models of one class.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+pub struct Participation {
+    /// The number of regions that had enough rows.
+    pub regions: usize,
+    /// The region with the most behaviour that the others do not corroborate.
+    #[schema(value_type = String)]
+    pub outlier: Text,
+    /// The share of that region's model that was discarded.
+    pub discarded: f32,
 }
 
 /// The inputs of a cycle. Equal inputs produce byte-identical output.
@@ -89,26 +105,40 @@ impl Cycle<'_> {
                 return Err(Error::Cancelled);
             }
             let Some((new, rows, labelled)) = self.train(class, earlier, recipe) else { continue };
-            let mut unusual = self.recent.rows(class, true);
-            unusual.retain(|row| row.time >= later[0].time);
-            let Self { suspects, labels, budget, number: seed, .. } = *self;
-            let trial =
-                Trial { class, benign: later, unusual: &unusual, suspects, labels, budget, seed };
-            let Some(evidence) = trial.run(classes.get(&class), &new) else { continue };
+            let Some(evidence) = self.trial(class, later, &new) else { continue };
             let ruling = evidence.decision(due.len());
             if ruling == TrialDecision::Better {
                 classes.insert(class, new);
             }
-            let outcome =
-                ClassOutcome { class, rows, labelled, suspected, recipe, evidence, ruling };
+            let outcome = ClassOutcome {
+                class,
+                rows,
+                labelled,
+                suspected,
+                recipe,
+                evidence,
+                ruling,
+                federation: None,
+            };
             outcomes.push(outcome);
         }
-        let version = self.old.map_or(1, |old| old.version.saturating_add(1));
-        let (origin, windows) =
-            (format!("{ORIGIN} {}", self.number), self.old.and_then(|old| old.windows.clone()));
-        let bundle = || Bundle::new(version, self.number, origin, classes)?.with_windows(windows);
-        let is_improved = outcomes.iter().any(|it| it.ruling == TrialDecision::Better);
-        Ok((outcomes, is_improved.then(bundle).transpose()?))
+        let bundle = next_bundle(self.number, self.old, classes, &outcomes)?;
+        Ok((outcomes, bundle))
+    }
+
+    /// Compares `new` with the current models on the `later` rows.
+    pub(crate) fn trial(
+        &self,
+        class: EventClass,
+        later: &[&SampleRow],
+        new: &ClassModels,
+    ) -> Option<TrialEvidence> {
+        let (mut unusual, start) = (self.recent.rows(class, true), later.first()?.time);
+        unusual.retain(|row| row.time >= start);
+        let Self { suspects, labels, budget, number: seed, .. } = *self;
+        let trial =
+            Trial { class, benign: later, unusual: &unusual, suspects, labels, budget, seed };
+        trial.run(self.old.and_then(|old| old.classes.get(&class)), new)
     }
 
     /// Tunes the sampling recipe on its own validation split, so that the trial rows cannot
@@ -161,6 +191,21 @@ impl Cycle<'_> {
         let rows = self.recent.estimate_events(class, window.1);
         Some((ClassModels { rows, window, ..models }, drawn.len(), labelled.len()))
     }
+}
+
+/// Returns the successor of `old` with the given classes, or `None` if no class improved.
+pub(crate) fn next_bundle(
+    cycle: u64,
+    old: Option<&Bundle>,
+    classes: BTreeMap<EventClass, ClassModels>,
+    outcomes: &[ClassOutcome],
+) -> Result<Option<Bundle>, Error> {
+    if outcomes.iter().all(|it| it.ruling != TrialDecision::Better) {
+        return Ok(None);
+    }
+    let version = old.map_or(1, |old| old.version.saturating_add(1));
+    let bundle = Bundle::new(version, cycle, format!("{ORIGIN} {cycle}"), classes)?;
+    Ok(Some(bundle.with_windows(old.and_then(|old| old.windows.clone()))?))
 }
 
 #[cfg(test)]

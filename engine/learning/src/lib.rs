@@ -8,11 +8,12 @@
 //! Deployed models are retrained in cycles: [`schedule`] decides when, [`recent`] retains the rows,
 //! [`dataset`] excludes suspected attacks, and [`cycle`] tunes and trains. A [`trial`] on later
 //! rows then applies the statistical [`gate`] to decide whether the new models replace the current
-//! ones.
+//! ones. [`federation`] runs a cycle without moving rows between regions.
 
 pub mod cycle;
 pub mod dataset;
 pub mod evaluation;
+pub mod federation;
 pub mod gate;
 mod holdout;
 pub mod insight;

@@ -18,6 +18,7 @@ use learning::evaluation::{
     AttackClassifier, ColumnOverrides, Evaluation, Evaluator, ScoredRow, Sheet, TableLayout, flows,
     measure_faithfulness, table,
 };
+use learning::federation::{self, Combined};
 use learning::{CLASS_MIN_ROWS, LabelledRows, TrainingConfig};
 use report::evaluation::{EvaluationInputs, evaluation};
 use std::collections::BTreeMap;
@@ -70,6 +71,13 @@ pub struct Args {
     /// Training seed: the same tables and seed give the same scores
     #[arg(long, default_value_t = 0)]
     seed: u64,
+    /// Train as a federated cluster would: deal the benign rows to this many regions in turn, and
+    /// combine their models. Labelled attacks are not used for detection
+    #[arg(long, value_name = "COUNT", value_parser = clap::value_parser!(u8).range(3..))]
+    regions: Option<u8>,
+    /// Give each region consecutive rows, so that regions differ if the table is sorted
+    #[arg(long, requires = "regions")]
+    consecutive: bool,
     /// Write an HTML report with metrics, curves and calibration
     #[arg(long, value_name = "HTML")]
     report: Option<PathBuf>,
@@ -186,10 +194,38 @@ fn train_models(arguments: &Args, train: &TableFile, bar: &ProgressBar) -> Resul
         class_rows: CLASS_MIN_ROWS,
     };
     let rows = LabelledRows { block, labels };
-    let bundle = learning::train_labelled(class, &rows, &settings).with_context(train_path)?;
-    let bundle = Arc::new(bundle);
+    let bundle = match arguments.regions {
+        Some(regions) => {
+            train_federated(class, &rows, (regions.into(), arguments.consecutive), settings)
+        }
+        None => learning::train_labelled(class, &rows, &settings).map_err(Into::into),
+    };
+    let bundle = Arc::new(bundle.with_context(train_path)?);
     let classifier = train_classifier(arguments, &bundle, class, &rows, &train.sheet)?;
     Ok(TrainedModels { bundle, layout, class, classifier, rows })
+}
+
+fn train_federated(
+    class: EventClass,
+    rows: &LabelledRows,
+    (regions, consecutive): (usize, bool),
+    settings: TrainingConfig,
+) -> Result<Bundle> {
+    let benign = rows.indices(false);
+    let needed = regions * CLASS_MIN_ROWS;
+    if benign.len() < needed {
+        bail!("{regions} regions need {needed} benign rows, but there are {}", benign.len());
+    }
+    let mut parts = vec![Vec::new(); regions];
+    for (at, &row) in benign.iter().enumerate() {
+        parts[if consecutive { at * regions / benign.len() } else { at % regions }].push(row);
+    }
+    let parts: Vec<Block> = parts.iter().map(|part| rows.block.select(part)).collect();
+    let Combined { models, discarded } = federation::train(class, &parts, settings.seed)
+        .context("the regions have too little in common to train on")?;
+    let shares: Vec<_> = discarded.iter().map(|share| format!("{:.0}%", share * 100.0)).collect();
+    eprintln!("Discarded from each region's model as uncorroborated: {}", shares.join(", "));
+    Ok(Bundle::new(settings.version, settings.seed, settings.origin, [(class, models)].into())?)
 }
 
 /// Fits the baselines on the ensemble's encoded columns, and measures them on the test rows.

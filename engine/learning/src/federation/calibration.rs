@@ -1,0 +1,64 @@
+//! Calibrates combined models on real rows, whose scores differ from those of synthetic ones.
+
+use super::median;
+use crate::training::{CalibrationModels, weight_metrics};
+use detection::blend::Blend;
+use detection::block::Block;
+use detection::bundle::ClassModels;
+use detection::calibration::Calibrator;
+use domain::DetectorKind;
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+/// Upper bound on the number of quantiles from which a median calibrator is fitted.
+const MAX_QUANTILES: u64 = 20_000;
+
+/// The distribution of scores in one region, as quantiles and a fitted tail.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub struct Calibration {
+    detectors: BTreeMap<DetectorKind, Calibrator>,
+    ensemble: Blend,
+}
+
+impl Calibration {
+    pub fn fit(models: &ClassModels, holdout: &Block, seed: u64) -> Option<Self> {
+        let trained = models.models.iter().map(|(kind, model, _)| (*kind, Arc::clone(model)));
+        let fitted = CalibrationModels::fit(models.encoder.clone(), trained.collect(), holdout);
+        let ensemble =
+            Blend::fit(fitted.weights(holdout, seed), 0.0, &fitted.tails(holdout)?).ok()?;
+        Some(Self { detectors: fitted.into_calibrators(), ensemble })
+    }
+
+    /// Gives `models` the median of each quantile and weight, which no single region can raise
+    /// above the value of another.
+    pub fn apply_median(all: &[Self], models: &mut ClassModels) -> Option<()> {
+        let mut weights = Vec::new();
+        for (kind, _, calibrator) in &mut models.models {
+            let regional = all.iter().map(|it| it.detectors.get(kind));
+            *calibrator = median_calibrator(&regional.collect::<Option<Vec<_>>>()?)?;
+            let weight = |it: &Self| {
+                it.ensemble.weights.iter().find(|weight| weight.0 == *kind).map_or(0.0, |it| it.1)
+            };
+            weights.push((*kind, median(all.iter().map(weight), f32::total_cmp)?));
+        }
+        let ensemble = |part: fn(&Self) -> &Calibrator| {
+            median_calibrator(&all.iter().map(part).collect::<Vec<_>>())
+        };
+        let (decision, rank) =
+            (ensemble(|it| &it.ensemble.decision)?, ensemble(|it| &it.ensemble.rank)?);
+        models.metrics = weight_metrics(&weights);
+        models.ensemble = Blend { weights, labels: 0.0, decision, rank };
+        Some(())
+    }
+}
+
+fn median_calibrator(all: &[&Calibrator]) -> Option<Calibrator> {
+    let rows = median(all.iter().map(|it| it.rows()), Ord::cmp)?;
+    let count = rows.saturating_mul(all.len() as u64).min(MAX_QUANTILES);
+    let quantile = |rank: u64| {
+        let tail = ((count + 1) as f64 / rank as f64).log10() as f32;
+        median(all.iter().map(|it| it.score_at(tail)), f32::total_cmp)
+    };
+    Calibrator::fit(&(1..=count).map(quantile).collect::<Option<Vec<_>>>()?).ok()
+}

@@ -1,0 +1,81 @@
+//! Combines the regions' densities so that no single region can make a behaviour normal.
+
+use super::{Density, MIN_REGIONS};
+use crate::recent::UNUSUAL_SCORE;
+use crate::scoring::score_rows;
+use crate::training::{CLASS_MIN_ROWS, train_class};
+use detection::block::Block;
+use detection::bundle::ClassModels;
+use detection::calibration::Budget;
+use detection::schema::Schema;
+use domain::entropy::Rng;
+use domain::{DetectorKind, EventClass};
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+/// Synthetic rows per region. Every region gets the same number, whatever size it claims to have.
+const REGION_ROWS: usize = 5_000;
+
+/// Models trained on the regions' densities.
+pub struct Combined {
+    /// The calibration is provisional until [`Calibration`](super::Calibration) replaces it.
+    pub models: ClassModels,
+    /// For each density, the share of its synthetic rows that was discarded.
+    pub discarded: Vec<f32>,
+}
+
+/// Trains models on the behaviour that regions have in common. Returns `None` if there are too few
+/// valid densities, or they have too little in common.
+pub fn combine(
+    class: EventClass,
+    schema: &Arc<Schema>,
+    densities: &[Density],
+    seed: u64,
+) -> Option<Combined> {
+    let mut rng = Rng::fork(seed, "federation");
+    let draw = |(region, density): (usize, &Density)| {
+        let (rows, origins) = density.draw(schema, REGION_ROWS, &mut rng)?;
+        Some((region, train_synthetic(class, &rows, seed)?, rows, origins))
+    };
+    let regions: Vec<_> = densities.iter().enumerate().filter_map(draw).collect();
+    if regions.len() < MIN_REGIONS {
+        return None;
+    }
+    let (mut discarded, mut blocks) = (vec![1.0; densities.len()], Vec::new());
+    for (region, _, rows, origins) in &regions {
+        let others: Vec<_> = regions.iter().filter(|it| it.0 != *region).map(|it| &it.1).collect();
+        let retained = corroborated(rows, origins, &others);
+        discarded[*region] = 1.0 - retained.len() as f32 / rows.len() as f32;
+        blocks.push(rows.select(&retained));
+    }
+    let rows = Block::concat(&blocks).filter(|rows| rows.len() >= CLASS_MIN_ROWS)?;
+    Some(Combined { models: train_synthetic(class, &rows, seed)?, discarded })
+}
+
+/// Returns the rows that are ordinary to at least half of the `others`, which with their own region
+/// is a majority. A component with mostly unusual rows is discarded whole: the remainder is the
+/// part of an attack that is hardest to detect.
+fn corroborated(rows: &Block, origins: &[usize], others: &[&ClassModels]) -> Vec<usize> {
+    let budget = Budget::PerMillion(1e6 * 10f64.powf(-f64::from(UNUSUAL_SCORE)));
+    let mut votes = vec![0; rows.len()];
+    for models in others {
+        let scores = score_rows(Some(models), rows, &budget);
+        votes.iter_mut().zip(scores).for_each(|(votes, it)| *votes += usize::from(!it.flagged));
+    }
+    let is_ordinary = |row: usize| 2 * votes[row] >= others.len();
+    let mut balance: BTreeMap<usize, i64> = BTreeMap::new();
+    for (row, origin) in origins.iter().enumerate() {
+        *balance.entry(*origin).or_default() += if is_ordinary(row) { 1 } else { -1 };
+    }
+    (0..rows.len()).filter(|&row| is_ordinary(row) && balance[&origins[row]] > 0).collect()
+}
+
+/// Trains without the parts that describe individual entities, which synthetic rows do not have.
+fn train_synthetic(class: EventClass, rows: &Block, seed: u64) -> Option<ClassModels> {
+    let mut models = train_class(class, rows, None, seed)?;
+    models.models.retain(|(kind, ..)| *kind != DetectorKind::Users);
+    models.metrics.remove(&DetectorKind::Users);
+    models.reference.expected.remove(&DetectorKind::Users);
+    models.entities.clear();
+    Some(models)
+}
