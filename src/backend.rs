@@ -48,6 +48,10 @@ impl BackendArgs {
         match (&self.cluster, &self.state) {
             (Some(config), _) => return Ok(Backend::Cluster(config.clone())),
             (_, Some(dir)) => return Ok(Backend::Local(dir.clone())),
+            // The local state has no tenants.
+            _ if admin::selected_tenant().is_some() => {
+                return Ok(Backend::Cluster(LOCAL_CLUSTER.into()));
+            }
             _ if !Path::new(LOCAL_CLUSTER).exists() => return Ok(Backend::Local(None)),
             _ => {}
         }

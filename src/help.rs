@@ -33,10 +33,13 @@ const GROUPS: [(&str, &[&str]); 8] = [
         ],
     ),
     ("Notify and respond", &["notify", "playbook", "respond"]),
-    ("Set up a cluster", &["up", "config", "ca", "node", "join", "send"]),
+    ("Set up a cluster", &["up", "config", "ca", "node", "join", "edge", "send"]),
     (
         "Operate a cluster",
-        &["cluster", "region", "site", "workload", "actors", "access", "audit", "backup"],
+        &[
+            "cluster", "region", "site", "workload", "actors", "access", "tenants", "audit",
+            "backup",
+        ],
     ),
     ("Protect data", &["vault", "privacy", "archive", "report"]),
     ("Test and measure", &["generate", "evaluate", "bench", "simulate"]),

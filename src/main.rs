@@ -4,7 +4,7 @@
 //! the result. Detection and cluster logic live in those libraries.
 
 use anyhow::Result;
-use clap::{CommandFactory, Parser, Subcommand};
+use clap::{CommandFactory, FromArgMatches as _, Parser, Subcommand};
 #[cfg(feature = "simulate")]
 use commands::simulate;
 use commands::{
@@ -13,6 +13,8 @@ use commands::{
     learning, models, node, notify, playbook, region, respond, rules, send, site, train, up,
     workload,
 };
+use coordination::control_log::tenants::{DEFAULT_TENANT, check_tenant_name};
+use std::ffi::OsString;
 use std::io::stdout;
 use std::process::ExitCode;
 
@@ -68,6 +70,9 @@ struct Cli {
     #[arg(long, value_enum, value_name = "FORMAT", default_value_t = LogFormat::Text)]
     #[arg(global = true)]
     log_format: LogFormat,
+    /// Run a cluster command in this tenant; put it before the command
+    #[arg(long, value_name = "NAME")]
+    tenant: Option<String>,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, clap::ValueEnum)]
@@ -150,6 +155,9 @@ enum Command {
     Node(node::Arguments),
     /// Join a cluster with a token and run the new node
     Join(join::Arguments),
+    /// Run a node in a branch office that analyzes locally and sends only findings
+    #[command(subcommand)]
+    Edge(commands::edge::EdgeCommand),
     /// Send logs to a cluster, which acknowledges them once their results are stored
     Send(send::Arguments),
     /// Show cluster health, and manage members and flags
@@ -191,6 +199,9 @@ enum Command {
     /// Manage HTTP API access: users, sign-in links and API keys
     #[command(subcommand)]
     Access(access::AccessCommand),
+    /// Manage the customers that share a cluster, their quotas and their usage
+    #[command(subcommand)]
+    Tenants(commands::tenants::TenantsCommand),
     /// Show and verify the audit log
     Audit(audit::Arguments),
     /// Manage a cluster's certificate authority and invite nodes
@@ -232,7 +243,7 @@ enum Command {
 fn main() -> ExitCode {
     host::http::install_crypto_provider();
     let arguments = commands::notify::escape_channel_name(std::env::args_os().collect());
-    let cli = Cli::try_parse_from(arguments).unwrap_or_else(|error| {
+    let cli = parse(arguments).unwrap_or_else(|error| {
         let is_simulate = std::env::args_os().nth(1).is_some_and(|first| first == "simulate");
         let is_misuse = is_simulate && error.use_stderr();
         let code = if is_misuse { exit::SIMULATE_USAGE } else { error.exit_code() as u8 };
@@ -251,6 +262,30 @@ fn main() -> ExitCode {
     })
 }
 
+/// Parses the arguments and selects the tenant.
+fn parse(arguments: Vec<OsString>) -> Result<Cli, clap::Error> {
+    let matches = Cli::command().try_get_matches_from(arguments)?;
+    let cli = Cli::from_arg_matches(&matches)?;
+    let Some(tenant) = cli.tenant.clone().filter(|it| it != DEFAULT_TENANT) else { return Ok(cli) };
+    let (mut command, mut matches) = (Cli::command(), &matches);
+    // Propagates global options to the subcommands.
+    command.build();
+    while let Some((name, inner)) = matches.subcommand() {
+        (command, matches) = (command.find_subcommand(name).cloned().unwrap_or(command), inner);
+    }
+    let has_cluster = command.get_arguments().any(|it| it.get_long() == Some("cluster"));
+    let is_local = matches.try_contains_id("state").unwrap_or(false);
+    let problem = match check_tenant_name(&tenant) {
+        Err(error) => error.to_string(),
+        Ok(()) if !has_cluster || is_local => "it applies only to commands on a cluster".into(),
+        Ok(()) => {
+            admin::select_tenant(tenant);
+            return Ok(cli);
+        }
+    };
+    Err(Cli::command().error(clap::error::ErrorKind::InvalidValue, format!("--tenant: {problem}")))
+}
+
 /// Runs a command. Those that choose their own exit code return early.
 fn run(command: Command, verbose: bool) -> Result<ExitCode> {
     match command {
@@ -261,6 +296,7 @@ fn run(command: Command, verbose: bool) -> Result<ExitCode> {
         Command::Packs(command) => commands::packs::run(&command)?,
         Command::Node(arguments) => return block_on(node::run(&arguments)),
         Command::Join(arguments) => return join::run(&arguments),
+        Command::Edge(command) => return commands::edge::run(&command),
         Command::Send(arguments) => return send::run(&arguments),
         Command::Cluster(command) => return block_on(cluster::run(&command)),
         Command::Bundle(command) => return block_on(bundle::run(&command)),
@@ -299,6 +335,7 @@ fn run(command: Command, verbose: bool) -> Result<ExitCode> {
         Command::Respond(command) => block_on(respond::run(&command))?,
         Command::Console(arguments) => tui::run(&arguments)?,
         Command::Access(command) => block_on(access::run(&command))?,
+        Command::Tenants(command) => block_on(commands::tenants::run(&command))?,
         Command::Ca(command) => ca::run(&command)?,
         Command::Backup(command) => backup::run(&command)?,
         Command::Completions { shell } => {
@@ -318,9 +355,13 @@ const fn default_log_filter(cli: &Cli) -> &'static str {
         #[cfg(feature = "simulate")]
         (Command::Simulate(_), 0) => "off",
         // These commands run unattended, so their warnings must reach the log.
-        (Command::Node(_) | Command::Join(_) | Command::Ca(ca::CaCommand::Serve(_)), 0) => {
-            "warn,audit=info,logs=info,learning=info,ractor=off,openraft=off"
-        }
+        (
+            Command::Node(_)
+            | Command::Join(_)
+            | Command::Edge(_)
+            | Command::Ca(ca::CaCommand::Serve(_)),
+            0,
+        ) => "warn,audit=info,logs=info,learning=info,ractor=off,openraft=off",
         (_, 0) => "error,audit=info,ractor=off,openraft=off",
         (_, 1) => "info,ractor=off,openraft=warn",
         _ => "debug",

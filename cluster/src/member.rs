@@ -14,6 +14,7 @@ mod proposals;
 mod reader;
 mod recovery;
 mod services;
+mod tenant;
 mod triage;
 
 use crate::BoxFuture;
@@ -31,12 +32,13 @@ use crate::transport::{Credentials, Listener, RequestHandler, Transport, Transpo
 use coordination::control_log::{Command, CommandReply, Node};
 use coordination::features::Feature;
 use coordinator_service::CoordinationState;
+use domain::Text;
 use gossip::{cluster_view, new_replication};
 use links::RaftLinks;
 use proposals::ProposalClient;
 use std::collections::BTreeMap;
 use std::sync::atomic::AtomicU64;
-use std::sync::{Arc, OnceLock};
+use std::sync::{Arc, OnceLock, Weak};
 use std::time::Duration;
 use tokio::sync::{Mutex, watch};
 use tokio::time::{Instant, sleep};
@@ -44,6 +46,7 @@ use tokio::time::{Instant, sleep};
 pub use coordinator_service::{CoordinatorEvents, CoordinatorMessage, RegionCoordinator};
 pub use reader::ControlLogReader;
 pub use services::MemberService;
+pub use tenant::TenantDeps;
 
 /// The timeout for committing a command. It allows for the slowest links and one election.
 pub const COMMIT_TIMEOUT: Duration = Duration::from_secs(4);
@@ -112,18 +115,39 @@ pub enum Error {
 /// [`services`](Self::services). Stop it with [`Self::shutdown`].
 pub struct Member {
     inner: Arc<Inner>,
-    server: Arc<TransportServer>,
+    /// Only the default tenant's member has one.
+    server: Option<Arc<TransportServer>>,
     /// Dropping this makes the services release their references.
     open: watch::Sender<()>,
 }
 
+/// The state of one tenant's member.
 pub(crate) struct Inner {
-    me: LocalNode,
+    core: Arc<Core>,
+    /// `None` for the default tenant.
+    tenant: Option<Text>,
     transport: Arc<Transport>,
+    replication: Arc<Replication>,
+    /// Conditional triage is applied one change at a time.
+    triage_lock: Mutex<()>,
+    /// Audit entries that could not be committed.
+    failed_audit_entries: AtomicU64,
+    /// Commands that the control log refused at a limit, since the count was last taken.
+    over_limit: AtomicU64,
+    server: OnceLock<Weak<TransportServer>>,
+    data: Arc<dyn RequestHandler>,
+    bulk: Arc<dyn RequestHandler>,
+    services: Arc<Registry>,
+}
+
+/// The state that the members of all tenants share.
+pub(crate) struct Core {
+    me: LocalNode,
+    /// The default tenant's transport.
+    cluster_transport: Arc<Transport>,
     consensus: Consensus,
     raft_handler: RaftHandler,
     proposer: ProposalClient,
-    replication: Arc<Replication>,
     links: Arc<RaftLinks>,
     /// Addresses of existing members.
     seeds: Vec<String>,
@@ -133,18 +157,17 @@ pub(crate) struct Inner {
     profile: TimingProfile,
     /// Serializes membership changes.
     membership_lock: Mutex<()>,
-    /// Conditional triage is applied one change at a time.
-    triage_lock: Mutex<()>,
     unreachable_log: LogThrottle,
-    /// Audit entries that could not be committed.
-    failed_audit_entries: AtomicU64,
-    /// Commands that the control log refused at a limit, since the count was last taken.
-    over_limit: AtomicU64,
-    server: OnceLock<std::sync::Weak<TransportServer>>,
-    data: Arc<dyn RequestHandler>,
     coordination: CoordinationState,
-    bulk: Arc<dyn RequestHandler>,
-    services: Arc<Registry>,
+    tenants: std::sync::Mutex<BTreeMap<Text, Weak<Inner>>>,
+}
+
+impl std::ops::Deref for Inner {
+    type Target = Core;
+
+    fn deref(&self) -> &Core {
+        &self.core
+    }
 }
 
 /// Reserves an id for a new node that will listen at `address`.
@@ -180,8 +203,8 @@ impl Member {
             let config = ConsensusConfig::new(me.id, profile);
             let consensus = Consensus::start(config, deps.storage, links.clone()).await?;
             let replication = new_replication(&me, deps.findings, deps.wall, &transport);
-            let inner = Arc::new(Inner {
-                replication,
+            let core = Arc::new(Core {
+                cluster_transport: Arc::clone(&transport),
                 raft_handler: consensus.handler(),
                 proposer: ProposalClient::new(consensus.client(nonce)),
                 links,
@@ -190,18 +213,24 @@ impl Member {
                 nonce,
                 profile,
                 membership_lock: Mutex::default(),
-                triage_lock: Mutex::default(),
                 unreachable_log: LogThrottle::new(LOG_INTERVAL),
+                coordination: CoordinationState::new(me.id, me.incarnation, deps.clock),
+                tenants: Default::default(),
+                me,
+                consensus,
+            });
+            let inner = Arc::new(Inner {
+                core,
+                tenant: None,
+                transport,
+                replication,
+                triage_lock: Mutex::default(),
                 failed_audit_entries: AtomicU64::new(0),
                 over_limit: AtomicU64::new(0),
                 server: OnceLock::new(),
                 data: deps.data,
                 bulk: deps.bulk,
                 services: deps.services,
-                coordination: CoordinationState::new(me.id, me.incarnation, deps.clock),
-                me,
-                transport,
-                consensus,
             });
             inner.replication.set_cluster_view(cluster_view(Arc::downgrade(&inner)));
             inner.transport.set_authorizer(authorization::ControlLogAuthorizer::new(&inner));
@@ -217,7 +246,7 @@ impl Member {
             let server = Arc::new(server);
             // Cannot fail: this is the only call.
             let _ = inner.server.set(Arc::downgrade(&server));
-            Ok(Self { inner, server, open: watch::Sender::new(()) })
+            Ok(Self { inner, server: Some(server), open: watch::Sender::new(()) })
         })
     }
 
@@ -259,7 +288,7 @@ impl Member {
 
     /// Reads the locally applied state; see [`Consensus::read`].
     pub fn read<R>(&self, f: impl FnOnce(&coordination::control_log::ControlLog) -> R) -> (u64, R) {
-        self.inner.consensus.read(f)
+        self.inner.read(f)
     }
 
     /// Returns a weak handle that does not block shutdown.
@@ -276,22 +305,27 @@ impl Member {
     /// [`consensus::Error::FilesInUse`] if an operation does not finish in time.
     pub fn shutdown(self) -> BoxFuture<'static, Result<(), consensus::Error>> {
         Box::pin(async move {
-            let Self { mut inner, server, open } = self;
+            let Self { inner, server, open } = self;
             drop((open, server));
             // On failure, the fatal handler has already been called.
             let _ = inner.replication.close().await;
+            if inner.tenant.is_some() {
+                return Ok(());
+            }
+            let mut core = Arc::clone(&inner.core);
+            drop(inner);
             // Wait for the server's aborted tasks to drop their references.
             let deadline = Instant::now() + SHUTDOWN_TIMEOUT;
             loop {
-                match Arc::try_unwrap(inner) {
-                    Ok(Inner { consensus, raft_handler, .. }) => {
+                match Arc::try_unwrap(core) {
+                    Ok(Core { consensus, raft_handler, .. }) => {
                         drop(raft_handler);
                         return consensus.shutdown().await;
                     }
                     Err(_) if Instant::now() > deadline => {
                         return Err(consensus::Error::FilesInUse);
                     }
-                    Err(shared) => inner = shared,
+                    Err(shared) => core = shared,
                 }
                 sleep(Duration::from_millis(5)).await;
             }
@@ -330,7 +364,7 @@ impl Inner {
     fn status(&self, digest: bool) -> NodeStatus {
         let status = self.consensus.status();
         let durable = self.has_quorum(&status);
-        let (applied, (members, digest)) = self.consensus.read(|log| {
+        let (applied, (members, digest)) = self.read(|log| {
             let view = |(id, n): (&u64, &Node)| {
                 let view = MemberView {
                     name: n.name.to_string(),
@@ -345,7 +379,7 @@ impl Inner {
             let digest = digest.then(|| log.digest().unwrap_or_default());
             (members, digest.map(|d| text::hex(&d)))
         });
-        let server = self.server.get().and_then(std::sync::Weak::upgrade);
+        let server = self.server.get().and_then(Weak::upgrade);
         let stats = server.map(|server| server.stats()).unwrap_or_default();
         let refused =
             stats.handshake_failed + stats.unauthorized + stats.evicted + stats.over_limit;

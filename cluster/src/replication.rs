@@ -30,7 +30,7 @@ use crate::transport::{self, Transport};
 use coordination::clock::{HybridClock, Replica, Stamp};
 use coordination::digest;
 use coordination::filings::FilingReplica;
-use coordination::findings::{self, FindingReplica, SourceCount};
+use coordination::findings::{self, FindingReplica, ReplicaLimits, SourceCount};
 use coordination::gossip::{GossipLink, GossipLinks};
 use coordination::peer_time::PeerTime;
 use disk::FindingDisk;
@@ -115,8 +115,18 @@ impl ReplicaStorage {
     /// Opens or creates the database in `dir` and loads it. `cluster` is the cluster name, and
     /// `fatal` is called if the disk fails later.
     pub fn open(dir: &Path, cluster: &str, fatal: FatalHandler) -> Result<Self, Error> {
+        Self::open_with_limits(dir, cluster, ReplicaLimits::default(), fatal)
+    }
+
+    /// Like [`Self::open`], for a replica that holds fewer findings.
+    pub fn open_with_limits(
+        dir: &Path,
+        cluster: &str,
+        limits: ReplicaLimits,
+        fatal: FatalHandler,
+    ) -> Result<Self, Error> {
         let path = dir.join(FILE_NAME);
-        let read = || Self::load(FindingDisk::open(&path)?, cluster, None, fatal);
+        let read = || Self::load(FindingDisk::open(&path)?, (cluster, limits), None, fatal);
         read().map_err(|error| match error {
             Error::Store(store::Error::Corrupt { detail }) => {
                 Error::Corrupt { path, reason: detail }
@@ -132,16 +142,21 @@ impl ReplicaStorage {
         cluster: &str,
         fatal: FatalHandler,
     ) -> Result<Self, Error> {
-        Self::load(FindingDisk::with_backend(backend)?, cluster, Some(latency.into()), fatal)
+        Self::load(
+            FindingDisk::with_backend(backend)?,
+            (cluster, ReplicaLimits::default()),
+            Some(latency.into()),
+            fatal,
+        )
     }
 
     fn load(
         disk: FindingDisk,
-        cluster: &str,
+        (cluster, limits): (&str, ReplicaLimits),
         simulated: Option<SimulatedLatency>,
         fatal: FatalHandler,
     ) -> Result<Self, Error> {
-        let mut state = FindingReplica::new(digest::derive_key(cluster));
+        let mut state = FindingReplica::with_limits(digest::derive_key(cluster), limits);
         let last = disk.load(&mut state)?;
         let (retention, sync_interval) = (limits::RETENTION, limits::SYNC_INTERVAL);
         Ok(Self { disk, state, last, simulated, fatal, retention, sync_interval, observer: None })

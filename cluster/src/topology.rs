@@ -2,7 +2,8 @@
 
 use crate::coordinator::{MeasuredLoad, Ownership};
 use crate::member::{ControlLogReader, LocalNode, Member};
-use coordination::control_log::sites::Site;
+use coordination::control_log::sites::{Site, default_site};
+use coordination::control_log::tenants::Quotas;
 use coordination::control_log::{ControlLog, Node, Workload};
 use coordination::directives;
 use coordination::features::Feature;
@@ -83,6 +84,16 @@ pub trait ClusterView: Send + Sync {
     /// Returns whether a member runs a release that lacks `feature`.
     fn lacks(&self, _feature: Feature) -> bool {
         false
+    }
+
+    /// Returns the site for logs that name none.
+    fn default_site(&self) -> Text {
+        default_site(&self.region()).into()
+    }
+
+    /// Returns the tenant's quotas. The default tenant has none.
+    fn quotas(&self) -> Option<Quotas> {
+        None
     }
 
     /// Returns the named site, followed by its divisions. Empty if there is no such site.
@@ -192,6 +203,15 @@ impl ClusterView for MemberClusterView {
         !self.view.supports(feature)
     }
 
+    fn default_site(&self) -> Text {
+        let assigned = self.view.tenant_settings(|it| it.site.clone()).flatten();
+        assigned.unwrap_or_else(|| default_site(&self.me.region).into())
+    }
+
+    fn quotas(&self) -> Option<Quotas> {
+        self.view.tenant_settings(|it| it.quotas)
+    }
+
     fn site_routes(&self, name: &str) -> Vec<SiteRoute> {
         let routes = self.view.read(|log| {
             let site = log.sites().find(name)?;
@@ -238,11 +258,15 @@ impl ClusterView for MemberClusterView {
     }
 
     fn report_checkpoint_age(&self, age: Option<Duration>) {
-        self.ownership.record_replica_age(age);
+        if self.view.tenant().is_none() {
+            self.ownership.record_replica_age(age);
+        }
     }
 
     fn report_checkpoint_received(&self) {
-        self.ownership.record_checkpoint_received();
+        if self.view.tenant().is_none() {
+            self.ownership.record_checkpoint_received();
+        }
     }
 
     fn peers(&self) -> Vec<Peer> {

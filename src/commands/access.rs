@@ -125,7 +125,7 @@ async fn invite(args: &InviteArgs) -> Result<()> {
         Some(url) => url.trim_end_matches('/').to_owned(),
         None => local_api_url(&cluster.first_reachable().await?.0),
     };
-    let link = format!("{url}{}", sign_in_path(&issued.secret));
+    let link = format!("{url}{}", sign_in_path(cluster.transport.tenant(), &issued.secret));
     let (id, until) = (issued.id.to_string(), time(issued.until));
     emit(args.common.output, &json!({ "link": link, "id": id, "until": until }), || {
         format!("{link}\nSingle-use sign-in link for {}, valid until {until}", visible(&args.name))

@@ -87,6 +87,9 @@ pub struct IssueArgs {
     /// platform-operator, chaos-operator, shipper or admin
     #[arg(long, value_name = "ROLE", default_value_t = Role::Admin, requires = "operator")]
     role: Role,
+    /// Restrict the operator to this tenant, to which all its logs then belong
+    #[arg(long, value_name = "NAME", requires = "operator")]
+    tenant: Option<String>,
     /// Days until the certificate expires
     #[arg(long, value_name = "DAYS", default_value_t = 90)]
     #[arg(value_parser = clap::value_parser!(u64).range(1..=3650))]
@@ -128,7 +131,11 @@ fn run_init(dir: &Path, cluster: &str, local: &LocalChangeArgs) -> Result<()> {
 fn run_issue(args: &IssueArgs) -> Result<()> {
     let validity = Duration::from_secs(args.days * 24 * 3600);
     let (dir, region) = (&args.folder.path, args.region.as_deref());
-    let (identity, key) = identity(dir, &args.name, region, args.role)?;
+    let (mut identity, key) = identity(dir, &args.name, region, args.role)?;
+    if let Some(tenant) = &args.tenant {
+        coordination::control_log::tenants::check_tenant_name(tenant)?;
+        identity = identity.in_tenant(tenant)?;
+    }
     if !args.local.plan {
         sign(dir, &args.name, &identity, &key, validity)?;
     }

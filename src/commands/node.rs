@@ -17,7 +17,7 @@ use std::cell::Cell;
 use std::io::Read as _;
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 use tokio::signal::unix::{Signal, SignalKind, signal};
 
 const AFTER_HELP: &str = "\
@@ -66,6 +66,14 @@ pub struct Arguments {
     pub while_stdin: bool,
 }
 
+fn start_mode(arguments: &Arguments) -> StartMode {
+    match (arguments.found, arguments.restored) {
+        (true, _) => StartMode::Bootstrap,
+        (_, true) => StartMode::Restore,
+        _ => StartMode::Join,
+    }
+}
+
 pub async fn run(arguments: &Arguments) -> Result<ExitCode> {
     let mut config = node_config(&arguments.config)?;
     if let Some(listen) = &arguments.api {
@@ -81,18 +89,17 @@ pub async fn run(arguments: &Arguments) -> Result<ExitCode> {
     });
     // First, because the cluster's rules may be sealed.
     let vault = open_vault(&config, true)?;
-    let rules = Arc::new(reloadable_rules(&config)?);
-    let mode = match (arguments.found, arguments.restored) {
-        (true, _) => StartMode::Bootstrap,
-        (_, true) => StartMode::Restore,
-        _ => StartMode::Join,
-    };
-    let running = start(&config, vault, mode, fatal).await?;
+    let rules = Arc::new(reloadable_rules(&config, load_rules)?);
+    let running = start(&config, vault, start_mode(arguments), fatal).await?;
     #[cfg(feature = "simulate")]
     running.api.enable_experiments(ExperimentRunner::open(
         &config.data,
         crate::commands::simulate::simulated_experiments(),
     ));
+    let load = |config: &_| {
+        reloadable_rules(config, load_tenant_rules).map_err(|error| format!("{error:#}"))
+    };
+    running.tenants.iter().for_each(|tenants| tenants.load_rules_with(Arc::new(load)));
     let detecting = prepare_pipeline(&config, &running, rules).await?;
     let status = running.member.status();
     println!("{} ({}) is node {} at {}", status.name, status.region, status.id, status.address);
@@ -127,7 +134,10 @@ pub async fn run(arguments: &Arguments) -> Result<ExitCode> {
             Err(ended.map_or_else(Into::into, |()| anyhow!("detection stopped unexpectedly")))
         }
     };
-    let RunningNode { member, data, rollout, .. } = running;
+    let RunningNode { member, data, rollout, tenants, .. } = running;
+    if let Some(tenants) = tenants {
+        tenants.shutdown().await;
+    }
     // A disk failure has already ended the process. Any other error only slows the next start.
     if let Err(error) = member.shutdown().await {
         eprintln!("warning: {error}");
@@ -158,9 +168,12 @@ async fn print_invitation(running: &RunningNode, address: &str, create: bool) {
 }
 
 /// Returns the node's rules, which are reloaded when the cluster's rules change.
-fn reloadable_rules(config: &NodeConfig) -> Result<ReloadableRules> {
+fn reloadable_rules(
+    config: &NodeConfig,
+    load: fn(&DetectionConfig, &Path) -> Result<Arc<RuleSet>>,
+) -> Result<ReloadableRules> {
     let (detection, data) = (config.detection.clone(), config.data.clone());
-    let load = move || load_rules(&detection, &data).map_err(|error| format!("{error:#}"));
+    let load = move || load(&detection, &data).map_err(|error| format!("{error:#}"));
     let read = match ReloadableRules::new(Box::new(load.clone())) {
         // Cluster-wide documents must not prevent a node from starting. Set them aside; they are
         // then validated again one by one.
@@ -171,6 +184,23 @@ fn reloadable_rules(config: &NodeConfig) -> Result<ReloadableRules> {
         read => read,
     };
     read.map_err(Error::msg)
+}
+
+/// Like [`load_rules`], but tenants that have added nothing share the built-in rules, which are
+/// almost half of an idle tenant's memory.
+fn load_tenant_rules(detection: &DetectionConfig, data: &Path) -> Result<Arc<RuleSet>> {
+    static BUILT_IN: OnceLock<Arc<RuleSet>> = OnceLock::new();
+    let has_documents =
+        documents::documents_dir(data).read_dir().is_ok_and(|mut it| it.next().is_some());
+    if has_documents || !detection.rules.is_empty() || !detection.indicators.is_empty() {
+        return load_rules(detection, data);
+    }
+    if let Some(rules) = BUILT_IN.get() {
+        return Ok(Arc::clone(rules));
+    }
+    let (store, parsers, indicators, context) = Default::default();
+    let rules = super::rules::load_rules(&[], true, store, parsers, indicators, context)?;
+    Ok(Arc::clone(BUILT_IN.get_or_init(|| rules)))
 }
 
 /// Loads the rules and indicators from the node's configuration, its data directory and the

@@ -55,7 +55,8 @@ pub async fn run(args: &Arguments) -> Result<ExitCode> {
         date(&evidence.to)
     );
     let [pdf, csv] = ["pdf", "csv"].map(|extension| args.out.join(format!("{name}.{extension}")));
-    host::files::write(&pdf, &export::evidence_pdf(&evidence), true)?;
+    let brand = super::tenants::brand(&args.common.open()?).await?;
+    host::files::write(&pdf, &export::evidence_pdf(&evidence, &brand), true)?;
     host::files::write(&csv, &export::evidence_csv(&evidence), true)?;
     evidence.incomplete.iter().for_each(|problem| eprintln!("watchfire: incomplete: {problem}"));
     emit(args.common.output, &json!({ "pdf": pdf, "csv": csv, "evidence": evidence }), || {

@@ -318,7 +318,10 @@ async fn print_sign_in(arguments: &Arguments, nodes: &[PlannedNode]) -> Result<(
     if cluster.access().await?.users().is_empty() {
         let (name, secs) = (api::FIRST_ADMIN, api::limits::LINK_TTL_SECS);
         let issued = cluster.create_token(TokenKind::Link, name, Role::Admin, secs, &[]).await?;
-        println!("Console (single-use administrator link): {url}{}", sign_in_path(&issued.secret));
+        println!(
+            "Console (single-use administrator link): {url}{}",
+            sign_in_path(None, &issued.secret)
+        );
     } else {
         println!("Console and API: {url}");
     }

@@ -27,7 +27,7 @@ const LAYERS: &[&[&str]] = &[
     &["privacy"],
     &["ingest", "widgets", "rulebook", "export", "planning"],
     &["admin"],
-    &["serving", "compliance"],
+    &["serving", "compliance", "tenancy", "uplink"],
     &["oidc"],
     &["shipper", "api"],
     &["console"],

@@ -54,6 +54,11 @@ python_tests! {
     privacy,
     evidence,
     content_packs,
+    edge_node,
+    tenants,
+    tenant_isolation,
+    #[ignore = "a benchmark"]
+    tenant_load,
     #[ignore = "waits ten minutes for the first expiry"]
     retention,
     #[ignore = "starts OpenSearch, which takes a minute"]

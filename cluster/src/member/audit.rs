@@ -18,7 +18,8 @@ impl Inner {
     pub(super) async fn audit(&self, who: &str, change: &str, outcome: &str) -> bool {
         let (action, detail) = split(change);
         let phrase = text::visible(detail);
-        tracing::info!(target: "audit", action, "audit: {who}: {phrase}: {outcome}");
+        let tenant = self.tenant.as_deref();
+        tracing::info!(target: "audit", action, tenant, "audit: {who}: {phrase}: {outcome}");
         // Releases without an audit log cannot decode these entries. Once users or tokens exist, or
         // a level is negotiated, no such node is a member.
         let has_users = self.consensus.read(|log| *log.access() != AccessControl::default()).1;

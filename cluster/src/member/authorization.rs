@@ -32,11 +32,18 @@ pub(super) fn classify(log: &ControlLog, caller: &Caller) -> Result<PeerKind, St
         let command = format!("watchfire cluster unbar {name}{flag}");
         Err(format!("{identity} is on the deny list; run `{command}` to restore access"))
     };
+    let tenant = caller.tenant.as_deref();
+    let unknown = || format!("tenant {} not found", text::visible(tenant.unwrap_or_default()));
+    let own = log.of_tenant(tenant).ok_or_else(unknown)?;
+    // Operators of different tenants may have the same name.
+    let qualify = |name: &str| {
+        identity.tenant.as_ref().map_or_else(|| name.to_owned(), |it| format!("{it}/{name}"))
+    };
     match &identity.principal {
-        Principal::Operator { name, .. } if log.barred().operators().contains(&**name) => {
-            barred(" --operator", name)
+        Principal::Operator { name, .. } if log.barred().operators().contains(&*qualify(name)) => {
+            barred(" --operator", &qualify(name))
         }
-        Principal::Operator { role, .. } if log.privacy().pseudonymous_roles().contains(role) => {
+        Principal::Operator { role, .. } if own.privacy().pseudonymous_roles().contains(role) => {
             Err(format!(
                 "role {role} is limited to pseudonyms, which only the console and the API show"
             ))
@@ -90,6 +97,11 @@ impl PeerAuthorizer for ControlLogAuthorizer {
             let is_member = log.nodes().members().contains_key(&inner.me.id);
             (check_peer(log, &inner.me.name, peer), is_member)
         });
+        if let Some(tenant) = &peer.tenant {
+            // Nodes start a new tenant at slightly different times, so this is not logged.
+            let starting = || format!("tenant {tenant} is still starting on this node; retry");
+            return reason.or_else(|| inner.tenant_member(tenant).is_none().then(starting));
+        }
         let rejection = reason?;
         // A new node does not know its peers yet, so its rejections are not worth logging.
         if is_member && let Some(suppressed) = self.throttle.due() {
@@ -104,6 +116,9 @@ fn check_peer(log: &ControlLog, me: &str, peer: &Caller) -> Option<String> {
     // Raft stays open, so that a barred node can learn that it was unbarred.
     if peer.lane != Lane::Raft && log.barred().nodes().contains(me) {
         return Some(format!("{me} is on the deny list and cannot serve requests"));
+    }
+    if peer.tenant.is_some() && matches!(peer.lane, Lane::Raft | Lane::Actors) {
+        return Some("tenants do not use this lane".into());
     }
     match classify(log, peer) {
         Ok(PeerKind::UnknownNode) if !matches!(peer.lane, Lane::Control | Lane::Raft) => {
@@ -145,7 +160,7 @@ mod tests {
     /// Returns the lanes on which a node is rejected.
     fn rejected_lanes(log: &ControlLog, region: &str, name: &str, node: u64) -> Vec<Lane> {
         let identity = Identity::node("acme", region, name).unwrap();
-        let caller = |lane| Caller { identity: identity.clone(), node, lane };
+        let caller = |lane| Caller { identity: identity.clone(), node, lane, tenant: None };
         LANES.into_iter().filter(|lane| check_peer(log, "me", &caller(*lane)).is_some()).collect()
     }
 

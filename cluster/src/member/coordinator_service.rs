@@ -7,7 +7,7 @@ mod leader;
 pub use actor::{CoordinatorEvents, CoordinatorMessage, RegionCoordinator};
 
 use super::handlers::HandlerError;
-use super::{Inner, Member};
+use super::{Core, Inner, Member};
 use crate::consensus;
 use crate::control::ControlResponse;
 use crate::coordinator::limits::MAX_WORKLOADS;
@@ -19,8 +19,8 @@ use crate::transport::{Caller, Principal};
 use coordination::control_log::ControlLog;
 use coordination::directives::RegionDirective;
 use coordination::lease::{LeaseRenewal, LeaseTerms, RenewalDecision};
-use domain::lock;
-use std::collections::BTreeSet;
+use domain::{Text, lock};
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex};
 use tokio::sync::{Notify, mpsc, oneshot};
 use tokio::time::timeout;
@@ -44,6 +44,7 @@ pub(super) struct CoordinationState {
     leaving: Mutex<BTreeSet<u64>>,
     /// Wakes the leader's planning loop.
     replan: Notify,
+    tenant_loads: Mutex<BTreeMap<Text, MeasuredLoad>>,
 }
 
 impl CoordinationState {
@@ -58,6 +59,7 @@ impl CoordinationState {
             queue: Arc::new(queue.into()),
             leaving: Mutex::default(),
             replan: Notify::new(),
+            tenant_loads: Mutex::default(),
         }
     }
 
@@ -102,7 +104,7 @@ impl Member {
     /// Hands this node's workloads over before it stops, for at most `within`. Returns the number
     /// that remain, such as sites that no other node may take.
     pub async fn hand_over(&self, within: std::time::Duration) -> usize {
-        let Inner { coordination, consensus, me, .. } = &*self.inner;
+        let Core { coordination, consensus, me, .. } = &*self.inner.core;
         let read = |log: &ControlLog| {
             let owned = log.workloads().all().values().filter(|it| it.owner == Some(me.id));
             (owned.count(), log.nodes().members().len())
@@ -134,12 +136,19 @@ impl Inner {
         let view = |log: &ControlLog| {
             lock(&state.coordinator).status(state.clock.now(), is_leader, log, &state.ownership)
         };
-        self.consensus.read(view).1
+        self.read(view).1
     }
 
     pub(super) fn sites_view(&self) -> SitesView {
         let state = &self.coordination;
-        self.consensus.read(|log| lock(&state.coordinator).sites_view(log, &state.ownership)).1
+        let mut view =
+            self.read(|log| lock(&state.coordinator).sites_view(log, &state.ownership)).1;
+        if self.tenant.is_some() {
+            // The load is that of all tenants.
+            view.sites.values_mut().for_each(|site| site.rate = 0);
+            view.nodes.values_mut().for_each(|node| node.report.load.rates.clear());
+        }
+        view
     }
 
     pub(super) fn is_detached(&self) -> bool {
@@ -150,7 +159,22 @@ impl Inner {
         lock(&self.coordination.coordinator).dead_peers()
     }
 
-    pub(super) fn report_load(&self, load: MeasuredLoad) {
+    /// Reports the load of all tenants together, whenever the default tenant has measured its own.
+    pub(super) fn report_load(&self, mut load: MeasuredLoad) {
+        let mut others = lock(&self.coordination.tenant_loads);
+        if let Some(tenant) = &self.tenant {
+            others.insert(tenant.clone(), load);
+            return;
+        }
+        others.retain(|name, _| self.tenant_member(name).is_some());
+        for other in others.values() {
+            other
+                .rates
+                .iter()
+                .for_each(|(site, rate)| *load.rates.entry(*site).or_default() += rate);
+            // Each tenant ascribes all CPU time to its own events, and so underestimates.
+            load.capacity = load.capacity.max(other.capacity);
+        }
         self.coordination.notify(CoordinatorMessage::OwnLoad(load));
     }
 

@@ -28,7 +28,7 @@ pub(super) fn new_replication(
 pub(super) fn cluster_view(inner: Weak<Inner>) -> ClusterViewFn {
     Box::new(move || {
         let Some(inner) = inner.upgrade() else { return Default::default() };
-        let (_, view) = inner.consensus.read(|log| {
+        let (_, view) = inner.read(|log| {
             // Skip ids that are only reserved.
             let joined = log.nodes().members().iter().filter(|(_, n)| n.incarnation > 0);
             let peer = |n: &coordination::control_log::Node| GossipPeer {
@@ -58,7 +58,7 @@ async fn run_gc(inner: &Inner) {
         sleep(interval).await;
         let (consensus, replication) = (&inner.consensus, &inner.replication);
         // A legal hold suspends retention.
-        let is_held = consensus.read(|log| log.privacy().holds().len() > 0).1;
+        let is_held = inner.read(|log| log.privacy().holds().len() > 0).1;
         if is_held
             || consensus.leader_term().is_none()
             || replication.next_floor_command().is_none()

@@ -1,7 +1,7 @@
 //! Request dispatch and the control lane's handlers, including the leader's membership operations.
 
 use super::authorization::{PeerKind, classify, is_join_request};
-use super::{COMMIT_TIMEOUT, Inner, LocalNode, RETRY_DELAY, permissions};
+use super::{COMMIT_TIMEOUT, Inner, LocalNode, RETRY_DELAY, permissions, tenant};
 use crate::BoxFuture;
 use crate::consensus;
 use crate::control::{self, ControlRequest, ControlResponse, UNDECODABLE};
@@ -24,6 +24,12 @@ impl RequestHandler for Inner {
         request: Vec<u8>,
     ) -> BoxFuture<'a, Vec<u8>> {
         Box::pin(async move {
+            if caller.tenant != self.tenant {
+                // The authorizer has just found the tenant, so this fails only upon its removal.
+                let member = caller.tenant.as_ref().and_then(|name| self.tenant_member(name));
+                let Some(member) = member else { return Vec::new() };
+                return member.handle_request(caller, request).await;
+            }
             match caller.lane {
                 // The peer cannot decode an empty response, and treats this node as unreachable.
                 Lane::Raft if self.links.is_paused() => Vec::new(),
@@ -180,6 +186,11 @@ impl Inner {
         needed: Permission,
     ) -> Result<(), String> {
         let status = self.consensus.read(|log| classify(log, caller)).1?;
+        if self.tenant.is_some() && !tenant::is_open_to_tenants(request) {
+            return Err(
+                "this request affects the whole cluster; only the provider can make it".into()
+            );
+        }
         if status == PeerKind::UnknownNode && !is_join_request(request) {
             return Err(format!("{} is not a cluster member", caller.identity));
         }
@@ -214,7 +225,7 @@ impl Inner {
             ControlRequest::Flags { linearizable }
                 if !linearizable || is_live(Mutant::StaleReadServed) =>
             {
-                let (applied, flags) = self.consensus.read(flags);
+                let (applied, flags) = self.read(flags);
                 ControlResponse::Flags(applied, flags)
             }
             ControlRequest::Threats(query) => {
@@ -244,7 +255,8 @@ impl Inner {
             ControlRequest::Sites => ControlResponse::Sites(Box::new(self.sites_view())),
             _ if self.consensus.leader_term().is_none() => self.redirect(),
             ControlRequest::Flags { .. } => {
-                let read = self.consensus.read_linearizable(COMMIT_TIMEOUT, flags).await?;
+                let read = |log: &ControlLog| flags(self.own(log));
+                let read = self.consensus.read_linearizable(COMMIT_TIMEOUT, read).await?;
                 ControlResponse::Flags(read.0, read.1)
             }
             ControlRequest::Exceptions
@@ -313,7 +325,7 @@ impl Inner {
             }
             _ => ControlResponse::Exceptions(log.exceptions().all().values().cloned().collect()),
         };
-        Ok(self.consensus.read_linearizable(COMMIT_TIMEOUT, read).await?.1)
+        Ok(self.consensus.read_linearizable(COMMIT_TIMEOUT, |log| read(self.own(log))).await?.1)
     }
 
     pub(super) async fn apply_triage(
@@ -339,6 +351,7 @@ impl Inner {
         if let Some(name) = caller.operator() {
             permissions::attribute(&mut request.command, name);
         }
+        request.command = self.confine(request.command);
         if let Command::RaiseLevel(_) = request.command {
             return Err(HandlerError::Refused("only the leader can set the feature level".into()));
         }
@@ -367,7 +380,7 @@ impl Inner {
     }
 
     fn barred(&self) -> ControlResponse {
-        let (_, (nodes, operators)) = self.consensus.read(|log| {
+        let (_, (nodes, operators)) = self.read(|log| {
             let names = |set: &BTreeSet<Text>| set.iter().map(Text::to_string).collect();
             (names(log.barred().nodes()), names(log.barred().operators()))
         });

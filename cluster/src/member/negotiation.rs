@@ -98,7 +98,7 @@ impl Inner {
     async fn survey(&self) -> Survey {
         let mut probes = JoinSet::new();
         for (id, node) in self.consensus.read(members).1 {
-            let transport = Arc::clone(&self.transport);
+            let transport = Arc::clone(&self.cluster_transport);
             let own = (id == self.me.id).then(|| self.consensus.level());
             probes.spawn(async move {
                 if own.is_some() {

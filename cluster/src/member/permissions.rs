@@ -60,6 +60,9 @@ fn resource(command: &Command) -> Resource {
         | Command::BindKey { .. }
         | Command::UseLink { .. }
         | Command::Privacy(_)
+        | Command::PutTenant { .. }
+        | Command::RemoveTenant { .. }
+        | Command::InTenant { .. }
         | Command::Note(_) => Resource::People,
         Command::RequestApproval { .. }
         | Command::Decide { .. }
@@ -89,6 +92,12 @@ pub(super) fn attribute(command: &mut Command, name: &str) {
         | Command::RollbackBundle { evidence, .. } => {
             let attributed = format!("{name}: {evidence}");
             *evidence = attributed[..attributed.floor_char_boundary(MAX_EVIDENCE_BYTES)].into();
+        }
+        Command::InTenant { tenant, command: nested } => {
+            if let Some(mut inner) = nested.decode().filter(|it| !it.is_cluster_wide()) {
+                attribute(&mut inner, name);
+                *command = inner.in_tenant(tenant);
+            }
         }
         _ => {}
     }

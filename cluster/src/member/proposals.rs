@@ -29,7 +29,7 @@ impl Inner {
     pub(super) fn new_request(&self, command: Command) -> CommandRequest {
         let client = *lock(&self.proposer.client);
         let sequence = self.proposer.sequence.fetch_add(1, Ordering::Relaxed) + 1;
-        CommandRequest { client, sequence, command }
+        CommandRequest { client, sequence, command: self.confine(command) }
     }
 
     /// Returns whether `reply` shows that this client was evicted, and if so switches to a new one.
@@ -91,7 +91,7 @@ impl Inner {
                 Err(consensus::Error::NotLeader { address: Some(leader), .. }) => {
                     let forwarded = ControlRequest::Propose(Box::new(request.clone()));
                     let left = deadline.saturating_duration_since(Instant::now());
-                    let call = control::call(&self.transport, &leader, &forwarded, left);
+                    let call = control::call(&self.cluster_transport, &leader, &forwarded, left);
                     match timeout(left, call).await {
                         Ok(Ok(ControlResponse::Reply(reply))) => return Ok(reply),
                         Ok(Ok(ControlResponse::Refused(why))) if why.starts_with(UNSUPPORTED) => {

@@ -6,8 +6,10 @@ use crate::consensus::Error;
 use crate::control::NodeStatus;
 use crate::coordinator;
 use crate::transport::ServerStats;
+use coordination::control_log::access::{AuthenticatedCaller, TokenId};
 use coordination::control_log::{Command, CommandReply, ControlLog};
 use coordination::features::Feature;
+use domain::Timestamp;
 use std::sync::Weak;
 use std::sync::atomic::Ordering;
 use tokio::sync::watch;
@@ -17,9 +19,20 @@ use tokio::sync::watch;
 pub struct ControlLogReader(pub(super) Weak<Inner>);
 
 impl ControlLogReader {
-    /// Reads the locally applied state. Returns `None` after shutdown.
+    /// Reads the locally applied state. Returns `None` after shutdown or the tenant's removal.
     pub fn read<R>(&self, f: impl FnOnce(&ControlLog) -> R) -> Option<R> {
-        Some(self.0.upgrade()?.consensus.read(f).1)
+        let inner = self.0.upgrade()?;
+        inner.consensus.read(|whole| whole.of_tenant(inner.tenant.as_deref()).map(f)).1
+    }
+
+    /// Authenticates a session or API key for this tenant; see [`ControlLog::authenticate_in`].
+    pub fn authenticate(
+        &self,
+        id: &TokenId,
+        now: Timestamp,
+    ) -> Option<Option<AuthenticatedCaller>> {
+        let inner = self.0.upgrade()?;
+        Some(inner.consensus.read(|log| log.authenticate_in(inner.tenant.as_deref(), id, now)).1)
     }
 
     /// Returns whether every member is known to support `feature`. Other nodes may learn this

@@ -4,7 +4,7 @@ use super::limits::{MAX_PUSH_BYTES, MAX_PUSH_RECORDS};
 use super::wire::{self, GossipRequest};
 use super::{Error, Replication};
 use crate::BoxFuture;
-use coordination::findings::{self, MergeOutcome, ReplicatedFinding, TriageUpdate};
+use coordination::findings::{self, MergeOutcome, ReplicatedFinding, TriageStatus, TriageUpdate};
 use domain::FindingId;
 use domain::lock;
 use std::collections::BTreeSet;
@@ -100,6 +100,19 @@ impl Replication {
             self.push(id, &address, frame.clone(), within).await?;
         }
         Ok(id)
+    }
+
+    /// Reopens a closed finding that has grown since it was `before`, so that continued activity
+    /// is noticed. A false positive stays closed.
+    pub async fn reopen_if_active(&self, before: &ReplicatedFinding) {
+        let Some(record) = self.get(before.id) else { return };
+        if record.verdicts() <= before.verdicts() || !record.needs_reopening() {
+            return;
+        }
+        let update = TriageUpdate { status: Some(TriageStatus::Open), ..TriageUpdate::default() };
+        if let Err(error) = self.apply_triage(record.id, &update).await {
+            tracing::warn!(finding = %record.id, %error, "cannot reopen an active finding");
+        }
     }
 
     /// Applies a triage update and returns the resulting record once it is durable here.

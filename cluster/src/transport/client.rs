@@ -16,7 +16,7 @@ use super::writer;
 use crate::BoxFuture;
 use crate::trace::{self, TraceContext};
 use domain::entropy::Rng;
-use domain::lock;
+use domain::{Text, lock};
 use std::collections::BTreeMap;
 use std::ops::Range;
 use std::pin::pin;
@@ -70,6 +70,7 @@ impl TransportState {
 /// The RPC client of a node or operator. Dropping it closes its connections.
 pub struct Transport {
     shared: Arc<TransportState>,
+    tenant: Option<Text>,
     links: Mutex<Links>,
 }
 
@@ -116,13 +117,35 @@ impl Transport {
         delay: Option<Arc<dyn RegionDelay>>,
         seed: u64,
     ) -> Self {
+        let tenant = authenticator.identity().tenant.as_deref().map(Text::from);
         let credentials = RwLock::new(authenticator);
         let (node, authorizer, can_propagate) = Default::default();
         let shared =
             TransportState { node, credentials, connector, delay, authorizer, can_propagate };
+        Self::without_links(Arc::new(shared), tenant, seed)
+    }
+
+    fn without_links(shared: Arc<TransportState>, tenant: Option<Text>, seed: u64) -> Self {
         let (queues, tasks) = (BTreeMap::new(), JoinSet::new());
         let links = Links { queues, tasks, rng: Rng::fork(seed, "fabric") };
-        Self { shared: Arc::new(shared), links: Mutex::new(links) }
+        Self { shared, tenant, links: Mutex::new(links) }
+    }
+
+    /// Returns a client whose requests reach only this tenant. It has its own connections, so that
+    /// one tenant's backlog cannot delay another's requests.
+    pub fn for_tenant(&self, tenant: &str) -> Self {
+        let seed = lock(&self.links).rng.next_u64();
+        Self::without_links(Arc::clone(&self.shared), Some(tenant.into()), seed)
+    }
+
+    /// Returns the tenant that requests reach, unless that is the default one.
+    pub fn tenant(&self) -> Option<&str> {
+        self.tenant.as_deref()
+    }
+
+    fn link(&self, address: &str, lane: Lane) -> Link {
+        let (shared, tenant) = (Arc::clone(&self.shared), self.tenant.clone());
+        Link { shared, tenant, address: address.to_owned(), lane }
     }
 
     /// Sets this node's id. Connections that announced another id are reopened.
@@ -196,8 +219,7 @@ impl Transport {
         expected: u64,
     ) -> BoxFuture<'a, Result<(BoxStream, Caller), Error>> {
         Box::pin(async move {
-            let (shared, address) = (Arc::clone(&self.shared), address.to_owned());
-            let link = Link { shared, address, lane: Lane::Actors };
+            let link = self.link(address, Lane::Actors);
             let (stream, peer) =
                 timeout(CONNECT_TIMEOUT, link.connect()).await.unwrap_or(Err(Error::Timeout))?;
             if peer.node != expected {
@@ -234,8 +256,7 @@ impl Transport {
         }
         let (queue, requests) = mpsc::channel(MAX_QUEUED);
         let rng = Rng::new(links.rng.next_u64());
-        let link = Link { shared: Arc::clone(&self.shared), address: key.0.clone(), lane };
-        links.tasks.spawn(link.run(requests, rng));
+        links.tasks.spawn(self.link(address, lane).run(requests, rng));
         links.queues.insert(key, (queue.clone(), now));
         Ok(queue)
     }
@@ -250,6 +271,7 @@ impl std::fmt::Debug for Transport {
 /// The connection task for one address and lane.
 struct Link {
     shared: Arc<TransportState>,
+    tenant: Option<Text>,
     address: String,
     lane: Lane,
 }
@@ -281,9 +303,9 @@ impl Link {
         let credentials = self.shared.credentials();
         let stream = self.shared.connector.connect(&self.address).await?;
         let (mut stream, identity) = credentials.client_handshake(stream).await?;
-        hello::send(&mut stream, self.lane, self.shared.node()).await?;
+        hello::send(&mut stream, self.lane, self.shared.node(), self.tenant.as_ref()).await?;
         let peer_hello = hello::receive(&mut stream).await?;
-        Ok((stream, Caller { identity, node: peer_hello.node, lane: self.lane }))
+        Ok((stream, Caller { identity, node: peer_hello.node, lane: self.lane, tenant: None }))
     }
 
     /// Sends requests until the connection ends, then fails the pending ones.

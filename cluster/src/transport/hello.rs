@@ -6,8 +6,8 @@ use super::identity::{Identity, Principal};
 use super::lane::Lane;
 use super::limits::MAX_HELLO_BYTES;
 use super::stream::Stream;
-use coordination::roles::Permission;
-use domain::codec;
+use coordination::roles::{Permission, Role};
+use domain::{Text, codec};
 use serde::{Deserialize, Serialize};
 use tokio::io::AsyncWriteExt;
 
@@ -20,6 +20,9 @@ const FORMAT: u8 = 1;
 /// The format tag of a rejection text sent instead of a hello.
 const REJECTION_FORMAT: u8 = 2;
 
+/// The format of a hello that is followed by the name of a tenant.
+const TENANT_FORMAT: u8 = 3;
+
 /// Maximum length of a rejection text, so that it fits within the hello limit.
 const MAX_REJECTION_BYTES: usize = MAX_HELLO_BYTES - 64;
 
@@ -29,6 +32,8 @@ pub(super) struct Hello {
     pub lane: Lane,
     /// The node id, or 0 for operators and for nodes without an id.
     pub node: u64,
+    #[serde(skip)]
+    pub tenant: Option<Text>,
 }
 
 /// The authenticated peer of a connection.
@@ -39,9 +44,26 @@ pub struct Caller {
     /// The node id that it claims, or 0 for none.
     pub node: u64,
     pub lane: Lane,
+    /// The tenant that all its requests concern, unless that is the default one.
+    pub tenant: Option<Text>,
 }
 
 impl Caller {
+    /// Checks that the certificate allows the connection's tenant. Of the provider's operators,
+    /// only administrators may enter other tenants.
+    pub(super) fn check_tenant(&self) -> Result<(), String> {
+        let Principal::Operator { name, role } = &self.identity.principal else { return Ok(()) };
+        match (self.identity.tenant.as_deref(), self.tenant.as_deref()) {
+            (own, wanted) if own == wanted => Ok(()),
+            (None, _) if *role == Role::Admin => Ok(()),
+            (Some(own), _) => Err(format!("the certificate of {name} is only for tenant {own}")),
+            (None, _) => Err(format!(
+                "role {role} cannot enter other tenants; use a certificate from `watchfire ca \
+                 issue --tenant`"
+            )),
+        }
+    }
+
     /// Returns the peer's region if it is a node.
     pub fn region(&self) -> Option<&str> {
         match &self.identity.principal {
@@ -56,6 +78,9 @@ impl Caller {
         match &self.identity.principal {
             Principal::Operator { name, role } if !role.allows(permission) => {
                 Err(format!("{name} has role {role}, which lacks the permission {permission}"))
+            }
+            Principal::Operator { .. } if self.tenant.is_some() && permission.is_cluster_wide() => {
+                Err(format!("only the provider has the permission {permission}"))
             }
             _ => Ok(()),
         }
@@ -84,8 +109,17 @@ pub(super) async fn reject(to: &mut impl Stream, reason: &str) -> Result<(), Err
     Ok(to.flush().await?)
 }
 
-pub(super) async fn send(to: &mut impl Stream, lane: Lane, node: u64) -> Result<(), Error> {
-    let hello = codec::encode(FORMAT, &Hello { protocol: PROTOCOL, lane, node })?;
+pub(super) async fn send(
+    to: &mut impl Stream,
+    lane: Lane,
+    node: u64,
+    tenant: Option<&Text>,
+) -> Result<(), Error> {
+    let hello = Hello { protocol: PROTOCOL, lane, node, tenant: None };
+    let hello = match tenant {
+        None => codec::encode(FORMAT, &hello)?,
+        Some(tenant) => codec::encode(TENANT_FORMAT, &(hello, tenant))?,
+    };
     frame::write_bytes(to, &hello, MAX_HELLO_BYTES).await?;
     Ok(to.flush().await?)
 }
@@ -96,6 +130,10 @@ pub(super) async fn receive(from: &mut impl Stream) -> Result<Hello, Error> {
     let hello: Hello = match codec::decode(FORMAT, &bytes) {
         Err(codec::Error::Version { found: REJECTION_FORMAT, .. }) => {
             return Err(Error::Refused(codec::decode(REJECTION_FORMAT, &bytes)?));
+        }
+        Err(codec::Error::Version { found: TENANT_FORMAT, .. }) => {
+            let (hello, tenant) = codec::decode(TENANT_FORMAT, &bytes)?;
+            Hello { tenant: Some(tenant), ..hello }
         }
         decoded => decoded?,
     };

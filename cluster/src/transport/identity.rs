@@ -3,7 +3,8 @@
 //!
 //! - `spiffe://CLUSTER/node/REGION/NAME` for a node;
 //! - `spiffe://CLUSTER/operator/NAME` for an administrator;
-//! - `spiffe://CLUSTER/operator/NAME/ROLE` for any other operator.
+//! - `spiffe://CLUSTER/operator/NAME/ROLE` for any other operator;
+//! - `spiffe://CLUSTER/tenant/TENANT/operator/NAME/ROLE` for an operator of one tenant.
 
 use super::error::Error;
 use coordination::roles::Role;
@@ -20,6 +21,8 @@ pub struct Identity {
     /// Peers from other clusters are rejected before anything is decoded.
     pub cluster: String,
     pub principal: Principal,
+    /// The only tenant that this operator may access.
+    pub tenant: Option<String>,
 }
 
 /// The holder of a certificate.
@@ -46,6 +49,11 @@ impl Identity {
         format!("spiffe://{cluster}/operator/{name}/{role}").parse()
     }
 
+    /// Restricts an operator to one tenant.
+    pub fn in_tenant(self, tenant: &str) -> Result<Self, Error> {
+        Self { tenant: Some(tenant.to_owned()), ..self }.to_string().parse()
+    }
+
     /// Returns the CLI command that issues a certificate for this identity.
     pub fn issue_command(&self) -> String {
         match &self.principal {
@@ -53,7 +61,9 @@ impl Identity {
                 format!("watchfire ca issue {name} --region {region}")
             }
             Principal::Operator { name, role } => {
-                format!("watchfire ca issue {name} --operator --role {role}")
+                let tenant = self.tenant.as_ref().map(|it| format!(" --tenant {it}"));
+                let tenant = tenant.unwrap_or_default();
+                format!("watchfire ca issue {name} --operator --role {role}{tenant}")
             }
         }
     }
@@ -77,6 +87,7 @@ impl Identity {
 impl fmt::Display for Identity {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "spiffe://{}/", self.cluster)?;
+        self.tenant.iter().try_for_each(|tenant| write!(f, "tenant/{tenant}/"))?;
         match &self.principal {
             Principal::Node { region, name } => write!(f, "node/{region}/{name}"),
             // Omit the role, so that older nodes can parse the name.
@@ -96,15 +107,21 @@ impl FromStr for Identity {
         if !parts.iter().all(|p| is_label(p)) {
             return Err(bad());
         }
-        let principal = match parts[1..] {
-            ["node", region, name] => Principal::Node { region: region.into(), name: name.into() },
+        let (tenant, principal) = match &parts[1..] {
+            ["tenant", tenant, rest @ ..] => (Some((*tenant).to_owned()), rest),
+            rest => (None, rest),
+        };
+        let principal = match *principal {
+            ["node", region, name] if tenant.is_none() => {
+                Principal::Node { region: region.into(), name: name.into() }
+            }
             ["operator", name] => Principal::Operator { name: name.into(), role: Role::Admin },
             ["operator", name, role] => {
                 Principal::Operator { name: name.into(), role: role.parse().map_err(|_| bad())? }
             }
             _ => return Err(bad()),
         };
-        Ok(Self { cluster: parts[0].into(), principal })
+        Ok(Self { cluster: parts[0].into(), principal, tenant })
     }
 }
 
@@ -123,7 +140,8 @@ mod tests {
     #[test]
     fn valid_names_round_trip_and_invalid_ones_fail() {
         let ann = "spiffe://a1/operator/ann/analyst";
-        for name in ["spiffe://acme/node/eu/eu-1", "spiffe://a1/operator/laptop", ann] {
+        let bound = "spiffe://a1/tenant/acme/operator/ann/shipper";
+        for name in ["spiffe://acme/node/eu/eu-1", "spiffe://a1/operator/laptop", ann, bound] {
             assert_eq!(name.parse::<Identity>().unwrap().to_string(), name);
         }
         let long = format!("spiffe://{}/operator/x", "c".repeat(MAX_LABEL_BYTES + 1));
@@ -138,6 +156,7 @@ mod tests {
             "spiffe://a//eu/n",
             "https://a/node/e/n",
             "spiffe://a/robot/n",
+            "spiffe://a/tenant/t/node/eu/n",
             "spiffe://a/operator/n/root",
             "spiffe://a/node/e u/n",
             &long,

@@ -3,7 +3,7 @@
 use super::client::{Transport, TransportState};
 use super::error::Error;
 use super::frame::{self, Frame, RESPONSE_BIT};
-use super::hello::{self, Caller};
+use super::hello::{self, Caller, Hello};
 use super::identity::{Identity, Principal};
 use super::lane::Lane;
 use super::limits::{
@@ -15,7 +15,7 @@ use super::writer;
 use crate::BoxFuture;
 use crate::log_throttle::LogThrottle;
 use crate::trace;
-use domain::lock;
+use domain::{Text, lock};
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::{Arc, Mutex};
 use tokio::sync::{Semaphore, mpsc};
@@ -84,12 +84,16 @@ struct Inner {
     stats: Mutex<ServerStats>,
     /// Throttles log messages about rejected certificates.
     certificate_log: LogThrottle,
-    slots: Arc<Semaphore>,
+    /// The free connection slots of each tenant.
+    slots: Mutex<BTreeMap<Option<Text>, Arc<Semaphore>>>,
     /// Connections that are still in the handshake, oldest first.
     half_open: Mutex<VecDeque<(u64, AbortHandle)>>,
     /// The connection of each node and lane. A new one replaces the abandoned old one.
-    nodes: Mutex<BTreeMap<(Identity, Lane), (u64, AbortHandle)>>,
+    nodes: Mutex<BTreeMap<LinkKey, (u64, AbortHandle)>>,
 }
+
+/// A node, a lane and a tenant.
+type LinkKey = (Identity, Lane, Option<Text>);
 
 impl std::fmt::Debug for Inner {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
@@ -109,7 +113,7 @@ impl TransportServer {
             handler,
             stats: Mutex::default(),
             certificate_log: LogThrottle::new(LOG_INTERVAL),
-            slots: Arc::new(Semaphore::new(MAX_CONNECTIONS)),
+            slots: Mutex::default(),
             half_open: Mutex::default(),
             nodes: Mutex::default(),
         });
@@ -180,7 +184,9 @@ impl Inner {
             lock(&self.stats).handshake_failed += 1;
             return;
         };
-        let Ok(_slot) = Arc::clone(&self.slots).try_acquire_owned() else {
+        let all_free = || Arc::new(Semaphore::new(MAX_CONNECTIONS));
+        let slots = lock(&self.slots).entry(caller.tenant.clone()).or_insert_with(all_free).clone();
+        let Ok(_slot) = slots.try_acquire_owned() else {
             lock(&self.stats).over_limit += 1;
             return;
         };
@@ -188,7 +194,7 @@ impl Inner {
         if caller.lane == Lane::Actors {
             return self.handler.handle_stream(caller, stream);
         }
-        let key = (caller.identity.clone(), caller.lane);
+        let key = (caller.identity.clone(), caller.lane, caller.tenant.clone());
         if matches!(caller.identity.principal, Principal::Node { .. })
             && let Some((_, previous)) = lock(&self.nodes).insert(key.clone(), (number, task))
         {
@@ -204,16 +210,17 @@ impl Inner {
     async fn handshake(&self, stream: BoxStream) -> Result<(BoxStream, Caller), Error> {
         let credentials = self.shared.credentials();
         let (mut stream, identity) = credentials.server_handshake(stream).await?;
-        let peer_hello = hello::receive(&mut stream).await?;
-        let caller = Caller { identity, node: peer_hello.node, lane: peer_hello.lane };
+        let Hello { node, lane, tenant, .. } = hello::receive(&mut stream).await?;
+        let caller = Caller { identity, node, lane, tenant };
         if caller.region().is_none() && !caller.lane.allows_operators() {
             return Err(Error::NotANode(caller.identity.to_string()));
         }
-        if let Some(reason) = self.shared.rejection_reason(&caller) {
+        let forbidden = caller.check_tenant().err();
+        if let Some(reason) = forbidden.or_else(|| self.shared.rejection_reason(&caller)) {
             hello::reject(&mut stream, &reason).await?;
             return Err(Error::Refused(reason));
         }
-        hello::send(&mut stream, peer_hello.lane, self.shared.node()).await?;
+        hello::send(&mut stream, lane, self.shared.node(), None).await?;
         Ok((stream, caller))
     }
 

@@ -207,7 +207,7 @@ async fn garbage_or_missing_certificate_gets_no_response() {
     let connector = tokio_rustls::TlsConnector::from(Arc::new(bare));
     let mut stream = connector.connect(name, stream).await.unwrap();
     // In TLS 1.3 the client finishes first, so it sees the rejection on its next read.
-    let _ = hello::send(&mut stream, Lane::Raft, 1).await;
+    let _ = hello::send(&mut stream, Lane::Raft, 1, None).await;
     assert!(stream.read(&mut bytes).await.is_err());
     for mut stream in streams {
         let mut rest = vec![];
@@ -280,7 +280,7 @@ async fn server_closes_abandoned_connection() {
     let operator = cluster.operator();
     let stream = net.connect("b").await.unwrap();
     let (mut stream, _) = operator.client_handshake(stream).await.unwrap();
-    hello::send(&mut stream, Lane::Control, 0).await.unwrap();
+    hello::send(&mut stream, Lane::Control, 0, None).await.unwrap();
     hello::receive(&mut stream).await.unwrap();
     // The connection stays open but idle.
     let since = Instant::now();

@@ -25,6 +25,7 @@ mod scopes;
 mod settings;
 pub mod sites;
 mod snapshot;
+pub mod tenants;
 mod workloads;
 
 pub use access::AccessControl;
@@ -43,10 +44,11 @@ pub use runs::{RESPONSES_STOPPED_FLAG, RunRecord, Runs};
 pub use scopes::RegionScopes;
 pub use settings::{
     CHANNEL_FLAG_PREFIX, ClusterSettings, GcFloor, INTERNAL_NETWORKS_FLAG, PACKS_DOCUMENT,
-    PARSERS_DOCUMENT, is_key_flag, signature_flag,
+    PARSERS_DOCUMENT, REGION_FLAG_PREFIX, is_key_flag, signature_flag,
 };
 pub use sites::Sites;
 pub use snapshot::Error;
+pub use tenants::Tenants;
 pub use workloads::{Workload, Workloads};
 
 use access::{AuthenticatedCaller, TokenId, TokenKind};
@@ -90,6 +92,9 @@ pub struct ControlLog {
     /// Appended to the snapshot like `reach`.
     #[serde(skip)]
     privacy: Privacy,
+    /// Appended to the snapshot in frames of their own.
+    #[serde(skip)]
+    tenants: Tenants,
 }
 
 impl ControlLog {
@@ -102,6 +107,7 @@ impl ControlLog {
             return reply;
         }
         let reply = self.execute(index, &request.command).unwrap_or_else(CommandReply::Refused);
+        self.update_tenants(&request.command);
         self.clients.insert(index, client, sequence, reply.clone());
         reply
     }
@@ -270,6 +276,9 @@ impl ControlLog {
                 let run = RunRecord { version: index, state: state.clone(), ended: None };
                 self.runs.put(id, *expected, run, outcome.as_ref().map(|one| (one, *lasts)))
             }
+            Command::PutTenant { name, settings } => self.put_tenant(name, settings),
+            Command::RemoveTenant { name } => self.remove_tenant(name),
+            Command::InTenant { tenant, command } => self.execute_in(tenant, index, command),
             Command::Privacy(change) => self.privacy.apply(change),
             Command::RaiseLevel(level) => Ok(self.raise_level(*level)),
             Command::RequestApproval { .. }
@@ -339,9 +348,15 @@ impl ControlLog {
             Command::UpdateSite { name, settings } => {
                 self.sites.update(name, settings, (workloads, nodes))
             }
-            Command::RemoveSite { name } => {
-                self.sites.remove(name, (workloads, nodes), &self.access)
-            }
+            Command::RemoveSite { name } => match self.tenants.using_site(name).cloned() {
+                Some(tenant) => Err(Rejection::InUse(
+                    ObjectKind::Site,
+                    name.clone(),
+                    ObjectKind::Tenant,
+                    tenant,
+                )),
+                None => self.sites.remove(name, (workloads, nodes), &self.access),
+            },
             _ => Ok(CommandReply::Unchanged),
         }
     }

@@ -2,7 +2,7 @@
 //! both the leader and the command that issued them.
 
 use crate::agreement::Subject;
-use crate::control_log::{ClusterSettings, Command};
+use crate::control_log::{ClusterSettings, Command, REGION_FLAG_PREFIX};
 use crate::placement::ClusterConditions;
 use domain::Text;
 use serde::{Deserialize, Serialize};
@@ -10,12 +10,9 @@ use std::collections::BTreeMap;
 use std::fmt::{self, Display, Formatter};
 use utoipa::ToSchema;
 
-/// It leaves 57 bytes of a flag name for the region; the control log rejects longer ones.
-const FLAG_PREFIX: &str = "region:";
-
 /// Returns the region whose directive a flag holds, if any.
 pub fn flag_region(name: &str) -> Option<&str> {
-    name.strip_prefix(FLAG_PREFIX)
+    name.strip_prefix(REGION_FLAG_PREFIX)
 }
 
 /// An operator override for a region, in force until it is cleared.
@@ -61,7 +58,7 @@ pub fn all(settings: &ClusterSettings) -> BTreeMap<Text, RegionDirective> {
 
 /// Returns the command that sets or clears a region's directive.
 pub fn command(region: &str, directive: Option<RegionDirective>) -> Command {
-    let name = Text::from(format!("{FLAG_PREFIX}{region}"));
+    let name = Text::from(format!("{REGION_FLAG_PREFIX}{region}"));
     Command::SetFlag { name, value: directive.map(|o| o.as_str().into()) }
 }
 

@@ -28,6 +28,8 @@ pub enum Resource {
     Keys,
     /// Users, API keys and their roles.
     People,
+    /// The exchange between an edge node and its cluster.
+    Uplink,
 }
 
 /// The permission that a request requires, written as `resource:action`.
@@ -41,6 +43,13 @@ pub enum Permission {
     Own,
     /// Write access to one resource.
     Write(Resource),
+}
+
+impl Permission {
+    /// Returns whether the permission concerns the cluster itself. No role of a tenant grants it.
+    pub const fn is_cluster_wide(self) -> bool {
+        matches!(self, Self::Write(Resource::Members | Resource::Regions))
+    }
 }
 
 impl fmt::Display for Permission {
@@ -58,7 +67,7 @@ impl FromStr for Permission {
     type Err = String;
 
     fn from_str(text: &str) -> Result<Self, String> {
-        let all = Role::Admin.writes().iter().map(|resource| Self::Write(*resource));
+        let all = Role::ALL.iter().flat_map(|it| it.2).map(|resource| Self::Write(*resource));
         let found = all
             .chain([Self::Read, Self::Search, Self::Own])
             .find(|permission| permission.to_string() == text);
@@ -93,11 +102,13 @@ pub enum Role {
     Admin,
     /// Ingests logs only, without read access.
     Shipper,
+    /// Is an edge node: sends findings, and receives rules and models.
+    Edge,
 }
 
 impl Role {
     /// Every role with its name and the resources that it may modify.
-    pub const ALL: [(Self, &'static str, &'static [Resource]); 10] = {
+    pub const ALL: [(Self, &'static str, &'static [Resource]); 11] = {
         use Resource::{
             Approvals, Bundles, Events, Flags, Keys, Members, People, Playbooks, Regions, Threats,
         };
@@ -119,6 +130,7 @@ impl Role {
                 ],
             ),
             (Self::Shipper, "shipper", &[Events]),
+            (Self::Edge, "edge", &[Resource::Uplink]),
         ]
     };
 
@@ -131,9 +143,14 @@ impl Role {
         Self::ALL.iter().find(|(role, ..)| *role == self).map_or(&[], |(.., writes)| writes)
     }
 
+    /// Returns whether the role can read, which those of machines cannot.
+    pub const fn is_for_users(self) -> bool {
+        !matches!(self, Self::Shipper | Self::Edge)
+    }
+
     pub fn allows(self, permission: Permission) -> bool {
         match permission {
-            Permission::Read | Permission::Own => self != Self::Shipper,
+            Permission::Read | Permission::Own => self.is_for_users(),
             Permission::Search => matches!(
                 self,
                 Self::Analyst | Self::Responder | Self::DetectionEngineer | Self::Admin
@@ -169,8 +186,8 @@ mod tests {
     fn roles_round_trip_and_grant_only_listed_permissions() {
         for (role, name, writes) in Role::ALL {
             assert_eq!(name.parse(), Ok(role));
-            assert_eq!(role.allows(Permission::Read), role != Role::Shipper);
-            assert_eq!(role.allows(Permission::Own), role != Role::Shipper);
+            assert_eq!(role.allows(Permission::Read), ![Role::Shipper, Role::Edge].contains(&role));
+            assert_eq!(role.allows(Permission::Own), ![Role::Shipper, Role::Edge].contains(&role));
             for resource in Role::ALL[8].2 {
                 assert_eq!(role.allows(Permission::Write(*resource)), writes.contains(resource));
             }

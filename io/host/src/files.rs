@@ -34,6 +34,14 @@ pub fn write_with(
     written.and_then(|()| rename(&new, path)).map_err(io_error(path))
 }
 
+/// Deletes a directory with its contents, if it exists.
+pub fn remove_dir(path: &Path) -> Result<(), Error> {
+    match std::fs::remove_dir_all(path) {
+        Err(error) if error.kind() == std::io::ErrorKind::NotFound => Ok(()),
+        result => result.map_err(io_error(path)),
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -1,5 +1,6 @@
 //! API configuration: listen address, TLS and OIDC.
 
+use coordination::control_log::tenants::DEFAULT_TENANT;
 use coordination::roles::Role;
 use host::http::is_safe;
 use host::timezone::Timezone;
@@ -28,7 +29,8 @@ pub struct ApiConfig {
     pub key: Option<PathBuf>,
     /// An OIDC identity provider. None by default.
     pub openid: Option<OidcConfig>,
-    /// The time zone for log timestamps without one, by API key name. Defaults to UTC.
+    /// The time zone for log timestamps without one, by API key name, or by `TENANT/NAME`.
+    /// Defaults to UTC.
     pub timezones: BTreeMap<String, Timezone>,
     /// Whether the MCP server at `/mcp` offers the tool that comments on incidents. Defaults to
     /// false.
@@ -75,6 +77,18 @@ pub struct GroupMapping {
     /// The regions in which members may make changes. Empty, the default, means all.
     #[serde(default)]
     pub regions: Vec<String>,
+    /// The tenants in which members have the role, or `*` for all. Defaults to the default tenant.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub tenants: Vec<String>,
+}
+
+impl GroupMapping {
+    /// Returns whether the mapping applies to a tenant, which is the default one for `None`.
+    pub fn applies_to(&self, tenant: Option<&str>) -> bool {
+        let name = tenant.unwrap_or(DEFAULT_TENANT);
+        self.tenants.iter().any(|it| it == "*" || it == name)
+            || self.tenants.is_empty() && tenant.is_none()
+    }
 }
 
 fn default_claim() -> String {

@@ -13,7 +13,7 @@ use host::entropy::random;
 use std::collections::BTreeMap;
 use std::fmt::Debug;
 use std::path::Path;
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 use tokio::task::JoinSet;
 
@@ -166,6 +166,22 @@ impl ClusterClient {
         Err(lost.map_or(Error::Unreachable(unreachable), Error::OutcomeUnknown))
     }
 
+    /// Waits until every member serves a new tenant. Returns whether they did so in time.
+    pub async fn wait_for_tenant(&self, name: &str, within: Duration) -> bool {
+        let wait = async {
+            loop {
+                // A new transport, because a refused link pauses before it connects again.
+                let own = Self::new(Arc::new(self.transport.for_tenant(name)), self.nodes.clone());
+                let results = own.broadcast(|node| async move { node.health().await }).await;
+                if results.is_ok_and(|all| all.values().all(Result::is_ok)) {
+                    return;
+                }
+                tokio::time::sleep(Duration::from_millis(50)).await;
+            }
+        };
+        tokio::time::timeout(within, wait).await.is_ok()
+    }
+
     /// Returns each member's status, including its control log digest. Also includes the contacted
     /// node if it is not a member yet.
     pub async fn statuses(&self) -> Result<NodeResults<NodeStatus>, Error> {
@@ -274,5 +290,17 @@ pub(super) fn member<'a>(status: &'a NodeStatus, name: &str) -> Result<&'a Membe
 pub fn operator(config: &Path) -> Result<(Transport, Vec<String>), cluster_files::Error> {
     let OperatorConfig { nodes, tls } = cluster_files::operator_config(config)?;
     let credentials = cluster_files::credentials(&tls)?;
-    Ok((Transport::new(credentials, Arc::new(TcpConnector), None, random()), nodes))
+    let transport = Transport::new(credentials, Arc::new(TcpConnector), None, random());
+    Ok((selected_tenant().map(|name| transport.for_tenant(name)).unwrap_or(transport), nodes))
+}
+
+static SELECTED_TENANT: OnceLock<String> = OnceLock::new();
+
+/// Directs all operator clients of this process to a tenant. Only the first call has an effect.
+pub fn select_tenant(name: String) {
+    let _ = SELECTED_TENANT.set(name);
+}
+
+pub fn selected_tenant() -> Option<&'static str> {
+    SELECTED_TENANT.get().map(String::as_str)
 }

@@ -1,9 +1,13 @@
 //! The TOML configuration of nodes and operators.
 
 use crate::api_config::ApiConfig;
+mod tenants;
+
+use self::tenants::TenantConfig;
 use cluster::consensus::TimingProfile;
 use cluster::replication::limits::RETENTION;
 use cluster::transport::Identity;
+use coordination::control_log::tenants::check_tenant_name;
 use coordination::features::FeatureLevel;
 use detection::calibration::Budget;
 use entities::IncidentBudget;
@@ -11,6 +15,7 @@ use host::http::ProxyConfig;
 use host::timezone::Timezone;
 use ingest::{kafka, nats, netflow, s3, syslog};
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
 use std::num::NonZeroU64;
 use std::path::PathBuf;
 use std::time::Duration;
@@ -108,6 +113,23 @@ pub struct NodeConfig {
     /// The HTTP API and web console.
     #[serde(default)]
     pub api: ApiConfig,
+    /// The cluster that this node reports to, if it is an edge node.
+    pub uplink: Option<UplinkConfig>,
+    /// The inputs of tenants, by name. None by default.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub tenants: BTreeMap<String, TenantConfig>,
+}
+
+/// The `[uplink]` section, which `watchfire edge join` writes.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct UplinkConfig {
+    /// The HTTP APIs of the cluster's nodes, which are tried in turn.
+    pub urls: Vec<String>,
+    /// The file with the edge node's API key.
+    pub key_file: PathBuf,
+    /// The CA certificates of these APIs. By default, the system's are trusted.
+    pub authorities: Option<PathBuf>,
 }
 
 /// A `[[logs]]` entry: logs that a node ships to its cluster.
@@ -268,6 +290,15 @@ impl NodeConfig {
         }
         config.kafka.iter().try_for_each(|it| it.check()).map_err(|it| value("kafka", it))?;
         config.s3.iter().try_for_each(|it| it.check()).map_err(|it| value("s3", it))?;
+        for (name, inputs) in &config.tenants {
+            let checked = check_tenant_name(name).map_err(|it| it.to_string()).and(inputs.check());
+            checked.map_err(|reason| value("tenants", format!("{name}: {reason}")))?;
+        }
+        let is_usable =
+            |urls: &[String]| !urls.is_empty() && urls.iter().all(|it| host::http::is_safe(it));
+        if config.uplink.as_ref().is_some_and(|uplink| !is_usable(&uplink.urls)) {
+            return Err(value("uplink.urls", "list at least one URL, and use HTTPS".into()));
+        }
         config.proxy.check().map_err(|reason| value("proxy", reason))?;
         config.api.check_origins().map_err(|reason| value("api.cors_origins", reason))?;
         if let Some(traces) = &config.traces {

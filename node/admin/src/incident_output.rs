@@ -41,6 +41,12 @@ impl IncidentSelection {
         Ok(Self { statuses, assignee, is_folded: None, findings: None })
     }
 
+    /// Selects the incidents that are neither closed nor folded as noise.
+    pub const fn queue() -> Self {
+        let statuses = &[TriageStatus::Open, TriageStatus::InProgress];
+        Self { statuses, assignee: None, is_folded: Some(false), findings: None }
+    }
+
     pub fn matches(&self, incident: &IncidentRecord) -> bool {
         let is_assigned = |name: &str| match name {
             "" => incident.assignees.is_empty(),

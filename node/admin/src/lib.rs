@@ -64,7 +64,9 @@ pub use access::{IssuedToken, NumberedAuditEntry, find_token, issue_token, regio
 pub use archive_export::ArchiveListing;
 pub use assignees::{AssigneeError, resolve_assignee};
 pub use bundles::{BundleStep, Rollouts};
-pub use client::{ClusterClient, NodeClient, NodeResults, operator};
+pub use client::{
+    ClusterClient, NodeClient, NodeResults, operator, select_tenant, selected_tenant,
+};
 pub use coordination::control_log::INTERNAL_NETWORKS_FLAG;
 pub use coordination::control_log::sites::{FailoverRegions, IDENTITY_SITE};
 pub use datapath::accounting::LogType;

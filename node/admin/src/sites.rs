@@ -290,7 +290,15 @@ impl ClusterClient {
             let reason = "its region, and so the site of the logs, is unknown; pass --site";
             return Err(Error::Unreachable(vec![(first.clone(), reason.into())]));
         }
-        let name = site.unwrap_or(default_site(region));
+        // A tenant with a site of its own sees no other.
+        let names = view.iter().flat_map(|it| it.sites.values()).map(|it| &*it.site.name);
+        let names: Vec<&str> = names.filter(|name| *name != IDENTITY_SITE).collect();
+        let own = if let ([own], Some(_)) = (&*names, self.transport.tenant()) {
+            Some(*own)
+        } else {
+            None
+        };
+        let name = site.or(own).unwrap_or(default_site(region));
         // The leader creates the site of a region a moment after its first node has joined.
         let is_default = status.members.values().any(|it| default_site(&it.region) == name);
         let found = match &view {

@@ -107,7 +107,9 @@ pub async fn evidence(
         .await?;
     let (media_type, extension, content) = match query.format {
         EvidenceFormat::Json => return Ok(Json(evidence).into_response()),
-        EvidenceFormat::Pdf => ("application/pdf", "pdf", export::evidence_pdf(&evidence)),
+        EvidenceFormat::Pdf => {
+            ("application/pdf", "pdf", export::evidence_pdf(&evidence, &api.brand()))
+        }
         EvidenceFormat::Csv => ("text/csv", "csv", export::evidence_csv(&evidence)),
     };
     let file = format!("attachment; filename=\"watchfire-{}.{extension}\"", query.controls.key());

@@ -110,7 +110,8 @@ pub async fn export(
     }
     let bound = |given: Option<String>, time| given.map(|_| time);
     let period = (bound(since, range.from), bound(until, range.to.plus_secs(1e-6)));
-    let (exporter, is_pdf) = (format.exporter(api.wall(), period), format == ExportFormat::Pdf);
+    let (exporter, is_pdf) =
+        (format.exporter(api.wall(), period, api.brand()), format == ExportFormat::Pdf);
     let export = Export { api: api.0, exporter, is_pdf, queries, range, seen: BTreeSet::new() };
     let parts = stream::try_unfold(Some(export), async |export| match export {
         Some(export) => export.advance().await.map(Some),

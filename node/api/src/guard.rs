@@ -105,9 +105,7 @@ pub async fn authorize(
     };
     guard.state.refresh_issuer_keys(request.headers()).await;
     let caller = guard.state.authenticate(request.headers())?;
-    if let Some(connection) = request.extensions().get::<AuthenticatedFlag>() {
-        connection.set();
-    }
+    request.extensions().get::<AuthenticatedFlag>().inspect(|connection| connection.set());
     let is_ingest = permission == Permission::Write(Resource::Events);
     guard.state.rate_limiter.acquire(&caller.name).inspect_err(|problem| {
         // Some shippers drop such a batch, so the operator needs to know which sender it was.
@@ -116,12 +114,13 @@ pub async fn authorize(
         }
     })?;
     require_permission(&caller, permission)?;
+    guard.state.check_tenant_scope(permission)?;
     if guard.state.is_pseudonymous(caller.role) && !path.as_deref().is_some_and(shows_no_names) {
         return refuse_pseudonymous(&caller, request.uri().path());
     }
     request.extensions_mut().insert(caller.clone());
-    // Logs are not audited, and their routes read the body themselves under other limits.
-    if is_ingest {
+    // Logs and reports are not audited, and their routes read the body under other limits.
+    if is_ingest || permission == Permission::Write(Resource::Uplink) {
         guard.state.check_region_scope(&caller, permission, request.uri().path(), &[])?;
         return Ok(guard.mark_detached(next.run(request).await));
     }
@@ -302,12 +301,21 @@ impl StreamCredentials {
             Self::Token(id) => id,
             Self::Other(headers) => return api.can_read(headers),
         };
-        let caller = api.control.read(|log| log.authenticate(id, api.clock.wall()));
+        let caller = api.control.authenticate(id, api.clock.wall());
         caller.ok().flatten().is_some_and(|caller| api.may_read_names(caller.role))
     }
 }
 
 impl ApiState {
+    /// Returns 403 for a change of the cluster itself, unless this is the default tenant.
+    fn check_tenant_scope(&self, permission: Permission) -> Result<(), Problem> {
+        if permission.is_cluster_wide() && self.tenant.is_some() {
+            let detail = format!("only the provider has the permission {permission}");
+            return Err(Problem::forbidden(detail));
+        }
+        Ok(())
+    }
+
     /// Refreshes the issuer's keys if the request carries a JWT that needs it.
     async fn refresh_issuer_keys(&self, headers: &HeaderMap) {
         let Some(issuer) = &self.issuer else { return };
@@ -322,7 +330,7 @@ impl ApiState {
         self.authenticate(headers).is_ok_and(|caller| self.may_read_names(caller.role))
     }
 
-    fn may_read_names(&self, role: Role) -> bool {
+    pub(super) fn may_read_names(&self, role: Role) -> bool {
         role.allows(Permission::Read) && !self.is_pseudonymous(role)
     }
 
@@ -336,15 +344,28 @@ impl ApiState {
     /// # Errors
     /// Returns 401 if the credentials are missing or invalid, and 503 if the node is shutting down.
     pub fn authenticate(&self, headers: &HeaderMap) -> Result<AuthenticatedCaller, Problem> {
+        let caller = self.identify(headers)?;
+        let name = &caller.name;
+        if tokens::is_oidc_user(name)
+            && self.control.reader().is_some_and(|log| log.is_disabled_for_tenant(name))
+        {
+            return Err(Problem::forbidden(format!("user {name} is disabled")));
+        }
+        Ok(caller)
+    }
+
+    fn identify(&self, headers: &HeaderMap) -> Result<AuthenticatedCaller, Problem> {
         let secret = extract_secret(headers, &self.cookie);
         if let (Some(issuer), Some(token)) = (&self.issuer, secret)
             && tokens::is_jwt(token)
         {
-            return self.control.read(|log| issuer.authenticate(token, log.access()))?;
+            return self
+                .control
+                .read(|log| issuer.authenticate(token, log.access(), self.tenant.as_deref()))?;
         }
         let caller = match secret.map(|secret| TokenId::from_secret(secret.as_bytes())) {
             None => None,
-            Some(id) => self.control.read(|log| log.authenticate(&id, self.clock.wall()))?,
+            Some(id) => self.control.authenticate(&id, self.clock.wall())?,
         };
         caller.ok_or_else(|| match secret {
             None => Problem::unauthorized(

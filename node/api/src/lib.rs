@@ -11,14 +11,13 @@ mod actor_commands;
 mod analysis;
 mod archive;
 mod audit;
-mod auth_schemes;
 mod bundles;
 mod common;
 mod compat;
-mod control;
 mod cors;
 mod dashboard;
 mod documents;
+mod edges;
 mod events;
 mod evidence;
 mod exceptions;
@@ -39,7 +38,6 @@ mod model_switch;
 mod node_answers;
 mod nodes;
 mod notify;
-pub mod openapi;
 mod openid;
 mod people;
 pub mod pseudonyms;
@@ -54,23 +52,25 @@ mod shippers;
 mod sites;
 mod socket;
 mod sources;
+mod tenant_routing;
+mod tenants;
 mod trends;
 mod upload;
 
-pub use serving::{body, limits, problem};
+pub use serving::{body, limits, openapi, problem};
 
 use ::notify::Notifier;
 use actors::mailbox::Meter;
 use actors::timings::Latencies;
 use admin::api_config::ApiConfig;
 use admin::audit_spool::AuditSpool;
-pub use control::ControlLogHandle;
 use oidc::{issuer, tokens};
 pub use problem::PROBLEM_MEDIA_TYPE;
-use serving::{cursor, hub, idempotency, passwords, rate_limit, server};
+pub use serving::control::ControlLogHandle;
+use serving::{auth_schemes, cursor, hub, idempotency, passwords, rate_limit, server};
 pub use tokens::is_oidc_user;
 
-use ::domain::Timestamp;
+use ::domain::{Text, Timestamp, lock};
 use actors::ports::Clock;
 use actors::service::Service;
 use admin::adapters::audit::AuditFile;
@@ -101,10 +101,13 @@ use respond::FindingChanges;
 use routes::api_routes;
 use rustls::version::TLS13;
 use serde_json::Value;
+use std::collections::BTreeMap;
 use std::net::SocketAddr;
-use std::sync::{Arc, OnceLock, Weak};
+use std::sync::{Arc, Mutex, OnceLock, Weak};
 use std::time::Duration;
 use telemetry::FindingTraces;
+pub use tenant_routing::tenant_path;
+pub use tenants::Queue;
 use tokio::sync::watch;
 use tokio::time::sleep;
 use tokio_rustls::TlsAcceptor;
@@ -137,15 +140,19 @@ pub const FIRST_ADMIN: &str = "admin";
 
 /// Returns the path of a sign-in link. The secret goes in the fragment, which browsers do not send,
 /// so it never appears in a server log.
-pub fn sign_in_path(secret: &str) -> String {
-    format!("/sign-in#{secret}")
+pub fn sign_in_path(tenant: Option<&str>, secret: &str) -> String {
+    format!("{}/sign-in#{secret}", tenant_path(tenant))
 }
 
 /// The extractor through which handlers get the [`ApiState`].
 type SharedState = State<Arc<ApiState>>;
 
-/// State shared by all request handlers.
+/// The state of one tenant, shared by its request handlers.
 pub struct ApiState {
+    /// The name of the tenant, unless it is the default one.
+    pub tenant: Option<Text>,
+    /// The APIs of the other tenants. Only the default tenant has any.
+    tenants: Mutex<BTreeMap<Text, Arc<Api>>>,
     pub control: ControlLogHandle,
     findings: FindingSource,
     /// Fans out changes to event streams.
@@ -163,7 +170,7 @@ pub struct ApiState {
     secure: bool,
     rate_limiter: RateLimiter,
     /// The time of the last readiness check, and the reason if it failed.
-    readiness: std::sync::Mutex<Option<(Duration, Option<&'static str>)>>,
+    readiness: Mutex<Option<(Duration, Option<&'static str>)>>,
     /// Per-user rate limit on password attempts.
     password_attempts: RateLimiter,
     passwords: PasswordService,
@@ -182,6 +189,8 @@ pub struct ApiState {
     experiments: OnceLock<Arc<ExperimentRunner>>,
     /// The owner of the named consumers; set only on a cluster node.
     notifier: OnceLock<Weak<Notifier>>,
+    /// Serves edge nodes; set only on a cluster node.
+    edges: OnceLock<Arc<uplink::EdgeHub>>,
     /// The source of the filings for streams; set only on a cluster node.
     replica: OnceLock<Weak<Replication>>,
     pub response_targets: incidents::targets::ResponseTargets,
@@ -208,6 +217,8 @@ impl ApiState {
         let audit_spool = audit::open_spool(&control, &findings, audit_file.as_ref());
         audit_spool.iter().for_each(|spool| monitor.register_weak(spool));
         Self {
+            tenant: control.reader().and_then(|log| log.tenant()),
+            tenants: Mutex::default(),
             audit_file_problem,
             audit_spool,
             control,
@@ -234,6 +245,7 @@ impl ApiState {
             issuer: None,
             experiments: OnceLock::new(),
             notifier: OnceLock::new(),
+            edges: OnceLock::new(),
             replica: OnceLock::new(),
             response_targets: Default::default(),
             cors_origins: Vec::new(),
@@ -309,6 +321,8 @@ pub struct Api {
     state: Arc<ApiState>,
     frontend: Option<Arc<dyn Frontend>>,
     settings: ApiConfig,
+    /// Built on first use, because the API of an idle tenant should cost nothing.
+    app: OnceLock<Result<Router, String>>,
     /// The configured listen address, or `None` if the API is disabled.
     listen_address: Option<SocketAddr>,
     /// The bound address, once listening.
@@ -325,18 +339,35 @@ impl Api {
         listen_address: Option<SocketAddr>,
     ) -> Self {
         state.cors_origins.clone_from(&settings.cors_origins);
-        let issuer = settings.openid.clone();
-        state.issuer = issuer.map(|issuer| Issuer::new(issuer, Arc::clone(&state.clock)));
-        state.issuer.iter().for_each(|issuer| state.monitor.register_weak(issuer));
+        if let (None, Some(issuer)) = (&state.issuer, settings.openid.clone()) {
+            state
+                .monitor
+                .register_weak(state.issuer.insert(Issuer::new(issuer, state.clock.clone())));
+        }
         Self {
             state: Arc::new(state),
             frontend: None,
             settings,
+            app: OnceLock::new(),
             listen_address,
             bound: watch::Sender::default(),
             shutdown_requested: watch::Sender::default(),
             shutdown_complete: watch::Sender::default(),
         }
+    }
+
+    /// Creates the API of another tenant, which shares only the OIDC issuer with this one.
+    pub fn for_tenant(&self, state: ApiState, settings: &ApiConfig) -> Self {
+        Self::new(ApiState { issuer: self.state.issuer.clone(), ..state }, settings.clone(), None)
+    }
+
+    /// Serves a tenant's API on this one's listener.
+    pub fn add_tenant(&self, name: Text, api: Arc<Self>) {
+        lock(&self.state.tenants).insert(name, api);
+    }
+
+    pub fn remove_tenant(&self, name: &str) {
+        lock(&self.state.tenants).remove(name);
     }
 
     /// Also serves the frontend that `create` returns.
@@ -357,6 +388,10 @@ impl Api {
         let _ = self.state.notifier.set(Arc::downgrade(notifier));
     }
 
+    pub fn enable_edge_nodes(&self, hub: uplink::EdgeHub) {
+        self.state.monitor.register_weak(self.state.edges.get_or_init(|| Arc::new(hub)));
+    }
+
     /// Creates a standalone API over the findings of a single run.
     pub fn standalone(findings: FindingSource, address: SocketAddr) -> Self {
         let control = ControlLogHandle::Standalone(Box::default());
@@ -371,6 +406,10 @@ impl Api {
     pub async fn run(&self) -> Result<(), Error> {
         match self.listen_address {
             Some(address) => self.listen(address).await,
+            None if self.state.tenant.is_some() => {
+                self.poll_changes().await;
+                Ok(())
+            }
             None => Ok(()),
         }
     }
@@ -419,13 +458,14 @@ impl Api {
         let token =
             issue_token(TokenKind::Link, FIRST_ADMIN, Role::Admin, FIRST_ADMIN, LINK_TTL_SECS);
         self.state.control.propose(token.command).await.ok()?;
-        Some(sign_in_path(&token.secret))
+        Some(sign_in_path(None, &token.secret))
     }
 
     /// Stops accepting connections and waits briefly for in-flight requests.
     pub async fn shutdown(&self) {
         let is_listening = self.bound.borrow().is_some();
         self.state.hub.close();
+        lock(&self.state.tenants).values().for_each(|tenant| tenant.state.hub.close());
         self.shutdown_requested.send_replace(true);
         if is_listening {
             let mut ended = self.shutdown_complete.subscribe();
@@ -451,7 +491,7 @@ impl Api {
     }
 
     async fn listen(&self, address: SocketAddr) -> Result<(), Error> {
-        let app = self.app().map_err(Error::Route)?;
+        let app = self.router().map_err(Error::Route)?;
         let tls = match (&self.settings.certificate, &self.settings.key) {
             (Some(certificate), Some(key)) => {
                 Some(web::server_config(certificate, key, None, &[&TLS13])?)
@@ -519,7 +559,12 @@ impl Api {
         }
     }
 
+    /// Returns the router of this tenant.
     fn app(&self) -> Result<Router, String> {
+        self.app.get_or_init(|| self.build_app()).clone()
+    }
+
+    fn build_app(&self) -> Result<Router, String> {
         let in_cluster = self.state.findings.cluster().is_some();
         let has_experiments = self.state.experiments().is_some();
         let (mut routes, openapi) = api_routes(in_cluster, has_experiments).split_for_parts();
@@ -540,6 +585,7 @@ impl Api {
         let losses = self.state.monitor.losses().clone();
         let app = routes
             .merge(assistant)
+            .merge(tenants::brand_routes().with_state(Arc::clone(&self.state)))
             .merge(pages.unwrap_or_else(|| Router::new().fallback(common::not_found)))
             .layer(DefaultBodyLimit::max(MAX_FILE_BYTES))
             .layer(middleware::from_fn_with_state(Arc::clone(&self.state), shippers::adapt))

@@ -19,7 +19,9 @@ use base64::Engine as _;
 use base64::prelude::{BASE64_STANDARD, BASE64_URL_SAFE_NO_PAD};
 use coordination::control_log::Command;
 use coordination::control_log::access::{AuthenticatedCaller, TokenKind};
+use coordination::control_log::tenants::{Tenant, guest_name};
 use coordination::roles::Role;
+use domain::Text;
 use form_urlencoded::{Serializer, byte_serialize};
 use host::entropy::secret;
 use host::files::read;
@@ -39,12 +41,14 @@ struct LoginAttempt {
 }
 
 impl LoginAttempt {
-    fn from_secret(secret: &str) -> Self {
+    fn new(secret: &str, tenant: Option<&str>) -> Self {
         let derive = |context: &str| {
             blake3::Hash::from_bytes(blake3::derive_key(context, secret.as_bytes())).to_string()
         };
         Self {
-            state: derive("watchfire 2026 openid state"),
+            // All tenants share one redirect URI, whose page finds the tenant here.
+            state: derive("watchfire 2026 openid state")
+                + &tenant.map(|it| format!(".{it}")).unwrap_or_default(),
             nonce: derive("watchfire 2026 openid nonce"),
             verifier: derive("watchfire 2026 openid verifier"),
         }
@@ -92,7 +96,7 @@ pub async fn begin(api: SharedState, headers: HeaderMap) -> Result<impl IntoResp
         return Err(issuer_unavailable("it has no authorization endpoint"));
     };
     let secret = secret();
-    let LoginAttempt { state, nonce, verifier } = LoginAttempt::from_secret(&secret);
+    let LoginAttempt { state, nonce, verifier } = LoginAttempt::new(&secret, api.tenant.as_deref());
     let challenge = BASE64_URL_SAFE_NO_PAD.encode(digest(&SHA256, verifier.as_bytes()));
     let query = Serializer::new(String::new())
         .append_pair("response_type", "code")
@@ -126,7 +130,9 @@ pub async fn complete_login(
     state: &str,
 ) -> Result<IssuedToken, Problem> {
     let (issuer, client) = api.oidc_client()?;
-    let attempt = extract_secret(headers, &api.login_cookie_name()).map(LoginAttempt::from_secret);
+    let (tenant, secret) =
+        (api.tenant.as_deref(), extract_secret(headers, &api.login_cookie_name()));
+    let attempt = secret.map(|secret| LoginAttempt::new(secret, tenant));
     let Some(LoginAttempt { nonce, verifier, .. }) =
         attempt.filter(|attempt| attempt.state == state)
     else {
@@ -168,7 +174,7 @@ pub async fn complete_login(
         user_info.into_iter().for_each(|(name, value)| _ = claims.entry(name).or_insert(value));
     }
     let (caller, current_role, current_regions) = api.control.read(|log| {
-        let caller = issuer.resolve_caller(&claims, log.access())?;
+        let caller = issuer.resolve_caller(&claims, log.access(), tenant)?;
         let role = log.access().users().get(&caller.name).map(|user| user.role);
         let regions = log.region_scopes().for_user(&caller.name);
         Ok::<_, Problem>((caller, role, regions))
@@ -184,7 +190,45 @@ pub async fn complete_login(
         };
         api.control.propose(command).await?;
     }
+    update_guest_roles(api, issuer, &claims, &user).await?;
     Ok(issue_token(TokenKind::Session, &user, Role::Viewer, &user, OIDC_SESSION_TTL_SECS))
+}
+
+/// Gives a user of the default tenant the roles that their groups have in the other tenants, and
+/// withdraws any others.
+async fn update_guest_roles(
+    api: &ApiState,
+    issuer: &Issuer,
+    claims: &Value,
+    user: &str,
+) -> Result<(), Problem> {
+    let (name, now) = (guest_name(user), api.clock.wall());
+    let change = |(tenant, own): (&Text, &Tenant)| {
+        let current = own.log.access().users().get(&name);
+        let group = issuer.find_group(claims, Some(tenant));
+        let wanted = group.map(|it| (it.role, it.regions.iter().map(Text::from).collect()));
+        let granted = current.map(|it| (it.role, own.log.region_scopes().for_user(&name)));
+        let name = name.clone();
+        let command = match wanted {
+            // A tenant's decision to lock the user out stands.
+            _ if granted == wanted || current.is_some_and(|it| it.locked) => return None,
+            Some((role, regions)) => {
+                Command::PutPersonIn { name, role, regions, locked: None, now }
+            }
+            None => Command::RemovePerson(name),
+        };
+        Some((command.in_tenant(tenant), current.is_none()))
+    };
+    let changes: Vec<_> =
+        api.control.read(|log| log.tenants().all().iter().filter_map(change).collect())?;
+    for (command, is_new) in changes {
+        match api.control.propose(command).await {
+            // A tenant with no room for another user must not prevent the sign-in.
+            Err(error) if is_new => tracing::warn!(user, ?error, "cannot add a user to a tenant"),
+            result => drop(result?),
+        }
+    }
+    Ok(())
 }
 
 /// Exchanges an authorization code. Returns the ID token and, if available, the UserInfo claims.

@@ -264,7 +264,7 @@ pub async fn invite(
         issue_token(TokenKind::Link, &request.name, request.role, &caller.name, LINK_TTL_SECS)
             .limited_to(&request.regions);
     api.control.propose(issued.command).await?;
-    let link = sign_in_path(&issued.secret);
+    let link = sign_in_path(api.tenant.as_deref(), &issued.secret);
     Ok((StatusCode::CREATED, Json(InviteResponse { link, until: time(issued.until) })))
 }
 

@@ -57,6 +57,6 @@ pub async fn report(
     let headers = [(CONTENT_TYPE, "application/pdf"), (CONTENT_DISPOSITION, file)];
     Ok(match format {
         ReportFormat::Json => Json(summary).into_response(),
-        ReportFormat::Pdf => (headers, export::summary_pdf(&summary)).into_response(),
+        ReportFormat::Pdf => (headers, export::summary_pdf(&summary, &api.brand())).into_response(),
     })
 }

@@ -75,6 +75,8 @@ pub fn api_routes(in_cluster: bool, has_experiments: bool) -> OpenApiRouter<Arc<
         .routes(routes!(super::pseudonyms::reveal))
         .routes(routes!(super::evidence::evidence))
         .merge(super::sources::routes())
+        .merge(super::tenants::routes())
+        .merge(super::edges::routes())
         .merge(super::rules::routes())
         .merge(super::archive::routes())
         .merge(site_routes())

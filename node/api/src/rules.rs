@@ -1,7 +1,7 @@
 //! Endpoints to list, test and change rules.
 
+use super::ControlLogHandle;
 use super::body::Object;
-use super::control::ControlLogHandle;
 use super::guard::require_permission;
 use super::problem::Problem;
 use super::{ApiState, SharedState};

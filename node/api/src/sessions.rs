@@ -11,6 +11,7 @@ use axum::http::header::{HeaderMap, SET_COOKIE};
 use axum::response::{AppendHeaders, IntoResponse};
 use axum::{Extension, Json};
 use coordination::control_log::access::{AuthenticatedCaller, TokenId, TokenKind};
+use coordination::control_log::tenants::GUEST_SUFFIX;
 use coordination::control_log::{Command, ControlLog};
 use coordination::roles::{Permission, Role};
 use domain::{Text, Timestamp};
@@ -167,6 +168,11 @@ pub async fn sign_out(
     headers: HeaderMap,
 ) -> Result<impl IntoResponse, Problem> {
     let secret = extract_secret(&headers, &api.cookie).unwrap_or_default();
+    if caller.name.ends_with(GUEST_SUFFIX) {
+        return Err(Problem::conflict(
+            "your session belongs to the default tenant; sign out there",
+        ));
+    }
     if caller.kind != Some(TokenKind::Session) {
         let detail = "an API key has no session; revoke it with `DELETE /api/v1/keys/{id}`";
         return Err(Problem::conflict(detail));

@@ -85,6 +85,8 @@ pub(crate) struct Totals {
 pub(crate) struct Catalog {
     pub dir: Directory,
     node: String,
+    /// The size at which a journal is closed.
+    journal_bytes: u64,
     losses: Losses,
     state: Mutex<State>,
     /// The open journals for analyzed and for deferred records.
@@ -96,9 +98,18 @@ pub(crate) struct Catalog {
 }
 
 impl Catalog {
-    pub fn new(dir: PathBuf, node: String, losses: Losses) -> Self {
+    pub fn new(dir: PathBuf, node: String, journal_bytes: u64, losses: Losses) -> Self {
         let (state, journals, rewriting, snapshot) = Default::default();
-        Self { dir: Directory(dir), node, losses, state, journals, rewriting, snapshot }
+        Self {
+            dir: Directory(dir),
+            node,
+            journal_bytes,
+            losses,
+            state,
+            journals,
+            rewriting,
+            snapshot,
+        }
     }
 
     /// Reads the directory, unless that has been done.

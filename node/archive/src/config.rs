@@ -18,6 +18,9 @@ pub struct ArchiveConfig {
     pub max_gb: Option<f64>,
     /// The seconds after which new records are sealed into a segment and copied. Defaults to 900.
     pub seal_secs: u64,
+    /// The size in MiB at which they are sealed earlier. Sealing needs about three times as much
+    /// memory. Defaults to 32.
+    pub seal_mb: u64,
     /// Whether the node stores copies of the segments of another node in its region. Defaults to
     /// true.
     pub copies: bool,
@@ -49,6 +52,7 @@ impl Default for ArchiveConfig {
             retention_days: 30,
             max_gb: None,
             seal_secs: 900,
+            seal_mb: 32,
             copies: true,
             low_priority: Vec::new(),
             bucket: None,
@@ -62,6 +66,8 @@ impl ArchiveConfig {
         let endpoint = bucket.and_then(|it| it.endpoint.as_deref());
         let problem = if self.retention_days == 0 || self.seal_secs == 0 {
             "`retention_days` and `seal_secs` must be at least 1"
+        } else if !(1..=64).contains(&self.seal_mb) {
+            "`seal_mb` must be between 1 and 64"
         } else if self.max_gb.is_some_and(|size| size.is_nan() || size <= 0.0) {
             "`max_gb` must be positive"
         } else if !self.enabled && !self.low_priority.is_empty() {

@@ -22,6 +22,7 @@ mod load;
 mod maintenance;
 mod message;
 mod personal;
+mod quota;
 mod scan;
 mod segment;
 mod service;
@@ -43,8 +44,8 @@ use detection::rules::RuleSet;
 use domain::time::Clock;
 use monitor::{Metrics, Reporter};
 use std::path::PathBuf;
-use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
+use std::sync::{Arc, Mutex};
 use tokio::sync::Semaphore;
 
 /// Requests that wait for the writer. Each holds at most a few megabytes.
@@ -90,13 +91,19 @@ pub struct Archive {
     load: load::Load,
     scans: Arc<Semaphore>,
     jobs: service::Jobs,
+    searches: Mutex<quota::SearchCounter>,
 }
 
 impl Archive {
     pub fn new(deps: ArchiveDeps) -> Arc<Self> {
         let inbox = Inbox::new();
         Arc::new(Self {
-            catalog: Catalog::new(deps.dir.clone(), deps.name.clone(), deps.losses.clone()),
+            catalog: Catalog::new(
+                deps.dir.clone(),
+                deps.name.clone(),
+                deps.config.seal_mb << 20,
+                deps.losses.clone(),
+            ),
             appends: inbox.credited(MAX_QUEUED_APPENDS),
             inbox,
             is_stalled: AtomicBool::new(false),
@@ -104,12 +111,23 @@ impl Archive {
             load: load::Load::default(),
             scans: Arc::new(Semaphore::new(MAX_SCANS)),
             jobs: service::Jobs::default(),
+            searches: Mutex::default(),
             deps,
         })
     }
 
     pub const fn is_enabled(&self) -> bool {
         self.deps.config.enabled
+    }
+
+    /// Returns the size of the archive on this node, including copies.
+    pub fn bytes(&self) -> u64 {
+        self.catalog.totals().bytes
+    }
+
+    /// Returns the number of searches and backtests that have started at this node.
+    pub fn searches(&self) -> u64 {
+        domain::lock(&self.searches).total
     }
 
     /// Returns the archive's actors. `analyzer` receives the records whose analysis was deferred.

@@ -125,6 +125,7 @@ impl Archive {
         let (config, now) = (self.deps.config.clone(), self.deps.clock.wall());
         self.jobs.cancel_abandoned(self.deps.clock.now());
         let is_overloaded = self.load.is_overloaded(self.deps.clock.now());
+        let quota = self.deps.view.quotas().map(|it| it.archive_bytes);
         self.with_catalog(move |catalog| {
             catalog.load()?;
             // First, because a stalled writer holds the journals.
@@ -134,7 +135,8 @@ impl Archive {
             catalog.close_journal(true, if is_overloaded { due } else { now });
             let disk = host::usage::disk_space(&catalog.dir.0).map_or(u64::MAX, |it| it.1);
             let expiry = now.plus_secs(-86_400.0 * f64::from(config.retention_days));
-            catalog.retain(expiry, config.max_bytes(disk), config.bucket.is_some())?;
+            let max_bytes = quota.unwrap_or(config.max_bytes(disk));
+            catalog.retain(expiry, max_bytes, config.bucket.is_some())?;
             // On this actor, because retention must not delete a segment that is being rewritten.
             let (sealed, erased) = (catalog.seal_next(), catalog.erase_next());
             saved.and(Ok(sealed? | erased?))

@@ -58,6 +58,10 @@ impl Archive {
                     return Err("too many searches are running on this node; retry later".into());
                 }
                 let is_scan = matches!(job, Job::Scan(_));
+                if !is_scan {
+                    let quota = self.deps.view.quotas().map(|it| it.searches_per_hour);
+                    lock(&self.searches).admit(quota, self.deps.clock.now())?;
+                }
                 let job = RunningJob(tokio::spawn(Arc::clone(self).run(job)));
                 if is_scan {
                     return self.poll(id, job).await;

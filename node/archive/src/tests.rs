@@ -32,7 +32,7 @@ fn encode(log: &[u8], is_pushed: bool) -> (Vec<Frame>, Vec<Event>) {
 }
 
 fn open(dir: &Path) -> Catalog {
-    let catalog = Catalog::new(dir.to_owned(), "eu-1".into(), Default::default());
+    let catalog = Catalog::new(dir.to_owned(), "eu-1".into(), 32 << 20, Default::default());
     catalog.load().unwrap();
     catalog
 }

@@ -1,8 +1,8 @@
 //! The account page: the user's role, password and session.
 
+use super::widgets::roles::write_access;
 use super::{Console, PageContent, PageRequest};
 use api::is_oidc_user;
-use coordination::roles::{Resource, Role};
 use maud::html;
 
 pub async fn page(_: &Console, request: &PageRequest) -> PageContent {
@@ -53,25 +53,4 @@ pub async fn page(_: &Console, request: &PageRequest) -> PageContent {
     // OIDC users have no local password.
     let left = if is_oidc_user(&name) { Vec::new() } else { vec![password] };
     PageContent { title: "Account".into(), class: "incident", head, left, right: vec![more] }
-}
-
-/// Lists what a role can change, or returns `None` for a read-only role.
-pub fn write_access(role: Role) -> Option<String> {
-    let labels: Vec<&str> = role.writes().iter().copied().map(resource_label).collect();
-    (!labels.is_empty()).then(|| labels.join(", "))
-}
-
-const fn resource_label(resource: Resource) -> &'static str {
-    match resource {
-        Resource::Events => "log ingestion",
-        Resource::Threats => "findings, exceptions",
-        Resource::Approvals => "response approvals",
-        Resource::Playbooks => "rules, playbooks",
-        Resource::Bundles => "models",
-        Resource::Regions => "regions, chaos experiments",
-        Resource::Members => "cluster members",
-        Resource::Flags => "cluster flags",
-        Resource::Keys => "cluster keys",
-        Resource::People => "users, API keys",
-    }
 }

@@ -3,8 +3,9 @@
 
 use super::exceptions::parse_rules;
 use super::forms::{ActionPlan, ApiCall, Form};
-use super::layout::{bare_response, logo, render_error};
+use super::layout::{bare_response, render_error};
 use super::sign_in::{self, safe_redirect};
+use super::widgets::tenants;
 use super::widgets::{sign_in_url, url_encode};
 use super::{finding_actions, incident_actions, response_actions, rules, user_actions};
 use crate::Console;
@@ -149,7 +150,7 @@ fn refusal(status: StatusCode, detail: &str, headers: &HeaderMap, form: &Form) -
     let typed = TEXT_FIELDS.iter().flat_map(|name| form.all(name));
     let body = html! {
         main.narrow {
-            (logo())
+            div.brand { (tenants::brand(None, &Default::default())) }
             h1 { (status.canonical_reason().unwrap_or("Error")) }
             p { (detail) }
             @for text in typed.filter(|text| !text.trim().is_empty()) {

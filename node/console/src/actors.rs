@@ -446,6 +446,7 @@ mod tests {
             query,
             role: Role::Viewer,
             user: None,
+            cookie: None,
         };
         let cached = CachedActors { value: Some(nodes.into()), ..CachedActors::default() };
         let start = thread_cpu_time();

@@ -135,6 +135,9 @@
   };
 
   // ---- live: one stream for this tab. Hidden tabs have none, since browsers open few at a time.
+  // A tenant's pages are under /t/NAME, but their links are not.
+  const base = location.pathname.match(/^\/t\/[^/]+/)?.[0] ?? "";
+  const path = () => location.pathname.slice(base.length) || "/";
   const chip = $("#link");
   let stream = null;
   let heard = Date.now();
@@ -150,7 +153,7 @@
     stream?.close();
     stream = null;
     if (document.hidden || held) return;
-    stream = new EventSource(`/live?page=${encodeURIComponent(location.pathname + location.search)}`);
+    stream = new EventSource(`${base}/live?page=${encodeURIComponent(path() + location.search)}`);
     stream.addEventListener("patch", (event) => { alive(); patch(event.data); });
     stream.addEventListener("ping", alive);
   };
@@ -229,7 +232,7 @@
     const link = event.target.closest("a[href]");
     const plain = event.button === 0 && !event.ctrlKey && !event.metaKey && !event.shiftKey;
     if (!link || !plain || link.origin !== location.origin || link.target) return;
-    if (link.pathname !== location.pathname || link.hash) return;
+    if (link.pathname !== path() || link.hash) return;
     event.preventDefault();
     link.closest("#nav details")?.removeAttribute("open");
     visit(link.href, true);
@@ -299,7 +302,7 @@
     for (const other of $$("[data-peek][aria-current]")) other.removeAttribute("aria-current");
     row.setAttribute("aria-current", "true");
     $("#peek")?.replaceWith(next.getElementById("peek"));
-    history.replaceState(null, "", row.dataset.peek);
+    history.replaceState(null, "", base + row.dataset.peek);
   };
   addEventListener("focusin", (event) => {
     const row = event.target.closest("[data-peek]");

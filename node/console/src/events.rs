@@ -75,7 +75,7 @@ pub async fn page(
     uri: Uri,
     headers: HeaderMap,
 ) -> Response {
-    let Some(request) = PageRequest::from_uri(&uri, &caller) else {
+    let Some(request) = PageRequest::from_uri(&uri, &caller, &headers) else {
         return layout::not_found(&headers);
     };
     let (entity, mut content) = (entity(&request), frame(&api, &request).await);

@@ -1,8 +1,8 @@
-//! The layout shared by all pages: the document head, navigation bar, dialogs and keyboard
-//! shortcuts.
+//! The layout shared by all pages: the document head and the navigation bar.
 
 use super::peers::peer_consoles;
-use super::widgets::{icon, sign_in_url};
+use super::widgets::overlays::{connection_lost_banner, search_dialog, shortcuts_dialog};
+use super::widgets::{icon, sign_in_url, tenants};
 use super::{Console, PageContent, PageRequest};
 use axum::body::to_bytes;
 use axum::extract::Request;
@@ -13,14 +13,11 @@ use axum::http::{HeaderName, StatusCode, Uri};
 use axum::middleware::Next;
 use axum::response::{Html, IntoResponse, Redirect, Response};
 use coordination::control_log::access::AuthenticatedCaller;
+use coordination::control_log::tenants::GUEST_SUFFIX;
 use maud::{DOCTYPE, Markup, PreEscaped, html};
 use text::number;
 
 const ICONS: PreEscaped<&str> = PreEscaped(include_str!("icons.svg"));
-
-/// The SVG path of the logo's flame, in a 24 by 24 box.
-const FLAME: &str = "M12 2c1 4 6 6.5 6 12a6 6 0 0 1-12 0c0-2.5 1.2-4.2 2.5-5.5.2 2 .9 3 2 3.5\
-                     C10 8.5 10.5 5 12 2z";
 
 const MAX_ERROR_BYTES: usize = 64 << 10;
 
@@ -54,6 +51,7 @@ const fn item(
 
 const NAV_ITEMS: &[NavItem] = &[
     item("/", "Overview", "home", 'o', None),
+    item("/queue", "Queue", "inbox", 'q', None),
     item("/incidents", "Incidents", "warn", 'i', None),
     item("/threats", "Findings", "eye", 't', None),
     item("/events", "Events", "find", 'v', None),
@@ -85,7 +83,8 @@ pub fn nav_items(api: &Console) -> impl Iterator<Item = &'static NavItem> + Clon
         (api.findings().cluster().is_some(), api.experiments().is_some());
     let available =
         NAV_ITEMS.iter().filter(move |item| in_cluster || STANDALONE_PATHS.contains(&item.path));
-    available.filter(move |item| has_experiments || item.path != "/chaos")
+    let hidden = [(!has_experiments).then_some("/chaos"), (!api.has_tenants()).then_some("/queue")];
+    available.filter(move |item| !hidden.contains(&Some(item.path)))
 }
 
 /// The parts of the navigation bar that change while a page is open.
@@ -139,13 +138,9 @@ fn navigation(api: &Console, section: &str, indicators: &Indicators) -> Markup {
     }
 }
 
-pub(super) fn logo() -> Markup {
-    html! {
-        svg viewBox="0 0 24 24" width="22" height="22" aria-hidden="true" {
-            path d=(FLAME) {}
-            path.base d="M4 22h16" {}
-        }
-    }
+/// Renders the tenant's logo and name.
+pub(super) fn brand(api: &Console) -> Markup {
+    tenants::brand(api.tenant.as_deref(), &api.brand())
 }
 
 /// Returns the theme selected by the user's cookie.
@@ -201,7 +196,7 @@ pub fn not_found(headers: &HeaderMap) -> Response {
 fn error_page(status: StatusCode, title: &str, detail: &str, headers: &HeaderMap) -> Response {
     let body = html! {
         main.narrow {
-            div.brand { (logo()) span { "Watchfire" } }
+            div.brand { (tenants::brand(None, &Default::default())) }
             h1 { (title) }
             p { (detail) }
             div.acts { a.btn.main href="/" { "Overview" } a.btn href="/search" { "Search" } }
@@ -248,6 +243,7 @@ pub(super) fn page(
         "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'{origins}; \
          img-src 'self' data:; base-uri 'none'; form-action 'self'; frame-ancestors 'none'"
     );
+    let is_guest = api.tenant.is_some() && caller.name.ends_with(GUEST_SUFFIX);
     let extra = html! { script src=(*super::SCRIPT_URL) defer {} };
     let page = html! {
         (DOCTYPE)
@@ -257,21 +253,26 @@ pub(super) fn page(
                 a.skip href="#main" { "Skip to content" }
                 (ICONS)
                 header.top {
-                    a.brand href="/" aria-label="Watchfire" { (logo()) span { "Watchfire" } }
+                    @let title = api.brand().title;
+                    a.brand href="/" aria-label=(title.as_deref().unwrap_or("Watchfire")) {
+                        (brand(api))
+                    }
                     (navigation(api, request.section, indicators))
                     (indicators.lights)
                     span.fresh #link role="status" { "live" }
                     a.icon href="/search" data-dialog="find" aria-label="Search"
                         title="Search (Ctrl K)" { (icon("find", "")) }
                     button.icon #theme aria-label="Toggle theme" { (icon("theme", "")) }
-                    a.icon href="/me" aria-label={ "Signed in as " (caller.name) }
+                    @if is_guest { a.btn.small href="/t/default/queue" { "All tenants" } }
+                    a.icon href=(if is_guest { "/t/default/me" } else { "/me" })
+                        aria-label={ "Signed in as " (caller.name) }
                         title={ (caller.name) ", " (caller.role) } { (icon("user", "")) }
                 }
                 (connection_lost_banner(&others))
                 (detached_banner(api))
                 (main(content))
                 (toast(api, caller, uri))
-                (shortcuts_dialog(nav_items(api)))
+                (shortcuts_dialog(nav_items(api).map(|it| (it.key, it.name))))
                 (search_dialog())
             }
         }
@@ -322,58 +323,6 @@ pub(super) fn detached_banner(api: &Console) -> Markup {
             p { b { "This region is detached." } " It shows only its own new findings. Triage and \
                 comments continue. Responses and other changes wait until it reaches the other \
                 regions." }
-        }
-    }
-}
-
-/// Renders the hidden connection-lost banner, with links to other nodes.
-fn connection_lost_banner(others: &[(String, String)]) -> Markup {
-    html! {
-        div.lost #lost hidden role="alert" {
-            (icon("warn", ""))
-            p { b { "Connection lost." } " " span data-told {} }
-            @for (name, origin) in others {
-                a.btn.small hidden data-other=(origin) href=(origin) { "Switch to " (name) }
-            }
-        }
-    }
-}
-
-fn search_dialog() -> Markup {
-    html! {
-        dialog #find closedby="any" aria-label="Search" {
-            form role="search" action="/search" { label.query {
-                (icon("find", "")) span.sr { "Search" }
-                input type="search" name="q" autofocus autocomplete="off" spellcheck="false"
-                    placeholder="Address, account, node or page";
-            } }
-            div role="status" {}
-        }
-    }
-}
-
-fn shortcuts_dialog<'a>(items: impl Iterator<Item = &'a NavItem>) -> Markup {
-    html! {
-        dialog #help closedby="any" aria-labelledby="help-title" {
-            h2 #help-title { "Keyboard shortcuts" }
-            dl.keys {
-                div {
-                    dt { kbd { "g" } }
-                    dd.places {
-                        @for item in items { span { "then " kbd { (item.key) } " " (item.name) } }
-                    }
-                }
-                div { dt { kbd { "j" } " " kbd { "k" } } dd { "Next and previous row" } }
-                div { dt { kbd { "Enter" } } dd { "Open the row" } }
-                div { dt { kbd { "Ctrl" } " " kbd { "K" } } dd { "Search everything" } }
-                div { dt { kbd { "/" } } dd { "Filter this page" } }
-                div { dt { kbd { "z" } } dd { "Pause or resume live updates" } }
-                div { dt { kbd { "?" } } dd { "Show this list" } }
-            }
-            form.acts method="dialog" {
-                label { input #single type="checkbox" checked; " Single-letter shortcuts" }
-                button.btn { "Close " kbd { "Esc" } }
-            }
         }
     }
 }

@@ -16,6 +16,7 @@ mod chaos;
 mod cluster;
 mod cluster_cache;
 mod controls;
+mod edges;
 mod events;
 mod exceptions;
 mod finding_actions;
@@ -35,6 +36,7 @@ mod pages;
 mod peers;
 mod playbooks;
 mod pseudonyms;
+mod queue;
 mod response_actions;
 mod responses;
 mod risk;
@@ -55,8 +57,8 @@ use ::widgets::{evidence, forms, graph, map, plot};
 use admin::changes;
 use api::ApiState;
 use axum::extract::State;
-use axum::http::header::{CACHE_CONTROL, CONTENT_TYPE, HeaderMap};
-use axum::http::{HeaderName, Uri};
+use axum::http::header::{CACHE_CONTROL, CONTENT_TYPE, COOKIE, HeaderMap};
+use axum::http::{HeaderName, HeaderValue, Uri};
 use axum::response::{IntoResponse, Response};
 use axum::routing::get;
 use axum::{Extension, Router};
@@ -109,11 +111,13 @@ pub struct PageRequest {
     role: Role,
     /// The user's name, set only if the page depends on it.
     user: Option<Text>,
+    /// The session, set only for the queue, which each tenant authenticates for itself.
+    cookie: Option<HeaderValue>,
 }
 
 impl PageRequest {
     /// Parses a console URI, or returns `None` if it is not a valid page.
-    fn from_uri(uri: &Uri, caller: &AuthenticatedCaller) -> Option<Self> {
+    fn from_uri(uri: &Uri, caller: &AuthenticatedCaller, headers: &HeaderMap) -> Option<Self> {
         let (path, id) = match uri.path().rsplit_once('/') {
             Some(("/incidents", id)) if id.parse::<IncidentId>().is_ok() => ("/incidents/{id}", id),
             Some(("/threats", id)) if incident::is_finding_prefix(id) => ("/threats/{id}", id),
@@ -129,7 +133,8 @@ impl PageRequest {
             matches!(page, "/me" | "/incidents" | "/incidents/{id}" | "/threats/{id}")
                 || query.values().any(|value| value == "mine");
         let user = is_personal.then(|| caller.name.clone());
-        Some(Self { page, section, id: id.to_owned(), query, role: caller.role, user })
+        let cookie = headers.get(COOKIE).filter(|_| page == "/queue").cloned();
+        Some(Self { page, section, id: id.to_owned(), query, role: caller.role, user, cookie })
     }
 
     /// Returns a query parameter, or an empty string if it is absent.
@@ -217,7 +222,7 @@ async fn serve_page(
     uri: Uri,
     headers: HeaderMap,
 ) -> Response {
-    let Some(request) = PageRequest::from_uri(&uri, &caller) else {
+    let Some(request) = PageRequest::from_uri(&uri, &caller, &headers) else {
         return layout::not_found(&headers);
     };
     // The page that confirms an action must show its result.

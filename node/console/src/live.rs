@@ -115,7 +115,8 @@ pub async fn stream_page(
     Query(LiveQuery { page }): Query<LiveQuery>,
     headers: HeaderMap,
 ) -> Response {
-    let request = page.parse::<Uri>().ok().and_then(|uri| PageRequest::from_uri(&uri, &caller));
+    let request =
+        page.parse::<Uri>().ok().and_then(|uri| PageRequest::from_uri(&uri, &caller, &headers));
     let Some(mut request) = request else { return StatusCode::BAD_REQUEST.into_response() };
     // Drop the selected row from the key, so that all viewers of the list share one rendering.
     if request.page == "/threats" {

@@ -3,7 +3,7 @@
 use super::{
     Console, PageContent, PageRequest, account, actors, audit, chaos, cluster, controls, events,
     exceptions, findings, forecast, incident, incident_list, models, notify, overview, playbooks,
-    responses, risk, rules, search, sites, sources, summary, users,
+    queue, responses, risk, rules, search, sites, sources, summary, users,
 };
 use ::cluster::BoxFuture;
 
@@ -30,6 +30,7 @@ pub const PAGES: &[Page] = &[
     page!("/summary", "/summary", summary::page),
     page!("/incidents", "/incidents", incident_list::page),
     page!("/incidents/{id}", "/incidents", incident::page),
+    page!("/queue", "/queue", queue::page),
     page!("/risk", "/risk", risk::page),
     page!("/events", "/events", events::frame),
     page!("/entity", "/events", events::frame),

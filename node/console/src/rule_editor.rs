@@ -26,7 +26,7 @@ pub async fn submit(
     axum::Form(fields): axum::Form<Vec<(String, String)>>,
 ) -> Response {
     let form = Form(fields);
-    let Some(request) = PageRequest::from_uri(&uri, &caller) else {
+    let Some(request) = PageRequest::from_uri(&uri, &caller, &headers) else {
         return layout::not_found(&headers);
     };
     let (status, outcome) = if form.get("act") == Some("save") {

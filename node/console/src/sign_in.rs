@@ -1,11 +1,13 @@
 //! The sign-in page.
 
-use super::layout::{bare_response, logo};
+use super::layout::{bare_response, brand};
+use super::widgets::url_encode;
 use crate::Console;
 use axum::extract::State;
 use axum::http::Uri;
 use axum::http::header::HeaderMap;
 use axum::response::Response;
+use coordination::control_log::tenants::check_tenant_name;
 use maud::html;
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -22,7 +24,7 @@ pub async fn page(State(api): State<Arc<Console>>, uri: Uri, headers: HeaderMap)
     let query = query.map(|query| query.0).unwrap_or_default();
     let to = safe_redirect(query.get("to").map(String::as_str));
     if let (Some(code), Some(state)) = (query.get("code"), query.get("state")) {
-        return oidc_callback(to, code, state, &headers);
+        return oidc_callback(&api, to, code, state, &headers);
     }
     // An attacker can craft this URL, so show `error` only if it looks like an OAuth error code.
     let is_error_code = |error: &&String| error.chars().all(|c| c.is_ascii_lowercase() || c == '_');
@@ -35,11 +37,18 @@ pub async fn page(State(api): State<Arc<Console>>, uri: Uri, headers: HeaderMap)
 
 /// Returns a page that posts the OIDC code. The `SameSite` login cookie is only sent with a request
 /// from one of our own pages.
-fn oidc_callback(to: &str, code: &str, state: &str, headers: &HeaderMap) -> Response {
+fn oidc_callback(
+    api: &Console,
+    to: &str,
+    code: &str,
+    state: &str,
+    headers: &HeaderMap,
+) -> Response {
+    let tenant = state.split_once('.').map(|it| it.1).filter(|it| check_tenant_name(it).is_ok());
     let body = html! {
         main.narrow {
-            h1.brand { (logo()) "Watchfire" }
-            form #shown method="post" action="/do/sign-in" {
+            h1.brand { (brand(api)) }
+            form #shown method="post" action={ (api::tenant_path(tenant)) "/do/sign-in" } {
                 input type="hidden" name="to" value=(to);
                 input type="hidden" name="code" value=(code);
                 input type="hidden" name="state" value=(state);
@@ -54,7 +63,7 @@ fn oidc_callback(to: &str, code: &str, state: &str, headers: &HeaderMap) -> Resp
 pub fn form(api: &Console, to: &str, error: Option<&str>, headers: &HeaderMap) -> Response {
     let body = html! {
         main.narrow {
-            h1.brand { (logo()) "Watchfire" }
+            h1.brand { (brand(api)) }
             form.panel.stack method="post" action="/do/sign-in" {
                 input type="hidden" name="to" value=(to);
                 label.field { span { "User name" }
@@ -74,6 +83,10 @@ pub fn form(api: &Console, to: &str, error: Option<&str>, headers: &HeaderMap) -
             }
             noscript { p.note { "Sign-in links require JavaScript, because browsers do not send \
                                  the part after # to the server." } }
+            @if let Some(tenant) = &api.tenant {
+                @let back = url_encode(&(api::tenant_path(Some(tenant)) + to));
+                p.note { a href={ "/t/default/sign-in?to=" (back) } { "Sign in as the provider" } }
+            }
             p.note {
                 "No password yet? Ask an administrator for an invitation: "
                 code { "watchfire access invite NAME" }

@@ -29,7 +29,7 @@ pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
         return PageContent::unavailable("Sources", "whole", "Cluster unreachable", panel);
     };
     let panel = table(request, all, &freshness(&cached, api.now()));
-    PageContent::single_column("Sources", head(all), vec![panel])
+    PageContent::single_column("Sources", head(all), vec![panel, super::edges::panel(api)])
 }
 
 /// Plans the dismissal of a source.

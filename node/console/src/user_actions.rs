@@ -2,7 +2,7 @@
 
 use super::Console;
 use super::forms::{ActionPlan, ApiCall, Form};
-use super::layout::{bare_response, logo};
+use super::layout::{bare_response, brand};
 use super::widgets::url_encode;
 use axum::http::header::{HOST, HeaderMap, ORIGIN};
 use axum::response::Response;
@@ -84,7 +84,7 @@ pub fn secret_page(api: &Console, headers: &HeaderMap, title: &str, created: &Va
     };
     let body = html! {
         main.narrow {
-            p.brand { (logo()) "Watchfire" }
+            p.brand { (brand(api)) }
             h1 { (title) }
             p { b { "Copy it now: it is shown only once." } }
             code.secret #secret { (secret) }

@@ -1,7 +1,6 @@
 //! The Users page: accounts, pending invitations and API keys. Its forms are in `user_actions`.
 
-use super::account::write_access;
-use super::widgets::{error_panel, time_tag, url_encode};
+use super::widgets::{error_panel, roles, time_tag, url_encode};
 use super::{Console, PageContent, PageRequest};
 use api::is_oidc_user;
 use api::limits::KEY_DAYS;
@@ -47,7 +46,7 @@ impl UsersView<'_> {
             right = vec![self.edit_panel(request.param("user")), self.invite(), self.new_key()];
         }
         left.push(self.token_list(TokenKind::Key, &keys));
-        right.push(roles());
+        right.push(roles::panel());
         PageContent { title: "Users".into(), class: "users", head, left, right }
     }
 
@@ -209,7 +208,9 @@ impl UsersView<'_> {
     /// Renders the role and region fields. A shipper cannot use the console, so that role is
     /// offered only on request.
     fn access_fields(&self, role: Role, regions: &BTreeSet<Text>, with_shipper: bool) -> Markup {
-        let roles = Role::ALL.iter().filter(|(it, ..)| with_shipper || *it != Role::Shipper);
+        let roles = Role::ALL
+            .iter()
+            .filter(|(it, ..)| it.is_for_users() || with_shipper && *it == Role::Shipper);
         let known = self.log.nodes().regions() | regions;
         html! {
             label.field { span { "Role" } select name="role" {
@@ -260,20 +261,6 @@ fn state(name: &str, user: &User) -> Markup {
             "Active" span.soft {
                 @if is_oidc_user(name) { ", single sign-on" }
                 @else if user.password.is_none() { ", no password yet" }
-            }
-        }
-    }
-}
-
-fn roles() -> Markup {
-    html! {
-        section.panel #roles aria-labelledby="roles-title" {
-            header { h2 #roles-title { "What each role can change" } }
-            div.body.stack {
-                dl.facts { @for (role, name, _) in Role::ALL {
-                    dt { (name) } dd { (write_access(role).as_deref().unwrap_or("nothing")) }
-                } }
-                p.what { "Every role except shipper can view everything." }
             }
         }
     }

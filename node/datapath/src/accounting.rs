@@ -21,6 +21,7 @@ use monitor::{Metrics, Reporter};
 use pipeline::recognition::is_routine;
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
+use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 use text::{list, number, plural, visible};
@@ -121,6 +122,7 @@ pub struct IngestStats {
     clock: Arc<dyn Clock>,
     sources: Mutex<BTreeMap<String, SourceCounters>>,
     activity: Mutex<Activity>,
+    received: AtomicU64,
     pub quality: Arc<SourceQuality>,
 }
 
@@ -130,6 +132,7 @@ impl Default for IngestStats {
             clock: Arc::new(SystemClock::start()),
             sources: Mutex::default(),
             activity: Mutex::default(),
+            received: AtomicU64::new(0),
             quality: Arc::default(),
         }
     }
@@ -163,7 +166,13 @@ impl IngestStats {
         lock(&self.activity).report(self.clock.wall())
     }
 
+    /// Returns the number of records received from all sources.
+    pub fn received(&self) -> u64 {
+        self.received.load(Ordering::Relaxed)
+    }
+
     fn count(&self, source: &str, tally: &Tally) {
+        self.received.fetch_add(tally.received, Ordering::Relaxed);
         let (now, mut sources) = (self.clock.now(), lock(&self.sources));
         let counters = bounded_entry(&mut sources, source, MAX_SOURCES);
         counters.received += tally.received;

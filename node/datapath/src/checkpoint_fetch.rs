@@ -7,7 +7,6 @@ use super::message::{DataRequest, DataResponse};
 use actors::losses::Loss;
 use cluster::topology::{ClusterView, Peer};
 use cluster::transport::Transport;
-use coordination::control_log::sites::default_site;
 use coordination::spread::WORKLOADS;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -85,7 +84,7 @@ pub async fn adopt_entity_state(
     checkpoints: &Arc<CheckpointStore>,
     workloads: &BTreeSet<u32>,
 ) -> Result<(), store::Error> {
-    let site = view.site_routes(default_site(&view.region())).first().map(|site| site.workload);
+    let site = view.site_routes(&view.default_site()).first().map(|site| site.workload);
     let is_new =
         |site: &u32| workloads.contains(site) && !checkpoints.versions().contains_key(site);
     let Some(site) = site.filter(is_new) else { return Ok(()) };

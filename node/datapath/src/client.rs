@@ -8,6 +8,7 @@ mod multi_source;
 pub(crate) use buffer::decoder;
 pub use buffer::{LogBuffer, SendProgress};
 
+use super::message::OVER_QUOTA;
 use crate::lane::call_encoded;
 use crate::limits::{MAX_CONCURRENT_APPENDS, RETRY_DELAY};
 use crate::message::{
@@ -180,7 +181,8 @@ impl<'a> IngestClient<'a> {
             && let Some(reason) = &outcome.retry_reason
         {
             self.reason.clone_from(reason);
-            self.deadline = Some(deadline);
+            // A node that enforces a quota will accept the records in time.
+            self.deadline = Some(deadline).filter(|_| !reason.starts_with(OVER_QUOTA));
             sleep(RETRY_DELAY).await;
         }
         Ok(outcome)

@@ -19,6 +19,7 @@ use super::site_owner::SiteOwner;
 use super::split::{Portion, parts};
 use crate::accounting::{IngestStats, Tally};
 use crate::client::decoder;
+use crate::quota::IngestQuota;
 use actors::detection::provider::ValueProvider;
 use archive::{Archive, Received};
 use by_entity::Delivery;
@@ -50,6 +51,7 @@ pub struct Ingest {
     pub in_flight: Mutex<BTreeMap<u64, Arc<Semaphore>>>,
     /// The time at which events first found each site of this region in another one.
     pub failed_over_at: Mutex<BTreeMap<u32, Duration>>,
+    pub quota: Mutex<IngestQuota>,
 }
 
 /// A source's event count, by the node that analyzed the events.

@@ -40,6 +40,7 @@ pub mod message;
 mod monitoring;
 mod peer_ledgers;
 pub mod quality;
+mod quota;
 pub mod registers;
 mod site_owner;
 pub mod sorted;

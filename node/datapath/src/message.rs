@@ -20,6 +20,9 @@ use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use store::{EntityState, LedgerEntry};
 
+/// The start of the reason for a [`DataResponse::Retry`] that needs nothing but patience.
+pub const OVER_QUOTA: &str = "the tenant has exceeded its quota";
+
 const VERSION: u8 = 2;
 
 /// The guarantee that an acknowledgement gives to the sender.

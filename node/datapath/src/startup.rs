@@ -142,7 +142,7 @@ fn ingest(
         threads,
         rules: Arc::clone(&pipeline.rules),
     };
-    let (in_flight, failed_over_at, archive) = Default::default();
+    let (in_flight, failed_over_at, quota, archive) = Default::default();
     Ingest {
         local,
         transport,
@@ -151,6 +151,7 @@ fn ingest(
         rules: pipeline.rules,
         in_flight,
         failed_over_at,
+        quota,
         archive,
     }
 }

@@ -10,7 +10,7 @@ use actors::ports::{BoxFuture, Clock, Error, ThreadMode};
 use actors::timings::Latencies;
 use cluster::replication::{self, Replication};
 use cluster::topology::ClusterView;
-use coordination::findings::{ReplicatedFinding, TriageStatus, TriageUpdate};
+use coordination::findings::{ReplicatedFinding, TriageStatus};
 use domain::{Finding, lock};
 use pipeline::adapters::output::FindingsOutput;
 use pipeline::recorder::{CommitBuilder, HourlyCounter, ReportingMode, writers};
@@ -183,21 +183,9 @@ impl VerdictWriter {
         let (now, latency) = (self.clock.now(), self.finding_latency.with_labels(&[]));
         arrivals.iter().for_each(|at| latency.observe(now.saturating_sub(*at).as_secs_f64()));
         for before in closed {
-            self.reopen(&before).await;
+            self.findings.reopen_if_active(&before).await;
         }
         Ok(shared)
-    }
-
-    /// Reopens a closed finding, except a false positive, so that continued activity is noticed.
-    async fn reopen(&self, before: &ReplicatedFinding) {
-        let Some(record) = self.findings.get(before.id) else { return };
-        if record.verdicts() <= before.verdicts() || !record.needs_reopening() {
-            return;
-        }
-        let update = TriageUpdate { status: Some(TriageStatus::Open), ..TriageUpdate::default() };
-        if let Err(error) = self.findings.apply_triage(record.id, &update).await {
-            tracing::warn!(finding = %record.id, %error, "cannot reopen an active finding");
-        }
     }
 
     fn write(

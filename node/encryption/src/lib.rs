@@ -14,7 +14,7 @@ mod service;
 
 pub use adapters::keys::{create_key_file, default_key_file, read_key_file};
 pub use config::VaultConfig;
-pub use local::{NodeVault, VaultSetup};
+pub use local::{NodeVault, TenantFiles, VaultSetup};
 pub use service::{GENERATION_FLAG, SCOPE_FLAG, VaultRequest, VaultService, VaultStatus};
 pub use vault::Scope;
 

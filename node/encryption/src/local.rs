@@ -10,9 +10,10 @@ use domain::lock;
 use host::files::io_error;
 use host::sealed::{self, Content};
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicUsize, Ordering};
-use std::sync::{Arc, Mutex};
+use std::sync::{Arc, Mutex, Weak};
 use store::Store;
 use vault::{KeyVersion, MasterKeys, Policy, Scope, Vault};
 
@@ -55,6 +56,16 @@ pub struct NodeVault {
     pub(crate) pending: AtomicUsize,
     /// The key under which this process has purged the plain secrets from the store.
     purged: Mutex<Option<KeyVersion>>,
+    /// The files of each tenant that this node has started, except the default one.
+    pub(crate) tenants: Mutex<BTreeMap<String, TenantFiles>>,
+}
+
+/// The files of one tenant.
+#[derive(Clone)]
+pub struct TenantFiles {
+    pub data: PathBuf,
+    pub archive: PathBuf,
+    pub store: Weak<Store>,
 }
 
 impl NodeVault {
@@ -71,6 +82,7 @@ impl NodeVault {
             state: Mutex::new(State { scope, ..state.clone() }),
             pending: AtomicUsize::new(0),
             purged: Mutex::default(),
+            tenants: Mutex::default(),
             setup,
         };
         if scope == Scope::Nothing {
@@ -145,14 +157,25 @@ impl NodeVault {
         Ok(())
     }
 
-    /// Rewrites the stale files. `secrets` are the blobs in `store` that hold credentials.
-    pub(crate) fn migrate(&self, store: &Store, secrets: &[Hash]) -> Result<(), Error> {
+    /// Includes a tenant's files in migrations, which wait for all tenants.
+    pub fn add_tenant(&self, name: &str, files: TenantFiles) {
+        lock(&self.tenants).insert(name.to_owned(), files);
+    }
+
+    pub(crate) fn default_tenant(&self, store: &Arc<Store>) -> TenantFiles {
+        let (data, archive) = (self.setup.data.clone(), self.setup.archive.clone());
+        TenantFiles { data, archive, store: Arc::downgrade(store) }
+    }
+
+    /// Rewrites the stale files. Each tenant comes with the blobs that hold its credentials.
+    pub(crate) fn migrate(&self, tenants: &[(TenantFiles, Vec<Hash>)]) -> Result<(), Error> {
         let (mut state, policy) = (lock(&self.state).clone(), self.vault.policy());
         if policy.scope == Scope::Nothing {
             return Ok(());
         }
-        let purged = self.reseal_secrets(store, secrets, state.is_complete);
-        let listing = files::list(&self.setup.data, &self.setup.archive)?;
+        let purged = self.reseal_secrets(tenants, state.is_complete);
+        let mut listing = files::Listing::default();
+        tenants.iter().try_for_each(|(it, _)| files::list(&it.data, &it.archive, &mut listing))?;
         self.vault.exclusively(|| listing.temporary.iter().try_for_each(|it| files::remove(it)))?;
         let (mut stale, mut result) = (Vec::new(), Ok(()));
         for (path, content) in listing.files {
@@ -188,26 +211,30 @@ impl NodeVault {
 
     fn reseal_secrets(
         &self,
-        store: &Store,
-        secrets: &[Hash],
+        tenants: &[(TenantFiles, Vec<Hash>)],
         is_complete: bool,
     ) -> Result<(), Error> {
-        secrets.iter().try_for_each(|hash| store.reseal_secret_blob(*hash))?;
+        for (store, secrets) in
+            tenants.iter().filter_map(|(it, all)| Some((it.store.upgrade()?, all)))
+        {
+            secrets.iter().try_for_each(|hash| store.reseal_secret_blob(*hash))?;
+        }
         let (policy, mut purged) = (self.vault.policy(), lock(&self.purged));
         let version = policy.version(Content::Secret);
         // Free pages still hold the earlier blobs, unless the whole file is rewritten anyway.
         if !is_complete && policy.scope == Scope::Secrets && *purged != version {
-            self.compact(&[STORE_FILE])?;
+            tenants.iter().try_for_each(|(it, _)| self.compact(&it.data, &[STORE_FILE]))?;
             *purged = version;
         }
         Ok(())
     }
 
-    /// Rewrites the open databases with these file names, which drops their deleted records.
-    pub fn compact(&self, names: &[&str]) -> Result<(), Error> {
-        let all = self.vault.open_files();
+    /// Rewrites the open databases with these names in `dir`, which drops their deleted records.
+    pub fn compact(&self, dir: &Path, names: &[&str]) -> Result<(), Error> {
+        let (all, dir) = (self.vault.open_files(), files::resolve(dir));
         for file in all.iter().filter_map(|file| file.upgrade()) {
-            if names.iter().any(|name| file.path().ends_with(name)) {
+            let is_named = names.iter().any(|name| file.path().ends_with(name));
+            if is_named && file.path().parent().is_some_and(|it| files::resolve(it) == dir) {
                 check_space(file.path())?;
                 file.rewrite().map_err(io_error(file.path()))?;
             }

@@ -1,6 +1,6 @@
 //! The actor that follows the cluster's vault flags, and the requests of operators.
 
-use crate::local::NodeVault;
+use crate::local::{NodeVault, TenantFiles};
 use actors::behavior::{Behavior, Context, Handled};
 use actors::mailbox::Inbox;
 use actors::service::Service;
@@ -61,13 +61,18 @@ pub struct VaultService {
     error: Mutex<Option<String>>,
 }
 
-fn target(log: &ControlLog) -> (Scope, u64, Vec<Hash>) {
+fn target(log: &ControlLog) -> (Scope, u64) {
     let flag = |name: &str| log.settings().flags().get(name).map(|value| value.as_str());
     let scope =
         [Scope::Secrets, Scope::All].into_iter().find(|it| Some(it.name()) == flag(SCOPE_FLAG));
     let generation = flag(GENERATION_FLAG).and_then(|value| value.parse().ok());
-    let secrets = log.documents().all().iter().filter(|(name, _)| is_private(name));
-    (scope.unwrap_or_default(), generation.unwrap_or(0), secrets.map(|(_, it)| it.hash).collect())
+    (scope.unwrap_or_default(), generation.unwrap_or(0))
+}
+
+/// Returns the blobs that hold a tenant's credentials.
+fn secrets(log: &ControlLog) -> Vec<Hash> {
+    let private = log.documents().all().iter().filter(|(name, _)| is_private(name));
+    private.map(|(_, document)| document.hash).collect()
 }
 
 impl VaultService {
@@ -94,12 +99,22 @@ impl VaultService {
         }
     }
 
+    /// Returns the files and secrets of all tenants, or `None` while one is starting.
+    fn tenants(&self, log: &ControlLog) -> Option<Vec<(TenantFiles, Vec<Hash>)>> {
+        let started = lock(&self.local.tenants);
+        let others = log.tenants().all().iter();
+        let others =
+            others.map(|(name, it)| Some((started.get(&**name)?.clone(), secrets(&it.log))));
+        others.chain([Some((self.local.default_tenant(&self.store), secrets(log)))]).collect()
+    }
+
     fn reconcile(&self, is_check_due: bool) -> Result<(), crate::Error> {
-        let Some((scope, generation, secrets)) = self.log.read(target) else { return Ok(()) };
+        let Some((scope, generation)) = self.log.read(target) else { return Ok(()) };
         self.local.apply(scope, generation)?;
         let status = self.status();
         if is_check_due || !status.complete || status.error.is_some() {
-            self.local.migrate(&self.store, &secrets)?;
+            let tenants = self.log.read(|log| self.tenants(log)).flatten();
+            tenants.map(|tenants| self.local.migrate(&tenants)).transpose()?;
         }
         Ok(())
     }
@@ -157,11 +172,14 @@ impl rpc::Service for VaultService {
 
     fn handle(
         self: Arc<Self>,
-        _: &Caller,
+        caller: &Caller,
         request: VaultRequest,
     ) -> BoxFuture<'_, Result<VaultStatus, rpc::Error>> {
         Box::pin(async move {
             if matches!(request, VaultRequest::Prepare) {
+                if caller.tenant.is_some() {
+                    return Err(rpc::Error::rejected("only the provider can manage master keys"));
+                }
                 let local = Arc::clone(&self.local);
                 let loaded = spawn_blocking(move || local.load_keys(true)).await;
                 loaded.map_err(rpc::Error::rejected)?.map_err(rpc::Error::rejected)?;

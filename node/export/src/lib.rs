@@ -8,9 +8,11 @@ mod text_formats;
 
 pub use pdf::MAX_LISTED_IN_PDF;
 pub use pdf::evidence::evidence_pdf;
+pub use pdf::logo::Logo;
 pub use pdf::summary::summary_pdf;
 pub use text_formats::evidence_csv;
 
+use coordination::control_log::tenants::Brand;
 use coordination::findings::ReplicatedFinding;
 use domain::Timestamp;
 use notify::format::OutputFormat;
@@ -45,12 +47,12 @@ pub trait Exporter: Send {
 }
 
 impl ExportFormat {
-    pub fn exporter(self, now: Timestamp, period: Period) -> Box<dyn Exporter> {
+    pub fn exporter(self, now: Timestamp, period: Period, brand: Brand) -> Box<dyn Exporter> {
         match self {
             Self::Csv => Box::new(Csv::default()),
             Self::Json => Box::new(Json::default()),
             Self::Stix => Box::new(stix::Bundle::new(now)),
-            Self::Pdf => Box::new(pdf::Report::new(now, period)),
+            Self::Pdf => Box::new(pdf::Report::new(now, period, brand)),
             Self::Ocsf => Box::new(Lines(OutputFormat::Ocsf)),
             Self::Ecs => Box::new(Lines(OutputFormat::Ecs)),
             Self::Cef => Box::new(Lines(OutputFormat::Cef)),

@@ -2,11 +2,13 @@
 
 mod canvas;
 pub mod evidence;
+pub mod logo;
 mod pages;
 pub mod summary;
 
 use crate::{Exporter, Period};
 use canvas::{BLUE, Canvas, Colour, Font, GREY, INK, MARGIN, PAGE_HEIGHT, PAGE_WIDTH};
+use coordination::control_log::tenants::Brand;
 use coordination::findings::{ReplicatedFinding, TriageStatus};
 use domain::{Severity, Timestamp};
 use pipeline::findings::view::status_name;
@@ -57,6 +59,7 @@ fn format_minute(at: Timestamp) -> String {
 pub struct Report {
     now: Timestamp,
     period: Period,
+    brand: Brand,
     closed: u64,
     by_severity: BTreeMap<Severity, u64>,
     by_class: BTreeMap<String, u64>,
@@ -65,8 +68,8 @@ pub struct Report {
 }
 
 impl Report {
-    pub fn new(now: Timestamp, period: Period) -> Self {
-        Self { now, period, ..Self::default() }
+    pub fn new(now: Timestamp, period: Period, brand: Brand) -> Self {
+        Self { now, period, brand, ..Self::default() }
     }
 
     fn total(&self) -> u64 {
@@ -201,6 +204,6 @@ impl Exporter for Report {
         let mut pages = vec![Canvas::default()];
         self.draw_summary(&mut pages[0]);
         self.draw_table(&mut pages);
-        canvas::document("Watchfire findings", pages)
+        canvas::document("Watchfire findings", &self.brand, pages)
     }
 }

@@ -74,6 +74,16 @@ impl ChannelSpec {
             && self.target.settings().is_legacy()
     }
 
+    /// Checks that the channel needs no access to the node or its networks, unless it has that.
+    pub fn check_host_access(&self, has_access: bool) -> Result<(), String> {
+        if has_access || !self.internal && !matches!(self.target, Channel::File(_)) {
+            return Ok(());
+        }
+        Err("this tenant may not deliver to files or private addresses; the provider can allow it \
+             with `watchfire tenants set --host-access true`"
+            .into())
+    }
+
     pub const fn egress_policy(&self) -> EgressPolicy {
         EgressPolicy { internal: self.internal, plain: self.plain }
     }

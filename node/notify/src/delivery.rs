@@ -422,7 +422,9 @@ impl DeliveryLoop {
 
 fn new_client(notifier: &Notifier, config: &ChannelConfig) -> Arc<ChannelClient> {
     let file = notifier.store.findings_path(&config.name);
-    Arc::new(ChannelClient::new(&config.spec, file))
+    let (spec, view) = (config.spec.clone(), notifier.deps.view.clone());
+    let check = move || spec.check_host_access(view.has_host_access());
+    Arc::new(ChannelClient::new(&config.spec, file).guarded_by(check))
 }
 
 fn title(record: &ReplicatedFinding) -> String {

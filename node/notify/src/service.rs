@@ -175,6 +175,7 @@ impl DocumentOwner for Notifier {
             if !config.spec.is_legacy() && !self.deps.view.supports(Feature::Integrations) {
                 return Err("these channel settings require that all members are upgraded".into());
             }
+            config.spec.check_host_access(self.deps.view.has_host_access())?;
             self.prepare_channel(channel).await
         })
     }

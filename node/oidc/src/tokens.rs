@@ -58,6 +58,7 @@ impl Issuer {
         &self,
         token: &str,
         access: &AccessControl,
+        tenant: Option<&str>,
     ) -> Result<AuthenticatedCaller, Problem> {
         let header = parse_header(token)?;
         // The same keys also sign other token types, such as ID and logout tokens.
@@ -74,7 +75,7 @@ impl Issuer {
         if claims.get("cnf").is_some() {
             return Err(Problem::unauthorized("proof-of-possession tokens are not supported"));
         }
-        self.resolve_caller(&claims, access)
+        self.resolve_caller(&claims, access, tenant)
     }
 
     /// Verifies a token for `audience` and returns its claims.
@@ -112,7 +113,7 @@ impl Issuer {
         Ok(claims)
     }
 
-    /// Maps verified claims to a caller with a role and regions.
+    /// Maps verified claims to a caller with a role and regions in a tenant.
     ///
     /// # Errors
     /// Returns 403 if the user is disabled or in no configured group.
@@ -120,12 +121,13 @@ impl Issuer {
         &self,
         claims: &Value,
         access: &AccessControl,
+        tenant: Option<&str>,
     ) -> Result<AuthenticatedCaller, Problem> {
         let name = self.user_name(claims, access);
         if access.users().get(&name).is_some_and(|person| person.locked) {
             return Err(Problem::forbidden(format!("user {name} is disabled")));
         }
-        let Some(group) = self.find_group(claims) else {
+        let Some(group) = self.find_group(claims, tenant) else {
             let claim = &self.settings.claim;
             // Entra ID replaces the claim by a reference if it would list too many groups.
             let is_overage =
@@ -161,8 +163,8 @@ impl Issuer {
             .into()
     }
 
-    /// Returns the first configured group that the claims include.
-    fn find_group(&self, claims: &Value) -> Option<&GroupMapping> {
+    /// Returns the first configured group of a tenant that the claims include.
+    pub fn find_group(&self, claims: &Value, tenant: Option<&str>) -> Option<&GroupMapping> {
         let claim = &self.settings.claim;
         let value = claims.get(claim).or_else(|| claims.pointer(claim))?;
         let is_member = |group: &&GroupMapping| match value {
@@ -173,6 +175,6 @@ impl Issuer {
             }
             one => *one == *group.name,
         };
-        self.settings.groups.iter().find(is_member)
+        self.settings.groups.iter().filter(|it| it.applies_to(tenant)).find(is_member)
     }
 }

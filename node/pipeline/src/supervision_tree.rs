@@ -22,7 +22,9 @@
 //!    ├─ notify
 //!    ├─ syslog, netflow, nats, kafka, s3 ── source[name]
 //!    ├─ runs ── run[id]
-//!    └─ responses, selector, optimizer
+//!    ├─ responses, selector, optimizer
+//!    ├─ uplink      (on an edge node)
+//!    └─ tenants     (starts a tree like this one for each tenant)
 //! ```
 //!
 //! Cluster services keep their state outside the actors, so it survives a restart. A detector can
@@ -123,7 +125,7 @@ pub const LEARNING: [&str; 2] = ["sampler", "trainer"];
 const ARCHIVE: [&str; 4] = ["writer", "sealer", "copier", "catch-up"];
 
 /// The children of the `edge` branch, in start order.
-pub const EDGE: [&str; 17] = [
+pub const EDGE: [&str; 19] = [
     "archive",
     "api",
     "channels",
@@ -141,6 +143,8 @@ pub const EDGE: [&str; 17] = [
     "responses",
     "selector",
     "optimizer",
+    "uplink",
+    "tenants",
 ];
 
 /// The supervisors that have any number of children, each with their kind and restart rule.

@@ -30,6 +30,8 @@ pub struct NodeData {
     pub notifier: Arc<Notifier>,
     pub archive: Arc<Archive>,
     pub vault: Arc<NodeVault>,
+    /// The tenant's data directory.
+    pub dir: std::path::PathBuf,
 }
 
 pub(crate) fn covers_sample(erasures: &Erasures, row: &SampleRow) -> bool {
@@ -83,7 +85,7 @@ impl NodeData {
             self.store.commit(&Commit { checkpoints, durable: true, ..Commit::default() })
         };
         record(&[])?;
-        self.vault.compact(&DATABASES)?;
+        self.vault.compact(&self.dir, &DATABASES)?;
         Ok(record(&digest).map(drop)?)
     }
 

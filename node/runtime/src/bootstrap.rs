@@ -1,6 +1,7 @@
 //! Bootstraps a cluster node, from its configuration to a running [`Member`].
 
 mod archive;
+mod edge_nodes;
 mod exceptions;
 mod first_start;
 mod model_switch;
@@ -9,6 +10,7 @@ mod pipeline;
 mod planning;
 mod protection;
 mod services;
+mod tenants;
 
 use admin::actor_admin::ActorAdmin;
 use admin::adapters::audit::AuditFile;
@@ -42,6 +44,7 @@ use telemetry::FindingTraces;
 
 pub use pipeline::{PipelineFuture, prepare_pipeline};
 pub use services::services;
+pub use tenants::{TenantHost, TenantRules};
 
 pub use cluster::consensus::FatalHandler;
 pub use cluster::control::{ControlRequest, ControlResponse, NodeStatus, call, call_leader};
@@ -109,6 +112,10 @@ pub enum Error {
     Member(#[from] member::Error),
     #[error("{path}: {error}", path = .path.display())]
     Output { path: PathBuf, error: std::io::Error },
+    #[error("{0}")]
+    Tenant(String),
+    #[error("uplink: {0}")]
+    Uplink(String),
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -146,6 +153,8 @@ pub struct RunningNode {
     pub traces: Arc<FindingTraces>,
     pub changed: FindingChanges,
     pub monitor: Arc<Monitor>,
+    /// Runs the other tenants, if this is the default one.
+    pub tenants: Option<Arc<TenantHost>>,
     vault: Arc<NodeVault>,
     registry: Arc<Registry>,
     identity: NodeIdentity,
@@ -186,7 +195,7 @@ pub fn start(
         let (listener, address) = bind_listener(config).await?;
         // The files are locked from here on, so two processes cannot run as one node.
         files::create_private_dir(&config.data)?;
-        let (storage, findings) = open_storage(config, fatal)?;
+        let (storage, findings) = open_storage(config, fatal.clone())?;
         vault.save().map_err(cluster_files::Error::from)?;
         let storage = mark_restored(storage, mode, stored.as_ref());
         // Opening can be slow. Do it before the node can be elected, so it never leads idly.
@@ -204,8 +213,7 @@ pub fn start(
         };
         let mut seeds = config.seeds.clone();
         seeds.retain(|seed| *seed != me.address);
-        let (data, rollout, registry): (Arc<DataPath>, Arc<Rollout>, Arc<Registry>) =
-            Default::default();
+        let subsystems = Subsystems::default();
         let parts = MemberDeps {
             transport: Arc::clone(&transport),
             listener: Box::new(listener),
@@ -215,9 +223,9 @@ pub fn start(
             // Validated when the configuration was parsed.
             profile: config.profile().unwrap_or(cluster::consensus::TimingProfile::LAN),
             seeds,
-            data: data.clone(),
-            bulk: rollout.clone(),
-            services: Arc::clone(&registry),
+            data: subsystems.data.clone(),
+            bulk: subsystems.rollout.clone(),
+            services: Arc::clone(&subsystems.registry),
             nonce: random(),
             clock: Arc::new(BootClock::start()),
         };
@@ -228,21 +236,54 @@ pub fn start(
         }
         // Validated when the configuration was parsed.
         let api_address = config.api.address(&config.listen).unwrap_or_default();
-        let gateway = Arc::new(Gateway::new(&data));
-        let shared = api_state(config, &member, &transport, &gateway);
-        let monitor = Arc::clone(&shared.monitor);
-        let api =
-            Arc::new(Api::new(shared, config.api.clone(), api_address).with_frontend(Console::new));
-        let traces = start_tracing(config, &member, &transport, &monitor);
+        let shared = (Arc::clone(&vault), identity.clone());
+        let api = |state| Api::new(state, config.api.clone(), api_address);
+        let mut node = subsystems.assemble(config, member, events, shared, api);
+        if let Some(traces) = &config.traces {
+            let losses = node.monitor.losses().clone();
+            telemetry::export::start(traces, &config.name, &config.region, losses);
+        }
+        let (config, log, api) = (config.clone(), node.member.reader(), Arc::downgrade(&node.api));
+        let deps = tenants::TenantHostDeps { config, log, api, vault, identity, fatal };
+        node.tenants = Some(TenantHost::new(deps));
+        Ok(node)
+    })
+}
+
+/// The handlers of one tenant's requests, which must exist before its member does.
+#[derive(Default)]
+struct Subsystems {
+    data: Arc<DataPath>,
+    rollout: Arc<Rollout>,
+    registry: Arc<Registry>,
+}
+
+impl Subsystems {
+    fn assemble(
+        self,
+        config: &NodeConfig,
+        member: Member,
+        events: Arc<Store>,
+        (vault, identity): (Arc<NodeVault>, NodeIdentity),
+        new_api: impl FnOnce(ApiState) -> Api,
+    ) -> RunningNode {
+        let Self { data, rollout, registry } = self;
+        let (transport, gateway) = (Arc::clone(member.transport()), Arc::new(Gateway::new(&data)));
+        let state = api_state(config, &member, &transport, &gateway);
+        let monitor = Arc::clone(&state.monitor);
+        let api = Arc::new(new_api(state).with_frontend(Console::new));
+        let cluster = Arc::new(cluster_view(&member));
+        let traces = Arc::new(FindingTraces::new(member.replication(), transport.clone(), cluster));
         let changed = FindingChanges::new(FINDING_CHANNEL_CAPACITY);
         api.follow_findings(member.replication(), traces.clone(), changed.clone());
-        Ok(RunningNode {
+        RunningNode {
             events,
             member,
             data,
             gateway,
             rollout,
             actor_admin: Arc::default(),
+            tenants: None,
             vault,
             registry,
             api,
@@ -251,8 +292,8 @@ pub fn start(
             changed,
             monitor,
             identity,
-        })
-    })
+        }
+    }
 }
 
 /// Refuses to bootstrap a cluster twice, or to join one without seeds.
@@ -286,20 +327,6 @@ fn mark_restored(
         (_, Some((_, true))) => storage.restored(MissingVoters::Awaited),
         _ => storage,
     }
-}
-
-/// Starts the export of traces, if it is configured.
-fn start_tracing(
-    config: &NodeConfig,
-    member: &Member,
-    transport: &Arc<Transport>,
-    monitor: &Monitor,
-) -> Arc<FindingTraces> {
-    if let Some(traces) = &config.traces {
-        telemetry::export::start(traces, &config.name, &config.region, monitor.losses().clone());
-    }
-    let cluster = Arc::new(cluster_view(member));
-    Arc::new(FindingTraces::new(member.replication(), Arc::clone(transport), cluster))
 }
 
 /// Builds the API's state. The API queries this node through the same requests as remote clients.
@@ -369,8 +396,17 @@ fn open_storage(
         }
         other => other.into(),
     })?;
-    let findings = replication::ReplicaStorage::open(&config.data, &config.cluster, fatal)?;
-    Ok((storage.limited_to(config.feature_level), findings.with_retention(config.retention())))
+    let (limits, retention) = match config.uplink {
+        Some(_) => (uplink::QUEUE_LIMITS, uplink::RETENTION),
+        None => (Default::default(), config.retention()),
+    };
+    let findings = replication::ReplicaStorage::open_with_limits(
+        &config.data,
+        &config.cluster,
+        limits,
+        fatal,
+    )?;
+    Ok((storage.limited_to(config.feature_level), findings.with_retention(retention)))
 }
 
 /// Reloads the certificates for new connections. On failure, the node keeps its current ones.

@@ -1,13 +1,16 @@
 //! The parts of the HTTP server that do not depend on its routes: connections, limits, errors,
-//! idempotency, password hashing and the buffer of stream events.
+//! idempotency, password hashing, access to the control log and the buffer of stream events.
 //!
 //! Routes and access control are left to `api`. Start with [`server`].
 
+pub mod auth_schemes;
 pub mod body;
+pub mod control;
 pub mod cursor;
 pub mod hub;
 pub mod idempotency;
 pub mod limits;
+pub mod openapi;
 pub mod passwords;
 pub mod problem;
 pub mod rate_limit;

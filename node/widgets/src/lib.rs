@@ -8,10 +8,13 @@ pub mod evidence;
 pub mod forms;
 pub mod graph;
 pub mod map;
+pub mod overlays;
 pub mod plot;
 pub mod pseudonyms;
 pub mod risk;
+pub mod roles;
 pub mod summary;
+pub mod tenants;
 
 use domain::{Classification, Incident, Severity, Text, Timestamp};
 use jiff::Timestamp as Instant;

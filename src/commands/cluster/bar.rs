@@ -24,7 +24,7 @@ Examples:
 pub struct BarArgs {
     /// Name to deny, which need not be a member [default: show the deny list]
     name: Option<String>,
-    /// The name belongs to an operator, not a node
+    /// The name belongs to an operator, not a node; write TENANT/NAME for a tenant's operator
     #[arg(long, requires = "name")]
     operator: bool,
     #[command(flatten)]

@@ -4,7 +4,7 @@ use super::{cell, check_page, read};
 use std::fmt::Write as _;
 
 /// The files that define configuration structs.
-const SOURCES: [&str; 13] = [
+const SOURCES: [&str; 14] = [
     "node/encryption/src/config.rs",
     "node/privacy/src/retention.rs",
     "engine/incidents/src/targets.rs",
@@ -13,6 +13,7 @@ const SOURCES: [&str; 13] = [
     "node/ingest/src/s3.rs",
     "node/admin/src/config.rs",
     "node/admin/src/api_config.rs",
+    "node/admin/src/config/tenants.rs",
     "node/telemetry/src/export.rs",
     "node/ingest/src/adapters/nats.rs",
     "node/ingest/src/netflow.rs",
@@ -75,7 +76,10 @@ fn describe(source: &str, prefix: &str, all: Vec<Key>, page: &mut String) {
         let kind = if is_list { format!("list of {kind}s") } else { kind.to_owned() };
         let required = if has_default || rust_type.starts_with("Option<") { "no" } else { "yes" };
         writeln!(page, "| `{name}` | {kind} | {required} | {} |", cell(&description)).unwrap();
-        sections.extend(nested.map(|nested| (format!("{prefix}{name}"), is_list, nested)));
+        let suffix = if rust_type.starts_with("BTreeMap") { ".NAME" } else { "" };
+        // A tenant's inputs have the keys of the node's own.
+        let nested = nested.filter(|_| !prefix.starts_with("tenants."));
+        sections.extend(nested.map(|nested| (format!("{prefix}{name}{suffix}"), is_list, nested)));
     }
     for (path, is_list, nested) in sections {
         let heading = if is_list { format!("[[{path}]]") } else { format!("[{path}]") };

@@ -23,6 +23,10 @@ const VERSION: u8 = 1;
 const CHECKPOINT: &str = "checkpoint";
 const SNAPSHOT: &str = "snapshot";
 
+/// The most bytes of a control log in one record. Only a log with tenants can be larger, and its
+/// further parts are stored under `NAME.1`, `NAME.2` and so on.
+const PART_BYTES: usize = 48 << 20;
+
 /// Returns the schema number of a file whose control log has this feature level: 1 up to level 2,
 /// then one more per level. Every release checks the number before it reads the log, so an older
 /// one reports the state as newer rather than as corrupt.
@@ -70,12 +74,14 @@ impl StateDisk {
             let mut table = txn.open_table(TABLE)?;
             let stored: Option<Checkpoint> = get(&table, CHECKPOINT)?;
             if stored.is_none_or(|s| s.last <= state.last) {
-                put(&mut table, CHECKPOINT, state)?;
+                let first = put_parts(&mut table, CHECKPOINT, &state.log)?;
+                put(&mut table, CHECKPOINT, &(state.last, &state.membership, first))?;
             }
             if let Some(meta) = snapshot {
                 let stored: Option<(SnapshotMeta, Vec<u8>)> = get(&table, SNAPSHOT)?;
                 if stored.is_none_or(|(s, _)| s.last_log_id <= meta.last_log_id) {
-                    put(&mut table, SNAPSHOT, &(meta, &state.log))?;
+                    let first = put_parts(&mut table, SNAPSHOT, &state.log)?;
+                    put(&mut table, SNAPSHOT, &(meta, first))?;
                 }
             }
             Ok(())
@@ -83,12 +89,48 @@ impl StateDisk {
     }
 
     pub fn checkpoint(&self) -> Result<Option<Checkpoint>> {
-        get(&self.db.read()?.open_table(TABLE)?, CHECKPOINT)
+        let table = self.db.read()?.open_table(TABLE)?;
+        let Some(mut state) = get::<Checkpoint>(&table, CHECKPOINT)? else { return Ok(None) };
+        append_parts(&table, CHECKPOINT, &mut state.log)?;
+        Ok(Some(state))
     }
 
     pub fn snapshot(&self) -> Result<Option<(SnapshotMeta, Vec<u8>)>> {
-        get(&self.db.read()?.open_table(TABLE)?, SNAPSHOT)
+        let table = self.db.read()?.open_table(TABLE)?;
+        let Some((meta, mut log)) = get(&table, SNAPSHOT)? else { return Ok(None) };
+        append_parts(&table, SNAPSHOT, &mut log)?;
+        Ok(Some((meta, log)))
     }
+}
+
+/// Stores all parts of `log` but the first, which it returns.
+fn put_parts<'a>(
+    table: &mut redb::Table<&str, &[u8]>,
+    name: &str,
+    log: &'a [u8],
+) -> Result<&'a [u8]> {
+    let mut parts = log.chunks(PART_BYTES);
+    let first = parts.next().unwrap_or_default();
+    for key in (1..).map(|number| format!("{name}.{number}")) {
+        match parts.next() {
+            Some(part) => put(table, &key, &part)?,
+            None if table.remove(&*key)?.is_none() => break,
+            None => {}
+        }
+    }
+    Ok(first)
+}
+
+fn append_parts(
+    table: &impl redb::ReadableTable<&'static str, &'static [u8]>,
+    name: &str,
+    log: &mut Vec<u8>,
+) -> Result<()> {
+    for number in 1.. {
+        let Some(part) = get::<Vec<u8>>(table, &format!("{name}.{number}"))? else { break };
+        log.extend(part);
+    }
+    Ok(())
 }
 
 fn put<T: Serialize>(table: &mut redb::Table<&str, &[u8]>, name: &str, value: &T) -> Result<()> {
@@ -103,4 +145,20 @@ fn get<T: DeserializeOwned>(
 ) -> Result<Option<T>> {
     let Some(stored) = table.get(name)? else { return Ok(None) };
     record::open("state", VERSION, name.as_bytes(), stored.value()).map(Some)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn log_beyond_the_codec_limit_is_stored_whole_and_can_shrink() {
+        let backend = redb::backends::InMemoryBackend::new();
+        let disk = StateDisk::with_backend(backend, tokio::sync::mpsc::channel(1).0).unwrap();
+        for length in [domain::limits::MAX_CODEC_BYTES + 1, 3] {
+            let state = Checkpoint { log: vec![7; length], ..Checkpoint::default() };
+            disk.store(&state, FeatureLevel::CURRENT, None).unwrap();
+            assert!(disk.checkpoint().unwrap().unwrap().log == state.log);
+        }
+    }
 }

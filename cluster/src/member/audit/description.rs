@@ -3,6 +3,7 @@
 use crate::control::ControlRequest;
 use coordination::control_log::access::{AccessToken, TokenKind};
 use coordination::control_log::sites::SiteSettings;
+use coordination::control_log::tenants::TenantSettings;
 use coordination::control_log::{Command, PrivacyChange, RESPONSES_STOPPED_FLAG};
 use coordination::directives;
 use coordination::findings::{TriageStatus, TriageUpdate};
@@ -78,6 +79,14 @@ fn describe_command(command: &Command) -> String {
             format!("change site {name}: {}", describe_site(settings))
         }
         Command::RemoveSite { name } => format!("remove site {name}"),
+        Command::PutTenant { name, settings } => describe_tenant(name, settings),
+        Command::RemoveTenant { name } => format!("remove tenant {name} and its data"),
+        Command::InTenant { tenant, command } => {
+            let inner = command.decode().filter(|it| !it.is_cluster_wide());
+            let phrase = inner.map_or("send an invalid command".into(), |it| describe_command(&it));
+            format!("in tenant {tenant}, {phrase}")
+        }
+        Command::RemovePerson(name) => format!("remove user {name}"),
         Command::EndPass(id) => format!("revoke API key or invitation {id}"),
         Command::PutDocument { name, hash: Some(_), .. } => format!("update {name}"),
         Command::PutDocument { name, hash: None, .. } => format!("remove {name}"),
@@ -91,6 +100,18 @@ fn describe_command(command: &Command) -> String {
         // The CLI does not send the others, so they are recorded in full.
         other => format!("send {other:?}"),
     }
+}
+
+fn describe_tenant(name: &str, settings: &TenantSettings) -> String {
+    let TenantSettings { quotas, site, has_host_access, .. } = settings;
+    format!(
+        "set tenant {name}: {} records per second, {} archive bytes, {} searches per hour, site \
+         {}, host access {has_host_access}",
+        quotas.records_per_second,
+        quotas.archive_bytes,
+        quotas.searches_per_hour,
+        site.as_deref().unwrap_or("by region"),
+    )
 }
 
 fn describe_site(SiteSettings { failover, networks }: &SiteSettings) -> String {

@@ -100,6 +100,11 @@ impl Bundles {
         self.former.last().copied()
     }
 
+    /// Returns whether successive rollbacks would restore this version.
+    pub fn is_rollback_target(&self, version: u64) -> bool {
+        self.former.contains(&version)
+    }
+
     /// Returns the epoch of the last activation or rollback, or 0 if there was none.
     pub const fn epoch(&self) -> u64 {
         self.epoch

@@ -6,6 +6,7 @@ use super::access::{AccessToken, TokenId};
 use super::approvals::ApprovalId;
 use super::audit::AuditEntry;
 use super::sites::SiteSettings;
+use super::tenants::{NestedCommand, TenantSettings};
 use crate::control_log::features::FeatureLevel;
 use crate::roles::Role;
 use domain::exception::{Exception, ExceptionId};
@@ -177,6 +178,12 @@ pub enum Command {
     BindKey { key: TokenId, site: Text },
     /// Changes the erasures, the legal holds or the roles that see pseudonyms.
     Privacy(Box<super::privacy::PrivacyChange>),
+    /// Adds a tenant, or replaces its settings.
+    PutTenant { name: Text, settings: Box<TenantSettings> },
+    /// Removes a tenant. The nodes then delete its data.
+    RemoveTenant { name: Text },
+    /// Applies a command to a tenant's own log; see [`Self::in_tenant`].
+    InTenant { tenant: Text, command: NestedCommand },
 }
 
 impl Command {
@@ -184,7 +191,11 @@ impl Command {
     /// models and playbooks do. Flags, keys, approvals, runs, exceptions, users and the audit log
     /// are read on demand instead: they can change thousands of times per second, and each wake-up
     /// makes every node recheck everything it watches.
-    pub const fn is_watched(&self) -> bool {
+    pub fn is_watched(&self) -> bool {
+        if let Self::InTenant { command, .. } = self {
+            let is_watched = |it: Self| !it.is_cluster_wide() && it.is_watched();
+            return command.decode().is_some_and(is_watched);
+        }
         !matches!(
             self,
             Self::SetFlag { .. }

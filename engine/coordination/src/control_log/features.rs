@@ -9,6 +9,7 @@
 
 use crate::control_log::access::{AccessToken, TokenKind};
 use crate::control_log::is_key_flag;
+use crate::control_log::settings::FEDERATED_FLAG;
 use crate::control_log::{
     CHANNEL_FLAG_PREFIX, Command, INTERNAL_NETWORKS_FLAG, PACKS_DOCUMENT, PARSERS_DOCUMENT,
 };
@@ -65,6 +66,9 @@ pub enum Feature {
     Vault,
     Privacy,
     Packs,
+    Tenants,
+    EdgeNodes,
+    FederatedTraining,
 }
 
 impl Feature {
@@ -88,6 +92,9 @@ impl Feature {
             | Self::Vault
             | Self::Privacy
             | Self::Packs
+            | Self::Tenants
+            | Self::EdgeNodes
+            | Self::FederatedTraining
             | Self::Parsers
             | Self::Incidents => 3,
         })
@@ -123,6 +130,9 @@ impl fmt::Display for Feature {
             Self::Vault => "encryption at rest and signed bundles",
             Self::Privacy => "erasure, legal holds and pseudonyms",
             Self::Packs => "content packs",
+            Self::Tenants => "tenants",
+            Self::EdgeNodes => "edge nodes",
+            Self::FederatedTraining => "federated training",
             Self::ManyUsers => "more than 256 users",
         })
     }
@@ -132,17 +142,8 @@ impl Command {
     /// Returns the newest feature that a node needs to decode and apply this command.
     pub fn feature(&self) -> Feature {
         match self {
-            // An older node would store these flags and ignore them.
-            Self::SetFlag { name, value: Some(_) } if ModelScope::from_flag(name).is_some() => {
-                Feature::ModelSwitch
-            }
-            Self::SetFlag { name, value: Some(_) } if name == INTERNAL_NETWORKS_FLAG => {
-                Feature::InternalNetworks
-            }
-            Self::SetFlag { name, value: Some(_) } if name.starts_with(CHANNEL_FLAG_PREFIX) => {
-                Feature::Integrations
-            }
             Self::SetFlag { name, .. } if is_key_flag(name) => Feature::Vault,
+            Self::SetFlag { name, value: Some(_) } => flag_feature(name),
             Self::PutDocument { name, .. } if name == PARSERS_DOCUMENT => Feature::Parsers,
             Self::PutDocument { name, .. } if name == PACKS_DOCUMENT => Feature::Packs,
             Self::PutDocument { name, hash: Some(_), .. } if name.starts_with(DOCUMENT_PREFIX) => {
@@ -189,12 +190,28 @@ impl Command {
             Self::PutDocument { .. } => Feature::Documents,
             Self::PutRun { .. } => Feature::Runs,
             Self::Privacy(_) => Feature::Privacy,
+            Self::PutTenant { .. } | Self::RemoveTenant { .. } => Feature::Tenants,
+            Self::InTenant { command, .. } => {
+                let inner = command.decode().filter(|it| !it.is_cluster_wide());
+                Feature::Tenants.or_newer(inner.map_or(Feature::Base, |it| it.feature()))
+            }
             Self::RaiseLevel(_) => Feature::Negotiation,
             Self::AddSite { .. }
             | Self::UpdateSite { .. }
             | Self::RemoveSite { .. }
             | Self::BindKey { .. } => Feature::Sites,
         }
+    }
+}
+
+/// Returns the feature that gives a flag its effect. An older node would store it and ignore it.
+fn flag_feature(name: &str) -> Feature {
+    match name {
+        INTERNAL_NETWORKS_FLAG => Feature::InternalNetworks,
+        FEDERATED_FLAG => Feature::FederatedTraining,
+        _ if ModelScope::from_flag(name).is_some() => Feature::ModelSwitch,
+        _ if name.starts_with(CHANNEL_FLAG_PREFIX) => Feature::Integrations,
+        _ => Feature::Base,
     }
 }
 
@@ -210,6 +227,7 @@ const fn role_feature(role: Role) -> Feature {
         | Role::ChaosOperator
         | Role::Admin => Feature::Access,
         Role::Shipper => Feature::ShipperRole,
+        Role::Edge => Feature::EdgeNodes,
     }
 }
 

@@ -1,5 +1,5 @@
 //! Control log limits. Together they keep the state under 40 MiB of the codec's 64 MiB, so a
-//! snapshot always fits.
+//! snapshot always fits. Each tenant has these limits, and a frame of its own in the snapshot.
 
 /// Number of shards, fixed for the cluster's lifetime. An entity's shard is its hash modulo this
 /// number. It gives each node of the largest cluster one shard. With a million entities, a shard
@@ -136,3 +136,12 @@ pub const MAX_SITE_NETWORKS: usize = 32;
 pub const MAX_ERASURES: usize = 8_192;
 
 pub const MAX_HOLDS: usize = 256;
+
+/// Every node runs the actors of every tenant.
+pub const MAX_TENANTS: usize = 256;
+
+/// The names of removed tenants, which are retained to prevent their reuse.
+pub const MAX_REMOVED_TENANTS: usize = 16_384;
+
+/// Maximum size of a tenant's logo, which must fit into one command.
+pub const MAX_LOGO_BYTES: usize = 32 << 10;

@@ -62,6 +62,7 @@ pub enum ObjectKind {
     Site,
     Erasure,
     Hold,
+    Tenant,
 }
 
 impl std::fmt::Display for ObjectKind {
@@ -91,6 +92,7 @@ impl std::fmt::Display for ObjectKind {
             Self::Site => "site",
             Self::Erasure => "erasure",
             Self::Hold => "legal hold",
+            Self::Tenant => "tenant",
         })
     }
 }
@@ -173,6 +175,8 @@ pub enum Rejection {
         "role {0} cannot be limited to pseudonyms; only viewer, auditor, analyst and responder can"
     )]
     NotLimitable(crate::roles::Role),
+    #[error("{0}")]
+    InvalidTenant(Text),
 }
 
 /// Returns the unit of a size limit. A region's limit is on either its name or a count.

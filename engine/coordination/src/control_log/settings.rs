@@ -12,11 +12,16 @@ use std::collections::{BTreeMap, BTreeSet};
 
 /// The flag that lists the organization's public networks.
 pub const INTERNAL_NETWORKS_FLAG: &str = "internal-networks";
+/// The flag that turns on federated training.
+pub(super) const FEDERATED_FLAG: &str = "learning.federated";
+/// The prefix of the flags that hold the regions' directives. It leaves 57 bytes of a flag name for
+/// the region; the control log rejects longer ones.
+pub const REGION_FLAG_PREFIX: &str = "region:";
 /// The prefix of the flags that pause and replay notification channels.
 pub const CHANNEL_FLAG_PREFIX: &str = "notify.";
 
 /// The prefix of the flags that control encryption at rest.
-const VAULT_FLAG_PREFIX: &str = "vault.";
+pub(super) const VAULT_FLAG_PREFIX: &str = "vault.";
 
 /// The prefix of the flags that hold the signatures of bundles and their trusted signers.
 const SIGNING_FLAG_PREFIX: &str = "signing.";
@@ -83,6 +88,13 @@ impl ClusterSettings {
 
     pub fn wrapped(&self, key: &str, node: u64) -> Option<&[u8]> {
         self.keys.get(key)?.get(&node).map(Vec::as_slice)
+    }
+
+    /// Replaces the selected flags with those of `other`.
+    pub(super) fn copy_flags(&mut self, other: &Self, is_selected: fn(&str) -> bool) {
+        self.flags.retain(|name, _| !is_selected(name));
+        let selected = other.flags.iter().filter(|(name, _)| is_selected(name));
+        self.flags.extend(selected.map(|(name, value)| (name.clone(), value.clone())));
     }
 
     pub(super) fn set_flag(&mut self, name: &Text, value: Option<&Text>) -> ApplyResult {

@@ -146,7 +146,7 @@ impl Sites {
     }
 
     /// Returns the workload of a site that accepts logs.
-    fn log_site(&self, name: &Text) -> Result<u32, Rejection> {
+    pub(super) fn log_site(&self, name: &Text) -> Result<u32, Rejection> {
         if name == IDENTITY_SITE {
             return Err(Rejection::InvalidSite("the identity site accepts no logs".into()));
         }
@@ -297,6 +297,14 @@ impl Sites {
         }
         let number = self.log_site(site)?;
         Ok(CommandReply::done_if(self.keys.insert(key, number) != Some(number)))
+    }
+
+    /// Replaces the sites with the selected ones of `other`, without their divisions.
+    pub(super) fn copy_from(&mut self, other: &Self, is_selected: impl Fn(&str) -> bool) {
+        let selected =
+            other.all.iter().filter(|(_, it)| it.parent.is_none() && is_selected(&it.name));
+        self.all = selected.map(|(number, site)| (*number, site.clone())).collect();
+        self.keys.retain(|_, site| self.all.contains_key(site));
     }
 
     /// Drops the bindings of revoked keys.

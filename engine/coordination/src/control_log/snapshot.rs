@@ -1,12 +1,15 @@
 //! The snapshot formats of the control log.
 
 use super::clients::ReplyCache;
+use super::tenants::{Tenant, TenantSettings};
 use super::{
     Approvals, Bundles, ClusterSettings, ControlLog, Exceptions, Nodes, Playbooks, Privacy,
-    RegionScopes, Runs, Sites, Workloads,
+    RegionScopes, Runs, Sites, Tenants, Workloads,
 };
+use domain::Text;
 use domain::codec;
 use domain::mutants::{Mutant, is_live};
+use std::collections::BTreeSet;
 
 // Each snapshot format appends one part to the previous one. Formats 1 to 3 are only read: 1 lacks
 // barred names, 2 lacks exceptions, and 3 lacks users and documents.
@@ -16,6 +19,13 @@ pub(super) const FORMAT_WITH_RUNS: u8 = 6;
 pub(super) const FORMAT_WITH_LEVEL: u8 = 7;
 pub(super) const FORMAT_WITH_SITES: u8 = 8;
 pub(super) const FORMAT_WITH_PRIVACY: u8 = 9;
+
+/// A [`TenantIndex`], then the snapshots that it lists. The codec's limit applies to each of them.
+const FORMAT_WITH_TENANTS: u8 = 10;
+
+/// The length of the default tenant's snapshot, the other tenants with the length of theirs, and
+/// the removed names.
+type TenantIndex = (u64, Vec<(Text, TenantSettings, u64)>, BTreeSet<Text>);
 
 /// The fields of format 1, in order.
 type LegacySnapshot =
@@ -43,6 +53,23 @@ impl ControlLog {
     }
 
     fn encode_snapshot(&self) -> Result<Vec<u8>, Error> {
+        let mut parts = self.encode_own()?;
+        if self.tenants == Tenants::default() {
+            return Ok(parts);
+        }
+        let mut index: TenantIndex = (parts.len() as u64, Vec::new(), self.tenants.removed.clone());
+        for (name, Tenant { settings, log }) in &self.tenants.all {
+            let snapshot = log.encode_own()?;
+            index.1.push((name.clone(), settings.clone(), snapshot.len() as u64));
+            parts.extend(snapshot);
+        }
+        let mut snapshot = vec![FORMAT_WITH_TENANTS];
+        codec::append(&index, &mut snapshot)?;
+        snapshot.extend(parts);
+        Ok(snapshot)
+    }
+
+    fn encode_own(&self) -> Result<Vec<u8>, Error> {
         Ok(if self.privacy != Privacy::default() {
             let parts = (self, &self.reach, &self.runs, self.level, &self.sites, &self.privacy);
             codec::encode(FORMAT_WITH_PRIVACY, &parts)?
@@ -62,6 +89,21 @@ impl ControlLog {
 
     /// Decodes a snapshot in the current or any older format.
     pub fn decode(bytes: &[u8]) -> Result<Self, Error> {
+        let Some(mut rest) = bytes.strip_prefix(&[FORMAT_WITH_TENANTS]) else {
+            return Self::decode_own(bytes);
+        };
+        let (length, tenants, removed): TenantIndex = codec::take(&mut rest)?;
+        let mut next =
+            |length: u64| Self::decode_own(rest.split_off(..length as usize).unwrap_or(&[]));
+        let mut log = next(length)?;
+        log.tenants.removed = removed;
+        for (name, settings, length) in tenants {
+            log.tenants.all.insert(name, Tenant { settings, log: next(length)? });
+        }
+        if rest.is_empty() { Ok(log) } else { Err(codec::Error::Trailing(rest.len()).into()) }
+    }
+
+    fn decode_own(bytes: &[u8]) -> Result<Self, Error> {
         Ok(match bytes.first().copied() {
             Some(format @ 1..FORMAT_BASE) => Self::decode_legacy(format, bytes)?,
             Some(FORMAT_BASE) => codec::decode(FORMAT_BASE, bytes)?,
@@ -106,7 +148,8 @@ impl ControlLog {
     /// It hashes the oldest format that can represent the state, so different releases agree until
     /// a newer feature is used.
     pub fn digest(&self) -> Result<[u8; 32], Error> {
-        let is_new = self.level.is_some() || self.needs_format_4();
+        let is_new =
+            self.level.is_some() || self.needs_format_4() || self.tenants != Tenants::default();
         let legacy = (
             (self.applied, self.epoch, &self.nodes, &self.workloads, &self.bundles),
             (&self.playbooks, &self.settings, &self.approvals, &self.clients, &self.barred),

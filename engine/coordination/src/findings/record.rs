@@ -180,6 +180,17 @@ impl ReplicatedFinding {
         &self.counts
     }
 
+    /// Returns the record without triage, and with source IDs that are specific to `origin`. Its
+    /// counts then cannot replace those of a log with the same name elsewhere.
+    #[must_use]
+    pub fn reported_by(mut self, origin: u64) -> Self {
+        self.counts
+            .iter_mut()
+            .for_each(|it| it.source = domain::entropy::mix64(it.source ^ origin));
+        self.counts.sort_unstable();
+        Self { triage: None, ..self }
+    }
+
     pub fn triage(&self) -> Option<&TriageState> {
         self.triage.as_deref()
     }

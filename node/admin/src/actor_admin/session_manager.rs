@@ -79,8 +79,9 @@ impl SessionManager {
         while self.tasks.try_join_next().is_some() {}
         self.sessions.retain(|_, session| !session.is_finished());
         let Ok(deps) = self.admin.deps() else { return Ok(()) };
-        // An older node would count each attempt as a failed handshake.
-        if !deps.view.supports(Feature::RemoteActors) {
+        // An older node would count each attempt as a failed handshake. Tenants can only list
+        // their actors, for which the control lane suffices.
+        if !deps.view.supports(Feature::RemoteActors) || deps.view.tenant().is_some() {
             return Ok(());
         }
         let (local, transport) = (deps.local.id, Arc::clone(&deps.transport));

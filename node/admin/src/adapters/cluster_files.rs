@@ -50,9 +50,11 @@ pub(super) fn content_error(path: &Path, reason: impl ToString) -> Error {
 pub fn node_config(path: &Path) -> Result<NodeConfig, Error> {
     let mut config = NodeConfig::parse(&read(path)?).map_err(|e| content_error(path, e))?;
     let dir = path.parent().unwrap_or(Path::new("."));
-    let NodeConfig { data, detection, logs, api, syslog, archive, nats, kafka, vault, .. } =
-        &mut config;
+    let NodeConfig {
+        data, detection, logs, api, syslog, archive, nats, kafka, vault, tenants, ..
+    } = &mut config;
     let mut paths = vec![data];
+    paths.extend(tenants.values_mut().flat_map(|inputs| inputs.paths_mut()));
     paths.extend(archive.path.iter_mut().chain(&mut vault.key_file));
     paths.extend(detection.rules.iter_mut().chain(&mut detection.indicators));
     paths.extend(logs.iter_mut().map(|logs| &mut logs.path));
@@ -68,6 +70,13 @@ pub fn node_config(path: &Path) -> Result<NodeConfig, Error> {
     }
     for path in paths {
         *path = dir.join(&path);
+    }
+    if let Some(uplink) = &mut config.uplink {
+        uplink
+            .authorities
+            .iter_mut()
+            .chain([&mut uplink.key_file])
+            .for_each(|it| *it = dir.join(&it));
     }
     resolve(&mut config.tls, dir);
     Ok(config)

@@ -118,8 +118,12 @@ impl MockIssuer {
 
     /// Returns a node configuration that trusts this issuer.
     pub fn config(&self) -> OidcConfig {
-        let group =
-            |name: &str, role| GroupMapping { name: name.into(), role, regions: Vec::new() };
+        let group = |name: &str, role| GroupMapping {
+            tenants: Vec::new(),
+            name: name.into(),
+            role,
+            regions: Vec::new(),
+        };
         OidcConfig {
             issuer: self.address.clone(),
             audience: Some("watchfire".into()),

@@ -8,9 +8,6 @@ use domain::{Timestamp, lock};
 use host::sealed::LogWriter;
 use search::TimeRange;
 
-/// The size at which a journal is closed. Sealing or searching it takes a few times as much memory.
-const JOURNAL_BYTES: u64 = 32 << 20;
-
 /// The free space that the archive leaves to the node's stores, unless the disk is small.
 const RESERVED_BYTES: u64 = 2 << 30;
 
@@ -61,7 +58,7 @@ impl Catalog {
         let written = journal.file.append(frames.iter().map(|frame| &frame.bytes[..]));
         journal.bytes += frames.iter().map(|frame| frame.bytes.len() as u64).sum::<u64>();
         // Nothing may follow a partial frame.
-        let stays_open = written.is_ok() && journal.bytes < JOURNAL_BYTES;
+        let stays_open = written.is_ok() && journal.bytes < self.journal_bytes;
         self.update(&journal.id, |entry| {
             (entry.is_open, entry.info.bytes) = (stays_open, journal.bytes);
             if written.is_ok() {

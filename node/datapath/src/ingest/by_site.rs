@@ -4,11 +4,12 @@ use super::{AnalyzedBy, Ingest, OwnerMessage, share};
 use crate::ledger::WHOLE_SOURCE;
 use crate::limits::{APPEND_TIMEOUT, FAILBACK_WAIT, RETRY_DELAY};
 use crate::message::{
-    AnalyzedRange, DataRequest, Durability, SiteChoice, SiteTarget, encode, encode_parts,
+    AnalyzedRange, DataRequest, Durability, OVER_QUOTA, SiteChoice, SiteTarget, encode,
+    encode_parts,
 };
 use crate::split::{Portion, group_by_part, split_by};
 use cluster::topology::{Owner, SiteRoute};
-use coordination::control_log::sites::{IDENTITY_SITE, default_site};
+use coordination::control_log::sites::IDENTITY_SITE;
 use domain::{Endpoint, Event, EventBatch, Host, Text, lock};
 use futures_util::future::try_join_all;
 use std::collections::BTreeMap;
@@ -60,12 +61,26 @@ impl Ingest {
     /// the sender has named always applies, so that its events wait instead of leaving their
     /// region.
     pub fn choose_site(&self, choice: Option<SiteChoice>) -> Option<SiteChoice> {
-        let default = || SiteChoice::new(default_site(&self.view.region()));
+        let default = || SiteChoice::new(self.view.default_site());
         choice.or_else(|| self.view.has_sites().then(default))
     }
 
-    /// Waits until a site and its divisions have owners that this node can reach. Requests do so
-    /// before they take a permit, so that those of one site cannot starve the others.
+    /// Fails while the tenant is ahead of its quota.
+    fn check_quota(&self) -> Result<(), String> {
+        let Some(rate) = self.view.quotas().map(|it| it.records_per_second) else { return Ok(()) };
+        let (received, now) = (self.stats.received(), self.local.engine.clock.now());
+        if lock(&self.quota).delay(received, rate, now).is_zero() {
+            return Ok(());
+        }
+        let reason =
+            format!("{OVER_QUOTA} of {rate} records per second; ask the provider for more");
+        self.stats.record_error("quota", &format!("senders are delayed: {reason}"));
+        Err(reason)
+    }
+
+    /// Waits until the quota allows more records, and a site and its divisions have owners that
+    /// this node can reach. Requests do so before they take a permit, so that those of one site
+    /// cannot starve the others.
     pub async fn wait_for_owners(&self, choice: Option<&SiteChoice>) -> Result<(), String> {
         let Some(SiteChoice { site, .. }) = &self.choose_site(choice.cloned()) else {
             return Ok(());
@@ -77,7 +92,10 @@ impl Ingest {
             let reason = || format!("the owner of site {} is unreachable", route.name);
             is_reachable.then_some(()).ok_or_else(reason)
         };
-        let attempt = || async { self.routes(site)?.iter().try_for_each(check) };
+        let attempt = || async {
+            self.check_quota()?;
+            self.routes(site)?.iter().try_for_each(check)
+        };
         retry(APPEND_TIMEOUT, attempt).await
     }
 

@@ -31,8 +31,9 @@ pub(crate) struct Listing {
     pub temporary: Vec<PathBuf>,
 }
 
-pub(crate) fn list(data: &Path, archive: &Path) -> Result<Listing, Error> {
-    let (mut all, documents) = (Listing::default(), documents_dir(data));
+/// Adds the files of one tenant to `all`.
+pub(crate) fn list(data: &Path, archive: &Path, all: &mut Listing) -> Result<(), Error> {
+    let documents = documents_dir(data);
     for (name, content) in FILES {
         let path = data.join(name);
         let temporary = [path.with_extension("new"), path.with_added_extension(RESEALING)];
@@ -59,7 +60,7 @@ pub(crate) fn list(data: &Path, archive: &Path) -> Result<Listing, Error> {
             }
         }
     }
-    Ok(all)
+    Ok(())
 }
 
 /// Returns whether a file is named after a segment, whose ID begins with 16 digits and a dash.
@@ -89,4 +90,9 @@ pub(crate) fn check_space(path: &Path) -> Result<(), Error> {
     }
     let reason = format!("rewriting it needs {} of free space", text::bytes(needed));
     Err(Error::Content { path: path.to_owned(), reason })
+}
+
+/// Returns a form of a directory's path that can be compared.
+pub(crate) fn resolve(dir: &Path) -> PathBuf {
+    dir.canonicalize().unwrap_or_else(|_| dir.to_owned())
 }

@@ -1,6 +1,8 @@
 //! Draws text and rectangles on A4 pages, in the fonts that every PDF reader has.
 
-use pdf_writer::{Content, Name, Pdf, Rect, Ref, Str, TextStr};
+use super::logo::Logo;
+use coordination::control_log::tenants::Brand;
+use pdf_writer::{Content, Filter, Name, Pdf, Rect, Ref, Str, TextStr};
 
 /// Lengths are in points, and positions count from the top left corner.
 pub const PAGE_WIDTH: f32 = 595.0;
@@ -70,8 +72,28 @@ impl Canvas {
     }
 }
 
-/// Numbers the pages and returns the file.
-pub fn document(title: &str, pages: Vec<Canvas>) -> Vec<u8> {
+const LOGO: Name<'_> = Name(b"Logo");
+
+impl Canvas {
+    /// Draws a tenant's colour, name and logo into the top margin.
+    fn draw_brand(&mut self, brand: &Brand, logo: Option<&Logo>) {
+        if let Some(colour) = brand.colour {
+            self.rectangle((0.0, 0.0), (PAGE_WIDTH, 6.0), colour.map(|it| f32::from(it) / 255.0));
+        }
+        if let Some(title) = &brand.title {
+            self.text((MARGIN, 28.0), Font::Bold(10.0), GREY, title);
+        }
+        if let Some(Logo { width, height, .. }) = logo {
+            let scale = (24.0 / *height as f32).min(120.0 / *width as f32);
+            let (width, height) = (*width as f32 * scale, *height as f32 * scale);
+            let place = [width, 0.0, 0.0, height, PAGE_WIDTH - MARGIN - width, PAGE_HEIGHT - 36.0];
+            self.0.save_state().transform(place).x_object(LOGO).restore_state();
+        }
+    }
+}
+
+/// Numbers and brands the pages, and returns the file.
+pub fn document(title: &str, brand: &Brand, pages: Vec<Canvas>) -> Vec<u8> {
     let (mut pdf, mut next, count) = (Pdf::new(), Ref::new(1), pages.len());
     let (tree, fonts) = (next.bump(), FONTS.map(|name| (Name(name), next.bump())));
     pdf.catalog(next.bump()).pages(tree);
@@ -79,15 +101,25 @@ pub fn document(title: &str, pages: Vec<Canvas>) -> Vec<u8> {
     for (name, id) in fonts {
         pdf.type1_font(id).base_font(name).encoding_predefined(Name(b"WinAnsiEncoding"));
     }
+    let logo = brand.logo.as_ref().and_then(|png| Some((Logo::decode(png).ok()?, next.bump())));
+    if let Some((logo, id)) = &logo {
+        let mut image = pdf.image_xobject(*id, &logo.pixels);
+        image.width(logo.width as i32).height(logo.height as i32).bits_per_component(8);
+        image.filter(Filter::FlateDecode);
+        image.color_space().device_rgb();
+    }
     let mut ids = Vec::new();
     for (number, mut canvas) in (1..).zip(pages) {
         let footer = format!("Page {number} of {count}");
         canvas.text((MARGIN, PAGE_HEIGHT - 25.0), Font::Plain(8.0), GREY, &footer);
+        canvas.draw_brand(brand, logo.as_ref().map(|(logo, _)| logo));
         let (id, content) = (next.bump(), next.bump());
         pdf.stream(content, &canvas.0.finish());
         let mut page = pdf.page(id);
         page.parent(tree).media_box(Rect::new(0.0, 0.0, PAGE_WIDTH, PAGE_HEIGHT)).contents(content);
-        page.resources().fonts().pairs(fonts);
+        let mut resources = page.resources();
+        resources.fonts().pairs(fonts);
+        logo.iter().for_each(|(_, id)| _ = resources.x_objects().pair(LOGO, *id));
         ids.push(id);
     }
     pdf.pages(tree).kids(ids).count(count as i32);

@@ -2,6 +2,7 @@
 
 use super::canvas::{Colour, Font, GREY, INK, MARGIN};
 use super::pages::{Pages, TABLE_CHARS, WIDTH};
+use coordination::control_log::tenants::Brand;
 use report::controls::{ControlEvidence, EvidenceSection};
 
 const LINE_HEIGHT: f32 = 9.5;
@@ -91,7 +92,7 @@ fn section(pages: &mut Pages, section: &EvidenceSection) {
     }
 }
 
-pub fn evidence_pdf(evidence: &ControlEvidence) -> Vec<u8> {
+pub fn evidence_pdf(evidence: &ControlEvidence, brand: &Brand) -> Vec<u8> {
     let (mut pages, title) = (Pages::new(), evidence.title());
     pages.line(Font::Bold(20.0), INK, &title, 22.0);
     paragraph(&mut pages, INK, &evidence.period());
@@ -100,7 +101,7 @@ pub fn evidence_pdf(evidence: &ControlEvidence) -> Vec<u8> {
         paragraph(&mut pages, INK, &format!("Incomplete: {problem}"));
     }
     evidence.sections.iter().for_each(|it| section(&mut pages, it));
-    pages.finish(&title)
+    pages.finish(&title, brand)
 }
 
 #[cfg(test)]

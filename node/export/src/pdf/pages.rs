@@ -1,6 +1,7 @@
 //! Lays out lines from top to bottom, over as many pages as they need.
 
 use super::canvas::{self, Canvas, Font, MARGIN, PAGE_HEIGHT, PAGE_WIDTH};
+use coordination::control_log::tenants::Brand;
 
 pub const WIDTH: f32 = PAGE_WIDTH - 2.0 * MARGIN;
 /// The width of a table, in characters.
@@ -33,8 +34,8 @@ impl Pages {
         self.top += height;
     }
 
-    pub fn finish(mut self, title: &str) -> Vec<u8> {
+    pub fn finish(mut self, title: &str, brand: &Brand) -> Vec<u8> {
         self.full.push(self.page);
-        canvas::document(title, self.full)
+        canvas::document(title, brand, self.full)
     }
 }

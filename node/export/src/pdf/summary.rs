@@ -2,6 +2,7 @@
 
 use super::canvas::{self, BLUE, Font, GREY, INK, MARGIN};
 use super::pages::{Pages, TABLE_CHARS, WIDTH};
+use coordination::control_log::tenants::Brand;
 use report::summary::{Summary, Table};
 
 const TITLE: &str = "Watchfire security report";
@@ -63,11 +64,11 @@ impl Pages {
     }
 }
 
-pub fn summary_pdf(summary: &Summary) -> Vec<u8> {
+pub fn summary_pdf(summary: &Summary, brand: &Brand) -> Vec<u8> {
     let mut pages = Pages::new();
     pages.line(Font::Bold(20.0), INK, TITLE, 22.0);
     pages.line(Font::Plain(11.0), INK, &summary.period(), 32.0);
     pages.chart(&summary.daily_findings().collect::<Vec<_>>());
     summary.tables().iter().for_each(|table| pages.table(table));
-    pages.finish(TITLE)
+    pages.finish(TITLE, brand)
 }

@@ -7,7 +7,9 @@ use super::{Error, RolloutCore, blobs, lock};
 use cluster::rpc;
 use coordination::control_log::{Command, CommandReply, Hash};
 use host::files;
-use pipeline::adapters::documents::{DocumentStore, decompress, is_private, is_valid_name};
+use pipeline::adapters::documents::{
+    DocumentStore, MAX_BYTES, MAX_TENANT_BYTES, decompress_within, is_private, is_valid_name,
+};
 use pipeline::rules::ReloadableRules;
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard, TryLockError};
@@ -203,7 +205,11 @@ impl RolloutCore {
         (hash, bytes): (Hash, Vec<u8>),
         by: &str,
     ) -> Result<ModelResponse, rpc::Error> {
-        let text = decompress(&bytes).map_err(|error| format!("{name}: {error}"))?;
+        let limit = self.deps.view.tenant().map_or(MAX_BYTES, |_| MAX_TENANT_BYTES);
+        let unpack = move || (decompress_within(&bytes, limit), bytes);
+        let (text, bytes) =
+            tokio::task::spawn_blocking(unpack).await.map_err(rpc::Error::rejected)?;
+        let text = text.map_err(|error| format!("{name}: {error}"))?;
         let checked = match self.deps.document_owners.iter().find(|owner| owner.owns(&name)) {
             Some(owner) => Arc::clone(owner).prepare(&name, &text).await,
             None if is_valid_name(&name) => {

@@ -42,6 +42,8 @@ pub struct ChannelClient {
     /// The access token, and the time at which it is replaced.
     token: Mutex<Option<(Secret, Instant)>>,
     file: PathBuf,
+    /// Runs before each delivery, because a permission can be withdrawn.
+    check: Box<dyn Fn() -> Result<(), String> + Send + Sync>,
 }
 
 fn http_client(allowed: EgressPolicy, tls: TlsOptions) -> Result<ureq::Agent, String> {
@@ -52,7 +54,23 @@ impl ChannelClient {
     pub fn new(spec: &ChannelSpec, file: PathBuf) -> Self {
         let (allowed, tls) = (spec.egress_policy(), spec.tls.clone());
         let (agent, oauth) = (http_client(allowed, tls.clone()), spec.target.settings().oauth());
-        Self { allowed, tls, agent, oauth, token: Mutex::default(), file }
+        Self {
+            allowed,
+            tls,
+            agent,
+            oauth,
+            token: Mutex::default(),
+            file,
+            check: Box::new(|| Ok(())),
+        }
+    }
+
+    /// Makes deliveries fail while `check` does.
+    pub fn guarded_by(
+        self,
+        check: impl Fn() -> Result<(), String> + Send + Sync + 'static,
+    ) -> Self {
+        Self { check: Box::new(check), ..self }
     }
 
     /// Runs [`Self::send`] on a detached thread, so that shutdown does not wait for a slow channel.
@@ -73,6 +91,7 @@ impl ChannelClient {
     /// # Errors
     /// Returns the reason there was no response. It contains no secrets.
     pub fn send(&self, payload: &Payload) -> Result<ChannelResponse, String> {
+        (self.check)()?;
         match payload {
             Payload::Http(request) => self.send_http(request),
             Payload::Stream(stream) => {

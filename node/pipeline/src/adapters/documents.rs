@@ -30,7 +30,10 @@ pub const LISTS: &str = "indicators/";
 const LIST_SUFFIX: &str = ".jsonl";
 
 /// The largest document: about ten million indicators.
-const MAX_BYTES: u64 = 1 << 30;
+pub const MAX_BYTES: u64 = 1 << 30;
+
+/// The largest document of a tenant, which shares the nodes' memory and disks with others.
+pub const MAX_TENANT_BYTES: u64 = 32 << 20;
 
 pub const RESPONSE_CONFIG: &str = "response.toml";
 
@@ -88,10 +91,14 @@ pub fn compress(text: &[u8]) -> Vec<u8> {
 }
 
 pub fn decompress(compressed: &[u8]) -> io::Result<Vec<u8>> {
+    decompress_within(compressed, MAX_BYTES)
+}
+
+pub fn decompress_within(compressed: &[u8], limit: u64) -> io::Result<Vec<u8>> {
     let mut text = Vec::new();
-    GzDecoder::new(compressed).take(MAX_BYTES + 1).read_to_end(&mut text)?;
-    if text.len() as u64 > MAX_BYTES {
-        return Err(io::Error::other(format!("the unpacked file exceeds {MAX_BYTES} bytes")));
+    GzDecoder::new(compressed).take(limit + 1).read_to_end(&mut text)?;
+    if text.len() as u64 > limit {
+        return Err(io::Error::other(format!("the unpacked file exceeds {limit} bytes")));
     }
     Ok(text)
 }
@@ -111,8 +118,9 @@ impl DocumentStore {
 
     /// Returns a stored document's hash and compressed content.
     pub fn get(&self, name: &str) -> Option<(String, Vec<u8>)> {
-        let text = sealed::read(&self.dir.join(name)).ok()?;
-        Some((self.index.get(name)?.clone(), compress(&text)))
+        // The index first, because the control log accepts any name, including a device's path.
+        let hash = self.index.get(name)?.clone();
+        Some((hash, compress(&sealed::read(&self.dir.join(name)).ok()?)))
     }
 
     /// Returns a document's content if it is stored with this hash.

@@ -2,6 +2,7 @@
 
 use crate::ResponseIo;
 use cluster::BoxFuture;
+use cluster::member::ControlLogReader;
 use coordination::control_log::Hash;
 use host::address::EgressPolicy;
 use host::http::ClientOptions;
@@ -35,6 +36,8 @@ pub struct HostExecutor {
     /// Holds the playbooks.
     pub store: Arc<Store>,
     pub data: PathBuf,
+    /// Decides whether the tenant may use this host and its networks.
+    pub log: ControlLogReader,
 }
 
 impl ResponseIo for HostExecutor {
@@ -49,6 +52,7 @@ impl ResponseIo for HostExecutor {
     }
 
     fn perform(&self, request: IoRequest, tls: TlsOptions) -> BoxFuture<'_, IoReply> {
+        let perform = if self.log.has_host_access() { perform } else { perform_in_public };
         let performed = spawn_blocking(move || perform(&request, tls));
         Box::pin(async { performed.await.unwrap_or_else(|error| IoReply::Lost(error.to_string())) })
     }
@@ -67,8 +71,31 @@ pub fn perform(request: &IoRequest, tls: TlsOptions) -> IoReply {
         IoRequest::Program { argv, input, .. } => run_program(argv, input),
         IoRequest::Ssh { login, line, input, .. } => run_program(&login.argv(line), input),
         IoRequest::Http { method, url, headers, body, .. } => {
-            send_http(method, url, headers, body, tls)
+            // Playbooks may reach the internal network, but never cloud metadata services.
+            let allowed = EgressPolicy { internal: true, plain: true };
+            send_http(method, url, headers, body, (tls, allowed))
         }
+    }
+}
+
+/// Performs a request for a tenant without host access: only HTTP, to public addresses.
+fn perform_in_public(request: &IoRequest, tls: TlsOptions) -> IoReply {
+    const ADVICE: &str =
+        "the provider can allow it with `watchfire tenants set --host-access true`";
+    let IoRequest::Http { method, url, headers, body, .. } = request else {
+        return IoReply::Unsent(format!("this tenant may not run programs or SSH; {ADVICE}"));
+    };
+    match send_http(
+        method,
+        url,
+        headers,
+        body,
+        (tls, EgressPolicy { internal: false, plain: true }),
+    ) {
+        IoReply::Unsent(reason) | IoReply::Lost(reason) if reason.contains("private address") => {
+            IoReply::Unsent(format!("this tenant may not reach private addresses; {ADVICE}"))
+        }
+        reply => reply,
     }
 }
 
@@ -124,10 +151,8 @@ fn send_http(
     url: &str,
     headers: &[(String, String)],
     body: &[u8],
-    tls: TlsOptions,
+    (tls, allowed): (TlsOptions, EgressPolicy),
 ) -> IoReply {
-    // Playbooks may reach the internal network, but never cloud metadata services.
-    let allowed = EgressPolicy { internal: true, plain: true };
     if let Err(reason) = allowed.check_url(url) {
         return IoReply::Unsent(reason);
     }
@@ -188,7 +213,13 @@ mod tests {
             assert!(stream.read(&mut [0; 4096]).unwrap() > 0);
             stream.write_all(b"HTTP/1.1 200 OK\r\ncontent-length: 100\r\n\r\n[").unwrap();
         });
-        let reply = send_http("GET", &url, &[], b"", TlsOptions::default());
+        let reply = send_http(
+            "GET",
+            &url,
+            &[],
+            b"",
+            (TlsOptions::default(), EgressPolicy { internal: true, plain: true }),
+        );
         assert!(matches!(reply, IoReply::Lost(_)));
         server.join().unwrap();
     }

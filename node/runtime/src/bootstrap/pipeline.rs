@@ -4,9 +4,10 @@ use super::archive::{self, DeferredAnalysis};
 use super::exceptions::ClusterExceptions;
 use super::model_switch::DisabledModels;
 use super::networks::ClusterNetworks;
-use super::{Error, RunningNode, planning, protection, services};
+use super::{Error, RunningNode, edge_nodes, planning, protection, services};
 use ::archive::Archive;
 use actors::detection::models::{Learner, ModelHost};
+use actors::detection::observer::{NoopObserver, VerdictObserver};
 use actors::detection::windows::WindowConfig;
 use actors::ports::{Clock, NoFaults, ThreadMode};
 use actors::service::Service;
@@ -36,7 +37,7 @@ use pipeline::adapters::documents::{DocumentOwner, DocumentStore};
 use pipeline::adapters::output::{FindingsOutput, checkpoint_name};
 use pipeline::recorder::{self, Bundles};
 use pipeline::rules::ReloadableRules;
-use pipeline::supervision_tree::{EDGE, PipelineDeps, group};
+use pipeline::supervision_tree::{EDGE, PipelineDeps, group, idle};
 use respond::ResponseService;
 use respond::adapters::action_executor::HostExecutor;
 use shipper::{LogFollowService, LogGroup};
@@ -69,9 +70,10 @@ fn capacity(config: &NodeConfig) -> NodeCapacity {
     }
 }
 
-fn load_models(store: &Store) -> Result<ModelHost, Error> {
+fn load_models(store: &Store, learns: bool) -> Result<ModelHost, Error> {
     let trained = recorder::latest_bundle(store)?.map(Arc::new);
-    let models = ModelHost::with_learning(trained.clone());
+    let models =
+        if learns { ModelHost::with_learning(trained.clone()) } else { ModelHost::new(None) };
     models.set_trained(trained);
     Ok(models)
 }
@@ -89,78 +91,104 @@ pub fn prepare_pipeline<'a>(
     rules: Arc<ReloadableRules>,
 ) -> BoxFuture<'a, Result<PipelineFuture, Error>> {
     Box::pin(async move {
-        let store = Arc::clone(&running.events);
-        let (settings, bundle_store) = (&config.detection, Arc::new(Bundles(Some(store.clone()))));
-        let models = load_models(&store)?;
-        let clock: Arc<dyn Clock> = Arc::new(SystemClock::start());
-        let (host, region, seed) = (models.clone(), config.region.clone(), settings.seed);
-        let view: Arc<dyn ClusterView> = Arc::new(cluster_view(&running.member));
-        let incidents = incidents(running, &view, &rules, &clock)?;
-        let notifications = notifier(config, running, (&view, &incidents), &clock);
-        let responses = responses(config, running, &view, &clock);
-        let retraining = retraining(config, running, &models, &clock);
-        let planning =
-            planning::services(config, running, (&incidents, &notifications, &retraining), &clock);
-        let owners = vec![notifications.clone() as _, responses.clone() as _];
-        let rollout = rollout_deps(config, running, &models, &rules, owners, &clock);
-        let shadowing = running.rollout.init(rollout);
-        let sources = SourceNames::default();
-        let inspector = inspector(config, running, (&sources, &models), &clock);
-        let pipeline = PipelineDeps {
-            shards: shard_count(settings.shards),
-            rules,
-            budget: settings.budget,
-            windows: window_config(config, bundle_store.clone()),
-            stall_timeout: LIVE_STALL_TIMEOUT,
-            sources,
-            restored_findings: recorder::load_open_findings(&store, running.monitor.losses())?,
-            evict_expired: true,
-            models,
-            internal_networks: Arc::new(ClusterNetworks(running.member.reader())),
-            disabled_models: Arc::new(DisabledModels { view: running.member.reader(), region }),
-            // The feedback service applies labels on top of these models.
-            learner: Some(Learner { host, store: bundle_store, seed, labels: Arc::default() }),
-            exceptions: Arc::new(ClusterExceptions::new(running.member.reader())),
-            // The data path substitutes its own recorder.
-            recorder: Arc::new(recorder::NullRecorder),
-            watch: Arc::new([shadowing, retraining.clone(), inspector]),
-            // The data path also supplies the forecast data.
-            forecasts: None,
-            losses: running.monitor.losses().clone(),
-            buggify: Arc::new(NoFaults),
-            threads: ThreadMode::default(),
-            clock,
-        };
-        let feedback = Arc::new(feedback_service(running, &store, &view, &pipeline)).service();
-        let health =
-            Arc::new(health(config, running, source_monitor(config, running, &notifications)));
-        let logs = group("logs", log_follower(config, running).services());
-        let own = [feedback, health.service(), logs, incidents.service()];
-        let (consensus, services) =
-            services(&running.member, &running.rollout, &running.actor_admin, own);
-        let archive = archive::open(config, running, &view, &pipeline);
-        let stores = (&incidents, &retraining, &notifications, &archive);
-        let others = [planning, protection::services(config, running, stores, &pipeline.clock)];
-        let deps = DataPathDeps {
-            pipeline,
-            output: open_output(config, &store)?,
-            store,
-            transport: Arc::clone(&running.transport),
-            view,
-            findings: Arc::clone(running.member.replication()),
-            traces: running.traces.clone(),
-            consensus,
-            services,
-            learning: retraining.services(),
-            edge: edge_services(config, running, &notifications, &responses, &archive, others),
-            archive: Some(archive),
-            checkpoint_interval: datapath::limits::CHECKPOINT_INTERVAL,
-            capacity: capacity(config),
-        };
-        init_admin(running, health, &responses);
-        running.registry.register(&retraining);
-        Ok(Arc::clone(&running.data).run(deps))
+        let Prepared { actors, .. } = prepare(config, running, rules)?;
+        let Some(tenants) = running.tenants.clone() else { return Ok(actors) };
+        running.registry.register(&tenants.rpc_service(running.member.reader()));
+        running.monitor.register_weak(&tenants);
+        Ok(Box::pin(async move {
+            tokio::select! {
+                ended = actors => ended,
+                reason = tenants.failure() => Err(datapath::Error::Terminated(reason)),
+            }
+        }) as PipelineFuture)
     })
+}
+
+/// One tenant's actors, which have not started yet.
+pub(super) struct Prepared {
+    pub actors: PipelineFuture,
+    pub archive: Arc<Archive>,
+}
+
+pub(super) fn prepare(
+    config: &NodeConfig,
+    running: &RunningNode,
+    rules: Arc<ReloadableRules>,
+) -> Result<Prepared, Error> {
+    let store = Arc::clone(&running.events);
+    let (settings, bundle_store) = (&config.detection, Arc::new(Bundles(Some(store.clone()))));
+    // Training needs more memory than an edge node has, so it uses only the cluster's models.
+    let learns = config.uplink.is_none();
+    let models = load_models(&store, learns)?;
+    let clock: Arc<dyn Clock> = Arc::new(SystemClock::start());
+    let (host, region, seed) = (models.clone(), config.region.clone(), settings.seed);
+    // The feedback service applies labels on top of these models.
+    let learner = Learner { host, store: bundle_store.clone(), seed, labels: Arc::default() };
+    let view: Arc<dyn ClusterView> = Arc::new(cluster_view(&running.member));
+    let incidents = incidents(running, &view, &rules, &clock)?;
+    let notifications = notifier(config, running, (&view, &incidents), &clock);
+    let responses = responses(config, running, &view, &clock);
+    let retraining = retraining(config, running, &models, &clock);
+    let planning =
+        planning::services(config, running, (&incidents, &notifications, &retraining), &clock);
+    let owners = vec![notifications.clone() as _, responses.clone() as _];
+    let rollout = rollout_deps(config, running, &models, &rules, owners, &clock);
+    let shadowing = running.rollout.init(rollout);
+    let sampler: Arc<dyn VerdictObserver> =
+        if learns { retraining.clone() } else { Arc::new(NoopObserver) };
+    let sources = SourceNames::default();
+    let inspector = inspector(config, running, (&sources, &models), &clock);
+    let pipeline = PipelineDeps {
+        shards: shard_count(settings.shards),
+        rules,
+        budget: settings.budget,
+        windows: window_config(config, bundle_store),
+        stall_timeout: LIVE_STALL_TIMEOUT,
+        sources,
+        restored_findings: recorder::load_open_findings(&store, running.monitor.losses())?,
+        evict_expired: true,
+        models,
+        internal_networks: Arc::new(ClusterNetworks(running.member.reader())),
+        disabled_models: Arc::new(DisabledModels { view: running.member.reader(), region }),
+        learner: learns.then_some(learner),
+        exceptions: Arc::new(ClusterExceptions::new(running.member.reader())),
+        // The data path substitutes its own recorder.
+        recorder: Arc::new(recorder::NullRecorder),
+        watch: Arc::new([shadowing, sampler, inspector]),
+        // The data path also supplies the forecast data.
+        forecasts: None,
+        losses: running.monitor.losses().clone(),
+        buggify: Arc::new(NoFaults),
+        threads: ThreadMode::default(),
+        clock,
+    };
+    let feedback = Arc::new(feedback_service(running, &store, &view, &pipeline)).service();
+    let health = Arc::new(health(config, running, source_monitor(config, running, &notifications)));
+    let logs = group("logs", log_follower(config, running).services());
+    let own = [feedback, health.service(), logs, incidents.service()];
+    let (consensus, services) =
+        services(&running.member, &running.rollout, &running.actor_admin, own);
+    let archive = archive::open(config, running, &view, &pipeline);
+    let stores = (&incidents, &retraining, &notifications, &archive);
+    let others = [planning, protection::services(config, running, stores, &pipeline.clock)];
+    let deps = DataPathDeps {
+        pipeline,
+        output: open_output(config, &store)?,
+        store,
+        transport: Arc::clone(&running.transport),
+        view,
+        findings: Arc::clone(running.member.replication()),
+        traces: running.traces.clone(),
+        consensus,
+        services,
+        learning: retraining.services(),
+        edge: edge_services(config, running, &notifications, &responses, &archive, others)?,
+        archive: Some(Arc::clone(&archive)),
+        checkpoint_interval: datapath::limits::CHECKPOINT_INTERVAL,
+        capacity: capacity(config),
+    };
+    init_admin(running, health, &responses);
+    Ok(Prepared { actors: Arc::clone(&running.data).run(deps), archive })
 }
 
 /// Serves requests about this node's analysis, and returns the observer that collects their data.
@@ -224,7 +252,7 @@ fn edge_services(
     responses: &Arc<ResponseService>,
     archive: &Arc<Archive>,
     [[deadlines, capacity], [vault, privacy]]: [[Service; 2]; 2],
-) -> [Service; EDGE.len()] {
+) -> Result<[Service; EDGE.len()], Error> {
     let nats = NatsIngest { gateway: Arc::clone(&running.gateway), streams: config.nats.clone() };
     let syslog =
         SyslogIngest { gateway: Arc::clone(&running.gateway), listeners: config.syslog.clone() };
@@ -232,7 +260,7 @@ fn edge_services(
         NetflowIngest { gateway: Arc::clone(&running.gateway), listeners: config.netflow.clone() };
     let [run_manager, selector, optimizer] = responses.services();
     let deferred = Arc::new(DeferredAnalysis(Arc::downgrade(&running.data)));
-    [
+    Ok([
         group("archive", archive.services(deferred)),
         running.api.service(),
         group("channels", Vec::new()),
@@ -250,7 +278,9 @@ fn edge_services(
         run_manager,
         selector,
         optimizer,
-    ]
+        edge_nodes::service(config, running)?,
+        running.tenants.as_ref().map_or_else(|| idle("tenants"), |it| it.service()),
+    ])
 }
 
 fn rollout_deps(
@@ -351,7 +381,8 @@ fn responses(
     view: &Arc<dyn ClusterView>,
     clock: &Arc<dyn Clock>,
 ) -> Arc<ResponseService> {
-    let executor = HostExecutor { store: Arc::clone(&running.events), data: config.data.clone() };
+    let (store, data) = (Arc::clone(&running.events), config.data.clone());
+    let executor = HostExecutor { store, data, log: running.member.reader() };
     let responses = ResponseService::new(respond::ResponseDeps {
         control_log: running.member.reader(),
         cluster: Arc::clone(view),
@@ -373,7 +404,7 @@ fn retraining(
     host: &ModelHost,
     clock: &Arc<dyn Clock>,
 ) -> Arc<Retraining> {
-    Retraining::new(retraining::RetrainingDeps {
+    let retraining = Retraining::new(retraining::RetrainingDeps {
         transport: Arc::clone(&running.transport),
         view: running.member.reader(),
         me: running.member.me().clone(),
@@ -384,7 +415,9 @@ fn retraining(
         host: host.clone(),
         budget: config.detection.budget,
         clock: Arc::clone(clock),
-    })
+    });
+    running.registry.register(&retraining);
+    retraining
 }
 
 fn log_follower(config: &NodeConfig, running: &RunningNode) -> LogFollowService {

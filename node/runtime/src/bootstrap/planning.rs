@@ -6,6 +6,7 @@ use actors::service::Service;
 use admin::config::NodeConfig;
 use models::retraining::Retraining;
 use notify::Notifier;
+use pipeline::supervision_tree::idle;
 use planning::{CapacityDeps, CapacityPlanner, DeadlineWatch};
 use std::sync::Arc;
 use triage::IncidentService;
@@ -19,6 +20,11 @@ pub(super) fn services(
 ) -> [Service; 2] {
     let targets = config.response_targets;
     let deadlines = DeadlineWatch::new(targets, incidents.clone(), notifier.clone(), clock.clone());
+    running.monitor.register_weak(&deadlines);
+    // The capacity of the nodes is the provider's concern.
+    if running.member.tenant().is_some() {
+        return [deadlines.service(), idle("capacity")];
+    }
     let capacity = CapacityPlanner::new(CapacityDeps {
         node: running.member.me().id,
         view: running.member.reader(),
@@ -28,7 +34,6 @@ pub(super) fn services(
         retraining: Arc::clone(retraining),
         clock: Arc::clone(clock),
     });
-    running.monitor.register_weak(&deadlines);
     running.monitor.register_weak(&capacity);
     [deadlines.service(), capacity.service()]
 }

@@ -10,6 +10,7 @@ use compliance::AuditService;
 use encryption::VaultService;
 use models::retraining::Retraining;
 use notify::Notifier;
+use pipeline::supervision_tree::idle;
 use privacy::{NodeData, PrivacyService};
 use std::sync::Arc;
 use triage::IncidentService;
@@ -34,6 +35,7 @@ pub(super) fn services(
         notifier: Arc::clone(notifier),
         archive: Arc::clone(archive),
         vault: Arc::clone(&running.vault),
+        dir: config.data.clone(),
     };
     let log = running.member.reader();
     let vault = VaultService::new(Arc::clone(&data.vault), log.clone(), Arc::clone(&data.store));
@@ -49,5 +51,7 @@ pub(super) fn services(
     running.monitor.register_weak(&privacy);
     running.registry.register(&vault);
     running.registry.register(&privacy);
-    [vault.service(), privacy.service()]
+    // The default tenant's actor migrates the files of all.
+    let is_default = running.member.tenant().is_none();
+    [if is_default { vault.service() } else { idle("vault") }, privacy.service()]
 }

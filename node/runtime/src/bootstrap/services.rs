@@ -10,6 +10,7 @@ use cluster::member::{
     ControlLogReader, CoordinatorMessage, Member, MemberService, RegionCoordinator,
 };
 use models::rollout::Rollout;
+use pipeline::supervision_tree::idle;
 use serde::Serialize;
 use std::sync::Arc;
 
@@ -26,6 +27,20 @@ pub fn services(
 ) -> (Service, Vec<Service>) {
     let [consensus, listener, membership, replication, _without_mailbox] =
         member.services().map(service);
+    if member.tenant().is_some() {
+        // The default tenant runs these for all.
+        let [listener, membership, coordinator] =
+            ["listener", "membership", "coordinator"].map(idle);
+        let own = [
+            listener,
+            membership,
+            replication,
+            coordinator,
+            rollout.service(),
+            actor_admin.service(),
+        ];
+        return (idle("consensus"), own.into_iter().chain(local).collect());
+    }
     let coordinator = member.coordinator_factory();
     let coordinator =
         Service::actor("coordinator", &Inbox::new(), move |_| Coordinator(coordinator()));

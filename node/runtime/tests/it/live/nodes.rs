@@ -97,6 +97,8 @@ impl TestCluster {
             proxy: Default::default(),
             traces: None,
             api: Default::default(),
+            uplink: None,
+            tenants: Default::default(),
         };
         let fatal = FatalHandler::new(|error| panic!("{error}"));
         let mode = if bootstraps { StartMode::Bootstrap } else { StartMode::Join };

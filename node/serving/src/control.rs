@@ -5,8 +5,9 @@ use super::problem::Problem;
 use admin::Error;
 use cluster::control::NodeStatus;
 use cluster::member::ControlLogReader;
+use coordination::control_log::access::{AuthenticatedCaller, TokenId};
 use coordination::control_log::{Client, Command, CommandReply, CommandRequest, ControlLog};
-use domain::lock;
+use domain::{Timestamp, lock};
 use std::sync::Mutex;
 
 /// A node that has had no heartbeat for this long is partitioned or has been removed. Nodes send
@@ -30,6 +31,25 @@ impl ControlLogHandle {
         match self {
             Self::Cluster(reader) => reader.read(query).ok_or_else(shutting_down),
             Self::Standalone(log) => Ok(query(&lock(log))),
+        }
+    }
+
+    pub const fn reader(&self) -> Option<&ControlLogReader> {
+        if let Self::Cluster(reader) = self { Some(reader) } else { None }
+    }
+
+    /// Authenticates a session or API key.
+    ///
+    /// # Errors
+    /// Returns 503 if the node is shutting down.
+    pub fn authenticate(
+        &self,
+        id: &TokenId,
+        now: Timestamp,
+    ) -> Result<Option<AuthenticatedCaller>, Problem> {
+        match self {
+            Self::Cluster(reader) => reader.authenticate(id, now).ok_or_else(shutting_down),
+            Self::Standalone(log) => Ok(lock(log).authenticate(id, now)),
         }
     }
 

@@ -1,0 +1,362 @@
+//! Tenants: customers that share a cluster but no data.
+//!
+//! Each tenant has a complete [`ControlLog`] of its own, so code that reads one cannot reach
+//! another tenant's state. The outer log is that of the default tenant. It alone describes the
+//! cluster, and the others hold a copy of that part.
+
+use super::access::{AuthenticatedCaller, TokenId, TokenKind};
+use super::limits::{MAX_LOGO_BYTES, MAX_NAME_BYTES, MAX_REMOVED_TENANTS, MAX_TENANTS};
+use super::reply::{
+    ApplyResult, CommandReply, ObjectKind, Rejection, check_capacity, truncate_name, unknown,
+};
+use super::settings::{REGION_FLAG_PREFIX, VAULT_FLAG_PREFIX};
+use super::sites::{IDENTITY_SITE, default_site};
+use super::{Command, ControlLog};
+use domain::{Text, Timestamp};
+use serde::{Deserialize, Serialize};
+use std::collections::{BTreeMap, BTreeSet};
+use utoipa::ToSchema;
+
+/// The name of the tenant that owns the cluster, and all data from before there were others.
+pub const DEFAULT_TENANT: &str = "default";
+
+/// The suffix under which a user of the default tenant appears among another tenant's users.
+pub const GUEST_SUFFIX: &str = "@provider";
+
+/// Returns the name of a user of the default tenant in the other tenants.
+pub fn guest_name(user: &str) -> Text {
+    let end = user.floor_char_boundary(MAX_NAME_BYTES - GUEST_SUFFIX.len());
+    format!("{}{GUEST_SUFFIX}", &user[..end]).into()
+}
+
+/// A tenant's limits on each node.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+pub struct Quotas {
+    /// The average rate of received records. Faster senders have to wait.
+    pub records_per_second: u64,
+    /// The size of the archive, above which its oldest segments are deleted.
+    pub archive_bytes: u64,
+    /// The searches and backtests in any hour.
+    pub searches_per_hour: u64,
+}
+
+impl Default for Quotas {
+    fn default() -> Self {
+        Self { records_per_second: 5_000, archive_bytes: 1_000_000_000, searches_per_hour: 600 }
+    }
+}
+
+/// A tenant's appearance in the console and in reports.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Brand {
+    pub title: Option<Text>,
+    /// Red, green and blue.
+    pub colour: Option<[u8; 3]>,
+    /// A PNG image.
+    pub logo: Option<Vec<u8>>,
+}
+
+/// The settings that the provider chooses for a tenant.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct TenantSettings {
+    pub quotas: Quotas,
+    pub brand: Brand,
+    /// The site of all its logs. By default, that of the receiving node's region.
+    pub site: Option<Text>,
+    /// Whether its channels and playbooks may use the nodes' files, programs and private networks.
+    pub has_host_access: bool,
+}
+
+/// A tenant other than the default one.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Tenant {
+    pub settings: TenantSettings,
+    pub log: ControlLog,
+}
+
+/// The tenants other than the default one.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Tenants {
+    pub(super) all: BTreeMap<Text, Tenant>,
+    /// These names are never reused, because certificates and lagging nodes still refer to them.
+    pub(super) removed: BTreeSet<Text>,
+}
+
+impl Tenants {
+    pub const fn all(&self) -> &BTreeMap<Text, Tenant> {
+        &self.all
+    }
+
+    pub const fn removed(&self) -> &BTreeSet<Text> {
+        &self.removed
+    }
+
+    /// Returns the tenant that has issued a key, session or sign-in link.
+    pub fn issuer_of(&self, id: &TokenId) -> Option<&Text> {
+        self.all.iter().find(|(_, it)| it.log.access.tokens().contains_key(id)).map(|it| it.0)
+    }
+
+    pub(super) fn using_site(&self, site: &Text) -> Option<&Text> {
+        self.all.iter().find(|(_, it)| it.settings.site.as_ref() == Some(site)).map(|it| it.0)
+    }
+}
+
+fn invalid(reason: impl Into<Text>) -> Rejection {
+    Rejection::InvalidTenant(reason.into())
+}
+
+/// Checks that a name can serve as a directory, a URL segment and part of a certificate.
+pub fn check_tenant_name(name: &str) -> Result<(), Rejection> {
+    let is_allowed = |b: u8| b.is_ascii_lowercase() || b.is_ascii_digit() || b == b'-';
+    let has_outer_hyphen = name.starts_with('-') || name.ends_with('-');
+    if name == DEFAULT_TENANT {
+        Err(invalid("the name `default` is reserved for the provider's own tenant"))
+    } else if !(1..=40).contains(&name.len()) || !name.bytes().all(is_allowed) || has_outer_hyphen {
+        Err(invalid("a tenant's name has 1 to 40 lowercase letters, digits and inner hyphens"))
+    } else {
+        Ok(())
+    }
+}
+
+impl TenantSettings {
+    fn check(&self) -> Result<(), Rejection> {
+        let Brand { title, logo, .. } = &self.brand;
+        let is_invalid = |it: &Text| it.len() > MAX_NAME_BYTES || it.contains(char::is_control);
+        if title.as_ref().is_some_and(is_invalid) {
+            Err(invalid(format!("a title is one line of at most {MAX_NAME_BYTES} bytes")))
+        } else if logo.as_ref().is_some_and(|logo| logo.len() > MAX_LOGO_BYTES) {
+            Err(invalid(format!("a logo has at most {MAX_LOGO_BYTES} bytes")))
+        } else if self.quotas.records_per_second == 0 || self.quotas.archive_bytes == 0 {
+            Err(invalid("the quotas for ingest and storage must be positive"))
+        } else {
+            Ok(())
+        }
+    }
+}
+
+/// Returns whether a flag applies to the whole cluster. Tenants get a copy of it.
+fn is_cluster_flag(name: &str) -> bool {
+    name.starts_with(REGION_FLAG_PREFIX) || name.starts_with(VAULT_FLAG_PREFIX)
+}
+
+impl Command {
+    /// Returns whether the command changes the cluster itself, which only the default tenant may.
+    /// There is no wildcard arm, so that a new command has to be classified.
+    pub fn is_cluster_wide(&self) -> bool {
+        match self {
+            Self::SetFlag { name, .. } => is_cluster_flag(name),
+            Self::AddRegion { .. }
+            | Self::RemoveRegion { .. }
+            | Self::JoinNode { .. }
+            | Self::AdmitNode { .. }
+            | Self::LeaveNode { .. }
+            | Self::DefineWorkload { .. }
+            | Self::PlaceWorkload { .. }
+            | Self::AssignWorkload { .. }
+            | Self::RemoveWorkload { .. }
+            | Self::RehomeWorkload { .. }
+            | Self::WrapKey { .. }
+            | Self::DropKey { .. }
+            | Self::Bar { .. }
+            | Self::Unbar { .. }
+            | Self::RaiseLevel(_)
+            | Self::AddSite { .. }
+            | Self::UpdateSite { .. }
+            | Self::RemoveSite { .. }
+            | Self::PutTenant { .. }
+            | Self::RemoveTenant { .. }
+            | Self::InTenant { .. } => true,
+            Self::RegisterBundle { .. }
+            | Self::ShadowBundle { .. }
+            | Self::ReadyBundle { .. }
+            | Self::CanaryBundle { .. }
+            | Self::ActivateBundle { .. }
+            | Self::RollbackBundle { .. }
+            | Self::RetireBundle { .. }
+            | Self::PublishPlaybook { .. }
+            | Self::ActivatePlaybook { .. }
+            | Self::WithdrawPlaybook { .. }
+            | Self::RequestApproval { .. }
+            | Self::Decide { .. }
+            | Self::ExpireApproval { .. }
+            | Self::RaiseFloor { .. }
+            | Self::AddException(_)
+            | Self::RemoveException(_)
+            | Self::PutPerson { .. }
+            | Self::RemovePerson(_)
+            | Self::SetPassword { .. }
+            | Self::AddPass { .. }
+            | Self::EndPass(_)
+            | Self::UseLink { .. }
+            | Self::Note(_)
+            | Self::PutDocument { .. }
+            | Self::PutPersonIn { .. }
+            | Self::AddPassIn { .. }
+            | Self::PutRun { .. }
+            | Self::BindKey { .. }
+            | Self::Privacy(_) => false,
+        }
+    }
+}
+
+/// A command for a tenant, in encoded form: a recursive type could exhaust a decoder's stack.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct NestedCommand(Vec<u8>);
+
+impl NestedCommand {
+    const FORMAT: u8 = 1;
+
+    /// Returns `None` if the bytes are not a command.
+    pub fn decode(&self) -> Option<Command> {
+        domain::codec::decode(Self::FORMAT, &self.0).ok()
+    }
+}
+
+impl Command {
+    /// Returns a command that applies this one to a tenant's log.
+    pub fn in_tenant(&self, tenant: &str) -> Self {
+        // Only an oversized command fails to encode, and the empty result is then rejected.
+        let encoded = domain::codec::encode(NestedCommand::FORMAT, self).unwrap_or_default();
+        Self::InTenant { tenant: tenant.into(), command: NestedCommand(encoded) }
+    }
+}
+
+impl ControlLog {
+    pub const fn tenants(&self) -> &Tenants {
+        &self.tenants
+    }
+
+    /// Returns the log of a tenant, which is this one for `None`.
+    pub fn of_tenant(&self, tenant: Option<&str>) -> Option<&Self> {
+        tenant.map_or(Some(self), |name| Some(&self.tenants.all.get(name)?.log))
+    }
+
+    /// Authenticates a tenant's own session or key, or the session of a user of the default tenant
+    /// who has a role in it. An API key never works outside of its tenant.
+    pub fn authenticate_in(
+        &self,
+        tenant: Option<&str>,
+        id: &TokenId,
+        now: Timestamp,
+    ) -> Option<AuthenticatedCaller> {
+        let log = self.of_tenant(tenant)?;
+        log.authenticate(id, now).or_else(|| {
+            let own = tenant.and_then(|_| self.authenticate(id, now));
+            let name = guest_name(&own.filter(|it| it.kind == Some(TokenKind::Session))?.name);
+            let role = log.access.users().get(&name).filter(|user| !user.locked)?.role;
+            let regions = log.reach.for_user(&name);
+            Some(AuthenticatedCaller { name, role, kind: None, regions, site: None })
+        })
+    }
+
+    /// Returns whether an SSO user who signs in to `tenant` directly has been disabled by the
+    /// provider, or by the tenant as the provider's user. The part after `~` identifies the person.
+    pub fn is_disabled_in(&self, tenant: &str, user: &str) -> bool {
+        let Some(id) = user.rfind('~').map(|at| &user[at..]) else { return false };
+        let logs = [Some(self), self.of_tenant(Some(tenant))].into_iter().flatten();
+        let mut locked = logs.flat_map(|log| log.access.users()).filter(|(_, it)| it.locked);
+        locked.any(|(name, _)| name.trim_end_matches(GUEST_SUFFIX).ends_with(id))
+    }
+
+    pub(super) fn put_tenant(&mut self, name: &Text, settings: &TenantSettings) -> ApplyResult {
+        check_tenant_name(name)?;
+        settings.check()?;
+        if let Some(site) = &settings.site {
+            let number = self.sites.log_site(site)?;
+            if self.sites.all().get(&number).is_some_and(|site| site.parent.is_some()) {
+                return Err(invalid("a tenant's site cannot be a division of another site"));
+            }
+        }
+        if self.tenants.removed.contains(name) {
+            return Err(invalid(format!("tenant {name} was removed; its name cannot be reused")));
+        }
+        if let Some(tenant) = self.tenants.all.get_mut(name) {
+            let before = std::mem::replace(&mut tenant.settings, settings.clone());
+            return Ok(CommandReply::done_if(before != *settings));
+        }
+        check_capacity(ObjectKind::Tenant, self.tenants.all.len(), MAX_TENANTS)?;
+        check_capacity(ObjectKind::Tenant, self.tenants.removed.len(), MAX_REMOVED_TENANTS)?;
+        let tenant = Tenant { settings: settings.clone(), log: Self::default() };
+        self.tenants.all.insert(name.clone(), tenant);
+        Ok(CommandReply::Done)
+    }
+
+    pub(super) fn remove_tenant(&mut self, name: &Text) -> ApplyResult {
+        if self.of_tenant(Some(name)).is_some_and(|log| log.privacy().holds().len() > 0) {
+            return Err(invalid(format!("tenant {name} has legal holds; release them first")));
+        }
+        self.tenants.all.remove(name).ok_or_else(|| unknown(ObjectKind::Tenant, name))?;
+        self.tenants.removed.insert(name.clone());
+        Ok(CommandReply::Done)
+    }
+
+    pub(super) fn execute_in(
+        &mut self,
+        tenant: &Text,
+        index: u64,
+        command: &NestedCommand,
+    ) -> ApplyResult {
+        let command = command.decode().ok_or_else(|| invalid("the command is malformed"))?;
+        // Requests are routed by their token, so a copy of its ID would divert them.
+        if let Command::AddPass { id, .. }
+        | Command::AddPassIn { id, .. }
+        | Command::UseLink { session: id, .. } = &command
+            && (self.access.tokens().contains_key(id)
+                || self.tenants.issuer_of(id).is_some_and(|issuer| issuer != tenant))
+        {
+            return Err(invalid("the token's ID is already in use"));
+        }
+        let found = self.tenants.all.get_mut(tenant);
+        let log = &mut found.ok_or_else(|| unknown(ObjectKind::Tenant, tenant))?.log;
+        match &command {
+            _ if command.is_cluster_wide() => {
+                Err(invalid("this change affects the whole cluster; only the provider can make it"))
+            }
+            // Otherwise a tenant could act under the name of the provider's analyst.
+            Command::AddPass { pass, .. } | Command::AddPassIn { pass, .. }
+                if pass.name.ends_with(GUEST_SUFFIX) =>
+            {
+                let name = truncate_name(&pass.name);
+                Err(invalid(format!("{name} is a user of the provider, and signs in there")))
+            }
+            _ => log.execute(index, &command),
+        }
+    }
+
+    /// Passes the effects of an applied command on to the tenants.
+    pub(super) fn update_tenants(&mut self, command: &Command) {
+        let Self { tenants, nodes, workloads, sites, settings, .. } = self;
+        let is_shared = command.is_cluster_wide() && !matches!(command, Command::InTenant { .. });
+        for Tenant { settings: own, log } in tenants.all.values_mut() {
+            log.applied = self.applied;
+            match command {
+                Command::LeaveNode { node } if nodes.has_left(*node) => {
+                    log.bundles.node_left(*node)
+                }
+                // A later user with the same name must not inherit the role.
+                Command::RemovePerson(name) => {
+                    _ = log.on_access(&Command::RemovePerson(guest_name(name)));
+                }
+                _ => {}
+            }
+            if !is_shared {
+                continue;
+            }
+            // Copying equal values for every tenant would fragment the heap.
+            if log.nodes != *nodes || log.workloads != *workloads {
+                (log.nodes, log.workloads) = (nodes.clone(), workloads.clone());
+            }
+            log.level = self.level;
+            log.settings.copy_flags(settings, is_cluster_flag);
+            // The names of other sites may reveal the provider's other customers.
+            log.sites.copy_from(sites, |name| match &own.site {
+                _ if name == IDENTITY_SITE => true,
+                Some(site) => site == name,
+                None => nodes.regions().iter().any(|region| default_site(region) == name),
+            });
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,118 @@
+use super::*;
+use crate::control_log::access::AccessToken;
+use crate::roles::Role;
+use crate::test_bench::Bench;
+
+const NOW: Timestamp = Timestamp::from_micros(1);
+
+fn bench() -> Bench {
+    let mut bench = Bench::with_nodes(&[(1, "eu")]);
+    for name in ["eu", "paris", IDENTITY_SITE] {
+        let (name, home, settings) = (name.into(), "eu".into(), Default::default());
+        bench.run(Command::AddSite { name, home, parent: None, settings });
+    }
+    for name in ["acme", "globex"] {
+        bench.run(Command::PutTenant { name: name.into(), settings: Box::default() });
+    }
+    bench
+}
+
+fn put_user(name: &str, role: Role) -> Command {
+    Command::PutPerson { name: name.into(), role, locked: false, now: NOW }
+}
+
+fn add_token(id: u8, kind: TokenKind, name: &str) -> Command {
+    let (name, until) = (name.into(), NOW.plus_secs(60.0));
+    let pass = AccessToken { kind, name, role: Role::Admin, by: "".into(), since: NOW, until };
+    Command::AddPass { id: TokenId([id; 32]), pass: Box::new(pass) }
+}
+
+fn set_flag(name: &str) -> Command {
+    Command::SetFlag { name: name.into(), value: Some("all".into()) }
+}
+
+fn is_refused(bench: &mut Bench, command: Command) -> bool {
+    matches!(bench.try_run(command), CommandReply::Refused(Rejection::InvalidTenant(_)))
+}
+
+#[test]
+fn tenant_changes_only_its_own_log_and_follows_the_cluster() {
+    let mut bench = bench();
+    bench.run(set_flag("own").in_tenant("acme"));
+    bench.run(set_flag("vault.scope"));
+    bench.run(set_flag("private"));
+    bench.run(Command::AddRegion { region: "us".into() });
+    let flags = |bench: &Bench, tenant| {
+        let flags = bench.log.of_tenant(tenant).unwrap().settings().flags().keys();
+        flags.map(Text::to_string).collect::<Vec<_>>()
+    };
+    assert_eq!(flags(&bench, Some("acme")), ["own", "vault.scope"]);
+    assert_eq!(flags(&bench, Some("globex")), ["vault.scope"]);
+    assert_eq!(flags(&bench, None), ["private", "vault.scope"]);
+    assert_eq!(bench.log.of_tenant(Some("acme")).unwrap().nodes(), bench.log.nodes());
+    for command in [
+        Command::LeaveNode { node: 1 },
+        set_flag("vault.scope"),
+        set_flag("own").in_tenant("globex"),
+        Command::RemoveTenant { name: "globex".into() },
+        add_token(1, TokenKind::Link, "ann@provider"),
+    ] {
+        assert!(is_refused(&mut bench, command.in_tenant("acme")), "{command:?}");
+    }
+}
+
+#[test]
+fn tenant_sees_only_its_sites() {
+    let mut bench = bench();
+    let settings = TenantSettings { site: Some("paris".into()), ..TenantSettings::default() };
+    bench.run(Command::PutTenant { name: "acme".into(), settings: Box::new(settings) });
+    for (tenant, expected) in [("acme", "paris"), ("globex", "eu")] {
+        let sites = bench.log.of_tenant(Some(tenant)).unwrap().sites().all().values();
+        assert_eq!(sites.map(|it| &*it.name).collect::<Vec<_>>(), [expected, IDENTITY_SITE]);
+    }
+    assert!(bench.try_run(Command::RemoveSite { name: "paris".into() }).rejection().is_some());
+}
+
+#[test]
+fn only_a_session_with_a_granted_role_crosses_tenants() {
+    let mut bench = bench();
+    bench.run(put_user("ann", Role::Admin));
+    bench.run(add_token(1, TokenKind::Session, "ann"));
+    bench.run(add_token(2, TokenKind::Key, "ann"));
+    bench.run(add_token(3, TokenKind::Key, "shipper").in_tenant("acme"));
+    bench.run(put_user("ann@provider", Role::Viewer).in_tenant("acme"));
+    let roles = |bench: &Bench, id| {
+        let role = |tenant| bench.log.authenticate_in(tenant, &TokenId([id; 32]), NOW);
+        [None, Some("acme"), Some("globex")].map(|tenant| role(tenant).map(|it| it.role))
+    };
+    assert_eq!(roles(&bench, 1), [Some(Role::Admin), Some(Role::Viewer), None]);
+    assert_eq!(roles(&bench, 2), [Some(Role::Admin), None, None]);
+    assert_eq!(roles(&bench, 3), [None, Some(Role::Admin), None]);
+    bench.run(Command::RemovePerson("ann".into()));
+    bench.run(put_user("ann", Role::Viewer));
+    bench.run(add_token(4, TokenKind::Session, "ann"));
+    assert_eq!(roles(&bench, 4), [Some(Role::Viewer), None, None]);
+}
+
+#[test]
+fn tenant_cannot_register_the_token_of_another() {
+    let mut bench = bench();
+    let key = |id| add_token(id, TokenKind::Key, "shipper");
+    assert!(!is_refused(&mut bench, key(1)));
+    assert!(!is_refused(&mut bench, key(2).in_tenant("globex")));
+    assert!([1, 2].into_iter().all(|id| is_refused(&mut bench, key(id).in_tenant("acme"))));
+}
+
+#[test]
+fn snapshot_holds_tenants_and_retired_names() {
+    let mut bench = bench();
+    bench.run(put_user("bo", Role::Analyst).in_tenant("acme"));
+    bench.run(Command::RemoveTenant { name: "globex".into() });
+    let snapshot = bench.log.encode().unwrap();
+    assert_eq!(ControlLog::decode(&snapshot).unwrap(), bench.log);
+    assert!((0..snapshot.len()).all(|end| ControlLog::decode(&snapshot[..end]).is_err()));
+    for name in ["globex", "default", "../x", "Acme", ""] {
+        let put = Command::PutTenant { name: name.into(), settings: Box::default() };
+        assert!(is_refused(&mut bench, put), "{name}");
+    }
+}

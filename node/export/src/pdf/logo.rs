@@ -1,0 +1,46 @@
+//! Decodes a tenant's logo for embedding.
+
+use flate2::Compression;
+use flate2::write::ZlibEncoder;
+use png::{Decoder, Transformations};
+use std::io::{Cursor, Write as _};
+
+/// The longest side in pixels. A small file could otherwise decode to gigabytes.
+const MAX_SIDE: u32 = 1_024;
+
+/// An image on a white ground.
+pub struct Logo {
+    pub(super) width: u32,
+    pub(super) height: u32,
+    /// The RGB pixels, compressed with zlib.
+    pub(super) pixels: Vec<u8>,
+}
+
+impl Logo {
+    /// Decodes a PNG file, or returns the reason why it cannot serve as a logo.
+    pub fn decode(png: &[u8]) -> Result<Self, String> {
+        let invalid = |error| format!("not a valid PNG image: {error}");
+        let mut decoder = Decoder::new(Cursor::new(png));
+        decoder
+            .set_transformations(Transformations::normalize_to_color8() | Transformations::ALPHA);
+        let mut reader = decoder.read_info().map_err(invalid)?;
+        let (width, height) = reader.info().size();
+        if width.max(height) > MAX_SIDE {
+            return Err(format!("a logo has at most {MAX_SIDE} by {MAX_SIDE} pixels"));
+        }
+        let mut samples = vec![0; reader.output_buffer_size().unwrap_or_default()];
+        let frame = reader.next_frame(&mut samples).map_err(invalid)?;
+        let on_white = |pixel: &[u8]| {
+            let (colour, alpha) = match *pixel {
+                [red, green, blue, alpha] => ([red, green, blue], alpha),
+                [grey, alpha] => ([grey; 3], alpha),
+                _ => ([0; 3], 0),
+            };
+            colour.map(|it| 255 - (u16::from(255 - it) * u16::from(alpha) / 255) as u8)
+        };
+        let rgb: Vec<u8> = samples.chunks(frame.color_type.samples()).flat_map(on_white).collect();
+        let mut encoder = ZlibEncoder::new(Vec::new(), Compression::default());
+        let pixels = encoder.write_all(&rgb).and_then(|()| encoder.finish());
+        Ok(Self { width, height, pixels: pixels.map_err(|error| error.to_string())? })
+    }
+}

@@ -1,0 +1,259 @@
+//! Runs the tenants of a node. Each is wired like the node itself, from its own member, directory
+//! and supervision tree, so none of its subsystems holds a reference to another tenant's.
+
+use super::pipeline::{self, Prepared};
+use super::{Error, RunningNode, Subsystems};
+use ::pipeline::rules::ReloadableRules;
+use actors::behavior::{Behavior, Context, Handled};
+use actors::mailbox::Inbox;
+use actors::service::Service;
+use admin::adapters::cluster_files::NodeIdentity;
+use admin::config::NodeConfig;
+use api::Api;
+use cluster::consensus::FatalHandler;
+use cluster::member::{ControlLogReader, TenantDeps};
+use cluster::replication::ReplicaStorage;
+use domain::{Text, lock};
+use encryption::{NodeVault, TenantFiles};
+use host::{clock, files};
+use monitor::Reporter;
+use serde::Serialize;
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::{Arc, Mutex, OnceLock, Weak};
+use std::time::Duration;
+use tenancy::{Meters, TenantService, UsageMeter};
+use tokio::sync::watch;
+use tokio::task::{JoinHandle, spawn_blocking};
+
+const INTERVAL: Duration = Duration::from_millis(100);
+
+/// The ticks between writes of the usage. A crash loses these ten seconds of it.
+const TICKS_PER_SAVE: u32 = 100;
+
+/// Loads the rules of a tenant, given its configuration.
+pub type TenantRules = Arc<dyn Fn(&NodeConfig) -> Result<ReloadableRules, String> + Send + Sync>;
+
+/// A tenant that this node runs.
+struct RunningTenant {
+    node: RunningNode,
+    meter: Arc<UsageMeter>,
+    actors: JoinHandle<()>,
+}
+
+/// The parts of the default tenant from which the others are started.
+pub(super) struct TenantHostDeps {
+    pub config: NodeConfig,
+    pub log: ControlLogReader,
+    pub api: Weak<Api>,
+    pub vault: Arc<NodeVault>,
+    pub identity: NodeIdentity,
+    pub fatal: FatalHandler,
+}
+
+/// Starts and stops a node's tenants as the control log changes.
+pub struct TenantHost {
+    deps: TenantHostDeps,
+    rules: OnceLock<TenantRules>,
+    /// `None` after shutdown. The lock is held while a tenant starts or stops.
+    running: tokio::sync::Mutex<Option<BTreeMap<Text, RunningTenant>>>,
+    /// The removed tenants whose files are known to be gone.
+    deleted: Mutex<BTreeSet<Text>>,
+    meters: Meters,
+    failure: watch::Sender<Option<String>>,
+}
+
+impl TenantHost {
+    pub(super) fn new(deps: TenantHostDeps) -> Arc<Self> {
+        let (rules, deleted, meters, failure) = Default::default();
+        let running = Some(BTreeMap::new()).into();
+        Arc::new(Self { deps, rules, running, deleted, meters, failure })
+    }
+
+    /// Supplies the loader of rules, without which no tenant starts.
+    pub fn load_rules_with(&self, rules: TenantRules) {
+        let _ = self.rules.set(rules);
+    }
+
+    pub(super) fn service(self: &Arc<Self>) -> Service {
+        let host = Arc::clone(self);
+        Service::actor("tenants", &Inbox::new(), move |_| TenantActor(Arc::clone(&host)))
+    }
+
+    pub(super) fn rpc_service(&self, log: ControlLogReader) -> Arc<TenantService> {
+        Arc::new(TenantService { log, meters: Arc::clone(&self.meters) })
+    }
+
+    /// Waits until a tenant cannot start or its actors have escalated a failure. The node must then
+    /// exit, because it would otherwise retain the leases for that tenant's events.
+    pub(super) async fn failure(&self) -> String {
+        let mut failure = self.failure.subscribe();
+        let reason = failure.wait_for(Option::is_some).await;
+        reason.ok().and_then(|reason| reason.clone()).unwrap_or_default()
+    }
+
+    /// Stops all tenants and closes their files.
+    pub async fn shutdown(&self) {
+        let running = self.running.lock().await.take();
+        for (name, tenant) in running.into_iter().flatten() {
+            self.stop(&name, tenant).await;
+        }
+    }
+
+    async fn reconcile(&self) {
+        let mut running = self.running.lock().await;
+        let (Some(running), Some(rules)) = (running.as_mut(), self.rules.get()) else { return };
+        let changes = self.deps.log.read(|log| {
+            let (tenants, deleted) = (log.tenants(), lock(&self.deleted));
+            let added = tenants.all().keys().filter(|name| !running.contains_key(*name)).cloned();
+            let removed = tenants.removed().difference(&deleted).cloned();
+            (added.collect::<Vec<_>>(), removed.collect::<Vec<_>>())
+        });
+        let (added, removed) = changes.unwrap_or_default();
+        for name in added {
+            match self.start(&name, rules).await {
+                Ok(tenant) => _ = running.insert(name, tenant),
+                Err(error) => return fail(&self.failure, &name, &error),
+            }
+        }
+        for name in removed {
+            if let Some(tenant) = running.remove(&name) {
+                self.stop(&name, tenant).await;
+            }
+            self.delete_files(name).await;
+        }
+    }
+
+    async fn start(&self, name: &Text, rules: &TenantRules) -> Result<RunningTenant, Error> {
+        let TenantHostDeps { log, api, vault, identity, fatal, .. } = &self.deps;
+        let config = self.deps.config.for_tenant(name);
+        let (own, fatal, rules) = (config.clone(), fatal.clone(), Arc::clone(rules));
+        let opened = spawn_blocking(move || {
+            files::create_private_dir(&own.data)?;
+            let findings = ReplicaStorage::open(&own.data, &own.cluster, fatal)?;
+            let events = pipeline::open_event_store(&own)?;
+            Ok::<_, Error>((findings, events, rules(&own).map_err(Error::Tenant)?))
+        });
+        let (findings, events, rules) =
+            opened.await.map_err(|it| Error::Tenant(it.to_string()))??;
+        let parts = Subsystems::default();
+        let deps = TenantDeps {
+            findings: findings.with_retention(config.retention()),
+            wall: Arc::new(clock::wall),
+            data: parts.data.clone(),
+            bulk: parts.rollout.clone(),
+            services: Arc::clone(&parts.registry),
+        };
+        let stopping = || Error::Tenant("the node is shutting down".into());
+        let member = log.start_tenant(name, deps).ok_or_else(stopping)?;
+        let api = api.upgrade().ok_or_else(stopping)?;
+        let store = Arc::downgrade(&events);
+        vault.add_tenant(
+            name,
+            TenantFiles { data: config.data.clone(), archive: config.archive_dir(), store },
+        );
+        let shared = (Arc::clone(vault), identity.clone());
+        let node = parts
+            .assemble(&config, member, events, shared, |state| api.for_tenant(state, &config.api));
+        let Prepared { actors, archive } = pipeline::prepare(&config, &node, Arc::new(rules))?;
+        let meter =
+            Arc::new(UsageMeter::open(&config.data, Arc::clone(node.data.stats()), archive)?);
+        lock(&self.meters).insert(name.clone(), Arc::downgrade(&meter));
+        node.registry.register(&self.rpc_service(node.member.reader()));
+        api.add_tenant(name.clone(), Arc::clone(&node.api));
+        let (failure, name) = (self.failure.clone(), name.clone());
+        let actors = tokio::spawn(async move {
+            if let Err(error) = actors.await {
+                fail(&failure, &name, &error);
+            }
+        });
+        Ok(RunningTenant { node, meter, actors })
+    }
+
+    async fn stop(&self, name: &Text, RunningTenant { node, meter, actors }: RunningTenant) {
+        self.deps.api.upgrade().inspect(|api| api.remove_tenant(name));
+        node.api.shutdown().await;
+        actors.abort();
+        let _aborted = actors.await;
+        lock(&self.meters).remove(name);
+        save_usage(vec![meter]).await;
+        // Only the default tenant's shutdown can fail.
+        let _ = node.member.shutdown().await;
+    }
+
+    async fn delete_files(&self, name: Text) {
+        let config = self.deps.config.for_tenant(&name);
+        let delete = move || {
+            [config.archive_dir(), config.data].iter().try_for_each(|it| files::remove_dir(it))
+        };
+        // Its actors may still be writing while they stop, so the next tick checks again.
+        match spawn_blocking(delete).await {
+            Ok(Err(error)) => tracing::debug!(tenant = &*name, %error, "cannot delete files yet"),
+            _ => _ = lock(&self.deleted).insert(name),
+        }
+    }
+}
+
+fn fail(failure: &watch::Sender<Option<String>>, tenant: &str, error: &dyn std::error::Error) {
+    failure.send_replace(Some(format!("tenant {tenant}: {error}")));
+}
+
+async fn save_usage(meters: Vec<Arc<UsageMeter>>) {
+    for meter in meters {
+        if let Ok(Err(error)) = spawn_blocking(move || meter.save(clock::wall())).await {
+            tracing::warn!(%error, "cannot store a tenant's usage");
+        }
+    }
+}
+
+impl Reporter for TenantHost {
+    fn warnings(&self) -> Vec<String> {
+        let TenantHostDeps { config, log, .. } = &self.deps;
+        let is_unknown =
+            |name: &&String| log.read(|log| log.of_tenant(Some(name)).is_none()) == Some(true);
+        let describe = |name| {
+            format!(
+                "the inputs under [tenants.{name}] are closed until `watchfire tenants add {name}`"
+            )
+        };
+        config.tenants.keys().filter(is_unknown).map(describe).collect()
+    }
+
+    fn metrics(&self, out: &mut monitor::Metrics) {
+        let help = "Tenants that the node runs, other than the default one.";
+        out.one(("tenants", "gauge", help), lock(&self.meters).len() as f64);
+    }
+}
+
+struct Tick(u32);
+
+#[derive(Clone, Serialize)]
+struct TenantsStatus {
+    running: usize,
+}
+
+struct TenantActor(Arc<TenantHost>);
+
+impl Behavior for TenantActor {
+    type Message = Tick;
+    type Status = TenantsStatus;
+
+    fn start(&mut self, cx: &mut Context<Tick>) {
+        cx.schedule(Duration::ZERO, Tick(1));
+    }
+
+    async fn handle(&mut self, Tick(count): Tick, cx: &mut Context<Tick>) -> Handled {
+        // In a task, so that a restart of this actor cannot leave a tenant half started.
+        let host = Arc::clone(&self.0);
+        tokio::spawn(async move { host.reconcile().await }).await?;
+        if count == 0 {
+            let meters = lock(&self.0.meters).values().filter_map(Weak::upgrade).collect();
+            save_usage(meters).await;
+        }
+        cx.schedule(INTERVAL, Tick((count + 1) % TICKS_PER_SAVE));
+        Ok(())
+    }
+
+    fn status(&self) -> TenantsStatus {
+        TenantsStatus { running: lock(&self.0.meters).len() }
+    }
+}

@@ -1,0 +1,147 @@
+//! The RPC service that lists tenants, and its client.
+
+use crate::meter::{DailyUsage, UsageMeter};
+use admin::{ClusterClient, NodeClient};
+use cluster::member::ControlLogReader;
+use cluster::transport::Caller;
+use cluster::{BoxFuture, rpc};
+use coordination::control_log::ControlLog;
+use coordination::control_log::tenants::{GUEST_SUFFIX, TenantSettings};
+use coordination::roles::Role;
+use domain::{Text, lock};
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
+use std::sync::{Arc, Mutex, Weak};
+use std::time::Duration;
+use utoipa::ToSchema;
+
+const TIMEOUT: Duration = Duration::from_secs(2);
+
+/// Tenants per response. With a logo and a year of usage, each takes up to 150 KiB.
+const PAGE_SIZE: usize = 20;
+
+/// The meters of the tenants that a node runs.
+pub type Meters = Arc<Mutex<BTreeMap<Text, Weak<UsageMeter>>>>;
+
+/// A tenant's usage, summed over the nodes.
+#[derive(Clone, Debug, Default, Serialize, Deserialize, ToSchema)]
+pub struct Usage {
+    /// The size of the archive, including copies.
+    pub archive_bytes: u64,
+    /// The usage by UTC date, for up to 400 days.
+    pub days: BTreeMap<String, DailyUsage>,
+}
+
+impl Usage {
+    /// Returns the sum over the days whose date starts with `prefix`, such as `2026-12`.
+    pub fn total(&self, prefix: &str) -> DailyUsage {
+        let mut total = DailyUsage::default();
+        self.days.iter().filter(|(date, _)| date.starts_with(prefix)).for_each(|it| total += *it.1);
+        total
+    }
+}
+
+/// A tenant with its usage.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub struct TenantStatus {
+    pub settings: TenantSettings,
+    /// The provider's users who have a role in it.
+    pub guests: BTreeMap<String, Role>,
+    pub usage: Usage,
+}
+
+/// Requests the tenants whose names follow this one.
+#[derive(Serialize, Deserialize)]
+pub struct TenantsAfter(Text);
+
+/// Some tenants, by name.
+#[derive(Serialize, Deserialize)]
+pub struct TenantPage(BTreeMap<Text, TenantStatus>);
+
+impl rpc::JsonMessage for TenantsAfter {}
+impl rpc::JsonMessage for TenantPage {}
+
+/// Lists all other tenants to the default tenant, and only itself to each of those.
+pub struct TenantService {
+    pub log: ControlLogReader,
+    pub meters: Meters,
+}
+
+fn status(settings: &TenantSettings, log: &ControlLog) -> TenantStatus {
+    let users = log.access().users().iter();
+    let guests =
+        users.filter_map(|(name, it)| Some((name.strip_suffix(GUEST_SUFFIX)?.into(), it.role)));
+    TenantStatus { settings: settings.clone(), guests: guests.collect(), usage: Usage::default() }
+}
+
+impl TenantService {
+    fn page(&self, after: &Text) -> Option<BTreeMap<Text, TenantStatus>> {
+        let Some(name) = self.log.tenant() else {
+            return self.log.read(|log| {
+                let rest = log.tenants().all().iter().filter(|(name, _)| *name > after);
+                rest.take(PAGE_SIZE)
+                    .map(|(name, it)| (name.clone(), status(&it.settings, &it.log)))
+                    .collect()
+            });
+        };
+        let settings = self.log.tenant_settings(Clone::clone)?;
+        self.log.read(|log| [(name, status(&settings, log))].into())
+    }
+}
+
+impl rpc::Service for TenantService {
+    const NAME: &'static str = "tenants";
+    type Request = TenantsAfter;
+    type Response = TenantPage;
+
+    fn handle(
+        self: Arc<Self>,
+        _: &Caller,
+        TenantsAfter(after): TenantsAfter,
+    ) -> BoxFuture<'_, Result<TenantPage, rpc::Error>> {
+        Box::pin(async move {
+            let mut page = self.page(&after).ok_or("the node is shutting down".to_owned())?;
+            for (name, status) in &mut page {
+                let meter = lock(&self.meters).get(name).and_then(Weak::upgrade);
+                let Some(meter) = meter else { continue };
+                let days = meter.days(host::clock::wall());
+                status.usage = Usage { archive_bytes: meter.archive_bytes(), days };
+            }
+            Ok(TenantPage(page))
+        })
+    }
+}
+
+async fn list_node(node: NodeClient) -> Result<BTreeMap<Text, TenantStatus>, admin::Error> {
+    let mut all: BTreeMap<Text, TenantStatus> = BTreeMap::new();
+    loop {
+        let after = TenantsAfter(all.keys().next_back().cloned().unwrap_or_default());
+        let call = rpc::call::<TenantService>(&node.transport, &node.address, &after, TIMEOUT);
+        let TenantPage(page) = call.await?;
+        let is_last = page.len() < PAGE_SIZE;
+        all.extend(page);
+        if is_last {
+            return Ok(all);
+        }
+    }
+}
+
+/// Returns the tenants that the client may see, and the nodes whose usage is missing.
+pub async fn list(
+    cluster: &ClusterClient,
+) -> Result<(BTreeMap<Text, TenantStatus>, Vec<String>), admin::Error> {
+    let (_, contacted) = cluster.first_reachable().await?;
+    let mut results = cluster.broadcast(list_node).await?;
+    // The contacted node has applied this client's own changes, whereas the others may lag.
+    let mut all = results.remove(&contacted.name).transpose()?.unwrap_or_default();
+    let mut missing = Vec::new();
+    for (node, result) in results {
+        missing.extend(result.is_err().then_some(node));
+        for (name, TenantStatus { usage, .. }) in result.into_iter().flatten() {
+            let Some(TenantStatus { usage: sum, .. }) = all.get_mut(&name) else { continue };
+            sum.archive_bytes += usage.archive_bytes;
+            usage.days.into_iter().for_each(|(date, it)| *sum.days.entry(date).or_default() += it);
+        }
+    }
+    Ok((all, missing))
+}

@@ -1,0 +1,3 @@
+//! The uplink's access to the network.
+
+pub(crate) mod client;

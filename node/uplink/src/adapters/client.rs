@@ -1,0 +1,126 @@
+//! An edge node's HTTP client for its cluster.
+
+use crate::protocol::{self, BLOB_PATH, JOIN_PATH, REPORT_PATH, Receipt, Report};
+use admin::config::UplinkConfig;
+use coordination::control_log::Hash;
+use coordination::control_log::access::TokenId;
+use host::files;
+use host::http::ClientOptions;
+use host::tls::TlsOptions;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
+use std::thread;
+use std::time::Duration;
+use tokio::sync::oneshot;
+
+/// The time to reach a node, to exchange a report, and to download a bundle over a slow line.
+const CONNECT_TIMEOUT: Duration = Duration::from_secs(5);
+const REPORT_TIMEOUT: Duration = Duration::from_secs(30);
+const DOWNLOAD_TIMEOUT: Duration = Duration::from_secs(600);
+
+const MAX_RESPONSE_BYTES: u64 = models::rollout::limits::MAX_BUNDLE_BYTES as u64;
+
+/// Calls the first of a cluster's nodes that responds.
+pub struct ApiClient {
+    agent: ureq::Agent,
+    urls: Vec<String>,
+    key: String,
+    /// The index of the URL that worked last.
+    current: AtomicUsize,
+}
+
+impl ApiClient {
+    pub fn new(
+        urls: Vec<String>,
+        authorities: Option<String>,
+        key: String,
+    ) -> Result<Self, String> {
+        let tls = TlsOptions {
+            is_exclusive: authorities.is_some(),
+            authorities,
+            ..TlsOptions::default()
+        };
+        tls.check()?;
+        let agent = ClientOptions { tls, ..ClientOptions::new(DOWNLOAD_TIMEOUT) }.build()?;
+        Ok(Self { agent, urls, key, current: AtomicUsize::new(0) })
+    }
+
+    pub fn open(config: &UplinkConfig) -> Result<Self, String> {
+        let read = |path| files::read(path).map_err(|error| error.to_string());
+        let authorities = config.authorities.as_deref().map(read).transpose()?;
+        Self::new(config.urls.clone(), authorities, read(&config.key_file)?.trim().to_owned())
+    }
+
+    /// Exchanges the key of a token for `permanent`, of which only the hash is sent. It blocks.
+    pub fn join(&self, permanent: &str) -> Result<(), String> {
+        self.request(JOIN_PATH, Some(&TokenId::from_secret(permanent.as_bytes()).0)).map(drop)
+    }
+
+    /// Sends a report. It blocks.
+    pub fn send(&self, report: &Report) -> Result<Receipt, String> {
+        let body = protocol::encode(report).map_err(|error| error.to_string())?;
+        let response = self.request(REPORT_PATH, Some(&body))?;
+        protocol::decode(&response).map_err(|error| format!("{error}; upgrade this edge node"))
+    }
+
+    pub(crate) async fn report(self: &Arc<Self>, report: Report) -> Result<Receipt, String> {
+        self.detached(move |this| this.send(&report)).await
+    }
+
+    pub(crate) async fn download(self: &Arc<Self>, hash: Hash) -> Result<Vec<u8>, String> {
+        let hash = blake3::Hash::from(hash);
+        let bytes =
+            self.detached(move |it| it.request(&format!("{BLOB_PATH}/{hash}"), None)).await?;
+        let is_intact = blake3::hash(&bytes) == hash;
+        is_intact.then_some(bytes).ok_or_else(|| "a download does not match its checksum".into())
+    }
+
+    /// Runs a request on a thread of its own, so that shutdown does not wait for a dead line.
+    async fn detached<T: Send + 'static>(
+        self: &Arc<Self>,
+        request: impl FnOnce(&Self) -> Result<T, String> + Send + 'static,
+    ) -> Result<T, String> {
+        let ((sender, result), this) = (oneshot::channel(), Arc::clone(self));
+        thread::spawn(move || drop(sender.send(request(&this))));
+        result.await.unwrap_or_else(|_| Err("the request's thread failed".into()))
+    }
+
+    fn request(&self, path: &str, body: Option<&[u8]>) -> Result<Vec<u8>, String> {
+        let (first, mut errors) = (self.current.load(Relaxed), Vec::new());
+        for (index, url) in self.urls.iter().enumerate().cycle().skip(first).take(self.urls.len()) {
+            match self.request_at(&format!("{}{path}", url.trim_end_matches('/')), body) {
+                Ok(response) => {
+                    self.current.store(index, Relaxed);
+                    return Ok(response);
+                }
+                Err(error) => errors.push(format!("{url}: {error}")),
+            }
+        }
+        Err(errors.join("; "))
+    }
+
+    fn request_at(&self, url: &str, body: Option<&[u8]>) -> Result<Vec<u8>, String> {
+        let (bearer, connect) = (format!("Bearer {}", self.key), Some(CONNECT_TIMEOUT));
+        let response = match body {
+            Some(body) => {
+                let config = self.agent.post(url).config().timeout_global(Some(REPORT_TIMEOUT));
+                let request =
+                    config.timeout_connect(connect).build().header("authorization", bearer);
+                request.content_type("application/octet-stream").send(body)
+            }
+            None => {
+                let request = self.agent.get(url).config().timeout_connect(connect).build();
+                request.header("authorization", bearer).call()
+            }
+        };
+        let mut response = response.map_err(|error| error.to_string())?;
+        let body = response.body_mut().with_config().limit(MAX_RESPONSE_BYTES).read_to_vec();
+        let body = body.map_err(|error| error.to_string())?;
+        if response.status().is_success() {
+            return Ok(body);
+        }
+        let problem: serde_json::Value = serde_json::from_slice(&body).unwrap_or_default();
+        let detail = text::visible(problem["detail"].as_str().unwrap_or_default());
+        Err(format!("{} {detail}", response.status()))
+    }
+}

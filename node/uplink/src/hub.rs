@@ -1,0 +1,201 @@
+//! The cluster's side: stores the reports of edge nodes, and serves rules and models to them.
+
+use crate::protocol::{EdgeHealth, Manifest, Receipt, Report, ReportedFinding};
+use crate::status::{self, EdgeStatus, LastReport, status_flag};
+use cluster::member::ControlLogReader;
+use cluster::replication::{self, Replication};
+use cluster::topology::ClusterView;
+use coordination::control_log::{Command, Hash};
+use coordination::findings::TriageStatus;
+use domain::entity::hash_bytes;
+use domain::limits::MAX_FINDING_EXAMPLES;
+use domain::{Filings, FindingId, Timestamp};
+use host::clock::wall;
+use monitor::{Metrics, Reporter};
+use std::sync::{Arc, Weak};
+use std::time::Duration;
+use store::{Commit, Store};
+use tokio::task::spawn_blocking;
+
+const REPLICATION_TIMEOUT: Duration = Duration::from_secs(3);
+
+/// The seconds between updates of an edge node's flag, while it stays the same and after a change.
+const STATUS_INTERVAL_SECS: f64 = 60.0;
+const MIN_STATUS_INTERVAL_SECS: f64 = 2.0;
+
+/// The longest text from an edge node's health. Both fit into a flag even if fully escaped.
+const MAX_WARNING_BYTES: usize = 300;
+const MAX_VERSION_BYTES: usize = 32;
+
+/// A failure to serve an edge node, which then retries.
+#[derive(Debug, thiserror::Error)]
+pub enum Error {
+    #[error("the node is shutting down")]
+    Stopped,
+    #[error(transparent)]
+    Findings(#[from] replication::Error),
+    #[error(transparent)]
+    Store(#[from] store::Error),
+}
+
+/// Serves the edge nodes of one tenant. The references are weak, because the API holds the hub.
+pub struct EdgeHub {
+    pub log: ControlLogReader,
+    pub view: Arc<dyn ClusterView>,
+    pub findings: Weak<Replication>,
+    pub store: Weak<Store>,
+}
+
+impl EdgeHub {
+    /// Stores a report's findings, also on a peer if there is one, and returns the receipt.
+    pub async fn accept(&self, edge: &str, report: Report) -> Result<Receipt, Error> {
+        let mut refusal = None;
+        if !report.findings.is_empty() {
+            refusal = self.merge(edge, report.findings).await.err().map(|error| error.to_string());
+        }
+        self.record_health(edge, report.health, wall());
+        let manifest = self.log.read(Manifest::new).ok_or(Error::Stopped)?;
+        let is_known = report.known_manifest == Some(manifest.digest());
+        Ok(Receipt { refusal, manifest: (!is_known).then_some(manifest) })
+    }
+
+    async fn merge(&self, edge: &str, mut all: Vec<ReportedFinding>) -> Result<(), Error> {
+        let (findings, store) =
+            self.findings.upgrade().zip(self.store.upgrade()).ok_or(Error::Stopped)?;
+        let (origin, mut closed, mut records) = (hash_bytes(edge.as_bytes()), vec![], vec![]);
+        for ReportedFinding { record, details, .. } in &mut all {
+            let record = record.clone().reported_by(origin);
+            if let Some(known) = findings.get(record.id) {
+                let mut merged = known.clone();
+                // The evidence of the cluster's own logs, or of another edge node, is not replaced.
+                if merged.join(&record).is_err() || merged.verdicts() > record.verdicts() {
+                    *details = None;
+                }
+                closed.extend((known.status() == TriageStatus::Closed).then_some(known));
+            }
+            records.push(record);
+        }
+        let ids: Vec<_> = records.iter().map(|record| record.id).collect();
+        // First, so that a notification about the finding has its names and evidence.
+        let writer = Arc::clone(&store);
+        let stored = spawn_blocking(move || store_evidence(&writer, all)).await;
+        let (filings, mut added) = stored.map_err(|_| Error::Stopped)??;
+        findings.filings().record(filings);
+        let merged = findings.merge(records).await;
+        // Retention would never delete the evidence of a record that was invalid or was folded.
+        added.retain(|id| !findings.contains(*id));
+        if !added.is_empty() {
+            let commit = Commit { remove_findings: added, ..Commit::default() };
+            spawn_blocking(move || store.commit(&commit)).await.map_err(|_| Error::Stopped)??;
+        }
+        match merged {
+            // A retry would not help, and would block the findings behind them.
+            Err(error @ replication::Error::NotAccepted { no_room: 0, .. }) => {
+                tracing::warn!(edge, %error, "an edge node sent invalid findings");
+            }
+            result => result?,
+        }
+        // Peers apply no quota, so they get only the records that passed this node's.
+        let accepted = ids.into_iter().filter_map(|id| findings.get(id)).collect();
+        let peers: Vec<u64> = self.view.live_peers().iter().map(|peer| peer.node).collect();
+        findings
+            .merge_replicated(accepted, &peers, peers.len().min(1), REPLICATION_TIMEOUT)
+            .await?;
+        for before in closed {
+            findings.reopen_if_active(&before).await;
+        }
+        Ok(())
+    }
+
+    /// Updates the edge node's flag in the background, because reports do not need a quorum.
+    fn record_health(&self, edge: &str, health: EdgeHealth, at: Timestamp) {
+        let clip = |text: &str, limit| {
+            let text = text::visible(text);
+            text[..text.floor_char_boundary(limit)].to_owned()
+        };
+        let warning = health.warning.as_deref().map(|it| clip(it, MAX_WARNING_BYTES));
+        let health =
+            EdgeHealth { version: clip(&health.version, MAX_VERSION_BYTES), warning, ..health };
+        let name = status_flag(edge);
+        let last =
+            self.log.read(|log| serde_json::from_str(log.settings().flags().get(&*name)?).ok());
+        let is_due = last.flatten().is_none_or(|last: LastReport| {
+            let interval =
+                if last.health == health { STATUS_INTERVAL_SECS } else { MIN_STATUS_INTERVAL_SECS };
+            at.since(last.at).abs() >= interval
+        });
+        if is_due {
+            let value = serde_json::to_string(&LastReport { at, health }).ok().map(Into::into);
+            let (log, command) = (self.log.clone(), Command::SetFlag { name: name.into(), value });
+            // The next report repeats a failed update.
+            tokio::spawn(async move { drop(log.propose(command).await) });
+        }
+    }
+
+    /// Returns a document or bundle that the manifest lists, if this node has it.
+    pub async fn blob(&self, hash: Hash) -> Result<Option<Vec<u8>>, Error> {
+        if self.log.read(|log| Manifest::new(log).lists(&hash)) != Some(true) {
+            return Ok(None);
+        }
+        let store = self.store.upgrade().ok_or(Error::Stopped)?;
+        Ok(spawn_blocking(move || store.view()?.blob(hash)).await.map_err(|_| Error::Stopped)??)
+    }
+
+    pub fn list(&self) -> Vec<EdgeStatus> {
+        let list = self.log.read(|log| {
+            let flags = log.settings().flags();
+            status::list(log.access(), |name| flags.get(name).map(|it| it.as_str()), wall())
+        });
+        list.unwrap_or_default()
+    }
+}
+
+/// Stores what explains and groups the findings. Returns their filings, and the IDs that had no
+/// evidence before.
+fn store_evidence(
+    store: &Store,
+    all: Vec<ReportedFinding>,
+) -> store::Result<(Filings, Vec<FindingId>)> {
+    let (view, mut commit) = (store.view()?, Commit { durable: true, ..Commit::default() });
+    let mut added = Vec::new();
+    for ReportedFinding { record, filing, details, examples } in all {
+        let id = record.id;
+        let fits = |it: &domain::Filing| it.weight() <= coordination::filings::MAX_FILING_BYTES;
+        commit.filings.extend(filing.filter(fits).map(|filing| (id, filing)));
+        let stored = view.finding(id)?;
+        added.extend(stored.is_none().then_some(id));
+        let Some(details) = details.filter(|it| it.id == id) else { continue };
+        if stored.is_none_or(|stored| stored.count < details.count) {
+            commit.findings.push(details);
+            let examples = examples.into_iter().take(MAX_FINDING_EXAMPLES).zip(0..);
+            commit.examples.extend(examples.map(|(example, index)| (id, index, example)));
+        }
+    }
+    drop(view);
+    store.commit(&commit)?;
+    Ok((commit.filings, added))
+}
+
+impl Reporter for EdgeHub {
+    fn warnings(&self) -> Vec<String> {
+        let warning = |edge: EdgeStatus| {
+            let name = text::visible(&edge.name);
+            if edge.state == "offline" {
+                let since = edge.last_seen?;
+                return Some(format!(
+                    "edge node {name} has been offline since {since}; check its line"
+                ));
+            }
+            Some(format!("edge node {name}: {}", edge.health?.warning?))
+        };
+        self.list().into_iter().filter_map(warning).collect()
+    }
+
+    fn metrics(&self, out: &mut Metrics) {
+        let all = self.list();
+        let seen =
+            all.iter().filter_map(|it| Some(([("edge", &*it.name)], it.seen_at?.secs() as f64)));
+        let help = "Time of each edge node's last report.";
+        out.add(("edge_last_seen_timestamp_seconds", "gauge", help), seen);
+    }
+}

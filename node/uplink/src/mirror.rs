@@ -1,0 +1,127 @@
+//! Makes an edge node's own control log match the cluster's manifest. The node then loads, tests
+//! and switches rules and models as any other node does.
+
+use crate::ApiClient;
+use crate::protocol::Manifest;
+use cluster::member::{ControlLogReader, LocalNode};
+use cluster::transport::Transport;
+use coordination::control_log::{BundleStage, Bundles, Command, ControlLog, Hash};
+use models::rollout::client;
+use models::rollout::signatures::Provenance;
+use std::sync::Arc;
+
+/// A change that brings the edge node closer to the manifest.
+enum Step {
+    Propose(Box<Command>),
+    PutDocument { name: String, expected: Option<u64>, hash: Hash },
+    RegisterBundle(Hash),
+}
+
+impl From<Command> for Step {
+    fn from(command: Command) -> Self {
+        Self::Propose(Box::new(command))
+    }
+}
+
+fn plan(log: &ControlLog, wanted: &Manifest, region: &str) -> Vec<Step> {
+    let (own, mut steps) = (Manifest::new(log), Vec::new());
+    let version = |name: &str| log.documents().all().get(name).map(|it| it.version);
+    // Parsers sort before the rules that may depend on them.
+    for (name, hash) in wanted.documents.iter().filter(|it| own.documents.get(it.0) != Some(it.1)) {
+        steps.push(Step::PutDocument {
+            name: name.to_string(),
+            expected: version(name),
+            hash: *hash,
+        });
+    }
+    for name in own.documents.keys().filter(|name| !wanted.documents.contains_key(*name)) {
+        let (expected, by) = (version(name), Default::default());
+        steps.push(Command::PutDocument { name: name.clone(), expected, hash: None, by }.into());
+    }
+    let removed = own.exceptions.iter().filter(|it| !wanted.exceptions.contains(it));
+    steps.extend(removed.map(|it| Command::RemoveException(it.id()).into()));
+    let added = wanted.exceptions.iter().filter(|it| !own.exceptions.contains(it));
+    steps.extend(added.map(|it| Command::AddException(Box::new(it.clone())).into()));
+    for name in own.flags.keys().chain(wanted.flags.keys()) {
+        let value = wanted.flags.get(name).cloned();
+        if own.flags.get(name) != value.as_ref() {
+            steps.push(Command::SetFlag { name: name.clone(), value }.into());
+        }
+    }
+    steps.extend(plan_bundle(log.bundles(), wanted.bundle, region));
+    steps
+}
+
+/// Returns the next step of the rollout of `wanted`. The cluster has already tried that bundle.
+fn plan_bundle(bundles: &Bundles, wanted: Option<Hash>, region: &str) -> Option<Step> {
+    let (evidence, expected_epoch) = ("follows the cluster".into(), bundles.epoch());
+    let others = || bundles.all().iter().filter(|(_, it)| Some(it.hash) != wanted);
+    let roll_back = |version| Command::RollbackBundle {
+        version,
+        expected_epoch,
+        evidence: "follows the cluster".into(),
+    };
+    for (&version, other) in others() {
+        match other.stage {
+            BundleStage::Shadow | BundleStage::Canary(_) => return Some(roll_back(version).into()),
+            BundleStage::Active => {}
+            BundleStage::Former if bundles.is_rollback_target(version) => {}
+            _ => return Some(Command::RetireBundle { version }.into()),
+        }
+    }
+    let Some(hash) = wanted else { return Some(roll_back(bundles.active()?).into()) };
+    let Some((&version, bundle)) = bundles.all().iter().find(|(_, it)| it.hash == hash) else {
+        return Some(Step::RegisterBundle(hash));
+    };
+    Some(Step::from(match bundle.stage {
+        BundleStage::Active => return None,
+        BundleStage::Former if bundles.is_rollback_target(version) => roll_back(bundles.active()?),
+        BundleStage::Former => Command::RetireBundle { version },
+        BundleStage::Registered | BundleStage::RolledBack => {
+            Command::ShadowBundle { version, evidence }
+        }
+        BundleStage::Shadow if bundle.ready.is_empty() => return None,
+        BundleStage::Shadow => Command::CanaryBundle { version, region: region.into(), evidence },
+        BundleStage::Canary(_) => Command::ActivateBundle { version, expected_epoch, evidence },
+    }))
+}
+
+/// The parts through which an edge node changes itself.
+pub(crate) struct Mirror<'a> {
+    pub log: &'a ControlLogReader,
+    pub transport: &'a Transport,
+    pub me: &'a LocalNode,
+    pub cluster: &'a Arc<ApiClient>,
+}
+
+impl Mirror<'_> {
+    /// Takes the next steps toward `wanted`. One that fails does not hold up the others.
+    pub async fn advance(&self, wanted: &Manifest) -> Result<(), String> {
+        let mut result = Ok(());
+        for step in self.log.read(|log| plan(log, wanted, &self.me.region)).unwrap_or_default() {
+            result = result.and(self.take(step).await);
+        }
+        result
+    }
+
+    async fn take(&self, step: Step) -> Result<(), String> {
+        let Self { transport, me: LocalNode { address, .. }, .. } = self;
+        match step {
+            Step::Propose(command) => {
+                let reply = self.log.propose(*command).await.map_err(|error| error.to_string())?;
+                reply.rejection().map_or(Ok(()), |rejection| Err(rejection.to_string()))
+            }
+            Step::PutDocument { name, expected, hash } => {
+                let bytes = self.cluster.download(hash).await?;
+                let put = client::put_document(transport, address, (&name, expected), &bytes);
+                put.await.map_err(|error| format!("{name}: {error}"))
+            }
+            Step::RegisterBundle(hash) => {
+                let bytes = self.cluster.download(hash).await?;
+                let register =
+                    client::register(transport, address, &bytes, Provenance::Unsigned, false);
+                register.await.map(drop).map_err(|error| format!("the model bundle: {error}"))
+            }
+        }
+    }
+}

@@ -1,0 +1,58 @@
+//! Adapts the size of reports to the line.
+//!
+//! A report with findings that fails is followed by an empty one. If that arrives, the edge node
+//! still gets its rules, and the line may be slow rather than down, so the next report is smaller.
+
+use crate::protocol::{MIN_REPORT_BYTES, REPORT_BYTES};
+
+pub(crate) struct Pacing {
+    bytes: usize,
+    is_probing: bool,
+}
+
+impl Default for Pacing {
+    fn default() -> Self {
+        Self { bytes: REPORT_BYTES, is_probing: false }
+    }
+}
+
+impl Pacing {
+    /// Returns the size after which the next report takes no more findings.
+    pub const fn budget(&self) -> usize {
+        if self.is_probing { 0 } else { self.bytes }
+    }
+
+    pub fn record(&mut self, had_findings: bool, has_arrived: bool) {
+        if has_arrived && self.is_probing {
+            self.bytes = (self.bytes / 4).max(MIN_REPORT_BYTES);
+        } else if has_arrived && had_findings {
+            self.bytes = (self.bytes * 2).min(REPORT_BYTES);
+        }
+        self.is_probing = had_findings && !has_arrived;
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// Makes 30 attempts on a line that passes `limit` bytes, and returns the bytes delivered.
+    fn deliver(pacing: &mut Pacing, limit: Option<usize>) -> usize {
+        let attempt = |_| {
+            let budget = pacing.budget();
+            let has_arrived = limit.is_some_and(|limit| budget <= limit);
+            pacing.record(budget > 0, has_arrived);
+            budget * usize::from(has_arrived)
+        };
+        (0..30).map(attempt).sum()
+    }
+
+    #[test]
+    fn reports_shrink_on_a_slow_line_but_not_during_an_outage() {
+        let mut pacing = Pacing::default();
+        assert_eq!((deliver(&mut pacing, None), pacing.budget()), (0, REPORT_BYTES));
+        assert!(deliver(&mut pacing, Some(10_000)) > 50_000);
+        deliver(&mut pacing, Some(usize::MAX));
+        assert_eq!(pacing.budget(), REPORT_BYTES);
+    }
+}

@@ -1,0 +1,63 @@
+//! The last known state of each edge node, which the control log holds as a flag.
+
+use crate::EdgeToken;
+use crate::protocol::EdgeHealth;
+use coordination::control_log::AccessControl;
+use coordination::roles::Role;
+use domain::Timestamp;
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeSet;
+use utoipa::ToSchema;
+
+/// The time without a report after which an edge node counts as offline.
+const OFFLINE_SECS: f64 = 300.0;
+
+pub fn status_flag(name: &str) -> String {
+    format!("edge.{name}")
+}
+
+/// The value of an edge node's flag.
+#[derive(Serialize, Deserialize)]
+pub(crate) struct LastReport {
+    pub at: Timestamp,
+    pub health: EdgeHealth,
+}
+
+/// The state of an edge node.
+#[derive(Clone, Debug, Serialize, ToSchema)]
+pub struct EdgeStatus {
+    /// The name of the edge node.
+    pub name: String,
+    /// `invited`, `online`, or `offline` after five minutes without a report.
+    pub state: &'static str,
+    /// The time of its last report in RFC 3339, to within a minute.
+    pub last_seen: Option<String>,
+    #[serde(skip)]
+    pub seen_at: Option<Timestamp>,
+    /// The health in the last report.
+    pub health: Option<EdgeHealth>,
+}
+
+/// Returns the edge nodes, which are the holders of keys with the role `edge`.
+pub fn list<'a>(
+    access: &AccessControl,
+    flag: impl Fn(&str) -> Option<&'a str>,
+    now: Timestamp,
+) -> Vec<EdgeStatus> {
+    let keys = access.tokens().values().filter(|it| it.role == Role::Edge && now < it.until);
+    let names: BTreeSet<&str> =
+        keys.map(|it| it.name.trim_end_matches(EdgeToken::KEY_SUFFIX)).collect();
+    let status = |name: &str| {
+        let last =
+            flag(&status_flag(name)).and_then(|it| serde_json::from_str::<LastReport>(it).ok());
+        let seen_at = last.as_ref().map(|it| it.at);
+        let state = match seen_at {
+            None => "invited",
+            Some(at) if now.since(at) < OFFLINE_SECS => "online",
+            Some(_) => "offline",
+        };
+        let (last_seen, health) = (seen_at.map(text::time), last.map(|it| it.health));
+        EdgeStatus { name: name.to_owned(), state, last_seen, seen_at, health }
+    };
+    names.into_iter().map(status).collect()
+}

@@ -1,0 +1,77 @@
+//! A tenant's brand, and the queue over several tenants.
+
+use crate::{assignee_tag, empty_state, severity_tag, waiting_time};
+use coordination::control_log::tenants::Brand;
+use coordination::roles::Role;
+use domain::{Text, Timestamp};
+use incidents::IncidentRecord;
+use maud::{Markup, html};
+use text::{number, visible};
+
+/// The SVG path of the logo's flame, in a 24 by 24 box.
+const FLAME: &str = "M12 2c1 4 6 6.5 6 12a6 6 0 0 1-12 0c0-2.5 1.2-4.2 2.5-5.5.2 2 .9 3 2 3.5\
+                     C10 8.5 10.5 5 12 2z";
+
+/// Renders the logo and name of a tenant, or else those of the product.
+pub fn brand(tenant: Option<&str>, brand: &Brand) -> Markup {
+    html! {
+        @if let Some(tenant) = tenant.filter(|_| brand.logo.is_some()) {
+            img src={ "/t/" (tenant) "/logo.png" } alt="" height="22";
+        } @else {
+            svg viewBox="0 0 24 24" width="22" height="22" aria-hidden="true" {
+                path d=(FLAME) {}
+                path.base d="M4 22h16" {}
+            }
+        }
+        span { (brand.title.as_deref().unwrap_or("Watchfire")) }
+        @if let Some(tenant) = tenant.filter(|_| brand.colour.is_some()) {
+            link rel="stylesheet" href={ "/t/" (tenant) "/brand.css" };
+        }
+    }
+}
+
+/// Renders the most urgent incidents, out of `total`.
+pub fn queue(incidents: &[(Text, IncidentRecord)], total: usize, now: Timestamp) -> Markup {
+    html! { section.panel #queue aria-labelledby="queue-title" {
+        header {
+            h2 #queue-title { "Incidents that are not closed" }
+            span.more { (number(incidents.len() as u64)) " of " (number(total as u64)) }
+        }
+        @if incidents.is_empty() {
+            (empty_state("ok", "ok", "No open incidents", &html! { "No tenant of yours has one." }))
+        } @else { div.scroll { table {
+            thead { tr {
+                @for name in ["Severity", "Tenant", "Incident", "Assignee", "Waiting"] {
+                    th scope="col" { (name) }
+                }
+            } }
+            tbody { @for (tenant, it) in incidents { tr {
+                td { (severity_tag(it.summary.severity)) }
+                td { (tenant) }
+                th scope="row" {
+                    a href={ "/t/" (tenant) "/incidents/" (it.id) } { (visible(&it.summary.title)) }
+                }
+                td { (assignee_tag(it.assignees.first(), it.summary.severity)) }
+                td { (waiting_time(it.opened_at, now).0) }
+            } } }
+        } } }
+    } }
+}
+
+/// Renders the user's tenants, each with the role and the number of incidents.
+pub fn tenant_list(tenants: &[(Text, Role, Option<usize>)]) -> Markup {
+    html! { section.panel #tenants aria-labelledby="tenants-title" {
+        header { h2 #tenants-title { "Your tenants" } }
+        div.scroll { table {
+            thead { tr {
+                th scope="col" { "Tenant" } th scope="col" { "Your role" }
+                th.r scope="col" { "Incidents" }
+            } }
+            tbody { @for (name, role, count) in tenants { tr {
+                th scope="row" { a href={ "/t/" (name) "/" } { (name) } }
+                td { (role) }
+                td.r { (count.map_or("unavailable".into(), |it| number(it as u64))) }
+            } } }
+        } }
+    } }
+}

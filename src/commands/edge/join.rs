@@ -1,0 +1,148 @@
+//! Creates and runs an edge node's directory.
+
+use crate::commands::{ca, node};
+use ::node::bootstrap::authority::AUTHORITY_LIFETIME;
+use admin::adapters::cluster_files::{load_identity, node_config};
+use admin::config::{NodeConfig, OperatorConfig};
+use anyhow::{Context as _, Error, Result, bail};
+use clap::Args;
+use host::files::{create_private_dir, read, write};
+use std::env;
+use std::fmt::Write as _;
+use std::net::SocketAddr;
+use std::os::unix::process::CommandExt as _;
+use std::path::PathBuf;
+use std::process::{Command, ExitCode};
+use uplink::protocol::Report;
+use uplink::{ApiClient, EdgeToken};
+
+const CONFIG: &str = "edge.toml";
+const KEY: &str = "uplink.key";
+const AUTHORITIES: &str = "uplink-ca.pem";
+
+/// The name of the edge node's own cluster, region and certificate files.
+const LOCAL: &str = "edge";
+
+#[derive(Args)]
+pub struct RunArgs {
+    /// Directory of the edge node's configuration and data
+    #[arg(long, value_name = "DIR", default_value = "watchfire-edge")]
+    folder: PathBuf,
+    /// Exit when standard input closes, so that the node ends with its parent process
+    #[arg(long, hide = true)]
+    while_stdin: bool,
+}
+
+#[derive(Args)]
+pub struct JoinArgs {
+    /// The token printed by `watchfire edge invite`
+    token: String,
+    /// File or directory of logs to follow; repeatable
+    #[arg(long = "log", value_name = "PATH")]
+    logs: Vec<PathBuf>,
+    /// Address on which to receive syslog over TCP; repeatable
+    #[arg(long, value_name = "ADDRESS:PORT")]
+    syslog: Vec<SocketAddr>,
+    /// Port on loopback through which the node and local commands reach it
+    #[arg(long, default_value_t = 7_850)]
+    port: u16,
+    /// Only write the directory, without running the node
+    #[arg(long)]
+    prepare: bool,
+    #[command(flatten)]
+    run: RunArgs,
+}
+
+fn config_text(args: &JoinArgs, token: &EdgeToken) -> Result<String> {
+    let quote = |text: &str| serde_json::Value::from(text).to_string();
+    let urls = token.urls.iter().map(|url| quote(url)).collect::<Vec<_>>().join(", ");
+    let authorities =
+        token.authorities.as_ref().map(|_| format!("authorities = \"{AUTHORITIES}\"\n"));
+    let mut text = format!(
+        "# The edge node {name}: `watchfire edge run`. It accepts the inputs of any other node.\n\
+         cluster = \"{LOCAL}\"\nregion = \"{LOCAL}\"\nname = \"{LOCAL}\"\n\
+         listen = \"127.0.0.1:{port}\"\ndata = \"data\"\nvotes = true\n\n\
+         [tls]\nauthorities = \"ca.pem\"\ncertificate = \"{LOCAL}.pem\"\nkey = \"{LOCAL}.key\"\n\n\
+         [uplink]\nurls = [{urls}]\nkey_file = \"{KEY}\"\n{authorities}\n\
+         [detection]\nshards = 1\n\n\
+         [archive]\nmax_gb = 2\nseal_mb = 2\n\n\
+         [retention]\nfindings_days = 1\n\n\
+         [api]\nlisten = \"off\"\n",
+        name = token.name,
+        port = args.port,
+        authorities = authorities.unwrap_or_default(),
+    );
+    for path in &args.logs {
+        let absolute = path.canonicalize().with_context(|| format!("--log {}", path.display()))?;
+        let path = absolute.to_str().with_context(|| format!("{} is not UTF-8", path.display()))?;
+        write!(text, "\n[[logs]]\npath = {}\n", quote(path))?;
+    }
+    args.syslog
+        .iter()
+        .try_for_each(|address| write!(text, "\n[[syslog]]\nlisten = \"{address}\"\n"))?;
+    NodeConfig::parse(&text)?;
+    Ok(text)
+}
+
+/// Restarts the process with glibc's allocator set to return memory, unless the user has tuned it.
+/// By default it retains the peak of each thread, which is a third of an edge node's memory.
+pub fn tune_allocator() {
+    const SETTINGS: [(&str, &str); 2] =
+        [("MALLOC_ARENA_MAX", "1"), ("MALLOC_MMAP_THRESHOLD_", "131072")];
+    if cfg!(target_env = "gnu")
+        && SETTINGS.iter().all(|(name, _)| env::var_os(name).is_none())
+        && let Ok(program) = env::current_exe()
+    {
+        let error = Command::new(program).args(env::args_os().skip(1)).envs(SETTINGS).exec();
+        eprintln!("watchfire: cannot tune the allocator; the node will use more memory: {error}");
+    }
+}
+
+pub fn join(args: &JoinArgs) -> Result<ExitCode> {
+    let token = EdgeToken::decode(&args.token);
+    let token = token.context("not a token from `watchfire edge invite`; is it complete?")?;
+    super::check_name(&token.name)?;
+    let (dir, config) = (&args.run.folder, config_text(args, &token)?);
+    if dir.join(CONFIG).exists() {
+        bail!("{} has already joined; start it with `watchfire edge run`", dir.display());
+    }
+    // The key is stored first, so that joining can be repeated after a lost response.
+    create_private_dir(dir)?;
+    if !dir.join(KEY).exists() {
+        write(&dir.join(KEY), format!("wfk_{}", host::entropy::secret()).as_bytes(), true)?;
+    }
+    let key = read(&dir.join(KEY))?;
+    let client = |key| {
+        ApiClient::new(token.urls.clone(), token.authorities.clone(), key).map_err(Error::msg)
+    };
+    if let Err(reason) = client(token.key.clone())?.join(&key)
+        && client(key)?.send(&Report::default()).is_err()
+    {
+        bail!("cannot join; a token works once, within a day: {reason}");
+    }
+    if !dir.join("ca.key").exists() {
+        ca::init(dir, LOCAL)?;
+    }
+    ca::issue(dir, LOCAL, Some(LOCAL), AUTHORITY_LIFETIME)?;
+    ca::issue(dir, "operator", None, AUTHORITY_LIFETIME)?;
+    let operator = OperatorConfig::text(&[format!("127.0.0.1:{}", args.port)], "operator");
+    write(&dir.join("operator.toml"), operator.as_bytes(), false)?;
+    if let Some(pem) = &token.authorities {
+        write(&dir.join(AUTHORITIES), pem.as_bytes(), false)?;
+    }
+    // Last, because it marks the directory as complete.
+    write(&dir.join(CONFIG), config.as_bytes(), false)?;
+    println!("joined as {}; its inputs are in {}", token.name, dir.join(CONFIG).display());
+    if args.prepare { Ok(ExitCode::SUCCESS) } else { run(&args.run) }
+}
+
+pub fn run(args: &RunArgs) -> Result<ExitCode> {
+    let config = args.folder.join(CONFIG);
+    if !config.exists() {
+        bail!("{} not found; run `watchfire edge join TOKEN` first", config.display());
+    }
+    let found = load_identity(&node_config(&config)?)?.is_none();
+    let arguments =
+        node::Arguments { config, found, while_stdin: args.while_stdin, ..Default::default() };
+    crate::block_on(node::run(&arguments))
+}
