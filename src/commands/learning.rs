@@ -62,6 +62,9 @@ pub struct SetArgs {
     /// Percentage of one machine's CPUs that a cycle may use [initially: 25]
     #[arg(long)]
     percent: Option<u32>,
+    /// Keep training rows in their regions, and combine the regions' models [initially: false]
+    #[arg(long, value_name = "BOOL")]
+    federated: Option<bool>,
     #[command(flatten)]
     common: ClusterArgs,
 }
@@ -75,8 +78,19 @@ pub async fn run(command: &LearningCommand) -> Result<()> {
         LearningCommand::Pause(common) => configure(common, mode(LearningMode::Paused)).await,
         LearningCommand::Pin(common) => configure(common, mode(LearningMode::Pinned)).await,
         LearningCommand::Resume(common) => configure(common, mode(LearningMode::On)).await,
-        &LearningCommand::Set(SetArgs { hours, labels, trials, percent, ref common }) => {
-            configure(common, RetrainingUpdate { mode: None, hours, labels, trials, percent }).await
+        &LearningCommand::Set(SetArgs {
+            hours,
+            labels,
+            trials,
+            percent,
+            federated,
+            ref common,
+        }) => {
+            configure(
+                common,
+                RetrainingUpdate { mode: None, hours, labels, trials, percent, federated },
+            )
+            .await
         }
         LearningCommand::Month(args) => month::run(args),
     }
@@ -111,7 +125,10 @@ async fn inspect(common: &ClusterArgs) -> Result<()> {
 
 async fn configure(common: &ClusterArgs, settings: RetrainingUpdate) -> Result<()> {
     let status = common.open()?.update_retraining(settings).await?;
-    emit(common.output, &json!(status), || display::status_lines(&status).remove(0))
+    emit(common.output, &json!(status), || {
+        let lines = display::status_lines(&status);
+        lines[..=usize::from(status.state.federated)].join("\n")
+    })
 }
 
 async fn cycle(common: &ClusterArgs) -> Result<()> {

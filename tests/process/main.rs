@@ -29,6 +29,7 @@ mod deploy;
 mod digest;
 mod evaluate;
 mod evidence;
+mod federation;
 mod feed;
 mod finding_forecast;
 mod fixtures;

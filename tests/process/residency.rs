@@ -11,11 +11,11 @@ use crate::sites::wait_for_sites;
 use serde_json::Value;
 use std::collections::BTreeMap;
 
-fn operator(world: &ThreeNodes, arguments: &str) -> String {
+pub fn operator(world: &ThreeNodes, arguments: &str) -> String {
     run_ok(watchfire(world.dir()).args(arguments.split(' ')).args(["--cluster", "operator.toml"]))
 }
 
-fn between_regions(from: &str, to: &str) -> bool {
+pub fn between_regions(from: &str, to: &str) -> bool {
     from != "me" && to != "me" && from != to
 }
 

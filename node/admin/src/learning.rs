@@ -4,7 +4,7 @@ use super::{ClusterClient, Error, NodeClient};
 use cluster::{BoxFuture, rpc};
 use detection::tally::NewDevice;
 use models::retraining::Retraining;
-use models::retraining::cluster_state::{LearningMode, MODE, REQUESTED, SCHEDULE, set};
+use models::retraining::cluster_state::{FEDERATED, LearningMode, MODE, REQUESTED, SCHEDULE, set};
 use models::retraining::message::{
     LearningRequest, LearningStatus, ModelInsights, NewDevices, ScoreRequest, ScoreResponse,
 };
@@ -31,6 +31,8 @@ pub struct RetrainingUpdate {
     pub trials: Option<u32>,
     /// The percentage of one machine's CPUs that a cycle may use, 1 to 100.
     pub percent: Option<u32>,
+    /// Whether training rows must stay in their regions.
+    pub federated: Option<bool>,
 }
 
 impl ClusterClient {
@@ -113,6 +115,10 @@ impl ClusterClient {
         }
         if *schedule != before {
             self.propose(set(SCHEDULE, Some(schedule))).await?;
+        }
+        if let Some(federated) = update.federated {
+            self.propose(set(FEDERATED, federated.then_some(true))).await?;
+            status.state.federated = federated;
         }
         if let Some(mode) = update.mode {
             self.propose(set(MODE, Some(mode))).await?;

@@ -1,13 +1,15 @@
 //! Continuous retraining. Every node samples the events that it scores, and one node runs the
-//! training cycles of the `learning` crate on the samples of all. A bundle that proves better is
-//! registered and passed to [`crate::rollout`].
+//! training cycles of the `learning` crate on the samples of all, or coordinates
+//! [`federation`]. A bundle that proves better is registered and passed to [`crate::rollout`].
 //!
 //! A cycle has no effect until it completes. If its node is lost, the cycle is due again at the
 //! next owner of the first shard.
 
 pub mod cluster_state;
 pub mod display;
+pub mod federation;
 mod handlers;
+mod inputs;
 pub mod message;
 pub mod month;
 mod new_devices;

@@ -14,6 +14,8 @@ use utoipa::ToSchema;
 const MAX_CYCLES: u64 = 8;
 
 pub const MODE: &str = "mode";
+/// Not part of the schedule, because an older client would drop it when it changes that.
+pub const FEDERATED: &str = "federated";
 pub const SCHEDULE: &str = "schedule";
 /// The flag that holds the number of a requested cycle, which makes the request idempotent.
 pub const REQUESTED: &str = "asked";
@@ -51,6 +53,9 @@ pub struct CycleRecord {
 pub struct LearningState {
     pub mode: LearningMode,
     pub schedule: Schedule,
+    /// Whether training rows stay in their regions.
+    #[serde(default)]
+    pub federated: bool,
     #[serde(rename = "asked")]
     pub requested: bool,
     /// Newest first.
@@ -81,6 +86,7 @@ impl LearningState {
         Self {
             mode: get(log, MODE).unwrap_or(default_mode),
             schedule: get(log, SCHEDULE).unwrap_or_default(),
+            federated: get(log, FEDERATED).unwrap_or(false),
             requested: get(log, REQUESTED) > cycles.first().map(|cycle| cycle.number),
             tried: classes.filter_map(|class| get(log, &class_flag(*class))).collect(),
             active,

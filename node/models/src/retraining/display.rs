@@ -3,9 +3,10 @@
 use super::cluster_state::{CycleRecord, LearningMode};
 use super::message::{LearningStatus, ModelInsights, NewDevices};
 use detection::tally::{NewDevice, UnusualEvent};
-use learning::cycle::ClassOutcome;
+use learning::cycle::{ClassOutcome, Participation};
+use learning::federation::MIN_REGIONS;
 use learning::insight::{ClassInsight, DetectionRate};
-use learning::trial::TrialDecision;
+use learning::trial::{TrialDecision, TrialEvidence};
 use report::digest;
 use text::{number, plural, time, visible};
 
@@ -40,7 +41,9 @@ pub fn status_lines(status: &LearningStatus) -> Vec<String> {
          positives (new models must still detect them).",
         status.false_positives, status.true_positives
     );
-    [Some(mode), now, Some(labels)].into_iter().flatten().collect()
+    let federated =
+        state.federated.then(|| "Training is federated: rows stay in their regions.".into());
+    [Some(mode), federated, now, Some(labels)].into_iter().flatten().collect()
 }
 
 pub fn cycle_line(cycle: &CycleRecord) -> String {
@@ -61,6 +64,15 @@ pub fn cycle_line(cycle: &CycleRecord) -> String {
 /// Returns the headline and details of a cycle's result for one class.
 pub fn class_result(it: &ClassOutcome) -> (String, Vec<String>) {
     let evidence = &it.evidence;
+    if let Some(Participation { regions, .. }) = it.federation
+        && *evidence == TrialEvidence::default()
+    {
+        let reason = match regions < MIN_REGIONS {
+            true => "fewer than three regions have enough events",
+            false => "the regions have too little in common, or one stopped responding",
+        };
+        return (format!("{}: not trained; {reason}", it.class.name()), Vec::new());
+    }
     let ruling = match it.ruling {
         TrialDecision::Better => "better",
         TrialDecision::Worse => "worse, discarded",
@@ -79,6 +91,13 @@ pub fn class_result(it: &ClassOutcome) -> (String, Vec<String>) {
         "trained on {rows} events ({labelled} labelled as false positives); excluded {suspected} \
          as possible attacks"
     )];
+    details.extend(it.federation.as_ref().map(|Participation { regions, outlier, discarded }| {
+        format!(
+            "combined {regions} regions; {outlier} differs most, and {:.0}% of its model was \
+             discarded",
+            discarded * 100.0
+        )
+    }));
     for (change, names) in [("fewer alerts", &evidence.removed), ("new alerts", &evidence.added)] {
         let names: Vec<String> = names.iter().map(|name| visible(name)).collect();
         details.extend((!names.is_empty()).then(|| format!("{change} for {}", names.join(", "))));

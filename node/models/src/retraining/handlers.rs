@@ -38,7 +38,6 @@ impl Retraining {
             return Ok(response);
         }
         let request = if let LearningRequest::Local(inner) = request { *inner } else { request };
-        let is_node = matches!(caller.identity.principal, Principal::Node { .. });
         Ok(match request {
             LearningRequest::Status => to_vec(&self.status().await?)?,
             LearningRequest::Insights => to_vec(&self.insights(MAX_INSIGHT_AGE).await?)?,
@@ -49,16 +48,32 @@ impl Retraining {
                 let is_new = |entity| models.as_ref().is_some_and(|it| it.is_unseen_entity(entity));
                 to_vec(&lock(&self.new_devices).devices(self.deps.clock.now(), is_new))?
             }
-            LearningRequest::Shelves if is_node => {
+            LearningRequest::Shelves => {
+                self.authorize_samples(caller)?;
                 self.save.notify_one();
                 to_vec(&self.samples().await.keys())?
             }
-            LearningRequest::Rows(shelf) if is_node => {
+            LearningRequest::Rows(shelf) => {
+                self.authorize_samples(caller)?;
                 let rows = self.samples().await;
                 spawn_blocking(move || rows.encode(shelf)).await?.ok_or("the sample has expired")?
             }
-            _ => return Err("only nodes may request training samples".into()),
+            LearningRequest::Local(_) => return Err("the request was forwarded twice".into()),
         })
+    }
+
+    /// Checks that training rows may be sent to `caller`. The node that has the rows enforces
+    /// federated mode, so that it holds whatever a trainer asks for.
+    fn authorize_samples(&self, caller: &Caller) -> Result<(), Error> {
+        let Principal::Node { region, .. } = &caller.identity.principal else {
+            return Err("only nodes may request training samples".into());
+        };
+        let is_central =
+            || self.deps.view.read(LearningState::from_log).is_some_and(|it| !it.federated);
+        if *region == self.deps.me.region || is_central() {
+            return Ok(());
+        }
+        Err("training is federated, so samples stay in their region".into())
     }
 
     async fn forward_to_trainer(&self, request: &LearningRequest) -> Option<Vec<u8>> {

@@ -4,22 +4,18 @@ use super::Retraining;
 use super::cluster_state::{
     CycleRecord, LearningMode, LearningState, is_from_cycle, record_commands,
 };
-use super::message::LearningRequest;
+use super::federation::RegionClient;
 use super::trainer::TrainerMessage;
-use crate::rollout::client::{self, REQUEST_TIMEOUT};
+use crate::rollout::client;
 use crate::rollout::signatures::Provenance;
 use actors::gate::Gate;
-use cluster::replication::ReplicatedFinding;
-use cluster::rpc;
 use coordination::control_log::limits::MAX_BUNDLES;
 use coordination::control_log::{BundleStage, Command, ControlLog};
-use coordination::findings::TriageStatus;
 use coordination::rollout::auto_flag;
 use detection::bundle::Bundle;
 use host::usage;
-use learning::cycle::{self, ClassOutcome, Cycle};
-use learning::dataset::{FindingSummary, Suspects};
-use learning::recent::{RecentSamples, SampleKey};
+use learning::cycle::{self, ClassOutcome};
+use learning::federation::FederatedCycle;
 use learning::schedule::{CycleTrigger, MIN_INTERVAL_HOURS};
 use ractor::ActorProcessingErr as Error;
 use std::sync::Arc;
@@ -27,7 +23,6 @@ use std::thread;
 use std::time::Duration;
 use text::truncate;
 use tokio::sync::oneshot;
-use tokio::task::spawn_blocking;
 
 /// The interval at which a paused cycle checks whether it is still wanted.
 const PAUSE_INTERVAL: Duration = Duration::from_secs(1);
@@ -38,6 +33,9 @@ const HOUR: Duration = Duration::from_secs(3_600);
 const MAX_ERROR_CHARS: usize = 120;
 
 type CycleResult = Result<(Vec<ClassOutcome>, Option<Bundle>), cycle::Error>;
+
+/// Called with the name of each step. Returns `false` to cancel the cycle.
+type Checkpoint<'a> = &'a mut dyn FnMut(&str) -> bool;
 
 impl Retraining {
     /// Cleans up after earlier cycles, and returns the reason for a new one if it is due. Counting
@@ -89,7 +87,8 @@ impl Retraining {
     /// Returns the current state if a cycle that started under `initial` should continue.
     fn state_if_current(&self, initial: &LearningState) -> Option<LearningState> {
         let is_same = |now: &LearningState| {
-            (now.next_cycle(), now.active) == (initial.next_cycle(), initial.active)
+            let key = |it: &LearningState| (it.next_cycle(), it.active, it.federated);
+            key(now) == key(initial)
         };
         self.trainer_state()
             .filter(|now| is_same(now) && (now.requested || now.mode != LearningMode::Paused))
@@ -104,27 +103,18 @@ impl Retraining {
         let (number, began) = (state.next_cycle(), self.deps.clock.wall());
         let trigger = cause.description();
         tracing::info!(target: "learning", cycle = number, trigger, "training cycle started");
-        self.set_step("collecting samples");
-        self.save.notify_one();
-        let (mut recent, mut missing) = (self.samples().await, 0);
-        for peer in self.deps.cluster.peers() {
-            match self.fetch_samples(recent.clone(), &peer.address).await {
-                Ok(more) => recent = more,
-                Err(error) => {
-                    let address = &peer.address;
-                    tracing::warn!(address, %error, "training without a peer's samples");
-                    missing += 1;
-                }
-            }
-        }
-        let outcome = self.run_training(state.clone(), recent, gate).await;
+        let (outcome, missing) = match self.train(state, gate).await {
+            Ok((result, missing)) => (Ok(result), missing),
+            Err(error) => (Err(error), 0),
+        };
         let Some(now) = self.state_if_current(state).filter(|_| self.has_lease()) else {
             return Ok(());
         };
         let (tried, registered) = match outcome {
             Ok(Ok((tried, Some(bundle)))) => {
                 // The first bundle replaces each node's own models, so it must cover every class.
-                let is_complete = tried.iter().all(|it| bundle.classes.contains_key(&it.class));
+                let is_complete = tried.iter().all(|it| bundle.classes.contains_key(&it.class))
+                    && !(now.federated && missing > 0);
                 let auto = now.mode == LearningMode::On && (is_complete || now.active.is_some());
                 (tried, self.register(&bundle, auto).await.map(Some))
             }
@@ -151,38 +141,37 @@ impl Retraining {
         let _down = self.trainer.send(TrainerMessage::Progress(step.to_owned()));
     }
 
-    async fn fetch_samples(
-        &self,
-        mut recent: RecentSamples,
-        address: &str,
-    ) -> Result<RecentSamples, Error> {
-        let transport = &self.deps.transport;
-        let call = |request| async move {
-            rpc::call::<Self>(transport, address, &request, REQUEST_TIMEOUT).await
-        };
-        let keys = call(LearningRequest::Shelves).await?;
-        for key in serde_json::from_slice::<Vec<SampleKey>>(&keys)? {
-            let bytes = call(LearningRequest::Rows(key)).await?;
-            recent = spawn_blocking(move || recent.merge(&bytes).map(|()| recent)).await??;
+    /// Runs a central or a federated cycle. Also returns the number of nodes whose samples were
+    /// unavailable.
+    async fn train(
+        self: &Arc<Self>,
+        state: &LearningState,
+        gate: Gate,
+    ) -> Result<(CycleResult, usize), Error> {
+        let number = state.next_cycle();
+        if !state.federated {
+            self.set_step("collecting samples");
+            let (inputs, missing) =
+                self.cycle_inputs(state, &self.deps.cluster.peers(), None).await?;
+            let job = move |proceed: Checkpoint<'_>| (inputs.cycle(number).run(proceed), missing);
+            return self.run_throttled(state.clone(), gate, job).await;
         }
-        Ok(recent)
+        let (active, client) = (self.active_bundle(state).await?, RegionClient::new(self, number));
+        let job = move |proceed: Checkpoint<'_>| {
+            let call = &|region: &str, class, request: &_| client.call(region, class, request);
+            let (active, regions) = (active.as_deref(), &client.regions());
+            (FederatedCycle { number, active, regions, call }.run(proceed), client.missing())
+        };
+        self.run_throttled(state.clone(), gate, job).await
     }
 
-    /// Trains on a dedicated low-priority thread that pauses between steps.
-    async fn run_training(
+    /// Runs `job` on a dedicated low-priority thread that pauses at its checkpoints.
+    async fn run_throttled<T: Send + 'static>(
         self: &Arc<Self>,
         state: LearningState,
-        recent: RecentSamples,
         gate: Gate,
-    ) -> Result<CycleResult, Error> {
-        let mut suspects = Suspects::default();
-        self.deps.findings.for_each(|record| suspects.add(to_training_finding(record))).await;
-        let store = Arc::clone(&self.deps.store);
-        let labels = spawn_blocking(move || store.view()?.labels()).await??;
-        let old = match state.active {
-            Some(version) => Some(self.load_bundle(version).await?),
-            None => self.deps.host.local(),
-        };
+        job: impl FnOnce(Checkpoint<'_>) -> T + Send + 'static,
+    ) -> Result<T, Error> {
         let pause =
             state.schedule.pause_ratio(thread::available_parallelism().map_or(1, usize::from));
         let (all, (tx, rx)) = (Arc::clone(self), oneshot::channel());
@@ -202,16 +191,7 @@ impl Retraining {
                 since = clock.now();
                 is_wanted().then(|| all.set_step(step)).is_some()
             };
-            let cycle = Cycle {
-                number: state.next_cycle(),
-                recent: &recent,
-                suspects: &suspects,
-                labels: &labels,
-                old: old.as_deref(),
-                budget: all.deps.budget,
-                trials: state.schedule.trials as usize,
-            };
-            let outcome = cycle.run(&mut checkpoint);
+            let outcome = job(&mut checkpoint);
             let _gone = tx.send(outcome);
         })?;
         rx.await.map_err(|_| "training panicked".into())
@@ -222,17 +202,6 @@ impl Retraining {
         let (transport, address) = (&self.deps.transport, &self.deps.me.address);
         Ok(client::register(transport, address, &bundle.encode()?, Provenance::Trained, auto)
             .await?)
-    }
-}
-
-fn to_training_finding(record: &ReplicatedFinding) -> FindingSummary {
-    let changed = record.triage().and_then(|triage| triage.status.stamp());
-    FindingSummary {
-        entity: record.entity.id(),
-        seen: (record.first_seen, record.last_seen),
-        severity: record.effective_severity(),
-        closed: changed.filter(|_| record.status() == TriageStatus::Closed).map(|stamp| stamp.wall),
-        label: record.classification(),
     }
 }
 

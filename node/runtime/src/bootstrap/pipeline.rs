@@ -29,6 +29,7 @@ use host::{SystemClock, usage};
 use ingest::nats::NatsIngest;
 use ingest::netflow::NetflowIngest;
 use ingest::syslog::SyslogIngest;
+use models::retraining::federation::RegionalTrainer;
 use models::retraining::{self, Retraining};
 use models::rollout;
 use models::rollout::parsers::ParserService;
@@ -417,6 +418,7 @@ fn retraining(
         clock: Arc::clone(clock),
     });
     running.registry.register(&retraining);
+    running.registry.register(&Arc::new(RegionalTrainer(Arc::clone(&retraining))));
     retraining
 }
 
