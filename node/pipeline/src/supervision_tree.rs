@@ -49,7 +49,7 @@ use actors::mailbox::{CreditedRef, Inbox};
 use actors::observe::{Directory, Observed};
 use actors::ports::{Buggify, Clock, ThreadMode};
 use actors::response::forecaster::{ForecastStore, ForecasterActor, ForecasterMessage};
-use actors::service::Service;
+use actors::service::{Service, observe_state};
 use actors::supervise::{ActorContext, Child, SupervisorMessage, spawn_root};
 use actors::worker::AbandonedThreads;
 use cluster::BoxFuture;
@@ -287,8 +287,14 @@ pub fn idle(name: &str) -> Service {
     match service_spec(name).kind {
         NodeKind::Supervisor(_) if name == "archive" => group(name, ARCHIVE.map(idle).into()),
         NodeKind::Supervisor(_) => group(name, Vec::new()),
-        NodeKind::Worker => Service::new(name, |_| Box::pin(std::future::pending())),
+        NodeKind::Worker => Service::new(name, |_| Box::pin(std::future::pending()))
+            .with_observer(observe_state(|| IdleStatus { in_use: false })),
     }
+}
+
+#[derive(serde::Serialize)]
+struct IdleStatus {
+    in_use: bool,
 }
 
 /// Returns the declared policy of the supervisor of the actor at `path`.
