@@ -95,7 +95,7 @@ impl DetectionDeps {
                 io: Arc::new(Actuators { node: self.node, observer: Arc::clone(&self.observer) }),
                 clock,
             });
-            let [.., runs, selector, optimizer] = &mut edge;
+            let [.., runs, selector, optimizer, _uplink, _tenants] = &mut edge;
             self.registry.register(&responses);
             [*runs, *selector, *optimizer] = responses.services();
         }
