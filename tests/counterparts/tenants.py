@@ -128,10 +128,11 @@ def check_quotas(cluster):
     small = Tenant(cluster, "small")
     cluster.run("tenants", "set", "small", "--records-per-second", 100, "--searches-per-hour", 2)
     lines = [flow(AT + n / 100, "10.0.0.5", "10.0.0.6", 443) for n in range(1_500)]
-    send(small, lines)
+    # The 500 records beyond the burst take five seconds. A slow machine only makes that longer.
     start = time.monotonic()
+    send(small, lines)
     send(small, [json.dumps(cleared("late"))])
-    assert time.monotonic() - start > 2
+    assert time.monotonic() - start > 4
     small.finding("late")
     assert "quota of 100 records per second" in small.try_run("cluster", "status").stdout
     answers = [small.request("POST", "/api/v1/search", {"query": "late"}) for _ in range(3)]
