@@ -232,15 +232,16 @@ fn is_field(name: &str) -> bool {
 
 /// Returns the address that follows `from` or `by` in an otherwise unrecognized message.
 pub(crate) fn peer_address(message: &str) -> Option<Host> {
+    let address = |text: &str| Some(Host::parse(text)).filter(|host| matches!(host, Host::Ip(_)));
     let after = |word: &str| {
         let rest = message.split_once(word)?.1;
         let token = rest.split_ascii_whitespace().next()?;
-        token.trim_end_matches([':', ',', '.']).parse().ok().map(Host::Ip)
+        address(token.trim_end_matches([':', ',', '.']))
     };
     after(" from ").or_else(|| after(" by ")).or_else(|| {
         // `.. getaddrinfo for NAME [ADDRESS] failed`
         let inside = message.split_once('[')?.1.split_once(']')?.0;
-        inside.parse().ok().map(Host::Ip)
+        address(inside)
     })
 }
 
@@ -256,6 +257,12 @@ mod tests {
         let host = t.host.map_or_else(String::new, |h| h.to_string());
         let user = t.user.map_or_else(String::new, |u| u.to_string());
         (t.outcome, user, host, t.port, t.invalid_user, t.attempts)
+    }
+
+    #[test]
+    fn mapped_peer_address_is_the_ipv4_host() {
+        let message = "Did not receive identification string from ::ffff:192.0.2.1";
+        assert_eq!(peer_address(message), Some(Host::parse("192.0.2.1")));
     }
 
     type Case = (
