@@ -15,7 +15,7 @@ const LAYERS: &[&[&str]] = &[
     &["text", "traffic", "flow", "indicators", "coordination", "forecast", "response"],
     &["parsers", "vault"],
     &["detection"],
-    &["risk"],
+    &["risk", "quality"],
     &["learning", "entities", "incidents", "host", "search"],
     &["selection"],
     &["store"],
@@ -50,9 +50,10 @@ const MAX_CRATE_LINES: usize = 25_000;
 const MAX_NODE_CRATE_LINES: usize = 10_000;
 
 /// The engine crates, which contain the decision logic and perform no I/O.
-const ENGINE: [&str; 18] = [
+const ENGINE: [&str; 19] = [
     "erasure",
     "risk",
+    "quality",
     "selection",
     "search",
     "enrichment",
@@ -93,6 +94,7 @@ const ALLOWED: &[(&str, &[&str], &str)] = &[
     (
         "serde",
         &[
+            "quality",
             "erasure",
             "risk",
             "search",

@@ -37,7 +37,7 @@ pub mod networks;
 pub mod observed;
 pub mod phrases;
 pub mod processor;
-pub mod quality;
+mod rank;
 pub mod rules;
 pub mod schema;
 pub mod scorers;

@@ -2,11 +2,11 @@
 //!
 //! A source is compared with the first records that this node received from it since it started.
 
-use detection::quality::{QualityChange, QualityIssue, QualityMonitor};
 use domain::{EventBatch, IntakeCounts, lock};
 use host::clock::{Clock as _, SystemClock};
 use monitor::health::{DataQualityIssue, HealthDetails};
 use monitor::{Metrics, Reporter};
+use quality::{QualityChange, QualityIssue, QualityMonitor};
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;

@@ -239,7 +239,7 @@ fn timeline(tally: &Tally) -> Vec<TimelineBucket> {
 }
 
 fn histograms(tally: &Tally, bundle: Option<&Bundle>, budget: &Budget) -> Vec<Histogram> {
-    let histograms = tally.scores.iter().map(|(&(class, detector), bins)| {
+    let histograms = tally.scores().map(|(class, detector, bins)| {
         let limits = bundle.and_then(|b| b.classes.get(&class)).map(|m| thresholds(m, budget));
         let (raw, calibrated) = limits.unwrap_or((0.0, 0.0));
         Histogram {

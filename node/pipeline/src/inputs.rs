@@ -14,7 +14,6 @@ pub use resume::follow_position;
 pub use sorter::{ReverseStep, Sorter};
 
 use crate::recognition::UntypedCounts;
-use detection::quality::QualityMonitor;
 use domain::{EventBatch, IntakeCounts, SourceId, Timestamp};
 use host::clock::set_reference_date;
 use host::follow::POLL_INTERVAL;
@@ -23,6 +22,7 @@ use host::{
     UdpReceiver,
 };
 use parsers::{Checkpoint, Decoder, DecoderOptions};
+use quality::QualityMonitor;
 use serde::{Deserialize, Serialize};
 use std::path::Path;
 use std::sync::Arc;

@@ -3,7 +3,6 @@
 pub use actors::detection::findings::Latency;
 use actors::losses::Loss;
 use detection::drift::DriftStatus;
-use detection::quality::QualityIssue;
 use detection::tally::{AccountRisk, NewDevice};
 use domain::verdict::Absence;
 use domain::{
@@ -12,6 +11,7 @@ use domain::{
 };
 use forecast::Outlook;
 use host::DatagramStats;
+use quality::QualityIssue;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::net::IpAddr;

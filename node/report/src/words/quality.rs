@@ -1,7 +1,7 @@
 //! Describes changes in a source's data quality.
 
-use detection::quality::{QualityChange, QualityIssue};
 use domain::Timestamp;
+use quality::{QualityChange, QualityIssue};
 use text::{duration, number, percent, time, visible};
 
 fn share(part: f64) -> String {

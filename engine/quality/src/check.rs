@@ -3,7 +3,7 @@
 use super::fields::Reading;
 use super::issue::{QualityChange, QualityIssue};
 use super::rate::{RateDetector, RateOutcome};
-use crate::features::sketch::DistinctSketch;
+use detection::features::sketch::DistinctSketch;
 use domain::{EventClass, Text, Timestamp};
 
 /// The record being checked.
