@@ -64,9 +64,6 @@ pub struct InviteArgs {
 }
 
 pub fn run(command: &EdgeCommand) -> Result<ExitCode> {
-    if matches!(command, EdgeCommand::Join(_) | EdgeCommand::Run(_)) {
-        join::tune_allocator();
-    }
     match command {
         EdgeCommand::Join(args) => return join::join(args),
         EdgeCommand::Run(args) => return join::run(args),

@@ -18,6 +18,7 @@ use std::io::Read as _;
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 use std::sync::{Arc, OnceLock};
+use std::time::Duration;
 use tokio::signal::unix::{Signal, SignalKind, signal};
 
 const AFTER_HELP: &str = "\
@@ -33,7 +34,10 @@ Examples:
   watchfire node --config eu-1.toml --found --end-when-ready    bootstrap, then exit
   watchfire node --config us-1.toml            join through the seeds, or rejoin";
 
-const DRAIN_TIMEOUT: std::time::Duration = std::time::Duration::from_secs(20);
+const DRAIN_TIMEOUT: Duration = Duration::from_secs(20);
+
+/// The time for which freed memory may count against the budget. An edge node has none to spare.
+const MEMORY_RELEASE_DELAY: Duration = Duration::from_millis(200);
 
 /// The hint that is printed while no user can sign in.
 const INVITE_HINT: &str = "no users yet; invite the first administrator with `watchfire access \
@@ -74,13 +78,20 @@ fn start_mode(arguments: &Arguments) -> StartMode {
     }
 }
 
-pub async fn run(arguments: &Arguments) -> Result<ExitCode> {
+/// Reads the configuration, and applies the parts of it that concern the whole process.
+fn configure(arguments: &Arguments) -> Result<(NodeConfig, allocator::ReleaseGuard)> {
     let mut config = node_config(&arguments.config)?;
     if let Some(listen) = &arguments.api {
         config.api.listen = Some(listen.clone());
         config.api.address(&config.listen).map_err(|reason| anyhow!("--api: {reason}"))?;
     }
     config.proxy.install();
+    let delay = if config.uplink.is_some() { Duration::ZERO } else { MEMORY_RELEASE_DELAY };
+    Ok((config, allocator::release_within(delay)))
+}
+
+pub async fn run(arguments: &Arguments) -> Result<ExitCode> {
+    let (config, _release) = configure(arguments)?;
     // Install the handler before reading the certificates, because SIGHUP may arrive at any time.
     let sighup = signal(SignalKind::hangup())?;
     let fatal = FatalHandler::new(|error| {

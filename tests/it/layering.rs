@@ -9,7 +9,7 @@ use std::process::Command;
 /// The workspace's crates from the bottom to the top. A crate may only use those of lower layers.
 const LAYERS: &[&[&str]] = &[
     &["testkit"],
-    &["packets", "netflow"],
+    &["packets", "netflow", "allocator"],
     &["domain", "unpacking", "fitting"],
     &["enrichment", "erasure"],
     &["text", "traffic", "flow", "indicators", "coordination", "forecast", "response"],

@@ -74,6 +74,8 @@ impl NodeProcess {
         if bootstrap {
             command.arg("--found");
         }
+        // Otherwise the allocator maps 1 GiB as writable at once, which a memory limit would count.
+        command.env("MIMALLOC_ARENA_EAGER_COMMIT", "0");
         command.envs(self.environment.iter().cloned());
         command.stdin(Stdio::null()).stdout(log).stderr(errors);
         // Ctrl-C must reach only the harness, which then stops its nodes.

@@ -7,12 +7,10 @@ use admin::config::{NodeConfig, OperatorConfig};
 use anyhow::{Context as _, Error, Result, bail};
 use clap::Args;
 use host::files::{create_private_dir, read, write};
-use std::env;
 use std::fmt::Write as _;
 use std::net::SocketAddr;
-use std::os::unix::process::CommandExt as _;
 use std::path::PathBuf;
-use std::process::{Command, ExitCode};
+use std::process::ExitCode;
 use uplink::protocol::Report;
 use uplink::{ApiClient, EdgeToken};
 
@@ -82,20 +80,6 @@ fn config_text(args: &JoinArgs, token: &EdgeToken) -> Result<String> {
         .try_for_each(|address| write!(text, "\n[[syslog]]\nlisten = \"{address}\"\n"))?;
     NodeConfig::parse(&text)?;
     Ok(text)
-}
-
-/// Restarts the process with glibc's allocator set to return memory, unless the user has tuned it.
-/// By default it retains the peak of each thread, which is a third of an edge node's memory.
-pub fn tune_allocator() {
-    const SETTINGS: [(&str, &str); 2] =
-        [("MALLOC_ARENA_MAX", "1"), ("MALLOC_MMAP_THRESHOLD_", "131072")];
-    if cfg!(target_env = "gnu")
-        && SETTINGS.iter().all(|(name, _)| env::var_os(name).is_none())
-        && let Ok(program) = env::current_exe()
-    {
-        let error = Command::new(program).args(env::args_os().skip(1)).envs(SETTINGS).exec();
-        eprintln!("watchfire: cannot tune the allocator; the node will use more memory: {error}");
-    }
 }
 
 pub fn join(args: &JoinArgs) -> Result<ExitCode> {

@@ -1,0 +1,65 @@
+//! Installs mimalloc as the global allocator of any program that links this crate, and controls
+//! how soon it returns freed memory to the system.
+//!
+//! Events are allocated on one thread and freed on another, which is the system allocator's slowest
+//! case. This is a crate of its own so that the entry points are optimized for speed.
+
+use mimalloc::sys::{mi_option_arena_purge_mult, mi_option_purge_delay};
+use std::ffi::c_long;
+use std::sync::{Mutex, PoisonError};
+use std::time::Duration;
+
+#[global_allocator]
+static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
+
+/// The allocator's own setting, and then those of the live [`ReleaseGuard`]s. The lowest applies.
+static DELAYS: Mutex<Vec<c_long>> = Mutex::new(Vec::new());
+
+/// Restores the previous delay when it is dropped.
+#[must_use]
+pub struct ReleaseGuard(c_long);
+
+/// Returns the memory that is free now, and from now on returns freed memory within `delay`. The
+/// default is four seconds. Without any delay, analysis takes about a third more CPU time.
+pub fn release_within(delay: Duration) -> ReleaseGuard {
+    let millis = c_long::try_from(delay.as_millis()).unwrap_or(c_long::MAX);
+    let setting = millis / mimalloc::option_get(mi_option_arena_purge_mult).max(1);
+    mimalloc::collect(true);
+    update(|delays| delays.push(setting));
+    ReleaseGuard(setting)
+}
+
+impl Drop for ReleaseGuard {
+    fn drop(&mut self) {
+        update(|delays| {
+            _ = delays.iter().rposition(|it| *it == self.0).map(|at| delays.remove(at))
+        });
+    }
+}
+
+fn update(change: impl FnOnce(&mut Vec<c_long>)) {
+    let mut delays = DELAYS.lock().unwrap_or_else(PoisonError::into_inner);
+    if delays.is_empty() {
+        delays.push(mimalloc::option_get(mi_option_purge_delay));
+    }
+    change(&mut delays);
+    mimalloc::option_set(mi_option_purge_delay, delays.iter().copied().min().unwrap_or_default());
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn shortest_delay_of_the_live_guards_applies() {
+        let delay = || mimalloc::option_get(mi_option_purge_delay);
+        let (initial, node) = (delay(), release_within(Duration::from_millis(200)));
+        let [first, second] = [Duration::ZERO; 2].map(release_within);
+        drop(first);
+        assert_eq!(delay(), 0);
+        drop(second);
+        assert_eq!(delay(), 50);
+        drop(node);
+        assert_eq!(delay(), initial);
+    }
+}
