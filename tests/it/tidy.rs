@@ -116,6 +116,7 @@ const HOST_EXEMPTIONS: &[(&str, &str)] = &[
 /// Engine files that use a hash map, with the reason that its iteration order does not matter.
 const HASH_MAP_EXEMPTIONS: &[(&str, &str)] = &[
     ("engine/detection/src/features/table.rs", "hashed by a fixed function, never iterated"),
+    ("engine/detection/src/rules/patterns.rs", "hashed by a fixed function, never iterated"),
     ("engine/entities/src/table.rs", "hashed by a fixed function, never iterated"),
     ("engine/indicators/src/set.rs", "what lists say is numbered in their order, and sorted by it"),
     ("engine/detection/src/rules/prefilter.rs", "the rule crate's own map, looked up by name"),

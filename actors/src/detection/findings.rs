@@ -376,6 +376,7 @@ impl Actor for FindingsActor {
         let mut aggregator =
             VerdictProcessor::new(&self.rules.current(), self.budget, 0, self.sources.clone());
         aggregator.restore(self.resumed.clone());
+        aggregator.selects_training_rows = self.learner.is_some();
         Ok(FindingsState {
             aggregator,
             counted: ProcessorLosses::default(),

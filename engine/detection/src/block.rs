@@ -72,13 +72,12 @@ impl Block {
         self.entity.is_empty()
     }
 
-    /// Returns the categories of `row` that the bundle uses. An older bundle may use only a prefix.
-    pub fn used_categories(&self, row: usize) -> impl Iterator<Item = u64> {
-        let used = match self.encoded.ncols() {
-            0 => usize::MAX,
+    /// Returns the number of categories that the bundle uses. An older one may use only a prefix.
+    pub fn used_categories(&self) -> usize {
+        match self.encoded.ncols() {
+            0 => self.categories.ncols(),
             width => width.saturating_sub(self.raw.ncols()),
-        };
-        self.categories.row(row).into_iter().copied().take(used)
+        }
     }
 
     /// Concatenates blocks of one schema. Returns `None` if there are none or their columns differ.

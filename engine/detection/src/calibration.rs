@@ -7,6 +7,7 @@
 //! exponential tail rates benign rows from the next day as one in 10^14. The caller chooses the
 //! held-out scores and applies the threshold.
 
+use crate::rank::RankIndex;
 use serde::{Deserialize, Serialize};
 
 mod budget;
@@ -56,6 +57,8 @@ const EXPONENTIAL_SHAPE: f64 = 1e-6;
 #[serde(try_from = "CalibratorParams", into = "CalibratorParams")]
 pub struct Calibrator {
     params: CalibratorParams,
+    /// The scores of the knots.
+    index: RankIndex,
 }
 
 /// The serialized form of a calibrator.
@@ -97,11 +100,15 @@ impl TryFrom<CalibratorParams> for Calibrator {
         if !(0.0..=MAX_SHAPE).contains(&params.shape) {
             return Err("calibration shape is out of range");
         }
-        Ok(Self { params })
+        Ok(Self::new(params))
     }
 }
 
 impl Calibrator {
+    fn new(params: CalibratorParams) -> Self {
+        Self { index: RankIndex::new(params.knots.iter().map(|knot| knot.0)), params }
+    }
+
     /// Fits a calibrator to the scores of held-out benign rows, in any order.
     pub fn fit(scores: &[f32]) -> Result<Self, Error> {
         if scores.len() < MIN_CALIBRATION_ROWS {
@@ -121,7 +128,7 @@ impl Calibrator {
         let (scale, shape) = fit_pareto(&sorted, above, last);
         let knots = select_knots(&sorted[..above], n);
         let params = CalibratorParams { rows: n as u64, knots, beyond, scale, shape };
-        Ok(Self { params })
+        Ok(Self::new(params))
     }
 
     pub fn rows(&self) -> u64 {
@@ -130,12 +137,16 @@ impl Calibrator {
 
     /// Returns −log10 of the probability that a benign event scores at least `score`. The result is
     /// monotonic and lies between 0 and [`MAX_TAIL`]. NaN maps to 0.
+    #[inline]
     pub fn tail(&self, score: f32) -> f32 {
-        let knots = &self.params.knots;
-        let at = knots.partition_point(|k| k.0 < score);
-        if let Some(knot) = knots.get(at) {
-            return knot.1.min(MAX_TAIL);
+        match self.params.knots.get(self.index.count_below(score)) {
+            Some(knot) => knot.1.min(MAX_TAIL),
+            None => self.tail_beyond_knots(score),
         }
+    }
+
+    fn tail_beyond_knots(&self, score: f32) -> f32 {
+        let knots = &self.params.knots;
         if score.is_nan() {
             return 0.0;
         }

@@ -8,7 +8,7 @@
 //! every machine.
 
 use crate::schema::{FeatureGroup, Schema};
-use ndarray::{Array2, ArrayView2};
+use ndarray::{Array2, ArrayView2, ArrayViewMut1};
 use serde::{Deserialize, Serialize};
 
 mod numeric;
@@ -77,9 +77,12 @@ impl Encoder {
     pub fn encode(&self, raw: ArrayView2<f32>, categories: ArrayView2<u64>) -> Array2<f32> {
         let width = self.width();
         let mut out = vec![0.0f32; raw.nrows() * width];
-        // Column order keeps each table in cache and makes the zero check predictable.
+        // Column order keeps each table in cache.
+        let mut values = vec![0.0; raw.nrows()];
         for (at, (column, code)) in raw.columns().into_iter().zip(&self.numeric).enumerate() {
-            out.chunks_exact_mut(width).zip(column).for_each(|(row, x)| row[at] = code.encode(*x));
+            ArrayViewMut1::from(&mut values[..]).assign(&column);
+            code.encode_all(&mut values);
+            out.chunks_exact_mut(width).zip(&values).for_each(|(row, x)| row[at] = *x);
         }
         let codes = categories.columns().into_iter().zip(&self.categories);
         for (at, (column, code)) in (self.numeric.len()..).zip(codes) {
@@ -151,6 +154,7 @@ impl Encoder {
 }
 
 /// Returns sign(x)·ln(1 + |x|) for a finite `x`.
+#[inline(always)]
 pub(crate) fn signed_log(x: f32) -> f64 {
     ln_from_one(1.0 + f64::from(x.abs())).copysign(f64::from(x))
 }
@@ -158,12 +162,15 @@ pub(crate) fn signed_log(x: f32) -> f64 {
 /// Returns ln(y) for a finite `y` ≥ 1, with a relative error below 1e-11, using only basic
 /// operations. Writes y = m·2^e with m near 1, and evaluates the series for ln m = 2·artanh((m −
 /// 1)/(m + 1)).
+#[inline(always)]
 pub(crate) fn ln_from_one(y: f64) -> f64 {
     const SQRT_HALF: u64 = 0x3fe6_a09e_667f_3bcd;
     let bits = y.to_bits();
     // Offset by √½, so that m lies in [√½, √2) and small arguments lose no precision.
-    let exponent = (bits.wrapping_sub(SQRT_HALF) as i64 >> 52) as i32;
-    let m = f64::from_bits(bits.wrapping_sub((exponent as i64 as u64) << 52));
+    let offset = bits.wrapping_sub(SQRT_HALF);
+    // Baseline SIMD has signed shifts for 32 bits only.
+    let exponent = (offset >> 32) as i32 >> 20;
+    let m = f64::from_bits(bits.wrapping_sub(offset >> 52 << 52));
     let s = (m - 1.0) / (m + 1.0);
     let q = s * s;
     let high = q * (1.0 / 9.0 + q * (1.0 / 11.0 + q * (1.0 / 13.0 + q * (1.0 / 15.0))));

@@ -6,7 +6,7 @@ use crate::calibration::Budget;
 use crate::ensemble::Ensemble;
 use crate::features::state::{self, StateEntry};
 use crate::features::{EventContext, FeatureBatch, FeatureLimits, Featurizer};
-use crate::rules::{CorrelationInput, EventView, RuleMatches, RuleSet, WindowValues};
+use crate::rules::{CorrelationInput, EventView, PatternCache, RuleMatches, RuleSet, WindowValues};
 use crate::scorers::{Scorers, score_all};
 use domain::{DetectorKind, EventBatch, Verdict};
 use std::sync::Arc;
@@ -58,9 +58,12 @@ impl Engine {
 }
 
 pub fn match_rules(rules: &RuleSet, features: &FeatureBatch) -> Vec<RuleMatches> {
+    let cache = PatternCache::default();
     let evaluate = |(&at, window): (&u32, &WindowValues)| {
         let event = &features.batch.events[at as usize];
-        rules.evaluate(&EventView::new(event, window, features.batch.raw(event)))
+        let mut view = EventView::new(event, window, features.batch.raw(event));
+        view.cache = Some(&cache);
+        rules.evaluate(&view)
     };
     features.rows.iter().zip(&features.windows).map(evaluate).collect()
 }

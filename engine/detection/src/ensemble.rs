@@ -5,9 +5,9 @@
 //! alone and the verdict records that. This is model voting, not distributed consensus.
 
 use crate::blend::Tails;
-use crate::block::Block;
+use crate::block::{Block, Token};
 use crate::bundle::{Bundle, ClassModels};
-use crate::calibration::Budget;
+use crate::calibration::{Budget, Calibrator};
 use crate::detector::{BatchScores, RowScore};
 use crate::features::FeatureBatch;
 use crate::features::population::HostRole;
@@ -20,6 +20,7 @@ use domain::{
     VerdictSource, Vote,
 };
 use std::collections::BTreeMap;
+use std::ops::Range;
 
 /// Number of similar events from one source after which further ones count as repeats. A repeat's
 /// tails are capped below the threshold for any budget, and at [`MAX_REPEAT_TAIL`], so a flood
@@ -110,30 +111,36 @@ impl Ensemble {
             self.refresh_thresholds(bundle);
         }
         let mut verdicts: Vec<Option<Verdict>> = vec![None; features.rows.len()];
+        let mut tails = Tails::default();
         for (index, (class, block, positions)) in features.blocks.iter().enumerate() {
             let models = features.bundle.as_ref().and_then(|b| b.classes.get(class));
-            let limits = self.thresholds.get(class).copied();
-            for (row, &position) in positions.iter().enumerate() {
+            let scoring = models.zip(self.thresholds.get(class).copied());
+            let voters = voters(*class).map(|detector| match (&features.bundle, scoring) {
+                (None, _) => (detector, Err(Ballot::Missing(Absence::Learning))),
+                (_, None) => (detector, Err(Ballot::Abstained(Abstention::NoModel))),
+                (_, Some((models, _))) => (detector, Voter::new(detector, models, results, index)),
+            });
+            let labelled = models.filter(|models| models.ensemble.labels > 0.0);
+            let labelled =
+                labelled.and_then(|it| Voter::new(DetectorKind::Labelled, it, results, index).ok());
+            let raw_threshold = scoring.map_or(f32::INFINITY, |(_, (raw, _))| raw);
+            let is_untrained = models.is_some_and(|it| is_weekend(it.window));
+            let inputs = inputs_hashes(block, 0..positions.len());
+            for (row, (&position, inputs)) in positions.iter().zip(inputs).enumerate() {
                 let at = position as usize;
-                let repeats = features.repeats[at];
-                let votes = voters(*class).map(|detector| Vote {
+                let ballot =
+                    |voter: Voter<'_>| voter.ballot(row, features.repeats[at], raw_threshold);
+                let votes = voters.map(|(detector, voter)| Vote {
                     detector,
-                    ballot: match (&features.bundle, models, limits) {
-                        (None, ..) => Ballot::Missing(Absence::Learning),
-                        (_, Some(models), Some((raw, _))) => {
-                            ballot(detector, models, results, (index, row), repeats, raw)
-                        }
-                        _ => Ballot::Abstained(Abstention::NoModel),
-                    },
+                    ballot: voter.map_or_else(|absent| absent, ballot),
                 });
-                let scoring = models.zip(limits);
-                let labelled = scoring.and_then(|(models, (raw, _))| {
-                    labelled_tail(models, results, (index, row), repeats, raw)
-                });
+                tails.voters.clear();
+                tails.voters.extend(voted_tails(&votes));
+                tails.labelled = labelled.map(ballot).and_then(tail);
                 let decision = scoring.and_then(|(models, limits)| {
-                    Some((models.ensemble.decide(&tails(&votes, labelled), limits)?, limits.1))
+                    Some((models.ensemble.decide(&tails, limits)?, limits.1))
                 });
-                let mut verdict = Verdict {
+                let verdict = verdicts[at].insert(Verdict {
                     event: features.rows[at],
                     flagged: decision.is_some_and(|(decision, _)| decision.flagged),
                     score: decision.map_or(0.0, |(decision, _)| decision.score),
@@ -142,25 +149,37 @@ impl Ensemble {
                     votes,
                     rules: std::mem::take(&mut hits[at]),
                     bundle: features.bundle.as_ref().map_or(0, |bundle| bundle.id()),
-                    inputs: inputs_hash(block, row),
-                };
-                // Rows from a table have no events, so no rules apply.
-                let event = features.batch.events.get(features.rows[at] as usize);
-                let min_severity = event.map_or(MIN_RULE_SEVERITY, |event| {
-                    min_rule_severity(event, &features.windows[at])
+                    inputs,
                 });
                 let threshold = decision.map_or(f32::INFINITY, |(_, threshold)| threshold);
-                let is_untrained = models.is_some_and(|it| is_weekend(it.window));
-                if event.is_some_and(|event| is_untrained || is_often_rare(event)) {
-                    verdict.score = verdict.score.min(threshold + LOW_MARGIN / 2.0);
-                }
-                finalize_verdict(&mut verdict, threshold, min_severity);
-                verdicts[at] = Some(verdict);
+                set_severity(verdict, (features, at), threshold, is_untrained);
             }
         }
         // Every row is in exactly one block, so every row has a verdict.
         verdicts.into_iter().flatten().collect()
     }
+}
+
+/// Caps the score of a verdict whose anomaly cannot be severe, and finalizes it.
+fn set_severity(
+    verdict: &mut Verdict,
+    (features, at): (&FeatureBatch, usize),
+    threshold: f32,
+    is_untrained: bool,
+) {
+    let cap = threshold + LOW_MARGIN / 2.0;
+    // Most verdicts are settled without reading the event, which has left the cache by now.
+    if !verdict.flagged && verdict.rules.is_empty() && verdict.score <= cap {
+        return;
+    }
+    // Rows from a table have no events, so no rules apply.
+    let event = features.batch.events.get(features.rows[at] as usize);
+    let min_severity =
+        event.map_or(MIN_RULE_SEVERITY, |event| min_rule_severity(event, &features.windows[at]));
+    if event.is_some_and(|event| is_untrained || is_often_rare(event)) {
+        verdict.score = verdict.score.min(cap);
+    }
+    finalize_verdict(verdict, threshold, min_severity);
 }
 
 /// Returns whether rarity alone is not severe. Every day, hosts write rare types of record,
@@ -185,29 +204,39 @@ pub fn thresholds(models: &ClassModels, budget: &Budget) -> (f32, f32) {
     (models.ensemble.decision.score_at(tail), tail)
 }
 
-fn ballot(
-    detector: DetectorKind,
-    models: &ClassModels,
-    results: &DetectorResults,
-    (block, row): (usize, usize),
-    repeats: u32,
-    threshold: f32,
-) -> Ballot {
-    let scores = match results.get(&detector) {
-        None => return Ballot::Missing(Absence::Down),
-        Some(Err(reason)) => return Ballot::Missing(*reason),
-        Some(Ok(scores)) => scores,
-    };
-    let Some((_, calibrator)) = models.model(detector) else {
-        return Ballot::Abstained(Abstention::NoModel);
-    };
-    match scores.get(block).and_then(Option::as_ref).and_then(|s| s.get(row)) {
-        None => Ballot::Missing(Absence::Failed),
-        Some(RowScore::Abstain) => Ballot::Abstained(Abstention::NotApplicable),
-        Some(RowScore::Score(score)) if !score.is_finite() => Ballot::Missing(Absence::NotANumber),
-        Some(&RowScore::Score(score)) => {
-            let tail = cap_repeat(calibrator.tail(score), repeats, threshold);
-            Ballot::Voted { score, tail, flagged: tail >= threshold }
+/// A detector's scores for one block.
+#[derive(Clone, Copy)]
+struct Voter<'a> {
+    scores: &'a [RowScore],
+    calibrator: &'a Calibrator,
+}
+
+impl<'a> Voter<'a> {
+    /// Returns the ballot of all rows as the error if the detector cannot vote on the block.
+    fn new(
+        detector: DetectorKind,
+        models: &'a ClassModels,
+        results: &'a DetectorResults,
+        block: usize,
+    ) -> Result<Self, Ballot> {
+        let result = results.get(&detector).ok_or(Ballot::Missing(Absence::Down))?;
+        let scores = result.as_ref().map_err(|reason| Ballot::Missing(*reason))?;
+        let (_, calibrator) =
+            models.model(detector).ok_or(Ballot::Abstained(Abstention::NoModel))?;
+        let scores = scores.get(block).and_then(Option::as_deref).unwrap_or_default();
+        Ok(Self { scores, calibrator })
+    }
+
+    #[inline]
+    fn ballot(self, row: usize, repeats: u32, threshold: f32) -> Ballot {
+        match self.scores.get(row) {
+            None => Ballot::Missing(Absence::Failed),
+            Some(RowScore::Abstain) => Ballot::Abstained(Abstention::NotApplicable),
+            Some(&RowScore::Score(score)) if score.is_finite() => {
+                let tail = cap_repeat(self.calibrator.tail(score), repeats, threshold);
+                Ballot::Voted { score, tail, flagged: tail >= threshold }
+            }
+            Some(RowScore::Score(_)) => Ballot::Missing(Absence::NotANumber),
         }
     }
 }
@@ -216,29 +245,16 @@ fn cap_repeat(tail: f32, repeats: u32, threshold: f32) -> f32 {
     if repeats < REPEAT_LIMIT { tail } else { tail.min(MAX_REPEAT_TAIL).min(threshold.next_down()) }
 }
 
-/// Returns the supervised detector's tail, if it produced a score and has a nonzero weight.
-fn labelled_tail(
-    models: &ClassModels,
-    results: &DetectorResults,
-    (block, row): (usize, usize),
-    repeats: u32,
-    threshold: f32,
-) -> Option<f32> {
-    if models.ensemble.labels <= 0.0 {
-        return None;
-    }
-    let (_, calibrator) = models.model(DetectorKind::Labelled)?;
-    let scores = results.get(&DetectorKind::Labelled)?.as_ref().ok()?;
-    let score = scores.get(block)?.as_ref()?.get(row)?.value().filter(|s| s.is_finite())?;
-    Some(cap_repeat(calibrator.tail(score), repeats, threshold))
+const fn tail(ballot: Ballot) -> Option<f32> {
+    if let Ballot::Voted { tail, .. } = ballot { Some(tail) } else { None }
+}
+
+fn voted_tails(votes: &[Vote; 3]) -> impl Iterator<Item = (DetectorKind, f32)> {
+    votes.iter().filter_map(|vote| Some((vote.detector, tail(vote.ballot)?)))
 }
 
 pub fn tails(votes: &[Vote; 3], labelled: Option<f32>) -> Tails {
-    let voters = votes.iter().filter_map(|vote| match vote.ballot {
-        Ballot::Voted { tail, .. } => Some((vote.detector, tail)),
-        _ => None,
-    });
-    Tails { voters: voters.collect(), labelled }
+    Tails { voters: voted_tails(votes).collect(), labelled }
 }
 
 /// Sets the verdict's severity, and flags it if a rule reaches `min_severity` (see
@@ -269,17 +285,30 @@ pub(crate) fn raise(severity: Severity) -> Severity {
 
 /// Returns a hash of all the inputs that the voters read from a row.
 pub fn inputs_hash(block: &Block, row: usize) -> u64 {
-    let mut h = mix64(u64::from(block.token[row]));
-    for v in block.raw.row(row) {
-        h = mix64(h ^ u64::from(v.to_bits()));
+    inputs_hashes(block, row..row + 1)[0]
+}
+
+/// Hashes column by column, so that the CPU overlaps the chains of different rows.
+fn inputs_hashes(block: &Block, rows: Range<usize>) -> Vec<u64> {
+    let tokens = block.token[rows.clone()].iter();
+    let mut hashes: Vec<u64> = tokens.map(|token| mix64(u64::from(*token))).collect();
+    for column in block.raw.columns() {
+        let values = rows.clone().map(|row| u64::from(column[row].to_bits()));
+        hashes.iter_mut().zip(values).for_each(|(hash, value)| *hash = mix64(*hash ^ value));
     }
-    for c in block.used_categories(row) {
-        h = mix64(h ^ c);
+    for column in block.categories.columns().into_iter().take(block.used_categories()) {
+        let values = rows.clone().map(|row| column[row]);
+        hashes.iter_mut().zip(values).for_each(|(hash, value)| *hash = mix64(*hash ^ value));
     }
-    for t in block.history[row].as_slice().chunks(4) {
-        h = mix64(h ^ t.iter().fold(1u64, |a, &t| a << 16 | u64::from(t)));
+    let pack = |tokens: &[Token]| tokens.iter().fold(1u64, |all, &it| all << 16 | u64::from(it));
+    for (hash, history) in hashes.iter_mut().zip(&block.history[rows]) {
+        let (words, rest) = history.as_slice().as_chunks::<4>();
+        *hash = words.iter().fold(*hash, |hash, word| mix64(hash ^ pack(word)));
+        if !rest.is_empty() {
+            *hash = mix64(*hash ^ pack(rest));
+        }
     }
-    h
+    hashes
 }
 
 #[cfg(test)]

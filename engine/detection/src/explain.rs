@@ -82,7 +82,13 @@ pub fn example(
 pub fn replay(block: &Block, row: usize) -> Replay {
     Replay {
         numeric: block.raw.row(row).to_vec(),
-        categories: block.used_categories(row).collect(),
+        categories: block
+            .categories
+            .row(row)
+            .into_iter()
+            .copied()
+            .take(block.used_categories())
+            .collect(),
         token: block.token[row],
         history: block.history[row].as_slice().to_vec(),
     }

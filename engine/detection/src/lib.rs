@@ -42,6 +42,7 @@ pub mod rules;
 pub mod schema;
 pub mod scorers;
 pub mod shadow;
+mod simd;
 mod summary;
 pub mod tally;
 pub mod tokens;

@@ -103,6 +103,8 @@ pub struct VerdictProcessor {
     pub aggregator: FindingAggregator,
     pub tally: Tally,
     pub exceptions: Arc<Exceptions>,
+    /// Whether to fill [`FinalizedBatch::training_rows`].
+    pub selects_training_rows: bool,
     examples: BTreeMap<FindingId, ExampleCoverage>,
     /// Losses that no component counts itself, and those of replaced correlators.
     losses: ProcessorLosses,
@@ -127,6 +129,7 @@ impl VerdictProcessor {
             aggregator: FindingAggregator::default(),
             tally: Tally::default(),
             exceptions: Arc::default(),
+            selects_training_rows: true,
             examples: BTreeMap::new(),
             losses: ProcessorLosses::default(),
             suspects: BTreeSet::new(),
@@ -170,14 +173,15 @@ impl VerdictProcessor {
     /// Accepts one of the `parts` parts of a batch, or of several joined batches. Its rows must be
     /// ascending. Afterwards, call [`Self::finalize_next`] until it returns `None`.
     pub fn push(&mut self, batch: &EventBatch, parts: usize, scored: Vec<ShardVerdict>) {
-        let mut items = scored.into_iter().map(|j| (j.verdict.event, j)).peekable();
+        let mut items = scored.into_iter();
         let mut released = Vec::new();
         for (sequence, span) in (batch.sequence..).zip(batch.spans()) {
-            let own = std::iter::from_fn(|| items.next_if(|(row, _)| *row < span.rows.end));
-            match self.resequencer.push(sequence, parts, own, &mut released) {
+            let count = items.as_slice().partition_point(|it| it.verdict.event < span.rows.end);
+            let mut own = items.by_ref().take(count).map(|it| (it.verdict.event, it));
+            match self.resequencer.push(sequence, parts, &mut own, &mut released) {
                 Ok(()) => drop(self.batches.insert(sequence, span)),
                 // Discard a part that arrives after its batch was abandoned.
-                Err(_) => while items.next_if(|(row, _)| *row < span.rows.end).is_some() {},
+                Err(_) => own.for_each(drop),
             }
         }
         self.released.extend(released);
@@ -193,7 +197,11 @@ impl VerdictProcessor {
         }
     }
 
-    fn finalize(&mut self, batch: ReleasedBatch<ShardVerdict>, span: BatchSpan) -> FinalizedBatch {
+    fn finalize(
+        &mut self,
+        mut batch: ReleasedBatch<ShardVerdict>,
+        span: BatchSpan,
+    ) -> FinalizedBatch {
         let mut finalized = FinalizedBatch {
             sequence: batch.sequence,
             span,
@@ -210,29 +218,30 @@ impl VerdictProcessor {
             hidden: BTreeMap::new(),
         };
         let first_row = finalized.span.rows.start;
-        for (row, scored) in batch.items {
+        for &mut (row, ref mut scored) in &mut batch.items {
             let event = &scored.features.batch.events[row as usize];
             finalized.latest = finalized.latest.max(Some(event.time));
             let site = scored.features.batch.site;
             self.correlator.set_site(site);
             self.lineage.site = site;
-            let mut verdict = scored.verdict;
+            let verdict = &mut scored.verdict;
             let window = &scored.features.windows[scored.position as usize];
             finalized.surging.extend(window.is_flood_surge().then_some(row - first_row));
-            let min_severity = min_rule_severity(event, window);
+            let min_severity = || min_rule_severity(event, window);
             if let Some(input) = &scored.correlation {
                 let hits = self.correlator.feed(input);
                 if !hits.is_empty() {
                     verdict.rules.extend(hits);
                     let threshold = self.threshold(&scored.features, event.class());
-                    finalize_verdict(&mut verdict, threshold, min_severity);
+                    finalize_verdict(verdict, threshold, min_severity());
                 }
             }
-            let flagging = (&verdict, min_severity);
-            let remaining =
-                self.apply_exceptions(event, flagging, &scored.features, &mut finalized);
+            let verdict = &*verdict;
+            let flagging = verdict.flagged.then(|| (verdict, min_severity()));
+            let remaining = flagging
+                .and_then(|it| self.apply_exceptions(event, it, &scored.features, &mut finalized));
             // Exceptions affect only reporting. Everything else uses the original verdict.
-            let reported = remaining.as_ref().unwrap_or(&verdict);
+            let reported = remaining.as_ref().unwrap_or(verdict);
             self.tally.add(event, reported);
             self.lineage.observe(event);
             self.filer.observe(site, event);
@@ -247,10 +256,10 @@ impl VerdictProcessor {
                     ^ u64::from(verdict.flagged) << 40,
             );
             let entity = event.entity_id();
-            self.update_digest(&scored.features, scored.position, entity, &verdict);
+            self.update_digest(&scored.features, scored.position, entity, verdict);
             let is_trainable =
-                !self.update_suspects(event, site, &verdict) && verdict.rules.is_empty();
-            if is_trainable && !verdict.flagged {
+                !self.update_suspects(event, site, verdict) && verdict.rules.is_empty();
+            if is_trainable && !verdict.flagged && self.selects_training_rows {
                 finalized.training_rows.push((Arc::clone(&scored.features), scored.position));
             }
             if reported.flagged {

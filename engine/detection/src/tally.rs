@@ -50,7 +50,11 @@ pub struct Timeline {
 impl Timeline {
     fn add(&mut self, time: Timestamp, flagged: Option<Severity>) {
         let width = self.seconds.max(1);
-        let bucket = self.stretches.entry(time.secs().div_euclid(width)).or_default();
+        let number = time.secs().div_euclid(width);
+        let bucket = match self.stretches.last_entry() {
+            Some(last) if *last.key() == number => last.into_mut(),
+            _ => self.stretches.entry(number).or_default(),
+        };
         bucket.events += 1;
         if let Some(severity) = flagged {
             *bucket.flagged.entry(severity).or_default() += 1;
@@ -130,8 +134,8 @@ pub struct Tally {
     /// Missing votes by detector and reason.
     pub missing: BTreeMap<(DetectorKind, &'static str), (Absence, u64)>,
     pub timeline: Timeline,
-    /// Score histograms by class and detector. `None` is the ensemble.
-    pub scores: BTreeMap<(EventClass, Option<DetectorKind>), ScoreHistogram>,
+    /// Score histograms by class: that of the ensemble, and then one per detector.
+    scores: BTreeMap<EventClass, [Option<ScoreHistogram>; 1 + DetectorKind::ALL.len()]>,
     pub labels: BTreeMap<Text, LabelCount>,
     pub drift: DriftMonitor,
     pub accounts: RiskyAccounts,
@@ -215,15 +219,15 @@ impl Tally {
     }
 
     fn count_votes(&mut self, class: EventClass, verdict: &Verdict) {
+        let scores = self.scores.entry(class).or_default();
         if verdict.source == VerdictSource::Ml {
             self.by_voters += 1;
-            let bins = self.scores.entry((class, None)).or_default();
-            bins.add(verdict.score, verdict.flagged);
+            scores[0].get_or_insert_default().add(verdict.score, verdict.flagged);
         }
         for vote in &verdict.votes {
             match vote.ballot {
                 Ballot::Voted { tail, .. } => {
-                    let bins = self.scores.entry((class, Some(vote.detector))).or_default();
+                    let bins = scores[1 + vote.detector as usize].get_or_insert_default();
                     bins.add(tail, verdict.flagged);
                 }
                 Ballot::Missing(reason) => {
@@ -254,6 +258,16 @@ impl Tally {
         count.events += 1;
         count.flagged += u64::from(verdict.flagged);
         count.max_score = count.max_score.max(verdict.score);
+    }
+
+    /// Returns the score histograms by class and detector. `None` is the ensemble.
+    pub fn scores(
+        &self,
+    ) -> impl Iterator<Item = (EventClass, Option<DetectorKind>, &ScoreHistogram)> {
+        self.scores.iter().flat_map(|(class, histograms)| {
+            let detectors = std::iter::once(None).chain(DetectorKind::ALL.map(Some));
+            detectors.zip(histograms).filter_map(|(by, bins)| Some((*class, by, bins.as_ref()?)))
+        })
     }
 
     /// Returns the top `n` entities by flagged events, then by total events.

@@ -36,6 +36,7 @@ impl Host {
     /// That covers private, shared (100.64.0.0/10), loopback, link-local, unique-local, multicast
     /// and broadcast addresses, and unqualified names, which sensors use for their own machines.
     /// [`Event::is_src_internal`](crate::Event::is_src_internal) also covers public networks.
+    #[inline]
     pub fn is_internal(&self) -> bool {
         match self {
             Self::Ip(IpAddr::V4(a)) => {
@@ -67,14 +68,24 @@ impl Host {
     }
 
     /// Returns a 64-bit hash that is stable across machines and runs.
+    #[inline]
     pub fn hash64(&self) -> u64 {
-        match self {
-            Self::Ip(IpAddr::V4(a)) => mix64(u64::from(a.to_bits())),
-            Self::Ip(IpAddr::V6(a)) => {
-                let bits = a.to_bits();
-                mix64(mix64((bits >> 64) as u64) ^ bits as u64)
+        // Only the commonest case is small enough to be inlined.
+        #[inline(never)]
+        fn hash_other(host: &Host) -> u64 {
+            match host {
+                Host::Ip(IpAddr::V4(a)) => mix64(u64::from(a.to_bits())),
+                Host::Ip(IpAddr::V6(a)) => {
+                    let bits = a.to_bits();
+                    mix64(mix64((bits >> 64) as u64) ^ bits as u64)
+                }
+                Host::Name(n) => hash_bytes(n.as_bytes()),
             }
-            Self::Name(n) => hash_bytes(n.as_bytes()),
+        }
+        if let Self::Ip(IpAddr::V4(a)) = self {
+            mix64(a.to_bits().into())
+        } else {
+            hash_other(self)
         }
     }
 }
@@ -147,17 +158,18 @@ impl fmt::Display for Host {
 /// Returns a 64-bit hash that is stable across machines and runs, for state keys and categories.
 ///
 /// It is not cryptographic: an adversary can find collisions with about 2^32 inputs.
+#[inline]
 pub fn hash_bytes(bytes: &[u8]) -> u64 {
     let mut h = mix64(bytes.len() as u64);
-    let mut chunks = bytes.chunks_exact(8);
-    for c in &mut chunks {
-        h = mix64(h ^ c.iter().rev().fold(0u64, |a, &b| (a << 8) | u64::from(b)));
+    let (words, tail) = bytes.as_chunks::<8>();
+    for word in words {
+        h = mix64(h ^ u64::from_le_bytes(*word));
     }
-    let tail = chunks.remainder();
-    if !tail.is_empty() {
-        h = mix64(h ^ tail.iter().rev().fold(0u64, |a, &b| (a << 8) | u64::from(b)));
+    match bytes.last_chunk::<8>() {
+        _ if tail.is_empty() => h,
+        Some(last) => mix64(h ^ u64::from_le_bytes(*last) >> (64 - 8 * tail.len())),
+        None => mix64(h ^ tail.iter().rev().fold(0u64, |a, &b| (a << 8) | u64::from(b))),
     }
-    h
 }
 
 /// The owner of an event's state: the source host, or the user of an authentication or command.

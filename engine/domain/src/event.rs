@@ -79,6 +79,7 @@ pub struct Origin {
 }
 
 impl Origin {
+    #[inline]
     pub fn new(product: &str, service: &str) -> Self {
         Self { product: product.into(), service: service.into() }
     }
@@ -231,15 +232,18 @@ impl Event {
     }
 
     /// Returns whether the source is internal, by its address or because it is marked as local.
+    #[inline]
     pub fn is_src_internal(&self) -> bool {
         self.is_internal(self.src.as_ref(), LOCAL_FIELDS[0], |flow| flow.local_orig)
     }
 
     /// Like [`Self::is_src_internal`], for the destination.
+    #[inline]
     pub fn is_dst_internal(&self) -> bool {
         self.is_internal(self.dst.as_ref(), LOCAL_FIELDS[1], |flow| flow.local_resp)
     }
 
+    #[inline]
     fn is_internal(
         &self,
         endpoint: Option<&Endpoint>,
@@ -268,6 +272,7 @@ impl Event {
     }
 
     /// Returns the server name that a web request or a TLS session asks for, without its port.
+    #[inline]
     pub fn server_name(&self) -> Option<&str> {
         let name = match &self.body {
             Body::Http(http) => http.host.as_deref()?,
@@ -297,6 +302,7 @@ impl Event {
 
     /// Returns the latest time at which the event can have ended, which for a flow includes its
     /// duration. Sensors log a flow when it ends, and Zeek stamps it with its start.
+    #[inline]
     pub fn end_time(&self) -> Timestamp {
         match &self.body {
             Body::Flow(flow) => self.time.plus_secs(flow.duration.unwrap_or(0.0).max(0.0)),
@@ -313,6 +319,7 @@ impl Event {
     }
 
     /// Returns the untyped field with exactly this name.
+    #[inline]
     pub fn extra(&self, name: &str) -> Option<&Value> {
         self.extra.iter().find(|(n, _)| n == name).map(|(_, v)| v)
     }

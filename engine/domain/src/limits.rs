@@ -11,6 +11,10 @@ pub const JOINED_EVENTS: usize = 2 * MAX_BATCH_EVENTS;
 /// The maximum number of batches joined into one, so that few wait for a late one.
 pub const MAX_JOINED_BATCHES: usize = 32;
 
+/// Files have no latency target, so their joined batches are this much larger. That halves the
+/// number of thread wake-ups. A larger factor costs memory and gains nothing.
+pub const FINITE_JOIN_FACTOR: usize = 2;
+
 /// The maximum span of event time in a batch.
 ///
 /// Sources are merged by the first event of each batch. A batch from a quiet log that spanned hours
@@ -35,12 +39,11 @@ pub const MAX_QUARANTINED_RECORDS: usize = 1_000;
 /// The size in bytes of the excerpt stored for a quarantined record.
 pub const QUARANTINE_EXCERPT_BYTES: usize = 200;
 
-/// The maximum number of entities with compact state per node. At 256 bytes each, they use 256 MB
-/// of the 600 MB budget.
+/// The maximum number of entities with compact state per node. They use 150 MB.
 pub const MAX_COMPACT_ENTITIES: usize = 1_000_000;
 
-/// The maximum number of entities with full windows and sequence state. The least recently seen
-/// entity is demoted to compact state.
+/// The maximum number of entities with full windows. The least recently seen entity is
+/// demoted to compact state.
 pub const MAX_HOT_ENTITIES: usize = 50_000;
 
 /// An event is late if it ended this long before the newest event from its sending host started. A

@@ -38,10 +38,12 @@ impl Timestamp {
     }
 
     /// Returns milliseconds since the epoch, the unit of OCSF's `time`.
+    #[inline]
     pub const fn millis(self) -> i64 {
         self.0.div_euclid(1_000)
     }
 
+    #[inline]
     pub const fn secs(self) -> i64 {
         self.0.div_euclid(MICROS_PER_SEC)
     }
@@ -51,16 +53,19 @@ impl Timestamp {
     }
 
     /// Returns the seconds elapsed since `earlier`, which is negative if `earlier` is later.
+    #[inline]
     pub fn since(self, earlier: Self) -> f64 {
         self.0.saturating_sub(earlier.0) as f64 / MICROS_PER_SEC as f64
     }
 
     /// Returns whole hours since the epoch, which are part of a finding's ID.
+    #[inline]
     pub const fn hour(self) -> i64 {
         self.0.div_euclid(3_600 * MICROS_PER_SEC)
     }
 
     /// Adds `secs` seconds, saturating on overflow.
+    #[inline]
     pub fn plus_secs(self, secs: f64) -> Self {
         Self(self.0.saturating_add((secs * MICROS_PER_SEC as f64) as i64))
     }

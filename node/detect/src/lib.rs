@@ -22,7 +22,7 @@ use detection::exceptions::Exceptions;
 use detection::features::state::StateEntry;
 use detection::networks::InternalNetworks;
 use detection::rules::{MAX_PENDING_BATCHES, RuleSet};
-use domain::limits::{MAX_JOINED_BATCHES, SHARD_CREDITS};
+use domain::limits::{FINITE_JOIN_FACTOR, MAX_JOINED_BATCHES, SHARD_CREDITS};
 use domain::{DetectorKind, Finding, Label, SourceId, Text};
 use entities::IncidentBudget;
 use host::{InputLocation, SystemClock, UdpReceiver};
@@ -401,7 +401,9 @@ fn pipeline_deps(
 /// The most shards. More would only wait for the single reader and aggregator threads.
 const MAX_SHARDS: usize = 16;
 
-const _: () = assert!(MAX_SHARDS * SHARD_CREDITS * MAX_JOINED_BATCHES < MAX_PENDING_BATCHES);
+const _: () = assert!(
+    MAX_SHARDS * SHARD_CREDITS * MAX_JOINED_BATCHES * FINITE_JOIN_FACTOR < MAX_PENDING_BATCHES
+);
 
 /// Returns the number of shards: `requested`, or one per CPU if that is 0, up to the limit.
 pub fn shard_count(requested: usize) -> usize {

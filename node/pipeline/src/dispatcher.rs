@@ -20,7 +20,7 @@ use detection::features::{CrossShardState, EventContext};
 use detection::networks::InternalNetworks;
 use detection::rules::RuleSet;
 use domain::entropy::mix64;
-use domain::limits::{JOINED_EVENTS, MAX_BATCH_EVENTS, MAX_JOINED_BATCHES};
+use domain::limits::{FINITE_JOIN_FACTOR, JOINED_EVENTS, MAX_BATCH_EVENTS, MAX_JOINED_BATCHES};
 use domain::{EntityId, EventBatch};
 use parsers::{MAX_BATCH_WEIGHT, weight};
 use std::collections::BTreeMap;
@@ -40,10 +40,23 @@ struct PendingBatch {
 }
 
 impl PendingBatch {
-    fn is_full(&self) -> bool {
-        self.batch.events.len() >= JOINED_EVENTS
-            || self.batch.joined.len() >= MAX_JOINED_BATCHES
+    /// `scale` multiplies the limits on events and batches.
+    fn is_full(&self, scale: usize) -> bool {
+        self.batch.events.len() >= JOINED_EVENTS * scale
+            || self.batch.joined.len() >= MAX_JOINED_BATCHES * scale
             || self.weight >= MAX_BATCH_WEIGHT
+    }
+
+    /// Reserves room for all batches before the first join, to avoid copying on every doubling.
+    fn reserve(&mut self, scale: usize) {
+        if self.batch.joined.is_empty() {
+            let first = self.context.len().max(1);
+            let additional = (JOINED_EVENTS * scale + MAX_BATCH_EVENTS).saturating_sub(first);
+            let bytes = self.batch.bytes.len() / first * additional;
+            self.batch.bytes.reserve(bytes.min(MAX_BATCH_WEIGHT));
+            self.batch.events.reserve(additional);
+            self.context.reserve(additional);
+        }
     }
 
     fn is_compatible(
@@ -141,33 +154,31 @@ impl ShardDispatcher {
         self.events += batch.events.len() as u64;
         self.cross_shard.mark_internal(&mut batch, &self.networks.current());
         rules.context.current().enrich(&mut batch.events);
-        let mut context = self.cross_shard.observe(&batch);
-        for (event, context) in batch.events.iter().zip(&mut context) {
+        let weight: usize = batch.events.iter().map(weight).sum();
+        let scale = if self.wait_for_models { FINITE_JOIN_FACTOR } else { 1 };
+        let (first, mut context) = match &mut self.pending {
+            Some(pending) => {
+                pending.reserve(scale);
+                (pending.context.len(), std::mem::take(&mut pending.context))
+            }
+            None => (0, Vec::new()),
+        };
+        self.cross_shard.observe_into(&batch, &mut context);
+        for (event, context) in batch.events.iter().zip(&mut context[first..]) {
             if let Some(values) = global.get(&event.position.offset) {
                 values.apply(&mut context.window);
             }
         }
-        let weight = batch.events.iter().map(weight).sum();
         match &mut self.pending {
             Some(pending) => {
-                // Reserve once, to avoid copying on every doubling.
-                if pending.batch.joined.is_empty() {
-                    let first = pending.context.len().max(1);
-                    let additional = (JOINED_EVENTS + MAX_BATCH_EVENTS).saturating_sub(first);
-                    let bytes = pending.batch.bytes.len() / first * additional;
-                    pending.batch.bytes.reserve(bytes.min(MAX_BATCH_WEIGHT));
-                    pending.batch.events.reserve(additional);
-                    pending.context.reserve(additional);
-                }
                 pending.batch.join(batch);
-                pending.context.append(&mut context);
-                pending.weight += weight;
+                (pending.context, pending.weight) = (context, pending.weight + weight);
             }
             None => {
                 self.pending = Some(PendingBatch { batch, context, weight, bundle, rules, read_at })
             }
         }
-        if self.pending.as_ref().is_some_and(PendingBatch::is_full) {
+        if self.pending.as_ref().is_some_and(|pending| pending.is_full(scale)) {
             self.flush().await;
         }
     }

@@ -42,7 +42,7 @@ impl Calibrator {
         // distribution keeps its shape over a higher threshold (Pickands 1975).
         params.beyond = f64::from(self.tail(highest));
         params.scale += params.shape * (f64::from(highest) - f64::from(last));
-        Self { params }
+        Self::new(params)
     }
 }
 

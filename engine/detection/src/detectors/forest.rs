@@ -3,8 +3,8 @@
 //!
 //! The score is 1 + log2 of the paper's s, or `1 − E[h]/c(ψ)`. It ranks rows as s does, is 0 at
 //! average depth and always below 1. It is linear in the path lengths, so column contributions sum
-//! to it exactly. Trees have a fixed, pointer-free shape of eight levels, which makes scoring
-//! branchless. `tree` grows and traverses a single tree.
+//! to it exactly. `tree` grows a single tree and explains a row's path through it, and `sliced`
+//! sends many rows through all trees at once.
 
 use crate::block::Block;
 use crate::detector::{
@@ -17,8 +17,10 @@ use ndarray::ArrayView2;
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
 
+mod sliced;
 mod tree;
-use tree::{LANES, PathStep, StoredTree, Tree, average_path};
+use sliced::SlicedForest;
+use tree::{PathStep, StoredTree, Tree, average_path};
 
 /// Number of trees, as in the paper. Path lengths converge well before this.
 pub const FOREST_TREES: usize = 100;
@@ -29,12 +31,8 @@ pub const FOREST_SAMPLE: usize = 256;
 /// Minimum number of training rows. With fewer, the trees are too shallow to separate rows.
 pub const MIN_FOREST_ROWS: usize = 64;
 
-/// Maximum number of columns. Rows are padded to a power of two up to this width, and a column
-/// index must fit in one artifact byte.
+/// Maximum number of columns. A column index must fit in one artifact byte.
 pub const MAX_FOREST_COLUMNS: usize = 128;
-
-/// Rows run through one tree before the next, so that rows and tree stay in L1 cache.
-const TILE_ROWS: usize = 128;
 
 const FORMAT: u8 = 1;
 
@@ -55,6 +53,7 @@ pub struct Forest {
     /// The total path length that scores 0.
     baseline_length: f32,
     trees: Vec<Tree>,
+    sliced: SlicedForest,
 }
 
 #[derive(Serialize, Deserialize)]
@@ -109,30 +108,11 @@ impl Forest {
 
     fn from_trees(width: usize, sample: usize, trees: Vec<Tree>) -> Self {
         let baseline_length = trees.len() as f32 * average_path(sample) as f32;
-        Self { width, sample, baseline_length, trees }
+        Self { width, sample, baseline_length, sliced: SlicedForest::new(&trees, width), trees }
     }
 
     fn score_from_length(&self, lengths: f32) -> f32 {
         1.0 - lengths / self.baseline_length
-    }
-
-    /// Scores a `rows x width` matrix into `out`, in tiles of rows padded to `W` columns.
-    fn score_rows<const W: usize>(&self, rows: &[f32], out: &mut Vec<RowScore>) {
-        let mut tile = [[0.0f32; W]; TILE_ROWS];
-        let mut lengths = [0.0f32; TILE_ROWS];
-        for rows in rows.chunks(TILE_ROWS * self.width) {
-            let count = rows.len() / self.width;
-            for (padded, row) in tile.iter_mut().zip(rows.chunks_exact(self.width)) {
-                padded[..self.width].copy_from_slice(row);
-            }
-            let walked = count.next_multiple_of(LANES);
-            lengths.fill(0.0);
-            for tree in &self.trees {
-                tree.add_lengths(&tile[..walked], &mut lengths[..walked]);
-            }
-            let scores = lengths[..count].iter().map(|&length| self.score_from_length(length));
-            out.extend(scores.map(RowScore::Score));
-        }
     }
 }
 
@@ -157,12 +137,8 @@ impl Forest {
         Error::check_width(self.width, matrix.ncols())?;
         let encoded = matrix.as_standard_layout();
         let rows = encoded.as_slice().unwrap_or(&[]);
-        match self.width {
-            ..=16 => self.score_rows::<16>(rows, out),
-            17..=32 => self.score_rows::<32>(rows, out),
-            33..=64 => self.score_rows::<64>(rows, out),
-            _ => self.score_rows::<MAX_FOREST_COLUMNS>(rows, out),
-        }
+        let lengths = self.sliced.path_lengths(&self.trees, rows).into_iter();
+        out.extend(lengths.map(|length| RowScore::Score(self.score_from_length(length))));
         Ok(())
     }
 }
@@ -193,12 +169,8 @@ impl Model for Forest {
         let mut shares = vec![0.0f64; self.width];
         let (mut lengths, mut expected) = (0.0f32, 0.0f64);
         for tree in &self.trees {
-            let (length, steps) = tree.path(&values);
             expected += f64::from(tree.expected());
-            lengths += length;
-            for s in &steps {
-                shares[s.column] -= f64::from(s.change) / scale;
-            }
+            lengths += tree.path(&values, |s| shares[s.column] -= f64::from(s.change) / scale);
         }
         let score = self.score_from_length(lengths);
         let base = (1.0 - expected / scale) as f32;
@@ -211,15 +183,15 @@ impl Model for Forest {
         if values.len() != self.width {
             return Vec::new();
         }
-        let paths = self.trees.iter().map(|tree| tree.path(&values));
-        let steps = paths.min_by(|a, b| a.0.total_cmp(&b.0)).map_or_else(Vec::new, |p| p.1);
+        let lengths = self.trees.iter().map(|tree| (tree.path(&values, |_| ()), tree));
+        let Some((_, tree)) = lengths.min_by(|a, b| a.0.total_cmp(&b.0)) else { return Vec::new() };
         let mut population = format!("{} benign events", self.sample);
-        let mut lines = Vec::with_capacity(steps.len());
-        for PathStep { column, threshold, right, rows, .. } in steps {
-            let side = row.format_split(column, threshold, right);
+        let mut lines = Vec::new();
+        tree.path(&values, |PathStep { column, threshold, right, to, .. }| {
+            let (side, rows) = (row.format_split(column, threshold, right), tree.rows_below(to));
             lines.push(format!("{side}: also true of {rows} of {population}"));
             population = format!("these {rows}");
-        }
+        });
         lines
     }
 

@@ -4,13 +4,14 @@
 //!
 //! Each row is compared with the whole sample. The scan is vectorized and uses a coarse prefilter
 //! (`scan`) that never changes the result. A spatial index would be slower at twenty columns.
+//! Hosts repeat themselves, so a scorer also remembers the scores of recent rows.
 
 use crate::block::Block;
 use crate::detector::{
     CatalogueEntry, Error, Explanation, Model, RowScore, Scorer, TrainOptions, Trainer,
 };
 use crate::observed::ObservedRow;
-use domain::entropy::Rng;
+use domain::entropy::{Rng, mix64};
 use domain::{DetectorKind, codec};
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
@@ -36,6 +37,9 @@ pub const MAX_NEIGHBOUR_COLUMNS: usize = 128;
 
 /// Points used for the baseline distances: enough for a mean, few enough for fast training.
 const BASELINE_POINTS: usize = 256;
+
+/// Rows whose scores a scorer remembers. Those of process starts take 200 kB.
+const CACHED_ROWS: usize = 4_096;
 
 /// Artifact format version. It also fixes the summation order of distances, so stored models
 /// reproduce their scores bit for bit. Version 2 uses eight partial sums.
@@ -150,14 +154,29 @@ impl Neighbours {
     }
 }
 
-impl Scorer for Arc<Neighbours> {
+/// A scorer with a direct-mapped cache of recent rows.
+struct CachingScorer {
+    model: Arc<Neighbours>,
+    /// Each slot holds a row followed by its score. NaN marks it as empty, as it equals no row.
+    cache: Vec<f32>,
+}
+
+impl Scorer for CachingScorer {
     fn score(&mut self, block: &Block, out: &mut Vec<RowScore>) -> Result<(), Error> {
         out.clear();
-        let width = self.stored.width as usize;
+        let width = self.model.stored.width as usize;
         Error::check_width(width, block.encoded.ncols())?;
+        self.cache.resize(CACHED_ROWS * (width + 1), f32::NAN);
         let encoded = block.encoded.as_standard_layout();
-        let rows = encoded.as_slice().unwrap_or(&[]).chunks_exact(width);
-        out.extend(rows.map(|row| RowScore::Score(mean(&self.points.nearest::<NEAREST>(row)))));
+        for row in encoded.as_slice().unwrap_or(&[]).chunks_exact(width) {
+            let hash = row.iter().fold(0, |hash, x| mix64(hash ^ u64::from(x.to_bits())));
+            let slot = &mut self.cache[hash as usize % CACHED_ROWS * (width + 1)..][..=width];
+            if slot[..width] != *row {
+                slot[..width].copy_from_slice(row);
+                slot[width] = mean(&self.model.points.nearest::<NEAREST>(row));
+            }
+            out.push(RowScore::Score(slot[width]));
+        }
         Ok(())
     }
 }
@@ -172,7 +191,7 @@ impl Model for Neighbours {
     }
 
     fn scorer(self: Arc<Self>) -> Box<dyn Scorer> {
-        Box::new(self)
+        Box::new(CachingScorer { model: self, cache: Vec::new() })
     }
 
     /// A column contributes its share of the distance in excess of the benign baseline.

@@ -5,6 +5,7 @@
 //! so the mean is too, and under Manhattan distance it is equivalent to two separate columns.
 
 use super::{ln_from_one, signed_log};
+use crate::rank::RankIndex;
 use serde::{Deserialize, Serialize};
 
 /// Z-scores are clipped at this value: large enough to separate outliers, small enough that one
@@ -19,7 +20,7 @@ pub const DEVIATION_FLOOR: f32 = 0.01;
 pub const BASELINE: [f64; 3] = [0.05, 0.50, 0.95];
 
 /// Maximum number of equal-frequency knots for the rank, which is interpolated linearly between
-/// them. A power of two allows a branchless search.
+/// them.
 const KNOTS: usize = 64;
 
 /// Rank score of the training minimum and maximum and of all values beyond them: the normal score
@@ -37,8 +38,6 @@ pub(super) struct NumericEncoder {
     pub(super) stored: NumericStats,
     /// 1/deviation, or 0 for a constant column.
     scale: f32,
-    /// The precomputed encoding of 0, which accounts for half of all values.
-    zero: f32,
     /// The rank lookup table, or `None` for a constant column.
     ranks: Option<Box<RankTable>>,
 }
@@ -60,9 +59,7 @@ impl From<NumericStats> for NumericEncoder {
         let scale = if stored.deviation > 0.0 { 1.0 / stored.deviation } else { 0.0 };
         let ranks =
             (!stored.knots.is_empty()).then(|| Box::new(RankTable::from_knots(&stored.knots)));
-        let mut code = Self { scale, zero: 0.0, ranks, stored };
-        code.zero = code.code(code.z_score(0.0));
-        code
+        Self { scale, ranks, stored }
     }
 }
 
@@ -72,11 +69,10 @@ impl From<NumericEncoder> for NumericStats {
     }
 }
 
-/// A piecewise-linear map from z-score to rank, laid out for branchless search.
+/// A piecewise-linear map from z-score to rank.
 #[derive(Clone, Debug, PartialEq)]
 struct RankTable {
-    /// Ascending knot positions, padded with infinity.
-    positions: [f32; KNOTS],
+    positions: RankIndex,
     /// `(start, rank at start, slope)` of the segment before each knot and after the last.
     lines: [(f32, f32, f32); KNOTS + 1],
 }
@@ -85,10 +81,12 @@ impl RankTable {
     /// Builds the table from 1 to [`KNOTS`] knots.
     fn from_knots(knots: &[(f32, f32)]) -> Self {
         let last = knots.last().map_or(0.0, |k| k.1);
+        // A stored table is validated only after it is built.
+        let is_sorted = knots.is_sorted_by(|a, b| a.0 < b.0) && !knots.iter().any(|k| k.0.is_nan());
+        let positions = knots.iter().take(if is_sorted { KNOTS } else { 0 }).map(|knot| knot.0);
         let mut ranks =
-            Self { positions: [f32::INFINITY; KNOTS], lines: [(0.0, last, 0.0); KNOTS + 1] };
+            Self { positions: RankIndex::new(positions), lines: [(0.0, last, 0.0); KNOTS + 1] };
         for (i, &(position, rank)) in knots.iter().enumerate().take(KNOTS) {
-            ranks.positions[i] = position;
             ranks.lines[i] = match i.checked_sub(1).map(|before| knots[before]) {
                 None => (position, rank, 0.0),
                 Some((from, low)) => (from, low, (rank - low) / (position - from)),
@@ -97,18 +95,9 @@ impl RankTable {
         ranks
     }
 
-    #[inline]
+    #[inline(always)]
     fn at(&self, position: f32) -> f32 {
-        let mut at = 0;
-        let mut step = KNOTS / 2;
-        while step > 0 {
-            at +=
-                std::hint::select_unpredictable(self.positions[at + step - 1] < position, step, 0);
-            step /= 2;
-        }
-        // The loop never tests the last knot.
-        at += usize::from(self.positions[at] < position);
-        let (from, low, slope) = self.lines[at];
+        let (from, low, slope) = self.lines[self.positions.count_below(position)];
         low + slope * (position - from)
     }
 }
@@ -179,21 +168,35 @@ impl NumericEncoder {
         knots
     }
 
+    #[inline(always)]
     fn z_score(&self, x: f32) -> f32 {
         ((signed_log(x) as f32 - self.stored.mean) * self.scale).clamp(-CLIP, CLIP)
     }
 
-    #[inline]
+    #[inline(always)]
     fn code(&self, position: f32) -> f32 {
-        (position + self.ranks.as_ref().map_or(0.0, |ranks| ranks.at(position))) / 2.0
+        let rank = if let Some(ranks) = &self.ranks { ranks.at(position) } else { 0.0 };
+        (position + rank) / 2.0
     }
 
-    #[inline]
+    #[inline(always)]
     pub(super) fn encode(&self, x: f32) -> f32 {
-        if x.to_bits() == 0 {
-            return self.zero;
-        }
         self.code(self.z_score(finite(x)))
+    }
+
+    /// Replaces each value with its encoding. The first pass is separate so that it vectorizes.
+    pub(super) fn encode_all(&self, values: &mut [f32]) {
+        crate::simd::vectorized(
+            #[inline(always)]
+            || {
+                for x in &mut *values {
+                    *x = self.z_score(finite(*x));
+                }
+                for position in values {
+                    *position = self.code(*position);
+                }
+            },
+        );
     }
 
     /// Returns the value whose encoding is nearest to `code`.
@@ -216,6 +219,7 @@ impl NumericEncoder {
 }
 
 /// Maps NaN to 0 and infinities to the largest finite values.
+#[inline(always)]
 fn finite(x: f32) -> f32 {
     if x.is_nan() { 0.0 } else { x.clamp(f32::MIN, f32::MAX) }
 }

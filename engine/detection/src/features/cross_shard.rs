@@ -29,7 +29,7 @@ pub(super) use attempts::{Attempts, REPORT_FIELDS};
 use domain::entity::hash_bytes;
 use domain::entropy::mix64;
 use domain::event::{AuthOutcome, Dns, Flow, Process};
-use domain::{Body, Endpoint, Event, EventBatch, SiteId, SourceId};
+use domain::{Body, Endpoint, Event, EventBatch, MemoryBudget, SiteId, SourceId};
 use floods::{FloodMeter, WatchedNetwork};
 pub(super) use lateness::HOST_FIELDS;
 use lateness::LatenessTracker;
@@ -105,22 +105,29 @@ pub struct CrossShardState {
 
 impl Default for CrossShardState {
     fn default() -> Self {
+        Self::within(MemoryBudget::default())
+    }
+}
+
+impl CrossShardState {
+    pub fn within(memory: MemoryBudget) -> Self {
+        let (capacity, principals) = (memory.scale(TABLE_CAPACITY), memory.scale(MAX_PRINCIPALS));
         Self {
-            destinations: StateTable::new(TABLE_CAPACITY),
-            accounts: StateTable::new(TABLE_CAPACITY),
-            habits: StateTable::new(TABLE_CAPACITY),
+            destinations: StateTable::new(capacity),
+            accounts: StateTable::new(capacity),
+            habits: StateTable::new(capacity),
             novelty: StateTable::new(MAX_SITES),
-            logon_sources: StateTable::new(TABLE_CAPACITY),
-            failure_reports: StateTable::new(TABLE_CAPACITY),
-            attempts: StateTable::new(TABLE_CAPACITY),
-            logon_histories: StateTable::new(TABLE_CAPACITY),
-            principals: StateTable::new(MAX_PRINCIPALS),
-            principal_windows: StateTable::new(MAX_PRINCIPALS),
+            logon_sources: StateTable::new(capacity),
+            failure_reports: StateTable::new(capacity),
+            attempts: StateTable::new(capacity),
+            logon_histories: StateTable::new(capacity),
+            principals: StateTable::new(principals),
+            principal_windows: StateTable::new(principals),
             sites: StateTable::new(MAX_SITES * TIMELINES),
-            prevalences: StateTable::new(TABLE_CAPACITY),
-            host_profiles: StateTable::new(TABLE_CAPACITY),
-            flood_meters: StateTable::new(TABLE_CAPACITY),
-            watched_networks: StateTable::new(TABLE_CAPACITY),
+            prevalences: StateTable::new(capacity),
+            host_profiles: StateTable::new(capacity),
+            flood_meters: StateTable::new(capacity),
+            watched_networks: StateTable::new(capacity),
             lateness: LatenessTracker::default(),
             tenant: 0,
         }
@@ -138,8 +145,19 @@ fn tenant(source: SourceId, event: &Event) -> u8 {
 impl CrossShardState {
     /// Processes a batch in event order and returns one context per event.
     pub fn observe(&mut self, batch: &EventBatch) -> Vec<EventContext> {
+        let mut contexts = Vec::new();
+        self.observe_into(batch, &mut contexts);
+        contexts
+    }
+
+    /// Like [`Self::observe`], but appends to `contexts`.
+    pub fn observe_into(&mut self, batch: &EventBatch, contexts: &mut Vec<EventContext>) {
         self.select_site(batch.site);
-        batch.events.iter().map(|event| self.observe_event(batch.source, event)).collect()
+        let first = contexts.len();
+        contexts.resize_with(first + batch.events.len(), EventContext::default);
+        for (event, context) in batch.events.iter().zip(&mut contexts[first..]) {
+            self.fill_context(batch.source, event, context);
+        }
     }
 
     /// Marks the public addresses that are internal: those in `networks`, and those that a sensor
@@ -166,31 +184,37 @@ impl CrossShardState {
     }
 
     pub(super) fn observe_event(&mut self, source: SourceId, event: &Event) -> EventContext {
+        let mut context = EventContext::default();
+        self.fill_context(source, event, &mut context);
+        context
+    }
+
+    fn fill_context(&mut self, source: SourceId, event: &Event, context: &mut EventContext) {
         let (late, tenant) = (self.lateness.is_late(source, event), tenant(source, event));
         if std::mem::replace(&mut self.tenant, tenant) != tenant {
             self.tables().into_iter().for_each(|table| table.set_tenant(tenant));
         }
-        let mut window = WindowValues::default();
+        (context.late, context.tenant) = (late, tenant);
+        let window = &mut context.window;
         let owner = group_bit(event.entity_id());
         let mut is_failed_logon = false;
         if let Body::Authentication(auth) = &event.body {
             let report = self.count_attempts(event, auth, owner);
-            self.update_account((event, auth), report.failures, owner, late, &mut window);
-            self.update_logon_source(source, (event, auth), report, owner, &mut window);
+            self.update_account((event, auth), report.failures, owner, late, window);
+            self.update_logon_source(source, (event, auth), report, owner, window);
             is_failed_logon = report.is_failure;
         } else if let Some(call) = event.api_call() {
-            self.update_principal(event, &call, owner, &mut window);
+            self.update_principal(event, &call, owner, window);
         } else if let Body::Flow(flow) = &event.body {
-            self.update_floods((event, flow), owner, &mut window);
+            self.update_floods((event, flow), owner, window);
         } else if let Some(logon) = DomainLogon::of(event) {
-            self.update_domain_client(event, logon, owner, &mut window);
+            self.update_domain_client(event, logon, owner, window);
         }
-        self.update_destination(event, is_failed_logon, owner, &mut window);
-        self.update_population(event, owner, &mut window);
+        self.update_destination(event, is_failed_logon, owner, window);
+        self.update_population(event, owner, window);
         if let Some(process) = event.process() {
-            self.update_process(event, &process, owner, &mut window);
+            self.update_process(event, &process, owner, window);
         }
-        EventContext { late, tenant, window }
     }
 
     fn tables(&mut self) -> [&mut dyn Table; 13] {

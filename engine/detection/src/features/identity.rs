@@ -120,9 +120,15 @@ pub struct IdentityState {
 
 impl Default for IdentityState {
     fn default() -> Self {
+        Self::within(domain::MemoryBudget::default())
+    }
+}
+
+impl IdentityState {
+    pub fn within(memory: domain::MemoryBudget) -> Self {
         Self {
-            windows: CrossShardState::default(),
-            presences: StateTable::new(MAX_PRESENCES),
+            windows: CrossShardState::within(memory),
+            presences: StateTable::new(memory.scale(MAX_PRESENCES)),
             positions: StateTable::new(MAX_LOGS),
             results: StateTable::new(MAX_RETAINED_RESULTS),
         }

@@ -150,7 +150,31 @@ impl<V: Default> StateTable<V> {
 
     /// Returns the state of `key`. Does not count as use.
     pub fn peek(&self, key: u64) -> Option<&V> {
-        self.index.get(&(key ^ self.site.salt())).map(|&at| &self.slots[at as usize].value)
+        self.locate(key).map(|(_, state)| state)
+    }
+
+    /// Returns the slot and the state of `key`. Does not count as use.
+    #[inline]
+    pub fn locate(&self, key: u64) -> Option<(usize, &V)> {
+        let at = *self.index.get(&(key ^ self.site.salt()))? as usize;
+        Some((at, &self.slots[at].value))
+    }
+
+    /// Like [`touch_by`](Self::touch_by), for a slot from [`locate`](Self::locate).
+    #[inline]
+    pub fn touch_at(&mut self, at: usize, owner: u64) -> &mut V {
+        self.record_change(at, owner);
+        let slot = &mut self.slots[at];
+        slot.used = true;
+        &mut slot.value
+    }
+
+    /// Loads the entries of `keys` into the cache. The CPU overlaps the misses of such a loop,
+    /// whereas an update waits for each of them.
+    pub fn prefetch(&self, keys: &[u64]) {
+        let slots = keys.iter().filter_map(|key| self.locate(*key));
+        let slots: Vec<usize> = slots.map(|(at, _)| at).collect();
+        std::hint::black_box(slots.into_iter().filter(|at| self.slots[*at].used).count());
     }
 
     /// Clears the state of `key`, and counts that as a loss.

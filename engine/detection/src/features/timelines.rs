@@ -39,6 +39,7 @@ pub struct Timelines<V> {
 
 impl<V: Default + Clone> Timelines<V> {
     /// Returns the first timeline that `event` is not too old for, with the time of its entry.
+    #[inline]
     fn find(
         &self,
         table: &StateTable<V>,
@@ -53,18 +54,27 @@ impl<V: Default + Clone> Timelines<V> {
     }
 
     /// Returns the entry of `key` that describes the time of `event`, without changing it.
+    #[inline]
     pub fn get<'t>(&self, table: &'t mut StateTable<V>, key: u64, event: &Event) -> Option<&'t V> {
         let (timeline, _) = self.find(table, key, event)?;
         table.get(key_on(timeline, key)).map(|entry| &*entry)
     }
 
     /// Returns the entry of `key` that `event` counts in; see [`StateTable::touch_by`].
+    #[inline]
     pub fn touch<'t>(
         &self,
         table: &'t mut StateTable<V>,
         (key, owner): (u64, u64),
         event: &Event,
     ) -> &'t mut V {
+        // Nearly all events continue the first timeline.
+        let follows = |time: Timestamp| (-self.skew..=MAX_JUMP).contains(&event.time.since(time));
+        if let Some((at, entry)) = table.locate(key)
+            && (self.time)(entry).is_none_or(follows)
+        {
+            return table.touch_at(at, owner);
+        }
         let key = self.select(table, (key, owner), event);
         table.touch_by(key, owner)
     }

@@ -6,6 +6,7 @@
 //! them.
 
 use super::field::{Field, TypedField};
+use super::patterns::PatternCache;
 use super::taxonomy::{field_aliases, is_native};
 use super::typed_value::typed_value;
 use crate::window_fields::WindowValues;
@@ -61,15 +62,54 @@ pub struct EventView<'a> {
     raw: &'a [u8],
     src: OnceCell<AddressText>,
     dst: OnceCell<AddressText>,
-    spaces: OnceCell<bool>,
+    names: OnceCell<FieldNames>,
     texts: OnceCell<String>,
+    pub(crate) cache: Option<&'a PatternCache>,
+}
+
+/// A summary of the names of an event's untyped fields. Rules ask for dozens that it lacks.
+#[derive(Debug)]
+struct FieldNames {
+    /// One bit per name, at its [`Self::position`].
+    filter: [u64; 8],
+    /// Whether a name has spaces, which Sigma omits from the names of Windows fields.
+    has_spaces: bool,
+    has_maps: bool,
+    is_native: bool,
+}
+
+impl FieldNames {
+    fn new(event: &Event) -> Self {
+        let (mut filter, mut has_maps) = ([0; 8], false);
+        for (name, value) in &event.extra {
+            let (word, bit) = Self::position(name);
+            filter[word] |= bit;
+            has_maps |= matches!(value, Value::Map(_));
+        }
+        let has_space =
+            |(name, _): &(Text, _)| name.bytes().fold(false, |has, b| has | (b == b' '));
+        let has_spaces = event.origin.product == "windows" && event.extra.iter().any(has_space);
+        Self { filter, has_spaces, has_maps, is_native: is_native(&event.origin.product) }
+    }
+
+    fn position(name: &str) -> (usize, u64) {
+        let byte = |at: usize| name.as_bytes().get(at).copied().map_or(0, usize::from);
+        let hash = name.len() * 37 + byte(0) * 11 + byte(name.len() / 2);
+        (hash / 64 % 8, 1 << (hash % 64))
+    }
+
+    fn may_contain(&self, name: &str) -> bool {
+        let (word, bit) = Self::position(name);
+        self.filter[word] & bit != 0
+    }
 }
 
 impl<'a> EventView<'a> {
     /// `raw` is the raw record, or empty if unavailable.
     pub const fn new(event: &'a Event, window: &'a WindowValues, raw: &'a [u8]) -> Self {
         let (src, dst) = (OnceCell::new(), OnceCell::new());
-        Self { event, window, raw, src, dst, spaces: OnceCell::new(), texts: OnceCell::new() }
+        let (names, cache) = (OnceCell::new(), None);
+        Self { event, window, raw, src, dst, names, texts: OnceCell::new(), cache }
     }
 
     pub const fn event(&self) -> &'a Event {
@@ -110,7 +150,11 @@ impl<'a> EventView<'a> {
             Field::Untyped => self.untyped_value(path),
             Field::RawRecord => Some(EventValue::Str(Cow::Borrowed(self.raw_text()))),
             Field::AllStrings => {
-                let all = || rsigma_eval::Event::all_string_values(self).join("\n");
+                let all = || {
+                    let mut all = String::with_capacity(2 * self.raw.len());
+                    self.for_each_string(&mut |text| all.extend([&*text, "\n"]));
+                    all
+                };
                 Some(EventValue::Str(Cow::Borrowed(self.texts.get_or_init(all))))
             }
         }
@@ -118,24 +162,42 @@ impl<'a> EventView<'a> {
 
     /// Looks up an untyped field by its name or by a log-specific alias.
     fn untyped_value(&self, path: &str) -> Option<EventValue<'_>> {
-        let extra = &self.event.extra;
-        if !is_native(&self.event.origin.product) {
+        let (extra, known) =
+            (&self.event.extra, self.names.get_or_init(|| FieldNames::new(self.event)));
+        if !known.is_native {
             return nested_value(extra, path);
         }
-        let aliases = field_aliases(path);
-        let mut names = std::iter::once(path).chain(aliases.iter().copied());
-        let found = names
-            .clone()
-            .find_map(|name| untyped(extra, name))
-            .or_else(|| self.has_spaces().then(|| names.find_map(|name| unspaced(extra, name)))?);
-        found.map(borrowed)
+        let find = |name| match known.has_maps {
+            true => untyped(extra, name),
+            false => known.may_contain(name).then(|| self.event.extra(name))?,
+        };
+        let mut names = std::iter::once(path).chain(field_aliases(path).iter().copied());
+        let found = names.clone().find_map(find);
+        found
+            .or_else(|| known.has_spaces.then(|| names.find_map(|it| unspaced(extra, it)))?)
+            .map(borrowed)
     }
 
-    /// Returns `true` if this is a Windows event with spaces in its field names, which Sigma omits.
-    fn has_spaces(&self) -> bool {
-        let event = self.event;
-        let any = || event.extra.iter().any(|(name, _)| name.contains(' '));
-        *self.spaces.get_or_init(|| event.origin.product == "windows" && any())
+    /// Calls `visit` with the raw record and with every string in the event.
+    fn for_each_string<'v>(&'v self, visit: &mut dyn FnMut(Cow<'v, str>)) {
+        visit(Cow::Borrowed(self.raw_text()));
+        let mut visit_value = |value| {
+            if let EventValue::Str(text) = value {
+                visit(text);
+            }
+        };
+        for value in TypedField::CANONICAL.iter().filter_map(|it| typed_value(self, it.0)) {
+            match value {
+                EventValue::Array(list) => list.into_iter().for_each(&mut visit_value),
+                value => visit_value(value),
+            }
+        }
+        for (_, value) in logged(self.event) {
+            any_text(value, MAX_VALUE_DEPTH, &mut |text| {
+                visit(Cow::Borrowed(text));
+                false
+            });
+        }
     }
 
     fn fallback(&self, typed: TypedField, path: &str) -> Option<EventValue<'_>> {
@@ -271,25 +333,8 @@ impl rsigma_eval::Event for EventView<'_> {
     }
 
     fn all_string_values(&self) -> Vec<Cow<'_, str>> {
-        let mut all = vec![Cow::Borrowed(self.raw_text())];
-        for &(typed, _) in TypedField::CANONICAL {
-            match typed_value(self, typed) {
-                Some(EventValue::Str(s)) => all.push(s),
-                Some(EventValue::Array(list)) => {
-                    all.extend(list.into_iter().filter_map(|v| match v {
-                        EventValue::Str(s) => Some(s),
-                        _ => None,
-                    }));
-                }
-                _ => {}
-            }
-        }
-        for (_, value) in logged(self.event) {
-            any_text(value, MAX_VALUE_DEPTH, &mut |s| {
-                all.push(Cow::Borrowed(s));
-                false
-            });
-        }
+        let mut all = Vec::new();
+        self.for_each_string(&mut |text| all.push(text));
         all
     }
 

@@ -7,19 +7,17 @@
 
 use super::event_view::EventView;
 use super::field::Field;
+use super::patterns::{Occurrences, PatternSet};
 use super::prefilter::{FieldTest, Prefilter, ValueCheck};
 use crate::window_fields::WindowField;
-use aho_corasick::{AhoCorasick, MatchKind};
 use rsigma_eval::EventValue;
 use std::cell::OnceCell;
 use std::collections::BTreeMap;
+use std::ops::RangeInclusive;
 
 /// Below this number of patterns in a log source, the prefilters alone are faster than an index.
+/// Keywords are always indexed, because each of them searches the whole event.
 pub(super) const MIN_INDEXED_PATTERNS: usize = 64;
-
-/// Letters for which lowercasing differs from rule matching: the long `s`, which regular
-/// expressions treat as `s`, and sigma, whose lowercase form depends on context.
-const SPECIAL_CASE_LETTERS: [char; 2] = ['\u{17f}', '\u{3a3}'];
 
 /// Strings that occur in most process and logon records.
 const COMMON_STRINGS: &str = concat!(
@@ -30,17 +28,17 @@ const COMMON_STRINGS: &str = concat!(
 /// The position of a test's field and pattern in the index.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct IndexSlot {
-    field: u16,
+    pub field: u16,
     /// `None` if the test does not search for a string.
-    text: Option<u32>,
+    pub text: Option<u32>,
 }
 
 /// The index over one log source's rules, which are identified by position.
 pub(super) struct RuleIndex {
     prefilters: Vec<Prefilter>,
-    /// The prefilters' [floors](Prefilter::floor), stored contiguously. Most network rules require
-    /// a minimum count that most events do not reach.
-    floors: Vec<Option<(WindowField, f64)>>,
+    /// The prefilters' [bounds](Prefilter::bounds), each with its rule. Most network rules require
+    /// counts that most events do not reach.
+    bounds: Vec<(u32, WindowField, RangeInclusive<f64>)>,
     /// Empty if every rule is a candidate.
     fields: Vec<IndexedField>,
     /// Rules that are always candidates.
@@ -51,7 +49,8 @@ pub(super) struct RuleIndex {
 struct IndexedField {
     field: Field,
     path: Box<str>,
-    automaton: Option<AhoCorasick>,
+    /// Without a set, every pattern may occur and the prefilters compare.
+    patterns: Option<PatternSet>,
     /// Whether any rule is triggered by this field.
     has_triggers: bool,
     /// Rules by trigger pattern.
@@ -69,7 +68,7 @@ fn set_bits(bits: &mut BitSet, all: &[u32]) {
     all.iter().for_each(|slot| bits[*slot as usize / 64] |= 1 << (slot % 64));
 }
 
-fn iter_bits(bits: &BitSet) -> impl Iterator<Item = usize> {
+fn iter_bits(bits: &[u64]) -> impl Iterator<Item = usize> {
     (0..).step_by(64).zip(bits).flat_map(|(first, &word)| {
         let rest = |left: &u64| Some(left & (left - 1)).filter(|left| *left != 0);
         let left = std::iter::successors(Some(word).filter(|word| *word != 0), rest);
@@ -121,6 +120,7 @@ fn rarest<'g>(
     match prefilter {
         Prefilter::Unknown
         | Prefilter::Not(_)
+        | Prefilter::AnyPattern(_)
         | Prefilter::Test(FieldTest { field: Field::Window(_), .. }) => None,
         Prefilter::Test(test) => Some((cost(test), vec![test])),
         Prefilter::All(parts) => {
@@ -138,11 +138,18 @@ impl RuleIndex {
     /// With fewer than `min_patterns` patterns, no index is built and every rule is a candidate.
     pub fn new(mut prefilters: Vec<Prefilter>, min_patterns: usize) -> Self {
         let mut always = vec![0; prefilters.len().div_ceil(64)];
-        let floors = prefilters.iter().map(Prefilter::floor).collect();
+        let bounds = (0u32..).zip(&prefilters).flat_map(|(rule, prefilter)| {
+            prefilter.bounds().into_iter().map(move |(window, range)| (rule, window, range))
+        });
+        let bounds = bounds.collect();
         let mut tests = Vec::new();
         prefilters.iter_mut().for_each(|prefilter| prefilter.collect_tests(&mut tests));
-        if tests.iter().filter(|test| pattern_of(&test.check).is_some()).count() < min_patterns {
-            return Self { prefilters, floors, fields: Vec::new(), always };
+        let weight = |test: &FieldTest| {
+            if test.field == Field::AllStrings { MIN_INDEXED_PATTERNS } else { 1 }
+        };
+        let searches = tests.iter().filter(|test| pattern_of(&test.check).is_some());
+        if searches.map(|test| weight(test)).sum::<usize>() < min_patterns {
+            return Self { prefilters, bounds, fields: Vec::new(), always };
         }
         let mut names = FieldTable::new();
         for test in tests {
@@ -172,45 +179,49 @@ impl RuleIndex {
                 fields[usize::from(slot.field)].add_trigger(rule, slot.text, &test.check);
             }
         }
-        Self { prefilters, floors, fields, always }
+        prefilters.iter_mut().for_each(Prefilter::group_patterns);
+        Self { prefilters, bounds, fields, always }
     }
 
     /// Calls `visit` for each rule that may match the event, in order.
     pub fn for_each_candidate(&self, view: &EventView<'_>, visit: &mut dyn FnMut(usize)) {
         let lookups = self.fields.iter().map(|_| OnceCell::new()).collect();
         let lookups = FieldLookups { view, fields: &self.fields, lookups };
-        let mut visit = |rule: usize| {
-            let reaches = |(window, min)| f64::from(view.window(window)) >= min;
-            if self.floors[rule].is_none_or(reaches) && self.prefilters[rule].may_match(&lookups) {
-                visit(rule);
+        let mut found = Vec::new();
+        if !self.fields.is_empty() {
+            found.clone_from(&self.always);
+            for (slot, field) in self.fields.iter().enumerate().filter(|it| it.1.has_triggers) {
+                field.add_candidates(lookups.lookup(slot), &mut found);
             }
-        };
-        if self.fields.is_empty() {
-            return (0..self.prefilters.len()).for_each(visit);
         }
-        let mut found = self.always.clone();
-        for (slot, field) in self.fields.iter().enumerate().filter(|(_, field)| field.has_triggers)
-        {
-            field.add_candidates(lookups.lookup(slot), &mut found);
+        let mut bounds = self.bounds.iter().peekable();
+        for (word, first) in (0..self.prefilters.len()).step_by(64).enumerate() {
+            let all = u64::MAX >> (first + 64).saturating_sub(self.prefilters.len());
+            let mut rules = found.get(word).copied().unwrap_or(all);
+            // These comparisons are unpredictable, so it is faster to make all than to branch.
+            while let Some((rule, window, range)) = bounds.next_if(|it| it.0 as usize / 64 == word)
+            {
+                let value = f64::from(view.window(*window));
+                let holds = (value >= *range.start()) & (value <= *range.end());
+                rules &= !(u64::from(!holds) << (rule % 64));
+            }
+            for rule in iter_bits(&[rules]).map(|bit| first + bit) {
+                if self.prefilters[rule].may_match(&lookups) {
+                    visit(rule);
+                }
+            }
         }
-        iter_bits(&found).for_each(&mut visit);
     }
 }
 
 impl IndexedField {
     fn new(path: &str, field: Field, patterns: &PatternTable) -> Self {
-        let mut by_index: Vec<(&Box<str>, u32)> =
-            patterns.iter().map(|(text, (slot, _))| (text, *slot)).collect();
-        by_index.sort_by_key(|(_, slot)| *slot);
-        let automaton = AhoCorasick::builder()
-            .ascii_case_insensitive(true)
-            .match_kind(MatchKind::Standard)
-            .build(by_index.iter().map(|(text, _)| text.as_bytes()));
+        let mut by_index = vec![""; patterns.len()];
+        patterns.iter().for_each(|(text, (slot, _))| by_index[*slot as usize] = text);
         Self {
             field,
             path: path.into(),
-            // Without an automaton, every pattern may occur and the prefilters compare.
-            automaton: automaton.ok().filter(|_| !patterns.is_empty()),
+            patterns: PatternSet::new(&by_index, field == Field::AllStrings),
             has_triggers: false,
             by_text: vec![Vec::new(); patterns.len()],
             by_number: BTreeMap::new(),
@@ -235,8 +246,11 @@ impl IndexedField {
         let Some(value) = &lookup.value else { return };
         set_bits(rules, &self.by_presence);
         match &lookup.found {
-            Some(found) => iter_bits(found).for_each(|text| set_bits(rules, &self.by_text[text])),
-            None => self.by_text.iter().for_each(|triggered| set_bits(rules, triggered)),
+            Occurrences::None => {}
+            Occurrences::Some(found) => {
+                iter_bits(found).for_each(|text| set_bits(rules, &self.by_text[text]));
+            }
+            Occurrences::Unknown => self.by_text.iter().for_each(|it| set_bits(rules, it)),
         }
         let number = match value {
             _ if self.by_number.is_empty() => None,
@@ -255,30 +269,17 @@ impl IndexedField {
     fn lookup<'v>(&self, view: &'v EventView<'v>) -> FieldLookup<'v> {
         let value = view.value(self.field, &self.path);
         // The rule engine also matches numbers as strings.
-        let found = match (&self.automaton, &value) {
-            (Some(patterns), Some(EventValue::Str(text))) => find_patterns(patterns, text),
-            (Some(patterns), Some(EventValue::Int(n))) => find_patterns(patterns, &n.to_string()),
-            (Some(patterns), Some(EventValue::Float(n))) => find_patterns(patterns, &n.to_string()),
-            _ => None,
+        let found = match (&self.patterns, &value) {
+            (_, None) => Occurrences::None,
+            (Some(patterns), Some(EventValue::Str(text))) => {
+                patterns.find(text, view.cache.filter(|_| self.field != Field::AllStrings))
+            }
+            (Some(patterns), Some(EventValue::Int(n))) => patterns.find(&n.to_string(), None),
+            (Some(patterns), Some(EventValue::Float(n))) => patterns.find(&n.to_string(), None),
+            _ => Occurrences::Unknown,
         };
         FieldLookup { value, found }
     }
-}
-
-/// Returns the patterns that occur in `text`, or `None` if that cannot be determined.
-fn find_patterns(patterns: &AhoCorasick, text: &str) -> Option<BitSet> {
-    let lower = (!text.is_ascii()).then(|| text.to_lowercase());
-    if lower.is_some() && text.contains(SPECIAL_CASE_LETTERS) {
-        return None;
-    }
-    let mut found = BitSet::new();
-    for hit in patterns.find_overlapping_iter(lower.as_deref().unwrap_or(text)) {
-        if found.is_empty() {
-            found.resize(patterns.patterns_len().div_ceil(64), 0);
-        }
-        set_bits(&mut found, &[hit.pattern().as_u32()]);
-    }
-    Some(found)
 }
 
 /// One event's values for the indexed fields, each looked up on first use.
@@ -290,27 +291,28 @@ pub(super) struct FieldLookups<'i, 'v> {
 
 struct FieldLookup<'v> {
     value: Option<EventValue<'v>>,
-    /// The patterns that occur in the value, or `None` if unknown.
-    found: Option<BitSet>,
+    found: Occurrences,
 }
 
 impl<'v> FieldLookups<'_, 'v> {
+    #[inline]
     fn lookup(&self, field: usize) -> &FieldLookup<'v> {
         self.lookups[field].get_or_init(|| self.fields[field].lookup(self.view))
+    }
+
+    /// Returns the patterns that occur in the field with this index.
+    pub fn occurrences(&self, field: u16) -> &Occurrences {
+        &self.lookup(field.into()).found
     }
 
     /// Evaluates `check` on the field at `slot`. Returns `None` if the outcome is unknown.
     pub fn evaluate(&self, slot: IndexSlot, check: &ValueCheck) -> Option<bool> {
         let lookup = self.lookup(slot.field.into());
         let Some(value) = &lookup.value else { return Some(false) };
-        if let (Some(text), Some(found)) = (slot.text, &lookup.found) {
-            let word = found.get(text as usize / 64).copied().unwrap_or_default();
-            match (word & 1 << (text % 64) != 0, check, value) {
-                (false, ..) => return Some(false),
-                (true, ValueCheck::Contains(_), EventValue::Str(_)) => return Some(true),
-                _ => {}
-            }
+        match (slot.text.and_then(|text| lookup.found.contains(text)), check, value) {
+            (Some(false), ..) => Some(false),
+            (Some(true), ValueCheck::Contains(_), EventValue::Str(_)) => Some(true),
+            _ => check.evaluate(value),
         }
-        check.evaluate(value)
     }
 }

@@ -10,6 +10,7 @@ use super::taxonomy::{
     ALIASES, APPLICATION, CHANNELS, EVENT_ID_CATEGORIES, KEY_CREATED, KEY_DELETED,
     LINUX_FIELD_CATEGORIES, LINUX_SYSMON, class_categories, is_native,
 };
+use domain::entity::hash_bytes;
 use domain::event::Value;
 use domain::{Event, EventClass};
 use parsers::{Parser, Parsers};
@@ -127,11 +128,12 @@ impl Facets<'_> {
 #[derive(Debug)]
 pub(super) struct Router {
     sources: Vec<RuleSource>,
-    /// Sorted. The index after the last stands for any other product.
-    products: Vec<String>,
-    /// Sorted. The index after the last stands for any other service.
-    services: Vec<String>,
-    /// Windows services, sorted by lowercase channel or name, with their index in `services`.
+    /// The index after the last stands for any other product.
+    products: Names,
+    /// The index after the last stands for any other service.
+    services: Names,
+    /// Windows services, by lowercase channel or name, with their index in `services`. Sorted
+    /// by length.
     channels: Vec<(String, usize)>,
     /// Indexed by product, service and class.
     routes: Vec<OnceLock<Box<[u16]>>>,
@@ -141,28 +143,50 @@ pub(super) struct Router {
     linux_routes: Vec<OnceLock<Box<[u16]>>>,
 }
 
-fn index_of(sorted: &[String], name: &str) -> usize {
-    sorted.binary_search_by(|s| s.as_str().cmp(name)).unwrap_or(sorted.len())
+/// A set of names, each with an index. Every event looks up two, and hashes compare faster.
+#[derive(Debug)]
+struct Names {
+    /// Ascending.
+    hashes: Vec<u64>,
+    names: Vec<String>,
 }
 
-fn sorted_unique<'n>(names: impl Iterator<Item = &'n str>) -> Vec<String> {
-    names.collect::<BTreeSet<_>>().into_iter().map(str::to_owned).collect()
+impl Names {
+    fn new<'n>(names: impl Iterator<Item = &'n str>) -> Self {
+        let hashed = names.map(|name| (hash_bytes(name.as_bytes()), name.to_owned()));
+        let (hashes, names) = hashed.collect::<BTreeSet<_>>().into_iter().unzip();
+        Self { hashes, names }
+    }
+
+    fn len(&self) -> usize {
+        self.names.len()
+    }
+
+    /// Returns [`Self::len`] for any other name.
+    fn index_of(&self, name: &str) -> usize {
+        let found = self.hashes.binary_search(&hash_bytes(name.as_bytes()));
+        found.ok().filter(|at| self.names[*at] == name).unwrap_or(self.len())
+    }
+
+    fn name(&self, index: usize) -> &str {
+        self.names.get(index).map_or("", String::as_str)
+    }
 }
 
 impl Router {
     pub fn new(sources: Vec<RuleSource>) -> Self {
         let products = sources.iter().filter_map(|s| s.product.as_deref());
-        let products = sorted_unique(products.chain(["linux", "windows", WEB_SERVER]));
+        let products = Names::new(products.chain(["linux", "windows", WEB_SERVER]));
         let aliases = ALIASES.iter().flat_map(|(service, names)| names.iter().chain([service]));
         let known = aliases.chain(CHANNELS.iter().map(|(_, service)| service));
         let services = sources.iter().filter_map(|s| s.service.as_deref());
-        let services = sorted_unique(services.chain(known.map(|name| &**name)));
+        let services = Names::new(services.chain(known.map(|name| &**name)));
         let mut channels: Vec<(String, usize)> = CHANNELS
             .iter()
             .flat_map(|&(channel, s)| [(channel, s), (s, s)])
-            .map(|(name, service)| (name.to_owned(), index_of(&services, service)))
+            .map(|(name, service)| (name.to_owned(), services.index_of(service)))
             .collect();
-        channels.sort_unstable();
+        channels.sort_unstable_by(|a, b| (a.0.len(), a).cmp(&(b.0.len(), b)));
         channels.dedup();
         let cells = (products.len() + 1) * (services.len() + 1) * EventClass::ALL.len();
         let empty = |n| std::iter::repeat_with(OnceLock::new).take(n).collect();
@@ -182,7 +206,7 @@ impl Router {
         if event.origin.product == "windows" {
             return self.channel_route(event);
         }
-        let service = index_of(&self.services, &event.origin.service);
+        let service = self.services.index_of(&event.origin.service);
         let has_field = |(field, _): &(&str, _)| event.extra(field).is_some();
         if event.origin.product == "linux"
             && let Some(row) = LINUX_FIELD_CATEGORIES.iter().position(has_field)
@@ -190,29 +214,30 @@ impl Router {
             let class = event.class();
             let at = (row * (self.services.len() + 1) + service) * EventClass::ALL.len();
             return self.linux_routes[at + class as usize].get_or_init(|| {
-                let service = self.services.get(service).map_or("", String::as_str);
+                let service = self.services.name(service);
                 let kind = LINUX_FIELD_CATEGORIES[row].1;
                 self.matching_sources(&Facets { product: "linux", service, class, kind })
             });
         }
-        self.cell(index_of(&self.products, &event.origin.product), service, event.class())
+        self.cell(self.products.index_of(&event.origin.product), service, event.class())
     }
 
     /// Routes an event that has a channel and an event ID.
     fn channel_route(&self, event: &Event) -> &[u16] {
         let channel = event.extra("Channel").and_then(Value::as_str);
         let name = channel.unwrap_or(&event.origin.service);
-        let service = self
-            .channels
-            .binary_search_by(|(c, _)| c.bytes().cmp(name.bytes().map(|b| b.to_ascii_lowercase())))
-            .map_or_else(|_| index_of(&self.services, name), |i| self.channels[i].1);
-        let service_name = self.services.get(service).map_or("", String::as_str);
+        let first = self.channels.partition_point(|(channel, _)| channel.len() < name.len());
+        let mut same_length =
+            self.channels[first..].iter().take_while(|it| it.0.len() == name.len());
+        let known = same_length.find(|(channel, _)| channel.eq_ignore_ascii_case(name));
+        let service = known.map_or_else(|| self.services.index_of(name), |(_, index)| *index);
+        let service_name = self.services.name(service);
         let product = product_of(service_name);
         let row = event_id(event).and_then(|id| {
             EVENT_ID_CATEGORIES.iter().position(|(s, i, _)| i.contains(&id) && *s == service_name)
         });
         match row {
-            None => self.cell(index_of(&self.products, product), service, event.class()),
+            None => self.cell(self.products.index_of(product), service, event.class()),
             Some(row) => self.kinds[row].get_or_init(|| {
                 let kind = EVENT_ID_CATEGORIES[row].2;
                 let starts = kind.contains(&"process_creation");
@@ -226,8 +251,8 @@ impl Router {
         let cell = (product * (self.services.len() + 1) + service) * EventClass::ALL.len()
             + class as usize;
         self.routes[cell].get_or_init(|| {
-            let product = self.products.get(product).map_or("", String::as_str);
-            let service = self.services.get(service).map_or("", String::as_str);
+            let product = self.products.name(product);
+            let service = self.services.name(service);
             self.matching_sources(&Facets { product, service, class, kind: &[] })
         })
     }
@@ -242,14 +267,14 @@ impl Router {
 pub(super) fn describe_source(event: &Event) -> String {
     let of_kinds = EVENT_ID_CATEGORIES.iter().flat_map(|(_, _, categories)| *categories);
     let of_classes = EventClass::ALL.into_iter().flat_map(class_categories);
-    let categories = sorted_unique(of_kinds.chain(of_classes).copied());
-    let source_for = |category: &String| RuleSource {
-        category: Some(category.clone()),
+    let categories = Vec::from_iter(of_kinds.chain(of_classes).copied().collect::<BTreeSet<_>>());
+    let source_for = |category: &&str| RuleSource {
+        category: Some((*category).to_owned()),
         ..RuleSource::default()
     };
     let met = Router::new(categories.iter().map(source_for).collect());
     let met: Vec<&str> =
-        met.route(event).iter().map(|&index| categories[usize::from(index)].as_str()).collect();
+        met.route(event).iter().map(|&index| categories[usize::from(index)]).collect();
     let name = format!("{}/{}", event.origin.product, event.origin.service);
     if met.is_empty() { name } else { format!("{name} ({})", met.join(", ")) }
 }

@@ -8,6 +8,7 @@
 use super::field::Field;
 use super::index::{FieldLookups, IndexSlot};
 use super::literals::required_literals;
+use super::patterns::Occurrences;
 use crate::window_fields::WindowField;
 use rsigma_eval::compiler::compile_detection;
 use rsigma_eval::{CompiledDetection, CompiledMatcher, EventValue};
@@ -16,6 +17,7 @@ use rsigma_parser::{
     SigmaValue,
 };
 use std::collections::HashMap;
+use std::ops::RangeInclusive;
 
 /// A conservative approximation of a rule's condition.
 #[derive(Clone, Debug, PartialEq)]
@@ -25,6 +27,27 @@ pub(super) enum Prefilter {
     Any(Vec<Prefilter>),
     Not(Box<Prefilter>),
     Test(FieldTest),
+    /// The form that `Any` takes in an index if all of its parts search one field.
+    AnyPattern(PatternTests),
+}
+
+/// Alternative searches in one indexed field. Rules list up to hundreds, so their patterns are
+/// stored apart, where they can be ruled out without loading the tests.
+#[derive(Clone, Debug, PartialEq)]
+pub(super) struct PatternTests {
+    field: u16,
+    patterns: Box<[u32]>,
+    tests: Box<[Prefilter]>,
+}
+
+impl PatternTests {
+    /// Returns whether `holds` for any test whose pattern may occur.
+    fn any(&self, lookups: &FieldLookups<'_, '_>, holds: impl Fn(&Prefilter) -> bool) -> bool {
+        let found = lookups.occurrences(self.field);
+        let mut tests = self.patterns.iter().zip(&self.tests);
+        !matches!(found, Occurrences::None)
+            && tests.any(|(pattern, test)| found.contains(*pattern) != Some(false) && holds(test))
+    }
 }
 
 /// A check on one field.
@@ -67,21 +90,23 @@ impl Prefilter {
             Self::Unknown => true,
             Self::All(prefilters) => prefilters.iter().all(|g| g.may_match(lookups)),
             Self::Any(prefilters) => prefilters.iter().any(|g| g.may_match(lookups)),
+            Self::AnyPattern(tests) => tests.any(lookups, |g| g.may_match(lookups)),
             Self::Not(prefilter) => !prefilter.must_match(lookups),
             Self::Test(test) => test.evaluate(lookups) != Some(false),
         }
     }
 
-    /// Returns a window field and the minimum value that the prefilter requires of it, if any.
-    pub fn floor(&self) -> Option<(WindowField, f64)> {
+    /// Returns the ranges that the prefilter requires of window fields.
+    pub fn bounds(&self) -> Vec<(WindowField, RangeInclusive<f64>)> {
         match self {
-            Self::Test(FieldTest {
-                field: Field::Window(window),
-                check: ValueCheck::AtLeast(min),
-                ..
-            }) => Some((*window, *min)),
-            Self::All(prefilters) => prefilters.iter().find_map(Self::floor),
-            _ => None,
+            Self::Test(FieldTest { field: Field::Window(window), check, .. }) => match *check {
+                ValueCheck::AtLeast(min) => vec![(*window, min..=f64::INFINITY)],
+                ValueCheck::AtMost(max) => vec![(*window, f64::NEG_INFINITY..=max)],
+                ValueCheck::Is(n) => vec![(*window, n - f64::EPSILON..=n + f64::EPSILON)],
+                _ => Vec::new(),
+            },
+            Self::All(prefilters) => prefilters.iter().flat_map(Self::bounds).collect(),
+            _ => Vec::new(),
         }
     }
 
@@ -91,15 +116,39 @@ impl Prefilter {
             Self::Unknown => false,
             Self::All(prefilters) => prefilters.iter().all(|g| g.must_match(lookups)),
             Self::Any(prefilters) => prefilters.iter().any(|g| g.must_match(lookups)),
+            Self::AnyPattern(tests) => tests.any(lookups, |g| g.must_match(lookups)),
             Self::Not(prefilter) => !prefilter.may_match(lookups),
             Self::Test(test) => test.exact && test.evaluate(lookups) == Some(true),
         }
     }
 
-    /// Collects the tests on event fields, excluding window fields.
+    /// Introduces [`Self::AnyPattern`] where it applies, once the tests have their slots.
+    pub fn group_patterns(&mut self) {
+        let slot = |part: &Self| match part {
+            Self::Test(FieldTest { slot: Some(slot), .. }) => Some((slot.field, slot.text?)),
+            _ => None,
+        };
+        if let Self::Any(parts) = self
+            && let Some(slots) = parts.iter().map(slot).collect::<Option<Vec<_>>>()
+            && let Some(&(field, _)) = slots.first()
+            && slots.iter().all(|slot| slot.0 == field)
+        {
+            let patterns = slots.iter().map(|slot| slot.1).collect();
+            let tests = std::mem::take(parts).into();
+            *self = Self::AnyPattern(PatternTests { field, patterns, tests });
+        }
+        match self {
+            Self::All(parts) | Self::Any(parts) => parts.iter_mut().for_each(Self::group_patterns),
+            Self::Not(part) => part.group_patterns(),
+            Self::Unknown | Self::Test(_) | Self::AnyPattern(_) => {}
+        }
+    }
+
+    /// Collects the unindexed tests on event fields, excluding window fields.
     pub fn collect_tests<'g>(&'g mut self, tests: &mut Vec<&'g mut FieldTest>) {
         match self {
-            Self::Unknown | Self::Test(FieldTest { field: Field::Window(_), .. }) => {}
+            Self::Unknown | Self::AnyPattern(_) => {}
+            Self::Test(FieldTest { field: Field::Window(_), .. }) => {}
             Self::All(prefilters) | Self::Any(prefilters) => {
                 prefilters.iter_mut().for_each(|g| g.collect_tests(tests))
             }
@@ -111,7 +160,7 @@ impl Prefilter {
     /// Returns the relative evaluation cost, used to run cheap tests first.
     fn cost(&self) -> u32 {
         match self {
-            Self::Unknown => 0,
+            Self::Unknown | Self::AnyPattern(_) => 0,
             Self::Test(test) => match test.field {
                 Field::Window(_) => 1,
                 Field::Typed(_) => 2,
@@ -196,9 +245,9 @@ fn ends_with(text: &[u8], end: &[u8]) -> bool {
 }
 
 fn contains(text: &[u8], part: &[u8]) -> bool {
-    let Some(first) = part.first().map(u8::to_ascii_lowercase) else { return true };
-    text.windows(part.len())
-        .any(|w| w[0].to_ascii_lowercase() == first && w.eq_ignore_ascii_case(part))
+    let Some(&first) = part.first() else { return true };
+    let mut starts = memchr::memchr2_iter(first, first.to_ascii_uppercase(), text);
+    starts.any(|at| starts_with(&text[at..], part))
 }
 
 /// Combines prefilters, cheapest first. An empty list defers to the engine.
@@ -212,11 +261,13 @@ fn combine(mut prefilters: Vec<Prefilter>, join: fn(Vec<Prefilter>) -> Prefilter
 }
 
 fn all(prefilters: Vec<Prefilter>) -> Prefilter {
-    combine(prefilters, Prefilter::All)
+    let flatten = |part| if let Prefilter::All(parts) = part { parts } else { vec![part] };
+    combine(prefilters.into_iter().flat_map(flatten).collect(), Prefilter::All)
 }
 
 fn any(prefilters: Vec<Prefilter>) -> Prefilter {
-    combine(prefilters, Prefilter::Any)
+    let flatten = |part| if let Prefilter::Any(parts) = part { parts } else { vec![part] };
+    combine(prefilters.into_iter().flat_map(flatten).collect(), Prefilter::Any)
 }
 
 fn from_condition(expr: &ConditionExpr, named: &HashMap<String, Detection>) -> Prefilter {
@@ -386,162 +437,4 @@ fn dash_variants(text: &str) -> Vec<String> {
 }
 
 #[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::rules::index::RuleIndex;
-    use crate::rules::semantics::normalize;
-    use crate::rules::{EventView, WindowField, WindowValues};
-    use domain::event::{Http, Origin, Value};
-    use domain::{Body, Event, Timestamp};
-    use proptest::prelude::*;
-    use rsigma_eval::{CompiledRule, compile_rule, evaluate_rule};
-
-    /// The last entry selects keywords.
-    const FIELDS: [&str; 6] = ["Image", "user_agent", "n", "window.pair.count", "flag", ""];
-    const MODIFIERS: [&str; 15] = [
-        "",
-        "|contains",
-        "|startswith",
-        "|endswith",
-        "|gte",
-        "|lt",
-        "|re",
-        "|cased",
-        "|exists",
-        "|contains|all",
-        "|neq",
-        "|gt",
-        "|re|i",
-        "|windash|contains",
-        "|base64offset|contains",
-    ];
-    const VALUES: [&str; 13] = [
-        "a",
-        "AB",
-        "7",
-        "true",
-        "k",
-        "''",
-        "null",
-        "'7*'",
-        "[a, B, '7']",
-        "[x, ab, b, a, '1', z]",
-        "'(ab|xA)b?'",
-        "'a-b'",
-        "s",
-    ];
-    const CONDITIONS: [&str; 10] = [
-        "k",
-        "s and not k",
-        "s and t",
-        "s or t",
-        "s and not t",
-        "not s",
-        "1 of them",
-        "all of them",
-        "s",
-        "t or not s",
-    ];
-    const TEXTS: [&str; 11] =
-        ["a", "Ab", "xAbY", "7", "\u{212a}", "true", "", "7b", "A/b", "\u{17f}", "xYWJz"];
-
-    fn rule(
-        items: &[(usize, usize, usize)],
-        condition: usize,
-    ) -> Option<(Prefilter, CompiledRule)> {
-        let mut yaml = "title: t\nlogsource: {category: x}\ndetection:\n".to_owned();
-        for (name, part) in ["s", "t"].iter().zip(items.chunks(items.len().div_ceil(2))) {
-            yaml += &format!("  {name}:\n");
-            for (f, m, v) in part {
-                // Make one selection a list of maps and the other a map.
-                let lead = if *name == "s" { "    - " } else { "    " };
-                yaml += &format!("{lead}'{}{}': {}\n", FIELDS[*f], MODIFIERS[*m], VALUES[*v]);
-            }
-        }
-        yaml += &format!("  k: {}\n", VALUES[items[0].2]);
-        yaml += &format!("  condition: {}\n", CONDITIONS[condition]);
-        let parsed = rsigma_parser::parse_sigma_yaml(&yaml).ok()?;
-        let mut rule = parsed.rules.into_iter().next()?;
-        normalize(&mut rule.detection).ok()?;
-        Some((Prefilter::from_detections(&rule.detection), compile_rule(&rule).ok()?))
-    }
-
-    fn event(texts: &[usize; 2], number: Option<i64>, flag: u8) -> Event {
-        let agent = Some(TEXTS[texts[0]].into());
-        let http = Http { user_agent: agent, ..Http::default() };
-        let body = Body::Http(Box::new(http));
-        let mut e = Event::new(Timestamp::default(), Origin::new("zeek", "http"), body);
-        e.extra.push(("Image".into(), Value::Text(TEXTS[texts[1]].into())));
-        e.extra.extend(number.map(|n| ("n".into(), Value::Int(n))));
-        let text = Value::Text("ab".into());
-        e.extra.extend(match flag {
-            0 => None,
-            1 => Some(("flag".into(), Value::Bool(true))),
-            2 => Some(("flag".into(), Value::Null)),
-            _ => Some(("flag".into(), Value::List(vec![text, Value::Int(7)]))),
-        });
-        e
-    }
-
-    proptest! {
-        #![proptest_config(ProptestConfig::with_cases(20_000))]
-        /// The prefilter must never reject an event that the rule matches.
-        #[test]
-        fn prefilter_never_rejects_a_match(
-            items in prop::collection::vec((0..6usize, 0..15usize, 0..13usize), 2..6),
-            condition in 0..10usize,
-            texts in [0..11usize, 0..11usize],
-            number in prop::option::of(0..9i64),
-            flag in 0..4u8,
-            count in 0..9u8,
-        ) {
-            let Some((prefilter, rule)) = rule(&items, condition) else { return Ok(()) };
-            let event = event(&texts, number, flag);
-            let mut window = WindowValues::default();
-            window.set(WindowField::PairCount, f32::from(count));
-            let view = EventView::new(&event, &window, &[]);
-            if evaluate_rule(&rule, &view).is_some() {
-                for min_patterns in [usize::MAX, 0] {
-                    let mut candidates = 0;
-                    RuleIndex::new(vec![prefilter.clone()], min_patterns)
-                        .for_each_candidate(&view, &mut |_| candidates += 1);
-                    prop_assert!(
-                        candidates == 1,
-                        "{min_patterns} {prefilter:?} {:?}",
-                        rule.detections
-                    );
-                }
-            }
-        }
-    }
-
-    #[test]
-    fn missing_keyword_skips_engine() {
-        let (prefilter, _) = rule(&[(0, 0, 8), (0, 0, 0)], 0).unwrap();
-        let admitted = |text| {
-            let (event, window, mut candidates) =
-                (event(&[6, text], None, 0), Default::default(), 0);
-            let view = EventView::new(&event, &window, &[]);
-            RuleIndex::new(vec![prefilter.clone()], 0)
-                .for_each_candidate(&view, &mut |_| candidates += 1);
-            candidates
-        };
-        assert_eq!([1, 5].map(admitted), [1, 0]);
-    }
-
-    #[test]
-    fn window_test_runs_first_and_rejects() {
-        // The window test comes first, regardless of its position in the rule.
-        let yaml = "title: t\nlogsource: {category: x}\ndetection:\n  s:\n    Image: a\n    \
-                    window.pair.count|gte: 5\n  condition: s\n";
-        let parsed = rsigma_parser::parse_sigma_yaml(yaml).unwrap();
-        let prefilter = Prefilter::from_detections(&parsed.rules[0].detection);
-        let Prefilter::All(parts) = &prefilter else { panic!("{prefilter:?}") };
-        assert!(matches!(parts[0], Prefilter::Test(FieldTest { field: Field::Window(_), .. })));
-        let event = event(&[0, 0], None, 0);
-        let window = WindowValues::default();
-        let view = EventView::new(&event, &window, &[]);
-        RuleIndex::new(vec![prefilter], 0)
-            .for_each_candidate(&view, &mut |_| panic!("the rule must not be a candidate"));
-    }
-}
+mod tests;

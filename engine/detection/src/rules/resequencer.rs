@@ -9,7 +9,7 @@ use std::collections::BTreeMap;
 /// Maximum number of batches that wait for an earlier one. Beyond this, the gap is abandoned and
 /// counted, so that a part lost with its shard cannot stall the pipeline. The value is twice the
 /// number of batches that the credits allow in flight at the maximum shard count.
-pub const MAX_PENDING_BATCHES: usize = 8_192;
+pub const MAX_PENDING_BATCHES: usize = 16_384;
 
 /// The reason why a part was rejected.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
@@ -160,14 +160,15 @@ mod tests {
         let mut buffer = Resequencer::new(7);
         let mut out = Vec::new();
         buffer.push(8, 2, [(0, 'a')], &mut out).unwrap();
-        for sequence in 9..10_000 {
+        let end = MAX_PENDING_BATCHES + 2_000;
+        for sequence in 9..end as u64 {
             buffer.push(sequence, 1, [(0, 'b')], &mut out).unwrap();
             assert!(buffer.waiting.len() <= MAX_PENDING_BATCHES);
         }
         // Batch 7 never arrived, and only half of batch 8 did.
         assert_eq!(buffer.abandoned(), 2);
         assert!(!out[0].complete && out[0].sequence == 8);
-        assert_eq!(out.len(), 10_000 - 8);
+        assert_eq!(out.len(), end - 8);
         assert_eq!(buffer.push(8, 2, [(1, 'c')], &mut out), Err(Error::AlreadyReleased(8)));
     }
 

@@ -394,6 +394,9 @@ impl RuleSet {
                 }
             });
         }
+        if hits.is_empty() && fed.is_empty() {
+            return RuleMatches::default();
+        }
         hits.sort_by_key(|(position, _)| *position);
         let correlation = (!fed.is_empty()).then(|| self.correlation_input(view, fed));
         let hits = hits.into_iter().map(|(_, hit)| hit).collect();

@@ -117,8 +117,11 @@ impl ConnState {
         }
     }
 
+    #[inline]
     pub fn parse(text: &str) -> Option<Self> {
-        Self::ALL.into_iter().find(|s| s.name() == text)
+        // Comparing bytes in place is faster than calling `memcmp` on names this short.
+        let is_named = |state: &Self| state.name().bytes().eq(text.bytes());
+        Self::ALL.into_iter().find(is_named)
     }
 
     /// Returns whether the attempt was unanswered, rejected or aborted before it was established.

@@ -21,45 +21,58 @@ pub struct Process<'e> {
     pub parent_id: Option<&'e Value>,
 }
 
-/// Fields that only process creation events have.
-const CREATION_FIELDS: [&str; 2] = ["CommandLine", "NewProcessName"];
-
 impl Event {
     #[inline]
     pub fn is_process_start(&self) -> bool {
+        // Only process creation events have these fields.
+        let is_creation = |name: &str| matches!(name, "CommandLine" | "NewProcessName");
         self.is_host_activity()
-            && CREATION_FIELDS.iter().any(|name| self.extra(name).is_some())
+            && self.extra.iter().any(|(name, _)| is_creation(name))
             && !self.is_api_call()
     }
 
     /// Returns the started process, if this is a process creation event.
+    #[inline]
     pub fn process(&self) -> Option<Process<'_>> {
-        if !self.is_process_start() {
-            return None;
+        self.is_process_start().then(|| self.process_fields())
+    }
+
+    fn process_fields(&self) -> Process<'_> {
+        // Each array holds the alternative names of one field, in order of precedence.
+        let ([mut program, mut parent, mut integrity], mut command) = ([[None; 2]; 3], [None; 2]);
+        let ([mut guids, mut ids], mut new_id) = ([[None; 2]; 2], None);
+        for (name, value) in self.extra.iter().rev() {
+            *match name.as_str() {
+                "Image" => &mut program[0],
+                "NewProcessName" => &mut program[1],
+                "ParentImage" => &mut parent[0],
+                "ParentProcessName" => &mut parent[1],
+                "IntegrityLevel" => &mut integrity[0],
+                "MandatoryLabel" => &mut integrity[1],
+                "CommandLine" => &mut command[0],
+                "ProcessGuid" => &mut guids[0],
+                "ParentProcessGuid" => &mut guids[1],
+                "ProcessId" => &mut ids[0],
+                "ParentProcessId" => &mut ids[1],
+                "NewProcessId" => &mut new_id,
+                _ => continue,
+            } = Some(value);
         }
-        let text = |names: &[&str]| {
-            names.iter().find_map(|name| self.extra(name).and_then(Value::as_str)).unwrap_or("")
+        let [id, parent_id] = match (guids, new_id) {
+            ([Some(_), _], _) => guids,
+            // `ProcessId` is the parent in the Security log, but the process itself in other logs.
+            (_, Some(_)) => [new_id, ids[0]],
+            _ => ids,
         };
-        // `ProcessId` is the parent in the Security log, but the process itself in other logs.
-        const IDS: [[&str; 2]; 3] = [
-            ["ProcessGuid", "ParentProcessGuid"],
-            ["NewProcessId", "ProcessId"],
-            ["ProcessId", "ParentProcessId"],
-        ];
-        let ids = IDS.iter().find(|[own, _]| self.extra(own).is_some()).unwrap_or(&IDS[2]);
-        Some(Process {
-            program: text(&["Image", "NewProcessName"]),
-            command_line: text(&["CommandLine"]),
-            parent: text(&["ParentImage", "ParentProcessName"]),
-            user: self.user.as_deref().unwrap_or(""),
-            integrity: text(&["IntegrityLevel", "MandatoryLabel"]),
-            id: self.extra(ids[0]),
-            parent_id: self.extra(ids[1]),
-        })
+        let [program, command_line, parent, integrity] = [program, command, parent, integrity]
+            .map(|values| values.into_iter().flatten().find_map(Value::as_str).unwrap_or(""));
+        let user = self.user.as_deref().unwrap_or("");
+        Process { program, command_line, parent, user, integrity, id, parent_id }
     }
 }
 
 /// Returns the last component of a Windows or Unix path.
 pub fn file_name(path: &str) -> &str {
-    path.rsplit(['\\', '/']).next().unwrap_or(path)
+    let separator = path.bytes().rposition(|byte| matches!(byte, b'\\' | b'/'));
+    separator.map_or(path, |at| &path[at + 1..])
 }

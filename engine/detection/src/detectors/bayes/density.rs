@@ -60,7 +60,7 @@ impl Density {
     }
 
     /// Overwrites `logs` with ln(weight · density) of each active component, in groups of lanes.
-    #[inline]
+    #[inline(always)]
     fn log_joint(&self, row: &[f32], logs: &mut Vec<[f32; LANES]>) {
         logs.clear();
         for (g, constant) in self.constants.iter().enumerate() {
@@ -77,7 +77,7 @@ impl Density {
     }
 
     /// Returns −ln of the density at `row`, or 0 if there are no components.
-    #[inline]
+    #[inline(always)]
     pub fn neg_log_density(&self, row: &[f32], logs: &mut Vec<[f32; LANES]>) -> f32 {
         if self.active.is_empty() {
             return 0.0;

@@ -8,6 +8,7 @@
 use super::special::digamma;
 use domain::entropy::Rng;
 use serde::{Deserialize, Serialize};
+use std::borrow::Cow;
 
 /// Maximum number of components. More did not help on flows or tables, and this keeps scoring under
 /// a microsecond.
@@ -275,15 +276,16 @@ pub fn fit(rows: &[f64], width: usize, seed: u64) -> MixtureStatistics {
         return MixtureStatistics::new(0, width);
     }
     let mut rng = Rng::fork(seed, "bayes/mixture");
-    let mut order: Vec<usize> = (0..count).collect();
+    let mut rows = Cow::Borrowed(rows);
     if count > MAX_ROWS {
+        let mut order: Vec<usize> = (0..count).collect();
         rng.shuffle(&mut order);
         order.truncate(MAX_ROWS);
         order.sort_unstable();
+        rows =
+            order.iter().map(|r| &rows[r * width..][..width]).collect::<Vec<_>>().concat().into();
     }
-    let rows: Vec<f64> =
-        order.iter().flat_map(|r| &rows[r * width..(r + 1) * width]).copied().collect();
-    let components = (order.len() / ROWS_PER_COMPONENT).clamp(1, MAX_COMPONENTS);
+    let components = (count.min(MAX_ROWS) / ROWS_PER_COMPONENT).clamp(1, MAX_COMPONENTS);
     let mut statistics = kmeans_init(&rows, width, components, &mut rng);
     let mut before = f64::NEG_INFINITY;
     for _ in 0..MAX_ITERATIONS {

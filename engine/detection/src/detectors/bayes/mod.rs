@@ -174,14 +174,14 @@ impl BayesParams {
         Ok(all)
     }
 
-    #[inline]
+    #[inline(always)]
     fn row_amounts(&self, encoded: ArrayView1<'_, f32>, row: &mut Vec<f32>) {
         row.clear();
         row.extend(self.columns.iter().map(|&c| encoded[c].clamp(-CLIP, CLIP)));
     }
 
     /// Returns the category column with the largest surprisal, and its value.
-    #[inline]
+    #[inline(always)]
     fn max_surprisal(&self, encoded: ArrayView1<'_, f32>) -> Option<(usize, f32)> {
         let mut best = None;
         for c in self.numeric..self.width {
@@ -200,7 +200,7 @@ impl BayesParams {
 }
 
 impl Bayes {
-    #[inline]
+    #[inline(always)]
     fn score(&self, encoded: ArrayView1<'_, f32>, scratch: &mut Scratch) -> f32 {
         self.params.row_amounts(encoded, &mut scratch.row);
         let density = self.density.neg_log_density(&scratch.row, &mut scratch.logs);
@@ -329,9 +329,14 @@ impl Scorer for BayesScorer {
     fn score(&mut self, block: &Block, out: &mut Vec<RowScore>) -> Result<(), Error> {
         out.clear();
         self.model.params.check_width(block)?;
-        for encoded in block.encoded.outer_iter() {
-            out.push(RowScore::Score(self.model.score(encoded, &mut self.scratch)));
-        }
+        crate::simd::vectorized(
+            #[inline(always)]
+            || {
+                for encoded in block.encoded.outer_iter() {
+                    out.push(RowScore::Score(self.model.score(encoded, &mut self.scratch)));
+                }
+            },
+        );
         Ok(())
     }
 }

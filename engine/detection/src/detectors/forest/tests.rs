@@ -32,13 +32,25 @@ fn scores_match_definition() {
     let queries = benign(300, 5, 5);
     for (row, got) in scores(forest.clone(), &queries).into_iter().enumerate() {
         let values = queries.encoded.row(row).to_vec();
-        let lengths: f64 = forest.trees.iter().map(|t| f64::from(t.path(&values).0)).sum();
+        let lengths: f64 = forest.trees.iter().map(|t| f64::from(t.path(&values, |_| ()))).sum();
         let paper = 2f64.powf(-lengths / 100.0 / average_path(256));
         assert!((f64::from(got) - (1.0 + paper.log2())).abs() < 1e-5);
     }
     // Cuts are uniform in value, not in rank, so dense rows lie slightly deeper than c(256).
     let mean = forest.trees.iter().map(|t| f64::from(t.expected())).sum::<f64>() / 100.0;
     assert!((10.0..13.0).contains(&mean), "{mean}");
+}
+
+#[test]
+fn sliced_traversal_equals_single_paths_at_thresholds() {
+    let forest = Forest::train(&benign(1_000, 5, 4), &SEED).unwrap();
+    let mut values = vec![0.0, -0.0, f32::NAN, f32::INFINITY, f32::NEG_INFINITY];
+    let splits = forest.trees.iter().flat_map(|tree| tree.splits().take(3));
+    values.extend(splits.flat_map(|(_, it)| [it.threshold, it.threshold.next_down()]));
+    let rows: Vec<f32> = values.iter().flat_map(|value| [*value; 5]).collect();
+    let length = |row| forest.trees.iter().fold(0.0, |sum, tree| sum + tree.path(row, |_| ()));
+    let expected: Vec<f32> = rows.chunks(5).map(length).collect();
+    assert_eq!(forest.sliced.path_lengths(&forest.trees, &rows), expected);
 }
 
 #[test]

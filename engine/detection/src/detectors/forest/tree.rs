@@ -1,19 +1,16 @@
 //! An isolation tree with a fixed shape: eight levels of splits in heap order, then 256 leaf slots.
 //!
 //! A leaf above the bottom level fills its subtree with no-op splits and repeats its path length in
-//! all of its slots. Every row therefore takes eight identical steps, child indices are computed
-//! arithmetically, and several rows are traversed at once without branches.
+//! all of its slots. A row's slot is therefore a byte, with one bit for each turn that it takes.
 
 use super::FOREST_SAMPLE;
 use domain::entropy::Rng;
 use serde::{Deserialize, Serialize};
 
 /// Number of split levels. This is the paper's limit, log2 of the sample size.
-const DEPTH: usize = 8;
+pub(super) const DEPTH: usize = 8;
 /// Number of heap positions for splits (position 0 is unused), and also of leaf slots.
-const SLOTS: usize = 1 << DEPTH;
-/// Number of rows traversed together: enough to hide the latency of a step's two dependent loads.
-pub(super) const LANES: usize = 8;
+pub(super) const SLOTS: usize = 1 << DEPTH;
 /// Marks a leaf in the stored column list.
 const LEAF: u8 = u8::MAX;
 
@@ -21,9 +18,9 @@ const _: () = assert!(FOREST_SAMPLE == SLOTS);
 
 /// A split. A row goes right if its value reaches the threshold, so infinity is a no-op.
 #[derive(Clone, Copy, Debug)]
-struct Node {
-    threshold: f32,
-    column: u32,
+pub(super) struct Node {
+    pub threshold: f32,
+    pub column: u32,
 }
 
 const NOOP_SPLIT: Node = Node { threshold: f32::INFINITY, column: 0 };
@@ -34,7 +31,7 @@ pub(super) struct Tree {
     /// Splits in heap order: the children of `i` are `2i` and `2i + 1`, the root is 1.
     nodes: Box<[Node; SLOTS]>,
     /// Path length at each leaf slot.
-    lengths: Box<[f32; SLOTS]>,
+    pub lengths: Box<[f32; SLOTS]>,
     /// Mean path length of the sample's rows at each split, by heap position.
     expected: Box<[f32; SLOTS]>,
     /// Number of sample rows in each leaf, stored at the leaf's first slot. Other slots are 0.
@@ -58,8 +55,8 @@ pub(super) struct PathStep {
     pub right: bool,
     /// The change in expected path length.
     pub change: f32,
-    /// Number of sample rows that took the same branch.
-    pub rows: u32,
+    /// The heap position that the step leads to.
+    pub to: usize,
 }
 
 /// Returns c(n), the mean path length of a failed search in a binary search tree of `n` rows.
@@ -188,40 +185,28 @@ impl Tree {
         self.expected[1]
     }
 
-    /// Adds each row's path length to `sums`. Both lengths must be a multiple of [`LANES`].
-    pub(super) fn add_lengths<const W: usize>(&self, rows: &[[f32; W]], sums: &mut [f32]) {
-        let (rows, sums) = (rows.as_chunks::<LANES>().0, sums.as_chunks_mut::<LANES>().0);
-        for (rows, sums) in rows.iter().zip(sums) {
-            let mut at = [1usize; LANES];
-            for _ in 0..DEPTH {
-                for (at, row) in at.iter_mut().zip(rows) {
-                    // The masks do not change the indices. They only eliminate the bounds checks.
-                    let node = self.nodes[*at & (SLOTS - 1)];
-                    let right = row[node.column as usize & (W - 1)] >= node.threshold;
-                    *at = 2 * *at + usize::from(right);
-                }
-            }
-            for (at, sum) in at.iter().zip(sums) {
-                *sum += self.lengths[at & (SLOTS - 1)];
-            }
-        }
+    /// Returns the splits with their heap positions, level by level.
+    pub(super) fn splits(&self) -> impl Iterator<Item = (u8, Node)> {
+        (0..=u8::MAX).zip(*self.nodes).filter(|(_, node)| node.threshold.is_finite())
     }
 
-    /// Returns a row's path length and its steps, root first.
-    pub(super) fn path(&self, row: &[f32]) -> (f32, Vec<PathStep>) {
-        let (mut at, mut steps) = (1usize, Vec::new());
+    /// Returns the number of sample rows below heap position `at`.
+    pub(super) fn rows_below(&self, at: usize) -> u32 {
+        self.sizes[slots_below(at)].iter().map(|&size| u32::from(size)).sum()
+    }
+
+    /// Calls `visit` with each step of a row, root first, and returns its path length.
+    pub(super) fn path(&self, row: &[f32], mut visit: impl FnMut(PathStep)) -> f32 {
+        let mut at = 1;
         while at < SLOTS && self.nodes[at].threshold.is_finite() {
             let Node { threshold, column } = self.nodes[at];
-            let right = row[column as usize] >= threshold;
-            let before = self.expected[at];
+            let (column, before) = (column as usize, self.expected[at]);
+            let right = row[column] >= threshold;
             at = 2 * at + usize::from(right);
-            let slots = slots_below(at);
-            let after = if at < SLOTS { self.expected[at] } else { self.lengths[slots.start] };
-            let rows = self.sizes[slots].iter().map(|&s| u32::from(s)).sum();
-            let (column, change) = (column as usize, after - before);
-            steps.push(PathStep { column, threshold, right, change, rows });
+            let after = if at < SLOTS { self.expected[at] } else { self.lengths[at - SLOTS] };
+            visit(PathStep { column, threshold, right, change: after - before, to: at });
         }
-        (self.lengths[slots_below(at).start], steps)
+        self.lengths[slots_below(at).start]
     }
 }
 

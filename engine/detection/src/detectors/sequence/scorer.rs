@@ -10,12 +10,14 @@ use crate::block::{Block, History};
 use crate::detector::{Error, RowScore, Scorer};
 use domain::EntityId;
 use domain::entropy::mix64;
-use domain::limits::MAX_HOT_ENTITIES;
 use std::sync::Arc;
 
 /// Cache associativity. A linear scan finds the least recently used entry in a set, and the hit
 /// rate is close to that of a global LRU.
 const WAYS: usize = 8;
+
+/// Entities whose state a scorer caches, in 3.6 MB. A miss costs time, but changes no score.
+const CACHED_ENTITIES: usize = 16_384;
 
 /// An entity's state after the start symbol and `history`.
 #[derive(Clone, Debug)]
@@ -26,7 +28,7 @@ struct CacheEntry {
     state: LstmState,
 }
 
-/// A set-associative LRU cache of entity states, which grows up to [`MAX_HOT_ENTITIES`].
+/// A set-associative LRU cache of entity states, which grows up to [`CACHED_ENTITIES`].
 #[derive(Clone, Debug)]
 pub struct StateCache {
     sets: Vec<Vec<CacheEntry>>,
@@ -61,7 +63,7 @@ impl StateCache {
         self.clock += 1;
         let set_index = (u128::from(mix64(entity.0)) * self.sets.len() as u128) >> 64;
         let set = &mut self.sets[set_index as usize];
-        let fresh = CacheEntry {
+        let fresh = || CacheEntry {
             entity,
             last_used: 0,
             history: History::default(),
@@ -70,21 +72,21 @@ impl StateCache {
         let way = match set.iter().position(|r| r.entity == entity) {
             Some(way) => way,
             None if set.len() < WAYS => {
-                set.push(fresh.clone());
+                set.push(fresh());
                 set.len() - 1
             }
             None => {
                 let oldest = set.iter().enumerate().min_by_key(|(_, r)| r.last_used);
                 let way = oldest.map_or(0, |(way, _)| way);
                 self.evicted += 1;
-                set[way] = fresh.clone();
+                set[way] = fresh();
                 way
             }
         };
         let entry = &mut set[way];
         let tokens = history.as_slice();
         if !tokens.starts_with(entry.history.as_slice()) {
-            *entry = fresh;
+            *entry = fresh();
         }
         for &token in &tokens[entry.history.as_slice().len()..] {
             model.cell.step(model.vocabulary.class(token), &mut entry.state);
@@ -105,19 +107,12 @@ pub struct SequenceScorer {
 
 impl SequenceScorer {
     pub fn new(model: Arc<Sequence>) -> Self {
-        Self { model, cache: StateCache::new(MAX_HOT_ENTITIES), logits: Vec::new() }
+        Self { model, cache: StateCache::new(CACHED_ENTITIES), logits: Vec::new() }
     }
 
     /// Returns the state cache, for metrics and for tests that clear it.
     pub fn cache(&mut self) -> &mut StateCache {
         &mut self.cache
-    }
-
-    /// [`Self::score_rows`] compiled for AVX2. Nothing is fused, so the results are bit-identical.
-    #[cfg(target_arch = "x86_64")]
-    #[target_feature(enable = "avx2")]
-    fn score_rows_avx2(&mut self, block: &Block, out: &mut Vec<RowScore>) {
-        self.score_rows(block, out);
     }
 
     /// Inlined, with all of its callees, into one function per CPU feature set.
@@ -134,7 +129,6 @@ impl SequenceScorer {
 }
 
 impl Scorer for SequenceScorer {
-    #[cfg_attr(target_arch = "x86_64", expect(unsafe_code, reason = "runtime AVX2 dispatch"))]
     fn score(&mut self, block: &Block, out: &mut Vec<RowScore>) -> Result<(), Error> {
         out.clear();
         if block.schema.tokens == 0 {
@@ -142,13 +136,10 @@ impl Scorer for SequenceScorer {
             return Ok(());
         }
         self.model.check_alphabet(block)?;
-        #[cfg(target_arch = "x86_64")]
-        if std::arch::is_x86_feature_detected!("avx2") {
-            // SAFETY: the function requires AVX2, which was detected above.
-            unsafe { self.score_rows_avx2(block, out) };
-            return Ok(());
-        }
-        self.score_rows(block, out);
+        crate::simd::vectorized(
+            #[inline(always)]
+            || self.score_rows(block, out),
+        );
         Ok(())
     }
 }

@@ -1,0 +1,186 @@
+//! Bit-sliced traversal: each split routes a whole tile of rows with a few logical operations.
+//!
+//! A row goes right at exactly those splits of a column whose thresholds its value reaches, so one
+//! search per value yields the outcome of every split in the forest. A set of rows then descends
+//! each tree as a bit mask. Path lengths are added in tree order, as for a single row.
+
+use super::tree::{DEPTH, SLOTS, Tree};
+use crate::rank::RankIndex;
+use crate::simd::vectorized;
+
+/// Words in a set of rows: one AVX2 register.
+const WORDS: usize = 4;
+
+const TILE_ROWS: usize = WORDS * 64;
+
+/// One bit for each row of a tile. See [`ROW_BITS`] for their order.
+type RowSet = [u64; WORDS];
+
+const NO_ROWS: RowSet = [0; WORDS];
+
+/// The splits of a forest, arranged by threshold and by tree.
+#[derive(Debug)]
+pub(super) struct SlicedForest {
+    /// For each column, its thresholds and its range in the table of outcomes.
+    columns: Vec<(RankIndex, std::ops::Range<usize>)>,
+    /// For each tree, its splits level by level.
+    trees: Vec<Box<[Split]>>,
+}
+
+#[derive(Clone, Copy, Debug)]
+struct Split {
+    /// The index in the table of outcomes of the rows that reach the threshold.
+    outcome: u16,
+    /// The heap position.
+    at: u8,
+    level: u8,
+}
+
+impl SlicedForest {
+    pub(super) fn new(trees: &[Tree], width: usize) -> Self {
+        let mut thresholds = vec![Vec::new(); width];
+        for (_, node) in trees.iter().flat_map(Tree::splits) {
+            thresholds[node.column as usize].push(node.threshold);
+        }
+        let mut end = 0;
+        let index = |mut column: Vec<f32>| {
+            column.sort_unstable_by(f32::total_cmp);
+            column.dedup();
+            // Entry `n` of the range has the rows that reach at least `n` thresholds.
+            let range = end..end + column.len() + 1;
+            end = range.end;
+            // A value reaches a threshold if it exceeds the next smaller number.
+            (RankIndex::new(column.into_iter().map(f32::next_down)), range)
+        };
+        let columns: Vec<_> = thresholds.into_iter().map(index).collect();
+        let splits = |tree: &Tree| {
+            let splits = tree.splits().map(|(at, node)| {
+                let (thresholds, range) = &columns[node.column as usize];
+                // A forest has under 26,000 splits and columns.
+                let outcome = (range.start + thresholds.count_below(node.threshold)) as u16;
+                Split { outcome, at, level: at.ilog2() as u8 }
+            });
+            splits.collect()
+        };
+        Self { trees: trees.iter().map(splits).collect(), columns }
+    }
+
+    /// Returns the total path length in `trees` of each row of a `rows x width` matrix.
+    pub(super) fn path_lengths(&self, trees: &[Tree], rows: &[f32]) -> Vec<f32> {
+        let width = self.columns.len();
+        let count = rows.len() / width;
+        let mut sums = vec![0.0; count.next_multiple_of(8)];
+        let mut outcomes = Vec::with_capacity(self.columns.last().map_or(0, |it| it.1.end));
+        for (tile, sums) in rows.chunks(TILE_ROWS * width).zip(sums.chunks_mut(TILE_ROWS)) {
+            vectorized(
+                #[inline(always)]
+                || self.compare(tile, &mut outcomes),
+            );
+            vectorized(
+                #[inline(always)]
+                || self.add_lengths(trees, &outcomes, sums),
+            );
+        }
+        sums.truncate(count);
+        sums
+    }
+
+    /// Fills the table of outcomes for the rows of a tile.
+    #[inline(always)]
+    fn compare(&self, tile: &[f32], outcomes: &mut Vec<RowSet>) {
+        let (mut ranks, width) = ([0u16; TILE_ROWS], self.columns.len());
+        let ranks = &mut ranks[..tile.len() / width];
+        outcomes.clear();
+        for (column, (thresholds, range)) in self.columns.iter().enumerate() {
+            for (rank, row) in ranks.iter_mut().zip(tile.chunks_exact(width)) {
+                *rank = thresholds.count_below(row[column]) as u16;
+            }
+            outcomes.resize(range.end, NO_ROWS);
+            let outcomes = &mut outcomes[range.clone()];
+            for (rank, &(word, bit)) in ranks.iter().zip(&ROW_BITS) {
+                outcomes[usize::from(*rank)][word % WORDS] |= bit;
+            }
+            let mut higher = NO_ROWS;
+            for rows in outcomes.iter_mut().rev() {
+                higher = toggle(higher, *rows);
+                *rows = higher;
+            }
+        }
+    }
+
+    #[inline(always)]
+    fn add_lengths(&self, trees: &[Tree], outcomes: &[RowSet], sums: &mut [f32]) {
+        let mut reached = [[u64::MAX; WORDS]; 2 * SLOTS];
+        for (splits, tree) in self.trees.iter().zip(trees) {
+            let (slots, lengths) =
+                (transpose(descend(splits, outcomes, &mut reached)), &*tree.lengths);
+            for (sums, slots) in sums.as_chunks_mut::<8>().0.iter_mut().zip(slots.as_flattened()) {
+                let found = slots.to_le_bytes().map(|slot| lengths[usize::from(slot)]);
+                *sums = std::array::from_fn(|row| sums[row] + found[row]);
+            }
+        }
+    }
+}
+
+/// The word and the bit of each row, placed so that [`transpose`] returns the rows in order.
+static ROW_BITS: [(usize, u64); TILE_ROWS] = {
+    let (mut bits, mut row) = ([(0, 0); TILE_ROWS], 0);
+    while row < TILE_ROWS {
+        bits[row] = (row / 8 % WORDS, 1 << (row % 8 * 8 + row / (8 * WORDS)));
+        row += 1;
+    }
+    bits
+};
+
+/// Returns the symmetric difference: the union of disjoint sets, or a set without a subset.
+#[inline(always)]
+fn toggle(a: RowSet, b: RowSet) -> RowSet {
+    std::array::from_fn(|word| a[word] ^ b[word])
+}
+
+/// Returns the rows that turn right on each level, deepest first: the bits of their leaf slots.
+/// `reached` holds the rows at each heap position, of which only the root's are read.
+#[inline(always)]
+fn descend(
+    splits: &[Split],
+    outcomes: &[RowSet],
+    reached: &mut [RowSet; 2 * SLOTS],
+) -> [RowSet; DEPTH] {
+    // A running total avoids both a loop per level and a dependency through memory.
+    let (mut total, mut totals) = (NO_ROWS, [NO_ROWS; DEPTH]);
+    for split in splits {
+        let at = usize::from(split.at);
+        let (rows, outcome) = (reached[at], outcomes[usize::from(split.outcome)]);
+        let right: RowSet = std::array::from_fn(|word| rows[word] & outcome[word]);
+        (reached[2 * at], reached[2 * at + 1]) = (toggle(rows, right), right);
+        total = toggle(total, right);
+        totals[usize::from(split.level) % DEPTH] = total;
+    }
+    totals[splits.last().map_or(0, |split| split.level.into())..].fill(total);
+    std::array::from_fn(|bit| match DEPTH - 1 - bit {
+        0 => totals[0],
+        level => toggle(totals[level], totals[level - 1]),
+    })
+}
+
+/// Turns eight sets of rows into one byte per row, by transposing 8x8 blocks of bits (Warren,
+/// "Hacker's Delight", 7-3).
+#[inline(always)]
+fn transpose(mut sets: [RowSet; DEPTH]) -> [RowSet; DEPTH] {
+    swap_blocks::<1>(&mut sets, 0x55);
+    swap_blocks::<2>(&mut sets, 0x33);
+    swap_blocks::<4>(&mut sets, 0x0f);
+    sets
+}
+
+#[inline(always)]
+fn swap_blocks<const SIZE: usize>(sets: &mut [RowSet; DEPTH], mask: u8) {
+    let mask = u64::from_le_bytes([mask; 8]);
+    for pair in 0..DEPTH / 2 {
+        let low = pair / SIZE * 2 * SIZE + pair % SIZE;
+        let (a, b) = (sets[low], sets[low + SIZE]);
+        let swapped: RowSet = std::array::from_fn(|word| (a[word] >> SIZE ^ b[word]) & mask);
+        sets[low] = toggle(a, swapped.map(|word| word << SIZE));
+        sets[low + SIZE] = toggle(b, swapped);
+    }
+}
