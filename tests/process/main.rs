@@ -58,6 +58,7 @@ mod ordinary_days;
 mod packages;
 mod packets;
 mod pages;
+mod parallel_decoding;
 mod parity;
 mod parsers;
 mod ports;

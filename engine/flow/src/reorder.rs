@@ -8,7 +8,7 @@
 
 use domain::event::RawRef;
 use domain::limits::{LATE_SECONDS, MAX_BATCH_EVENTS, MAX_BATCH_SPAN_SECS};
-use domain::{Event, EventBatch, Timestamp};
+use domain::{Event, EventBatch, Timestamp, codec};
 use std::collections::{BTreeMap, VecDeque};
 
 /// The limit on [`ReorderBuffer::buffered_bytes`] across all logs of a node, about 60,000 records.
@@ -32,6 +32,13 @@ const RECORD_OVERHEAD_BYTES: usize = size_of::<Event>() + 256;
 /// The size at which a batch is closed even if it has few records.
 const MAX_BATCH_BYTES: usize = 1 << 20;
 
+/// The part of the lookahead that is stored as it is. The rest is packed into a third of the
+/// memory, which takes half as long as parsing it.
+const UNPACKED_BYTES: usize = 1 << 20;
+
+/// The version byte of packed events, which never leave the process.
+const PACKED_FORMAT: u8 = 0;
+
 /// The detected order of a log's records.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum LogOrder {
@@ -48,14 +55,46 @@ struct BufferedRecord {
     bytes: usize,
 }
 
+/// A batch that waits to be emitted.
+struct HeldBatch {
+    batch: EventBatch,
+    /// The batch's events in encoded form, if they were taken out of it.
+    packed: Option<Box<[u8]>>,
+    /// The size that counts as buffered.
+    bytes: usize,
+}
+
+impl HeldBatch {
+    fn new(batch: EventBatch, bytes: usize) -> Self {
+        Self { batch, packed: None, bytes }
+    }
+
+    fn pack(&mut self) {
+        if let Ok(packed) = codec::encode_varint(PACKED_FORMAT, &self.batch.events) {
+            (self.packed, self.batch.events) = (Some(packed[..].into()), Vec::new());
+            self.batch.bytes = self.batch.bytes.to_vec();
+        }
+    }
+
+    #[expect(clippy::expect_used, reason = "parsers nest values less deeply than the codec allows")]
+    fn into_batch(mut self) -> EventBatch {
+        if let Some(packed) = self.packed {
+            self.batch.events =
+                codec::decode_varint(PACKED_FORMAT, &packed).expect("encoded by `pack`");
+        }
+        self.batch
+    }
+}
+
 /// The reorder buffer of one log.
 pub struct ReorderBuffer {
     /// Returns the size in bytes of an event's strings and raw record.
     weigh: fn(&Event) -> usize,
     /// `None` during the lookahead.
     log_order: Option<LogOrder>,
-    /// Batches to emit once the order is known, each with its buffered size in bytes.
-    ready: VecDeque<(usize, EventBatch)>,
+    evidence: OrderEvidence,
+    /// Batches to emit once the order is known.
+    ready: VecDeque<HeldBatch>,
     /// Buffered records by time. Ties are broken by original write order.
     records: BTreeMap<(Timestamp, i64), Box<BufferedRecord>>,
     pushed: i64,
@@ -70,6 +109,7 @@ impl ReorderBuffer {
         Self {
             weigh,
             log_order: None,
+            evidence: OrderEvidence::default(),
             ready: VecDeque::new(),
             records: BTreeMap::new(),
             pushed: 0,
@@ -89,9 +129,9 @@ impl ReorderBuffer {
     /// Returns the next batch in time order, or `None` if more input is needed.
     pub fn pop(&mut self) -> Option<EventBatch> {
         self.log_order?;
-        let (bytes, batch) = self.ready.pop_front()?;
-        self.buffered_bytes -= bytes;
-        Some(batch)
+        let held = self.ready.pop_front()?;
+        self.buffered_bytes -= held.bytes;
+        Some(held.into_batch())
     }
 
     /// Signals the end of input. Returns `true` while there is another batch to pop.
@@ -108,7 +148,7 @@ impl ReorderBuffer {
     /// Adds the next batch of the log. Buffers at most `capacity` bytes plus one batch.
     pub fn push(&mut self, batch: EventBatch, capacity: usize) {
         match self.log_order {
-            Some(LogOrder::Chronological) => self.ready.push_back((0, batch)),
+            Some(LogOrder::Chronological) => self.ready.push_back(HeldBatch::new(batch, 0)),
             Some(_) => {
                 self.buffer(batch);
                 while self.buffered_bytes > capacity && !self.records.is_empty() {
@@ -118,7 +158,13 @@ impl ReorderBuffer {
             None => {
                 let bytes =
                     batch.events.iter().map(|e| RECORD_OVERHEAD_BYTES + (self.weigh)(e)).sum();
-                self.ready.push_back((bytes, batch));
+                batch.events.iter().for_each(|event| self.evidence.add(event));
+                let held = self.ready.push_back_mut(HeldBatch::new(batch, bytes));
+                // An unordered log needs its events again right away.
+                let is_ordered = self.evidence.order(false) == LogOrder::Chronological;
+                if self.buffered_bytes > UNPACKED_BYTES && is_ordered {
+                    held.pack();
+                }
                 self.buffered_bytes += bytes;
                 if self.buffered_bytes > capacity / LOOKAHEAD_DIVISOR {
                     self.end_lookahead(false);
@@ -129,13 +175,12 @@ impl ReorderBuffer {
 
     /// Detects the order. `is_complete` means that the whole log has been read.
     fn end_lookahead(&mut self, is_complete: bool) {
-        let order =
-            detect_order(self.ready.iter().flat_map(|(_, batch)| &batch.events), is_complete);
+        let order = self.evidence.order(is_complete);
         self.log_order = Some(order);
         if order != LogOrder::Chronological {
             self.buffered_bytes = 0;
-            for (_, batch) in std::mem::take(&mut self.ready) {
-                self.buffer(batch);
+            for held in std::mem::take(&mut self.ready) {
+                self.buffer(held.into_batch());
             }
         }
     }
@@ -170,30 +215,41 @@ impl ReorderBuffer {
             size += bytes;
         }
         self.buffered_bytes -= size;
-        self.ready.push_back((0, batch));
+        self.ready.push_back(HeldBatch::new(batch, 0));
     }
 }
 
-/// Detects the order of `events`. In a complete log, any disorder counts.
-fn detect_order<'a>(events: impl Iterator<Item = &'a Event>, is_complete: bool) -> LogOrder {
-    let (mut seen, mut late, mut forward, mut backward) = (0, 0, 0, 0);
-    let (mut newest, mut previous) = (None, None);
-    for event in events {
-        seen += 1;
-        late += usize::from(
-            newest.is_some_and(|n: Timestamp| n.since(event.end_time()) > LATE_SECONDS),
-        );
-        forward += usize::from(previous.is_some_and(|b| event.time > b));
-        backward += usize::from(previous.is_some_and(|b| event.time < b));
-        newest = newest.max(Some(event.time));
-        previous = Some(event.time);
+/// Counts of the steps in time between the records of the lookahead.
+#[derive(Default)]
+struct OrderEvidence {
+    seen: usize,
+    late: usize,
+    forward: usize,
+    backward: usize,
+    newest: Option<Timestamp>,
+    previous: Option<Timestamp>,
+}
+
+impl OrderEvidence {
+    fn add(&mut self, event: &Event) {
+        self.seen += 1;
+        let is_late = |newest: Timestamp| newest.since(event.end_time()) > LATE_SECONDS;
+        self.late += usize::from(self.newest.is_some_and(is_late));
+        self.forward += usize::from(self.previous.is_some_and(|it| event.time > it));
+        self.backward += usize::from(self.previous.is_some_and(|it| event.time < it));
+        self.newest = self.newest.max(Some(event.time));
+        self.previous = Some(event.time);
     }
-    if backward > REVERSED_RATIO * forward {
-        LogOrder::Reversed
-    } else if (is_complete && backward > 0) || late * LATE_RECORD_RATIO > seen {
-        LogOrder::Unordered
-    } else {
-        LogOrder::Chronological
+
+    /// Returns the order so far. In a complete log, any disorder counts.
+    const fn order(&self, is_complete: bool) -> LogOrder {
+        if self.backward > REVERSED_RATIO * self.forward {
+            LogOrder::Reversed
+        } else if (is_complete && self.backward > 0) || self.late * LATE_RECORD_RATIO > self.seen {
+            LogOrder::Unordered
+        } else {
+            LogOrder::Chronological
+        }
     }
 }
 
@@ -256,6 +312,17 @@ mod tests {
         }
         assert_eq!(buffer.buffered_bytes(), 0);
         (times, peak)
+    }
+
+    #[test]
+    fn packed_lookahead_returns_the_same_events() {
+        let input = batches(&(0..5_000).map(|at| event(at.into(), 0.5)).collect::<Vec<_>>());
+        let mut buffer = ReorderBuffer::new(|_| 0);
+        input.iter().for_each(|batch| buffer.push(batch.clone(), MAX_REORDER_BYTES));
+        assert!(buffer.ready.back().unwrap().batch.events.is_empty() && buffer.finish());
+        for batch in input {
+            assert_eq!(buffer.pop().unwrap().events, batch.events);
+        }
     }
 
     /// Generates connections of up to two hours, ordered by start time.

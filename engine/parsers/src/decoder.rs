@@ -5,6 +5,7 @@
 //! requesting batches. A decoder resumed from a checkpoint continues exactly where that
 //! checkpoint's batch ended, but without any clock change that it inferred from earlier records.
 
+pub(crate) mod ahead;
 pub(crate) mod alignment;
 pub(crate) mod notes;
 
@@ -23,6 +24,7 @@ use crate::quarantine::Quarantine;
 use crate::record::Parsed;
 use crate::sender::SenderHeaders;
 use crate::weight::weight;
+use ahead::PreparedRecords;
 use alignment::Alignment;
 use domain::event::{Position, RawRef};
 use domain::limits::MAX_BATCH_SPAN_SECS;
@@ -87,6 +89,11 @@ pub struct Decoder {
     source: SourceId,
     options: DecoderOptions,
     framer: Framer,
+    /// The offset after the last byte pushed.
+    pushed: u64,
+    /// The events of the last chunk, if it was parsed ahead.
+    prepared: Option<PreparedRecords>,
+    predecoded: u64,
     format: Option<Format>,
     headers: Headers,
     /// Present in a decoder [for a sender](Self::for_sender).
@@ -142,6 +149,9 @@ impl Decoder {
         Self {
             source: checkpoint.source,
             framer: Framer::new(checkpoint.offset, checkpoint.line, options.max_record_bytes),
+            pushed: checkpoint.offset,
+            prepared: None,
+            predecoded: 0,
             format: options.format.or(checkpoint.format),
             headers: checkpoint.headers.clone(),
             layouts: None,
@@ -198,6 +208,7 @@ impl Decoder {
     /// Appends a chunk of any size. Drain all batches before pushing again, so that at most one
     /// chunk and one record are buffered.
     pub fn push(&mut self, bytes: &[u8]) {
+        self.pushed += bytes.len() as u64;
         self.framer.push(bytes);
     }
 
@@ -353,15 +364,23 @@ impl Decoder {
         batch
     }
 
-    fn decode_record(&mut self, position: Position, frame: Frame) {
+    fn begin_record(&mut self, position: Position) {
         self.counts.read += 1;
         self.counts.bytes += self.framer.position().offset - position.offset;
         let declared = &mut self.declared;
         (declared.parser, declared.redacted, declared.has_broken_json) = (None, None, false);
+    }
+
+    fn decode_record(&mut self, position: Position, frame: Frame) {
+        self.begin_record(position);
         let (record, parsed) = match &frame {
             Frame::Record { start, end } => {
+                let mut prepared = self.take_prepared(position, *start..*end);
                 let record = trim_record(&self.framer.bytes()[*start..*end], position);
                 let mut parse = |options: &DecoderOptions| {
+                    if let Some(parsed) = prepared.take() {
+                        return (Ok(parsed), self.format);
+                    }
                     let mut ctx = ParseContext {
                         headers: &mut self.headers,
                         layouts: self.layouts.as_mut(),
@@ -441,8 +460,9 @@ impl Decoder {
     }
 }
 
-fn append_event(batch: &mut EventBatch, mut event: Event, raw: &[u8]) {
-    event.raw = RawRef { start: batch.bytes.len() as u32, len: raw.len() as u32 };
+#[inline(always)] // an event is large, and would be copied once more
+fn append_event(batch: &mut EventBatch, event: Event, raw: &[u8]) {
+    let range = RawRef { start: batch.bytes.len() as u32, len: raw.len() as u32 };
+    batch.events.push_mut(event).raw = range;
     batch.bytes.extend_from_slice(raw);
-    batch.events.push(event);
 }

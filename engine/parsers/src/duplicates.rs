@@ -4,8 +4,8 @@
 use crate::error::Error;
 use domain::Event;
 use domain::event::Value;
-use std::collections::BTreeSet;
-use std::hash::{DefaultHasher, Hash, Hasher};
+use std::collections::HashSet;
+use std::hash::{BuildHasherDefault, DefaultHasher, Hash, Hasher};
 
 /// The number of most recent records that are always remembered. Up to twice as many are stored,
 /// which takes about 2 MiB.
@@ -14,8 +14,8 @@ const MIN_REMEMBERED: usize = 1 << 16;
 /// The fingerprints of a source's recent Windows records, in two generations.
 #[derive(Debug, Default)]
 pub(crate) struct RecentRecords {
-    current: BTreeSet<u64>,
-    previous: BTreeSet<u64>,
+    current: HashSet<u64, BuildHasherDefault<DefaultHasher>>,
+    previous: HashSet<u64, BuildHasherDefault<DefaultHasher>>,
 }
 
 impl RecentRecords {

@@ -4,9 +4,13 @@
 //! allocates only its field list. Other formats also use the tree to pass values to the field
 //! mappers: a table cell is a `Json::Text`, and the accessors parse numbers from text too.
 
+mod flat;
+
+pub(crate) use flat::FlatObject;
+
 use crate::error::{Error, abbreviate};
 use crate::limits::{MAX_JSON_DEPTH, MAX_JSON_MEMBERS, MAX_JSON_NAME_BYTES};
-use crate::number::{float_to_u64, format_float};
+use crate::number::{float_to_u64, format_float, parse_ipv4};
 use domain::event::Value;
 use domain::{Host, Text, Timestamp};
 use serde::de::{self, DeserializeSeed, MapAccess, SeqAccess, Visitor};
@@ -210,6 +214,7 @@ impl<'de> Visitor<'de> for KeyVisitor {
 }
 
 /// Returns the first member named `name`.
+#[inline]
 pub(crate) fn get<'f, 'a>(fields: &'f Fields<'a>, name: &str) -> Option<&'f Json<'a>> {
     fields.iter().find(|(n, _)| n == name).map(|(_, v)| v)
 }
@@ -277,6 +282,7 @@ impl<'a> Json<'a> {
         }
     }
 
+    #[inline]
     pub(crate) fn as_str(&self) -> Option<&str> {
         if let Json::Text(t) = self { Some(t) } else { None }
     }
@@ -287,6 +293,7 @@ impl<'a> Json<'a> {
     }
 
     /// Converts a scalar to text. Returns `None` for empty strings, null, lists and objects.
+    #[inline]
     pub(crate) fn text(&self) -> Option<Text> {
         match self {
             Json::Text(t) if t.is_empty() => None,
@@ -308,6 +315,7 @@ impl<'a> Json<'a> {
     }
 
     /// Parses a non-negative integer.
+    #[inline]
     pub(crate) fn count(&self) -> Result<Option<u64>, Error> {
         match self {
             Json::Null => Ok(None),
@@ -326,6 +334,7 @@ impl<'a> Json<'a> {
     }
 
     /// Parses a finite, non-negative number.
+    #[inline]
     pub(crate) fn amount(&self) -> Result<Option<f64>, Error> {
         let n = match self {
             Json::Null => return Ok(None),
@@ -339,6 +348,7 @@ impl<'a> Json<'a> {
         if n.is_finite() && n >= 0.0 { Ok(Some(n)) } else { Err(Error::NotFinite) }
     }
 
+    #[inline]
     pub(crate) fn flag(&self) -> Result<Option<bool>, Error> {
         match self {
             Json::Null => Ok(None),
@@ -355,17 +365,22 @@ impl<'a> Json<'a> {
         }
     }
 
+    #[inline]
     pub(crate) fn port(&self) -> Result<Option<u16>, Error> {
         let Some(n) = self.count()? else { return Ok(None) };
         u16::try_from(n).map(Some).map_err(|_| Error::Port(n.to_string()))
     }
 
     /// Parses a host, treating empty text and `-` as absent.
+    #[inline]
     pub(crate) fn host(&self) -> Option<Host> {
-        self.as_str().map(str::trim).filter(|t| !t.is_empty() && *t != "-").map(Host::parse)
+        let text = self.as_str()?;
+        let general = || Some(text.trim()).filter(|t| !matches!(*t, "" | "-")).map(Host::parse);
+        parse_ipv4(text).map(|address| Host::Ip(address.into())).or_else(general)
     }
 
     /// Parses a timestamp. Text without an offset is taken as `offset_seconds` east of UTC.
+    #[inline]
     pub(crate) fn time(&self, offset_seconds: i32) -> Result<Timestamp, Error> {
         let time = match self {
             Json::Int(n) => crate::time::epoch_int(*n),

@@ -36,6 +36,7 @@ mod zeek_slots;
 
 pub use datagram::datagram_priority;
 pub use declarative::{BUILT_IN_PARSERS, MAX_PARSER_BYTES, Parser, ParserTest, Parsers};
+pub use decoder::ahead::{DecodedChunk, Predecoder};
 pub use decoder::alignment::TimeSettings;
 pub use decoder::notes::{RecordNotes, RejectedRecord, Reparser};
 pub use decoder::{Checkpoint, Decoder, FieldCoverage, MAX_BATCH_WEIGHT, MAX_EVENT_WEIGHT};

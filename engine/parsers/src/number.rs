@@ -38,6 +38,56 @@ pub(crate) fn parse_digits(text: &str) -> Option<u64> {
     Some(n)
 }
 
+/// An unsigned number without an exponent.
+#[derive(Clone, Copy)]
+pub(crate) struct Decimal {
+    /// The digits, without the point.
+    pub mantissa: u64,
+    pub decimals: usize,
+    /// The length of the text.
+    pub length: usize,
+}
+
+impl Decimal {
+    /// With this many digits, the mantissa fits an `i64` and the divisor is exact as an `f64`.
+    const MAX_DIGITS: usize = 18;
+
+    /// Reads the number with which `bytes` start, if it is valid in JSON.
+    #[inline(always)]
+    pub(crate) fn read(bytes: &[u8]) -> Option<Self> {
+        let (mut mantissa, mut length) = (0u64, 0);
+        let mut digits = |length: &mut usize| {
+            let start = *length;
+            while let Some(digit @ b'0'..=b'9') = bytes.get(*length) {
+                mantissa = mantissa.wrapping_mul(10).wrapping_add(u64::from(digit - b'0'));
+                *length += 1;
+            }
+            (*length > start).then_some(*length - start)
+        };
+        let (whole, mut decimals) = (digits(&mut length)?, 0);
+        if bytes.get(length) == Some(&b'.') {
+            length += 1;
+            decimals = digits(&mut length)?;
+        }
+        let is_valid = (whole == 1 || bytes[0] != b'0') && whole + decimals <= Self::MAX_DIGITS;
+        is_valid.then_some(Self { mantissa, decimals, length })
+    }
+
+    /// Returns the nearest `f64`, if one division yields it (Clinger, "How to read floating point
+    /// numbers accurately", PLDI 1990).
+    #[inline]
+    pub(crate) fn to_f64(self) -> Option<f64> {
+        let divisor = 10i64.pow(self.decimals as u32) as f64;
+        (self.mantissa < 1 << f64::MANTISSA_DIGITS).then(|| self.mantissa as i64 as f64 / divisor)
+    }
+}
+
+/// Parses a [`Decimal`] and nothing else.
+#[inline]
+pub(crate) fn parse_decimal(text: &str) -> Option<f64> {
+    Decimal::read(text.as_bytes()).filter(|number| number.length == text.len())?.to_f64()
+}
+
 /// Parses a canonical IPv4 address: four numbers up to 255 without leading zeros.
 #[inline]
 pub(crate) fn parse_ipv4(text: &str) -> Option<Ipv4Addr> {

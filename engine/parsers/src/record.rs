@@ -5,7 +5,7 @@
 
 use crate::error::Error;
 use crate::json::{Fields, Json};
-use domain::event::{Body, Endpoint, Event, Origin, Value};
+use domain::event::{Body, Endpoint, Event, Origin, Position, RawRef, Value};
 use domain::{Host, Text, Timestamp};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -43,6 +43,7 @@ pub(crate) struct EventDraft {
 }
 
 impl EventDraft {
+    #[inline]
     pub(crate) fn new(body: Body) -> Self {
         Self {
             time: None,
@@ -86,20 +87,28 @@ impl EventDraft {
         let time = self.time.ok_or(Error::NoTime)?;
         let src = endpoint(&mut self.extra, self.src_host, self.src_port, "src_port");
         let dst = endpoint(&mut self.extra, self.dst_host, self.dst_port, "dst_port");
-        dedup_fields(&mut self.extra);
-        let event = Event {
+        if self.extra.len() > 1 {
+            dedup_fields(&mut self.extra);
+        }
+        let service = &service[..service.floor_char_boundary(MAX_NAME_BYTES)];
+        let event = Box::new(Event {
+            time,
+            origin: Origin::new(product, service),
             src,
             dst,
             user: self.user.map(truncate_name),
             uid: self.uid.map(truncate_name),
             label: label(self.label, self.detailed_label).map(truncate_name),
+            body: self.body,
             extra: self.extra,
-            ..Event::new(time, Origin::new(product, &truncate_name(service.into())), self.body)
-        };
-        Ok(Parsed::Event(Box::new(event), self.typed))
+            position: Position::default(),
+            raw: RawRef::default(),
+        });
+        Ok(Parsed::Event(event, self.typed))
     }
 }
 
+#[inline]
 fn endpoint(
     extra: &mut Vec<(Text, Value)>,
     host: Option<Host>,
@@ -116,12 +125,16 @@ fn endpoint(
     }
 }
 
+#[inline]
 fn truncate_name(mut name: Text) -> Text {
-    name.truncate(name.floor_char_boundary(MAX_NAME_BYTES));
+    if name.len() > MAX_NAME_BYTES {
+        name.truncate(name.floor_char_boundary(MAX_NAME_BYTES));
+    }
     name
 }
 
 /// Combines the ground truth into `label/detail`, or returns the part that is present.
+#[inline]
 fn label(label: Option<Text>, detailed: Option<Text>) -> Option<Text> {
     let is_present = |t: &Text| !matches!(t.as_str(), "" | "-" | "(empty)");
     match (label.filter(is_present), detailed.filter(is_present)) {

@@ -4,7 +4,7 @@
 //! encoding.
 
 use crate::error::Error;
-use crate::json::{self, Fields, Json};
+use crate::json::Json;
 use crate::record::EventDraft;
 use crate::zeek_slots::{Slot, ZeekLog};
 use crate::{number, time};
@@ -53,10 +53,9 @@ const IDENTIFYING_KEYS: [(&str, &[&str]); 31] = [
     ("weird", &["name", "notice"]),
 ];
 
-/// Infers the log's path from its keys, or returns `unknown`.
-pub(crate) fn path_by_keys(fields: &Fields<'_>) -> &'static str {
-    let entry =
-        IDENTIFYING_KEYS.iter().find(|(_, keys)| keys.iter().all(|key| json::has(fields, key)));
+/// Infers the log's path from the keys that a record has, or returns `unknown`.
+pub(crate) fn path_by_keys(has: impl Fn(&str) -> bool) -> &'static str {
+    let entry = IDENTIFYING_KEYS.iter().find(|(_, keys)| keys.iter().all(|key| has(key)));
     entry.map_or("unknown", |(path, _)| path)
 }
 
@@ -145,7 +144,7 @@ pub(crate) fn assign(
 
 /// The fast path of [`assign`] for a cell in canonical form. Returns `false`, changing nothing, for
 /// any other cell.
-#[inline]
+#[inline(always)]
 pub(crate) fn assign_fast(draft: &mut EventDraft, slot: Slot, cell: &str) -> bool {
     if cell.is_empty() {
         return false;
@@ -162,17 +161,23 @@ pub(crate) fn assign_fast(draft: &mut EventDraft, slot: Slot, cell: &str) -> boo
             let host = Some(Host::Ip(host.into()));
             if slot == Slot::SrcHost { draft.src_host = host } else { draft.dst_host = host }
         }
-        Slot::SrcPort | Slot::DstPort => {
-            let port = number::parse_digits(cell).and_then(|n| u16::try_from(n).ok());
-            let Some(port) = port else { return false };
-            *if slot == Slot::SrcPort { &mut draft.src_port } else { &mut draft.dst_port } =
-                Some(port);
+        _ if slot.is_integer() => {
+            return number::parse_digits(cell).is_some_and(|n| assign_integer(draft, slot, n));
         }
         _ => match &mut draft.body {
-            Body::Flow(flow) => match slot {
-                Slot::Service => flow.service = text(),
-                Slot::History => flow.history = text(),
-                _ if assign_count_fast(flow, slot, cell) => {}
+            Body::Flow(flow) => match (slot, cell) {
+                (Slot::Service, _) => flow.service = text(),
+                (Slot::History, _) => flow.history = text(),
+                (Slot::Protocol, "tcp") => flow.protocol = Protocol::Tcp,
+                (Slot::Protocol, "udp") => flow.protocol = Protocol::Udp,
+                (Slot::LocalOrig, "T" | "F") => flow.local_orig = Some(cell == "T"),
+                (Slot::LocalResp, "T" | "F") => flow.local_resp = Some(cell == "T"),
+                (Slot::ConnState, _) if let Some(state) = ConnState::parse(cell) => {
+                    flow.state = state
+                }
+                (Slot::Duration, _) if let Some(n) = number::parse_decimal(cell) => {
+                    flow.duration = Some(n)
+                }
                 _ => return false,
             },
             Body::Dns(b) => match slot {
@@ -206,25 +211,27 @@ pub(crate) fn assign_fast(draft: &mut EventDraft, slot: Slot, cell: &str) -> boo
     true
 }
 
-/// Like [`assign_fast`], for the counters of a flow.
-#[inline]
-fn assign_count_fast(f: &mut Flow, slot: Slot, cell: &str) -> bool {
-    let count = match slot {
-        Slot::OrigBytes => &mut f.orig_bytes,
-        Slot::RespBytes => &mut f.resp_bytes,
-        Slot::Missed => &mut f.missed_bytes,
-        Slot::OrigPackets => &mut f.orig_packets,
-        Slot::OrigIpBytes => &mut f.orig_ip_bytes,
-        Slot::RespPackets => &mut f.resp_packets,
-        Slot::RespIpBytes => &mut f.resp_ip_bytes,
+/// Like [`assign_fast`], for a port or a counter of a flow.
+#[inline(always)]
+pub(crate) fn assign_integer(draft: &mut EventDraft, slot: Slot, n: u64) -> bool {
+    match (slot, &mut draft.body, u16::try_from(n)) {
+        (Slot::SrcPort, _, Ok(port)) => draft.src_port = Some(port),
+        (Slot::DstPort, _, Ok(port)) => draft.dst_port = Some(port),
+        (Slot::OrigBytes, Body::Flow(f), _) => f.orig_bytes = Some(n),
+        (Slot::RespBytes, Body::Flow(f), _) => f.resp_bytes = Some(n),
+        (Slot::Missed, Body::Flow(f), _) => f.missed_bytes = Some(n),
+        (Slot::OrigPackets, Body::Flow(f), _) => f.orig_packets = Some(n),
+        (Slot::OrigIpBytes, Body::Flow(f), _) => f.orig_ip_bytes = Some(n),
+        (Slot::RespPackets, Body::Flow(f), _) => f.resp_packets = Some(n),
+        (Slot::RespIpBytes, Body::Flow(f), _) => f.resp_ip_bytes = Some(n),
         _ => return false,
-    };
-    let Some(n) = number::parse_digits(cell) else { return false };
-    *count = Some(n);
+    }
+    draft.typed += 1;
     true
 }
 
 /// Returns the value if it has no exact typed representation.
+#[inline]
 fn flow_field<'a>(f: &mut Flow, slot: Slot, value: Json<'a>) -> Result<Option<Json<'a>>, Error> {
     match slot {
         Slot::Protocol => {

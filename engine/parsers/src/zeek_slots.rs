@@ -42,6 +42,7 @@ pub(crate) enum Slot {
 
 impl Slot {
     /// Returns whether the slot holds an integer of a connection.
+    #[inline]
     pub(crate) const fn is_integer(self) -> bool {
         matches!(
             self,

@@ -1,7 +1,8 @@
 //! One input of a run: a file, pipe or followed log, decoded into batches.
 //!
-//! Reads run on the blocking thread pool; decoding does not. A followed log is a chain of segments,
-//! one per rotated file, and each is decoded from its own start.
+//! Reads run on the blocking thread pool. So does the parsing of a file's next chunks, if there are
+//! cores to spare. A followed log is a chain of segments, one per rotated file, and each is decoded
+//! from its own start.
 
 mod error;
 mod peek;
@@ -21,12 +22,14 @@ use host::{
     ByteSource, DatagramStats, FollowCheckpoint, Follower, InputLocation, Segment, Step,
     UdpReceiver,
 };
-use parsers::{Checkpoint, Decoder, DecoderOptions};
+use parsers::{Checkpoint, DecodedChunk, Decoder, DecoderOptions};
 use quality::QualityMonitor;
 use serde::{Deserialize, Serialize};
+use std::collections::VecDeque;
 use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
+use tokio::task::{JoinHandle, spawn_blocking};
 
 /// Problems retained per input, such as rotation gaps or a corrupt end.
 const MAX_PROBLEMS: usize = 20;
@@ -73,6 +76,10 @@ pub struct Input {
     pub id: SourceId,
     reader: Option<Reader>,
     decoder: Decoder,
+    /// The number of chunks of a file that other threads may parse at once.
+    pub parallel_chunks: usize,
+    /// The chunks in progress and the results of their reads.
+    ahead: VecDeque<(JoinHandle<DecodedChunk>, Result<Step, Error>)>,
     /// Sorts records by time. `None` if they are analyzed in arrival order.
     pub sorter: Option<Sorter>,
     segment: Option<Arc<Segment>>,
@@ -168,6 +175,8 @@ impl Input {
             id,
             reader: Some(reader),
             decoder: Decoder::new(id, options.clone()),
+            parallel_chunks: 0,
+            ahead: VecDeque::new(),
             sorter: None,
             segment: None,
             file: None,
@@ -284,10 +293,27 @@ impl Input {
         true
     }
 
-    /// Reads the next chunk on a blocking thread and passes it to the decoder.
-    async fn read(&mut self) -> Result<Step, Error> {
-        let Some(mut reader) = self.reader.take() else { return Ok(Step::Idle) };
-        let work = tokio::task::spawn_blocking(move || {
+    /// Returns the next chunk, and starts to parse those after it.
+    async fn next_chunk(&mut self) -> Result<(DecodedChunk, Result<Step, Error>), Error> {
+        // Only a regular file has a `file`. Reading ahead in a pipe would hold back what it sent.
+        while self.ahead.len() < self.parallel_chunks
+            && self.file.is_some()
+            && self.ahead.back().is_none_or(|(_, step)| matches!(step, Ok(Step::Data(1..))))
+            && let Some(predecoder) = self.decoder.predecoder()
+        {
+            let (bytes, step) = self.read_chunk().await?;
+            self.ahead.push_back((spawn_blocking(move || predecoder.decode(bytes)), step));
+        }
+        match self.ahead.pop_front() {
+            Some((chunk, step)) => Ok((chunk.await.map_err(|_| Error::Panicked)?, step)),
+            None => self.read_chunk().await.map(|(bytes, step)| (bytes.into(), step)),
+        }
+    }
+
+    /// Reads a chunk on a blocking thread. The inner error is that of the read.
+    async fn read_chunk(&mut self) -> Result<(Vec<u8>, Result<Step, Error>), Error> {
+        let Some(mut reader) = self.reader.take() else { return Ok((Vec::new(), Ok(Step::Idle))) };
+        let work = spawn_blocking(move || {
             let mut bytes = Vec::new();
             let step = match &mut reader {
                 Reader::Once(source) => {
@@ -319,7 +345,13 @@ impl Input {
             source.problems().into_iter().for_each(|problem| self.add_problem(problem));
         }
         self.reader = Some(reader);
-        self.decoder.push(&bytes);
+        Ok((bytes, step))
+    }
+
+    /// Passes the next chunk to the decoder.
+    async fn read(&mut self) -> Result<Step, Error> {
+        let (chunk, step) = self.next_chunk().await?;
+        self.decoder.push_decoded(chunk);
         match step {
             // A single-pass input ends with an empty chunk.
             Ok(Step::Data(0)) => {

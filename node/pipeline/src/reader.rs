@@ -50,6 +50,9 @@ enum NextStep {
 /// dozen logs at a time. Followed logs are all open, and this many are decoded ahead.
 pub const MAX_MERGED_INPUTS: usize = 64;
 
+/// Decoding is about a quarter of the work, so from here on it would be the bottleneck.
+const MIN_SHARDS_TO_PARSE_AHEAD: usize = 3;
+
 /// The outcome of reading one input.
 #[derive(Clone, Debug, Default)]
 pub struct InputSummary {
@@ -169,6 +172,7 @@ impl InputReader {
             self.scan_start = (self.scan_start + 1) % all.max(1);
         }
         let mut buffered: usize = self.inputs.iter().map(Input::buffered_bytes).sum();
+        let parallel_chunks = parallel_chunks(self.dispatcher.shards.len(), all);
         let mut first: Option<(domain::Timestamp, usize)> = None;
         for index in (self.scan_start..all).chain(0..self.scan_start) {
             let input = &mut self.inputs[index];
@@ -185,6 +189,7 @@ impl InputReader {
             }
             buffered -= input.buffered_bytes();
             input.set_buffer_limit(MAX_REORDER_BYTES.saturating_sub(buffered));
+            input.parallel_chunks = parallel_chunks;
             let next = input.advance(flush).await?;
             buffered += input.buffered_bytes();
             match next {
@@ -282,8 +287,17 @@ impl InputReader {
     }
 }
 
+/// Returns the number of chunks that each of the open `inputs` parses ahead. With few shards,
+/// one thread keeps up, and more would only cost CPU time.
+fn parallel_chunks(shards: usize, inputs: usize) -> usize {
+    if shards < MIN_SHARDS_TO_PARSE_AHEAD { 0 } else { (shards / inputs.max(1)).max(2) }
+}
+
 fn summarize(input: &Input, late: u64) -> InputSummary {
     let decoder = input.decoder();
+    if decoder.predecoded() > 0 {
+        tracing::info!(input = input.name, records = decoder.predecoded(), "parsed in parallel");
+    }
     let (counts, mut problems) = (input.counts(), input.problems.clone());
     problems.extend(input.sorter.as_ref().and_then(|s| s.problem(late, counts.events)));
     // Report a file that is not a log, such as a licence, once instead of per record.

@@ -1,31 +1,4 @@
-//! Declares and starts the node's supervision tree.
-//!
-//! ```text
-//! node
-//! ├─ consensus       (cluster mode)
-//! ├─ cluster         (cluster mode) ── listener, membership, replication, coordinator, …
-//! ├─ detection
-//! │  ├─ threats
-//! │  ├─ detectors ── window_forest, pca, mixture
-//! │  └─ shard[i]
-//! │     ├─ ensemble
-//! │     ├─ features
-//! │     └─ detectors ── forest, sequence, bayes, neighbours, users, labelled
-//! ├─ response        (cluster mode)
-//! │  └─ forecaster
-//! ├─ learning        (cluster mode) ── sampler, trainer
-//! ├─ dealer          (cluster mode)
-//! └─ edge            (cluster mode)
-//!    ├─ archive ── writer, sealer, copier, catch-up
-//!    ├─ api
-//!    ├─ channels ── channel[name]
-//!    ├─ notify
-//!    ├─ syslog, netflow, nats, kafka, s3 ── source[name]
-//!    ├─ runs ── run[id]
-//!    ├─ responses, selector, optimizer
-//!    ├─ uplink      (on an edge node)
-//!    └─ tenants     (starts a tree like this one for each tenant)
-//! ```
+//! Declares and starts the node's supervision tree, which `ARCHITECTURE.md` shows.
 //!
 //! Cluster services keep their state outside the actors, so it survives a restart. A detector can
 //! also be restarted, because it holds neither entity state nor in-flight batches. The `features`,

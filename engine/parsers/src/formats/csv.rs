@@ -117,7 +117,10 @@ fn parse_row(text: &str, header: &Header, options: &DecoderOptions) -> Result<Pa
         let value = || table.normalize_decimal(cell);
         match *kind {
             ColumnKind::Slot(Slot::Extra) => draft.add_extra(name, infer_value(cell)),
-            ColumnKind::Slot(slot) if zeek::assign_fast(&mut draft, slot, cell) => {}
+            // A state is also a hint, and a duration may have a thousands separator.
+            ColumnKind::Slot(slot)
+                if !matches!(slot, Slot::ConnState | Slot::Duration)
+                    && zeek::assign_fast(&mut draft, slot, cell) => {}
             ColumnKind::Slot(Slot::Time) => {
                 let is_clock = cell.find(':').is_some_and(|at| at < 3)
                     || (table.has_day_numbers && cell.starts_with('0'));

@@ -30,6 +30,8 @@ pub(crate) struct ParserState {
     pub(crate) has_broken_json: bool,
     /// The current table's header, and whether any parser reads such a table.
     table: Option<(Arc<Header>, bool)>,
+    /// Stays empty if a parser can take precedence over the Zeek format.
+    pub(crate) zeek_layout: super::zeek_json::Layout,
 }
 
 fn build(parser: &Parser, record: Record<'_>, ctx: &mut ParseContext<'_>) -> Result<Parsed, Error> {

@@ -21,6 +21,7 @@ pub(crate) mod zeek_tsv;
 
 pub use options::DecoderOptions;
 
+use crate::declarative::Parser;
 use crate::error::Error;
 use crate::json::{self, Fields};
 use crate::record::Parsed;
@@ -148,8 +149,21 @@ impl Format {
                 fields if self.claims(&fields) => self.read_members(fields, ctx),
                 _ => Err(Error::Foreign("generic JSON, the format detected for this source")),
             },
+            Self::ZeekJson => self.read_zeek_json(record, ctx),
             _ => self.read_members(parse_members(record)?, ctx),
         }
+    }
+
+    fn read_zeek_json(self, record: &[u8], ctx: &mut ParseContext<'_>) -> Result<Parsed, Error> {
+        if let Some(parsed) = ctx.declared.zeek_layout.read(record) {
+            return Ok(parsed);
+        }
+        let fields = parse_members(record)?;
+        // An added parser gets the first look at every record, which needs its members.
+        if !ctx.options.parsers.added().iter().any(Parser::is_json) {
+            ctx.declared.zeek_layout.learn(&fields);
+        }
+        self.read_members(fields, ctx)
     }
 
     /// Parses the members of a JSON record in this format.

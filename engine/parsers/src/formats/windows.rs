@@ -474,6 +474,12 @@ fn body(event_id: Option<u64>, flat: &Fields<'_>) -> Body {
 
 /// Returns Sigma's service name for the channel, falling back to the provider.
 fn service(flat: &Fields<'_>) -> Text {
+    // These two have nearly all events.
+    match json::get_str(flat, "Channel") {
+        Some("Security") => return Text::const_new("security"),
+        Some("Microsoft-Windows-Sysmon/Operational") => return Text::const_new("sysmon"),
+        _ => {}
+    }
     let channel = text_field(flat, "Channel").or_else(|| text_field(flat, "Provider_Name"));
     let lower = channel.unwrap_or_default().to_ascii_lowercase();
     let service = match lower.as_str() {

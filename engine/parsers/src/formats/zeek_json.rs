@@ -5,17 +5,26 @@
 //! objects, such as the `id` that shippers expand, are flattened to dotted names.
 
 use crate::error::Error;
-use crate::json::{self, Fields, Json};
+use crate::json::{self, Fields, FlatObject, Json};
+use crate::limits::MAX_JSON_NAME_BYTES;
 use crate::record::Parsed;
 use crate::zeek::{self, SCRIPTS_PATH};
 use crate::zeek_slots::{Slot, ZeekLog, field_slot};
 use domain::Text;
+use std::borrow::Cow;
+
+/// The most names in a [`Layout`]. Zeek's widest logs have about forty.
+const MAX_LAYOUT_NAMES: usize = u64::BITS as usize;
+
+fn path_by_keys(fields: &Fields<'_>) -> &'static str {
+    zeek::path_by_keys(|key| json::has(fields, key))
+}
 
 /// Returns whether `fields` have keys that only Zeek uses.
 pub(crate) fn claims(fields: &Fields<'_>) -> bool {
     let is_zeek_key =
         |name: &str| name == "_path" || field_slot(ZeekLog::Other, name) == Slot::SrcHost;
-    let is_typed_log = || ZeekLog::from_path(zeek::path_by_keys(fields)) != ZeekLog::Other;
+    let is_typed_log = || ZeekLog::from_path(path_by_keys(fields)) != ZeekLog::Other;
     fields.iter().any(|(name, _)| is_zeek_key(name))
         || (json::has(fields, "ts") && (json::get_map(fields, "id").is_some() || is_typed_log()))
         || is_script(fields)
@@ -32,18 +41,142 @@ pub(crate) fn read(fields: Fields<'_>) -> Result<Parsed, Error> {
         return Err(Error::Foreign("a Zeek log"));
     }
     let fields = json::flatten(fields);
-    let path = json::get_str(&fields, "_path").filter(|path| !path.is_empty());
-    let path = Text::from(path.unwrap_or_else(|| zeek::path_by_keys(&fields)));
+    let path = Text::from(path(&fields));
     if path == SCRIPTS_PATH || is_script(&fields) {
         return Ok(Parsed::Comment);
     }
     let log = ZeekLog::from_path(&path);
     let mut draft = log.draft();
     for (name, value) in fields {
-        if name == "_path" || value == Json::Null {
+        if name == "_path" || matches!(value, Json::Null) {
             continue;
         }
         zeek::assign(&mut draft, field_slot(log, &name), &name, value)?;
     }
     draft.finish("zeek", &path)
+}
+
+fn path<'f>(fields: &'f Fields<'_>) -> &'f str {
+    let declared = json::get_str(fields, "_path").filter(|path| !path.is_empty());
+    declared.unwrap_or_else(|| path_by_keys(fields))
+}
+
+/// The names of a source's recent records in their order, each resolved to its slot. Zeek writes
+/// the fields of a log in a fixed order, and omits those that are not set.
+#[derive(Debug, Default)]
+pub(crate) struct Layout {
+    log: Option<ZeekLog>,
+    names: Vec<(Box<str>, Slot)>,
+}
+
+impl Layout {
+    /// Adds the names of a record that [`Self::read`] did not handle.
+    pub(crate) fn learn(&mut self, fields: &Fields<'_>) {
+        let log = ZeekLog::from_path(path(fields));
+        if self.log.replace(log) != Some(log) {
+            // Where logs alternate, any layout would be learned in vain.
+            return self.names.clear();
+        }
+        // A name with escapes is not borrowed.
+        let is_plain = |name: &Cow<'_, str>| matches!(name, Cow::Borrowed(it) if it.len() <= 256);
+        let mut next = 0;
+        for (name, _) in fields.iter().filter(|_| log != ZeekLog::Other) {
+            match self.names[next..].iter().position(|(known, _)| **known == **name) {
+                Some(skipped) => next += skipped,
+                None if self.names.len() < MAX_LAYOUT_NAMES && is_plain(name) => {
+                    self.names.insert(next, (name.as_ref().into(), field_slot(log, name)));
+                }
+                None => return self.names.clear(),
+            }
+            next += 1;
+        }
+    }
+
+    /// The fast path of [`read`], which assigns each value as it is read, and verifies the log
+    /// afterwards. Returns `None` for a record that does not have this layout.
+    pub(crate) fn read(&self, record: &[u8]) -> Option<Parsed> {
+        let log = self.log.filter(|_| !self.names.is_empty())?;
+        let text = std::str::from_utf8(record).ok().filter(|it| it.len() <= MAX_JSON_NAME_BYTES)?;
+        let (mut object, mut draft) = (FlatObject::new(text), log.draft());
+        let (mut present, mut declared) = (0u64, None);
+        for (index, &(ref name, slot)) in self.names.iter().enumerate() {
+            if !object.accept_name(name) {
+                continue;
+            }
+            present |= 1 << index;
+            if slot.is_integer()
+                && let Some(n) = object.integer()
+            {
+                zeek::assign_integer(&mut draft, slot, n).then_some(())?;
+                continue;
+            }
+            let value = match object.string() {
+                Some(cell) if zeek::assign_fast(&mut draft, slot, cell) => continue,
+                Some(text) => Json::cell(text),
+                None => object.value()?,
+            };
+            if &**name == "_path" {
+                declared.get_or_insert(value);
+            } else if !matches!(value, Json::Null) {
+                zeek::assign(&mut draft, slot, name, value).ok()?;
+            }
+        }
+        let has = |key: &str| {
+            self.names.iter().enumerate().any(|(at, it)| *it.0 == *key && present >> at & 1 == 1)
+        };
+        let path = declared.as_ref().and_then(Json::as_str).filter(|path| !path.is_empty());
+        let path = path.unwrap_or_else(|| zeek::path_by_keys(has));
+        // With its time, a record of a typed log is one that this format claims.
+        let is_expected = ZeekLog::from_path(path) == log && object.is_complete();
+        is_expected.then(|| draft.finish("zeek", path).ok())?
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use proptest::prelude::*;
+
+    const MEMBERS: [(&str, &[&str]); 13] = [
+        ("_path", &[r#""conn""#, r#""conn""#, r#""dns""#, r#""""#, "null"]),
+        ("ts", &["1767600000.206722", r#""1767600000.206722""#, r#""2026-01-05T08:00:00Z""#]),
+        ("uid", &[r#""C1""#, "17", r#""a\"b""#, r#""""#]),
+        ("id.orig_h", &[r#""10.0.0.1""#, r#""::1""#, r#"" 10.0.0.1""#, r#""-""#]),
+        ("id.orig_p", &["443", "443", r#""53""#, "70000", "4.0"]),
+        ("proto", &[r#""tcp""#, r#""UDP""#, r#""sctp""#, "6"]),
+        ("duration", &["0.000342", "3", r#""1.50""#, "1e-5", "-1"]),
+        ("orig_bytes", &["0", "56", "18446744073709551615", "null"]),
+        ("conn_state", &[r#""SF""#, r#""S0""#, r#""odd""#]),
+        ("local_orig", &["true", r#""T""#, "false", "2"]),
+        ("query", &[r#""example.org""#]),
+        ("qtype_name", &[r#""A""#]),
+        ("tunnel_parents", &["[]", r#"["a",1]"#, r#"{"a":1}"#]),
+    ];
+
+    proptest! {
+        #[test]
+        fn layout_gives_the_event_of_the_full_parser(
+            records in prop::collection::vec(
+                prop::array::uniform13(prop::option::weighted(0.7, 0..15usize)),
+                40,
+            ),
+        ) {
+            let (mut layout, mut handled) = (Layout::default(), 0);
+            // Each record comes three times: it sets the log, teaches its names, and is read.
+            for choices in records.iter().flat_map(|choices| [choices; 3]) {
+                let members = MEMBERS.iter().zip(choices).filter_map(|((name, values), choice)| {
+                    Some(format!("\"{name}\":{}", values.get((*choice)?).unwrap_or(&values[0])))
+                });
+                let text = format!("{{{}}}", members.collect::<Vec<_>>().join(","));
+                let fields = json::parse(&text).unwrap();
+                let Some(fast) = layout.read(text.as_bytes()) else {
+                    layout.learn(&fields);
+                    continue;
+                };
+                handled += 1;
+                prop_assert_eq!(format!("{:?}", read(fields)), format!("Ok({fast:?})"), "{}", text);
+            }
+            prop_assert!(handled > 0);
+        }
+    }
 }

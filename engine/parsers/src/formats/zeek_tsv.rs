@@ -118,6 +118,10 @@ impl PartialEq for Header {
 }
 
 impl Header {
+    pub(crate) fn has_columns(&self) -> bool {
+        !self.declared.names.is_empty()
+    }
+
     fn table(&self) -> &ColumnTable {
         self.table.get_or_init(|| {
             let log = ZeekLog::from_path(&self.declared.path);
@@ -294,7 +298,6 @@ fn parse_row(text: &str, header: &Header) -> Result<Parsed, Error> {
     let (unset, empty) = (declared.unset.as_str(), declared.empty.as_str());
     let escaped = memchr(b'\\', line).is_some();
     let mut draft = log.draft();
-    draft.extra.reserve_exact(*extra);
     let text = if declared.separator == b' ' { text } else { text.trim_end_matches(' ') };
     let text = take_labels(text, trailing, unset, &mut draft)?;
     let line = text.as_bytes();
@@ -311,18 +314,20 @@ fn parse_row(text: &str, header: &Header) -> Result<Parsed, Error> {
         let Some(cell) = text.get(start..end) else { return Err(Error::Utf8(start)) };
         start = end + 1;
         found += 1;
-        if cell == unset {
+        if is_same(cell, unset) {
             continue;
         }
         if !escaped
             && !column.is_set
-            && cell != empty
+            && !is_same(cell, empty)
             && zeek::assign_fast(&mut draft, column.slot, cell)
         {
             continue;
         }
         let value = parse_cell(cell, column, declared, escaped);
         if column.slot == Slot::Extra {
+            // Not earlier, because most connections have no untyped field.
+            draft.extra.reserve_exact(extra.saturating_sub(draft.extra.len()));
             draft.extra.push((column.name.clone(), value.into_value()));
             continue;
         }
@@ -336,6 +341,12 @@ fn parse_row(text: &str, header: &Header) -> Result<Parsed, Error> {
     }
     let service = if declared.path.is_empty() { "unknown" } else { declared.path.as_str() };
     draft.finish("zeek", service)
+}
+
+/// Compares a cell with a marker such as `-`, which is too short for a call to `memcmp`.
+#[inline(always)]
+fn is_same(cell: &str, marker: &str) -> bool {
+    cell.len() == marker.len() && cell.bytes().zip(marker.bytes()).all(|(a, b)| a == b)
 }
 
 /// Parses the labels after the last column and returns the rest of the row.

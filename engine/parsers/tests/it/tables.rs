@@ -432,3 +432,13 @@ fn missing_protocol_is_inferred_from_state() {
     assert_eq!(table_flow("bytes", "90").protocol, Protocol::Other);
     assert_eq!(table_flow("proto,state", "gre,S0").protocol, Protocol::Other);
 }
+
+#[test]
+fn explicit_state_overrides_state_inferred_from_bytes() {
+    let table = "ts,id.orig_h,id.orig_p,id.resp_h,id.resp_p,proto,orig_bytes,resp_bytes,\
+        conn_state\n\
+        1797238800,192.0.2.1,50000,192.0.2.2,443,tcp,0,0,REJ\n\
+        1797238801,192.0.2.1,50001,192.0.2.2,80,tcp,9,9,S0\n";
+    let states: Vec<_> = events(table).iter().map(|event| flow(event).state).collect();
+    assert_eq!(states, [ConnState::REJ, ConnState::S0]);
+}
