@@ -86,6 +86,7 @@ fn configure(arguments: &Arguments) -> Result<(NodeConfig, allocator::ReleaseGua
         config.api.address(&config.listen).map_err(|reason| anyhow!("--api: {reason}"))?;
     }
     config.proxy.install();
+    store::limit_caches(config.memory_budget());
     let delay = if config.uplink.is_some() { Duration::ZERO } else { MEMORY_RELEASE_DELAY };
     Ok((config, allocator::release_within(delay)))
 }

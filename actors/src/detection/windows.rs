@@ -13,7 +13,7 @@ use detection::detector::RowScore;
 use detection::features::state::StateEntry;
 use detection::processor::{FinalizedBatch, VerdictProcessor};
 use domain::verdict::Absence;
-use domain::{DetectorKind, SiteId, Timestamp};
+use domain::{DetectorKind, MemoryBudget, SiteId, Timestamp};
 use entities::models::Score;
 use entities::{Candidate, IncidentBudget, Monitor, MonitorStatus, Snapshot};
 use std::collections::BTreeSet;
@@ -89,6 +89,7 @@ pub struct WindowDeps {
     pub models: ModelHost,
     pub disabled: Arc<dyn ValueProvider<BTreeSet<DetectorKind>>>,
     pub losses: Losses,
+    pub memory: MemoryBudget,
 }
 
 pub(super) struct WindowStage {
@@ -106,7 +107,8 @@ pub(super) struct WindowStage {
 
 impl WindowStage {
     pub(super) fn new(deps: WindowDeps) -> Self {
-        let monitor = Monitor::new(deps.config.budget, deps.config.seed);
+        let mut monitor = Monitor::new(deps.config.budget, deps.config.seed);
+        monitor.memory = deps.memory;
         let (resumed, counted) = (deps.config.resumed.clone(), MonitorStatus::default());
         let mut stage =
             Self { deps, monitor, counted, snapshot: None, overdue: Default::default(), stored: 0 };

@@ -1,4 +1,4 @@
-//! Early warnings about a node: an expiring certificate, clock skew and low disk space.
+//! Early warnings about a node: an expiring certificate, clock skew, low disk space and memory.
 
 use crate::clock::MAX_SKEW_SECS;
 use std::collections::BTreeMap;
@@ -29,13 +29,14 @@ pub enum Concern {
     Renewal,
     Clock,
     Disk,
+    Memory,
 }
 
 impl Concern {
     const fn repeat_interval(self) -> Duration {
         match self {
             Self::Certificate => DAY,
-            Self::Renewal | Self::Clock | Self::Disk => HOUR,
+            Self::Renewal | Self::Clock | Self::Disk | Self::Memory => HOUR,
         }
     }
 }
@@ -51,6 +52,10 @@ pub struct Vitals {
     pub clock_ahead: f64,
     /// Free bytes on the data disk, if the host reports them.
     pub free_bytes: Option<u64>,
+    /// The resident memory of the process.
+    pub memory_mib: u64,
+    /// The configured budget, if there is one.
+    pub memory_budget_mib: Option<u64>,
 }
 
 pub type Warnings = BTreeMap<Concern, String>;
@@ -90,11 +95,19 @@ impl Vitals {
                 free_bytes >> 20
             )
         });
+        let used = self.memory_mib;
+        let memory = self.memory_budget_mib.filter(|budget| used > *budget).map(|budget| {
+            format!(
+                "the node uses {used} MiB of memory, more than its budget of {budget} MiB; raise \
+                 `memory_mb`, or give it fewer findings, rules, indicators, sites or tenants"
+            )
+        });
         let all = [
             (Concern::Certificate, certificate),
             (Concern::Renewal, renewal),
             (Concern::Clock, clock),
             (Concern::Disk, disk),
+            (Concern::Memory, memory),
         ];
         all.into_iter().filter_map(|(concern, text)| Some((concern, text?))).collect()
     }
@@ -130,6 +143,8 @@ mod tests {
         renewal_error: None,
         clock_ahead: 4.9,
         free_bytes: Some(MIN_FREE_BYTES),
+        memory_mib: 512,
+        memory_budget_mib: Some(512),
     };
 
     fn only(vitals: Vitals, concern: Concern) -> String {
@@ -160,6 +175,8 @@ mod tests {
         assert!(message.contains("3600 s behind"), "{message}");
         let message = only(Vitals { free_bytes: Some(MIN_FREE_BYTES - 1), ..GOOD }, Concern::Disk);
         assert!(message.starts_with("only 2047 MiB free"), "{message}");
+        let message = only(Vitals { memory_mib: 513, ..GOOD }, Concern::Memory);
+        assert!(message.contains("513 MiB of memory, more than its budget of 512"), "{message}");
     }
 
     #[test]
@@ -169,6 +186,7 @@ mod tests {
             renewal_error: Some("no node is reachable".into()),
             clock_ahead: 60.0,
             free_bytes: Some(0),
+            ..GOOD
         };
         let mut throttle = WarningThrottle::default();
         let mut counts = BTreeMap::new();

@@ -13,7 +13,8 @@ use detection::processor::WindowAlert;
 use domain::filing::WeakSignal;
 use domain::verdict::Absence;
 use domain::{
-    Body, Classification, EntityId, EventBatch, EventClass, Label, SiteId, Timestamp, codec,
+    Body, Classification, EntityId, EventBatch, EventClass, Label, MemoryBudget, SiteId, Timestamp,
+    codec,
 };
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -89,6 +90,8 @@ pub struct MonitorStatus {
 pub struct Monitor {
     budget: IncidentBudget,
     seed: u64,
+    /// Limits the profiles of each site.
+    pub memory: MemoryBudget,
     sites: BTreeMap<SiteId, Site>,
     released: Arc<ReleasedWindows>,
     /// The active bundle's snapshot, and the sites that have been offered it.
@@ -126,6 +129,7 @@ impl Monitor {
         wall: Timestamp,
     ) -> Vec<Candidate> {
         let (site, mut candidates) = (self.sites.entry(batch.site).or_default(), Vec::new());
+        site.profiles.memory = self.memory;
         for index in rows {
             let event = &batch.events[index as usize];
             if !matches!(event.body, Body::Flow(_) | Body::Dns(_) | Body::Authentication(_)) {
@@ -229,6 +233,7 @@ impl Monitor {
     /// Restores an entry from a checkpoint. An invalid entry changes nothing.
     pub fn restore(&mut self, entry: &StateEntry) -> Result<(), Error> {
         let site = self.sites.entry(entry.site).or_default();
+        site.profiles.memory = self.memory;
         let is_valid = if entry.kind == StateKind::Popularity as u8 {
             site.popularity.restore(entry.key, codec::decode(STATE_FORMAT, &entry.bytes)?)
         } else {

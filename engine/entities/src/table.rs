@@ -4,7 +4,7 @@ use crate::features::Kind;
 use crate::profile::Profile;
 use crate::time::{DAY, HOUR, Step};
 use detection::features::table::KeyHasher;
-use domain::EntityId;
+use domain::{EntityId, MemoryBudget};
 use std::collections::HashMap;
 use std::hash::BuildHasherDefault;
 
@@ -34,6 +34,7 @@ pub(crate) struct ProfileTable {
     index: HashMap<u64, u32, BuildHasherDefault<KeyHasher>>,
     slots: Vec<Slot>,
     hand: usize,
+    pub memory: MemoryBudget,
     /// The number of profiles that are of hosts.
     pub hosts: usize,
     /// Entities that were evicted, and events whose entity found no room.
@@ -67,7 +68,7 @@ impl ProfileTable {
         make: impl FnOnce() -> Profile,
     ) -> Option<usize> {
         let position = match self.position(id) {
-            None if self.slots.len() < MAX_ENTITIES => self.slots.len(),
+            None if self.slots.len() < self.memory.scale(MAX_ENTITIES) => self.slots.len(),
             known => known.or_else(|| self.evict(now))?,
         };
         let slot = Slot { id, is_changed: false, used_until: 0, profile: Box::new(make()) };
@@ -85,7 +86,8 @@ impl ProfileTable {
 
     fn evict(&mut self, now: Step) -> Option<usize> {
         self.dropped += 1;
-        let mut probes = (self.hand..self.hand + PROBES).map(|position| position % MAX_ENTITIES);
+        let count = self.slots.len();
+        let mut probes = (self.hand..self.hand + PROBES).map(|position| position % count);
         let victim = probes.find(|position| {
             let Slot { used_until, profile, .. } = &mut self.slots[*position];
             if *used_until < now {

@@ -5,11 +5,12 @@ use crate::limits::CACHE_BYTES_SIMULATED;
 use crate::migrate::migrate;
 use crate::sealed_file::{DATABASE, SealedBackend};
 use crate::{Error, Result};
+use domain::MemoryBudget;
 use domain::lock;
 use redb::{Durability, ReadableDatabase, StorageBackend, WriteTransaction};
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Arc, Mutex};
+use std::sync::{Arc, Mutex, OnceLock};
 use vault::{KeyVersion, OpenFile, Vault};
 
 pub use crate::migrate::{MigrationStep, Schema, raise_schema};
@@ -44,6 +45,14 @@ struct Location {
     _lock: FileLock,
 }
 
+/// The budget of the process, whose databases are opened in many places.
+static MEMORY: OnceLock<MemoryBudget> = OnceLock::new();
+
+/// Scales the caches of all databases that are opened from now on. Only the first call counts.
+pub fn limit_caches(memory: MemoryBudget) {
+    MEMORY.get_or_init(|| memory);
+}
+
 /// Returns the builder used for every database.
 ///
 /// redb does not verify page checksums on reads, so they are verified on every open (0.35 s for 514
@@ -51,7 +60,8 @@ struct Location {
 /// would gain nothing.
 fn builder(cache: usize) -> redb::Builder {
     let mut b = redb::Database::builder();
-    b.set_cache_size(cache).set_check_integrity_on_open(true);
+    b.set_cache_size(MEMORY.get().map_or(cache, |memory| memory.scale(cache)))
+        .set_check_integrity_on_open(true);
     b
 }
 

@@ -34,6 +34,7 @@ mod tests;
 mod view;
 
 pub use commit::{Commit, CommitOutcome};
+pub use database::limit_caches;
 pub use erase::PersonalRecord;
 pub use error::Error;
 pub use file::FileLock;

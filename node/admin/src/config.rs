@@ -10,6 +10,7 @@ use cluster::transport::Identity;
 use coordination::control_log::tenants::check_tenant_name;
 use coordination::features::FeatureLevel;
 use detection::calibration::Budget;
+use domain::MemoryBudget;
 use entities::IncidentBudget;
 use host::http::ProxyConfig;
 use host::timezone::Timezone;
@@ -60,6 +61,9 @@ pub struct NodeConfig {
     /// Limits the feature level (the set of cluster features) that the node advertises. Set it
     /// during a rolling upgrade to keep the cluster at the old level.
     pub feature_level: Option<FeatureLevel>,
+    /// The memory budget in MiB, at least 320. Below 2,048, the node tracks fewer entities, caches
+    /// less and seals its archive earlier. It warns if it exceeds the budget. None by default.
+    pub memory_mb: Option<u64>,
     /// The certificates for mutual TLS between nodes.
     pub tls: TlsConfig,
     /// The simulated round trip to other regions in milliseconds, at most 1,000, for testing
@@ -253,6 +257,10 @@ fn lan() -> String {
 }
 
 impl NodeConfig {
+    pub fn memory_budget(&self) -> MemoryBudget {
+        self.memory_mb.and_then(MemoryBudget::from_mib).unwrap_or_default()
+    }
+
     pub fn parse(text: &str) -> Result<Self, Error> {
         let mut config: Self = toml::from_str(text)?;
         let value = |field, reason: String| Error::Value { field, reason };
@@ -272,6 +280,10 @@ impl NodeConfig {
         let (min, max) = (FeatureLevel::BASE, FeatureLevel::CURRENT);
         if let Some(level) = config.feature_level.filter(|level| !(min..=max).contains(level)) {
             return Err(value("feature_level", format!("{level} is not between {min} and {max}")));
+        }
+        if let Some(mib) = config.memory_mb.filter(|mib| MemoryBudget::from_mib(*mib).is_none()) {
+            let reason = format!("{mib} is below the minimum of {}", MemoryBudget::MIN_MIB);
+            return Err(value("memory_mb", reason));
         }
         if config.wan_ms > MAX_WAN_MS {
             let reason = format!("{} ms exceeds the maximum of {MAX_WAN_MS} ms", config.wan_ms);
@@ -421,6 +433,7 @@ impl NodeConfigTemplate {
              seeds = {seeds:?}  # addresses of other members\n\
              votes = {votes}  # whether it is a Raft voter; use 3 or 5, in different regions\n\
              profile = {profile:?}  # lan, wan80 or wan150, by round trip between voters\n\
+             # memory_mb = 2048  # the memory budget; see docs/operations/sizing.md\n\
              {wan}\n\
              [tls]\n\
              authorities = \"ca.pem\"\n\
@@ -509,6 +522,7 @@ pub(crate) mod tests {
             ("profile = \"wan80\"", "profile = \"moon\"", "not one of lan, wan80 or wan150"),
             ("# renew = \"HOST:PORT\"", "renew = \"there\"", "tls.renew: \"there\" is not HOST"),
             ("region = \"eu\"", "region = \"E U\"", "lowercase"),
+            ("# memory_mb = 2048", "memory_mb = 64", "memory_mb: 64 is below the minimum of 320"),
             ("wan_ms = 80", "wan_ms = 9000", "exceeds the maximum of 1000"),
             ("cluster = \"demo\"\n", "", "missing field `cluster`"),
             ("days = 30", "days = 0", "threats.retention_days: 0 days"),

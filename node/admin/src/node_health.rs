@@ -36,6 +36,7 @@ pub struct HealthChecker {
     pub monitor: Arc<Monitor>,
     pub sources: Arc<SourceMonitor>,
     pub renewal: CertificateRenewer,
+    pub memory_budget_mib: Option<u64>,
     /// The error of the last renewal attempt, if it failed.
     pub renewal_error: Mutex<Option<String>>,
     /// The warnings already logged, including by earlier incarnations of the actor.
@@ -54,6 +55,8 @@ impl HealthChecker {
             renewal_error: lock(&self.renewal_error).clone(),
             clock_ahead: self.replication.clock_ahead(),
             free_bytes: usage::free_bytes(&self.renewal.data_dir),
+            memory_mib: usage::memory_mib() as u64,
+            memory_budget_mib: self.memory_budget_mib,
         }
     }
 

@@ -3,6 +3,9 @@
 use serde::{Deserialize, Serialize};
 use std::path::PathBuf;
 
+/// The largest journal that may be sealed at once, in MiB.
+pub const MAX_SEAL_MB: u64 = 64;
+
 /// The `[archive]` section.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, default)]
@@ -66,7 +69,7 @@ impl ArchiveConfig {
         let endpoint = bucket.and_then(|it| it.endpoint.as_deref());
         let problem = if self.retention_days == 0 || self.seal_secs == 0 {
             "`retention_days` and `seal_secs` must be at least 1"
-        } else if !(1..=64).contains(&self.seal_mb) {
+        } else if !(1..=MAX_SEAL_MB).contains(&self.seal_mb) {
             "`seal_mb` must be between 1 and 64"
         } else if self.max_gb.is_some_and(|size| size.is_nan() || size <= 0.0) {
             "`max_gb` must be positive"

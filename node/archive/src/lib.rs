@@ -29,7 +29,7 @@ mod service;
 mod writer;
 
 pub use adapters::bucket::{Bucket, Download, MAX_OBJECT_BYTES, StoredObject};
-pub use config::{ArchiveConfig, BucketConfig};
+pub use config::{ArchiveConfig, BucketConfig, MAX_SEAL_MB};
 pub use frame::Received;
 pub use maintenance::Analyzer;
 

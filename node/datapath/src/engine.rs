@@ -109,16 +109,11 @@ impl Engine {
         let (models, clock) = (deps.pipeline.models.clone(), Arc::clone(&deps.pipeline.clock));
         let rules = Arc::clone(&deps.pipeline.rules);
         let networks = Arc::clone(&deps.pipeline.internal_networks);
+        let mut dispatcher =
+            ShardDispatcher::new(shards, findings, models, rules, networks, false, clock.clone());
+        dispatcher.cross_shard = detection::features::CrossShardState::within(deps.pipeline.memory);
         let dispatch_loop = DispatchLoop {
-            dispatcher: ShardDispatcher::new(
-                shards,
-                findings,
-                models,
-                rules,
-                networks,
-                false,
-                clock.clone(),
-            ),
+            dispatcher,
             names: deps.pipeline.sources.clone(),
             load: LoadMeter::new(deps.capacity, clock.now()),
             deps,

@@ -41,8 +41,10 @@ impl IdentitySite {
         view: Arc<dyn ClusterView>,
         clock: Arc<dyn Clock>,
         losses: Losses,
+        memory: domain::MemoryBudget,
     ) -> Self {
-        Self { transport, view, clock, losses, state: Mutex::default(), retry_at: Mutex::default() }
+        let state = Mutex::new((IdentityState::within(memory), None));
+        Self { transport, view, clock, losses, state, retry_at: Mutex::default() }
     }
 
     pub fn workload(&self) -> Option<u32> {

@@ -107,6 +107,7 @@ fn open(deps: &mut DataPathDeps) -> Result<(EngineDeps, FilingReplicator, [Servi
         clock: Arc::clone(&clock),
     };
     let replicator = replicator.service(deltas_rx).with_observer(observe_queue(&deltas));
+    let memory = deps.pipeline.memory;
     let parts = EngineDeps {
         pipeline,
         writer,
@@ -117,7 +118,13 @@ fn open(deps: &mut DataPathDeps) -> Result<(EngineDeps, FilingReplicator, [Servi
         checkpoints,
         checkpoint_interval: deps.checkpoint_interval,
         deltas,
-        identity: Arc::new(IdentitySite::new(transport.clone(), view.clone(), clock, losses)),
+        identity: Arc::new(IdentitySite::new(
+            transport.clone(),
+            view.clone(),
+            clock,
+            losses,
+            memory,
+        )),
         capacity: deps.capacity,
     };
     Ok((parts, filings.clone(), [copies, filings.service(), replicator]))

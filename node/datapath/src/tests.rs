@@ -144,6 +144,7 @@ impl TestCluster {
         let (rules, _) = RuleSet::load(true, &[]);
         let pipeline = PipelineDeps {
             shards: 2,
+            memory: Default::default(),
             rules: Arc::new(FixedValue(Arc::new(rules))),
             budget: Budget::PerMillion(10.0),
             windows: Default::default(),

@@ -365,6 +365,7 @@ fn pipeline_deps(
     let stall_timeout = if request.follow { LIVE_STALL_TIMEOUT } else { FILE_STALL_TIMEOUT };
     PipelineDeps {
         shards: shard_count(request.shards),
+        memory: Default::default(),
         rules: Arc::new(FixedValue(Arc::clone(&request.rules))),
         budget: request.budget,
         stall_timeout: request.stall_timeout.unwrap_or(stall_timeout),

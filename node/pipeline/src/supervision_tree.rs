@@ -170,6 +170,7 @@ pub struct ForecastDeps {
 pub struct PipelineDeps {
     /// The number of entity partitions, each with its own state and threads.
     pub shards: usize,
+    pub memory: domain::MemoryBudget,
     pub rules: Arc<dyn ValueProvider<RuleSet>>,
     /// The accepted false positive rate.
     pub budget: Budget,
@@ -453,6 +454,7 @@ fn findings_child(
         models: deps.models.clone(),
         disabled: Arc::clone(&deps.disabled_models),
         losses: deps.losses.clone(),
+        memory: deps.memory,
     };
     let deps = deps.clone();
     Child::worker("threats", inbox, move |ctx| {
@@ -530,7 +532,7 @@ fn features_child(shard: &ShardInboxes, deps: &PipelineDeps) -> Child {
         let observed = Observed::new(Arc::clone(&deps.clock), Default::default());
         ctx.context.directory.attach(&ctx.path, observed.clone());
         let actor = FeaturesActor {
-            limits: FeatureLimits::per_shard(deps.shards),
+            limits: FeatureLimits::per_shard(deps.shards).within(deps.memory),
             ensemble: ensemble.clone(),
             losses: deps.losses.clone(),
             observed,

@@ -143,6 +143,7 @@ impl DetectionDeps {
         let restored_findings = recorder::load_open_findings(&self.store, &Default::default());
         let pipeline = restored_findings.map(|restored_findings| PipelineDeps {
             shards: 1,
+            memory: Default::default(),
             rules: Arc::new(FixedValue(self.rules)),
             budget: Budget::PerMillion(10.0),
             windows: Default::default(),

@@ -20,8 +20,11 @@ pub(super) fn open(
     pipeline: &PipelineDeps,
 ) -> Arc<Archive> {
     let log = running.member.reader();
+    let mut settings = config.archive.clone();
+    let max_seal_mb = config.memory_budget().scale(::archive::MAX_SEAL_MB as usize);
+    settings.seal_mb = settings.seal_mb.min(max_seal_mb as u64);
     let archive = Archive::new(ArchiveDeps {
-        config: config.archive.clone(),
+        config: settings,
         dir: config.archive_dir(),
         name: config.name.clone(),
         members: Box::new(move || log.read(members).unwrap_or_default()),

@@ -7,7 +7,7 @@ use super::networks::ClusterNetworks;
 use super::{Error, RunningNode, edge_nodes, planning, protection, services};
 use ::archive::Archive;
 use actors::detection::models::{Learner, ModelHost};
-use actors::detection::observer::{NoopObserver, VerdictObserver};
+use actors::detection::observer::NoopObserver;
 use actors::detection::windows::WindowConfig;
 use actors::ports::{Clock, NoFaults, ThreadMode};
 use actors::service::Service;
@@ -135,12 +135,12 @@ pub(super) fn prepare(
     let owners = vec![notifications.clone() as _, responses.clone() as _];
     let rollout = rollout_deps(config, running, &models, &rules, owners, &clock);
     let shadowing = running.rollout.init(rollout);
-    let sampler: Arc<dyn VerdictObserver> =
-        if learns { retraining.clone() } else { Arc::new(NoopObserver) };
+    let sampler = if learns { retraining.clone() as _ } else { Arc::new(NoopObserver) as _ };
     let sources = SourceNames::default();
     let inspector = inspector(config, running, (&sources, &models), &clock);
     let pipeline = PipelineDeps {
         shards: shard_count(settings.shards),
+        memory: config.memory_budget(),
         rules,
         budget: settings.budget,
         windows: window_config(config, bundle_store),
@@ -153,11 +153,10 @@ pub(super) fn prepare(
         disabled_models: Arc::new(DisabledModels { view: running.member.reader(), region }),
         learner: learns.then_some(learner),
         exceptions: Arc::new(ClusterExceptions::new(running.member.reader())),
-        // The data path substitutes its own recorder.
+        // The data path substitutes its own recorder, and supplies the forecast data.
         recorder: Arc::new(recorder::NullRecorder),
-        watch: Arc::new([shadowing, sampler, inspector]),
-        // The data path also supplies the forecast data.
         forecasts: None,
+        watch: Arc::new([shadowing, sampler, inspector]),
         losses: running.monitor.losses().clone(),
         buggify: Arc::new(NoFaults),
         threads: ThreadMode::default(),
@@ -347,6 +346,7 @@ fn health(
         replication: Arc::clone(running.member.replication()),
         sources,
         renewal: CertificateRenewer { tls: config.tls.clone(), data_dir: config.data.clone() },
+        memory_budget_mib: config.memory_mb,
         renewal_error: Mutex::default(),
         logged: Mutex::default(),
     }

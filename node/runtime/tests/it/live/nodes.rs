@@ -80,6 +80,7 @@ impl TestCluster {
             profile: "lan".into(),
             tls: self.tls(name, &Identity::node("acme", region, name).unwrap()),
             feature_level: None,
+            memory_mb: None,
             wan_ms: 0,
             detection: admin::config::DetectionConfig { shards: 1, ..Default::default() },
             findings: Default::default(),
