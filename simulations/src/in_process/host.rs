@@ -316,6 +316,7 @@ impl Host {
 
 /// Builds a current-thread runtime with a paused clock. With this repository's build settings,
 /// tokio's RNG is seeded from `seed`.
+#[cfg_attr(not(tokio_unstable), expect(unused_variables, reason = "as in `cargo install --git`"))]
 pub fn runtime(seed: u64) -> Result<Runtime, String> {
     let mut builder = Builder::new_current_thread();
     builder.enable_time().start_paused(true);
