@@ -37,18 +37,22 @@ pub struct Arguments {
     /// records. Fails unless every record is counted, backpressure applies and memory stays flat
     #[arg(long, value_name = "MINUTES", value_parser = parse_minutes)]
     soak: Option<Duration>,
-    /// Time complete user jobs instead: detection on mixed logs without and with a trained bundle,
-    /// and sending logs to three nodes
+    /// Time complete user jobs instead: detection on the README's sample, Windows JSON and Zeek
+    /// JSON, and sending logs to three nodes
     #[arg(long, conflicts_with_all = ["soak", "events", "entities", "hot", "shards", "rate"])]
     jobs: bool,
     /// With --jobs: another watchfire binary, such as the last release, to compare in alternating
     /// runs
     #[arg(long, value_name = "PROGRAM", requires = "jobs")]
     beside: Option<PathBuf>,
+    /// With --jobs: a checkout of SigmaHQ's repository, whose rules then replace the built-in ones
+    /// in the JSON jobs. If `rsigma` is installed, it runs these jobs too
+    #[arg(long, value_name = "DIR", requires = "jobs")]
+    sigma: Option<PathBuf>,
     /// With --jobs: number of runs of each job
     #[arg(long, default_value = "3", requires = "jobs")]
     rounds: NonZeroU16,
-    /// With --jobs: hours of mixed logs to generate
+    /// With --jobs: hours of mixed logs to send; the other inputs are in proportion
     #[arg(long, default_value_t = 10.0, requires = "jobs")]
     hours: f64,
     /// With --jobs: also count the instructions of `detect` with valgrind; takes minutes

@@ -1,16 +1,44 @@
 //! Tests of `watchfire bench --jobs`.
 
 use crate::bundle::run;
+use crate::cluster::text;
+use crate::command::watchfire;
+use std::os::unix::fs::PermissionsExt as _;
+
+const SMALL: [&str; 6] = ["bench", "--jobs", "--rounds", "1", "--hours", "0.4"];
+
+const RULE: &str = "title: Ping\nlogsource: {product: zeek}\ndetection:\n  it: {proto: icmp}\n  \
+                    condition: it\n";
 
 #[test]
-fn jobs_are_measured_for_both_binaries() {
+fn jobs_are_measured_for_both_binaries_and_the_peer() {
     let temp = tempfile::tempdir().unwrap();
-    let bench = |beside| {
-        let small = ["bench", "--jobs", "--rounds", "1", "--hours", "0.5", "--beside", beside];
-        run(temp.path(), &small)
-    };
-    let output = bench(env!("CARGO_BIN_EXE_watchfire")).unwrap();
-    assert_eq!(output.matches("relative to --beside").count(), 4, "{output}");
-    assert!(output.matches("CPU s").count() == 8 && !output.contains(" 0.00 CPU s"), "{output}");
-    assert!(bench("/bin/false").unwrap_err().contains("false train good --output MODEL` failed"));
+    let dir = temp.path();
+    for rules in ["my rules/rules/windows", "my rules/rules/network/zeek"] {
+        std::fs::create_dir_all(dir.join(rules)).unwrap();
+        std::fs::write(dir.join(rules).join("ping.yml"), RULE).unwrap();
+    }
+    // The real peer takes a quarter of an hour to build, so this script records its arguments.
+    let (peer, calls) = (dir.join("rsigma"), dir.join("calls"));
+    std::fs::write(&peer, format!("#!/bin/sh\necho \"$@\" >> '{}'\n", calls.display())).unwrap();
+    std::fs::set_permissions(&peer, std::fs::Permissions::from_mode(0o755)).unwrap();
+    let mut bench = watchfire(dir);
+    bench.args(SMALL).args(["--sigma", "my rules", "--beside", env!("CARGO_BIN_EXE_watchfire")]);
+    let output = bench.env("PATH", dir).output().unwrap();
+    assert!(output.status.success(), "{}", text(&output.stderr));
+    let output = text(&output.stdout);
+    assert_eq!(output.matches("relative to --beside").count(), 6, "{output}");
+    assert_eq!(output.matches("relative to rsigma").count(), 2, "{output}");
+    let own = output.lines().filter(|line| line.starts_with("  this "));
+    assert_eq!(own.filter(|line| !line.contains(" 0.00 CPU s")).count(), 6, "{output}");
+    let zeek = "engine eval -r sigma/rules/network/zeek --cross-rule-ac -e @zeek/conn.json\n";
+    assert!(std::fs::read_to_string(calls).unwrap().ends_with(zeek));
+}
+
+#[test]
+fn unusable_arguments_are_named() {
+    let temp = tempfile::tempdir().unwrap();
+    let error = |more: [&str; 2]| run(temp.path(), &[&SMALL[..], &more].concat()).unwrap_err();
+    assert!(error(["--sigma", "."]).contains("rules/windows"));
+    assert!(error(["--beside", "/bin/false"]).contains("false detect sample --no-state"));
 }

@@ -1,6 +1,6 @@
-//! `watchfire bench --jobs`: times typical user jobs as whole processes, optionally alternating
-//! with another binary. Machine speed varies from minute to minute, so only figures from the same
-//! rounds are comparable.
+//! `watchfire bench --jobs`: times typical user jobs as whole processes, alternating with another
+//! binary and with the Sigma engine rsigma if they are available. Machine speed varies from minute
+//! to minute, so only figures from the same rounds are comparable.
 
 use super::Arguments;
 use anyhow::{Context, Result, bail, ensure};
@@ -15,15 +15,37 @@ use text::number;
 /// Time that the nodes may take to exit after `up` is killed.
 const SHUTDOWN_TIMEOUT: Duration = Duration::from_secs(20);
 
-/// The title and command line of each job. `MODEL` stands for a bundle trained by the same binary.
-const JOBS: [(&str, &str); 4] = [
-    ("mixed logs, training while reading", "detect mixed --no-state --quiet"),
-    ("mixed logs with a trained bundle", "detect mixed --no-state --quiet --model MODEL"),
-    ("mixed logs sent to three new nodes", "send ../mixed --durability region --quiet"),
-    ("one conn.log sent to three new nodes", "send ../busy/conn.log --durability region --quiet"),
-];
+const PEER: &str = "rsigma";
 
-/// A `watchfire` binary and its working directory.
+/// A job. In its command line, `BUNDLE` stands for one that the same binary trained on the input.
+struct Job {
+    title: &'static str,
+    input: &'static str,
+    line: &'static str,
+    /// The job's directory in SigmaHQ's repository, and the peer's fastest options for it.
+    sigma: Option<(&'static str, &'static str)>,
+}
+
+const JOBS: [Job; 6] = {
+    const FIRST: &str = "detect INPUT --no-state --quiet";
+    const TRAINED: &str = "detect INPUT --no-state --quiet --model BUNDLE";
+    const SEND: &str = "send ../INPUT --durability region --quiet";
+    let windows = "-p sysmon --cross-rule-ac --logsource-routing --event-logsource product=windows";
+    let (windows, zeek) = (("rules/windows", windows), ("rules/network/zeek", "--cross-rule-ac"));
+    const fn job(title: &'static str, input: &'static str, line: &'static str) -> Job {
+        Job { title, input, line, sigma: None }
+    }
+    [
+        job("the README's sample, training while reading", "sample", FIRST),
+        job("the README's sample with a trained bundle", "sample", TRAINED),
+        Job { sigma: Some(windows), ..job("Windows JSON", "windows/windows.json", TRAINED) },
+        Job { sigma: Some(zeek), ..job("Zeek JSON", "zeek/conn.json", TRAINED) },
+        job("mixed logs sent to three new nodes", "mixed", SEND),
+        job("one conn.log sent to three new nodes", "busy/conn.log", SEND),
+    ]
+};
+
+/// A binary and its working directory.
 struct Program<'a> {
     path: PathBuf,
     name: &'static str,
@@ -37,65 +59,99 @@ type Timing = [f64; 2];
 pub fn run(args: &Arguments) -> Result<()> {
     let dir = tempfile::tempdir()?;
     let dir = dir.path();
+    let resolve = |path: &Path| path.canonicalize().with_context(|| path.display().to_string());
     let mut programs = vec![Program { path: std::env::current_exe()?, name: "this", dir }];
     if let Some(path) = &args.beside {
-        let path = path.canonicalize().with_context(|| path.display().to_string())?;
-        programs.push(Program { path, name: "beside", dir });
+        programs.push(Program { path: resolve(path)?, name: "beside", dir });
     }
-    eprintln!("generating logs and training bundles");
-    let [mixed, busy] = generate(&programs[0], args.hours, args.seed)?;
-    for program in &programs {
-        program.run(dir, "train good --output MODEL")?;
+    if let Some(sigma) = &args.sigma {
+        for (rules, _) in JOBS.iter().filter_map(|job| job.sigma) {
+            resolve(&sigma.join(rules))?;
+        }
+        // Command lines are split at spaces, which the path may have.
+        std::os::unix::fs::symlink(resolve(sigma)?, dir.join("sigma"))?;
     }
-    for ((title, line), events) in JOBS.into_iter().zip([mixed, mixed, mixed, busy]) {
-        println!("{title}; {} events, median of {} runs", number(events), args.rounds);
-        let mut all = vec![Vec::new(); programs.len()];
-        for _ in 0..args.rounds.get() {
-            for (program, all) in programs.iter().zip(&mut all) {
-                all.push(program.timed(line)?);
-            }
+    let peer = Program { path: PEER.into(), name: PEER, dir };
+    let peer = (args.sigma.is_some() && peer.run(dir, "--version").is_ok()).then_some(peer);
+    if peer.is_none() {
+        eprintln!("to compare with {PEER}, install it and pass --sigma");
+    }
+    eprintln!("generating logs");
+    generate(&programs[0], args.hours, args.seed)?;
+    for job in &JOBS {
+        let mut line = job.line.replace("INPUT", job.input);
+        let sigma = job.sigma.filter(|_| args.sigma.is_some());
+        if let Some((rules, _)) = sigma {
+            line += &format!(" --no-shipped-rules --rules sigma/{rules}");
         }
-        for (program, timing) in programs.iter().zip(&all) {
-            let [wall, cpu] = medians(timing);
-            let (rate, micros) = (events as f64 / wall, cpu * 1e6 / events as f64);
-            print!(
-                "  {:6} {wall:6.2} s {:>8} events/s {cpu:6.2} CPU s {micros:6.1} µs/event",
-                program.name,
-                number(rate as u64)
-            );
-            if args.instructions && line.starts_with("detect") {
-                print!(" {:>8} instructions/event", number(program.instructions(line)? / events));
-            }
-            println!();
+        for program in programs.iter().filter(|_| line.contains("BUNDLE")) {
+            program.run(dir, &format!("train {} --output BUNDLE", job.input))?;
         }
-        if let [this, beside] = &all[..] {
-            let ratio = |(a, b): (&Timing, &Timing)| [a[0] / b[0], a[1] / b[1]];
-            let [wall, cpu] = medians(&this.iter().zip(beside).map(ratio).collect::<Vec<_>>());
-            println!("  time relative to --beside: {wall:.2}x elapsed, {cpu:.2}x CPU");
-        }
+        let mut lines: Vec<_> = programs.iter().map(|program| (program, line.clone())).collect();
+        lines.extend(peer.as_ref().zip(sigma).map(|(peer, (rules, options))| {
+            (peer, format!("engine eval -r sigma/{rules} {options} -e @{}", job.input))
+        }));
+        let events = count_records(&dir.join(job.input))?;
+        let (title, rules) = (job.title, if sigma.is_some() { ", SigmaHQ's rules" } else { "" });
+        println!("{title}{rules}; {} events, median of {} runs", number(events), args.rounds);
+        measure(&lines, events, args)?;
     }
     Ok(())
 }
 
-/// Generates the logs. Returns the event counts of the mixed logs and of the busy connection log.
-fn generate(program: &Program<'_>, hours: f64, seed: u64) -> Result<[u64; 2]> {
-    for logs in [
-        format!("mixed --seed {seed} --hours {hours} --campaign scan --campaign beacon"),
-        format!("first --seed {} --hours 0.05", seed.wrapping_add(2)),
-        format!("good --hours {hours} --seed {}", seed.wrapping_add(1)),
-        format!("busy --seed {seed} --hours {} --rate 60 --hosts 600", hours / 5.0),
-    ] {
-        program.run(program.dir, &format!("generate --out {logs}"))?;
+/// Runs the programs in turn, and compares the first with each of the others.
+fn measure(lines: &[(&Program<'_>, String)], events: u64, args: &Arguments) -> Result<()> {
+    let mut all = vec![Vec::new(); lines.len()];
+    for _ in 0..args.rounds.get() {
+        for ((program, line), all) in lines.iter().zip(&mut all) {
+            all.push(program.timed(line)?);
+        }
     }
-    let records = |log: &PathBuf| -> Result<u64> {
-        let mut lines = BufReader::new(std::fs::File::open(log)?).lines();
-        Ok(lines.try_fold(0, |sum, line| line.map(|it| sum + u64::from(!it.starts_with('#'))))?)
-    };
-    let mixed = crate::paths::entries(&program.dir.join("mixed"))?;
-    Ok([
-        mixed.iter().map(records).sum::<Result<_>>()?,
-        records(&program.dir.join("busy/conn.log"))?,
-    ])
+    for ((program, line), timing) in lines.iter().zip(&all) {
+        let [wall, cpu] = medians(timing);
+        let (rate, micros) = (events as f64 / wall, cpu * 1e6 / events as f64);
+        print!(
+            "  {:6} {wall:6.2} s {:>8} events/s {cpu:6.2} CPU s {micros:6.1} µs/event",
+            program.name,
+            number(rate as u64)
+        );
+        if args.instructions && line.starts_with("detect") {
+            print!(" {:>8} instructions/event", number(program.instructions(line)? / events));
+        }
+        println!();
+    }
+    for ((program, _), other) in lines.iter().zip(&all).skip(1) {
+        let ratio = |(a, b): (&Timing, &Timing)| [a[0] / b[0], a[1] / b[1]];
+        let [wall, cpu] = medians(&all[0].iter().zip(other).map(ratio).collect::<Vec<_>>());
+        let name = if program.name == PEER { PEER } else { "--beside" };
+        println!("  time relative to {name}: {wall:.2}x elapsed, {cpu:.2}x CPU");
+    }
+    Ok(())
+}
+
+fn generate(program: &Program<'_>, hours: f64, seed: u64) -> Result<()> {
+    let [sample, attack, windows, zeek, busy] = [32., 27., 24., 20., 2.].map(|it| it * hours / 10.);
+    let exfiltration = format!("exfiltration:slow,intensity=0.3,start={attack}h");
+    for logs in [
+        format!("sample --hours {sample} --rate 1 --campaign scan --campaign {exfiltration}"),
+        format!("windows --format windows --hosts 100 --users 80 --hours {windows}"),
+        format!("zeek --format zeek-json --hours {zeek}"),
+        format!("mixed --hours {hours} --campaign scan --campaign beacon"),
+        format!("busy --hours {busy} --rate 60 --hosts 600"),
+    ] {
+        program.run(program.dir, &format!("generate --seed {seed} --out {logs}"))?;
+    }
+    let seed = seed.wrapping_add(2);
+    program.run(program.dir, &format!("generate --seed {seed} --out first --hours 0.05"))
+}
+
+/// Counts the records of a log, or of the logs in a directory.
+fn count_records(path: &Path) -> Result<u64> {
+    if path.is_dir() {
+        return crate::paths::entries(path)?.iter().map(|log| count_records(log)).sum();
+    }
+    let mut lines = BufReader::new(std::fs::File::open(path)?).lines();
+    Ok(lines.try_fold(0, |sum, line| line.map(|it| sum + u64::from(!it.starts_with('#'))))?)
 }
 
 fn medians(all: &[Timing]) -> Timing {
@@ -109,13 +165,14 @@ fn medians(all: &[Timing]) -> Timing {
 impl Program<'_> {
     /// Adds the arguments in `line` to `command`, and isolates it from the user's own state.
     fn prepare(&self, mut command: Command, cwd: &Path, line: &str) -> Command {
-        let line = line.replace("MODEL", &format!("{}.model", self.name));
+        let line = line.replace("BUNDLE", &format!("{}.model", self.name));
         command.args(line.split(' ')).current_dir(cwd).env("XDG_STATE_HOME", cwd);
         command
     }
 
     fn run(&self, cwd: &Path, line: &str) -> Result<()> {
-        let output = self.prepare(Command::new(&self.path), cwd, line).output();
+        let output =
+            self.prepare(Command::new(&self.path), cwd, line).stdout(Stdio::null()).output();
         let output = output.with_context(|| self.path.display().to_string())?;
         let stderr = String::from_utf8_lossy(&output.stderr);
         let path = self.path.display();
