@@ -127,7 +127,7 @@ pub fn added(event: &Event) -> BTreeMap<Text, Text> {
 /// Formats the value of an added field.
 pub fn to_text(value: &Value) -> Text {
     match value {
-        Value::Text(text) => text.clone(),
+        Value::Text(text) => text.as_str().into(),
         Value::Int(number) => number.to_string().into(),
         Value::Float(number) => number.to_string().into(),
         _ => Text::default(),

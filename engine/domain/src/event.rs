@@ -7,6 +7,7 @@
 mod api_call;
 mod bodies;
 mod depth;
+mod field_text;
 mod path;
 mod process;
 
@@ -19,6 +20,7 @@ pub use bodies::{
     AuthActivity, AuthOutcome, Authentication, ConnState, Dns, ExternalAlert, Flow, Http,
     NetworkFile, Protocol, ProtocolAnomaly, Tls,
 };
+pub use field_text::FieldText;
 pub use path::path_after;
 pub use process::{Process, file_name};
 use serde::{Deserialize, Serialize};
@@ -100,7 +102,7 @@ pub enum Value {
     Bool(bool),
     Int(i64),
     Float(f64),
-    Text(Text),
+    Text(FieldText),
     List(#[serde(deserialize_with = "depth::bounded")] Vec<Value>),
     /// Named values. Nesting is bounded by the parser's depth limit, and by
     /// [`MAX_VALUE_DEPTH`](crate::limits::MAX_VALUE_DEPTH) when decoding data from another node.
@@ -108,6 +110,7 @@ pub enum Value {
 }
 
 impl Value {
+    #[inline]
     pub fn as_str(&self) -> Option<&str> {
         if let Self::Text(t) = self { Some(t) } else { None }
     }

@@ -41,7 +41,7 @@ impl Asset {
     fn add_to(&self, attributes: &mut Attributes) {
         for (attribute, value) in ATTRIBUTES.into_iter().zip(&self.values) {
             if !value.is_empty() {
-                attributes.entry(attribute).or_insert_with(|| Value::Text(value.clone()));
+                attributes.entry(attribute).or_insert_with(|| Value::Text(value.clone().into()));
             }
         }
     }

@@ -4,6 +4,7 @@
 //! allocates only its field list. Other formats also use the tree to pass values to the field
 //! mappers: a table cell is a `Json::Text`, and the accessors parse numbers from text too.
 
+mod escapes;
 mod flat;
 
 pub(crate) use flat::FlatObject;
@@ -267,7 +268,21 @@ impl<'a> Json<'a> {
         Json::Text(Cow::Borrowed(text))
     }
 
-    fn into_owned(self) -> Json<'static> {
+    /// Borrows a scalar. A list or an object loses its content.
+    #[inline]
+    pub(crate) fn from_scalar(value: &'a Value) -> Self {
+        match value {
+            Value::Null => Json::Null,
+            Value::Bool(b) => Json::Bool(*b),
+            Value::Int(n) => Json::Int(*n),
+            Value::Float(n) => Json::Float(*n),
+            Value::Text(text) => Json::cell(text),
+            Value::List(_) => Json::List(Vec::new()),
+            Value::Map(_) => Json::Map(Vec::new()),
+        }
+    }
+
+    pub(crate) fn into_owned(self) -> Json<'static> {
         let member =
             |(name, value): (Cow<'_, str>, Self)| (name.into_owned().into(), value.into_owned());
         match self {
@@ -398,10 +413,10 @@ impl<'a> Json<'a> {
             Json::Null => Value::Null,
             Json::Bool(b) => Value::Bool(b),
             Json::Int(n) => Value::Int(n),
-            Json::Big(n) => Value::Text(Text::from(n.to_string())),
+            Json::Big(n) => Value::Text(n.to_string().into()),
             Json::Float(n) if n.is_finite() => Value::Float(n),
-            Json::Float(n) => Value::Text(Text::from(format_float(n))),
-            Json::Text(t) => Value::Text(Text::from(t)),
+            Json::Float(n) => Value::Text(format_float(n).into()),
+            Json::Text(t) => Value::Text(t.into()),
             Json::List(items) => Value::List(items.into_iter().map(Json::into_value).collect()),
             Json::Map(members) => {
                 let named = members.into_iter().rev().map(|(n, v)| (Text::from(n), v.into_value()));

@@ -54,7 +54,7 @@ macro_rules! api {
     ($name:expr, $parse:expr) => {
         ($name, |draft, value| {
             let text: Text = $parse(value)?;
-            draft.event.extra.push(($name.into(), Value::Text(text)));
+            draft.event.extra.push(($name.into(), Value::Text(text.into())));
             Some(())
         })
     };

@@ -70,6 +70,14 @@ pub(crate) struct ParseContext<'r> {
     pub(crate) envelope: Envelope,
 }
 
+impl ParseContext<'_> {
+    /// Such a parser gets the first look at the members of every record, which rules out the fast
+    /// paths.
+    fn has_added_json_parser(&self) -> bool {
+        self.options.parsers.added().iter().any(Parser::is_json)
+    }
+}
+
 impl Format {
     /// All formats in detection order, most distinctive first.
     pub const ALL: [Self; 9] = [
@@ -145,6 +153,13 @@ impl Format {
             Self::Syslog => syslog::read(record, ctx),
             Self::Auditd if !record.starts_with(b"{") => auditd::read(record, ctx),
             Self::Windows if windows::sniffs_xml(record) => windows::read_xml(record),
+            Self::Windows
+                if !ctx.has_added_json_parser()
+                    && let Some(parsed) =
+                        windows::read_flat(record, ctx.options.utc_offset_seconds) =>
+            {
+                Ok(parsed)
+            }
             Self::Ndjson => match parse_members(record)? {
                 fields if self.claims(&fields) => self.read_members(fields, ctx),
                 _ => Err(Error::Foreign("generic JSON, the format detected for this source")),
@@ -159,8 +174,7 @@ impl Format {
             return Ok(parsed);
         }
         let fields = parse_members(record)?;
-        // An added parser gets the first look at every record, which needs its members.
-        if !ctx.options.parsers.added().iter().any(Parser::is_json) {
+        if !ctx.has_added_json_parser() {
             ctx.declared.zeek_layout.learn(&fields);
         }
         self.read_members(fields, ctx)

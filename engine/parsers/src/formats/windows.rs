@@ -9,10 +9,12 @@
 
 mod codes;
 mod ecs;
+mod flat;
 mod layouts;
 mod message;
 mod names;
 mod positional;
+mod record;
 mod wazuh;
 mod xml;
 
@@ -20,10 +22,10 @@ use crate::error::Error;
 use crate::formats::wrapper::lookup;
 pub(crate) use crate::frame::xml::starts_event as sniffs_xml;
 use crate::json::{self, Fields, Json};
-use crate::record::{EventDraft, Parsed};
-use domain::event::{AuthActivity, AuthOutcome, Authentication, Body};
-use domain::{Host, Text};
+use crate::record::Parsed;
+pub(crate) use flat::read as read_flat;
 use layouts::Provider;
+use record::Record;
 use std::borrow::Cow;
 
 /// The ways in which a JSON record can represent an event.
@@ -217,20 +219,9 @@ fn embedded_data(text: &str) -> Result<Fields<'static>, Error> {
 }
 
 fn owned_fields(fields: Fields<'_>) -> Fields<'static> {
-    fields.into_iter().map(|(name, value)| (name.into_owned().into(), owned(value))).collect()
-}
-
-fn owned(value: Json<'_>) -> Json<'static> {
-    match value {
-        Json::Null => Json::Null,
-        Json::Bool(flag) => Json::Bool(flag),
-        Json::Int(n) => Json::Int(n),
-        Json::Big(n) => Json::Big(n),
-        Json::Float(n) => Json::Float(n),
-        Json::Text(text) => Json::Text(text.into_owned().into()),
-        Json::List(items) => Json::List(items.into_iter().map(owned).collect()),
-        Json::Map(members) => Json::Map(owned_fields(members)),
-    }
+    let owned =
+        |(name, value): (Cow<'_, str>, Json<'_>)| (name.into_owned().into(), value.into_owned());
+    fields.into_iter().map(owned).collect()
 }
 
 fn event_id(flat: &Fields<'_>) -> Option<u64> {
@@ -240,35 +231,16 @@ fn event_id(flat: &Fields<'_>) -> Option<u64> {
 /// Builds an event from flat fields with the event log's names.
 fn build_event(mut flat: Fields<'_>, naming: Naming, utc_offset: i32) -> Result<Parsed, Error> {
     names::restore_security_channel(&mut flat);
-    let event_id = event_id(&flat);
-    if let Some(id) = event_id {
-        if let Some((_, value)) = flat.iter_mut().find(|(name, _)| name == "EventID") {
-            *value = Json::Int(id as i64);
-        }
+    if let Some(id) = event_id(&flat) {
         let provider = Provider::from_fields(&flat, id);
         if naming != Naming::Named {
             positional::name_values(&mut flat, provider, id, naming == Naming::Unnamed)?;
         }
-        codes::normalize(&mut flat, provider, id);
+        codes::normalize_unsigned(&mut flat, provider);
     }
-    let mut draft = EventDraft::new(body(event_id, &flat));
-    const TIMES: [&str; 6] =
-        ["SystemTime", "TimeCreated", "@timestamp", "EventTime", "TimeGenerated", "timestamp"];
-    for name in TIMES {
-        if draft.time.is_none()
-            && let Some(time) = json::remove(&mut flat, name)
-        {
-            draft.time = Some(time.time(if name == "EventTime" { utc_offset } else { 0 })?);
-            draft.typed += 1;
-        }
-    }
-    if let (None, Some(utc)) = (draft.time, json::get(&flat, "UtcTime")) {
-        draft.time = Some(utc.time(0)?);
-    }
-    fill_user_and_endpoints(&mut draft, &flat)?;
-    let service = service(&flat);
-    draft.add_extras(flat);
-    draft.finish("windows", &service)
+    let mut record = Record::with_capacity(flat.len());
+    flat.into_iter().for_each(|(name, value)| record.push(&name, value.into_value()));
+    record.into_event(utc_offset)
 }
 
 fn flatten_event<'a>(parts: Fields<'a>, flat: &mut Fields<'a>) {
@@ -305,9 +277,7 @@ const ATTRIBUTES: [&str; 2] = ["#attributes", "@attributes"];
 /// `Element_Attribute`. The creation time becomes plain `SystemTime`.
 fn flatten_system_field<'a>(name: Cow<'a, str>, value: Json<'a>, flat: &mut Fields<'a>) {
     let Json::Map(members) = value else {
-        let provider =
-            matches!(name.as_ref(), "Provider" | "ProviderName" | "SourceName" | "EventSourceName");
-        if provider && !json::has(flat, "Provider_Name") {
+        if is_provider(&name) && !json::has(flat, "Provider_Name") {
             flat.push((Cow::Borrowed("Provider_Name"), value.clone()));
         }
         if value != Json::Null && name != "Provider" {
@@ -328,6 +298,11 @@ fn flatten_system_field<'a>(name: Cow<'a, str>, value: Json<'a>, flat: &mut Fiel
             (_, value) => flat.push((attribute_name(&name, &inner), value)),
         }
     }
+}
+
+/// Returns whether exporters use `name` for `Provider_Name`.
+fn is_provider(name: &str) -> bool {
+    matches!(name, "Provider" | "ProviderName" | "SourceName" | "EventSourceName")
 }
 
 fn attribute_name<'a>(element: &str, attribute: &str) -> Cow<'a, str> {
@@ -397,116 +372,4 @@ fn named_data(item: Json<'_>) -> Result<(Cow<'_, str>, Json<'_>), Json<'_>> {
         }
     }
     name.map(|n| (n, text.clone())).ok_or(text)
-}
-
-/// Returns a field's text, unless it is empty or a placeholder.
-fn text_field(flat: &Fields<'_>, name: &str) -> Option<Text> {
-    json::get(flat, name).and_then(Json::text).filter(|t| !matches!(t.as_str(), "-" | "N/A"))
-}
-
-/// The domains of built-in local accounts such as `SYSTEM`. Treating them as one account across
-/// machines would look like lateral movement.
-const LOCAL_DOMAINS: [&str; 3] = ["NT AUTHORITY", "Window Manager", "Font Driver Host"];
-
-fn fill_user_and_endpoints(draft: &mut EventDraft, flat: &Fields<'_>) -> Result<(), Error> {
-    let logon = matches!(draft.body, Body::Authentication(_));
-    let accounts: &[&str] = if logon {
-        &["TargetUserName", "User"]
-    } else {
-        &["User", "SubjectUserName", "TargetUserName", "UserName"]
-    };
-    let domain = json::get_str(flat, "TargetDomainName").filter(|_| logon);
-    if domain.is_none_or(|d| !LOCAL_DOMAINS.iter().any(|local| local.eq_ignore_ascii_case(d))) {
-        draft.user = accounts.iter().find_map(|n| text_field(flat, n));
-    }
-    let host =
-        |names: &[&str]| names.iter().find_map(|n| text_field(flat, n)).map(|t| Host::parse(&t));
-    let port = |names: &[&str]| {
-        let is_set = |value: &&Json<'_>| value.text().is_some_and(|t| t != "-");
-        names.iter().find_map(|n| json::get(flat, n).filter(is_set)).map_or(Ok(None), Json::port)
-    };
-    draft.src_host = host(&["SourceIp", "IpAddress", "ClientAddress", "SourceAddress"]);
-    if logon && draft.src_host.as_ref().is_some_and(Host::is_loopback) {
-        // A local logon. The machine itself is set as the destination below.
-        draft.src_host = None;
-    }
-    if draft.src_host.is_some() {
-        draft.src_port = port(&["SourcePort", "IpPort"])?.filter(|p| *p != 0);
-    } else if let Some(client) = text_field(flat, "ClientIP") {
-        // Remote Desktop appends the port to the address.
-        let (address, port) = client.rsplit_once(':').unwrap_or((&client, ""));
-        draft.src_host = Some(Host::parse(address.trim_matches(['[', ']'])));
-        draft.src_port = port.parse().ok();
-    }
-    draft.dst_host = host(&["DestinationIp", "DestAddress"]);
-    if draft.dst_host.is_some() {
-        draft.dst_port = port(&["DestinationPort", "DestPort"])?;
-    } else {
-        draft.dst_host = host(&["Computer", "ComputerName", "Hostname", "host.name"]);
-    }
-    draft.typed += u32::from(draft.user.is_some()) + u32::from(draft.dst_host.is_some());
-    Ok(())
-}
-
-/// Returns an authentication body for Security log logons, logoffs and failed logons.
-fn body(event_id: Option<u64>, flat: &Fields<'_>) -> Body {
-    let security = json::get_str(flat, "Channel") == Some("Security");
-    let (activity, outcome) = match event_id {
-        Some(4624) if security => (AuthActivity::Logon, AuthOutcome::Success),
-        Some(4625) if security => (AuthActivity::Logon, AuthOutcome::Failure),
-        Some(4634 | 4647) if security => (AuthActivity::Logoff, AuthOutcome::Success),
-        Some(4648) if security => (AuthActivity::Switch, AuthOutcome::Unknown),
-        _ => return Body::Generic,
-    };
-    Body::Authentication(Box::new(Authentication {
-        activity,
-        outcome,
-        service: Some("windows".into()),
-        method: text_field(flat, "AuthenticationPackageName"),
-        // NTSTATUS STATUS_NO_SUCH_USER
-        invalid_user: ["Status", "SubStatus"]
-            .iter()
-            .any(|n| text_field(flat, n).is_some_and(|t| t.eq_ignore_ascii_case("0xc0000064"))),
-        attempts: 1,
-        ..Authentication::default()
-    }))
-}
-
-/// Returns Sigma's service name for the channel, falling back to the provider.
-fn service(flat: &Fields<'_>) -> Text {
-    // These two have nearly all events.
-    match json::get_str(flat, "Channel") {
-        Some("Security") => return Text::const_new("security"),
-        Some("Microsoft-Windows-Sysmon/Operational") => return Text::const_new("sysmon"),
-        _ => {}
-    }
-    let channel = text_field(flat, "Channel").or_else(|| text_field(flat, "Provider_Name"));
-    let lower = channel.unwrap_or_default().to_ascii_lowercase();
-    let service = match lower.as_str() {
-        "" => "unknown",
-        "windows powershell" => "powershell-classic",
-        "microsoft-windows-powershell/operational" | "powershellcore/operational" => "powershell",
-        "microsoft-windows-windows defender/operational" => "windefend",
-        "microsoft-windows-wmi-activity/operational" => "wmi",
-        "microsoft-windows-codeintegrity/operational" => "codeintegrity-operational",
-        "microsoft-windows-security-mitigations/kernel mode"
-        | "microsoft-windows-security-mitigations/user mode" => "security-mitigations",
-        "microsoft-windows-windows firewall with advanced security/firewall" => "firewall-as",
-        "microsoft-windows-driverframeworks-usermode/operational" => "driver-framework",
-        "microsoft-windows-printservice/admin" => "printservice-admin",
-        "microsoft-windows-printservice/operational" => "printservice-operational",
-        "microsoft-windows-smbclient/security" => "smbclient-security",
-        "microsoft-windows-smbclient/connectivity" => "smbclient-connectivity",
-        "microsoft-windows-smbserver/connectivity" => "smbserver-connectivity",
-        "microsoft-windows-ldap-client/debug" => "ldap",
-        "microsoft-windows-dns-client/operational" => "dns-client",
-        "microsoft-windows-appxdeploymentserver/operational" => "appxdeployment-server",
-        "microsoft-windows-security-auditing" => "security",
-        // `Microsoft-Windows-Sysmon/Operational` becomes `sysmon`, and `DNS Server` `dns-server`.
-        other => {
-            let name = other.strip_prefix("microsoft-windows-").unwrap_or(other);
-            return name.split('/').next().unwrap_or(name).replace(' ', "-").into();
-        }
-    };
-    service.into()
 }

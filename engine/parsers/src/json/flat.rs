@@ -3,21 +3,29 @@
 //! It handles only what sensors write, and gives up on everything else, including all invalid
 //! input. The caller then parses the record in full, which also yields the error message.
 
-use super::{Json, ValueVisitor};
+use super::{Json, ValueVisitor, escapes};
 use crate::number::Decimal;
+use domain::event::{FieldText, Value};
 use serde::de::{DeserializeSeed, IgnoredAny};
 use std::cell::Cell;
+use std::sync::Arc;
 
-/// A cursor in an object without white space or nested objects. After each name, one of the methods
-/// must read the value. They return `None`, without advancing, if the value is of another kind.
+/// The length from which a string stays in the record until it is read. Shorter ones are mostly
+/// paths, which rules always read, and longer ones messages, which they rarely do.
+const MIN_DEFERRED_BYTES: usize = 256;
+
+/// A cursor in an object without nested objects. After each name, one of the methods must read the
+/// value. They return `None`, without advancing, if the value is of another kind.
 pub(crate) struct FlatObject<'a> {
     text: &'a str,
     at: usize,
+    /// A copy of `text`, made for the first field that refers to it.
+    shared: Option<Arc<str>>,
 }
 
 impl<'a> FlatObject<'a> {
     pub(crate) fn new(text: &'a str) -> Self {
-        Self { text, at: 0 }
+        Self { text, at: 0, shared: None }
     }
 
     /// Returns whether all members have been read, and nothing follows the object.
@@ -35,6 +43,63 @@ impl<'a> FlatObject<'a> {
         let is_next = *first == separator && found == name.as_bytes();
         self.at += if is_next { name.len() + 4 } else { 0 };
         is_next
+    }
+
+    /// Reads the next name, which must not have escapes. A space may follow each separator.
+    #[inline(always)]
+    pub(crate) fn name(&mut self) -> Option<&'a str> {
+        self.separator(if self.at == 0 { b'{' } else { b',' })?;
+        let name = self.string()?;
+        self.separator(b':').map(|()| name)
+    }
+
+    #[inline(always)]
+    fn separator(&mut self, expected: u8) -> Option<()> {
+        let rest = self.rest().strip_prefix(&[expected])?;
+        self.at += 1 + usize::from(rest.first() == Some(&b' '));
+        Some(())
+    }
+
+    /// Reads a scalar as an untyped field, but not an integer above `i64::MAX`.
+    #[inline(always)]
+    pub(crate) fn field(&mut self) -> Option<Value> {
+        match self.rest().first()? {
+            b'"' => self.field_text().map(Value::Text),
+            b'{' | b'[' => None,
+            _ => self.value().filter(|it| !matches!(it, Json::Big(_))).map(Json::into_value),
+        }
+    }
+
+    /// Reads a string. A long one is not copied, but refers to the record.
+    #[inline(always)]
+    fn field_text(&mut self) -> Option<FieldText> {
+        let (bytes, start) = (self.text.as_bytes(), self.at + 1);
+        // `saved` is the number of bytes by which unescaping shortens the string.
+        let (mut end, mut saved) = (start, 0);
+        loop {
+            end += find_special(bytes.get(end..)?)?;
+            let (character, length) = match bytes[end] {
+                b'"' => break,
+                b'\\' => escapes::parse(&bytes[end..])?,
+                _ => return None,
+            };
+            end += length;
+            saved += length - character.len_utf8();
+        }
+        self.at = end + 1;
+        let content = self.text.get(start..end)?;
+        match (saved, content.len()) {
+            (0, ..MIN_DEFERRED_BYTES) => Some(content.into()),
+            (_, ..MIN_DEFERRED_BYTES) => Some(escapes::unescape(content).into()),
+            (0, _) => FieldText::verbatim(self.shared(), start..end),
+            (_, length) => {
+                FieldText::encoded(self.shared(), start..end, escapes::unescape, length - saved)
+            }
+        }
+    }
+
+    fn shared(&mut self) -> &Arc<str> {
+        self.shared.get_or_insert_with(|| self.text.into())
     }
 
     /// Reads a string without escapes.
@@ -94,7 +159,7 @@ impl<'a> FlatObject<'a> {
 
 /// Returns the position of the first quote, backslash or control character, eight bytes at a time.
 #[inline(always)]
-fn find_special(bytes: &[u8]) -> Option<usize> {
+pub(super) fn find_special(bytes: &[u8]) -> Option<usize> {
     let splat = |byte| u64::from_le_bytes([byte; 8]);
     let (words, tail) = bytes.as_chunks::<8>();
     for (index, word) in words.iter().enumerate() {

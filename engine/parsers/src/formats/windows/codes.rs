@@ -3,6 +3,8 @@
 
 use super::layouts::Provider;
 use crate::json::{Fields, Json};
+use domain::Text;
+use domain::event::Value;
 
 /// Returns the width in bits of a field that the event log shows in hexadecimal.
 fn width(name: &str) -> Option<u32> {
@@ -28,24 +30,38 @@ fn is_process_id(name: &str) -> bool {
     matches!(name, "ProcessId" | "NewProcessId" | "CallerProcessId")
 }
 
-/// Normalizes the codes among `flat`.
-pub(super) fn normalize(flat: &mut Fields<'_>, provider: Provider, event_id: u64) {
-    // Other providers use the same names for decimal numbers.
-    let has_codes = matches!(provider, Provider::Security | Provider::Sysmon);
+/// Other providers use the same names for decimal numbers.
+const fn has_codes(provider: Provider) -> bool {
+    matches!(provider, Provider::Security | Provider::Sysmon)
+}
+
+/// Normalizes the codes among `fields`.
+pub(super) fn normalize(fields: &mut [(Text, Value)], provider: Provider, event_id: u64) {
     // Process IDs are decimal in Sysmon and in the events of the filtering platform.
     let has_hex_pids =
         provider == Provider::Security && !matches!(event_id, 5150..=5159 | 5440..=5450);
-    for (name, value) in flat {
+    for (name, value) in fields {
+        let Some(bits) = width(name) else { continue };
         let code = match value {
-            Json::Text(text) => irregular_code(text).filter(|_| width(name).is_some()),
-            Json::Int(n) if has_codes && (has_hex_pids || !is_process_id(name)) => {
+            Value::Text(text) => irregular_code(text),
+            Value::Int(n) if has_codes(provider) && (has_hex_pids || !is_process_id(name)) => {
                 // .NET reads an NTSTATUS as a negative 32-bit number.
-                width(name).map(|bits| *n as u64 & (u64::MAX >> (64 - bits)))
+                Some(*n as u64 & (u64::MAX >> (64 - bits)))
             }
-            Json::Big(n) if has_codes => width(name).map(|_| *n),
             _ => None,
         };
         if let Some(code) = code {
+            *value = Value::Text(format!("{code:#x}").into());
+        }
+    }
+}
+
+/// Normalizes the codes above `i64::MAX`, which a [`Value`] would hold as decimal text.
+pub(super) fn normalize_unsigned(flat: &mut Fields<'_>, provider: Provider) {
+    for (name, value) in flat.iter_mut().filter(|_| has_codes(provider)) {
+        if let Json::Big(code) = *value
+            && width(name).is_some()
+        {
             *value = Json::Text(format!("{code:#x}").into());
         }
     }

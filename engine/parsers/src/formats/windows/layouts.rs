@@ -13,9 +13,13 @@ pub(super) enum Provider {
 }
 
 impl Provider {
-    /// Identifies the provider by the channel, or else by its name.
     pub(super) fn from_fields(flat: &Fields<'_>, event_id: u64) -> Self {
-        let named = |field| match json::get_str(flat, field)? {
+        Self::new(json::get_str(flat, "Channel"), json::get_str(flat, "Provider_Name"), event_id)
+    }
+
+    /// Identifies the provider by the channel, or else by its name.
+    pub(super) fn new(channel: Option<&str>, name: Option<&str>, event_id: u64) -> Self {
+        let named = |text: Option<&str>| match text? {
             // Other programs also write to the Security log, with other IDs.
             "Security" | "Microsoft-Windows-Security-Auditing" => {
                 matches!(event_id, 1100..=1108 | 4608..=6424).then_some(Self::Security)
@@ -30,7 +34,7 @@ impl Provider {
             "Service Control Manager" => Some(Self::ServiceControl),
             _ => None,
         };
-        named("Channel").or_else(|| named("Provider_Name")).unwrap_or(Self::Other)
+        named(channel).or_else(|| named(name)).unwrap_or(Self::Other)
     }
 
     /// Returns the layouts of an event, oldest first.

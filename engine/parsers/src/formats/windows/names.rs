@@ -97,12 +97,15 @@ pub(super) fn rename_powershell(fields: &mut Fields<'_>) {
 /// Sets the channel of audit events. Some exporters omit it, and others write the name that they
 /// were configured with, such as `security` or `ForwardedEvents`.
 pub(super) fn restore_security_channel(flat: &mut Fields<'_>) {
-    if json::get_str(flat, "Channel") != Some("Security")
-        && json::get_str(flat, "Provider_Name") == Some("Microsoft-Windows-Security-Auditing")
+    if lacks_security_channel(json::get_str(flat, "Channel"), json::get_str(flat, "Provider_Name"))
     {
         json::remove(flat, "Channel");
         flat.push(("Channel".into(), Json::cell("Security")));
     }
+}
+
+pub(super) fn lacks_security_channel(channel: Option<&str>, provider: Option<&str>) -> bool {
+    channel != Some("Security") && provider == Some("Microsoft-Windows-Security-Auditing")
 }
 
 fn is_byte_list(value: &Json<'_>) -> bool {

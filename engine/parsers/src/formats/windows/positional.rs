@@ -39,8 +39,12 @@ pub(super) fn name_values(
     let list = LISTS.iter().find_map(|list| {
         flat.iter().position(|(name, value)| matches!(value, Json::List(_)) && name == list)
     });
-    let may_lack_names = list.is_some() || is_unnamed || has_only_message(flat, provider, event_id);
-    if !may_lack_names || NAMED.iter().any(|name| json::has(flat, name)) {
+    let has = |name: &str| json::has(flat, name);
+    let lacks_names = match list.is_some() || is_unnamed {
+        true => !NAMED.into_iter().any(has),
+        false => has("Message") && lacks_fields(has, provider, event_id),
+    };
+    if !lacks_names {
         return Ok(());
     }
     let values: Vec<Json<'_>> = match list.map(|at| flat.remove(at).1) {
@@ -73,11 +77,11 @@ pub(super) fn name_values(
     Ok(())
 }
 
-/// Returns whether a known event has a message but none of its fields.
-fn has_only_message(flat: &Fields<'_>, provider: Provider, event_id: u64) -> bool {
+/// Returns whether a known event has none of its fields.
+pub(super) fn lacks_fields(has: impl Fn(&str) -> bool, provider: Provider, event_id: u64) -> bool {
     // Shippers use `ProcessID` for the process that logged the event.
-    let is_present = |name| name != "ProcessID" && json::has(flat, name);
-    json::has(flat, "Message")
+    let is_present = |name| name != "ProcessID" && has(name);
+    !NAMED.into_iter().any(&has)
         && provider.has_layout(event_id)
         && !provider.known_names(event_id).any(is_present)
 }

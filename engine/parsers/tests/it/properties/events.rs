@@ -49,7 +49,7 @@ fn value() -> impl Strategy<Value = Value> {
         any::<bool>().prop_map(Value::Bool),
         any::<i64>().prop_map(Value::Int),
         prop_oneof![-1e9..1e9f64, Just(1.0), Just(-0.0), Just(5e-324)].prop_map(Value::Float),
-        prop_oneof![text(), Just(Text::default())].prop_map(Value::Text),
+        prop_oneof![text(), Just(Text::default())].prop_map(|it| Value::Text(it.into())),
     ];
     leaf.prop_recursive(3, 12, 4, |inner| {
         prop_oneof![
