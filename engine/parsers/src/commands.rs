@@ -1,8 +1,8 @@
 //! Extracts the commands that sudo and cron log, under Sysmon's field names so that process rules
 //! match them.
 
-use crate::json::Json;
 use crate::record::EventDraft;
+use domain::event::Value;
 
 /// Adds the command fields of `message` to `draft`. `ran` is whether sudo allowed the command.
 pub(crate) fn add_fields(draft: &mut EventDraft, program: &str, message: &str, ran: bool) {
@@ -14,7 +14,7 @@ pub(crate) fn add_fields(draft: &mut EventDraft, program: &str, message: &str, r
 }
 
 fn add_text(draft: &mut EventDraft, name: &str, value: &str) {
-    draft.add_extra(name, Json::cell(value));
+    draft.extra.push((name.into(), Value::Text(value.into())));
 }
 
 /// Parses `alice : TTY=pts/0 ; PWD=/srv ; USER=root ; COMMAND=/usr/bin/id -u`. The command is

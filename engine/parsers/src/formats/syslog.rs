@@ -12,7 +12,6 @@ use super::{ParseContext, auditd};
 use crate::auth_message::{self, AuthMessage};
 use crate::error::Error;
 use crate::formats::wrapper::{self, Envelope};
-use crate::json::Json;
 use crate::record::{EventDraft, Parsed};
 use crate::{DecoderOptions, commands, time};
 use domain::event::{AuthOutcome, Authentication, Body, Value};
@@ -28,7 +27,7 @@ pub(super) struct Line<'a> {
     pub(super) program: &'a str,
     pid: Option<&'a str>,
     message_id: Option<&'a str>,
-    data: Vec<(String, String)>,
+    data: Vec<(Text, Value)>,
     pub(super) message: &'a str,
     /// Whether a container runtime wrote the header.
     from_container: bool,
@@ -170,9 +169,10 @@ fn build_event(line: Line<'_>, text: &str, ctx: &mut ParseContext<'_>) -> Result
         return audited;
     }
     let last = &mut *ctx.last_logon;
-    let program = line.program.rsplit('/').next().unwrap_or(line.program).to_ascii_lowercase();
+    let mut program = Text::from(line.program.rsplit('/').next().unwrap_or(line.program));
+    program.make_ascii_lowercase();
     // Since OpenSSH 9.8, `sshd-session` handles connections.
-    let program = if program == "sshd-session" { "sshd".to_owned() } else { program };
+    let program = if program == "sshd-session" { Text::const_new("sshd") } else { program };
     let mut draft = EventDraft::new(Body::Generic);
     draft.time = Some(line.time.ok_or_else(|| Error::Time(crate::error::abbreviate(text)))?);
     let named = Some(line.host).filter(|host| !matches!(*host, "" | "-"));
@@ -182,7 +182,7 @@ fn build_event(line: Line<'_>, text: &str, ctx: &mut ParseContext<'_>) -> Result
         Some(times) => match last.as_ref().filter(|last| last.host == line.host) {
             Some(last) => {
                 let auth = AuthMessage { attempts: times, ..last.auth.clone() };
-                (last.program.to_string(), Some(auth))
+                (last.program.clone(), Some(auth))
             }
             None => (program, None),
         },
@@ -194,7 +194,7 @@ fn build_event(line: Line<'_>, text: &str, ctx: &mut ParseContext<'_>) -> Result
             let auth = parse(line.message).or_else(|| parse(&plain()?));
             *last = auth.clone().map(|auth| LastLogon {
                 host: line.host.into(),
-                program: program.as_str().into(),
+                program: program.clone(),
                 auth,
             });
             (program, auth)
@@ -226,24 +226,22 @@ fn build_event(line: Line<'_>, text: &str, ctx: &mut ParseContext<'_>) -> Result
     let refused =
         matches!(&draft.body, Body::Authentication(a) if a.outcome == AuthOutcome::Failure);
     commands::add_fields(&mut draft, &program, line.message, !refused);
-    for (name, value) in line.data {
-        draft.add_extra(&name, Json::Text(Cow::Owned(value)));
-    }
-    let service = if program.is_empty() { Text::from("syslog") } else { Text::from(program) };
-    draft.finish("linux", &service)
+    draft.extra.extend(line.data);
+    draft.finish("linux", if program.is_empty() { "syslog" } else { &program })
 }
 
 fn add_extra_fields(draft: &mut EventDraft, line: &Line<'_>) {
-    draft.add_extra("message", Json::cell(line.message));
+    let mut add = |name, value| draft.extra.push((Text::const_new(name), value));
+    add("message", Value::Text(line.message.into()));
     if let Some(pid) = line.pid {
-        draft.add_extra("pid", pid.parse().map_or(Json::cell(pid), Json::Int));
+        add("pid", pid.parse().map_or_else(|_| Value::Text(pid.into()), Value::Int));
     }
     if let Some(priority) = line.priority {
-        draft.add_extra("facility", Json::Int(i64::from(priority / 8)));
-        draft.add_extra("severity", Json::Int(i64::from(priority % 8)));
+        add("facility", Value::Int(i64::from(priority / 8)));
+        add("severity", Value::Int(i64::from(priority % 8)));
     }
     if let Some(id) = line.message_id {
-        draft.add_extra("msgid", Json::cell(id));
+        add("msgid", Value::Text(id.into()));
     }
 }
 
@@ -449,7 +447,7 @@ fn split_rfc5424<'a>(
 
 /// Parses structured data (`[id name="value" ..]..`) into fields named `id.name`. `\"`, `\\` and
 /// `\]` are escapes.
-fn structured_data(text: &str) -> Result<(Vec<(String, String)>, &str), Error> {
+fn structured_data(text: &str) -> Result<(Vec<(Text, Value)>, &str), Error> {
     const BROKEN: Error = Error::Syslog("malformed structured data");
     let mut found = Vec::new();
     let mut rest = text;
@@ -463,7 +461,7 @@ fn structured_data(text: &str) -> Result<(Vec<(String, String)>, &str), Error> {
         while let Some(parameter) = rest.strip_prefix(' ') {
             let (name, quoted) = parameter.split_once("=\"").ok_or(BROKEN)?;
             let (value, after) = quoted_value(quoted).ok_or(BROKEN)?;
-            found.push((format!("{id}.{name}"), value));
+            found.push((Text::from_iter([id, ".", name]), Value::Text(value.into())));
             rest = after;
         }
         rest = rest.strip_prefix(']').ok_or(BROKEN)?;
@@ -472,8 +470,8 @@ fn structured_data(text: &str) -> Result<(Vec<(String, String)>, &str), Error> {
 }
 
 /// Returns the value up to its closing quote, and the remaining text.
-fn quoted_value(text: &str) -> Option<(String, &str)> {
-    let mut value = String::new();
+fn quoted_value(text: &str) -> Option<(Text, &str)> {
+    let mut value = Text::default();
     let mut chars = text.char_indices();
     while let Some((i, c)) = chars.next() {
         match c {
