@@ -57,11 +57,22 @@ impl TestCluster {
     }
 
     pub fn start(dir: &Path, port: u16, extra_args: &[&str]) -> Self {
+        Self::start_with_env(dir, port, extra_args, &[])
+    }
+
+    /// Starts a cluster whose nodes have the environment variables `env`.
+    pub fn start_with_env(
+        dir: &Path,
+        port: u16,
+        extra_args: &[&str],
+        env: &[(&str, &str)],
+    ) -> Self {
         let out = File::create(dir.join("up.out")).unwrap();
         let error = out.try_clone().unwrap();
         let child = watchfire(dir)
             .args(["up", "--port", &port.to_string()])
             .args(extra_args)
+            .envs(env.iter().copied())
             .stdout(out)
             .stderr(error)
             .spawn()

@@ -88,8 +88,12 @@ pub struct Cluster {
 
 impl Cluster {
     pub fn start() -> Self {
+        Self::start_with_env(&[])
+    }
+
+    pub fn start_with_env(env: &[(&str, &str)]) -> Self {
         let (temp, port) = (tempfile::tempdir().unwrap(), reserve_ports());
-        let up = Some(TestCluster::start(temp.path(), port, &[]));
+        let up = Some(TestCluster::start_with_env(temp.path(), port, &[], env));
         Self { up, auth: key(temp.path(), "admin"), temp, port }
     }
 

@@ -12,11 +12,8 @@ pub(crate) mod notes;
 use crate::detect::{read, trim_record};
 use crate::duplicates::RecentRecords;
 use crate::error::Error;
-use crate::formats::auditd::PendingSyscall;
 use crate::formats::clock::LocalClock;
 use crate::formats::declared::ParserState;
-use crate::formats::syslog::LastLogon;
-use crate::formats::wrapper::Envelope;
 use crate::formats::zeek_tsv::Layouts;
 use crate::formats::{DecoderOptions, Format, Headers, ParseContext, csv};
 use crate::frame::{Frame, Framer};
@@ -31,6 +28,7 @@ use domain::limits::MAX_BATCH_SPAN_SECS;
 use domain::{Event, EventBatch, IntakeCounts, SourceId, Text, Timestamp};
 use notes::NoteTaker;
 use serde::{Deserialize, Serialize};
+use std::collections::VecDeque;
 
 /// The total [`weight`] at which a batch is closed early, so that it cannot hold 256 large records.
 pub const MAX_BATCH_WEIGHT: usize = 3 << 18;
@@ -91,8 +89,8 @@ pub struct Decoder {
     framer: Framer,
     /// The offset after the last byte pushed.
     pushed: u64,
-    /// The events of the last chunk, if it was parsed ahead.
-    prepared: Option<PreparedRecords>,
+    /// The events of the buffered chunks that were parsed ahead.
+    prepared: VecDeque<PreparedRecords>,
     predecoded: u64,
     format: Option<Format>,
     headers: Headers,
@@ -104,11 +102,7 @@ pub struct Decoder {
     notes: Option<NoteTaker>,
     /// Present after [`Self::align_batches`].
     alignment: Option<Alignment>,
-    /// Not checkpointed, so `last message repeated 5 times` has no referent right after a resume.
-    last_logon: Option<LastLogon>,
-    /// Not checkpointed either.
-    last_syscall: Option<PendingSyscall>,
-    /// Not checkpointed either, so a resumed decoder starts from the configured year and offset.
+    /// Not checkpointed, so a resumed decoder starts from the configured year and offset.
     clock: LocalClock,
     /// Too large to checkpoint, so a duplicate of a record before a resume is not noticed.
     recent: RecentRecords,
@@ -150,7 +144,7 @@ impl Decoder {
             source: checkpoint.source,
             framer: Framer::new(checkpoint.offset, checkpoint.line, options.max_record_bytes),
             pushed: checkpoint.offset,
-            prepared: None,
+            prepared: VecDeque::new(),
             predecoded: 0,
             format: options.format.or(checkpoint.format),
             headers: checkpoint.headers.clone(),
@@ -158,8 +152,6 @@ impl Decoder {
             rejections: None,
             notes: None,
             alignment: None,
-            last_logon: None,
-            last_syscall: None,
             clock: LocalClock::new(&options),
             recent: RecentRecords::default(),
             declared: ParserState::default(),
@@ -381,15 +373,9 @@ impl Decoder {
                     if let Some(parsed) = prepared.take() {
                         return (Ok(parsed), self.format);
                     }
-                    let mut ctx = ParseContext {
-                        headers: &mut self.headers,
-                        layouts: self.layouts.as_mut(),
-                        last_logon: &mut self.last_logon,
-                        last_syscall: &mut self.last_syscall,
-                        declared: &mut self.declared,
-                        options,
-                        envelope: Envelope::default(),
-                    };
+                    let layouts = self.layouts.as_mut();
+                    let mut ctx =
+                        ParseContext::new(&mut self.headers, layouts, &mut self.declared, options);
                     (read(record, &mut self.format, &mut ctx), self.format)
                 };
                 let (mut parsed, format) = parse(&self.options);

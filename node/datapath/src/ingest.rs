@@ -29,6 +29,7 @@ use cluster::transport::Transport;
 use detection::rules::RuleSet;
 use domain::{EventBatch, Text, lock};
 use parsers::{Checkpoint, Decoder, DecoderOptions, RecordNotes};
+use pipeline::parallel_decoding;
 use pipeline::recognition::UntypedCounts;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex};
@@ -80,7 +81,8 @@ struct Decoded {
 }
 
 impl Decoded {
-    fn decode(
+    async fn decode(
+        source: &str,
         mut options: DecoderOptions,
         at: Option<&Checkpoint>,
         bytes: &[u8],
@@ -91,7 +93,7 @@ impl Decoded {
         let mut decoder = decoder(&options, at);
         decoder.list_rejections();
         decoder.note_records();
-        decoder.push(bytes);
+        parallel_decoding::push(&mut decoder, bytes).await;
         if last {
             decoder.finish();
         }
@@ -107,6 +109,7 @@ impl Decoded {
             batches.push((batch, start));
             start = end;
         }
+        parallel_decoding::log(source, &decoder);
         let (rejections, notes) = (decoder.take_rejections(), decoder.take_notes());
         Self { decoder, batches, weight, rejections, notes }
     }
@@ -187,7 +190,7 @@ impl Ingest {
             return DataResponse::Refused(reason);
         }
         let options = DecoderOptions { parsers: self.rules.current().parsers().clone(), ..options };
-        let decoded = Decoded::decode(options, at.as_deref(), bytes, last);
+        let decoded = Decoded::decode(&source, options, at.as_deref(), bytes, last).await;
         let is_replay = site.as_ref().is_some_and(|site| site.is_replay);
         let analysis = self.analyze(site.clone(), &source, durability, &decoded.batches);
         let received = [decoded.received(&source)];

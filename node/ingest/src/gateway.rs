@@ -22,6 +22,7 @@ use headers::HeaderStore;
 use host::clock::{Clock as _, SystemClock, set_reference_date};
 use host::timezone::Timezone;
 use parsers::{Decoder, DecoderOptions};
+use pipeline::parallel_decoding;
 use pipeline::recognition::UntypedCounts;
 use serde::{Deserialize, Serialize};
 use std::sync::{Arc, Weak};
@@ -224,7 +225,7 @@ impl Gateway {
         let (mut tally, mut kinds) = (Tally::default(), UntypedCounts::default());
         let mut chunks = request.records.chunks(CHUNK_BYTES).peekable();
         while let Some(chunk) = chunks.next() {
-            decoder.push(chunk);
+            parallel_decoding::push(&mut decoder, chunk).await;
             let is_last = chunks.peek().is_none();
             if is_last {
                 decoder.finish();
@@ -249,6 +250,7 @@ impl Gateway {
             }
             tokio::task::yield_now().await;
         }
+        parallel_decoding::log(request.source, &decoder);
         let latest = decoder.sender_headers();
         if analyzes && latest != headers {
             self.headers.store(registers, request.source, latest).await?;

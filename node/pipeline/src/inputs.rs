@@ -299,8 +299,8 @@ impl Input {
         while self.ahead.len() < self.parallel_chunks
             && self.file.is_some()
             && self.ahead.back().is_none_or(|(_, step)| matches!(step, Ok(Step::Data(1..))))
-            && let Some(predecoder) = self.decoder.predecoder()
         {
+            let predecoder = self.decoder.predecoder();
             let (bytes, step) = self.read_chunk().await?;
             self.ahead.push_back((spawn_blocking(move || predecoder.decode(bytes)), step));
         }

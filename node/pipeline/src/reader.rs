@@ -50,9 +50,6 @@ enum NextStep {
 /// dozen logs at a time. Followed logs are all open, and this many are decoded ahead.
 pub const MAX_MERGED_INPUTS: usize = 64;
 
-/// Decoding is about a quarter of the work, so from here on it would be the bottleneck.
-const MIN_SHARDS_TO_PARSE_AHEAD: usize = 3;
-
 /// The outcome of reading one input.
 #[derive(Clone, Debug, Default)]
 pub struct InputSummary {
@@ -287,10 +284,9 @@ impl InputReader {
     }
 }
 
-/// Returns the number of chunks that each of the open `inputs` parses ahead. With few shards,
-/// one thread keeps up, and more would only cost CPU time.
+/// Returns the number of chunks that each of the open `inputs` parses ahead.
 fn parallel_chunks(shards: usize, inputs: usize) -> usize {
-    if shards < MIN_SHARDS_TO_PARSE_AHEAD { 0 } else { (shards / inputs.max(1)).max(2) }
+    if shards < crate::parallel_decoding::MIN_THREADS { 0 } else { (shards / inputs.max(1)).max(2) }
 }
 
 fn summarize(input: &Input, late: u64) -> InputSummary {

@@ -1,34 +1,41 @@
 //! Parses chunks ahead of their decoder, so that other threads can do most of its work.
 //!
-//! The rows of Zeek tables and the records of the JSON formats depend only on the format, the
-//! header and the offset of local times. A [`Predecoder`] assumes that these will not change, and
-//! parses each line of a chunk. The decoder still frames and counts every record, and takes a
-//! prepared event only if the record and the assumptions match. The result is therefore the same.
+//! Nearly every record depends only on the format, the table headers and the settings for local
+//! times. A [`Predecoder`] assumes that these will not change, and parses the records of a chunk.
+//! The decoder still frames and counts every record, and takes a prepared event only if the record
+//! and the assumptions match. It parses all others itself, so the result is the same.
 
 use super::Decoder;
 use crate::detect::{read, trim_record};
 use crate::formats::declared::ParserState;
-use crate::formats::wrapper::Envelope;
+use crate::formats::syslog::history::HistoryUpdate;
+use crate::formats::zeek_tsv::Layouts;
 use crate::formats::{DecoderOptions, Format, Headers, ParseContext};
+use crate::frame::{Frame, Framer};
 use crate::record::Parsed;
 use domain::event::Position;
+use domain::{Event, Text};
 use std::collections::VecDeque;
+use std::mem::take;
 use std::ops::Range;
-use std::sync::Arc;
 
 /// The most memory for the events of one chunk. Short rows under a long header expand a
 /// thousandfold, and the decoder parses the rest of them itself.
 const MAX_BYTES: usize = 2 << 20;
 
+/// The number of consecutive unusable records after which a chunk is left to the decoder.
+const MAX_MISSES: usize = 64;
+
 /// A copy of the state of a [`Decoder`] that parsing depends on.
 #[derive(Debug)]
 pub struct Predecoder {
-    format: Format,
+    format: Option<Format>,
     headers: Headers,
+    layouts: Option<Layouts>,
     options: DecoderOptions,
 }
 
-/// A chunk of a source with the events of its complete lines, for [`Decoder::push_decoded`].
+/// A chunk of a source with the events of its complete records, for [`Decoder::push_decoded`].
 #[derive(Debug)]
 pub struct DecodedChunk {
     bytes: Vec<u8>,
@@ -40,8 +47,22 @@ pub(super) struct PreparedRecords {
     assumed: Predecoder,
     /// The offset of the chunk in its source.
     start: u64,
-    /// The offset in the chunk, the length and the result of each record.
-    records: VecDeque<(usize, usize, Parsed)>,
+    records: VecDeque<PreparedRecord>,
+}
+
+/// An event, with everything else that parsing its record would have left in the decoder.
+#[derive(Debug)]
+struct PreparedRecord {
+    /// The offset in the chunk.
+    offset: u64,
+    length: usize,
+    /// The format both before and after the record.
+    format: Option<Format>,
+    parsed: Parsed,
+    parser: Option<Text>,
+    redacted: Option<Vec<u8>>,
+    has_broken_json: bool,
+    history: HistoryUpdate,
 }
 
 impl From<Vec<u8>> for DecodedChunk {
@@ -51,72 +72,106 @@ impl From<Vec<u8>> for DecodedChunk {
 }
 
 impl Predecoder {
-    /// Parses the lines of `bytes`, up to the first one that is not an event in the same format.
+    /// Parses the records of `bytes` up to the first one that changes a header.
     pub fn decode(self, bytes: Vec<u8>) -> DecodedChunk {
-        let mut ctx = ParseContext {
-            headers: &mut self.headers.clone(),
-            layouts: None,
-            last_logon: &mut None,
-            last_syscall: &mut None,
-            declared: &mut ParserState::default(),
-            options: &self.options,
-            envelope: Envelope::default(),
-        };
-        let (mut format, mut records, mut size) = (Some(self.format), VecDeque::new(), 0);
         // The first line may have begun in the previous chunk.
-        let ends = memchr::memchr_iter(b'\n', &bytes);
-        for (start, end) in ends.clone().map(|end| end + 1).zip(ends.skip(1)) {
-            let record = trim_record(&bytes[start..end], Position { offset: 1, line: 0 });
-            let Ok(Parsed::Event(event, typed)) = read(record, &mut format, &mut ctx) else {
-                break;
-            };
-            size += size_of::<domain::Event>() + crate::weight(&event);
-            if format != Some(self.format) || ctx.declared.parser.is_some() || size > MAX_BYTES {
+        let Some(start) = memchr::memchr(b'\n', &bytes).map(|end| end + 1) else {
+            return bytes.into();
+        };
+        let mut framer = Framer::new(start as u64, 0, self.options.max_record_bytes);
+        framer.push(&bytes[start..]);
+        let records = self.prepare(framer);
+        DecodedChunk { bytes, prepared: Some(PreparedRecords { assumed: self, start: 0, records }) }
+    }
+
+    fn prepare(&self, mut framer: Framer) -> VecDeque<PreparedRecord> {
+        let (mut headers, mut layouts) = (self.headers.clone(), self.layouts.clone());
+        let (mut format, mut state) = (self.format, ParserState::default());
+        let (mut records, mut size, mut misses) = (VecDeque::new(), 0, 0);
+        while misses < MAX_MISSES
+            && let Some((position, frame)) = framer.next()
+        {
+            misses += 1;
+            let Frame::Record { start, end } = frame else { continue };
+            let (record, previous) = (trim_record(&framer.bytes()[start..end], position), format);
+            let mut ctx =
+                ParseContext::new(&mut headers, layouts.as_mut(), &mut state, &self.options);
+            let parsed = read(record, &mut format, &mut ctx);
+            if let Ok(Parsed::Event(event, _)) = &parsed {
+                size += size_of::<Event>() + crate::weight(event);
+            }
+            if size > MAX_BYTES || !self.has_headers(&headers, layouts.as_ref()) {
                 break;
             }
-            records.push_back((start, end - start, Parsed::Event(event, typed)));
+            let (parser, redacted) = (state.parser.take(), state.redacted.take());
+            let has_broken_json = take(&mut state.has_broken_json);
+            if let Some(history) = take(&mut state.history).into_update()
+                && let Ok(parsed @ Parsed::Event(..)) = parsed
+                && format == previous
+            {
+                misses = 0;
+                records.push_back(PreparedRecord {
+                    offset: position.offset,
+                    length: end - start,
+                    format,
+                    parsed,
+                    parser,
+                    redacted,
+                    has_broken_json,
+                    history,
+                });
+            }
         }
-        DecodedChunk { bytes, prepared: Some(PreparedRecords { assumed: self, start: 0, records }) }
+        records
+    }
+
+    fn has_headers(&self, headers: &Headers, layouts: Option<&Layouts>) -> bool {
+        self.headers.is_same(headers)
+            && self.layouts.iter().zip(layouts).all(|(own, other)| own.is_same(other))
     }
 }
 
 impl Decoder {
-    /// Returns a parser for a later chunk, or `None` if records in the current format depend on
-    /// those before them.
-    pub fn predecoder(&self) -> Option<Predecoder> {
-        let format = self.format.filter(|format| match format {
-            Format::ZeekTsv => {
-                self.layouts.is_none()
-                    && self.headers.zeek.as_ref().is_some_and(|it| it.has_columns())
-            }
-            Format::ZeekJson | Format::SuricataEve | Format::Ocsf | Format::Windows => true,
-            Format::Syslog | Format::Csv | Format::Ndjson | Format::Auditd => false,
-        })?;
-        Some(Predecoder { format, headers: self.headers.clone(), options: self.options.clone() })
+    /// Returns a parser for a later chunk.
+    pub fn predecoder(&self) -> Predecoder {
+        let (headers, layouts) = (self.headers.clone(), self.layouts.clone());
+        Predecoder { format: self.format, headers, layouts, options: self.options.clone() }
     }
 
     /// Like [`Self::push`], for a chunk from a [`Predecoder`] of this decoder.
     pub fn push_decoded(&mut self, chunk: DecodedChunk) {
-        self.prepared = chunk.prepared.map(|it| PreparedRecords { start: self.pushed, ..it });
+        let prepared = chunk.prepared.filter(|it| !it.records.is_empty());
+        self.prepared.extend(prepared.map(|it| PreparedRecords { start: self.pushed, ..it }));
         self.push(&chunk.bytes);
     }
 
     /// Returns the event of the record at `range` in the framer, if it was parsed in this state.
+    #[inline]
     pub(super) fn take_prepared(
         &mut self,
         position: Position,
         range: Range<usize>,
     ) -> Option<Parsed> {
-        let PreparedRecords { assumed, start, records } = self.prepared.as_mut()?;
-        let at = usize::try_from(position.offset.checked_sub(*start)?).ok()?;
-        while records.pop_front_if(|record| record.0 < at).is_some() {}
-        let (.., parsed) = records.pop_front_if(|it| (it.0, it.1) == (at, range.len()))?;
-        let zeek_header = |headers: &Headers| headers.zeek.as_ref().map(Arc::as_ptr);
-        let is_valid = self.format == Some(assumed.format)
-            && zeek_header(&self.headers) == zeek_header(&assumed.headers)
-            && self.options.utc_offset_seconds == assumed.options.utc_offset_seconds;
-        self.predecoded += u64::from(is_valid);
-        is_valid.then_some(parsed)
+        while self.prepared.get(1).is_some_and(|next| next.start <= position.offset) {
+            self.prepared.pop_front();
+        }
+        let PreparedRecords { assumed, start, records } = self.prepared.front_mut()?;
+        let offset = position.offset.checked_sub(*start)?;
+        while records.pop_front_if(|record| record.offset < offset).is_some() {}
+        let record = records.pop_front_if(|it| (it.offset, it.length) == (offset, range.len()))?;
+        let times = |it: &DecoderOptions| (it.utc_offset_seconds, it.reference_year, it.not_after);
+        if record.format != self.format
+            || !assumed.has_headers(&self.headers, self.layouts.as_ref())
+            || times(&assumed.options) != times(&self.options)
+        {
+            return None;
+        }
+        self.predecoded += 1;
+        let state = &mut self.declared;
+        (state.parser, state.redacted) = (record.parser, record.redacted);
+        state.has_broken_json = record.has_broken_json;
+        state.history.apply(record.history);
+        Some(record.parsed)
     }
 
     /// Returns the number of records whose events came from a [`Predecoder`].
@@ -131,7 +186,7 @@ mod tests {
     use domain::SourceId;
     use proptest::prelude::*;
 
-    const LINES: [&str; 10] = [
+    const LINES: [&str; 22] = [
         "#fields\tts\tuid\tid.orig_h\n",
         "#fields\tts\tid.orig_h\tuid\n",
         "1767600000.000001\t10.0.0.1\t10.0.0.2\n",
@@ -143,17 +198,33 @@ mod tests {
         "{\"EventTime\":\"2026-10-25 02:01:00\",\"EventID\":1,\"Channel\":\"a\"}\n",
         "{\n",
         "Jan  5 08:00:01 web sshd[1]: Failed password for root from 10.0.0.9 port 1 ssh2\n",
+        "Dec 31 23:59:59 web cron[2]: (root) CMD (true)\n",
+        "Jan  5 08:00:02 web last message repeated 5 times\n",
+        "Jan  5 08:00:03 web audisp: type=SYSCALL msg=audit(1767600003.1:7): syscall=59 pid=9\n",
+        "Jan  5 08:00:03 web audisp: type=EXECVE msg=audit(1767600003.1:7): argc=1 a0=\"id\"\n",
+        "type=SYSCALL msg=audit(1767600004.1:8): pid=9\n\
+         type=CWD msg=audit(1767600004.1:8): cwd=/\n",
+        "time,src_ip,dst_ip\n",
+        "2026-01-05 08:00:05,10.0.0.1,10.0.0.2\n",
+        "{\"time\":1767600006,\"user\":\"ana\"}\n",
+        "{\"log\":\"Jan  5 08:00:07 web sshd[1]: Invalid user bo from 10.0.0.8 port 2\"}\n",
+        "10.0.0.7 - - [05/Jan/2026:08:00:08 +0000] \"GET / HTTP/1.1\" 200 5 \"-\" \"curl\"\n",
+        "{\n \"time\": 1767600009,\n \"a\": [\n  {\n   \"time\": 1767600010\n  }\n ]\n}\n",
+        "\n",
         "junk\n",
     ];
 
     /// Decodes `text` in chunks, each parsed in the state of `lead` chunks before, if any.
-    fn decode(text: &str, size: usize, lead: Option<usize>) -> (String, u64) {
-        let mut decoder = Decoder::new(SourceId(0), DecoderOptions::default());
+    fn decode(text: &str, size: usize, lead: Option<usize>, is_sender: bool) -> (String, u64) {
+        let mut decoder = match is_sender {
+            true => Decoder::for_sender(DecoderOptions::default(), Default::default()),
+            false => Decoder::new(SourceId(0), DecoderOptions::default()),
+        };
         let (mut states, mut batches) = (VecDeque::new(), Vec::new());
         for chunk in text.as_bytes().chunks(size).map(<[u8]>::to_vec) {
             states.push_back(decoder.predecoder());
             let is_due = lead.is_some_and(|lead| states.len() > lead);
-            decoder.push_decoded(match states.pop_front_if(|_| is_due).flatten() {
+            decoder.push_decoded(match states.pop_front_if(|_| is_due) {
                 Some(predecoder) => predecoder.decode(chunk),
                 None => chunk.into(),
             });
@@ -161,20 +232,31 @@ mod tests {
         }
         decoder.finish();
         batches.extend(std::iter::from_fn(|| decoder.next_batch(true)));
-        (format!("{batches:?} {:?}", decoder.quarantine()), decoder.predecoded())
+        let summary = (decoder.quarantine(), decoder.format_name(), decoder.coverage());
+        (format!("{batches:?} {summary:?}"), decoder.predecoded())
     }
 
     #[test]
-    fn most_rows_of_a_table_are_parsed_ahead() {
-        let text = LINES[0].to_owned() + &LINES[2].repeat(1_000);
-        assert!(decode(&text, 1_024, Some(2)).1 > 850);
+    fn most_records_of_every_format_are_parsed_ahead() {
+        let tables = [(LINES[0], 2), (LINES[14], 15)];
+        for (header, line) in tables.into_iter().chain([4, 6, 8, 16, 17, 18, 19].map(|n| ("", n))) {
+            let text = header.to_owned() + &LINES[line].repeat(2_000);
+            for is_sender in [false, true] {
+                let parsed = decode(&text, 2_048, Some(2), is_sender).1;
+                assert!(parsed > 1_700, "{parsed} of {}", LINES[line]);
+            }
+        }
+        let audit = |id: usize| LINES[13].replace(":8)", &format!(":{id})"));
+        assert!(
+            decode(&(0..2_000).map(audit).collect::<String>(), 2_048, Some(2), false).1 > 1_700
+        );
     }
 
     #[test]
     fn events_of_a_chunk_take_bounded_memory() {
         let text =
             format!("#fields\tts\t{}\n", "n".repeat(60_000)) + &"1767600000\tx\n".repeat(400);
-        assert!((1..40).contains(&decode(&text, 60_020, Some(0)).1));
+        assert!((1..40).contains(&decode(&text, 60_020, Some(0), false).1));
     }
 
     proptest! {
@@ -183,9 +265,11 @@ mod tests {
             runs in prop::collection::vec((0..LINES.len(), 1..8usize), 0..30),
             size in 50..600usize,
             lead in 0..3usize,
+            is_sender: bool,
         ) {
             let text: String = runs.iter().map(|(line, n)| LINES[*line].repeat(*n)).collect();
-            prop_assert_eq!(decode(&text, size, Some(lead)).0, decode(&text, size, None).0);
+            let events = |lead| decode(&text, size, lead, is_sender).0;
+            prop_assert_eq!(events(Some(lead)), events(None));
         }
     }
 }

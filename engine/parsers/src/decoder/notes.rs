@@ -7,7 +7,6 @@
 use super::Decoder;
 use crate::error::Error;
 use crate::formats::declared::ParserState;
-use crate::formats::wrapper::Envelope;
 use crate::formats::{DecoderOptions, Format, Headers, ParseContext, zeek_tsv};
 use crate::record::Parsed;
 use domain::Event;
@@ -170,15 +169,8 @@ impl Reparser {
     }
 
     pub fn parse(&mut self, raw: &[u8]) -> Option<Event> {
-        let mut ctx = ParseContext {
-            headers: &mut self.headers,
-            layouts: None,
-            last_logon: &mut None,
-            last_syscall: &mut None,
-            declared: &mut ParserState::default(),
-            options: &self.options,
-            envelope: Envelope::default(),
-        };
+        let mut state = ParserState::default();
+        let mut ctx = ParseContext::new(&mut self.headers, None, &mut state, &self.options);
         match self.format.read(raw, &mut ctx) {
             Ok(Parsed::Event(event, _)) => Some(*event),
             _ => None,

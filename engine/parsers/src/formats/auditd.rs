@@ -116,9 +116,10 @@ pub(super) fn read_message(
     let mut builder = AuditEventBuilder::default();
     let (kind, event) = (header.kind, format!("{host} {} {}", header.node, header.id));
     builder.add_record(header);
+    let last = ctx.declared.history.syscall();
     if kind == "SYSCALL" {
-        *ctx.last_syscall = Some(PendingSyscall { event, fields: builder.syscall_fields() });
-    } else if let Some(call) = ctx.last_syscall.as_ref().filter(|call| call.event == event) {
+        *last = Some(PendingSyscall { event, fields: builder.syscall_fields() });
+    } else if let Some(call) = last.as_ref().filter(|call| call.event == event) {
         for (name, value) in &call.fields {
             builder.add_field(name.clone(), Cow::Owned(value.clone()));
         }

@@ -2,6 +2,7 @@
 //!
 //! Each function returns `None` if no parser recognizes the record.
 
+use super::syslog::history::History;
 use super::{DecoderOptions, ParseContext, syslog};
 use crate::auth_message;
 use crate::declarative::{Line, Parser, Record, TimeDefaults};
@@ -19,7 +20,7 @@ const W3C_HEADER: &[u8] = b"#Fields:";
 /// Words that follow the time in an application's log, where syslog has the host.
 const LEVELS: [&str; 8] = ["trace", "debug", "info", "notice", "warn", "warning", "error", "fatal"];
 
-/// The results that parsers return to the decoder besides the event.
+/// The results that parsers return to the decoder besides the event, and their state.
 #[derive(Debug, Default)]
 pub(crate) struct ParserState {
     /// The parser that recognized the current record.
@@ -28,6 +29,7 @@ pub(crate) struct ParserState {
     pub(crate) redacted: Option<Vec<u8>>,
     /// Whether an envelope around the current record holds malformed JSON.
     pub(crate) has_broken_json: bool,
+    pub(crate) history: History,
     /// The current table's header, and whether any parser reads such a table.
     table: Option<(Arc<Header>, bool)>,
     /// Stays empty if a parser can take precedence over the Zeek format.

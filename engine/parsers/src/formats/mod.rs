@@ -55,22 +55,35 @@ pub(crate) struct Headers {
     pub(crate) csv: Option<Arc<csv::Header>>,
 }
 
+impl Headers {
+    /// Returns whether `other` is an unchanged clone, without comparing the content.
+    pub(crate) fn is_same(&self, other: &Self) -> bool {
+        self.zeek.as_ref().map(Arc::as_ptr) == other.zeek.as_ref().map(Arc::as_ptr)
+            && self.csv.as_ref().map(Arc::as_ptr) == other.csv.as_ref().map(Arc::as_ptr)
+    }
+}
+
 /// The state that a parser may read and update while parsing a record.
 pub(crate) struct ParseContext<'r> {
     pub(crate) headers: &'r mut Headers,
     /// All Zeek headers of the sender, if the source mixes the lines of several files.
     pub(crate) layouts: Option<&'r mut zeek_tsv::Layouts>,
-    /// The last syslog logon, to which `last message repeated 5 times` refers.
-    pub(crate) last_logon: &'r mut Option<syslog::LastLogon>,
-    /// The last system call logged through syslog, whose remaining records may follow.
-    pub(crate) last_syscall: &'r mut Option<auditd::PendingSyscall>,
     pub(crate) declared: &'r mut declared::ParserState,
     pub(crate) options: &'r DecoderOptions,
     /// The metadata of the envelopes around the record.
     pub(crate) envelope: Envelope,
 }
 
-impl ParseContext<'_> {
+impl<'r> ParseContext<'r> {
+    pub(crate) fn new(
+        headers: &'r mut Headers,
+        layouts: Option<&'r mut zeek_tsv::Layouts>,
+        declared: &'r mut declared::ParserState,
+        options: &'r DecoderOptions,
+    ) -> Self {
+        Self { headers, layouts, declared, options, envelope: Envelope::default() }
+    }
+
     /// Such a parser gets the first look at the members of every record, which rules out the fast
     /// paths.
     fn has_added_json_parser(&self) -> bool {

@@ -5,6 +5,7 @@
 //! RFC 3164 specifies no encoding, so invalid UTF-8 is allowed. It is replaced, and the event gets
 //! an `invalid_utf8` field. Transport framing (RFC 6587) is left to the source.
 
+pub(crate) mod history;
 mod timestamp;
 mod zone;
 
@@ -168,7 +169,7 @@ fn build_event(line: Line<'_>, text: &str, ctx: &mut ParseContext<'_>) -> Result
     if let Some(audited) = auditd::read_message(line.program, line.message, origin, ctx) {
         return audited;
     }
-    let last = &mut *ctx.last_logon;
+    let history = &mut ctx.declared.history;
     let mut program = Text::from(line.program.rsplit('/').next().unwrap_or(line.program));
     program.make_ascii_lowercase();
     // Since OpenSSH 9.8, `sshd-session` handles connections.
@@ -179,7 +180,7 @@ fn build_event(line: Line<'_>, text: &str, ctx: &mut ParseContext<'_>) -> Result
     draft.dst_host = named.or(ctx.envelope.host.as_deref()).map(Host::parse);
     draft.typed = 2 + u32::from(!program.is_empty());
     let (program, auth) = match repeat_count(line.message) {
-        Some(times) => match last.as_ref().filter(|last| last.host == line.host) {
+        Some(times) => match history.logon().filter(|last| last.host == line.host) {
             Some(last) => {
                 let auth = AuthMessage { attempts: times, ..last.auth.clone() };
                 (last.program.clone(), Some(auth))
@@ -192,11 +193,11 @@ fn build_event(line: Line<'_>, text: &str, ctx: &mut ParseContext<'_>) -> Result
             let plain =
                 || line.message.contains('\u{a0}').then(|| line.message.replace('\u{a0}', " "));
             let auth = parse(line.message).or_else(|| parse(&plain()?));
-            *last = auth.clone().map(|auth| LastLogon {
+            history.set_logon(auth.clone().map(|auth| LastLogon {
                 host: line.host.into(),
                 program: program.clone(),
                 auth,
-            });
+            }));
             (program, auth)
         }
     };

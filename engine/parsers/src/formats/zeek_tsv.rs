@@ -118,10 +118,6 @@ impl PartialEq for Header {
 }
 
 impl Header {
-    pub(crate) fn has_columns(&self) -> bool {
-        !self.declared.names.is_empty()
-    }
-
     fn table(&self) -> &ColumnTable {
         self.table.get_or_init(|| {
             let log = ZeekLog::from_path(&self.declared.path);

@@ -23,7 +23,8 @@ impl Ingest {
         pieces: Vec<(SourceSection, bool)>,
         bytes: &[u8],
     ) -> DataResponse {
-        let all = match decode_all(pieces, bytes, self.rules.current().parsers()) {
+        let parsers = self.rules.current().parsers().clone();
+        let all = match decode_all(pieces, bytes, &parsers).await {
             Ok(all) => all,
             Err(reason) => return DataResponse::Refused(reason),
         };
@@ -61,7 +62,7 @@ impl Ingest {
 }
 
 /// Decodes each source. Fails unless all events would fit into a single message to one owner.
-fn decode_all(
+async fn decode_all(
     pieces: Vec<(SourceSection, bool)>,
     mut bytes: &[u8],
     parsers: &parsers::Parsers,
@@ -72,20 +73,20 @@ fn decode_all(
     if bytes.len() > MAX_MESSAGE_BYTES && !matches!(pieces[..], [(_, true)]) {
         return Err(too_large());
     }
-    let (mut events, mut weight) = (0, 0);
-    let decode = |(SourceSection { source, options, at, length }, is_sorted)| {
+    let (mut all, mut events, mut weight) = (Vec::new(), 0, 0);
+    for (SourceSection { source, options, at, length }, is_sorted) in pieces {
         let own = bytes.split_off(..length as usize).ok_or("payload is shorter than declared")?;
         let options = parsers::DecoderOptions { parsers: parsers.clone(), ..options };
         let it = match is_sorted {
             true => Decoded::sorted(&options, at.as_deref(), own)?,
-            false => Decoded::decode(options, at.as_deref(), own, true),
+            false => Decoded::decode(&source, options, at.as_deref(), own, true).await,
         };
         events += it.batches.iter().map(|(batch, _)| batch.events.len()).sum::<usize>();
         weight += it.weight;
         if events > MAX_PART_EVENTS || weight > MAX_MESSAGE_WEIGHT {
             return Err(too_large());
         }
-        Ok((source, it))
-    };
-    pieces.into_iter().map(decode).collect()
+        all.push((source, it));
+    }
+    Ok(all)
 }

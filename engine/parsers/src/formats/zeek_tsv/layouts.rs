@@ -50,6 +50,11 @@ impl Layouts {
         parse_row(text, &header)
     }
 
+    /// Returns whether `other` is an unchanged clone, without comparing the content.
+    pub(crate) fn is_same(&self, other: &Self) -> bool {
+        self.0.iter().map(Arc::as_ptr).eq(other.0.iter().map(Arc::as_ptr))
+    }
+
     /// Adds the layouts of `older` that are missing here.
     pub(crate) fn merge(&mut self, older: Self) {
         let newer = std::mem::replace(self, older);
