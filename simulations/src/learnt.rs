@@ -32,7 +32,7 @@ fn train() -> Result<Arc<Bundle>, String> {
     }
     let (version, origin, class_rows) = (1, "logins that worked".to_owned(), CLASS_MIN_ROWS);
     let settings = TrainingConfig { seed: 1, version, origin, class_rows };
-    let bundle = learning::train(&sample.blocks(), &settings, None);
+    let bundle = learning::train(sample.blocks(), &settings, None);
     bundle.map(Arc::new).map_err(|error| format!("failed to train the test bundle: {error}"))
 }
 

@@ -217,8 +217,7 @@ pub fn train(learner: Learner, blocks: BTreeMap<EventClass, Block>, settings: Tr
         let outcome = tokio::task::spawn_blocking(move || {
             // Training allocates much, on threads whose memory the pipeline would not reuse.
             let _release = allocator::release_within(std::time::Duration::ZERO);
-            let bundle = learning::train(&blocks, &settings, previous.as_deref())?;
-            drop(blocks);
+            let bundle = learning::train(blocks, &settings, previous.as_deref())?;
             // Use the bundle as `explain` will load it later: decoded and self-tested.
             let bytes = bundle.encode().map_err(learning::Error::from)?;
             Bundle::decode(&bytes).map_err(learning::Error::from)

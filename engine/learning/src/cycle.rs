@@ -153,7 +153,7 @@ impl Cycle<'_> {
         let result = |point| {
             let drawn =
                 block(class, &SamplingRecipe::from_point(point).draw(earlier, TUNING_ROWS, seed))?;
-            let models = train_class(class, &drawn, None, seed)?;
+            let models = train_class(class, drawn.clone(), None, seed)?;
             let caught =
                 detects_perturbation(Some(&models), &block(class, later)?, &self.budget, seed);
             Some(true_fraction(&caught))
@@ -186,7 +186,7 @@ impl Cycle<'_> {
         // Insert at random positions, so that the calibration holdout gets a proportional share.
         let mut rng = Rng::fork(self.number, "labelled");
         labelled.iter().for_each(|row| drawn.insert(rng.below(drawn.len()), row));
-        let models = train_class(class, &block(class, &drawn)?, None, self.number)?;
+        let models = train_class(class, block(class, &drawn)?, None, self.number)?;
         // A daily budget depends on the number of events that the sample represents.
         let rows = self.recent.estimate_events(class, window.1);
         Some((ClassModels { rows, window, ..models }, drawn.len(), labelled.len()))

@@ -155,7 +155,7 @@ fn train_bundle(log: &[u8], seed: u64) -> Result<Bundle, Error> {
     }
     let settings =
         TrainingConfig { seed, version: 1, origin: "bench".into(), class_rows: CLASS_MIN_ROWS };
-    Ok(learning::train(&sample.blocks(), &settings, None)?)
+    Ok(learning::train(sample.blocks(), &settings, None)?)
 }
 
 struct StageTimer {

@@ -51,7 +51,7 @@ fn train(seed: u64, rows: u64, before: Option<&Bundle>) -> Bundle {
     }
     let (version, origin, class_rows) = (1, "a test".to_owned(), CLASS_MIN_ROWS);
     let settings = TrainingConfig { seed, version, origin, class_rows };
-    learning::train(&sample.blocks(), &settings, before).unwrap()
+    learning::train(sample.blocks(), &settings, before).unwrap()
 }
 
 pub fn trained(seed: u64) -> Bundle {

@@ -77,7 +77,7 @@ pub fn train_bundle<'a>(
         let mut warnings: Vec<_> = pipes.iter().map(|it| pipe_warning(&locations[it.1])).collect();
         let blocks = sample.blocks();
         let trained =
-            tokio::task::spawn_blocking(move || learning::train(&blocks, &settings, None)).await;
+            tokio::task::spawn_blocking(move || learning::train(blocks, &settings, None)).await;
         let mut bundle = trained.map_err(|_| Error::Panicked)??;
         if let Some(windows) = windows {
             warnings.extend(limit_warning(&windows, monitor.status().entities));

@@ -166,7 +166,7 @@ mod tests {
         let settings =
             crate::TrainingConfig { seed: 1, version: 1, origin: "".into(), class_rows: ROWS };
         let bundle =
-            |without| crate::train(&[(CLASS, logons(without))].into(), &settings, None).unwrap();
+            |without| crate::train([(CLASS, logons(without))].into(), &settings, None).unwrap();
         let mut earlier = Evaluator::new(Arc::new(bundle(1)), Budget::Percent(1.0));
         let verdicts = earlier.verdicts(CLASS, &logons(0));
         assert_eq!(verdicts, earlier.verdicts(CLASS, &logons(1)));
