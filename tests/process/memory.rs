@@ -4,7 +4,7 @@ use crate::cluster::{processes, until};
 use crate::conn::{Conn, HEADER};
 use crate::fixtures::Cluster;
 use crate::limits::loss_count;
-use crate::nodes::NODE_NAMES;
+use crate::nodes::{NODE_NAMES, ThreeNodes};
 use std::fmt::Write as _;
 
 /// Returns a log with one connection from each of `count` addresses, half of them internal.
@@ -55,6 +55,26 @@ fn small_budget_evicts_entities_and_still_detects() {
     assert_eq!(evictions(&cluster), 0.0, "the default budget has room");
     let peak = send_with_budget(&mut cluster, 320, 12_000);
     assert!(peak <= 320, "{peak} MiB");
+}
+
+#[test]
+fn node_warns_when_it_exceeds_its_budget() {
+    let mut nodes = ThreeNodes::start();
+    if nodes.shim.is_none() {
+        return testkit::skip("cannot compile the shim that occupies memory");
+    }
+    nodes.stop("us-1");
+    let path = nodes.dir().join("us-1.toml");
+    let config = std::fs::read_to_string(&path).unwrap();
+    std::fs::write(&path, format!("memory_mb = 320\n{config}")).unwrap();
+    let mut command = nodes.command("us-1");
+    command.arg("-v").env("BALLAST", "330");
+    nodes.spawn("us-1", command);
+    nodes.wait_ready("us-1");
+    let warns = |name: &str| nodes.status()[name]["warnings"].to_string().contains("budget of 320");
+    until("the node warns", || warns("us-1").then_some(()));
+    assert!(!warns("eu-1"));
+    assert!(nodes.output("us-1").contains("lowered `archive.seal_mb`"));
 }
 
 #[test]

@@ -13,8 +13,8 @@ use std::process::{Child, Command, Stdio};
 
 pub const NODE_NAMES: [&str; 3] = ["eu-1", "us-1", "ap-1"];
 
-/// An `LD_PRELOAD` shim. It fails syncs with EIO while the file named by `FAULT` exists, and
-/// advances the wall clock by `AHEAD` seconds.
+/// An `LD_PRELOAD` shim. It fails syncs with EIO while the file named by `FAULT` exists, advances
+/// the wall clock by `AHEAD` seconds, and occupies `BALLAST` MiB of memory.
 const SHIM: &str = r#"
 #define _GNU_SOURCE
 #include <dlfcn.h>
@@ -29,6 +29,11 @@ static int bad(void) { const char *f = getenv("FAULT"); return f && access(f, F_
     return real(fd); }
 SYNC(fsync)
 SYNC(fdatasync)
+__attribute__((constructor)) static void occupy(void) {
+    size_t size = getenv("BALLAST") ? (size_t)atoi(getenv("BALLAST")) << 20 : 0;
+    volatile char *memory = malloc(size);
+    for (size_t at = 0; at < size; at += 4096) memory[at] = 1;
+}
 int clock_gettime(clockid_t clock, struct timespec *now) {
     static int (*real)(clockid_t, struct timespec *);
     if (!real) real = (int (*)(clockid_t, struct timespec *))dlsym(RTLD_NEXT, "clock_gettime");

@@ -22,7 +22,10 @@ pub(super) fn open(
     let log = running.member.reader();
     let mut settings = config.archive.clone();
     let max_seal_mb = config.memory_budget().scale(::archive::MAX_SEAL_MB as usize);
-    settings.seal_mb = settings.seal_mb.min(max_seal_mb as u64);
+    if settings.seal_mb > max_seal_mb as u64 {
+        settings.seal_mb = max_seal_mb as u64;
+        tracing::info!(settings.seal_mb, "lowered `archive.seal_mb` to fit `memory_mb`");
+    }
     let archive = Archive::new(ArchiveDeps {
         config: settings,
         dir: config.archive_dir(),
