@@ -18,3 +18,16 @@ pub(crate) fn vectorized<R>(work: impl FnOnce() -> R) -> R {
     }
     work()
 }
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn results_are_those_of_the_baseline_target() {
+        #[inline(always)]
+        fn work(values: &[f32]) -> Vec<(u32, u32)> {
+            values.iter().map(|x| ((x * 1.1 + 0.3).to_bits(), x.to_bits().count_ones())).collect()
+        }
+        let values: Vec<f32> = (0..1_001).map(|n| (n as f32).sin()).collect();
+        assert_eq!(super::vectorized(|| work(&values)), work(&values));
+    }
+}
