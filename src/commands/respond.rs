@@ -191,7 +191,8 @@ async fn propose(finding: &str, common: &ClusterArgs) -> Result<()> {
     let all = common.open()?.proposals(finding).await?;
     emit(common.output, &json!({ "proposals": all }), || {
         let one = |proposal: &PlaybookProposal| {
-            let duration = proposal.minutes.map_or_else(String::new, |m| format!(", {m} minutes"));
+            let minutes = proposal.minutes.map(|m| text::plural(m as u64, "minute", "minutes"));
+            let duration = minutes.map_or_else(String::new, |minutes| format!(", {minutes}"));
             let mark = if proposal.is_eligible { "" } else { "not applicable: " };
             let (name, reason) = (visible(&proposal.playbook), visible(&proposal.rationale));
             format!("{name}: {mark}{reason}{duration}\n{}", format_plan(&proposal.plan, "  "))
