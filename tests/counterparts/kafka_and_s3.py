@@ -47,9 +47,12 @@ def run(cluster):
     expect(40, 0)
     cluster.finding("mallory")
     cluster.finding("longkey1")
-    for key in ["broken.gz", "a-cold.json is denied"]:
+    for key in ["broken.gz: ", "a-cold.json is denied"]:
         until(f"a warning about {key}", lambda key=key: key in (cluster.dir / "programs.log").read_text())
     cluster.wait_for_warning("s3:audit/logs")
+    # The denied object fails at every listing, which must not hide a later problem.
+    s3.put_object(Bucket="audit", Key="logs/late.gz", Body=gzip.compress(b"text\n" * 999)[:-20])
+    until("a warning about late.gz", lambda: "late.gz: " in (cluster.dir / "programs.log").read_text())
     # Whichever node reads a source is killed in one of these rounds.
     for node, name in enumerate(NODES):
         publish(2 * node + 1)

@@ -35,6 +35,9 @@ const MAX_SOURCES: usize = 1_024;
 /// Programs of one source with their own counter. Senders choose these names.
 const MAX_PROGRAMS: usize = 64;
 
+/// Different errors of one source that are logged per [`WARNING_TIME`]. Senders can vary them.
+const MAX_LOGGED_ERRORS: usize = 20;
+
 const PROGRAMS_SHOWN: usize = 5;
 
 /// The label of the sources and programs beyond the limits.
@@ -72,11 +75,25 @@ struct SourceCounters {
     rejected: BTreeMap<RejectReason, Counter>,
     programs: BTreeMap<String, Counter>,
     errors: Counter,
+    /// The errors that were logged within [`WARNING_TIME`], and when.
+    logged_errors: BTreeMap<String, Duration>,
     /// For a listener or stream: whether it is open, or the reason why not.
     connection: Option<Result<(), String>>,
 }
 
 impl SourceCounters {
+    /// Counts an error, and returns whether to log it. One that recurs must not hide the others.
+    fn add_error(&mut self, error: &str, now: Duration) -> bool {
+        let starts_warning = self.errors.add(1, error, now);
+        self.logged_errors.retain(|_, at| !starts_warning && now < *at + WARNING_TIME);
+        let is_due = self.logged_errors.len() < MAX_LOGGED_ERRORS
+            && !self.logged_errors.contains_key(&self.errors.example);
+        if is_due {
+            self.logged_errors.insert(self.errors.example.clone(), now);
+        }
+        is_due
+    }
+
     fn warnings(&self, now: Duration) -> Vec<String> {
         let recent = self.rejected.iter().filter(|(_, counter)| counter.is_recent(now));
         let rejected = recent.filter_map(|(reason, counter)| describe(*reason, counter));
@@ -203,9 +220,9 @@ impl IngestStats {
     /// that cannot be read.
     pub fn record_error(&self, source: &str, error: &str) {
         let mut sources = lock(&self.sources);
-        let errors = &mut bounded_entry(&mut sources, source, MAX_SOURCES).errors;
-        if errors.add(1, error, self.clock.now()) {
-            tracing::warn!(source, error = errors.example, "ingest failed");
+        let counters = bounded_entry(&mut sources, source, MAX_SOURCES);
+        if counters.add_error(error, self.clock.now()) {
+            tracing::warn!(source, error = counters.errors.example, "ingest failed");
         }
     }
 
@@ -291,6 +308,18 @@ mod tests {
         let stats = IngestStats::default();
         stats.record("a", &unsupported(["linux systemd-logind".to_owned()].into_iter()));
         assert_eq!(stats.warnings(), [""; 0]);
+    }
+
+    #[test]
+    fn recurring_error_does_not_hide_others_from_the_log() {
+        let mut counters = SourceCounters::default();
+        let mut is_logged = |error: &str, now| counters.add_error(error, now);
+        let logged =
+            ["denied", "denied", "truncated", "denied"].map(|it| is_logged(it, Duration::ZERO));
+        assert_eq!(logged, [true, false, true, false]);
+        let others = (0..100).filter(|n| is_logged(&n.to_string(), WARNING_TIME / 2)).count();
+        assert_eq!(others, MAX_LOGGED_ERRORS - 2);
+        assert!(is_logged("denied", WARNING_TIME));
     }
 
     #[test]
