@@ -134,6 +134,14 @@ impl IoReply {
     }
 }
 
+/// Formats a duration in whole minutes, rounded up.
+fn format_minutes(seconds: impl Into<u64>) -> String {
+    match seconds.into().div_ceil(60) {
+        1 => "1 minute".into(),
+        minutes => format!("{minutes} minutes"),
+    }
+}
+
 fn one_line(text: &str) -> String {
     let mut words = text.split_whitespace().collect::<Vec<_>>().join(" ");
     words.truncate(words.floor_char_boundary(MAX_ERROR_BYTES));

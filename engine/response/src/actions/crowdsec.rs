@@ -78,8 +78,8 @@ impl Operation for Ban {
     }
 
     fn describe(&self, actuator: &str) -> String {
-        let (network, minutes) = (format_net(self.network), self.seconds.div_ceil(60));
-        format!("Block {network} for {minutes} minutes on {actuator}")
+        let (network, minutes) = (format_net(self.network), super::format_minutes(self.seconds));
+        format!("Block {network} for {minutes} on {actuator}")
     }
 }
 

@@ -102,8 +102,8 @@ impl Operation for AddRule {
 
     fn describe(&self, actuator: &str) -> String {
         let verb = if self.rule.verdict == FirewallVerdict::Deny { "Block" } else { "Allow" };
-        let minutes = self.seconds.div_ceil(60);
-        format!("{verb} {} for {minutes} minutes on {actuator}", self.rule.traffic)
+        let minutes = super::format_minutes(self.seconds);
+        format!("{verb} {} for {minutes} on {actuator}", self.rule.traffic)
     }
 }
 

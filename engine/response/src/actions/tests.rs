@@ -125,3 +125,8 @@ impl Drop for Namespace {
         let _ = Command::new("ip").args(["netns", "del", &self.0]).stderr(Stdio::null()).status();
     }
 }
+
+#[test]
+fn one_minute_is_singular() {
+    assert_eq!([1u64, 60, 61].map(super::format_minutes), ["1 minute", "1 minute", "2 minutes"]);
+}

@@ -7,6 +7,7 @@
 use super::Nftables;
 use super::table::{address_of, read_objects};
 use crate::action_request::ActionKey;
+use crate::actions::format_minutes;
 use crate::actions::reconcile::{Reconciler, reconcile};
 use crate::actions::task::{ALREADY_EXPIRED, Attempt, Operation, UndoAttempt};
 use crate::actions::traffic::RateLimit;
@@ -100,7 +101,7 @@ impl Operation for LimitRate {
     }
 
     fn describe(&self, actuator: &str) -> String {
-        format!("Limit {} for {} minutes on {actuator}", self.limit, self.seconds.div_ceil(60))
+        format!("Limit {} for {} on {actuator}", self.limit, format_minutes(self.seconds))
     }
 }
 
