@@ -26,6 +26,9 @@ pub trait FindingWriter: Send {
     fn position(&self) -> (String, Vec<u8>);
 }
 
+/// The most output that is held in memory. A finite run writes all of its findings at once.
+const MAX_BUFFERED_BYTES: usize = 1 << 20;
+
 /// Writes OCSF findings, one JSON object per line.
 impl FindingWriter for FindingsOutput {
     fn write(&mut self, changes: &[FindingChange<'_>]) -> io::Result<()> {
@@ -33,6 +36,10 @@ impl FindingWriter for FindingsOutput {
         for FindingChange { activity, finding, examples } in changes {
             lines += &findings::to_ocsf_line(finding, examples, host::VERSION, *activity);
             lines.push('\n');
+            if lines.len() >= MAX_BUFFERED_BYTES {
+                self.append(&lines)?;
+                lines.clear();
+            }
         }
         self.append(&lines)
     }
@@ -121,7 +128,10 @@ impl ChangeFeed {
     fn retain(&mut self, record: &DetectionRecord, hours: bool) {
         let retained = &mut self.retained;
         for (id, _, example) in &record.examples {
-            retained.examples.entry(*id).or_default().push(example.clone());
+            let examples = retained.examples.entry(*id).or_default();
+            // Most findings have fewer than the four for which a vector would make room.
+            examples.reserve_exact(1);
+            examples.push(example.clone());
         }
         for finding in record.findings.iter().chain(&record.closed) {
             retained.findings.insert(finding.id, finding.clone());
