@@ -168,7 +168,7 @@ const ALLOWED: &[(&str, &[&str], &str)] = &[
         "networks of sites, indicators, exceptions and protected addresses",
     ),
     ("memchr", &["parsers", "detection"], "finds line ends and strings at memory speed"),
-    ("roxmltree", &["parsers"], "events in XML, as Sysmon writes them on Linux"),
+    ("quick-xml", &["parsers"], "Windows events in XML, read without a document tree"),
     ("aho-corasick", &["detection", "parsers"], "finds the texts of many rules in one pass"),
     ("yaml_serde", &["parsers", "detection"], "parsers and rules are written in YAML"),
     (

@@ -117,6 +117,7 @@ const HOST_EXEMPTIONS: &[(&str, &str)] = &[
 const HASH_MAP_EXEMPTIONS: &[(&str, &str)] = &[
     ("engine/detection/src/features/table.rs", "hashed by a fixed function, never iterated"),
     ("engine/detection/src/rules/patterns.rs", "hashed by a fixed function, never iterated"),
+    ("engine/parsers/src/common.rs", "hashed by a fixed function, never iterated"),
     ("engine/parsers/src/duplicates.rs", "hashed by a fixed function, never iterated"),
     ("engine/entities/src/table.rs", "hashed by a fixed function, never iterated"),
     ("engine/indicators/src/set.rs", "what lists say is numbered in their order, and sorted by it"),

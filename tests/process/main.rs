@@ -49,6 +49,7 @@ mod label;
 mod learning;
 mod limits;
 mod logons;
+mod long_fields;
 mod memory;
 mod monitoring;
 mod networks;

@@ -116,6 +116,13 @@ impl Value {
     }
 }
 
+impl From<&str> for Value {
+    #[inline]
+    fn from(text: &str) -> Self {
+        Self::Text(text.into())
+    }
+}
+
 /// The class-specific fields of an event.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub enum Body {

@@ -3,6 +3,7 @@
 //! `cargo run --release -p parsers --example decode_speed -- FILE [ROUNDS]`
 #![allow(clippy::disallowed_methods, reason = "this benchmark reads a file and a clock")]
 
+use allocator as _;
 use domain::SourceId;
 use parsers::{Decoder, DecoderOptions};
 use std::time::Instant;

@@ -2,19 +2,53 @@
 //! field names as tables.
 
 use crate::error::Error;
-use crate::json::{Fields, Json};
+use crate::json::Fields;
 use crate::record::EventDraft;
 use crate::table::names::{ColumnKind, classify};
+use crate::value::ValueExt;
 use crate::zeek_slots::Slot;
+use domain::Text;
+use domain::event::Value;
+use std::collections::HashMap;
+use std::hash::{BuildHasherDefault, DefaultHasher};
 
 const SLOTS: [Slot; 6] =
     [Slot::Time, Slot::SrcHost, Slot::DstHost, Slot::SrcPort, Slot::DstPort, Slot::User];
 
+/// The most names that a source remembers, and their greatest length. The names of a record may be
+/// data, such as IDs.
+const MAX_REMEMBERED_NAMES: usize = 1_024;
+const MAX_REMEMBERED_NAME_BYTES: usize = 128;
+
+/// The field names of a source, each resolved once to its index in [`SLOTS`] and its rank.
+#[derive(Debug, Default)]
+pub(crate) struct ResolvedNames(
+    HashMap<Text, Option<(usize, usize)>, BuildHasherDefault<DefaultHasher>>,
+);
+
+impl ResolvedNames {
+    fn resolve(&mut self, name: &Text) -> Option<(usize, usize)> {
+        if let Some(known) = self.0.get(name) {
+            return *known;
+        }
+        let resolved = classify(name).and_then(|(kind, rank)| {
+            Some((SLOTS.iter().position(|slot| kind == ColumnKind::Slot(*slot))?, rank))
+        });
+        if self.0.len() == MAX_REMEMBERED_NAMES {
+            self.0.clear();
+        }
+        if name.len() <= MAX_REMEMBERED_NAME_BYTES {
+            self.0.insert(name.clone(), resolved);
+        }
+        resolved
+    }
+}
+
 /// Returns whether `value` can fill `slot`. A value that cannot remains an untyped field.
-fn fits(slot: Slot, value: &Json<'_>) -> bool {
+fn fits(slot: Slot, value: &Value) -> bool {
     match slot {
         Slot::SrcHost | Slot::DstHost => value.host().is_some(),
-        _ => !matches!(value, Json::Null | Json::List(_)),
+        _ => !matches!(value, Value::Null | Value::List(_)),
     }
 }
 
@@ -22,15 +56,15 @@ fn fits(slot: Slot, value: &Json<'_>) -> bool {
 /// as `offset_seconds` east of UTC.
 pub(crate) fn fill(
     draft: &mut EventDraft,
-    fields: &mut Fields<'_>,
+    fields: &mut Fields,
+    names: &mut ResolvedNames,
     offset_seconds: i32,
 ) -> Result<(), Error> {
     // The rank and field index of the best name for each slot.
     let mut best: [Option<(usize, usize)>; SLOTS.len()] = [None; SLOTS.len()];
     for (at, (name, value)) in fields.iter().enumerate() {
-        let Some((ColumnKind::Slot(target), rank)) = classify(name) else { continue };
-        let Some(index) = SLOTS.iter().position(|p| *p == target) else { continue };
-        if fits(target, value) && best[index].is_none_or(|current| (rank, at) < current) {
+        let Some((index, rank)) = names.resolve(name) else { continue };
+        if fits(SLOTS[index], value) && best[index].is_none_or(|current| (rank, at) < current) {
             best[index] = Some((rank, at));
         }
     }
@@ -40,11 +74,11 @@ pub(crate) fn fill(
     let dst_port = dst_port.filter(|_| dst.is_some());
     let value = |at: Option<usize>| at.map(|at| &fields[at].1);
     draft.time = value(time).map(|v| v.time(offset_seconds)).transpose()?;
-    draft.src_host = value(src).and_then(Json::host);
-    draft.dst_host = value(dst).and_then(Json::host);
-    draft.src_port = value(src_port).map_or(Ok(None), Json::port)?;
-    draft.dst_port = value(dst_port).map_or(Ok(None), Json::port)?;
-    draft.user = value(user).and_then(Json::text);
+    draft.src_host = value(src).and_then(Value::host);
+    draft.dst_host = value(dst).and_then(Value::host);
+    draft.src_port = value(src_port).map_or(Ok(None), Value::port)?;
+    draft.dst_port = value(dst_port).map_or(Ok(None), Value::port)?;
+    draft.user = value(user).and_then(Value::text);
     let mut taken: Vec<usize> =
         [time, src, dst, src_port, dst_port, user].into_iter().flatten().collect();
     taken.sort_unstable();

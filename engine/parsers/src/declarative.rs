@@ -98,11 +98,11 @@ impl Parsers {
         self.added().iter().chain(self.built_in())
     }
 
-    pub(crate) fn added_for_json(&self, fields: &Fields<'_>) -> Option<&Parser> {
+    pub(crate) fn added_for_json(&self, fields: &Fields) -> Option<&Parser> {
         find(self.added.as_ref()?.parsers.iter().filter(|it| it.is_json()), fields)
     }
 
-    pub(crate) fn built_in_for_json(&self, fields: &Fields<'_>) -> Option<&Parser> {
+    pub(crate) fn built_in_for_json(&self, fields: &Fields) -> Option<&Parser> {
         find(self.built_in().filter(|it| it.is_json()), fields)
     }
 
@@ -111,7 +111,7 @@ impl Parsers {
         self.iter().any(|parser| parser.reads_table(columns))
     }
 
-    pub(crate) fn for_row(&self, columns: &[Text], row: &Fields<'_>) -> Option<&Parser> {
+    pub(crate) fn for_row(&self, columns: &[Text], row: &Fields) -> Option<&Parser> {
         find(self.iter().filter(|parser| parser.reads_table(columns)), row)
     }
 
@@ -140,10 +140,7 @@ impl Parsers {
     }
 }
 
-fn find<'p>(
-    mut parsers: impl Iterator<Item = &'p Parser>,
-    fields: &Fields<'_>,
-) -> Option<&'p Parser> {
+fn find<'p>(mut parsers: impl Iterator<Item = &'p Parser>, fields: &Fields) -> Option<&'p Parser> {
     let names = NameFilter::new(fields.iter().map(|(name, _)| &**name));
     parsers.find(|parser| parser.recognizes(fields, names))
 }

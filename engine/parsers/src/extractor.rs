@@ -1,30 +1,32 @@
 //! Extracts a record's members by dotted name. The remaining members become untyped fields.
 
 use crate::error::Error;
-use crate::json::{self, Fields, Json};
+use crate::json::{self, Fields};
+use crate::value::ValueExt;
+use domain::event::Value;
 use domain::{Host, Text};
 
 /// The flattened members of a record that have not been extracted yet.
 #[derive(Debug, Default)]
-pub(crate) struct FieldExtractor<'a> {
-    pub(crate) fields: Fields<'a>,
+pub(crate) struct FieldExtractor {
+    pub(crate) fields: Fields,
     pub(crate) taken: u32,
 }
 
-impl<'a> FieldExtractor<'a> {
-    pub(crate) fn new(fields: Fields<'a>) -> Self {
+impl FieldExtractor {
+    pub(crate) fn new(fields: Fields) -> Self {
         Self { fields: json::flatten(fields), taken: 0 }
     }
 
     /// Removes and returns the last member named `name`.
-    pub(crate) fn take(&mut self, name: &str) -> Option<Json<'a>> {
-        let index = self.fields.iter().rposition(|(n, _)| n == name)?;
+    pub(crate) fn take(&mut self, name: &str) -> Option<Value> {
+        let index = self.fields.iter().rposition(|(n, _)| n.len() == name.len() && n == name)?;
         self.taken += 1;
         Some(self.fields.remove(index).1)
     }
 
     pub(crate) fn text(&mut self, name: &str) -> Option<Text> {
-        self.take(name).and_then(|v| v.text())
+        self.take(name).and_then(Value::into_text)
     }
 
     pub(crate) fn count(&mut self, name: &str) -> Result<Option<u64>, Error> {
@@ -49,11 +51,11 @@ impl<'a> FieldExtractor<'a> {
 
     /// Returns a member without removing it, for values that carry more information than their
     /// typed mapping.
-    pub(crate) fn peek(&self, name: &str) -> Option<&Json<'a>> {
+    pub(crate) fn peek(&self, name: &str) -> Option<&Value> {
         json::get(&self.fields, name)
     }
 
     pub(crate) fn peek_str(&self, name: &str) -> &str {
-        self.peek(name).and_then(Json::as_str).unwrap_or_default()
+        self.peek(name).and_then(Value::as_str).unwrap_or_default()
     }
 }

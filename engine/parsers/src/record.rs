@@ -4,7 +4,9 @@
 //! The meaning of each field is up to the format, or to `zeek`.
 
 use crate::error::Error;
-use crate::json::{Fields, Json};
+use crate::json::Fields;
+use crate::name_set::NameSet;
+use crate::value::canonicalize;
 use domain::event::{Body, Endpoint, Event, Origin, Position, RawRef, Value};
 use domain::{Host, Text, Timestamp};
 use std::collections::{BTreeMap, BTreeSet};
@@ -61,15 +63,32 @@ impl EventDraft {
         }
     }
 
-    pub(crate) fn add_extra(&mut self, name: &str, value: Json<'_>) {
-        self.extra.push((Text::from(name), value.into_value()));
+    #[inline]
+    pub(crate) fn add_extra(&mut self, name: &str, mut value: Value) {
+        canonicalize(&mut value);
+        self.extra.push((Text::from(name), value));
     }
 
-    pub(crate) fn add_extras(&mut self, fields: Fields<'_>) {
-        self.extra.reserve_exact(fields.len());
-        for (name, value) in fields {
-            self.extra.push((Text::from(name), value.into_value()));
+    /// Adds untyped fields. If they are the first, the event takes over their list.
+    pub(crate) fn add_extras(&mut self, mut fields: Fields) {
+        fields.iter_mut().for_each(|(_, value)| canonicalize(value));
+        if self.extra.is_empty() {
+            fields.shrink_to_fit();
+            self.extra = fields;
+        } else {
+            self.extra.reserve_exact(fields.len());
+            self.extra.append(&mut fields);
         }
+    }
+
+    /// Adds those of `fields` whose name is not taken.
+    pub(crate) fn add_missing_extras(&mut self, mut fields: Fields) {
+        let mut taken = NameSet::default();
+        self.extra.iter().for_each(|(name, _)| _ = taken.insert(name));
+        fields.retain(|(name, _)| {
+            !taken.may_contain(name) || self.extra.iter().all(|(other, _)| other != name)
+        });
+        self.add_extras(fields);
     }
 
     /// Builds the event of a record of unknown schema, which is never an API call.
@@ -145,18 +164,14 @@ fn label(label: Option<Text>, detailed: Option<Text>) -> Option<Text> {
 
 /// Removes duplicate names, retaining the last value at the first position.
 ///
-/// For few fields, a cheap hash of the length and end bytes avoids most comparisons. For many, a
-/// set prevents quadratic time on hostile records.
+/// For few fields, a Bloom filter avoids most comparisons. For many, an exact set prevents
+/// quadratic time on hostile records.
 fn dedup_fields(extra: &mut Vec<(Text, Value)>) {
-    const MAX_LINEAR_FIELDS: usize = 64;
+    const MAX_LINEAR_FIELDS: usize = 128;
     let distinct = if extra.len() <= MAX_LINEAR_FIELDS {
-        let mut seen = [false; 256];
+        let mut seen = NameSet::default();
         extra.iter().enumerate().all(|(at, (name, _))| {
-            let end = |byte: Option<u8>| usize::from(byte.unwrap_or(0));
-            let hash =
-                name.len() * 67 + end(name.bytes().next()) * 13 + end(name.bytes().next_back());
-            !std::mem::replace(&mut seen[hash % 256], true)
-                || extra[..at].iter().all(|(other, _)| other != name)
+            !seen.insert(name) || extra[..at].iter().all(|(other, _)| other != name)
         })
     } else {
         let names: BTreeSet<&str> = extra.iter().map(|(n, _)| n.as_str()).collect();

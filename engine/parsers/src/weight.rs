@@ -45,16 +45,23 @@ fn body_weight(body: &Body) -> usize {
     }
 }
 
-fn members_weight(all: &[(Text, Value)]) -> usize {
-    all.iter().map(|(name, value)| name.len() + value_weight(value)).sum()
+#[inline(never)]
+fn items_weight(all: &[Value]) -> usize {
+    all.iter().map(of_value).sum()
 }
 
-fn value_weight(value: &Value) -> usize {
+#[inline(never)]
+fn members_weight(all: &[(Text, Value)]) -> usize {
+    all.iter().map(|(name, value)| name.len() + of_value(value)).sum()
+}
+
+#[inline(always)]
+pub(crate) fn of_value(value: &Value) -> usize {
     VALUE_OVERHEAD
         + match value {
             Value::Null | Value::Bool(_) | Value::Int(_) | Value::Float(_) => 0,
             Value::Text(text) => text.len(),
-            Value::List(all) => all.iter().map(value_weight).sum(),
+            Value::List(all) => items_weight(all),
             Value::Map(all) => members_weight(all),
         }
 }

@@ -4,13 +4,13 @@
 //! encoding.
 
 use crate::error::Error;
-use crate::json::Json;
 use crate::record::EventDraft;
+use crate::value::ValueExt;
 use crate::zeek_slots::{Slot, ZeekLog};
 use crate::{number, time};
 use domain::event::{
     AuthActivity, AuthOutcome, Authentication, Body, ConnState, Dns, ExternalAlert, Flow, Http,
-    Protocol, Tls,
+    Protocol, Tls, Value,
 };
 use domain::{Host, Severity, Text};
 
@@ -106,19 +106,19 @@ pub(crate) fn assign(
     draft: &mut EventDraft,
     slot: Slot,
     name: &str,
-    value: Json<'_>,
+    value: Value,
 ) -> Result<(), Error> {
     draft.typed += 1;
     match slot {
         Slot::Time => draft.time = Some(value.time(0)?),
-        Slot::Uid => draft.uid = value.text(),
+        Slot::Uid => draft.uid = value.into_text(),
         Slot::SrcHost => draft.src_host = value.host(),
         Slot::SrcPort => draft.src_port = value.port()?,
         Slot::DstHost => draft.dst_host = value.host(),
         Slot::DstPort => draft.dst_port = value.port()?,
-        Slot::User => draft.user = value.text(),
-        Slot::Label => draft.label = value.text(),
-        Slot::DetailedLabel => draft.detailed_label = value.text(),
+        Slot::User => draft.user = value.into_text(),
+        Slot::Label => draft.label = value.into_text(),
+        Slot::DetailedLabel => draft.detailed_label = value.into_text(),
         Slot::Extra => {
             draft.typed -= 1;
             draft.add_extra(name, value);
@@ -232,7 +232,7 @@ pub(crate) fn assign_integer(draft: &mut EventDraft, slot: Slot, n: u64) -> bool
 
 /// Returns the value if it has no exact typed representation.
 #[inline]
-fn flow_field<'a>(f: &mut Flow, slot: Slot, value: Json<'a>) -> Result<Option<Json<'a>>, Error> {
+fn flow_field(f: &mut Flow, slot: Slot, value: Value) -> Result<Option<Value>, Error> {
     match slot {
         Slot::Protocol => {
             let text = value.as_str().unwrap_or_default();
@@ -241,7 +241,7 @@ fn flow_field<'a>(f: &mut Flow, slot: Slot, value: Json<'a>) -> Result<Option<Js
                 return Ok(Some(value));
             }
         }
-        Slot::Service => f.service = value.text(),
+        Slot::Service => f.service = value.into_text(),
         Slot::Duration => f.duration = value.amount()?,
         Slot::OrigBytes => f.orig_bytes = value.count()?,
         Slot::RespBytes => f.resp_bytes = value.count()?,
@@ -252,7 +252,7 @@ fn flow_field<'a>(f: &mut Flow, slot: Slot, value: Json<'a>) -> Result<Option<Js
         Slot::LocalOrig => f.local_orig = value.flag()?,
         Slot::LocalResp => f.local_resp = value.flag()?,
         Slot::Missed => f.missed_bytes = value.count()?,
-        Slot::History => f.history = value.text(),
+        Slot::History => f.history = value.into_text(),
         Slot::OrigPackets => f.orig_packets = value.count()?,
         Slot::OrigIpBytes => f.orig_ip_bytes = value.count()?,
         Slot::RespPackets => f.resp_packets = value.count()?,
@@ -262,11 +262,11 @@ fn flow_field<'a>(f: &mut Flow, slot: Slot, value: Json<'a>) -> Result<Option<Js
     Ok(None)
 }
 
-fn dns_field(dns: &mut Dns, slot: Slot, value: Json<'_>) -> Result<(), Error> {
+fn dns_field(dns: &mut Dns, slot: Slot, value: Value) -> Result<(), Error> {
     match slot {
-        Slot::Query => dns.query = value.text(),
-        Slot::Qtype => dns.qtype = value.text(),
-        Slot::Rcode => dns.rcode = value.text(),
+        Slot::Query => dns.query = value.into_text(),
+        Slot::Qtype => dns.qtype = value.into_text(),
+        Slot::Rcode => dns.rcode = value.into_text(),
         Slot::Answers => dns.answers = value.texts(),
         Slot::Rtt => dns.rtt = value.amount()?,
         _ => dns.rejected = value.flag()?,
@@ -275,13 +275,13 @@ fn dns_field(dns: &mut Dns, slot: Slot, value: Json<'_>) -> Result<(), Error> {
 }
 
 /// Returns the value if it has no exact typed representation.
-fn http_field<'a>(h: &mut Http, slot: Slot, value: Json<'a>) -> Result<Option<Json<'a>>, Error> {
+fn http_field(h: &mut Http, slot: Slot, value: Value) -> Result<Option<Value>, Error> {
     match slot {
-        Slot::Method => h.method = value.text(),
-        Slot::HttpHost => h.host = value.text(),
-        Slot::Uri => h.uri = value.text(),
-        Slot::Referrer => h.referrer = value.text(),
-        Slot::UserAgent => h.user_agent = value.text(),
+        Slot::Method => h.method = value.into_text(),
+        Slot::HttpHost => h.host = value.into_text(),
+        Slot::Uri => h.uri = value.into_text(),
+        Slot::Referrer => h.referrer = value.into_text(),
+        Slot::UserAgent => h.user_agent = value.into_text(),
         Slot::Status => match value.count()?.map(u16::try_from) {
             Some(Ok(status)) => h.status = Some(status),
             _ => return Ok(Some(value)),
@@ -300,28 +300,23 @@ fn http_field<'a>(h: &mut Http, slot: Slot, value: Json<'a>) -> Result<Option<Js
     Ok(None)
 }
 
-fn tls_field(t: &mut Tls, slot: Slot, value: Json<'_>) -> Result<(), Error> {
+fn tls_field(t: &mut Tls, slot: Slot, value: Value) -> Result<(), Error> {
     match slot {
-        Slot::Version => t.version = value.text(),
-        Slot::Cipher => t.cipher = value.text(),
-        Slot::ServerName => t.server_name = value.text(),
+        Slot::Version => t.version = value.into_text(),
+        Slot::Cipher => t.cipher = value.into_text(),
+        Slot::ServerName => t.server_name = value.into_text(),
         Slot::Established => t.established = value.flag()?,
         Slot::Resumed => t.resumed = value.flag()?,
-        Slot::Ja3 => t.ja3 = value.text(),
-        Slot::Subject => t.subject = value.text(),
-        Slot::Issuer => t.issuer = value.text(),
-        _ => t.validation = value.text(),
+        Slot::Ja3 => t.ja3 = value.into_text(),
+        Slot::Subject => t.subject = value.into_text(),
+        Slot::Issuer => t.issuer = value.into_text(),
+        _ => t.validation = value.into_text(),
     }
     Ok(())
 }
 
 /// Assigns a field of the ssh, notice, files or weird log.
-fn other_field(
-    draft: &mut EventDraft,
-    slot: Slot,
-    name: &str,
-    value: Json<'_>,
-) -> Result<(), Error> {
+fn other_field(draft: &mut EventDraft, slot: Slot, name: &str, value: Value) -> Result<(), Error> {
     match (&mut draft.body, slot) {
         (Body::Authentication(a), Slot::AuthSuccess) => {
             a.outcome = match value.flag()? {
@@ -335,19 +330,19 @@ fn other_field(
             // Zeek saw no attempts, but the record still represents one connection.
             _ => draft.add_extra(name, value),
         },
-        (Body::Authentication(a), Slot::Client) => a.client = value.text(),
-        (Body::Authentication(a), Slot::Server) => a.server = value.text(),
+        (Body::Authentication(a), Slot::Client) => a.client = value.into_text(),
+        (Body::Authentication(a), Slot::Server) => a.server = value.into_text(),
         (Body::Finding(f), Slot::Note) => f.name = value.text().unwrap_or_default(),
-        (Body::Finding(f), Slot::Message) => f.message = value.text(),
-        (Body::File(f), Slot::FileMime) => f.mime = value.text(),
-        (Body::File(f), Slot::FileName) => f.name = value.text(),
+        (Body::Finding(f), Slot::Message) => f.message = value.into_text(),
+        (Body::File(f), Slot::FileMime) => f.mime = value.into_text(),
+        (Body::File(f), Slot::FileName) => f.name = value.into_text(),
         (Body::File(f), Slot::SeenBytes) => f.bytes = value.count()?,
-        (Body::File(f), Slot::Carrier) => f.source = value.text(),
-        (Body::File(f), Slot::Md5) => f.md5 = value.text(),
-        (Body::File(f), Slot::Sha1) => f.sha1 = value.text(),
-        (Body::File(f), Slot::Sha256) => f.sha256 = value.text(),
+        (Body::File(f), Slot::Carrier) => f.source = value.into_text(),
+        (Body::File(f), Slot::Md5) => f.md5 = value.into_text(),
+        (Body::File(f), Slot::Sha1) => f.sha1 = value.into_text(),
+        (Body::File(f), Slot::Sha256) => f.sha256 = value.into_text(),
         (Body::Anomaly(a), Slot::Name) => a.name = value.text().unwrap_or_default(),
-        (Body::Anomaly(a), Slot::Detail) => a.detail = value.text(),
+        (Body::Anomaly(a), Slot::Detail) => a.detail = value.into_text(),
         (_, Slot::NoticeSrc | Slot::NoticeDst | Slot::NoticePort) => {
             // A notice's own address or port is used if the connection has none.
             let fits = match slot {
@@ -376,7 +371,7 @@ fn set_or_match<T: PartialEq>(slot: &mut Option<T>, found: Option<T>) -> bool {
 
 /// Uses the first of a set of hosts or connections if the slot is empty. Also stores the set
 /// untyped if it has several elements or differs.
-fn assign_set(draft: &mut EventDraft, slot: Slot, name: &str, value: Json<'_>) {
+fn assign_set(draft: &mut EventDraft, slot: Slot, name: &str, value: Value) {
     let all = value.texts();
     let first = all.first();
     let used = match slot {

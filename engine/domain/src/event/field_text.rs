@@ -71,6 +71,11 @@ impl FieldText {
         }
     }
 
+    #[inline]
+    pub fn into_text(self) -> Text {
+        if let Repr::Owned(text) = self.0 { text } else { self.as_str().into() }
+    }
+
     /// Returns the length in bytes, without decoding the text.
     #[inline]
     pub fn len(&self) -> usize {

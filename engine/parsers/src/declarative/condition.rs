@@ -2,7 +2,8 @@
 
 use super::path::{self, NameFilter};
 use super::pattern::{Wildcard, one_or_many, yaml_text};
-use crate::json::{Fields, Json};
+use crate::json::Fields;
+use domain::event::Value;
 use serde::Deserialize;
 use yaml_serde::Value as Yaml;
 
@@ -51,12 +52,12 @@ fn required_paths(tests: &[FieldTest]) -> impl Iterator<Item = &str> {
 }
 
 impl FieldTest {
-    fn holds(&self, fields: &Fields<'_>) -> bool {
-        let is_present = || path::any(fields, &self.path, &mut |value| *value != Json::Null);
+    fn holds(&self, fields: &Fields) -> bool {
+        let is_present = || path::any(fields, &self.path, &mut |value| *value != Value::Null);
         if self.patterns.iter().any(Wildcard::is_any) {
             return self.may_be_missing || is_present();
         }
-        let mut matches = |value: &Json<'_>| {
+        let mut matches = |value: &Value| {
             path::scalar(value).is_some_and(|it| self.patterns.iter().any(|p| p.matches(&it)))
         };
         path::any_element(fields, &self.path, &mut matches)
@@ -69,12 +70,12 @@ impl Conditions {
         self.0.is_empty()
     }
 
-    pub(super) fn hold(&self, fields: &Fields<'_>) -> bool {
+    pub(super) fn hold(&self, fields: &Fields) -> bool {
         self.is_empty() || self.0.iter().any(|it| it.tests.iter().all(|test| test.holds(fields)))
     }
 
     /// Like [`Self::hold`], but faster, given the filter of the fields' names.
-    pub(super) fn hold_among(&self, fields: &Fields<'_>, names: NameFilter) -> bool {
+    pub(super) fn hold_among(&self, fields: &Fields, names: NameFilter) -> bool {
         let mut possible = self.0.iter().filter(|it| names.includes(it.required));
         possible.any(|it| it.tests.iter().all(|test| test.holds(fields)))
     }
@@ -87,7 +88,7 @@ impl Conditions {
     }
 
     /// Returns the field that fails in the alternative with the fewest failures.
-    pub(super) fn failed_field(&self, fields: &Fields<'_>) -> Option<&str> {
+    pub(super) fn failed_field(&self, fields: &Fields) -> Option<&str> {
         let failures = self.0.iter().map(|it| it.tests.iter().filter(|test| !test.holds(fields)));
         failures.min_by_key(|it| it.clone().count())?.next().map(|test| test.path.as_str())
     }

@@ -4,7 +4,7 @@ use super::condition::Conditions;
 use super::pattern::{LazyRegex, Texts};
 use super::slots::{Class, Draft};
 use super::transform::Mask;
-use super::value::Value;
+use super::value::Expressions;
 use domain::event::path_after;
 use serde::Deserialize;
 use std::collections::BTreeMap;
@@ -17,7 +17,7 @@ const MAX_NAME_BYTES: usize = 64;
 /// The typed field that is set apart from the others, because it needs the time zone.
 pub(super) const TIME: &str = "time";
 
-pub(super) type ValueMap = BTreeMap<String, Value>;
+pub(super) type ValueMap = BTreeMap<String, Expressions>;
 
 #[derive(Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -147,7 +147,7 @@ impl Definition {
         self.validate_mapping()?;
         let maps =
             self.events.iter().flat_map(|it| [&it.map, &it.add]).chain([&self.map, &self.add]);
-        let patterns = maps.flat_map(ValueMap::values).flat_map(Value::patterns);
+        let patterns = maps.flat_map(ValueMap::values).flat_map(Expressions::patterns);
         for pattern in patterns {
             let groups = pattern.get().map_err(ToString::to_string)?.captures_len();
             require(groups > 1, "`extract` needs a group in parentheses")?;

@@ -7,8 +7,10 @@ use super::transform::{MASK, Mask};
 use super::value::TimeDefaults;
 use super::{readers, transform};
 use crate::error::{Error, abbreviate};
-use crate::json::{self, Fields, Json};
+use crate::json::{self, Fields};
 use crate::record::Parsed;
+use crate::value::ValueExt;
+use domain::event::Value;
 use domain::{Host, Text, Timestamp};
 use std::collections::BTreeSet;
 use std::fmt;
@@ -30,7 +32,7 @@ pub(crate) struct Line<'a> {
 
 /// The fields of a recognized record, with what its header or envelope adds.
 pub(crate) struct Record<'a> {
-    pub(crate) fields: Fields<'a>,
+    pub(crate) fields: Fields,
     pub(crate) host: Option<&'a str>,
     pub(crate) time: Option<Timestamp>,
 }
@@ -143,11 +145,11 @@ impl Parser {
             && self.0.conditions.fit_columns(columns)
     }
 
-    pub(super) fn recognizes(&self, fields: &Fields<'_>, names: NameFilter) -> bool {
+    pub(super) fn recognizes(&self, fields: &Fields, names: NameFilter) -> bool {
         self.0.conditions.hold_among(fields, names)
     }
 
-    pub(crate) fn check_fields(&self, fields: &Fields<'_>) -> Result<(), Mismatch<'_>> {
+    pub(crate) fn check_fields(&self, fields: &Fields) -> Result<(), Mismatch<'_>> {
         self.0.conditions.failed_field(fields).map(Mismatch::Conditions).map_or(Ok(()), Err)
     }
 
@@ -175,8 +177,8 @@ impl Parser {
             let Some(mut fields) = self.split(text) else { continue };
             let Line { host, program, time, .. } = if has_header { *line } else { Line::default() };
             let named = [("syslog.host", host), ("syslog.program", program)].into_iter();
-            fields.extend(named.filter_map(|(name, it)| Some((name.into(), Json::cell(it?)))));
-            fields.extend(time.map(|time| ("syslog.time".into(), Json::Int(time.micros()))));
+            fields.extend(named.filter_map(|(name, it)| Some((name.into(), Value::from(it?)))));
+            fields.extend(time.map(|time| ("syslog.time".into(), Value::Int(time.micros()))));
             match self.check_fields(&fields) {
                 Ok(()) => return Ok(Record { fields, host, time }),
                 Err(reason) => mismatch = reason,
@@ -185,7 +187,7 @@ impl Parser {
         Err(mismatch)
     }
 
-    fn split<'a>(&'a self, text: &'a str) -> Option<Fields<'a>> {
+    fn split<'a>(&'a self, text: &'a str) -> Option<Fields> {
         let Definition { flags, separator, layouts, patterns, .. } = &self.0;
         match self.0.reader {
             Reader::Json => None,
@@ -199,7 +201,7 @@ impl Parser {
 
     /// Applies the steps before the mapping. Returns the kind of event, and whether anything was
     /// dropped or masked.
-    fn transform(&self, fields: &mut Fields<'_>) -> (Option<&EventKind>, bool) {
+    fn transform(&self, fields: &mut Fields) -> (Option<&EventKind>, bool) {
         let Definition { lift, decode, pairs, drop, mask, absent, .. } = &self.0;
         lift.0.iter().for_each(|name| transform::lift(fields, name));
         decode.0.iter().for_each(|name| transform::decode(fields, name));
@@ -280,8 +282,7 @@ impl Parser {
                 event.add_extra(name, value);
             }
         }
-        fields.retain(|(name, _)| event.extra.iter().all(|(added, _)| added != &**name));
-        event.add_extras(fields);
+        event.add_missing_extras(fields);
         let (product, service) = self.log_source(kind);
         event.finish(product, service)
     }

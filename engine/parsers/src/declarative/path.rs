@@ -1,54 +1,76 @@
 //! Looks up fields by dotted name, ignoring case and descending into every element of a list.
 
-use crate::json::{Fields, Json};
-use domain::event::path_after;
+use crate::json::Fields;
+use crate::value::ValueExt;
+use domain::Text;
+use domain::event::{Value, path_after};
 use std::borrow::Cow;
 
 /// Returns whether `visit` returns `true` for any value at `path`. A list counts as one value.
-pub(super) fn any<'f, 'a>(
-    fields: &'f Fields<'a>,
+pub(super) fn any<'f>(
+    fields: &'f Fields,
     path: &str,
-    visit: &mut impl FnMut(&'f Json<'a>) -> bool,
+    visit: &mut impl FnMut(&'f Value) -> bool,
 ) -> bool {
-    fields.iter().any(|(name, value)| match path_after(path, name) {
-        None => false,
-        Some("") => visit(value),
-        Some(rest) => any_within(value, rest, visit),
-    })
+    let mut rest = fields.as_slice();
+    while let Some((at, inner)) = find(rest, path) {
+        let value = &rest[at].1;
+        let is_found =
+            if inner.is_empty() { visit(value) } else { any_within(value, inner, visit) };
+        if is_found {
+            return true;
+        }
+        rest = &rest[at + 1..];
+    }
+    false
 }
 
-fn any_within<'f, 'a>(
-    value: &'f Json<'a>,
-    path: &str,
-    visit: &mut impl FnMut(&'f Json<'a>) -> bool,
-) -> bool {
+/// Returns the index of the first field that `path` starts with, and the rest of the path.
+fn find<'p>(fields: &[(Text, Value)], path: &'p str) -> Option<(usize, &'p str)> {
+    // Nearly all names are ruled out by their length, which needs no access to their text.
+    let may_end_at =
+        |length| path.as_bytes().get(length).map_or(length == path.len(), |it| *it == b'.');
+    for (at, (name, _)) in fields.iter().enumerate() {
+        if may_end_at(name.len())
+            && let Some(rest) = path_after(path, name)
+        {
+            return Some((at, rest));
+        }
+    }
+    None
+}
+
+fn any_within<'f>(value: &'f Value, path: &str, visit: &mut impl FnMut(&'f Value) -> bool) -> bool {
     match value {
-        Json::Map(members) => any(members, path, visit),
-        Json::List(items) => items.iter().any(|item| any_within(item, path, visit)),
+        Value::Map(members) => any(members, path, visit),
+        Value::List(items) => items.iter().any(|item| any_within(item, path, visit)),
         _ => false,
     }
 }
 
 /// Like [`any`], but visits the elements of a list at `path` one by one.
-pub(super) fn any_element<'f, 'a>(
-    fields: &'f Fields<'a>,
+pub(super) fn any_element<'f>(
+    fields: &'f Fields,
     path: &str,
-    visit: &mut impl FnMut(&'f Json<'a>) -> bool,
+    visit: &mut impl FnMut(&'f Value) -> bool,
 ) -> bool {
     any(fields, path, &mut |value| match value {
-        Json::List(items) => items.iter().any(&mut *visit),
+        Value::List(items) => items.iter().any(&mut *visit),
         one => visit(one),
     })
 }
 
 /// Calls `keep` with each value at `path` and its depth, and removes those for which it returns
 /// `false`.
-pub(super) fn retain<'a>(
-    fields: &mut Fields<'a>,
+pub(super) fn retain(
+    fields: &mut Fields,
     path: &str,
     depth: usize,
-    keep: &mut impl FnMut(&mut Json<'a>, usize) -> bool,
+    keep: &mut impl FnMut(&mut Value, usize) -> bool,
 ) {
+    if find(fields, path).is_none() {
+        return;
+    }
     fields.retain_mut(|(name, value)| match path_after(path, name) {
         None => true,
         Some("") => keep(value, depth + 1),
@@ -59,15 +81,15 @@ pub(super) fn retain<'a>(
     });
 }
 
-fn retain_within<'a>(
-    value: &mut Json<'a>,
+fn retain_within(
+    value: &mut Value,
     path: &str,
     depth: usize,
-    keep: &mut impl FnMut(&mut Json<'a>, usize) -> bool,
+    keep: &mut impl FnMut(&mut Value, usize) -> bool,
 ) {
     match value {
-        Json::Map(members) => retain(members, path, depth, keep),
-        Json::List(items) => {
+        Value::Map(members) => retain(members, path, depth, keep),
+        Value::List(items) => {
             items.iter_mut().for_each(|it| retain_within(it, path, depth + 1, keep))
         }
         _ => {}
@@ -75,9 +97,9 @@ fn retain_within<'a>(
 }
 
 /// Returns the text of a string, number or boolean.
-pub(super) fn scalar<'f>(value: &'f Json<'_>) -> Option<Cow<'f, str>> {
+pub(super) fn scalar<'f>(value: &'f Value) -> Option<Cow<'f, str>> {
     match value {
-        Json::Text(text) => Some(Cow::Borrowed(text)),
+        Value::Text(text) => Some(Cow::Borrowed(text)),
         other => other.text().map(|text| Cow::Owned(text.into())),
     }
 }

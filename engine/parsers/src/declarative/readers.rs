@@ -2,9 +2,10 @@
 //! `None` if the line is not in its format.
 
 use super::pattern::LazyRegex;
-use crate::json::{Fields, Json};
+use crate::json::Fields;
 use crate::limits::MAX_JSON_MEMBERS;
 use crate::table::cells::Cells;
+use domain::event::Value;
 use std::borrow::Cow;
 
 const CEF_HEADER: [&str; 7] = [
@@ -41,9 +42,9 @@ fn find_unescaped(text: &str, target: u8) -> Option<usize> {
 }
 
 /// Removes the backslash before each of the `escaped` characters. Any other backslash is literal.
-fn unescape<'a>(text: &'a str, escaped: &str) -> Json<'a> {
+fn unescape(text: &str, escaped: &str) -> Value {
     if !text.contains('\\') {
-        return Json::cell(text);
+        return Value::from(text);
     }
     let (mut plain, mut chars) = (String::with_capacity(text.len()), text.chars().peekable());
     while let Some(c) = chars.next() {
@@ -53,14 +54,14 @@ fn unescape<'a>(text: &'a str, escaped: &str) -> Json<'a> {
             other => other.unwrap_or(c),
         });
     }
-    Json::Text(plain.into())
+    Value::Text(plain.into())
 }
 
-fn within_limit(fields: Fields<'_>) -> Option<Fields<'_>> {
+fn within_limit(fields: Fields) -> Option<Fields> {
     (1..=MAX_JSON_MEMBERS).contains(&fields.len()).then_some(fields)
 }
 
-pub(super) fn key_values<'a>(line: &'a str, flags: &[String]) -> Option<Fields<'a>> {
+pub(super) fn key_values(line: &str, flags: &[String]) -> Option<Fields> {
     let (mut fields, mut rest) = (Fields::new(), line.trim_ascii());
     while !rest.is_empty() && fields.len() <= MAX_JSON_MEMBERS {
         let end = rest.find(|c: char| c == '=' || c.is_ascii_whitespace()).unwrap_or(rest.len());
@@ -76,13 +77,13 @@ pub(super) fn key_values<'a>(line: &'a str, flags: &[String]) -> Option<Fields<'
                 }
                 None => {
                     let end = text.find(|c: char| c.is_ascii_whitespace()).unwrap_or(text.len());
-                    (Json::cell(&text[..end]), &text[end..])
+                    (Value::from(&text[..end]), &text[end..])
                 }
             };
             let key = Some(trailing_key(word)).filter(|key| !key.is_empty());
             fields.extend(key.map(|key| (key.into(), value)));
         } else if flags.iter().any(|flag| flag == word) {
-            fields.push((word.into(), Json::Bool(true)));
+            fields.push((word.into(), Value::Bool(true)));
         }
         rest = rest.trim_ascii_start();
     }
@@ -90,11 +91,7 @@ pub(super) fn key_values<'a>(line: &'a str, flags: &[String]) -> Option<Fields<'
 }
 
 /// Reads the fields between bars that follow `marker`, and returns them with the remaining text.
-fn header<'a>(
-    line: &'a str,
-    marker: &str,
-    names: &[&'static str],
-) -> Option<(Fields<'a>, &'a str)> {
+fn header<'a>(line: &'a str, marker: &str, names: &[&'static str]) -> Option<(Fields, &'a str)> {
     let (mut fields, mut rest) = (Fields::new(), line.split_once(marker)?.1);
     for name in names {
         let end = find_unescaped(rest, b'|')?;
@@ -105,7 +102,7 @@ fn header<'a>(
 }
 
 /// Reads pairs whose values may contain spaces: a value ends before the next key.
-fn spaced_pairs<'a>(text: &'a str, fields: &mut Fields<'a>) {
+fn spaced_pairs(text: &str, fields: &mut Fields) {
     const ESCAPED: &str = "=\\nr";
     let (mut key, mut start, mut at) = (None::<&str>, 0, 0);
     while fields.len() <= MAX_JSON_MEMBERS
@@ -123,7 +120,7 @@ fn spaced_pairs<'a>(text: &'a str, fields: &mut Fields<'a>) {
     fields.extend(key.map(|key| (key.into(), unescape(text[start..].trim_end(), ESCAPED))));
 }
 
-pub(super) fn cef(line: &str) -> Option<Fields<'_>> {
+pub(super) fn cef(line: &str) -> Option<Fields> {
     let (mut fields, extension) = header(line, "CEF:", &CEF_HEADER)?;
     spaced_pairs(extension, &mut fields);
     within_limit(fields)
@@ -138,7 +135,7 @@ fn leef_delimiter(text: &str) -> Option<char> {
     }
 }
 
-pub(super) fn leef(line: &str) -> Option<Fields<'_>> {
+pub(super) fn leef(line: &str) -> Option<Fields> {
     let (mut fields, rest) = header(line, "LEEF:", &LEEF_HEADER)?;
     let is_second_version = fields[0].1.as_str().is_some_and(|it| it.starts_with('2'));
     let named = rest.split_once('|').filter(|_| is_second_version);
@@ -149,7 +146,7 @@ pub(super) fn leef(line: &str) -> Option<Fields<'_>> {
     match delimiter.iter().find(|it| attributes.contains(*it)) {
         Some(delimiter) => {
             let pairs = attributes.split(delimiter).filter_map(|pair| pair.split_once('='));
-            let pairs = pairs.map(|(key, value)| (key.trim().into(), Json::cell(value)));
+            let pairs = pairs.map(|(key, value)| (key.trim().into(), Value::from(value)));
             fields.extend(pairs.take(MAX_JSON_MEMBERS));
         }
         None => spaced_pairs(attributes, &mut fields),
@@ -161,7 +158,7 @@ pub(super) fn columns<'a>(
     line: &'a str,
     separator: u8,
     layouts: &'a [Vec<String>],
-) -> Option<Fields<'a>> {
+) -> Option<Fields> {
     let widest = layouts.iter().map(Vec::len).max()?;
     let cells = Cells::new(line, separator).filter(|cell| separator != b' ' || !cell.is_empty());
     let cells: Vec<Cow<'a, str>> = cells.take(widest).collect();
@@ -176,16 +173,18 @@ pub(super) fn columns<'a>(
     let names =
         layouts.iter().find(fits)?.iter().map(|it| it.split_once('=').map_or(&**it, |it| it.0));
     let named = names.zip(cells).filter(|(name, cell)| *name != "_" && !cell.is_empty());
-    Some(named.map(|(name, cell)| (name.into(), Json::Text(cell))).collect())
+    Some(named.map(|(name, cell)| (name.into(), Value::Text(cell.into()))).collect())
 }
 
-pub(super) fn groups<'a>(line: &'a str, patterns: &'a [LazyRegex]) -> Option<Fields<'a>> {
+pub(super) fn groups<'a>(line: &'a str, patterns: &'a [LazyRegex]) -> Option<Fields> {
     patterns.iter().find_map(|pattern| {
         let pattern = pattern.get().ok()?;
         let groups = pattern.captures(line)?;
         let named = pattern.capture_names().zip(groups.iter());
         Some(
-            named.filter_map(|(name, it)| Some((name?.into(), Json::cell(it?.as_str())))).collect(),
+            named
+                .filter_map(|(name, it)| Some((name?.into(), Value::from(it?.as_str()))))
+                .collect(),
         )
     })
 }
@@ -193,9 +192,10 @@ pub(super) fn groups<'a>(line: &'a str, patterns: &'a [LazyRegex]) -> Option<Fie
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::value::ValueExt;
 
-    fn flat(fields: Option<Fields<'_>>) -> String {
-        let pair = |(name, value): &(Cow<'_, str>, Json<'_>)| {
+    fn flat(fields: Option<Fields>) -> String {
+        let pair = |(name, value): &(domain::Text, Value)| {
             format!("{name}={}", value.text().unwrap_or_default())
         };
         fields.unwrap().iter().map(pair).collect::<Vec<_>>().join(";")

@@ -1,9 +1,9 @@
 //! The typed fields that a parser can fill, by event class.
 
 use crate::error::{Error, abbreviate};
-use crate::json::Json;
 use crate::record::EventDraft;
 use crate::table::state::{self, StateHints};
+use crate::value::ValueExt;
 use domain::event::{AuthActivity, AuthOutcome, Authentication, Body, Flow, Protocol, Value};
 use domain::{Host, Severity, Text};
 use serde::Deserialize;
@@ -32,7 +32,7 @@ pub(super) struct Draft {
 }
 
 /// Stores a value in a typed field. Returns `None` if the value is invalid.
-pub(super) type Setter = fn(&mut Draft, &Json<'_>) -> Option<()>;
+pub(super) type Setter = fn(&mut Draft, &Value) -> Option<()>;
 
 /// A typed field with its name.
 pub(super) type Slot = (&'static str, Setter);
@@ -74,12 +74,12 @@ const AUTHENTICATION: &[Slot] = &[
     ("activity", body!(Authentication.activity = activity)),
     ("service", body!(Authentication.service = text)),
     ("auth_method", body!(Authentication.method = text)),
-    ("invalid_user", body!(Authentication.invalid_user = |it: &Json<'_>| it.flag().ok()?)),
+    ("invalid_user", body!(Authentication.invalid_user = |it: &Value| it.flag().ok()?)),
     ("client", body!(Authentication.client = text)),
 ];
 
 const FLOW: &[Slot] = &[
-    ("proto", body!(Flow.protocol = |it: &Json<'_>| Some(Protocol::parse(&it.text()?)))),
+    ("proto", body!(Flow.protocol = |it: &Value| Some(Protocol::parse(&it.text()?)))),
     ("service", body!(Flow.service = text)),
     ("duration", body!(Flow.duration = seconds)),
     ("end", |draft, value| {
@@ -97,7 +97,7 @@ const FLOW: &[Slot] = &[
     ("resp_ip_bytes", body!(Flow.resp_ip_bytes = number)),
     ("conn_state", |draft, value| {
         draft.has_state = true;
-        let set: Setter = body!(Flow.state = |it: &Json<'_>| state::parse(&it.text()?));
+        let set: Setter = body!(Flow.state = |it: &Value| state::parse(&it.text()?));
         set(draft, value)
     }),
     ("action", |draft, value| {
@@ -130,55 +130,55 @@ const DNS: &[Slot] = &[
 
 /// The operation comes first, because its position marks an event as an API call.
 const API: &[Slot] = &[
-    api!("api.operation", Json::text),
-    api!("api.service", Json::text),
-    api!("api.region", Json::text),
-    api!("api.resource", Json::text),
+    api!("api.operation", Value::text),
+    api!("api.service", Value::text),
+    api!("api.region", Value::text),
+    api!("api.resource", Value::text),
     api!("api.status", |it| one_of(it, ["success", "failure", "denied"], |it| it).map(Text::from)),
-    api!("user_agent", Json::text),
+    api!("user_agent", Value::text),
 ];
 
 const FINDING: &[Slot] = &[
-    ("signature", body!(Finding.name = Json::text)),
+    ("signature", body!(Finding.name = Value::text)),
     ("signature_id", body!(Finding.rule_id = text)),
     ("classification", body!(Finding.category = text)),
-    ("severity", body!(Finding.severity = |it: &Json<'_>| Severity::parse(&it.text()?))),
+    ("severity", body!(Finding.severity = |it: &Value| Severity::parse(&it.text()?))),
     ("message", body!(Finding.message = text)),
     ("action", body!(Finding.action = text)),
 ];
 
-fn is_dash(value: &Json<'_>) -> bool {
+fn is_dash(value: &Value) -> bool {
     value.as_str() == Some("-")
 }
 
-fn text(value: &Json<'_>) -> Option<Option<Text>> {
+fn text(value: &Value) -> Option<Option<Text>> {
     Some(value.text().filter(|_| !is_dash(value)))
 }
 
-fn number<T: TryFrom<u64>>(value: &Json<'_>) -> Option<Option<T>> {
+fn number<T: TryFrom<u64>>(value: &Value) -> Option<Option<T>> {
     if is_dash(value) { Some(None) } else { value.count().ok()?.map(T::try_from).transpose().ok() }
 }
 
-fn seconds(value: &Json<'_>) -> Option<Option<f64>> {
+fn seconds(value: &Value) -> Option<Option<f64>> {
     if is_dash(value) { Some(None) } else { value.amount().ok() }
 }
 
-fn one_of<T: Copy>(value: &Json<'_>, all: [T; 3], name: fn(T) -> &'static str) -> Option<T> {
+fn one_of<T: Copy>(value: &Value, all: [T; 3], name: fn(T) -> &'static str) -> Option<T> {
     all.into_iter()
         .find(|it| value.as_str().is_some_and(|text| text.eq_ignore_ascii_case(name(*it))))
 }
 
-fn outcome(value: &Json<'_>) -> Option<AuthOutcome> {
+fn outcome(value: &Value) -> Option<AuthOutcome> {
     use AuthOutcome::{Failure, Success, Unknown};
     one_of(value, [Success, Failure, Unknown], AuthOutcome::name)
 }
 
-fn activity(value: &Json<'_>) -> Option<AuthActivity> {
+fn activity(value: &Value) -> Option<AuthActivity> {
     use AuthActivity::{Logoff, Logon, Switch};
     one_of(value, [Logon, Logoff, Switch], AuthActivity::name)
 }
 
-fn set_host(host: &mut Option<Host>, port: &mut Option<u16>, value: &Json<'_>) -> Option<()> {
+fn set_host(host: &mut Option<Host>, port: &mut Option<u16>, value: &Value) -> Option<()> {
     let text = value.text()?;
     let (mut name, is_bracketed) = (text.trim(), text.starts_with('['));
     if let Some((before, after)) = name.rsplit_once(':')
@@ -187,7 +187,7 @@ fn set_host(host: &mut Option<Host>, port: &mut Option<u16>, value: &Json<'_>) -
     {
         (name, *port) = (before, Some(number));
     }
-    *host = Json::cell(if is_bracketed { name.trim_matches(['[', ']']) } else { name }).host();
+    *host = Value::from(if is_bracketed { name.trim_matches(['[', ']']) } else { name }).host();
     Some(())
 }
 
@@ -243,7 +243,7 @@ impl Draft {
         Self { event, utc_offset_seconds, hints, has_state: false, has_action: false }
     }
 
-    pub(super) fn set(&mut self, &(field, set): &Slot, value: &Json<'_>) -> Result<(), Error> {
+    pub(super) fn set(&mut self, &(field, set): &Slot, value: &Value) -> Result<(), Error> {
         self.event.typed += 1;
         let invalid =
             || Error::Value { field, value: abbreviate(&value.text().unwrap_or_default()) };

@@ -2,7 +2,8 @@
 
 use super::path;
 use super::pattern::LazyRegex;
-use crate::json::{self, Fields, Json};
+use crate::json::{self, Fields};
+use domain::event::Value;
 use serde::Deserialize;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -16,24 +17,24 @@ pub(super) enum Mask {
     Part { field: String, pattern: LazyRegex },
 }
 
-fn decode_value(value: &mut Json<'_>, depth: usize) {
+fn decode_value(value: &mut Value, depth: usize) {
     if let Some(decoded) = value.as_str().and_then(|text| json::parse_nested(text, depth)) {
         *value = decoded;
     }
 }
 
-pub(super) fn decode(fields: &mut Fields<'_>, name: &str) {
+pub(super) fn decode(fields: &mut Fields, name: &str) {
     path::retain(fields, name, 0, &mut |value, depth| {
         decode_value(value, depth);
         true
     });
 }
 
-pub(super) fn lift(fields: &mut Fields<'_>, name: &str) {
+pub(super) fn lift(fields: &mut Fields, name: &str) {
     let mut lifted = Fields::new();
     path::retain(fields, name, 0, &mut |value, depth| {
         decode_value(value, depth);
-        let Json::Map(members) = value else { return true };
+        let Value::Map(members) = value else { return true };
         lifted.append(members);
         false
     });
@@ -50,13 +51,13 @@ fn unicase(name: &str) -> domain::Text {
 
 /// Adds a field for each object in the list `name`. `keys` are the member with the field's name,
 /// and those that may hold its value. A repeated name gives a list.
-pub(super) fn add_pairs<'a>(fields: &mut Fields<'a>, name: &str, keys: &[String]) {
-    let mut pairs = BTreeMap::<String, Vec<Json<'a>>>::new();
+pub(super) fn add_pairs(fields: &mut Fields, name: &str, keys: &[String]) {
+    let mut pairs = BTreeMap::<String, Vec<Value>>::new();
     path::any_element(fields, name, &mut |pair| {
-        let Json::Map(members) = pair else { return false };
+        let Value::Map(members) = pair else { return false };
         let member = |key: &String| {
-            let is_it = |(name, value): &&(std::borrow::Cow<'_, str>, Json<'_>)| {
-                name.eq_ignore_ascii_case(key) && *value != Json::Null
+            let is_it = |(name, value): &&(domain::Text, Value)| {
+                name.eq_ignore_ascii_case(key) && *value != Value::Null
             };
             members.iter().find(is_it).map(|(_, value)| value)
         };
@@ -69,13 +70,13 @@ pub(super) fn add_pairs<'a>(fields: &mut Fields<'a>, name: &str, keys: &[String]
         false
     });
     for (name, mut values) in pairs {
-        let value = if values.len() == 1 { values.remove(0) } else { Json::List(values) };
+        let value = if values.len() == 1 { values.remove(0) } else { Value::List(values) };
         fields.push((name.into(), value));
     }
 }
 
 /// Removes a field, and returns whether it was present.
-pub(super) fn remove(fields: &mut Fields<'_>, name: &str) -> bool {
+pub(super) fn remove(fields: &mut Fields, name: &str) -> bool {
     let mut is_changed = false;
     path::retain(fields, name, 0, &mut |_, _| {
         is_changed = true;
@@ -86,7 +87,7 @@ pub(super) fn remove(fields: &mut Fields<'_>, name: &str) -> bool {
 
 impl Mask {
     /// Masks the field, and returns whether that changed the record.
-    pub(super) fn apply(&self, fields: &mut Fields<'_>) -> bool {
+    pub(super) fn apply(&self, fields: &mut Fields) -> bool {
         let mut is_changed = false;
         path::retain(fields, self.field(), 0, &mut |value, _| {
             is_changed |= self.mask(value);
@@ -95,13 +96,13 @@ impl Mask {
         is_changed
     }
 
-    fn mask(&self, value: &mut Json<'_>) -> bool {
+    fn mask(&self, value: &mut Value) -> bool {
         let masked = match (self.pattern().map(LazyRegex::get), &mut *value) {
-            (_, Json::Null) => return false,
-            (Some(_), Json::List(items)) => {
+            (_, Value::Null) => return false,
+            (Some(_), Value::List(items)) => {
                 return items.iter_mut().fold(false, |any, it| self.mask(it) | any);
             }
-            (Some(_), Json::Map(members)) => {
+            (Some(_), Value::Map(members)) => {
                 return members.iter_mut().fold(false, |any, (_, it)| self.mask(it) | any);
             }
             (Some(Ok(pattern)), value) => match path::scalar(value) {
@@ -110,7 +111,7 @@ impl Mask {
             },
             _ => MASK.to_owned(),
         };
-        *value = Json::Text(masked.into());
+        *value = Value::Text(masked.into());
         true
     }
 

@@ -2,8 +2,10 @@
 
 use super::path;
 use super::pattern::{LazyRegex, Texts, Wildcard, one_or_many, yaml_text};
-use crate::json::{Fields, Json};
+use crate::json::Fields;
+use crate::value::ValueExt;
 use domain::Timestamp;
+use domain::event::Value;
 use jiff::fmt::strtime;
 use jiff::tz::Offset;
 use serde::Deserialize;
@@ -21,14 +23,14 @@ pub(crate) struct TimeDefaults {
 /// Expressions, of which the first with a result applies.
 #[derive(Debug, Deserialize)]
 #[serde(try_from = "Yaml")]
-pub(super) struct Value(Vec<Expression>);
+pub(super) struct Expressions(Vec<Expression>);
 
 #[derive(Debug)]
 struct Expression {
     source: Source,
     extract: Option<LazyRegex>,
     /// A result of `None` makes the value missing.
-    values: Vec<(Wildcard, Option<Json<'static>>)>,
+    values: Vec<(Wildcard, Option<Value>)>,
     lowercase: bool,
     scale: Option<f64>,
     format: Option<String>,
@@ -37,7 +39,7 @@ struct Expression {
 #[derive(Debug)]
 enum Source {
     Fields(Vec<String>),
-    Constant(Json<'static>),
+    Constant(Value),
     /// Text and field names in turn, starting with text.
     Template(Vec<String>),
 }
@@ -58,7 +60,7 @@ struct ExpressionSpec {
     format: Option<String>,
 }
 
-impl TryFrom<Yaml> for Value {
+impl TryFrom<Yaml> for Expressions {
     type Error = String;
 
     fn try_from(value: Yaml) -> Result<Self, String> {
@@ -79,11 +81,11 @@ impl TryFrom<Yaml> for Value {
     }
 }
 
-fn constant(value: &Yaml) -> Result<Json<'static>, String> {
+fn constant(value: &Yaml) -> Result<Value, String> {
     Ok(match (value.as_i64(), value.as_bool()) {
-        (Some(number), _) => Json::Int(number),
-        (_, Some(flag)) => Json::Bool(flag),
-        _ => Json::Text(yaml_text(value)?.into()),
+        (Some(number), _) => Value::Int(number),
+        (_, Some(flag)) => Value::Bool(flag),
+        _ => Value::Text(yaml_text(value)?.into()),
     })
 }
 
@@ -116,10 +118,10 @@ impl Expression {
     /// Returns the first result of `convert` for the values of the source.
     fn find<'f, T>(
         &'f self,
-        fields: &'f Fields<'_>,
-        convert: impl Fn(Json<'f>) -> Option<T>,
+        fields: &'f Fields,
+        convert: impl Fn(Cow<'f, Value>) -> Option<T>,
     ) -> Option<T> {
-        let in_field = |name: &str, convert: &dyn Fn(Json<'f>) -> Option<T>| {
+        let in_field = |name: &str, convert: &dyn Fn(Cow<'f, Value>) -> Option<T>| {
             let mut found = None;
             path::any_element(fields, name, &mut |value| {
                 found = borrow_scalar(value).and_then(convert);
@@ -130,17 +132,21 @@ impl Expression {
         match &self.source {
             Source::Fields(names) => names.iter().find_map(|name| in_field(name, &convert)),
             Source::Constant(value) => convert(borrow_scalar(value)?),
-            Source::Template(parts) => convert(Json::Text(fill_template(parts, fields)?.into())),
+            Source::Template(parts) => convert(owned_text(fill_template(parts, fields)?)),
         }
     }
 
-    fn convert<'f>(&'f self, mut value: Json<'f>, defaults: TimeDefaults) -> Option<Json<'f>> {
+    fn convert<'f>(
+        &'f self,
+        mut value: Cow<'f, Value>,
+        defaults: TimeDefaults,
+    ) -> Option<Cow<'f, Value>> {
         if let Some(pattern) = &self.extract {
             let text = path::scalar(&value)?;
             let groups = pattern.get().ok()?.captures(&text)?;
             // With alternatives, the first group that took part counts.
             let group = groups.iter().skip(1).flatten().next().filter(|it| !it.is_empty())?;
-            value = Json::Text(group.as_str().to_owned().into());
+            value = owned_text(group.as_str());
         }
         if !self.values.is_empty() {
             let text = path::scalar(&value)?;
@@ -148,14 +154,15 @@ impl Expression {
             value = borrow_scalar(result.as_ref()?)?;
         }
         if self.lowercase {
-            value = Json::Text(path::scalar(&value)?.to_lowercase().into());
+            value = owned_text(path::scalar(&value)?.to_lowercase());
         }
         if let Some(scale) = self.scale {
-            value = Json::Float(path::scalar(&value)?.trim().parse::<f64>().ok()? * scale);
+            value =
+                Cow::Owned(Value::Float(path::scalar(&value)?.trim().parse::<f64>().ok()? * scale));
         }
         if let Some(format) = &self.format {
             let time = parse_time(&path::scalar(&value)?, format, defaults)?;
-            value = Json::Text(time.to_string().into());
+            value = owned_text(time.to_string());
         }
         Some(value)
     }
@@ -173,19 +180,23 @@ impl Expression {
     }
 }
 
-fn borrow_scalar<'f>(value: &'f Json<'_>) -> Option<Json<'f>> {
+fn borrow_scalar(value: &Value) -> Option<Cow<'_, Value>> {
     match value {
-        Json::Text(text) => (!text.is_empty()).then(|| Json::Text(Cow::Borrowed(text))),
-        Json::Null | Json::List(_) | Json::Map(_) => None,
-        number => Some(number.clone()),
+        Value::Text(text) if text.is_empty() => None,
+        Value::Null | Value::List(_) | Value::Map(_) => None,
+        scalar => Some(Cow::Borrowed(scalar)),
     }
 }
 
-fn fill_template(parts: &[String], fields: &Fields<'_>) -> Option<String> {
+fn owned_text(text: impl Into<domain::Text>) -> Cow<'static, Value> {
+    Cow::Owned(Value::Text(text.into().into()))
+}
+
+fn fill_template(parts: &[String], fields: &Fields) -> Option<String> {
     let mut text = String::new();
     for pair in parts.chunks(2) {
         text += &pair[0];
-        let mut append = |value: &Json<'_>| {
+        let mut append = |value: &Value| {
             path::scalar(value).filter(|it| !it.is_empty()).map(|it| text += &it).is_some()
         };
         if pair.get(1).is_some_and(|name| !path::any_element(fields, name, &mut append)) {
@@ -212,44 +223,40 @@ fn parse_time(text: &str, format: &str, defaults: TimeDefaults) -> Option<jiff::
     })
 }
 
-impl Value {
+impl Expressions {
     /// Returns the first string, number or boolean.
     pub(super) fn scalar<'f>(
         &'f self,
-        fields: &'f Fields<'_>,
+        fields: &'f Fields,
         defaults: TimeDefaults,
-    ) -> Option<Json<'f>> {
+    ) -> Option<Cow<'f, Value>> {
         self.0.iter().find_map(|it| it.find(fields, |value| it.convert(value, defaults)))
     }
 
     /// Like [`Self::scalar`], but copies all values of a plain field, objects included.
-    pub(super) fn whole<'f>(
-        &'f self,
-        fields: &'f Fields<'_>,
-        defaults: TimeDefaults,
-    ) -> Option<Json<'f>> {
+    pub(super) fn whole(&self, fields: &Fields, defaults: TimeDefaults) -> Option<Value> {
         let copy = |name: &String| {
             let mut all = Vec::new();
             path::any(fields, name, &mut |value| {
-                let is_missing = *value == Json::Null || value.as_str() == Some("");
+                let is_missing = *value == Value::Null || value.as_str() == Some("");
                 all.extend((!is_missing).then(|| value.clone()));
                 false
             });
-            if all.len() > 1 { Some(Json::List(all)) } else { all.pop() }
+            if all.len() > 1 { Some(Value::List(all)) } else { all.pop() }
         };
         self.0.iter().find_map(|it| match it.plain_fields() {
             Some(names) => names.iter().find_map(copy),
-            None => it.find(fields, |value| it.convert(value, defaults)),
+            None => it.find(fields, |value| it.convert(value, defaults)).map(Cow::into_owned),
         })
     }
 
     /// Returns the first text that a conversion starts from, for an error message.
-    pub(super) fn input(&self, fields: &Fields<'_>) -> Option<domain::Text> {
+    pub(super) fn input(&self, fields: &Fields) -> Option<domain::Text> {
         self.0.iter().find_map(|it| it.find(fields, |value| value.text()))
     }
 
     /// Returns the results that the parser spells out, so that they can be validated in advance.
-    pub(super) fn constants(&self) -> impl Iterator<Item = &Json<'static>> {
+    pub(super) fn constants(&self) -> impl Iterator<Item = &Value> {
         self.0.iter().filter(|it| it.scale.is_none() && it.format.is_none()).flat_map(|it| {
             let own = match &it.source {
                 Source::Constant(value) if it.values.is_empty() => Some(value),

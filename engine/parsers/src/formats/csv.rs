@@ -6,7 +6,6 @@
 //! rows.
 
 use crate::error::Error;
-use crate::json::Json;
 use crate::number::parse_digits;
 use crate::record::{EventDraft, Parsed};
 pub(crate) use crate::table::header::Header;
@@ -15,7 +14,7 @@ use crate::table::state::StateHints;
 use crate::table::{is_absent, state, text};
 use crate::zeek_slots::{Slot, ZeekLog};
 use crate::{DecoderOptions, zeek};
-use domain::event::{Body, Flow, Protocol};
+use domain::event::{Body, Flow, Protocol, Value};
 use domain::{Host, Timestamp};
 use std::sync::Arc;
 
@@ -132,7 +131,7 @@ fn parse_row(text: &str, header: &Header, options: &DecoderOptions) -> Result<Pa
             ColumnKind::End => hints.end = time(cell).ok(),
             ColumnKind::Slot(slot) if slot != Slot::ConnState => {
                 let value = if slot.is_integer() { table.normalize_integer(cell) } else { value() };
-                let assigned = zeek::assign(&mut draft, slot, name, Json::Text(value));
+                let assigned = zeek::assign(&mut draft, slot, name, Value::Text(value.into()));
                 match (assigned, slot) {
                     (Err(error), Slot::SrcPort | Slot::DstPort) => {
                         hints.port_error = Some(error);
@@ -243,15 +242,18 @@ impl FlowHints {
 }
 
 /// Parses a cell as a number if possible. `80,443` stays text, regardless of the separator.
-fn infer_value(cell: &str) -> Json<'_> {
+fn infer_value(cell: &str) -> Value {
     let number = cell.starts_with(|c: char| c.is_ascii_digit() || c == '-' || c == '.');
     // Leading zeros indicate an identifier or postal code rather than a number.
     let padded = cell.len() > 1 && cell.starts_with('0') && !cell.starts_with("0.");
     if !number || padded {
-        return Json::cell(cell);
+        return Value::from(cell);
     }
     if let Ok(n) = cell.parse() {
-        return Json::Int(n);
+        return Value::Int(n);
     }
-    cell.parse().ok().filter(|n: &f64| n.is_finite()).map_or_else(|| Json::cell(cell), Json::Float)
+    cell.parse()
+        .ok()
+        .filter(|n: &f64| n.is_finite())
+        .map_or_else(|| Value::from(cell), Value::Float)
 }

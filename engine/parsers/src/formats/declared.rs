@@ -7,10 +7,11 @@ use super::{DecoderOptions, ParseContext, syslog};
 use crate::auth_message;
 use crate::declarative::{Line, Parser, Record, TimeDefaults};
 use crate::error::Error;
-use crate::json::{self, Fields, Json};
+use crate::json::{self, Fields};
 use crate::record::Parsed;
 use crate::table::header::Header;
 use crate::table::{Table, text};
+use domain::event::Value;
 use domain::{Body, Text};
 use std::sync::Arc;
 
@@ -34,6 +35,7 @@ pub(crate) struct ParserState {
     table: Option<(Arc<Header>, bool)>,
     /// Stays empty if a parser can take precedence over the Zeek format.
     pub(crate) zeek_layout: super::zeek_json::Layout,
+    pub(crate) generic_names: crate::common::ResolvedNames,
 }
 
 fn build(parser: &Parser, record: Record<'_>, ctx: &mut ParseContext<'_>) -> Result<Parsed, Error> {
@@ -46,7 +48,7 @@ fn build(parser: &Parser, record: Record<'_>, ctx: &mut ParseContext<'_>) -> Res
 /// Builds the event of a JSON record that `parser` recognizes.
 pub(crate) fn read(
     parser: &Parser,
-    fields: Fields<'_>,
+    fields: Fields,
     ctx: &mut ParseContext<'_>,
 ) -> Result<Parsed, Error> {
     build(parser, Record { fields, host: None, time: ctx.envelope.time }, ctx)
@@ -121,7 +123,8 @@ pub(crate) fn read_row(record: &[u8], ctx: &mut ParseContext<'_>) -> Option<Resu
         return Some(Ok(Parsed::Comment));
     }
     let named = names.iter().zip(cells).filter(|(_, cell)| !cell.is_empty());
-    let fields = named.map(|(name, cell)| (name.as_str().into(), Json::Text(cell))).collect();
+    let fields =
+        named.map(|(name, cell)| (name.as_str().into(), Value::Text(cell.into()))).collect();
     Some(read(parsers.for_row(names, &fields)?, fields, ctx))
 }
 

@@ -12,16 +12,17 @@
 
 use crate::error::Error;
 use crate::extractor::FieldExtractor;
-use crate::json::{self, Fields, Json};
+use crate::json::{self, Fields};
 use crate::record::{EventDraft, Parsed};
+use crate::value::ValueExt;
 use domain::event::{
     AuthActivity, Authentication, Body, ConnState, Dns, ExternalAlert, Flow, Http, Protocol,
-    ProtocolAnomaly, Tls,
+    ProtocolAnomaly, Tls, Value,
 };
 use domain::{Severity, Text};
 
 /// Returns whether `fields` have a combination of members that only EVE has.
-pub(crate) fn claims(fields: &Fields<'_>) -> bool {
+pub(crate) fn claims(fields: &Fields) -> bool {
     let event_type = json::get_str(fields, "event_type");
     let markers = ["flow_id", "src_ip", "pcap_cnt", "in_iface"];
     event_type.is_some_and(|event_type| {
@@ -31,7 +32,7 @@ pub(crate) fn claims(fields: &Fields<'_>) -> bool {
     })
 }
 
-pub(crate) fn read(fields: Fields<'_>) -> Result<Parsed, Error> {
+pub(crate) fn read(fields: Fields) -> Result<Parsed, Error> {
     if !claims(&fields) {
         return Err(Error::Foreign("a Suricata EVE event"));
     }
@@ -74,11 +75,11 @@ pub(crate) fn read(fields: Fields<'_>) -> Result<Parsed, Error> {
 
 /// Returns whether the record's endpoints describe a packet sent to the client and must be swapped.
 /// This applies to alerts on responses, and to DNS responses since Suricata 8.
-fn is_response(event_type: &str, t: &FieldExtractor<'_>, draft: &EventDraft) -> bool {
+fn is_response(event_type: &str, t: &FieldExtractor, draft: &EventDraft) -> bool {
     const NAME_SERVERS: [Option<u16>; 3] = [Some(53), Some(5353), Some(5355)];
     match event_type {
         "dns" => NAME_SERVERS.contains(&draft.src_port) && !NAME_SERVERS.contains(&draft.dst_port),
-        "alert" => match t.peek("flow.src_ip").and_then(Json::host) {
+        "alert" => match t.peek("flow.src_ip").and_then(Value::host) {
             Some(client) => {
                 draft.dst_host.as_ref() == Some(&client) && draft.src_host != draft.dst_host
             }
@@ -88,13 +89,13 @@ fn is_response(event_type: &str, t: &FieldExtractor<'_>, draft: &EventDraft) -> 
     }
 }
 
-fn flow(t: &mut FieldExtractor<'_>) -> Result<Flow, Error> {
+fn flow(t: &mut FieldExtractor) -> Result<Flow, Error> {
     let protocol = Protocol::parse(t.peek_str("proto"));
     if protocol != Protocol::Other {
         t.take("proto");
     }
     let unknown = |s: &Text| matches!(s.as_str(), "failed" | "unknown");
-    let service = match t.peek("app_proto").and_then(Json::text) {
+    let service = match t.peek("app_proto").and_then(Value::text) {
         Some(name) if !unknown(&name) => t.text("app_proto"),
         _ => None,
     };
@@ -102,7 +103,7 @@ fn flow(t: &mut FieldExtractor<'_>) -> Result<Flow, Error> {
     let (start, end) = (time("flow.start")?, time("flow.end")?);
     let duration = match (start, end) {
         (Some(start), Some(end)) => Some(end.since(start)).filter(|s| *s >= 0.0),
-        _ => t.peek("flow.age").map_or(Ok(None), Json::amount)?,
+        _ => t.peek("flow.age").map_or(Ok(None), Value::amount)?,
     };
     let flow = Flow {
         protocol,
@@ -122,7 +123,7 @@ fn flow(t: &mut FieldExtractor<'_>) -> Result<Flow, Error> {
 /// Without TCP, the state depends on which sides sent packets (`S0` for one, `SF` for both), and
 /// ICMP is `OTH` as in Zeek. With TCP, the flow state gives the progress, the TCP state gives the
 /// side that started closing, and the flags give the side that reset.
-fn conn_state(flow: &Flow, t: &FieldExtractor<'_>) -> ConnState {
+fn conn_state(flow: &Flow, t: &FieldExtractor) -> ConnState {
     let (to_server, to_client) = (flow.orig_packets.unwrap_or(0), flow.resp_packets.unwrap_or(0));
     if flow.protocol != Protocol::Tcp {
         return match (flow.protocol, to_server > 0, to_client > 0) {
@@ -155,7 +156,7 @@ fn conn_state(flow: &Flow, t: &FieldExtractor<'_>) -> ConnState {
     }
 }
 
-fn alert(t: &mut FieldExtractor<'_>) -> Result<ExternalAlert, Error> {
+fn alert(t: &mut FieldExtractor) -> Result<ExternalAlert, Error> {
     Ok(ExternalAlert {
         name: t.text("alert.signature").unwrap_or_default(),
         category: t.text("alert.category"),
@@ -172,20 +173,20 @@ fn alert(t: &mut FieldExtractor<'_>) -> Result<ExternalAlert, Error> {
 }
 
 /// Parses both the older form with one `rrname` and the newer `dns.queries`.
-fn dns(t: &mut FieldExtractor<'_>) -> Dns {
+fn dns(t: &mut FieldExtractor) -> Dns {
     let mut dns = Dns {
         query: t.text("dns.rrname"),
         qtype: t.text("dns.rrtype"),
         rcode: t.text("dns.rcode"),
         ..Dns::default()
     };
-    if let (None, Some(Json::List(queries))) = (&dns.query, t.peek("dns.queries"))
-        && let Some(Json::Map(first)) = queries.first()
+    if let (None, Some(Value::List(queries))) = (&dns.query, t.peek("dns.queries"))
+        && let Some(Value::Map(first)) = queries.first()
     {
-        dns.query = json::get(first, "rrname").and_then(Json::text);
-        dns.qtype = json::get(first, "rrtype").and_then(Json::text);
+        dns.query = json::get(first, "rrname").and_then(Value::text);
+        dns.qtype = json::get(first, "rrtype").and_then(Value::text);
     }
-    if let Some(Json::List(answers)) = t.peek("dns.answers") {
+    if let Some(Value::List(answers)) = t.peek("dns.answers") {
         dns.answers = answers.iter().filter_map(|answer| answer.member("rdata")?.text()).collect();
     } else if let Some(answer) = t.text("dns.rdata") {
         dns.answers.push(answer);
@@ -194,7 +195,7 @@ fn dns(t: &mut FieldExtractor<'_>) -> Dns {
     dns
 }
 
-fn http(t: &mut FieldExtractor<'_>) -> Result<Http, Error> {
+fn http(t: &mut FieldExtractor) -> Result<Http, Error> {
     let status = t.count("http.status")?.and_then(|n| u16::try_from(n).ok());
     Ok(Http {
         method: t.text("http.http_method"),
@@ -209,7 +210,7 @@ fn http(t: &mut FieldExtractor<'_>) -> Result<Http, Error> {
     })
 }
 
-fn tls(t: &mut FieldExtractor<'_>) -> Result<Tls, Error> {
+fn tls(t: &mut FieldExtractor) -> Result<Tls, Error> {
     Ok(Tls {
         version: t.text("tls.version"),
         server_name: t.text("tls.sni"),
@@ -221,7 +222,7 @@ fn tls(t: &mut FieldExtractor<'_>) -> Result<Tls, Error> {
     })
 }
 
-fn ssh(t: &mut FieldExtractor<'_>) -> Authentication {
+fn ssh(t: &mut FieldExtractor) -> Authentication {
     Authentication {
         activity: AuthActivity::Logon,
         service: Some("ssh".into()),
@@ -232,8 +233,8 @@ fn ssh(t: &mut FieldExtractor<'_>) -> Authentication {
     }
 }
 
-fn anomaly(t: &mut FieldExtractor<'_>) -> ProtocolAnomaly {
-    let code = t.peek("anomaly.code").and_then(Json::text);
+fn anomaly(t: &mut FieldExtractor) -> ProtocolAnomaly {
+    let code = t.peek("anomaly.code").and_then(Value::text);
     ProtocolAnomaly {
         name: t.text("anomaly.event").or(code).unwrap_or_default(),
         detail: t.text("anomaly.layer"),

@@ -143,7 +143,7 @@ impl Format {
 
     /// Returns whether a JSON record belongs to this format. `Ndjson` takes every record that no
     /// other format claims.
-    fn claims(self, fields: &Fields<'_>) -> bool {
+    fn claims(self, fields: &Fields) -> bool {
         match self {
             Self::ZeekJson => zeek_json::claims(fields),
             Self::SuricataEve => eve::claims(fields),
@@ -166,12 +166,11 @@ impl Format {
             Self::Syslog => syslog::read(record, ctx),
             Self::Auditd if !record.starts_with(b"{") => auditd::read(record, ctx),
             Self::Windows if windows::sniffs_xml(record) => windows::read_xml(record),
-            Self::Windows
+            Self::SuricataEve | Self::Ocsf
                 if !ctx.has_added_json_parser()
-                    && let Some(parsed) =
-                        windows::read_flat(record, ctx.options.utc_offset_seconds) =>
+                    && let Some(fields) = self.parse_flattened(record) =>
             {
-                Ok(parsed)
+                self.read_members(fields, ctx)
             }
             Self::Ndjson => match parse_members(record)? {
                 fields if self.claims(&fields) => self.read_members(fields, ctx),
@@ -180,6 +179,14 @@ impl Format {
             Self::ZeekJson => self.read_zeek_json(record, ctx),
             _ => self.read_members(parse_members(record)?, ctx),
         }
+    }
+
+    /// Parses a record straight into the dotted names that EVE and OCSF use. Returns `None` if the
+    /// format needs the nested objects to recognize or read it.
+    fn parse_flattened(self, record: &[u8]) -> Option<Fields> {
+        let text = str::from_utf8(record).ok()?;
+        let has_extension = self == Self::Ocsf && text.contains(crate::emit::EXTENSION_KEY);
+        (!has_extension).then(|| json::parse_flattened(text).ok())?.filter(|it| self.claims(it))
     }
 
     fn read_zeek_json(self, record: &[u8], ctx: &mut ParseContext<'_>) -> Result<Parsed, Error> {
@@ -194,7 +201,7 @@ impl Format {
     }
 
     /// Parses the members of a JSON record in this format.
-    fn read_members(self, fields: Fields<'_>, ctx: &mut ParseContext<'_>) -> Result<Parsed, Error> {
+    fn read_members(self, fields: Fields, ctx: &mut ParseContext<'_>) -> Result<Parsed, Error> {
         // An application's log may use the member names by which a format claims records.
         if let Some(parser) = ctx.options.parsers.added_for_json(&fields) {
             return declared::read(parser, fields, ctx);
@@ -215,16 +222,13 @@ const JSON_FORMATS: [Format; 5] =
     [Format::ZeekJson, Format::SuricataEve, Format::Ocsf, Format::Windows, Format::Auditd];
 
 /// Parses the members of a JSON record in the format that claims them.
-pub(crate) fn read_members(
-    fields: Fields<'_>,
-    ctx: &mut ParseContext<'_>,
-) -> Result<Parsed, Error> {
+pub(crate) fn read_members(fields: Fields, ctx: &mut ParseContext<'_>) -> Result<Parsed, Error> {
     let format = JSON_FORMATS.into_iter().find(|f| f.claims(&fields)).unwrap_or(Format::Ndjson);
     format.read_members(fields, ctx)
 }
 
 /// Parses a JSON record into its members.
-fn parse_members(record: &[u8]) -> Result<Fields<'_>, Error> {
+fn parse_members(record: &[u8]) -> Result<Fields, Error> {
     let text = std::str::from_utf8(record).map_err(|e| Error::Utf8(e.valid_up_to()))?;
     json::parse(text)
 }

@@ -11,7 +11,7 @@ use crate::record::{EventDraft, Parsed};
 use domain::event::Body;
 
 /// Parses one record, flattening nested objects to dotted names.
-pub(crate) fn read(fields: Fields<'_>, ctx: &mut ParseContext<'_>) -> Result<Parsed, Error> {
+pub(crate) fn read(fields: Fields, ctx: &mut ParseContext<'_>) -> Result<Parsed, Error> {
     if let Some(parser) = ctx.options.parsers.built_in_for_json(&fields) {
         return declared::read(parser, fields, ctx);
     }
@@ -20,7 +20,12 @@ pub(crate) fn read(fields: Fields<'_>, ctx: &mut ParseContext<'_>) -> Result<Par
     }
     let mut fields = json::flatten(fields);
     let mut draft = EventDraft::new(Body::Generic);
-    common::fill(&mut draft, &mut fields, ctx.options.utc_offset_seconds)?;
+    common::fill(
+        &mut draft,
+        &mut fields,
+        &mut ctx.declared.generic_names,
+        ctx.options.utc_offset_seconds,
+    )?;
     draft.add_extras(fields);
     draft.finish_untyped("json")
 }

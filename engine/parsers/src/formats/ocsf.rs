@@ -7,32 +7,33 @@
 use crate::emit::EXTENSION_KEY;
 use crate::error::Error;
 use crate::extractor::FieldExtractor;
-use crate::json::{self, Fields, Json, remove};
+use crate::json::{self, Fields, remove};
 use crate::record::{EventDraft, Parsed};
 use crate::table::state::{self, StateHints};
+use crate::value::ValueExt;
 use domain::event::{
     AuthActivity, AuthOutcome, Authentication, Body, ConnState, Dns, ExternalAlert, Flow, Http,
-    NetworkFile, Protocol, ProtocolAnomaly, Tls,
+    NetworkFile, Protocol, ProtocolAnomaly, Tls, Value,
 };
 use domain::{EventClass, Severity, Text, Timestamp};
 use std::collections::BTreeMap;
 
 /// Returns whether `fields` have `class_uid` and either `metadata` or `time`.
-pub(crate) fn claims(fields: &Fields<'_>) -> bool {
+pub(crate) fn claims(fields: &Fields) -> bool {
     json::has(fields, "class_uid") && (json::has(fields, "metadata") || json::has(fields, "time"))
 }
 
 /// The contents of `unmapped` in a record that Watchfire wrote. The other untyped attributes of
 /// such a record are derived from typed fields and are dropped.
 #[derive(Default)]
-struct WatchfireExtension<'a> {
-    extension: FieldExtractor<'a>,
+struct WatchfireExtension {
+    extension: FieldExtractor,
     /// The original index of each `extra` field. Empty if the fields were sorted.
     order: BTreeMap<Text, usize>,
-    extra: Fields<'a>,
+    extra: Fields,
 }
 
-pub(crate) fn read(mut fields: Fields<'_>) -> Result<Parsed, Error> {
+pub(crate) fn read(mut fields: Fields) -> Result<Parsed, Error> {
     if !claims(&fields) {
         return Err(Error::Foreign("an OCSF event"));
     }
@@ -40,7 +41,7 @@ pub(crate) fn read(mut fields: Fields<'_>) -> Result<Parsed, Error> {
     let foreign = watchfire.is_none();
     let WatchfireExtension { mut extension, order, extra } = watchfire.unwrap_or_default();
     let mut t = FieldExtractor::new(fields);
-    let class_uid = t.peek("class_uid").map_or(Ok(None), Json::count)?.unwrap_or(0);
+    let class_uid = t.peek("class_uid").map_or(Ok(None), Value::count)?.unwrap_or(0);
     let class = extension.text("class").and_then(|c| EventClass::parse(&c));
     let class = class.unwrap_or_else(|| class_of(class_uid, &t));
     let mut draft = EventDraft::new(Body::Generic);
@@ -56,11 +57,12 @@ pub(crate) fn read(mut fields: Fields<'_>) -> Result<Parsed, Error> {
     };
     draft.typed = t.taken + extension.taken;
     if foreign {
-        let unmapped = t.fields.into_iter().map(|(n, v)| match n.strip_prefix("unmapped.") {
-            Some(inner) => (inner.to_owned().into(), v),
-            None => (n, v),
-        });
-        draft.add_extras(unmapped.collect());
+        for (name, _) in &mut t.fields {
+            if let Some(inner) = name.strip_prefix("unmapped.") {
+                *name = inner.into();
+            }
+        }
+        draft.add_extras(t.fields);
     } else {
         draft.add_extras(extra);
         draft.extra.sort_by_key(|(n, _)| order.get(n).copied());
@@ -69,14 +71,14 @@ pub(crate) fn read(mut fields: Fields<'_>) -> Result<Parsed, Error> {
 }
 
 /// Removes and splits `unmapped` if it contains Watchfire's extension object.
-fn take_extension<'a>(fields: &mut Fields<'a>) -> Option<WatchfireExtension<'a>> {
-    let has_extension = |v: &Json<'_>| matches!(v.member(EXTENSION_KEY), Some(Json::Map(_)));
+fn take_extension(fields: &mut Fields) -> Option<WatchfireExtension> {
+    let has_extension = |v: &Value| matches!(v.member(EXTENSION_KEY), Some(Value::Map(_)));
     let index = fields.iter().position(|(n, v)| n == "unmapped" && has_extension(v))?;
-    let Json::Map(mut extra) = fields.remove(index).1 else { return None };
-    let Json::Map(mut extension) = remove(&mut extra, EXTENSION_KEY)? else { return None };
+    let Value::Map(mut extra) = fields.remove(index).1 else { return None };
+    let Value::Map(mut extension) = remove(&mut extra, EXTENSION_KEY)? else { return None };
     extra.extend(remove(&mut extension, "same_name").map(|value| (EXTENSION_KEY.into(), value)));
-    let order = if let Some(Json::List(names)) = remove(&mut extension, "order") {
-        names.iter().filter_map(Json::as_str).map(Text::from).zip(0..).collect()
+    let order = if let Some(Value::List(names)) = remove(&mut extension, "order") {
+        names.iter().filter_map(Value::as_str).map(Text::from).zip(0..).collect()
     } else {
         extra.sort_by(|a, b| a.0.cmp(&b.0));
         BTreeMap::new()
@@ -87,16 +89,16 @@ fn take_extension<'a>(fields: &mut Fields<'a>) -> Option<WatchfireExtension<'a>>
 /// Returns the extension's time in microseconds, or else the OCSF time. That should be in
 /// milliseconds, but `foreign` producers use any unit.
 fn time(
-    t: &mut FieldExtractor<'_>,
-    extension: &mut FieldExtractor<'_>,
+    t: &mut FieldExtractor,
+    extension: &mut FieldExtractor,
     foreign: bool,
 ) -> Result<Option<Timestamp>, Error> {
-    if let Some(Json::Int(micros)) = extension.take("time") {
+    if let Some(Value::Int(micros)) = extension.take("time") {
         t.take("time");
         return Ok(Some(Timestamp::from_micros(micros)));
     }
     match t.take("time").or_else(|| t.take("time_dt")) {
-        Some(Json::Int(millis)) if !foreign => match millis.checked_mul(1_000) {
+        Some(Value::Int(millis)) if !foreign => match millis.checked_mul(1_000) {
             Some(micros) => Ok(Some(Timestamp::from_micros(micros))),
             None => Err(Error::Time(millis.to_string())),
         },
@@ -105,7 +107,7 @@ fn time(
     }
 }
 
-fn class_of(class_uid: u64, t: &FieldExtractor<'_>) -> EventClass {
+fn class_of(class_uid: u64, t: &FieldExtractor) -> EventClass {
     let tls = t.fields.iter().any(|(n, _)| n.starts_with("tls."));
     let traffic = t.fields.iter().any(|(n, _)| n.starts_with("traffic."));
     match class_uid {
@@ -121,7 +123,7 @@ fn class_of(class_uid: u64, t: &FieldExtractor<'_>) -> EventClass {
 }
 
 /// Returns the service name for another producer's record: its class name or number.
-fn class_name(class_uid: u64, t: &FieldExtractor<'_>) -> Text {
+fn class_name(class_uid: u64, t: &FieldExtractor) -> Text {
     match class_uid {
         2004 => "detection_finding".into(),
         3002 => "authentication".into(),
@@ -139,18 +141,18 @@ fn class_name(class_uid: u64, t: &FieldExtractor<'_>) -> Text {
 /// Reads the endpoints from an alert's first evidence, the extension object, or the top level.
 fn read_endpoints(
     draft: &mut EventDraft,
-    t: &mut FieldExtractor<'_>,
-    extension: &mut FieldExtractor<'_>,
+    t: &mut FieldExtractor,
+    extension: &mut FieldExtractor,
     class: EventClass,
 ) -> Result<(), Error> {
     let first = match t.peek("evidences") {
-        Some(Json::List(list)) if class == EventClass::Finding => list.first().cloned(),
+        Some(Value::List(list)) if class == EventClass::Finding => list.first().cloned(),
         _ => None,
     };
-    if let Some(Json::Map(evidence)) = first {
+    if let Some(Value::Map(evidence)) = first {
         let mut evidence = FieldExtractor::new(evidence);
         endpoints(draft, &mut evidence)?;
-        let only = matches!(t.peek("evidences"), Some(Json::List(list)) if list.len() == 1);
+        let only = matches!(t.peek("evidences"), Some(Value::List(list)) if list.len() == 1);
         // Evidence with additional members remains an untyped field.
         if only && evidence.fields.is_empty() {
             t.take("evidences");
@@ -165,10 +167,10 @@ fn read_endpoints(
     Ok(())
 }
 
-fn endpoints(draft: &mut EventDraft, t: &mut FieldExtractor<'_>) -> Result<(), Error> {
-    let mut host =
-        |side: &str| ["ip", "hostname", "name"].iter().find_map(|n| t.host(&format!("{side}.{n}")));
-    (draft.src_host, draft.dst_host) = (host("src_endpoint"), host("dst_endpoint"));
+fn endpoints(draft: &mut EventDraft, t: &mut FieldExtractor) -> Result<(), Error> {
+    let mut host = |names: [&str; 3]| names.into_iter().find_map(|name| t.host(name));
+    draft.src_host = host(["src_endpoint.ip", "src_endpoint.hostname", "src_endpoint.name"]);
+    draft.dst_host = host(["dst_endpoint.ip", "dst_endpoint.hostname", "dst_endpoint.name"]);
     if draft.src_host.is_some() {
         draft.src_port = t.port("src_endpoint.port")?;
     }
@@ -180,8 +182,8 @@ fn endpoints(draft: &mut EventDraft, t: &mut FieldExtractor<'_>) -> Result<(), E
 
 fn body(
     class: EventClass,
-    t: &mut FieldExtractor<'_>,
-    extension: &mut FieldExtractor<'_>,
+    t: &mut FieldExtractor,
+    extension: &mut FieldExtractor,
 ) -> Result<Body, Error> {
     Ok(match class {
         EventClass::Flow => Body::Flow(flow(t, extension)?),
@@ -201,8 +203,8 @@ fn body(
     })
 }
 
-fn flow(t: &mut FieldExtractor<'_>, extension: &mut FieldExtractor<'_>) -> Result<Flow, Error> {
-    let number = t.peek("connection_info.protocol_num").and_then(Json::text).unwrap_or_default();
+fn flow(t: &mut FieldExtractor, extension: &mut FieldExtractor) -> Result<Flow, Error> {
+    let number = t.peek("connection_info.protocol_num").and_then(Value::text).unwrap_or_default();
     let protocol = match Protocol::parse(&number) {
         Protocol::Other => Protocol::parse(t.peek_str("connection_info.protocol_name")),
         known => known,
@@ -239,7 +241,7 @@ fn flow(t: &mut FieldExtractor<'_>, extension: &mut FieldExtractor<'_>) -> Resul
 }
 
 /// Derives the state of a flow from its action, disposition, activity, flags and counts.
-fn infer_state(flow: &mut Flow, t: &FieldExtractor<'_>) {
+fn infer_state(flow: &mut Flow, t: &FieldExtractor) {
     let number = |name: &str| t.peek(name)?.count().ok()?;
     let word = |name: &str| state::parse_denial(t.peek_str(name));
     let denial = match (number("disposition_id"), number("action_id")) {
@@ -280,7 +282,7 @@ fn infer_state(flow: &mut Flow, t: &FieldExtractor<'_>) {
     };
 }
 
-fn http(t: &mut FieldExtractor<'_>) -> Result<Http, Error> {
+fn http(t: &mut FieldExtractor) -> Result<Http, Error> {
     let uri = t.text("http_request.url.url_string").or_else(|| t.text("http_request.url.path"));
     Ok(Http {
         method: t.text("http_request.http_method"),
@@ -295,9 +297,9 @@ fn http(t: &mut FieldExtractor<'_>) -> Result<Http, Error> {
     })
 }
 
-fn dns(t: &mut FieldExtractor<'_>, extension: &mut FieldExtractor<'_>) -> Result<Dns, Error> {
+fn dns(t: &mut FieldExtractor, extension: &mut FieldExtractor) -> Result<Dns, Error> {
     let answers = match t.peek("answers") {
-        Some(Json::List(list)) => list.iter().filter_map(|a| a.member("rdata")?.text()).collect(),
+        Some(Value::List(list)) => list.iter().filter_map(|a| a.member("rdata")?.text()).collect(),
         _ => Vec::new(),
     };
     Ok(Dns {
@@ -310,7 +312,7 @@ fn dns(t: &mut FieldExtractor<'_>, extension: &mut FieldExtractor<'_>) -> Result
     })
 }
 
-fn tls(t: &mut FieldExtractor<'_>, extension: &mut FieldExtractor<'_>) -> Result<Tls, Error> {
+fn tls(t: &mut FieldExtractor, extension: &mut FieldExtractor) -> Result<Tls, Error> {
     Ok(Tls {
         version: t.text("tls.version"),
         cipher: t.text("tls.cipher"),
@@ -325,8 +327,8 @@ fn tls(t: &mut FieldExtractor<'_>, extension: &mut FieldExtractor<'_>) -> Result
 }
 
 fn authentication(
-    t: &mut FieldExtractor<'_>,
-    extension: &mut FieldExtractor<'_>,
+    t: &mut FieldExtractor,
+    extension: &mut FieldExtractor,
 ) -> Result<Authentication, Error> {
     let activity = match t.count("activity_id")? {
         Some(2) => AuthActivity::Logoff,
@@ -351,7 +353,7 @@ fn authentication(
     })
 }
 
-fn alert(t: &mut FieldExtractor<'_>) -> Result<ExternalAlert, Error> {
+fn alert(t: &mut FieldExtractor) -> Result<ExternalAlert, Error> {
     let severity = match t.count("severity_id")? {
         Some(2) => Severity::Low,
         Some(3) => Severity::Medium,
@@ -361,9 +363,9 @@ fn alert(t: &mut FieldExtractor<'_>) -> Result<ExternalAlert, Error> {
     };
     let titled = t.peek("finding_info.title").is_some();
     let title = t.text("finding_info.title");
-    let uid = t.peek("finding_info.uid").and_then(Json::text).filter(|_| !titled);
+    let uid = t.peek("finding_info.uid").and_then(Value::text).filter(|_| !titled);
     let category = match t.peek("finding_info.types") {
-        Some(Json::List(types)) if types.len() == 1 => {
+        Some(Value::List(types)) if types.len() == 1 => {
             let only = types[0].text();
             t.take("finding_info.types");
             only
@@ -380,13 +382,13 @@ fn alert(t: &mut FieldExtractor<'_>) -> Result<ExternalAlert, Error> {
     })
 }
 
-fn file(t: &mut FieldExtractor<'_>) -> Result<NetworkFile, Error> {
+fn file(t: &mut FieldExtractor) -> Result<NetworkFile, Error> {
     let hashes = match t.take("file.hashes") {
-        Some(Json::List(list)) => list,
+        Some(Value::List(list)) => list,
         _ => Vec::new(),
     };
     let hash = |id: i64| {
-        let with_id = hashes.iter().filter(|h| h.member("algorithm_id") == Some(&Json::Int(id)));
+        let with_id = hashes.iter().filter(|h| h.member("algorithm_id") == Some(&Value::Int(id)));
         with_id.filter_map(|hash| hash.member("value")?.text()).next()
     };
     Ok(NetworkFile {

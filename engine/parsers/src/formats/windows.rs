@@ -9,7 +9,7 @@
 
 mod codes;
 mod ecs;
-mod flat;
+mod entities;
 mod layouts;
 mod message;
 mod names;
@@ -21,12 +21,15 @@ mod xml;
 use crate::error::Error;
 use crate::formats::wrapper::lookup;
 pub(crate) use crate::frame::xml::starts_event as sniffs_xml;
-use crate::json::{self, Fields, Json};
+use crate::json::{self, Fields};
 use crate::record::Parsed;
-pub(crate) use flat::read as read_flat;
-use layouts::Provider;
+use crate::value::ValueExt;
+use domain::Text;
+use domain::event::Value;
 use record::Record;
-use std::borrow::Cow;
+
+/// Sigma's name for the program that logged an event.
+const PROVIDER: &str = "Provider_Name";
 
 /// The ways in which a JSON record can represent an event.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -58,18 +61,18 @@ enum Naming {
     Unknown,
 }
 
-pub(crate) fn claims(fields: &Fields<'_>) -> bool {
+pub(crate) fn claims(fields: &Fields) -> bool {
     shape(fields).is_some()
 }
 
 /// Recognizes a Windows event by its members, in one pass because other JSON comes here too.
-fn shape(fields: &Fields<'_>) -> Option<Shape> {
+fn shape(fields: &Fields) -> Option<Shape> {
     let (mut by_id, mut has_marker, mut has_log, mut has_time) = (None, false, false, false);
     let (mut has_strings, mut has_title) = (false, false);
     for (at, (name, value)) in fields.iter().enumerate() {
         let has = |member| value.member(member).is_some();
-        match name.as_ref() {
-            "Event" if matches!(value, Json::Map(_)) => {
+        match name.as_str() {
+            "Event" if matches!(value, Value::Map(_)) => {
                 return has("System").then_some(Shape::Native);
             }
             // Velociraptor omits the `Event` object.
@@ -118,24 +121,24 @@ fn is_event_xml(text: &str) -> bool {
     sniffs_xml(text.as_bytes()) && text.contains("EventID")
 }
 
-fn chainsaw_event<'j, 'a>(document: &'j Json<'a>) -> Option<&'j Json<'a>> {
-    let Json::Map(members) = document else { return None };
+fn chainsaw_event(document: &Value) -> Option<&Value> {
+    let Value::Map(members) = document else { return None };
     lookup(members, "data.Event").filter(|event| event.member("System").is_some())
 }
 
 pub(crate) fn read_xml(record: &[u8]) -> Result<Parsed, Error> {
-    read(xml::members(&xml::decode(record))?, 0)
+    build_event(xml::event(&xml::decode(record))?, Naming::Unknown, 0)
 }
 
 /// Parses a JSON record. `utc_offset` applies to NXLog's `EventTime`, the only local time.
-pub(crate) fn read(mut fields: Fields<'_>, utc_offset: i32) -> Result<Parsed, Error> {
+pub(crate) fn read(mut fields: Fields, utc_offset: i32) -> Result<Parsed, Error> {
     let shape = shape(&fields).ok_or(Error::Foreign("a Windows event"))?;
-    let mut flat = Vec::with_capacity(fields.len() * 2);
     let mut naming = Naming::Unknown;
     match shape {
-        Shape::Elastic | Shape::Wazuh => return read_shipped(fields, shape, flat),
+        Shape::Elastic | Shape::Wazuh => return read_shipped(fields, shape),
         Shape::SnakeCase => {
             let naming = names::rename_snake_case(&mut fields);
+            let mut flat = room_for(&fields);
             names::flatten_shipped(fields, &mut flat);
             return build_event(flat, naming, 0);
         }
@@ -152,43 +155,67 @@ pub(crate) fn read(mut fields: Fields<'_>, utc_offset: i32) -> Result<Parsed, Er
         }
         Shape::Native => {}
     }
+    build_event(flatten_native(fields, shape)?, naming, utc_offset)
+}
+
+/// Flattens a record that has the event log's own names.
+fn flatten_native(mut fields: Fields, shape: Shape) -> Result<Fields, Error> {
+    let needs_work = |(name, value): &(Text, Value)| {
+        matches!(value, Value::Map(_) | Value::List(_) | Value::Null)
+            || matches!(name.as_str(), "EventData" | "Provider")
+    };
+    // Most exports are flat already, and keep their list.
+    if !fields.iter().any(needs_work) {
+        let first = fields.iter().position(|(name, _)| name == PROVIDER || is_provider(name));
+        if let Some(at) = first.filter(|at| fields[*at].0 != PROVIDER) {
+            fields.insert(at, (Text::const_new(PROVIDER), fields[at].1.clone()));
+        }
+        return Ok(fields);
+    }
+    let mut flat = room_for(&fields);
     for (name, value) in fields {
-        match (name.as_ref(), value) {
-            ("Event", Json::Map(parts)) => flatten_event(parts, &mut flat),
-            ("EventData", Json::Text(text)) => match embedded_data(&text) {
+        match (name.as_str(), value) {
+            ("Event", Value::Map(parts)) => flatten_event(parts, &mut flat),
+            ("EventData", Value::Text(text)) => match embedded_data(&text) {
                 Ok(mut parts) => {
                     // EvtxECmd escapes the values twice and decodes them once.
                     if shape == Shape::EvtxECmd {
-                        xml::unescape_all(&mut parts);
+                        entities::decode_all(&mut parts);
                     }
                     flatten_event(parts, &mut flat);
                 }
                 // The payload is all that EvtxECmd has, whereas Azure repeats it in columns.
                 Err(error) if shape == Shape::EvtxECmd => return Err(error),
-                Err(_) => flat.push((name, Json::Text(text))),
+                Err(_) => flat.push((name, Value::Text(text))),
             },
-            ("System" | "EventData" | "UserData", value @ (Json::Map(_) | Json::List(_))) => {
+            ("System" | "EventData" | "UserData", value @ (Value::Map(_) | Value::List(_))) => {
                 flatten_event(vec![(name, value)], &mut flat);
             }
             (_, value) => flatten_system_field(name, value, &mut flat),
         }
     }
-    build_event(flat, naming, utc_offset)
+    Ok(flat)
+}
+
+/// Returns an empty list with room for the flattened `fields` and for [`PROVIDER`].
+fn room_for(fields: &Fields) -> Fields {
+    fn count(fields: &Fields) -> usize {
+        let leaves = |it: &Value| if let Value::Map(members) = it { count(members) } else { 1 };
+        fields.iter().map(|(_, value)| leaves(value)).sum()
+    }
+    Fields::with_capacity(count(fields) + 1)
 }
 
 /// Parses a document of Winlogbeat, Elastic Agent or Wazuh.
-fn read_shipped<'a>(
-    mut fields: Fields<'a>,
-    shape: Shape,
-    mut flat: Fields<'a>,
-) -> Result<Parsed, Error> {
+fn read_shipped(mut fields: Fields, shape: Shape) -> Result<Parsed, Error> {
     // The original, where it is preserved, has lost nothing to a module.
-    if let Some(Json::Text(original)) = lookup(&fields, "event.original")
+    if let Some(Value::Text(original)) = lookup(&fields, "event.original")
         && sniffs_xml(original.as_bytes())
         && let Ok(parsed) = read_xml(original.as_bytes())
     {
         return Ok(parsed);
     }
+    let mut flat = room_for(&fields);
     let times = ["@timestamp", "timestamp"]
         .map(|name| json::remove(&mut fields, name).map(|time| (name.into(), time)));
     if shape == Shape::Elastic {
@@ -196,10 +223,10 @@ fn read_shipped<'a>(
     } else {
         let win =
             json::remove(&mut fields, "win").or_else(|| match json::remove(&mut fields, "data")? {
-                Json::Map(mut data) => json::remove(&mut data, "win"),
+                Value::Map(mut data) => json::remove(&mut data, "win"),
                 _ => None,
             });
-        if let Some(Json::Map(parts)) = win {
+        if let Some(Value::Map(parts)) = win {
             wazuh::flatten(parts, &mut flat);
         }
     }
@@ -208,63 +235,51 @@ fn read_shipped<'a>(
 }
 
 /// Parses event data that an exporter stored as JSON or XML text, into the parts of an event.
-fn embedded_data(text: &str) -> Result<Fields<'static>, Error> {
+fn embedded_data(text: &str) -> Result<Fields, Error> {
     let members = match text {
         "" => Vec::new(),
-        _ if text.starts_with("<EventData") => xml::members(text)?,
-        _ => owned_fields(json::parse(text)?),
+        _ if text.starts_with("<EventData") => xml::event_data(text)?,
+        _ => json::parse(text)?,
     };
     let is_wrapped = json::has(&members, "EventData") || json::has(&members, "UserData");
-    Ok(if is_wrapped { members } else { vec![("EventData".into(), Json::Map(members))] })
+    Ok(if is_wrapped { members } else { vec![("EventData".into(), Value::Map(members))] })
 }
 
-fn owned_fields(fields: Fields<'_>) -> Fields<'static> {
-    let owned =
-        |(name, value): (Cow<'_, str>, Json<'_>)| (name.into_owned().into(), value.into_owned());
-    fields.into_iter().map(owned).collect()
-}
-
-fn event_id(flat: &Fields<'_>) -> Option<u64> {
+fn event_id(flat: &Fields) -> Option<u64> {
     json::get(flat, "EventID")?.count().ok().flatten()
 }
 
 /// Builds an event from flat fields with the event log's names.
-fn build_event(mut flat: Fields<'_>, naming: Naming, utc_offset: i32) -> Result<Parsed, Error> {
+fn build_event(mut flat: Fields, naming: Naming, utc_offset: i32) -> Result<Parsed, Error> {
     names::restore_security_channel(&mut flat);
-    if let Some(id) = event_id(&flat) {
-        let provider = Provider::from_fields(&flat, id);
-        if naming != Naming::Named {
-            positional::name_values(&mut flat, provider, id, naming == Naming::Unnamed)?;
-        }
-        codes::normalize_unsigned(&mut flat, provider);
+    if naming != Naming::Named {
+        positional::name_values(&mut flat, naming == Naming::Unnamed)?;
     }
-    let mut record = Record::with_capacity(flat.len());
-    flat.into_iter().for_each(|(name, value)| record.push(&name, value.into_value()));
-    record.into_event(utc_offset)
+    Record::new(flat).into_event(utc_offset)
 }
 
-fn flatten_event<'a>(parts: Fields<'a>, flat: &mut Fields<'a>) {
+fn flatten_event(parts: Fields, flat: &mut Fields) {
     for (part, value) in parts {
-        match (part.as_ref(), value) {
-            ("System", Json::Map(members)) => {
+        match (part.as_str(), value) {
+            ("System", Value::Map(members)) => {
                 for (name, value) in members {
                     flatten_system_field(name, value, flat);
                 }
             }
-            ("EventData", Json::Map(members)) => flatten_data(members, flat),
-            ("EventData", values @ Json::List(_)) => {
+            ("EventData", Value::Map(members)) => flatten_data(members, flat),
+            ("EventData", values @ Value::List(_)) => {
                 flatten_data(vec![("Data".into(), values)], flat)
             }
             // The fields are inside one object named after the event.
-            ("UserData", Json::Map(members)) => {
+            ("UserData", Value::Map(members)) => {
                 for (name, value) in members {
                     match value {
-                        Json::Map(inner) => flatten_data(inner, flat),
+                        Value::Map(inner) => flatten_data(inner, flat),
                         value => flat.push((name, value)),
                     }
                 }
             }
-            (_, Json::Null) | ("#attributes", _) => {}
+            (_, Value::Null) | ("#attributes", _) => {}
             (_, value) => flat.push((part, value)),
         }
     }
@@ -275,51 +290,49 @@ const ATTRIBUTES: [&str; 2] = ["#attributes", "@attributes"];
 
 /// Flattens a `System` element: its text goes under its own name, and its attributes under
 /// `Element_Attribute`. The creation time becomes plain `SystemTime`.
-fn flatten_system_field<'a>(name: Cow<'a, str>, value: Json<'a>, flat: &mut Fields<'a>) {
-    let Json::Map(members) = value else {
-        if is_provider(&name) && !json::has(flat, "Provider_Name") {
-            flat.push((Cow::Borrowed("Provider_Name"), value.clone()));
+fn flatten_system_field(name: Text, value: Value, flat: &mut Fields) {
+    let Value::Map(members) = value else {
+        if is_provider(&name) && !json::has(flat, PROVIDER) {
+            flat.push((Text::const_new(PROVIDER), value.clone()));
         }
-        if value != Json::Null && name != "Provider" {
+        if !matches!(value, Value::Null) && name != "Provider" {
             flat.push((name, value));
         }
         return;
     };
     // `evtx_dump --separate-json-attributes` stores attributes in a sibling member.
-    let name = name.strip_suffix("_attributes").unwrap_or(&name).to_owned();
+    let name = name.strip_suffix("_attributes").unwrap_or(&name);
     for (inner, value) in members {
-        match (inner.as_ref(), value) {
-            (a, Json::Map(attributes)) if ATTRIBUTES.contains(&a) => {
+        match (inner.as_str(), value) {
+            (a, Value::Map(attributes)) if ATTRIBUTES.contains(&a) => {
                 for (attribute, value) in attributes {
-                    flat.push((attribute_name(&name, &attribute), value));
+                    flat.push((attribute_name(name, &attribute), value));
                 }
             }
-            ("#text" | "Value", value) => flat.push((name.clone().into(), value)),
-            (_, value) => flat.push((attribute_name(&name, &inner), value)),
+            ("#text" | "Value", value) => flat.push((name.into(), value)),
+            (_, value) => flat.push((attribute_name(name, &inner), value)),
         }
     }
 }
 
-/// Returns whether exporters use `name` for `Provider_Name`.
+/// Returns whether exporters use `name` for [`PROVIDER`].
 fn is_provider(name: &str) -> bool {
     matches!(name, "Provider" | "ProviderName" | "SourceName" | "EventSourceName")
 }
 
-fn attribute_name<'a>(element: &str, attribute: &str) -> Cow<'a, str> {
-    let attribute = attribute.trim_start_matches('@');
-    match (element, attribute) {
-        ("TimeCreated", "SystemTime") => Cow::Borrowed("SystemTime"),
-        ("Security", "UserID") => Cow::Borrowed("Security_UserID"),
-        _ => Cow::Owned(format!("{element}_{attribute}")),
+fn attribute_name(element: &str, attribute: &str) -> Text {
+    match (element, attribute.trim_start_matches('@')) {
+        ("TimeCreated", "SystemTime") => Text::const_new("SystemTime"),
+        (element, attribute) => [element, "_", attribute].concat().into(),
     }
 }
 
 /// Flattens event data, unpacking the named values in `Data`.
-fn flatten_data<'a>(members: Fields<'a>, flat: &mut Fields<'a>) {
+fn flatten_data(members: Fields, flat: &mut Fields) {
     for (name, value) in members {
-        match (name.as_ref(), value) {
+        match (name.as_str(), value) {
             (a, _) if ATTRIBUTES.contains(&a) => {}
-            ("Data", Json::List(items)) => {
+            ("Data", Value::List(items)) => {
                 let mut unnamed = Vec::new();
                 for item in items {
                     match named_data(item) {
@@ -328,24 +341,24 @@ fn flatten_data<'a>(members: Fields<'a>, flat: &mut Fields<'a>) {
                     }
                 }
                 if !unnamed.is_empty() {
-                    flat.push((name, Json::List(unnamed)));
+                    flat.push((name, Value::List(unnamed)));
                 }
             }
-            ("Data", Json::Map(inner)) if is_data_element(&inner) => {
-                match named_data(Json::Map(inner)) {
+            ("Data", Value::Map(inner)) if is_data_element(&inner) => {
+                match named_data(Value::Map(inner)) {
                     Ok(field) => flat.push(field),
                     Err(value) => flat.push((name, value)),
                 }
             }
-            ("Data", Json::Map(inner)) => flatten_data(inner, flat),
-            (_, Json::Null) => {}
+            ("Data", Value::Map(inner)) => flatten_data(inner, flat),
+            (_, Value::Null) => {}
             (_, value) => flat.push((name, value)),
         }
     }
 }
 
 /// Returns whether `members` are a single `Data` element, rather than fields by name.
-fn is_data_element(members: &Fields<'_>) -> bool {
+fn is_data_element(members: &Fields) -> bool {
     let is_part = |key: &str| {
         matches!(key, "@Name" | "Name" | "#text" | "Value" | "content") || ATTRIBUTES.contains(&key)
     };
@@ -354,22 +367,25 @@ fn is_data_element(members: &Fields<'_>) -> bool {
 
 /// Converts `{"#attributes": {"Name": n}, "#text": v}` or `{"@Name": n, "#text": v}` to a field. An
 /// unnamed value is returned as `Err`.
-fn named_data(item: Json<'_>) -> Result<(Cow<'_, str>, Json<'_>), Json<'_>> {
-    let Json::Map(members) = item else { return Err(item) };
+fn named_data(item: Value) -> Result<(Text, Value), Value> {
+    let Value::Map(members) = item else { return Err(item) };
     let mut name = None;
-    let mut text = Json::cell("");
+    let mut text = Value::from("");
     for (key, value) in members {
-        match (key.as_ref(), value) {
-            ("@Name" | "Name", Json::Text(n)) => name = Some(n),
+        match (key.as_str(), value) {
+            ("@Name" | "Name", Value::Text(n)) => name = Some(n),
             ("#text" | "Value" | "content", value) => text = value,
-            (a, Json::Map(attributes)) if ATTRIBUTES.contains(&a) => {
+            (a, Value::Map(attributes)) if ATTRIBUTES.contains(&a) => {
                 name = attributes.into_iter().find_map(|(k, v)| match v {
-                    Json::Text(n) if k == "Name" => Some(n),
+                    Value::Text(n) if k == "Name" => Some(n),
                     _ => None,
                 });
             }
             _ => {}
         }
     }
-    name.map(|n| (n, text.clone())).ok_or(text)
+    match name {
+        Some(name) => Ok((name.into_text(), text)),
+        None => Err(text),
+    }
 }

@@ -7,8 +7,10 @@
 
 use crate::error::Error;
 use crate::formats::{Format, ParseContext, declared, read_members, syslog, windows};
-use crate::json::{self, Fields, Json};
+use crate::json::{self, Fields};
 use crate::record::Parsed;
+use crate::value::ValueExt;
+use domain::event::Value;
 use domain::{Text, Timestamp};
 use std::borrow::Cow;
 
@@ -41,7 +43,7 @@ impl Envelope {
     }
 
     /// Adds the envelope's time and host to `fields` if they lack them.
-    fn fill_missing<'a>(&'a self, fields: &mut Fields<'a>) {
+    fn fill_missing(&self, fields: &mut Fields) {
         const TIME_KEYS: [&str; 9] = [
             "timestamp",
             "@timestamp",
@@ -56,13 +58,13 @@ impl Envelope {
         if let Some(time) = self.time
             && !TIME_KEYS.iter().any(|name| json::has(fields, name))
         {
-            fields.push((Cow::Borrowed("@timestamp"), Json::Float(time.micros() as f64 / 1e6)));
+            fields.push(("@timestamp".into(), Value::Float(time.micros() as f64 / 1e6)));
         }
         let host_keys = ["host", "host.name", "Computer", "Event", "id.orig_h", "event_type"];
         if let Some(host) = &self.host
             && !host_keys.iter().any(|name| json::has(fields, name))
         {
-            fields.push((Cow::Borrowed("host.name"), Json::cell(host)));
+            fields.push(("host.name".into(), host.as_str().into()));
         }
     }
 }
@@ -123,7 +125,7 @@ const PIDS: [&str; 4] = ["_PID", "SYSLOG_PID", "process.pid", "pid"];
 /// Parses the record inside `fields`, if they are an envelope and some format recognizes the
 /// content.
 pub(crate) fn read_enveloped(
-    fields: &Fields<'_>,
+    fields: &Fields,
     ctx: &mut ParseContext<'_>,
 ) -> Option<Result<Parsed, Error>> {
     let first_text = |names: &[&str]| names.iter().find_map(|name| lookup(fields, name)?.text());
@@ -145,9 +147,9 @@ pub(crate) fn read_enveloped(
     }
     for name in TEXT_KEYS {
         let text = match lookup(fields, name) {
-            Some(Json::Text(text)) => Cow::Borrowed(text.as_ref()),
+            Some(Value::Text(text)) => Cow::Borrowed(text.as_ref()),
             // The journal writes non-UTF-8 messages as byte arrays.
-            Some(Json::List(bytes)) if name == "MESSAGE" => Cow::Owned(lossy(bytes)),
+            Some(Value::List(bytes)) if name == "MESSAGE" => Cow::Owned(lossy(bytes)),
             _ => continue,
         };
         let envelope = envelope().within(&ctx.envelope)?;
@@ -158,16 +160,16 @@ pub(crate) fn read_enveloped(
     None
 }
 
-fn lossy(bytes: &[Json<'_>]) -> String {
-    let byte = |b: &Json<'_>| b.count().ok().flatten().and_then(|b| u8::try_from(b).ok());
+fn lossy(bytes: &[Value]) -> String {
+    let byte = |b: &Value| b.count().ok().flatten().and_then(|b| u8::try_from(b).ok());
     String::from_utf8_lossy(&bytes.iter().filter_map(byte).collect::<Vec<u8>>()).into_owned()
 }
 
 /// Looks up a dotted name, either as one key or as a path through nested objects.
-pub(super) fn lookup<'f, 'a>(fields: &'f Fields<'a>, name: &str) -> Option<&'f Json<'a>> {
+pub(super) fn lookup<'f>(fields: &'f Fields, name: &str) -> Option<&'f Value> {
     json::get(fields, name).or_else(|| {
-        let (outer, inner) = name.split_once('.')?;
-        lookup(json::get_map(fields, outer)?, inner)
+        let dot = name.bytes().position(|byte| byte == b'.')?;
+        lookup(json::get_map(fields, &name[..dot])?, &name[dot + 1..])
     })
 }
 
@@ -216,14 +218,12 @@ fn keep_error(
 }
 
 fn read_object(
-    fields: Fields<'_>,
+    mut fields: Fields,
     envelope: Envelope,
     ctx: &mut ParseContext<'_>,
 ) -> Option<Result<Parsed, Error>> {
     let is_windows = windows::claims(&fields);
-    let defaults = envelope.clone();
-    let mut fields = fields;
-    defaults.fill_missing(&mut fields);
+    envelope.fill_missing(&mut fields);
     let outer = std::mem::replace(&mut ctx.envelope, envelope);
     let parsed = read_members(fields, ctx);
     ctx.envelope = outer;

@@ -5,23 +5,23 @@
 //! objects, such as the `id` that shippers expand, are flattened to dotted names.
 
 use crate::error::Error;
-use crate::json::{self, Fields, FlatObject, Json};
+use crate::json::{self, Fields, Reader};
 use crate::limits::MAX_JSON_NAME_BYTES;
 use crate::record::Parsed;
 use crate::zeek::{self, SCRIPTS_PATH};
 use crate::zeek_slots::{Slot, ZeekLog, field_slot};
 use domain::Text;
-use std::borrow::Cow;
+use domain::event::Value;
 
 /// The most names in a [`Layout`]. Zeek's widest logs have about forty.
 const MAX_LAYOUT_NAMES: usize = u64::BITS as usize;
 
-fn path_by_keys(fields: &Fields<'_>) -> &'static str {
+fn path_by_keys(fields: &Fields) -> &'static str {
     zeek::path_by_keys(|key| json::has(fields, key))
 }
 
 /// Returns whether `fields` have keys that only Zeek uses.
-pub(crate) fn claims(fields: &Fields<'_>) -> bool {
+pub(crate) fn claims(fields: &Fields) -> bool {
     let is_zeek_key =
         |name: &str| name == "_path" || field_slot(ZeekLog::Other, name) == Slot::SrcHost;
     let is_typed_log = || ZeekLog::from_path(path_by_keys(fields)) != ZeekLog::Other;
@@ -31,12 +31,12 @@ pub(crate) fn claims(fields: &Fields<'_>) -> bool {
 }
 
 /// Returns whether this is a `loaded_scripts` record, which has a script path and no time.
-fn is_script(fields: &Fields<'_>) -> bool {
-    let [(name, Json::Text(file))] = fields.as_slice() else { return false };
+fn is_script(fields: &Fields) -> bool {
+    let [(name, Value::Text(file))] = fields.as_slice() else { return false };
     name == "name" && (file.ends_with(".zeek") || file.ends_with(".bro"))
 }
 
-pub(crate) fn read(fields: Fields<'_>) -> Result<Parsed, Error> {
+pub(crate) fn read(fields: Fields) -> Result<Parsed, Error> {
     if !claims(&fields) {
         return Err(Error::Foreign("a Zeek log"));
     }
@@ -48,7 +48,7 @@ pub(crate) fn read(fields: Fields<'_>) -> Result<Parsed, Error> {
     let log = ZeekLog::from_path(&path);
     let mut draft = log.draft();
     for (name, value) in fields {
-        if name == "_path" || matches!(value, Json::Null) {
+        if name == "_path" || matches!(value, Value::Null) {
             continue;
         }
         zeek::assign(&mut draft, field_slot(log, &name), &name, value)?;
@@ -56,7 +56,7 @@ pub(crate) fn read(fields: Fields<'_>) -> Result<Parsed, Error> {
     draft.finish("zeek", &path)
 }
 
-fn path<'f>(fields: &'f Fields<'_>) -> &'f str {
+fn path(fields: &Fields) -> &str {
     let declared = json::get_str(fields, "_path").filter(|path| !path.is_empty());
     declared.unwrap_or_else(|| path_by_keys(fields))
 }
@@ -71,20 +71,19 @@ pub(crate) struct Layout {
 
 impl Layout {
     /// Adds the names of a record that [`Self::read`] did not handle.
-    pub(crate) fn learn(&mut self, fields: &Fields<'_>) {
+    pub(crate) fn learn(&mut self, fields: &Fields) {
         let log = ZeekLog::from_path(path(fields));
         if self.log.replace(log) != Some(log) {
             // Where logs alternate, any layout would be learned in vain.
             return self.names.clear();
         }
-        // A name with escapes is not borrowed.
-        let is_plain = |name: &Cow<'_, str>| matches!(name, Cow::Borrowed(it) if it.len() <= 256);
+        let is_plain = |name: &str| name.len() <= 256 && !json::needs_escapes(name);
         let mut next = 0;
         for (name, _) in fields.iter().filter(|_| log != ZeekLog::Other) {
             match self.names[next..].iter().position(|(known, _)| **known == **name) {
                 Some(skipped) => next += skipped,
                 None if self.names.len() < MAX_LAYOUT_NAMES && is_plain(name) => {
-                    self.names.insert(next, (name.as_ref().into(), field_slot(log, name)));
+                    self.names.insert(next, (name.as_str().into(), field_slot(log, name)));
                 }
                 None => return self.names.clear(),
             }
@@ -97,7 +96,7 @@ impl Layout {
     pub(crate) fn read(&self, record: &[u8]) -> Option<Parsed> {
         let log = self.log.filter(|_| !self.names.is_empty())?;
         let text = std::str::from_utf8(record).ok().filter(|it| it.len() <= MAX_JSON_NAME_BYTES)?;
-        let (mut object, mut draft) = (FlatObject::new(text), log.draft());
+        let (mut object, mut draft) = (Reader::new(text), log.draft());
         let (mut present, mut declared) = (0u64, None);
         for (index, &(ref name, slot)) in self.names.iter().enumerate() {
             if !object.accept_name(name) {
@@ -112,19 +111,19 @@ impl Layout {
             }
             let value = match object.string() {
                 Some(cell) if zeek::assign_fast(&mut draft, slot, cell) => continue,
-                Some(text) => Json::cell(text),
-                None => object.value()?,
+                Some(text) => Value::from(text),
+                None => object.flat_value()?,
             };
             if &**name == "_path" {
                 declared.get_or_insert(value);
-            } else if !matches!(value, Json::Null) {
+            } else if !matches!(value, Value::Null) {
                 zeek::assign(&mut draft, slot, name, value).ok()?;
             }
         }
         let has = |key: &str| {
             self.names.iter().enumerate().any(|(at, it)| *it.0 == *key && present >> at & 1 == 1)
         };
-        let path = declared.as_ref().and_then(Json::as_str).filter(|path| !path.is_empty());
+        let path = declared.as_ref().and_then(Value::as_str).filter(|path| !path.is_empty());
         let path = path.unwrap_or_else(|| zeek::path_by_keys(has));
         // With its time, a record of a typed log is one that this format claims.
         let is_expected = ZeekLog::from_path(path) == log && object.is_complete();

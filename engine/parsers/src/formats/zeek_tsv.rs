@@ -9,12 +9,11 @@ mod layouts;
 pub(crate) use layouts::Layouts;
 
 use crate::error::Error;
-use crate::json::Json;
 use crate::record::{EventDraft, Parsed};
 use crate::zeek::{self, SCRIPTS_PATH};
 use crate::zeek_slots::{CLASSIC_CONN, Slot, ZeekLog, field_slot};
 use domain::Text;
-use domain::event::{ConnState, Protocol};
+use domain::event::{ConnState, Protocol, Value};
 use memchr::{memchr, memchr_iter};
 use serde::{Deserialize, Serialize};
 use std::borrow::Cow;
@@ -324,7 +323,7 @@ fn parse_row(text: &str, header: &Header) -> Result<Parsed, Error> {
         if column.slot == Slot::Extra {
             // Not earlier, because most connections have no untyped field.
             draft.extra.reserve_exact(extra.saturating_sub(draft.extra.len()));
-            draft.extra.push((column.name.clone(), value.into_value()));
+            draft.extra.push((column.name.clone(), value));
             continue;
         }
         if let Err(error) = zeek::assign(&mut draft, column.slot, &column.name, value) {
@@ -356,7 +355,7 @@ fn take_labels<'a>(
         let Some((rest, cell)) = text.rsplit_once(LABEL_GAP) else { break };
         text = rest;
         if cell != unset {
-            zeek::assign(draft, *slot, name, Json::cell(cell))?;
+            zeek::assign(draft, *slot, name, Value::from(cell))?;
         }
     }
     Ok(text)
@@ -422,17 +421,12 @@ fn width_error(line: &[u8], header: &Header) -> Option<Error> {
 
 /// Converts a cell according to its column: a list for sets and vectors, and a number or boolean
 /// for untyped columns.
-fn parse_cell<'a>(
-    cell: &'a str,
-    column: &Column,
-    declared: &Declarations,
-    escaped: bool,
-) -> Json<'a> {
+fn parse_cell(cell: &str, column: &Column, declared: &Declarations, escaped: bool) -> Value {
     if column.is_set {
         return parse_set(cell, column, declared, escaped);
     }
     if cell == declared.empty {
-        return Json::cell("");
+        return Value::from("");
     }
     // These slots may fall back to an untyped field, so retain the declared type.
     let is_untyped =
@@ -440,36 +434,31 @@ fn parse_cell<'a>(
     scalar(cell, if is_untyped { column.kind } else { ValueType::Text }, escaped)
 }
 
-fn parse_set<'a>(
-    cell: &'a str,
-    column: &Column,
-    declared: &Declarations,
-    escaped: bool,
-) -> Json<'a> {
+fn parse_set(cell: &str, column: &Column, declared: &Declarations, escaped: bool) -> Value {
     if cell == declared.empty || declared.set_separator.is_empty() {
-        return Json::List(Vec::new());
+        return Value::List(Vec::new());
     }
     let present = |item: &&str| *item != declared.unset;
     let read = |item| scalar(item, column.kind, escaped);
-    Json::List(match declared.set_separator.as_bytes() {
+    Value::List(match declared.set_separator.as_bytes() {
         [one] if one.is_ascii() => cell.split(char::from(*one)).filter(present).map(read).collect(),
         _ => cell.split(declared.set_separator.as_str()).filter(present).map(read).collect(),
     })
 }
 
 /// Parses a value of the declared type, falling back to text.
-fn scalar(cell: &str, kind: ValueType, escaped: bool) -> Json<'_> {
+fn scalar(cell: &str, kind: ValueType, escaped: bool) -> Value {
     let typed = match kind {
         ValueType::Text => None,
-        ValueType::Integer => cell.parse().ok().map(Json::Int),
-        ValueType::Float => cell.parse().ok().filter(|n: &f64| n.is_finite()).map(Json::Float),
+        ValueType::Integer => cell.parse().ok().map(Value::Int),
+        ValueType::Float => cell.parse().ok().filter(|n: &f64| n.is_finite()).map(Value::Float),
         ValueType::Bool => match cell {
-            "T" => Some(Json::Bool(true)),
-            "F" => Some(Json::Bool(false)),
+            "T" => Some(Value::Bool(true)),
+            "F" => Some(Value::Bool(false)),
             _ => None,
         },
     };
-    typed.unwrap_or_else(|| Json::Text(if escaped { unescape(cell) } else { Cow::Borrowed(cell) }))
+    typed.unwrap_or_else(|| if escaped { Value::Text(unescape(cell).into()) } else { cell.into() })
 }
 
 /// Decodes Zeek's `\xHH` and `\\` escapes. Returns `cell` unchanged if the result is not valid

@@ -1,4 +1,4 @@
-//! The escape sequences of JSON strings, except for surrogate pairs, which are left to serde.
+//! The escape sequences of JSON strings.
 
 use domain::Text;
 
@@ -12,20 +12,26 @@ pub(super) fn parse(bytes: &[u8]) -> Option<(char, usize)> {
         b't' => '\t',
         b'b' => '\u{8}',
         b'f' => '\u{c}',
-        b'u' => {
-            let mut digits = bytes.get(2..6)?.iter().map(|digit| char::from(*digit).to_digit(16));
-            let code = digits.try_fold(0, |code, digit| Some(code * 16 + digit?))?;
-            return Some((char::from_u32(code)?, 6));
-        }
+        b'u' => return parse_unicode(bytes),
         _ => return None,
     };
     Some((character, 2))
 }
 
+/// Parses an escape such as `\u00e4`, or two of them that form a surrogate pair.
+fn parse_unicode(bytes: &[u8]) -> Option<(char, usize)> {
+    let unit = |at: usize| {
+        let digits = bytes.get(at..at + 6)?.strip_prefix(b"\\u")?;
+        digits.iter().try_fold(0, |code, it| Some(code * 16 + char::from(*it).to_digit(16)? as u16))
+    };
+    let character = char::decode_utf16([0, 6].into_iter().map_while(unit)).next()?.ok()?;
+    Some((character, 6 * character.len_utf16()))
+}
+
 /// Decodes the content of a string whose escape sequences are all valid.
 pub(super) fn unescape(mut rest: &str) -> Text {
     let mut text = String::with_capacity(rest.len());
-    while let Some(at) = super::flat::find_special(rest.as_bytes())
+    while let Some(at) = super::reader::find_special(rest.as_bytes())
         && let Some((character, length)) = parse(&rest.as_bytes()[at..])
     {
         text.push_str(&rest[..at]);

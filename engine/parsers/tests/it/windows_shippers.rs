@@ -412,7 +412,7 @@ fn ecs_user_of_explicit_logon_is_its_subject() {
 #[test]
 fn costly_xml_markup_is_rejected() {
     let attributes: Vec<_> = (0..200).map(|n| format!("a{n}='>'")).collect();
-    for markup in [format!("<a {}/>", attributes.join(" ")), "<a xmlns:b='c'/>".repeat(40)] {
+    for markup in [format!("<a {}/>", attributes.join(" ")), "<a/>".repeat(20_000)] {
         let errors = decode(&xml_event(1).replace("</System>", &(markup + "</System>"))).1;
         assert!(matches!(errors[..], [(1, Error::Xml(_))]), "{errors:?}");
     }
@@ -427,6 +427,55 @@ fn xml_with_control_characters_or_code_page_is_parsed() {
     let (events, errors) = decode_chunks(decoder, &log, 9);
     assert_eq!(errors, []);
     assert_eq!(events[0].extra("ScriptBlockText"), Some(&Field::Text("Jörg\u{fffd}".into())));
+}
+
+#[test]
+fn xml_text_is_decoded_at_any_length() {
+    let cases = [
+        ("a&lt;&#228;&#x20ac;&amp;lt;", "a<ä€&lt;"),
+        ("a\r\nb\rc&#13;", "a\nb\nc\r"),
+        ("&quot;<![CDATA[<b>&amp;\r\n]]>&gt;", "\"<b>&amp;\n>"),
+        ("a<b>c<d/></b>e", "a"),
+        ("a<!-- b -->c", "a"),
+    ];
+    for padding in [String::new(), "ä".repeat(300)] {
+        for (raw, plain) in cases {
+            let (events, errors) =
+                decode(&xml_event(1).replace("a\n{\nb", &format!("{padding}{raw}")));
+            assert_eq!(errors, [], "{raw}");
+            let Some(Field::Text(text)) = events[0].extra("ScriptBlockText") else {
+                panic!("{raw}")
+            };
+            let expected = format!("{padding}{plain}");
+            assert_eq!((text.len(), text.as_str()), (expected.len(), expected.as_str()));
+        }
+    }
+}
+
+#[test]
+fn malformed_xml_is_rejected() {
+    let event = xml_event(1);
+    let damage = [
+        ("a\n{", "&nbsp;"),
+        ("a\n{", "a & b"),
+        ("</Computer>", "</Host>"),
+        ("Name='", "Name="),
+        ("<TimeCreated", "<Sec<TimeCreated"),
+    ];
+    for (from, to) in damage {
+        let errors = decode(&event.replace(from, to)).1;
+        assert!(matches!(errors[..], [(1, Error::Xml(_))]), "{to}: {errors:?}");
+    }
+    let errors = decode(&json!({"_raw": format!("{event}<Event/>")}).to_string()).1;
+    assert!(matches!(errors[..], [(1, Error::Xml(_))]), "{errors:?}");
+}
+
+#[test]
+fn code_above_the_signed_range_is_hexadecimal() {
+    for keywords in [json!(0x8020_0000_0000_0000u64), json!("9232379236109516800")] {
+        let record = flat(SECURITY, 4624, &json!({"TargetUserName": "ana", "Keywords": keywords}));
+        assert_fields(&record, &[("Keywords", "0x8020000000000000")]);
+    }
 }
 
 #[test]

@@ -4,9 +4,11 @@
 use super::super::ParseContext;
 use super::builder::{AuditEventBuilder, AuditPath};
 use crate::error::Error;
-use crate::json::{self, Fields, Json};
+use crate::json::{self, Fields};
 use crate::record::Parsed;
+use crate::value::ValueExt;
 use domain::Text;
+use domain::event::Value;
 use std::borrow::Cow;
 
 /// ECS field names and their audit daemon equivalents.
@@ -32,7 +34,7 @@ const NAMES: [(&str, &str); 18] = [
 ];
 
 /// Returns whether `fields` are an audit event or a Linux process start.
-pub(crate) fn claims(fields: &Fields<'_>) -> bool {
+pub(crate) fn claims(fields: &Fields) -> bool {
     let nested = |outer, inner| json::get(fields, outer)?.member(inner);
     if json::has(fields, "@timestamp") && json::get_map(fields, "auditd").is_some() {
         return true;
@@ -41,16 +43,16 @@ pub(crate) fn claims(fields: &Fields<'_>) -> bool {
     let is_linux = ["type", "family", "platform"]
         .iter()
         .any(|name| os.and_then(|os| os.member(name)?.as_str()) == Some("linux"));
-    let agent = nested("agent", "type").and_then(Json::as_str);
+    let agent = nested("agent", "type").and_then(Value::as_str);
     agent == Some("auditbeat") || (is_linux && nested("process", "executable").is_some())
 }
 
-pub(crate) fn read(fields: Fields<'_>, ctx: &ParseContext<'_>) -> Result<Parsed, Error> {
+pub(crate) fn read(fields: Fields, ctx: &ParseContext<'_>) -> Result<Parsed, Error> {
     if !claims(&fields) {
         return Err(Error::Foreign("an Auditbeat event"));
     }
     let flat = json::flatten(fields);
-    let text = |name: &str| json::get(&flat, name).and_then(Json::text);
+    let text = |name: &str| json::get(&flat, name).and_then(Value::text);
     let contains = |name: &str, expected: &str| {
         json::get(&flat, name).is_some_and(|value| value.texts().iter().any(|t| t == expected))
     };
@@ -66,7 +68,7 @@ pub(crate) fn read(fields: Fields<'_>, ctx: &ParseContext<'_>) -> Result<Parsed,
     }
     for (name, audit_name) in NAMES {
         // Each tag is the key of an audit rule.
-        for value in json::get(&flat, name).map(Json::texts).unwrap_or_default() {
+        for value in json::get(&flat, name).map(Value::texts).unwrap_or_default() {
             builder.add_field(audit_name, Cow::Owned(value.into()));
         }
     }
@@ -91,8 +93,8 @@ pub(crate) fn read(fields: Fields<'_>, ctx: &ParseContext<'_>) -> Result<Parsed,
     builder.build(&ctx.envelope)
 }
 
-fn add_arguments(flat: &Fields<'_>, builder: &mut AuditEventBuilder<'_>) {
-    let get = |name| json::get(flat, name).map(Json::texts).unwrap_or_default();
+fn add_arguments(flat: &Fields, builder: &mut AuditEventBuilder<'_>) {
+    let get = |name| json::get(flat, name).map(Value::texts).unwrap_or_default();
     let mut arguments: Vec<Text> = get("process.args");
     if arguments.is_empty() {
         arguments = get("process.command_line");
@@ -101,10 +103,10 @@ fn add_arguments(flat: &Fields<'_>, builder: &mut AuditEventBuilder<'_>) {
     arguments.iter().for_each(|argument| builder.add_argument("", argument));
 }
 
-fn paths(flat: &Fields<'_>) -> Vec<AuditPath<'static>> {
-    let Some(Json::List(items)) = json::get(flat, "auditd.paths") else { return Vec::new() };
-    let path = |item: &Json<'_>| {
-        let get = |name| item.member(name).and_then(Json::text).map(String::from);
+fn paths(flat: &Fields) -> Vec<AuditPath<'static>> {
+    let Some(Value::List(items)) = json::get(flat, "auditd.paths") else { return Vec::new() };
+    let path = |item: &Value| {
+        let get = |name| item.member(name).and_then(Value::text).map(String::from);
         let kind = Cow::Owned(get("nametype").unwrap_or_default());
         Some(AuditPath { name: Cow::Owned(get("name")?), kind })
     };

@@ -3,9 +3,8 @@
 use super::{fields, syscalls};
 use crate::error::Error;
 use crate::formats::wrapper::Envelope;
-use crate::json::Json;
 use crate::record::{EventDraft, Parsed};
-use domain::event::{AuthActivity, AuthOutcome, Authentication, Body};
+use domain::event::{AuthActivity, AuthOutcome, Authentication, Body, Value};
 use domain::{Host, Text, Timestamp};
 use std::borrow::Cow;
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr};
@@ -213,7 +212,7 @@ impl<'a> AuditEventBuilder<'a> {
 
     /// Adds the untyped fields, starting with those under Sysmon's names.
     fn add_extra_fields(self, draft: &mut EventDraft, user: Option<Text>) {
-        let mut text = |name: &str, value: &str| draft.add_extra(name, Json::cell(value));
+        let mut text = |name: &str, value: &str| draft.add_extra(name, Value::from(value));
         let is_exec = !self.arguments.is_empty();
         let command = match (is_exec, self.get("cmd")) {
             (true, _) => Some(self.arguments.join(" ")),
@@ -249,13 +248,13 @@ impl<'a> AuditEventBuilder<'a> {
         add_values(draft, "name", names);
         add_values(draft, "nametype", kinds);
         for (at, argument) in self.arguments.iter().take(MAX_ARGUMENT_FIELDS).enumerate() {
-            draft.add_extra(&format!("a{at}"), Json::cell(argument));
+            draft.add_extra(&format!("a{at}"), argument.as_str().into());
         }
         for (name, value) in self.fields {
             // In the `SYSCALL` record of a program start, these are only memory addresses.
             let replaced = is_exec && fields::is_argument(&name);
             if !replaced && !OMITTED_FIELDS.contains(&name.as_ref()) {
-                draft.add_extra(&name, Json::Text(value));
+                draft.add_extra(&name, Value::Text(value.into()));
             }
         }
     }
@@ -267,11 +266,11 @@ const OMITTED_FIELDS: [&str; 9] =
 
 /// Adds one value as a scalar, or several as a list.
 fn add_values(draft: &mut EventDraft, name: &str, mut values: Vec<String>) {
-    let one = |value: String| Json::Text(Cow::Owned(value));
+    let one = |value: String| Value::Text(value.into());
     match values.len() {
         0 => {}
         1 => draft.add_extra(name, one(values.remove(0))),
-        _ => draft.add_extra(name, Json::List(values.into_iter().map(one).collect())),
+        _ => draft.add_extra(name, Value::List(values.into_iter().map(one).collect())),
     }
 }
 

@@ -2,7 +2,7 @@
 //! compare them as text.
 
 use super::layouts::Provider;
-use crate::json::{Fields, Json};
+use crate::value::ValueExt;
 use domain::Text;
 use domain::event::Value;
 
@@ -43,6 +43,12 @@ pub(super) fn normalize(fields: &mut [(Text, Value)], provider: Provider, event_
     for (name, value) in fields {
         let Some(bits) = width(name) else { continue };
         let code = match value {
+            Value::Text(text)
+                if has_codes(provider)
+                    && let Some(code) = large_decimal(text) =>
+            {
+                Some(code)
+            }
             Value::Text(text) => irregular_code(text),
             Value::Int(n) if has_codes(provider) && (has_hex_pids || !is_process_id(name)) => {
                 // .NET reads an NTSTATUS as a negative 32-bit number.
@@ -56,15 +62,9 @@ pub(super) fn normalize(fields: &mut [(Text, Value)], provider: Provider, event_
     }
 }
 
-/// Normalizes the codes above `i64::MAX`, which a [`Value`] would hold as decimal text.
-pub(super) fn normalize_unsigned(flat: &mut Fields<'_>, provider: Provider) {
-    for (name, value) in flat.iter_mut().filter(|_| has_codes(provider)) {
-        if let Json::Big(code) = *value
-            && width(name).is_some()
-        {
-            *value = Json::Text(format!("{code:#x}").into());
-        }
-    }
+/// Parses an integer above `i64::MAX`, which a [`Value`] holds as text.
+fn large_decimal(text: &str) -> Option<u64> {
+    (text.len() >= 19).then(|| text.parse().ok())?.filter(|code| i64::try_from(*code).is_err())
 }
 
 /// Parses a code that is padded or in upper case.
@@ -76,10 +76,10 @@ fn irregular_code(text: &str) -> Option<u64> {
 }
 
 /// Returns the `Keywords` of an audit result that an exporter wrote as a word.
-pub(super) fn audit_keywords(words: &Json<'_>) -> Option<Json<'static>> {
+pub(super) fn audit_keywords(words: &Value) -> Option<Value> {
     words.texts().iter().find_map(|word| match word.to_ascii_lowercase().as_str() {
-        "audit success" => Some(Json::cell("0x8020000000000000")),
-        "audit failure" => Some(Json::cell("0x8010000000000000")),
+        "audit success" => Some(Value::from("0x8020000000000000")),
+        "audit failure" => Some(Value::from("0x8010000000000000")),
         _ => None,
     })
 }

@@ -7,8 +7,10 @@
 use super::layouts::Provider;
 use super::{event_id, names};
 use crate::formats::wrapper::lookup;
-use crate::json::{self, Fields, Json};
+use crate::json::{self, Fields};
+use crate::value::ValueExt;
 use domain::Text;
+use domain::event::Value;
 
 /// An ECS name, the event log's name, and the event IDs to which the pair applies (all if empty).
 /// The first pair that fills a field wins.
@@ -137,15 +139,15 @@ const CONTEXT: [(&str, &str, &str); 10] = [
 ];
 
 /// Flattens a document that has a `winlog` object, or its members under dotted names.
-pub(super) fn flatten<'a>(mut document: Fields<'a>, flat: &mut Fields<'a>) {
-    if let Some(Json::Map(winlog)) = json::remove(&mut document, "winlog") {
+pub(super) fn flatten(mut document: Fields, flat: &mut Fields) {
+    if let Some(Value::Map(winlog)) = json::remove(&mut document, "winlog") {
         names::flatten_shipped(winlog, flat);
     } else {
         let mut winlog = members_under(&document, "winlog.");
         for part in ["event_data.", "user_data."] {
             let data = members_under(&winlog, part);
             winlog.retain(|(name, _)| !name.starts_with(part));
-            winlog.push(("event_data".into(), Json::Map(data)));
+            winlog.push(("event_data".into(), Value::Map(data)));
         }
         names::flatten_shipped(winlog, flat);
     }
@@ -162,7 +164,7 @@ pub(super) fn flatten<'a>(mut document: Fields<'a>, flat: &mut Fields<'a>) {
     }
 }
 
-fn members_under<'a>(fields: &Fields<'a>, prefix: &str) -> Fields<'a> {
+fn members_under(fields: &Fields, prefix: &str) -> Fields {
     let member = |name: &str| Some(name.strip_prefix(prefix)?.to_owned().into());
     fields.iter().filter_map(|(name, value)| Some((member(name)?, value.clone()))).collect()
 }
@@ -172,18 +174,18 @@ fn applies(mapping: &Mapping, id: u64) -> bool {
 }
 
 /// Adds the missing fields of an event from its ECS document.
-struct Restorer<'r, 'a> {
-    document: &'r Fields<'a>,
-    flat: &'r mut Fields<'a>,
+struct Restorer<'r> {
+    document: &'r Fields,
+    flat: &'r mut Fields,
 }
 
-impl Restorer<'_, '_> {
+impl Restorer<'_> {
     fn text(&self, path: &str) -> Option<Text> {
         lookup(self.document, path)?.text()
     }
 
     fn copy(&mut self, path: &str, name: &'static str) {
-        if let Some(value) = lookup(self.document, path).filter(|value| **value != Json::Null)
+        if let Some(value) = lookup(self.document, path).filter(|value| **value != Value::Null)
             && !json::has(self.flat, name)
         {
             self.flat.push((name.into(), value.clone()));
@@ -198,7 +200,7 @@ impl Restorer<'_, '_> {
 
     fn set(&mut self, name: &'static str, value: Option<String>) {
         if let Some(value) = value.filter(|v| !v.is_empty() && !json::has(self.flat, name)) {
-            self.flat.push((name.into(), Json::Text(value.into())));
+            self.flat.push((name.into(), Value::Text(value.into())));
         }
     }
 
@@ -220,16 +222,16 @@ impl Restorer<'_, '_> {
     /// Joins the fields that the Security module splits into lists, and restores their `%%`.
     fn join_codes(&mut self) {
         for (name, value) in self.flat.iter_mut() {
-            let prefix = match (name.as_ref(), &*value) {
-                ("AccessList" | "UserAccountControl", Json::List(_)) => "%%",
-                ("AccessMask" | "PrivilegeList", Json::List(_)) => "",
+            let prefix = match (name.as_str(), &*value) {
+                ("AccessList" | "UserAccountControl", Value::List(_)) => "%%",
+                ("AccessMask" | "PrivilegeList", Value::List(_)) => "",
                 _ => continue,
             };
             let words = value.texts().into_iter().map(|word| {
                 let is_code = word.bytes().all(|b| b.is_ascii_digit());
                 format!("{}{word}", if is_code { prefix } else { "" })
             });
-            *value = Json::Text(words.collect::<Vec<_>>().join(" ").into());
+            *value = Value::Text(words.collect::<Vec<_>>().join(" ").into());
         }
     }
 
@@ -269,8 +271,8 @@ impl Restorer<'_, '_> {
         }
     }
 
-    fn list(&self, path: &str) -> &[Json<'_>] {
-        if let Some(Json::List(items)) = lookup(self.document, path) { items } else { &[] }
+    fn list(&self, path: &str) -> &[Value] {
+        if let Some(Value::List(items)) = lookup(self.document, path) { items } else { &[] }
     }
 
     /// Returns `SHA1=…,MD5=…` for the first of `owners` that has hashes.
@@ -334,8 +336,8 @@ impl Restorer<'_, '_> {
 }
 
 /// Rebuilds a line such as `ParameterBinding(Get-Item): name="Path"; value="x"`.
-fn invocation_line(detail: &Json<'_>) -> Option<String> {
-    let part = |name| detail.member(name).and_then(Json::as_str);
+fn invocation_line(detail: &Value) -> Option<String> {
+    let part = |name| detail.member(name).and_then(Value::as_str);
     let value = part("value")?;
     Some(match (part("type").zip(part("related_command")), part("name")) {
         (Some((kind, command)), Some(name)) => {

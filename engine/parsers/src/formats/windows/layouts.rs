@@ -13,7 +13,7 @@ pub(super) enum Provider {
 }
 
 impl Provider {
-    pub(super) fn from_fields(flat: &Fields<'_>, event_id: u64) -> Self {
+    pub(super) fn from_fields(flat: &Fields, event_id: u64) -> Self {
         Self::new(json::get_str(flat, "Channel"), json::get_str(flat, "Provider_Name"), event_id)
     }
 

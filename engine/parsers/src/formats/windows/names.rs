@@ -1,8 +1,10 @@
 //! Maps the system fields of shippers and exporters to the names of the Windows event log.
 
 use super::{Naming, codes, flatten_data};
-use crate::json::{self, Fields, Json};
-use std::borrow::Cow;
+use crate::json::{self, Fields};
+use crate::value::ValueExt;
+use domain::Text;
+use domain::event::Value;
 
 /// Returns the event log's name for a system field of Winlogbeat, Vector or Wazuh.
 fn shipped_name(name: &str) -> Option<&'static str> {
@@ -28,45 +30,45 @@ pub(super) fn is_parameter(name: &str) -> bool {
 }
 
 /// Flattens Winlogbeat's `winlog` or Wazuh's `system` object.
-pub(super) fn flatten_shipped<'a>(parts: Fields<'a>, flat: &mut Fields<'a>) {
+pub(super) fn flatten_shipped(parts: Fields, flat: &mut Fields) {
     for (name, value) in parts {
-        match (name.as_ref(), value) {
-            ("event_data" | "user_data", Json::Map(members)) => {
+        match (name.as_str(), value) {
+            ("event_data" | "user_data", Value::Map(members)) => {
                 flat.extend(unnamed_data(&members).map(|data| ("Data".into(), data)));
                 flatten_data(members, flat);
             }
-            ("user", user @ Json::Map(_)) => {
+            ("user", user @ Value::Map(_)) => {
                 let sid = user.member("identifier").cloned();
                 flat.extend(sid.map(|sid| ("Security_UserID".into(), sid)));
                 flat.push((name, user));
             }
-            ("keywords", words @ Json::List(_)) => {
+            ("keywords", words @ Value::List(_)) => {
                 flat.push(("Keywords".into(), codes::audit_keywords(&words).unwrap_or(words)));
             }
             (shipped, value) => {
-                flat.push((shipped_name(shipped).map_or(name, Cow::Borrowed), value));
+                flat.push((shipped_name(shipped).map_or(name, Text::const_new), value));
             }
         }
     }
 }
 
 /// Returns the unnamed `Data` elements, which Winlogbeat numbers from `param1`.
-fn unnamed_data<'a>(members: &Fields<'a>) -> Option<Json<'a>> {
+fn unnamed_data(members: &Fields) -> Option<Value> {
     let mut values: Vec<_> = members.iter().filter(|(name, _)| is_parameter(name)).collect();
     values.sort_by(|(a, _), (b, _)| (a.len(), a).cmp(&(b.len(), b)));
     let values: Vec<_> = values.into_iter().map(|(_, value)| value.clone()).collect();
-    (!values.is_empty()).then_some(Json::List(values))
+    (!values.is_empty()).then_some(Value::List(values))
 }
 
 /// Renames the message and the list of values of Vector and Winlogbeat 6, if the record has no
 /// named data.
-pub(super) fn rename_snake_case(fields: &mut Fields<'_>) -> Naming {
+pub(super) fn rename_snake_case(fields: &mut Fields) -> Naming {
     let has_data = |name| json::get_map(fields, name).is_some_and(|data| !data.is_empty());
     if has_data("event_data") || has_data("user_data") {
         return Naming::Named;
     }
     for (name, _) in fields {
-        *name = Cow::Borrowed(match name.as_ref() {
+        *name = Text::const_new(match name.as_str() {
             "message" => "Message",
             "string_inserts" => "StringInserts",
             _ => continue,
@@ -76,9 +78,9 @@ pub(super) fn rename_snake_case(fields: &mut Fields<'_>) -> Naming {
 }
 
 /// Renames the properties of `Get-WinEvent` and `Get-EventLog`.
-pub(super) fn rename_powershell(fields: &mut Fields<'_>) {
+pub(super) fn rename_powershell(fields: &mut Fields) {
     for (name, value) in fields.iter_mut() {
-        *name = Cow::Borrowed(match name.as_ref() {
+        *name = Text::const_new(match name.as_str() {
             "Id" => "EventID",
             "LogName" => "Channel",
             "MachineName" => "Computer",
@@ -96,27 +98,24 @@ pub(super) fn rename_powershell(fields: &mut Fields<'_>) {
 
 /// Sets the channel of audit events. Some exporters omit it, and others write the name that they
 /// were configured with, such as `security` or `ForwardedEvents`.
-pub(super) fn restore_security_channel(flat: &mut Fields<'_>) {
-    if lacks_security_channel(json::get_str(flat, "Channel"), json::get_str(flat, "Provider_Name"))
+pub(super) fn restore_security_channel(flat: &mut Fields) {
+    if json::get_str(flat, "Channel") != Some("Security")
+        && json::get_str(flat, "Provider_Name") == Some("Microsoft-Windows-Security-Auditing")
     {
         json::remove(flat, "Channel");
-        flat.push(("Channel".into(), Json::cell("Security")));
+        flat.push(("Channel".into(), Value::from("Security")));
     }
 }
 
-pub(super) fn lacks_security_channel(channel: Option<&str>, provider: Option<&str>) -> bool {
-    channel != Some("Security") && provider == Some("Microsoft-Windows-Security-Auditing")
-}
-
-fn is_byte_list(value: &Json<'_>) -> bool {
-    matches!(value, Json::List(items) if items.iter().all(|item| matches!(item, Json::Int(_))))
+fn is_byte_list(value: &Value) -> bool {
+    matches!(value, Value::List(items) if items.iter().all(|item| matches!(item, Value::Int(_))))
 }
 
 /// Renames the fields of EvtxECmd, whose `Payload` is the event's data as JSON text.
-pub(super) fn rename_evtxecmd(fields: &mut Fields<'_>) {
+pub(super) fn rename_evtxecmd(fields: &mut Fields) {
     let has_payload = json::has(fields, "Payload");
     for (name, value) in fields {
-        *name = Cow::Borrowed(match name.as_ref() {
+        *name = Text::const_new(match name.as_str() {
             "EventId" => "EventID",
             "EventRecordId" => "EventRecordID",
             _ if !has_payload => continue,
@@ -138,17 +137,17 @@ pub(super) fn rename_evtxecmd(fields: &mut Fields<'_>) {
 }
 
 /// Renames the fields of Hayabusa. Only `AllFieldInfo` has the event's data under its own names.
-pub(super) fn rename_hayabusa(fields: &mut Fields<'_>) -> Naming {
+pub(super) fn rename_hayabusa(fields: &mut Fields) -> Naming {
     let mut naming = Naming::Unnamed;
     for (name, value) in fields {
-        *name = Cow::Borrowed(match (name.as_ref(), value) {
+        *name = Text::const_new(match (name.as_str(), value) {
             ("Timestamp", _) => "SystemTime",
             ("RecordID", _) => "EventRecordID",
-            ("AllFieldInfo", Json::Map(_)) => {
+            ("AllFieldInfo", Value::Map(_)) => {
                 naming = Naming::Named;
                 "EventData"
             }
-            ("Channel", Json::Text(channel)) => {
+            ("Channel", Value::Text(channel)) => {
                 if let Some(full) = hayabusa_channel(channel) {
                     *channel = full.into();
                 }

@@ -3,8 +3,9 @@
 use super::codes;
 use super::layouts::Provider;
 use crate::error::Error;
-use crate::json::Json;
+use crate::json::Fields;
 use crate::record::{EventDraft, Parsed};
+use crate::value::ValueExt;
 use Key::*;
 use domain::event::{AuthActivity, AuthOutcome, Authentication, Body, Value};
 use domain::{Host, Text};
@@ -17,7 +18,7 @@ macro_rules! keys {
     ($($key:ident = $name:literal,)*) => {
         /// A field that the typed part of an event depends on.
         #[derive(Clone, Copy, PartialEq, Eq)]
-        pub(super) enum Key {
+        enum Key {
             $($key,)*
         }
 
@@ -73,26 +74,20 @@ keys! {
 
 /// The fields of a record under the event log's names, which become the event's untyped fields.
 pub(super) struct Record {
-    fields: Vec<(Text, Value)>,
+    fields: Fields,
     /// The index of the first field with each key.
     indices: [Option<u32>; Key::COUNT],
 }
 
 impl Record {
-    pub(super) fn with_capacity(fields: usize) -> Self {
-        Self { fields: Vec::with_capacity(fields), indices: [None; Key::COUNT] }
-    }
-
-    #[inline]
-    pub(super) fn push(&mut self, name: &str, value: Value) {
-        if let Some(key) = Key::parse(name) {
-            self.indices[key as usize].get_or_insert(self.fields.len() as u32);
+    pub(super) fn new(fields: Fields) -> Self {
+        let mut indices = [None; Key::COUNT];
+        for (at, (name, _)) in (0..).zip(&fields) {
+            if let Some(key) = Key::parse(name) {
+                indices[key as usize].get_or_insert(at);
+            }
         }
-        self.fields.push((name.into(), value));
-    }
-
-    pub(super) fn has(&self, name: &str) -> bool {
-        self.fields.iter().any(|(other, _)| other == name)
+        Self { fields, indices }
     }
 
     #[inline]
@@ -101,12 +96,12 @@ impl Record {
     }
 
     #[inline]
-    pub(super) fn get(&self, key: Key) -> Option<Json<'_>> {
-        Some(Json::from_scalar(&self.fields[self.index(key)?].1))
+    fn get(&self, key: Key) -> Option<&Value> {
+        Some(&self.fields[self.index(key)?].1)
     }
 
     #[inline]
-    pub(super) fn get_str(&self, key: Key) -> Option<&str> {
+    fn get_str(&self, key: Key) -> Option<&str> {
         self.fields[self.index(key)?].1.as_str()
     }
 
@@ -116,11 +111,11 @@ impl Record {
         keys.iter().find_map(|key| self.get(*key)?.text().filter(is_set))
     }
 
-    pub(super) fn event_id(&self) -> Option<u64> {
+    fn event_id(&self) -> Option<u64> {
         self.get(EventId)?.count().ok()?
     }
 
-    pub(super) fn provider(&self, event_id: u64) -> Provider {
+    fn provider(&self, event_id: u64) -> Provider {
         Provider::new(self.get_str(Channel), self.get_str(ProviderName), event_id)
     }
 
@@ -143,7 +138,7 @@ impl Record {
             self.fields.remove(at);
             draft.typed += 1;
         }
-        draft.extra = self.fields;
+        draft.add_extras(self.fields);
         draft.finish("windows", &service)
     }
 
@@ -158,7 +153,7 @@ impl Record {
         }
         let host = |keys: &[Key]| self.text(keys).map(|text| Host::parse(&text));
         let port = |keys: [Key; 2]| {
-            let is_set = |value: &Json<'_>| value.text().is_some_and(|text| text != "-");
+            let is_set = |value: &&Value| value.text().is_some_and(|text| text != "-");
             let value = keys.into_iter().find_map(|key| self.get(key).filter(is_set));
             value.map_or(Ok(None), |value| value.port())
         };

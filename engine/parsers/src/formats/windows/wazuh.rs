@@ -3,26 +3,27 @@
 //! Wazuh parses an event's XML while it is still escaped as a JSON string, and does not decode XML
 //! entities. Both layers remain in the values. It also lowercases the first letter of every name.
 
-use super::{flatten_data, names, xml};
-use crate::json::{self, Fields, Json};
-use std::borrow::Cow;
+use super::{entities, flatten_data, names};
+use crate::json::{self, Fields};
+use domain::Text;
+use domain::event::Value;
 
-pub(super) fn flatten<'a>(parts: Fields<'a>, flat: &mut Fields<'a>) {
+pub(super) fn flatten(parts: Fields, flat: &mut Fields) {
     let provider = json::get_map(&parts, "system").and_then(|s| json::get_str(s, "providerName"));
     // The names of BITS start in lower case in the event log too.
     let is_bits = provider == Some("Microsoft-Windows-Bits-Client");
     let mut data = Vec::new();
     for (part, value) in parts {
-        match (part.as_ref(), value) {
-            ("system", Json::Map(members)) => names::flatten_shipped(members, flat),
-            ("eventdata", Json::Map(members)) => {
+        match (part.as_str(), value) {
+            ("system", Value::Map(members)) => names::flatten_shipped(members, flat),
+            ("eventdata", Value::Map(members)) => {
                 data.extend(members.into_iter().map(|(name, value)| {
                     let is_native = is_bits || names::is_parameter(&name);
                     (if is_native { name } else { capitalize(name) }, value)
                 }));
             }
             // User data is in an object named after the event.
-            (_, Json::Map(members)) => {
+            (_, Value::Map(members)) => {
                 data.extend(members.into_iter().map(|(name, value)| (capitalize(name), value)));
             }
             (_, value) => flat.push((part, value)),
@@ -37,21 +38,18 @@ pub(super) fn flatten<'a>(parts: Fields<'a>, flat: &mut Fields<'a>) {
     flatten_data(data, flat);
 }
 
-fn capitalize(name: Cow<'_, str>) -> Cow<'_, str> {
-    let mut letters = name.chars();
-    match letters.next() {
-        Some(first) if first.is_ascii_lowercase() => {
-            Cow::Owned(format!("{}{}", first.to_ascii_uppercase(), letters.as_str()))
-        }
-        _ => name,
+fn capitalize(mut name: Text) -> Text {
+    if let Some(first) = name.get_mut(..1) {
+        first.make_ascii_uppercase();
     }
+    name
 }
 
 /// Removes both layers of escapes.
 ///
 /// Some pipelines remove the backslashes themselves, and doing so twice would corrupt `\\server`
 /// and `C:\temp`. So they are removed only if all values of the record are validly escaped.
-fn unescape_values(data: &mut Fields<'_>) {
+fn unescape_values(data: &mut Fields) {
     let texts = || data.iter().filter_map(|(_, value)| value.as_str());
     let is_escaped = texts().any(|text| text.contains("\\\\") || text.contains("\\\""));
     let with_backslash = data.iter().enumerate().filter_map(|(at, (_, value))| {
@@ -59,9 +57,9 @@ fn unescape_values(data: &mut Fields<'_>) {
         Some(unescape(text).map(|plain| (at, plain)))
     });
     for (at, plain) in with_backslash.collect::<Option<Vec<_>>>().unwrap_or_default() {
-        data[at].1 = Json::Text(plain.into());
+        data[at].1 = Value::Text(plain.into());
     }
-    xml::unescape_all(data);
+    entities::decode_all(data);
 }
 
 /// Decodes the escapes of a JSON string. Returns `None` if one is invalid.

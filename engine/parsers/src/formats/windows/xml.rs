@@ -1,53 +1,246 @@
 //! Windows events as XML elements, as written by Event Viewer, `wevtutil`, forwarders and Sysmon
-//! for Linux. They are converted to the structure of a JSON export.
+//! for Linux. They are read in one pass into the flat fields of a JSON export.
 
+use super::{attribute_name, entities, flatten_system_field};
 use crate::error::{Error, abbreviate};
-use crate::json::{Fields, Json};
+use crate::json::Fields;
 use crate::limits::MAX_JSON_MEMBERS;
-use roxmltree::{Document, Node, ParsingOptions};
+use crate::raw_record::RawRecord;
+use domain::Text;
+use domain::event::Value;
+use quick_xml::XmlVersion;
+use quick_xml::events::{BytesStart, Event};
 use std::borrow::Cow;
 
-/// The maximum number of undeclared namespace prefixes in an event. Each costs another parse.
-const MAX_UNDECLARED_PREFIXES: usize = 3;
-
-/// The maximum length of a tag. Parsing is quadratic in the number of its attributes, and
-/// flattening repeats its name for each of them. Real tags have under 300 bytes.
+/// The maximum length of a tag, whose name flattening repeats for each of its attributes. Real tags
+/// have under 300 bytes.
 const MAX_TAG_BYTES: usize = 1_024;
 
-/// The maximum number of namespace declarations, whose resolution takes cubic time.
-const MAX_NAMESPACES: usize = 32;
+const MAX_ELEMENTS: usize = 3 * MAX_JSON_MEMBERS;
 
-/// Converts an `Event` element to `{"Event": …}`, or an `EventData` element to `{"Data": …}`.
-pub(super) fn members(text: &str) -> Result<Fields<'static>, Error> {
-    check_tags(text)?;
-    let mut text = Cow::Borrowed(text);
-    // Windows does not escape them, so one in a command line would otherwise hide the event.
-    if text.contains(is_forbidden) {
-        text = text.replace(is_forbidden, "\u{fffd}").into();
-    }
-    let mut declared = 0;
-    loop {
-        let nodes_limit = 3 * MAX_JSON_MEMBERS as u32;
-        let options = ParsingOptions { nodes_limit, ..ParsingOptions::default() };
-        let prefix = match Document::parse_with_options(&text, options) {
-            Ok(document) => return Ok(convert(document.root_element())),
-            // The declaration was on the root element of the export, which is another record.
-            Err(roxmltree::Error::UnknownNamespace(prefix, _))
-                if declared < MAX_UNDECLARED_PREFIXES =>
-            {
-                prefix
+/// The initial capacity of the field list, so that a typical event allocates it once.
+const TYPICAL_FIELDS: usize = 40;
+
+const CDATA_START: &str = "<![CDATA[";
+const CDATA_END: &str = "]]>";
+
+/// Returns the fields of an `Event` element.
+pub(super) fn event(text: &str) -> Result<Fields, Error> {
+    let mut has_system = false;
+    let fields = read_root(text, |xml, flat| {
+        while let Some(part) = xml.child()? {
+            match local_name(&part) {
+                "System" => {
+                    has_system = true;
+                    read_system(xml, flat)?;
+                }
+                "EventData" => read_data(xml, flat)?,
+                // The fields are inside one element named after the event.
+                "UserData" => {
+                    while xml.child()?.is_some() {
+                        flat.append(&mut read_texts(xml)?);
+                    }
+                }
+                name => {
+                    let mut members = Fields::new();
+                    while let Some(inner) = xml.child()? {
+                        members.push((local_name(&inner).into(), Value::Map(read_texts(xml)?)));
+                    }
+                    flat.push((name.into(), Value::Map(members)));
+                }
             }
-            Err(error) => return Err(Error::Xml(abbreviate(&error.to_string()))),
-        };
-        let name_end = text.find([' ', '\t', '\r', '\n', '>']).unwrap_or_default();
-        text.to_mut().insert_str(name_end, &format!(" xmlns:{prefix}='{prefix}'"));
-        declared += 1;
+        }
+        Ok(())
+    })?;
+    if has_system { Ok(fields) } else { Err(Error::Foreign("a Windows event")) }
+}
+
+/// Returns the fields of an `EventData` element.
+pub(super) fn event_data(text: &str) -> Result<Fields, Error> {
+    read_root(text, read_data)
+}
+
+/// Calls `read` inside the only top-level element.
+fn read_root(
+    text: &str,
+    read: impl FnOnce(&mut Cursor<'_>, &mut Fields) -> Result<(), Error>,
+) -> Result<Fields, Error> {
+    // The reader's positions do not count a byte order mark.
+    let text = replace_forbidden(text.trim_start_matches('\u{feff}'));
+    let (mut xml, mut flat) = (Cursor::new(&text), Fields::with_capacity(TYPICAL_FIELDS));
+    xml.child()?;
+    read(&mut xml, &mut flat)?;
+    match text[xml.position()..].trim() {
+        "" => Ok(flat),
+        rest => Err(invalid(format!("text follows the event: {rest}"))),
     }
 }
 
-/// Returns whether XML forbids `letter`.
-fn is_forbidden(letter: char) -> bool {
-    matches!(letter, '\0'..='\x1f' | '\u{fffe}' | '\u{ffff}') && !"\t\n\r".contains(letter)
+/// Reads each element's text under its own name, and its attributes under `Element_Attribute`.
+fn read_system(xml: &mut Cursor<'_>, flat: &mut Fields) -> Result<(), Error> {
+    while let Some(element) = xml.child()? {
+        let (name, before) = (local_name(&element), flat.len());
+        for attribute in element.attributes().with_checks(false) {
+            let attribute = attribute.map_err(invalid)?;
+            if attribute.key.as_namespace_binding().is_none() {
+                let value = attribute.normalized_value(XmlVersion::Implicit1_0).map_err(invalid)?;
+                let field = attribute_name(name, attribute.key.local_name().into_inner());
+                flat.push((field, Value::Text(value.into())));
+            }
+        }
+        match xml.text()? {
+            text if flat.len() == before => flatten_system_field(name.into(), text, flat),
+            Value::Text(text) if text.is_empty() => {}
+            text => flat.push((name.into(), text)),
+        }
+    }
+    Ok(())
+}
+
+/// Reads `<Data Name="Image">/usr/bin/id</Data>` elements. Those without a name form a list.
+fn read_data(xml: &mut Cursor<'_>, flat: &mut Fields) -> Result<(), Error> {
+    let mut unnamed = Vec::new();
+    while let Some(element) = xml.child()? {
+        let text = xml.text()?;
+        match (element.try_get_attribute("Name").map_err(invalid)?, local_name(&element)) {
+            (Some(name), _) => {
+                let name = name.normalized_value(XmlVersion::Implicit1_0).map_err(invalid)?;
+                flat.push((name.into(), text));
+            }
+            (None, "Data") => unnamed.push(text),
+            // `Binary` is not one of the unnamed values.
+            (None, name) => flat.push((name.into(), text)),
+        }
+    }
+    if !unnamed.is_empty() {
+        flat.push(("Data".into(), Value::List(unnamed)));
+    }
+    Ok(())
+}
+
+/// Returns the name and text of each child element.
+fn read_texts(xml: &mut Cursor<'_>) -> Result<Fields, Error> {
+    let mut fields = Fields::new();
+    while let Some(element) = xml.child()? {
+        fields.push((local_name(&element).into(), xml.text()?));
+    }
+    Ok(fields)
+}
+
+fn local_name<'e>(element: &'e BytesStart<'_>) -> &'e str {
+    element.local_name().into_inner()
+}
+
+#[cold]
+fn invalid(reason: impl ToString) -> Error {
+    Error::Xml(abbreviate(&reason.to_string()))
+}
+
+/// A position inside an element. After [`Self::child`] has entered one, either [`Self::text`] or
+/// its own children must be read to leave it.
+struct Cursor<'a> {
+    reader: quick_xml::Reader<&'a [u8]>,
+    record: RawRecord<'a>,
+    elements: usize,
+}
+
+impl<'a> Cursor<'a> {
+    fn new(text: &'a str) -> Self {
+        let mut reader = quick_xml::Reader::from_str(text);
+        reader.config_mut().expand_empty_elements = true;
+        Self { reader, record: RawRecord::new(text), elements: 0 }
+    }
+
+    fn position(&self) -> usize {
+        self.reader.buffer_position() as usize
+    }
+
+    fn next(&mut self) -> Result<Event<'a>, Error> {
+        let event = self.reader.read_event().map_err(invalid)?;
+        self.elements += usize::from(matches!(event, Event::Start(_)));
+        match event {
+            Event::Eof => Err(invalid("the event is incomplete")),
+            Event::Start(tag) if tag.len() > MAX_TAG_BYTES => {
+                Err(Error::Xml(format!("a tag exceeds {MAX_TAG_BYTES} bytes")))
+            }
+            // The reader accepts this, although the tag may have swallowed another.
+            Event::Start(tag) if memchr::memchr(b'<', tag.as_bytes()).is_some() => {
+                Err(invalid("a tag contains `<`"))
+            }
+            _ if self.elements > MAX_ELEMENTS => {
+                Err(Error::Xml(format!("more than {MAX_ELEMENTS} elements")))
+            }
+            event => Ok(event),
+        }
+    }
+
+    /// Enters the next child of the current element, or leaves the element if it has no more.
+    fn child(&mut self) -> Result<Option<BytesStart<'a>>, Error> {
+        loop {
+            match self.next()? {
+                Event::Start(element) => return Ok(Some(element)),
+                Event::End(_) => return Ok(None),
+                _ => {}
+            }
+        }
+    }
+
+    /// Returns the text before the current element's first child, and leaves the element.
+    fn text(&mut self) -> Result<Value, Error> {
+        let (start, mut length, mut is_plain) = (self.position(), 0, true);
+        let (end, mut depth) = loop {
+            let at = self.position();
+            length += match self.next()? {
+                Event::Text(text) if memchr::memchr(b'\r', text.as_bytes()).is_none() => {
+                    length += text.len();
+                    continue;
+                }
+                Event::Text(text) => text.len() - text.matches("\r\n").count(),
+                Event::CData(text) => text.len() - text.matches("\r\n").count(),
+                Event::GeneralRef(name) => entities::resolve(&name)
+                    .ok_or_else(|| invalid(format!("unknown entity &{};", &*name)))?
+                    .len_utf8(),
+                Event::End(_) => break (at, 0),
+                Event::Start(_) => break (at, 2),
+                _ => break (at, 1),
+            };
+            is_plain = false;
+        };
+        while depth > 0 {
+            depth = if self.child()?.is_some() { depth + 1 } else { depth - 1 };
+        }
+        let text = match is_plain {
+            true => self.record.verbatim(start..end),
+            false => self.record.escaped(start..end, unescape, length),
+        };
+        text.map(Value::Text).ok_or_else(|| invalid("the event is too long"))
+    }
+}
+
+/// Decodes valid text, entities and CDATA sections.
+fn unescape(raw: &str) -> Text {
+    let raw = raw.replace("\r\n", "\n").replace('\r', "\n");
+    let (mut plain, mut rest) = (String::new(), raw.as_str());
+    while let Some((before, after)) = rest.split_once(CDATA_START)
+        && let Some((data, after)) = after.split_once(CDATA_END)
+    {
+        plain.extend([entities::decode(before).as_str(), data]);
+        rest = after;
+    }
+    (plain + &entities::decode(rest)).into()
+}
+
+/// Replaces the characters that XML forbids, which Windows does not escape.
+fn replace_forbidden(text: &str) -> Cow<'_, str> {
+    let is_forbidden = |letter| {
+        matches!(letter, '\0'..='\x1f' | '\u{fffe}' | '\u{ffff}') && !"\t\n\r".contains(letter)
+    };
+    // Without an early exit, the loop is vectorized.
+    let may_have = text.bytes().fold(false, |has, byte| has | (byte < b' ') | (byte == 0xef));
+    match may_have && text.contains(is_forbidden) {
+        true => text.replace(is_forbidden, "\u{fffd}").into(),
+        false => text.into(),
+    }
 }
 
 /// Decodes a record as UTF-8, or else as Latin-1, because redirected output of `wevtutil` is in the
@@ -55,130 +248,4 @@ fn is_forbidden(letter: char) -> bool {
 pub(super) fn decode(record: &[u8]) -> Cow<'_, str> {
     let latin1 = |_| record.iter().copied().map(char::from).collect();
     std::str::from_utf8(record).map_or_else(latin1, Cow::Borrowed)
-}
-
-/// Rejects markup that would take too much time or memory to parse.
-fn check_tags(text: &str) -> Result<(), Error> {
-    let mut namespaces = 0;
-    for rest in text.split('<').skip(1).filter(|rest| !rest.starts_with('!')) {
-        let mut quote = None;
-        let end = rest.bytes().position(|byte| {
-            match (quote, byte) {
-                (None, b'"' | b'\'') => quote = Some(byte),
-                (Some(open), _) if open == byte => quote = None,
-                _ => {}
-            }
-            byte == b'>' && quote.is_none()
-        });
-        let tag = &rest[..end.unwrap_or(rest.len())];
-        if tag.len() > MAX_TAG_BYTES {
-            return Err(Error::Xml(format!("a tag exceeds {MAX_TAG_BYTES} bytes")));
-        }
-        namespaces += tag.matches("xmlns").count();
-        if namespaces > MAX_NAMESPACES {
-            return Err(Error::Xml(format!("more than {MAX_NAMESPACES} namespaces")));
-        }
-    }
-    Ok(())
-}
-
-fn convert(root: Node<'_, '_>) -> Fields<'static> {
-    if root.tag_name().name() == "EventData" {
-        return vec![("Data".into(), data(root))];
-    }
-    let parts = elements(root).map(|part| {
-        let inner = match part.tag_name().name() {
-            "System" => elements(part).map(|node| (name(node), value(node))).collect(),
-            "EventData" => vec![("Data".into(), data(part))],
-            // The fields are inside one element named after the event.
-            _ => elements(part).map(|node| (name(node), Json::Map(texts(node)))).collect(),
-        };
-        (name(part), Json::Map(inner))
-    });
-    vec![("Event".into(), Json::Map(parts.collect()))]
-}
-
-fn elements<'a, 'i>(node: Node<'a, 'i>) -> impl Iterator<Item = Node<'a, 'i>> {
-    node.children().filter(Node::is_element)
-}
-
-fn name(node: Node<'_, '_>) -> Cow<'static, str> {
-    Cow::Owned(node.tag_name().name().to_owned())
-}
-
-fn text(node: Node<'_, '_>) -> Json<'static> {
-    Json::Text(Cow::Owned(node.text().unwrap_or_default().to_owned()))
-}
-
-/// Returns the name and text of each child element.
-fn texts(node: Node<'_, '_>) -> Fields<'static> {
-    elements(node).map(|inner| (name(inner), text(inner))).collect()
-}
-
-/// Returns an element's text together with its attributes.
-fn value(node: Node<'_, '_>) -> Json<'static> {
-    let attributes = node.attributes().map(|attribute| {
-        let value = Json::Text(Cow::Owned(attribute.value().to_owned()));
-        (Cow::Owned(attribute.name().to_owned()), value)
-    });
-    let attributes: Fields<'static> = attributes.collect();
-    if attributes.is_empty() {
-        return text(node);
-    }
-    let mut members = vec![("#attributes".into(), Json::Map(attributes))];
-    members.extend(node.text().map(|_| ("#text".into(), text(node))));
-    Json::Map(members)
-}
-
-/// Converts `<Data Name="Image">/usr/bin/id</Data>` elements to a list.
-fn data(part: Node<'_, '_>) -> Json<'static> {
-    let item = |node: Node<'_, '_>| {
-        let name = match (node.attribute("Name"), node.tag_name().name()) {
-            (None, "Data") => return text(node),
-            // `Binary` is not one of the unnamed values.
-            (Some(name), _) | (None, name) => Json::Text(Cow::Owned(name.to_owned())),
-        };
-        Json::Map(vec![("@Name".into(), name), ("#text".into(), text(node))])
-    };
-    Json::List(elements(part).map(item).collect())
-}
-
-/// Decodes the entities that an exporter left in the values of `fields`, at any depth.
-pub(super) fn unescape_all(fields: &mut Fields<'_>) {
-    fields.iter_mut().for_each(|(_, value)| unescape(value));
-}
-
-fn unescape(value: &mut Json<'_>) {
-    match value {
-        Json::Text(text) if text.contains('&') => *text = decode_entities(text).into(),
-        Json::List(items) => items.iter_mut().for_each(unescape),
-        Json::Map(members) => unescape_all(members),
-        _ => {}
-    }
-}
-
-fn decode_entities(text: &str) -> String {
-    let mut parts = text.split('&');
-    let mut plain = parts.next().unwrap_or_default().to_owned();
-    for part in parts {
-        let decoded = part.split_once(';').and_then(|(name, rest)| Some((entity(name)?, rest)));
-        let (letter, rest) = decoded.unwrap_or(('&', part));
-        plain.push(letter);
-        plain.push_str(rest);
-    }
-    plain
-}
-
-fn entity(name: &str) -> Option<char> {
-    match name {
-        "amp" => Some('&'),
-        "lt" => Some('<'),
-        "gt" => Some('>'),
-        "quot" => Some('"'),
-        "apos" => Some('\''),
-        _ => char::from_u32(match name.strip_prefix("#x") {
-            Some(digits) => u32::from_str_radix(digits, 16).ok()?,
-            None => name.strip_prefix('#')?.parse().ok()?,
-        }),
-    }
 }

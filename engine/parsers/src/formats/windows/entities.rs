@@ -1,0 +1,44 @@
+//! XML entities, in XML itself and in the values in which exporters leave them.
+
+use crate::json::Fields;
+use domain::event::Value;
+
+/// Decodes the entities that an exporter left in the values of `fields`, at any depth.
+pub(super) fn decode_all(fields: &mut Fields) {
+    fields.iter_mut().for_each(|(_, value)| decode_value(value));
+}
+
+fn decode_value(value: &mut Value) {
+    match value {
+        Value::Text(text) if text.contains('&') => *text = decode(text).into(),
+        Value::List(items) => items.iter_mut().for_each(decode_value),
+        Value::Map(members) => decode_all(members),
+        _ => {}
+    }
+}
+
+pub(super) fn decode(text: &str) -> String {
+    let mut parts = text.split('&');
+    let mut plain = parts.next().unwrap_or_default().to_owned();
+    for part in parts {
+        let decoded = part.split_once(';').and_then(|(name, rest)| Some((resolve(name)?, rest)));
+        let (letter, rest) = decoded.unwrap_or(('&', part));
+        plain.push(letter);
+        plain.push_str(rest);
+    }
+    plain
+}
+
+pub(super) fn resolve(name: &str) -> Option<char> {
+    match name {
+        "amp" => Some('&'),
+        "lt" => Some('<'),
+        "gt" => Some('>'),
+        "quot" => Some('"'),
+        "apos" => Some('\''),
+        _ => char::from_u32(match name.strip_prefix("#x") {
+            Some(digits) => u32::from_str_radix(digits, 16).ok()?,
+            None => name.strip_prefix('#')?.parse().ok()?,
+        }),
+    }
+}

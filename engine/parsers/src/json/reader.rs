@@ -1,0 +1,331 @@
+//! A JSON reader that produces an event's values directly.
+//!
+//! Unlike serde, it knows where in the record a string is, so it can leave a long one there and
+//! unescape it only on demand. It does not explain invalid input, but returns `None`.
+
+use super::{Fields, escapes};
+use crate::error::Error;
+use crate::limits::{MAX_JSON_DEPTH, MAX_JSON_MEMBERS, MAX_JSON_NAME_BYTES};
+use crate::number::Decimal;
+use crate::raw_record::RawRecord;
+use domain::Text;
+use domain::event::{FieldText, Value};
+
+/// The most fields for which room is reserved. Commas inside values inflate the estimate.
+const MAX_RESERVED_FIELDS: usize = 64;
+
+/// What becomes of the objects within an object.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Nesting {
+    Keep,
+    /// Their members get dotted names. Lists are left unchanged.
+    Flatten,
+}
+
+pub(crate) struct Reader<'a> {
+    record: RawRecord<'a>,
+    at: usize,
+    /// The members of the open objects, so that each nested one is allocated at its final size.
+    stack: Fields,
+    /// The names of the open objects that are flattened, each followed by a dot.
+    prefix: String,
+    members: usize,
+    name_bytes: usize,
+    exceeded_limit: Option<Error>,
+}
+
+impl<'a> Reader<'a> {
+    #[inline]
+    pub(crate) fn new(text: &'a str) -> Self {
+        let (record, stack, prefix) = (RawRecord::new(text), Vec::new(), String::new());
+        Self { record, at: 0, stack, prefix, members: 0, name_bytes: 0, exceeded_limit: None }
+    }
+
+    /// Reads the whole text as an object. The error is the exceeded limit, or `None` if the text is
+    /// invalid.
+    pub(super) fn record(mut self, nesting: Nesting) -> Result<Fields, Option<Error>> {
+        // Formats may add a field.
+        let estimate = memchr::memchr_iter(b',', self.rest()).count() + 2;
+        self.stack.reserve_exact(estimate.min(MAX_RESERVED_FIELDS));
+        match self.push_members(0, 0, nesting) {
+            Some(()) if self.peek().is_none() => Ok(self.stack),
+            _ => Err(self.exceeded_limit),
+        }
+    }
+
+    /// Reads the whole text as one value that is `depth` levels down.
+    pub(super) fn document(mut self, depth: usize) -> Option<Value> {
+        self.value(depth, 0).filter(|_| self.peek().is_none())
+    }
+
+    /// Reads an object onto the stack. `prefix_len` is the total length of the enclosing names.
+    fn push_members(&mut self, depth: usize, prefix_len: usize, nesting: Nesting) -> Option<()> {
+        self.expect(b'{')?;
+        if self.expect(b'}').is_some() {
+            return Some(());
+        }
+        if depth >= MAX_JSON_DEPTH {
+            return self.exceed(Error::Depth);
+        }
+        loop {
+            self.peek();
+            match self.string() {
+                Some(name) => self.push_member(name, depth, prefix_len, nesting)?,
+                None => self.push_escaped_member(depth, prefix_len, nesting)?,
+            }
+            if self.expect(b',').is_none() {
+                return self.expect(b'}');
+            }
+        }
+    }
+
+    #[cold]
+    fn push_escaped_member(
+        &mut self,
+        depth: usize,
+        prefix_len: usize,
+        nesting: Nesting,
+    ) -> Option<()> {
+        let name = self.field_text()?;
+        self.push_member(&name, depth, prefix_len, nesting)
+    }
+
+    #[inline(always)]
+    fn push_member(
+        &mut self,
+        name: &str,
+        depth: usize,
+        prefix_len: usize,
+        nesting: Nesting,
+    ) -> Option<()> {
+        let name_bytes = prefix_len + name.len();
+        self.members += 1;
+        self.name_bytes += name_bytes;
+        if self.members > MAX_JSON_MEMBERS {
+            return self.exceed(Error::Members);
+        } else if self.name_bytes > MAX_JSON_NAME_BYTES {
+            return self.exceed(Error::Names);
+        }
+        self.expect(b':')?;
+        if nesting == Nesting::Flatten && self.peek()? == b'{' {
+            return self.push_flattened(name, depth + 1, name_bytes);
+        }
+        let value = self.value(depth + 1, name_bytes)?;
+        let name = if nesting == Nesting::Keep { name.into() } else { self.dotted(name) };
+        self.stack.push((name, value));
+        Some(())
+    }
+
+    fn push_flattened(&mut self, name: &str, depth: usize, prefix_len: usize) -> Option<()> {
+        let (outer, before) = (self.prefix.len(), self.stack.len());
+        self.prefix.reserve(64);
+        self.prefix.extend([name, "."]);
+        self.push_members(depth, prefix_len, Nesting::Flatten)?;
+        self.prefix.truncate(outer);
+        if self.stack.len() == before {
+            let name = self.dotted(name);
+            self.stack.push((name, Value::Map(Vec::new())));
+        }
+        Some(())
+    }
+
+    #[inline(always)]
+    fn dotted(&mut self, name: &str) -> Text {
+        let outer = self.prefix.len();
+        if outer == 0 {
+            return name.into();
+        }
+        self.prefix.push_str(name);
+        let dotted = self.prefix.as_str().into();
+        self.prefix.truncate(outer);
+        dotted
+    }
+
+    #[cold]
+    fn exceed<T>(&mut self, limit: Error) -> Option<T> {
+        self.exceeded_limit = Some(limit);
+        None
+    }
+
+    #[inline(always)]
+    fn value(&mut self, depth: usize, prefix_len: usize) -> Option<Value> {
+        match self.peek()? {
+            b'"' => self.field_text().map(Value::Text),
+            b'[' => self.list(depth).map(Value::List),
+            b'{' => {
+                let start = self.stack.len();
+                self.push_members(depth, prefix_len, Nesting::Keep)?;
+                Some(Value::Map(self.stack.split_off(start)))
+            }
+            _ => self.literal(),
+        }
+    }
+
+    fn list(&mut self, depth: usize) -> Option<Vec<Value>> {
+        if depth >= MAX_JSON_DEPTH {
+            return self.exceed(Error::Depth);
+        }
+        self.expect(b'[')?;
+        let mut items = Vec::new();
+        if self.expect(b']').is_some() {
+            return Some(items);
+        }
+        loop {
+            items.push(self.value(depth + 1, 0)?);
+            if self.expect(b',').is_none() {
+                return self.expect(b']').map(|()| items);
+            }
+        }
+    }
+
+    #[inline(always)]
+    fn field_text(&mut self) -> Option<FieldText> {
+        self.expect(b'"')?;
+        let (bytes, start) = (self.record.text.as_bytes(), self.at);
+        // `saved` is the number of bytes by which unescaping shortens the string.
+        let (mut end, mut saved) = (start, 0);
+        loop {
+            end += find_special(bytes.get(end..)?)?;
+            let (character, length) = match bytes[end] {
+                b'"' => break,
+                b'\\' => escapes::parse(&bytes[end..])?,
+                _ => return None,
+            };
+            end += length;
+            saved += length - character.len_utf8();
+        }
+        self.at = end + 1;
+        match saved {
+            0 => self.record.verbatim(start..end),
+            _ => self.record.escaped(start..end, escapes::unescape, end - start - saved),
+        }
+    }
+
+    /// Reads a number, a boolean or null.
+    #[inline(always)]
+    fn literal(&mut self) -> Option<Value> {
+        let (value, length) = match self.rest() {
+            [b't', b'r', b'u', b'e', ..] => (Value::Bool(true), 4),
+            [b'f', b'a', b'l', b's', b'e', ..] => (Value::Bool(false), 5),
+            [b'n', b'u', b'l', b'l', ..] => (Value::Null, 4),
+            _ => match self.decimal() {
+                Some(it) if it.decimals == 0 => (Value::Int(it.mantissa as i64), it.length),
+                Some(it) if let Some(n) = it.to_f64() => (Value::Float(n), it.length),
+                _ => self.other_number()?,
+            },
+        };
+        self.at += length;
+        Some(value)
+    }
+
+    #[inline(always)]
+    fn decimal(&self) -> Option<Decimal> {
+        let rest = self.rest();
+        Decimal::read(rest).filter(|it| !matches!(rest.get(it.length), Some(b'e' | b'E')))
+    }
+
+    /// Returns a signed, long or exponential number and its length. An integer above `i64::MAX`
+    /// becomes text, which keeps all of its digits.
+    #[cold]
+    fn other_number(&self) -> Option<(Value, usize)> {
+        let is_part = |byte: &&u8| matches!(byte, b'0'..=b'9' | b'-' | b'+' | b'.' | b'e' | b'E');
+        let length = self.rest().iter().take_while(is_part).count();
+        let number: serde_json::Number = serde_json::from_slice(&self.rest()[..length]).ok()?;
+        let value = match number.as_i64() {
+            Some(n) => Value::Int(n),
+            None if number.is_u64() => Value::Text(number.to_string().into()),
+            None => Value::Float(number.as_f64()?),
+        };
+        Some((value, length))
+    }
+
+    /// Skips whitespace and returns the next byte.
+    #[inline(always)]
+    fn peek(&mut self) -> Option<u8> {
+        loop {
+            match *self.record.text.as_bytes().get(self.at)? {
+                b' ' | b'\t' | b'\r' | b'\n' => self.at += 1,
+                byte => return Some(byte),
+            }
+        }
+    }
+
+    #[inline(always)]
+    fn expect(&mut self, byte: u8) -> Option<()> {
+        let is_next =
+            self.record.text.as_bytes().get(self.at) == Some(&byte) || self.peek()? == byte;
+        is_next.then(|| self.at += 1)
+    }
+
+    #[inline(always)]
+    fn rest(&self) -> &'a [u8] {
+        &self.record.text.as_bytes()[self.at..]
+    }
+}
+
+/// Reads a flat object without whitespace one member at a time, for a format that knows which names
+/// to expect. `string` and `integer` return `None`, without advancing, for another kind of value.
+impl<'a> Reader<'a> {
+    /// Returns whether all members have been read, and nothing follows the object.
+    pub(crate) fn is_complete(&self) -> bool {
+        self.at > 0 && self.rest() == b"}"
+    }
+
+    /// Reads the next name if it is `name`, which must not need escapes.
+    #[inline(always)]
+    pub(crate) fn accept_name(&mut self, name: &str) -> bool {
+        let separator = if self.at == 0 { b'{' } else { b',' };
+        let Some([first, b'"', found @ .., b'"', b':']) = self.rest().get(..name.len() + 4) else {
+            return false;
+        };
+        let is_next = *first == separator && found == name.as_bytes();
+        self.at += if is_next { name.len() + 4 } else { 0 };
+        is_next
+    }
+
+    /// Reads a string without escapes.
+    #[inline(always)]
+    pub(crate) fn string(&mut self) -> Option<&'a str> {
+        let content = self.rest().strip_prefix(b"\"")?;
+        let length = find_special(content).filter(|at| content[*at] == b'"')?;
+        self.at += length + 2;
+        Some(&self.record.text[self.at - 1 - length..self.at - 1])
+    }
+
+    #[inline(always)]
+    pub(crate) fn integer(&mut self) -> Option<u64> {
+        let number = self.decimal().filter(|number| number.decimals == 0)?;
+        self.at += number.length;
+        Some(number.mantissa)
+    }
+
+    /// Reads any scalar, or a list of scalars.
+    #[inline]
+    pub(crate) fn flat_value(&mut self) -> Option<Value> {
+        self.value(1, 0).filter(|value| self.members == 0 && !matches!(value, Value::Map(_)))
+    }
+}
+
+/// Returns whether JSON cannot hold `text` without escapes.
+pub(crate) fn needs_escapes(text: &str) -> bool {
+    find_special(text.as_bytes()).is_some()
+}
+
+/// Returns the position of the first quote, backslash or control character, eight bytes at a time.
+#[inline(always)]
+pub(super) fn find_special(bytes: &[u8]) -> Option<usize> {
+    let splat = |byte| u64::from_le_bytes([byte; 8]);
+    let (words, tail) = bytes.as_chunks::<8>();
+    for (index, word) in words.iter().enumerate() {
+        let word = u64::from_le_bytes(*word);
+        // A borrow can mark a byte wrongly only after one that is marked rightly.
+        let below = |word: u64, limit| word.wrapping_sub(splat(limit)) & !word;
+        let marks =
+            below(word ^ splat(b'"'), 1) | below(word ^ splat(b'\\'), 1) | below(word, b' ');
+        if marks & splat(0x80) != 0 {
+            return Some(8 * index + (marks & splat(0x80)).trailing_zeros() as usize / 8);
+        }
+    }
+    let in_tail = tail.iter().position(|byte| matches!(byte, b'"' | b'\\' | ..b' '))?;
+    Some(8 * words.len() + in_tail)
+}
