@@ -14,7 +14,7 @@ use domain::event::{FieldText, Value};
 /// The most fields for which room is reserved. Commas inside values inflate the estimate.
 const MAX_RESERVED_FIELDS: usize = 64;
 
-/// What becomes of the objects within an object.
+/// The treatment of nested objects.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Nesting {
     Keep,
