@@ -26,16 +26,16 @@ pub fn commands(log: &ControlLog) -> Vec<Command> {
     let current = log.workloads().all();
     let mut homes: BTreeMap<u32, &Text> =
         log.shared_workloads().map(|(n, w)| (*n, &w.home)).collect();
+    let opened: Vec<&Text> = open.iter().copied().filter(|it| count(&homes, it) == 0).collect();
     let missing = (0..WORKLOADS)
         .filter(|n| !current.contains_key(n) && free_shards(log, *n).next().is_some());
     for number in missing {
         let least_loaded = open.iter().copied().min_by_key(|region| count(&homes, region));
         homes.extend(least_loaded.map(|region| (number, region)));
     }
-    for region in &open {
-        if !homes.values().any(|home| home == region) {
-            assign_share(&mut homes, region, open.len());
-        }
+    // After an interrupted layout, the missing workloads may be fewer than a region's share.
+    for region in opened {
+        assign_share(&mut homes, region, open.len());
     }
     let command = |(number, home): (&u32, &&Text)| match current.get(number) {
         Some(workload) => rehome(*number, workload, home, &open),
@@ -68,9 +68,9 @@ fn count(homes: &BTreeMap<u32, &Text>, region: &Text) -> usize {
     homes.values().filter(|home| **home == region).count()
 }
 
-/// Gives a newly opened region its share, taking each workload from the region with the most.
+/// Completes a newly opened region's share, taking each workload from the region with the most.
 fn assign_share<'a>(homes: &mut BTreeMap<u32, &'a Text>, region: &'a Text, open: usize) {
-    for _ in 0..homes.len() / open {
+    for _ in count(homes, region)..homes.len() / open {
         let home_count = |number: &u32| count(homes, homes[number]);
         let Some(donor) = homes.keys().rev().copied().max_by_key(home_count) else { return };
         homes.insert(donor, region);
@@ -164,6 +164,22 @@ mod tests {
         // Adding a node to an open region changes nothing.
         join(&mut bench, 4, "c");
         assert_eq!(apply(&mut bench), 0);
+    }
+
+    #[test]
+    fn new_regions_get_their_share_after_an_interrupted_layout() {
+        for defined in 0..=WORKLOADS as usize {
+            let mut bench = Bench::with_nodes(&[(1, "a")]);
+            commands(&bench.log).into_iter().take(defined).for_each(|c| drop(bench.run(c)));
+            join(&mut bench, 2, "b");
+            join(&mut bench, 3, "c");
+            apply(&mut bench);
+            let counts: Vec<usize> = homes(&bench).into_values().collect();
+            assert!(
+                counts.len() == 3 && counts.iter().all(|it| *it >= 21),
+                "{defined}: {counts:?}"
+            );
+        }
     }
 
     #[test]
