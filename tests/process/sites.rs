@@ -203,17 +203,12 @@ fn one_of_two_busy_sites_moves_to_an_idle_node() {
 
 #[test]
 fn resending_across_the_switch_to_sites_changes_no_count() {
-    // A region gets no workloads if its node joins two seconds after the others, as under load.
-    let is_spread = |world: &ThreeNodes| {
-        until("all workloads have an owner", || {
-            let regions = world.json("region status")["regions"].as_object()?.clone();
-            let sum = |key| regions.values().filter_map(|it| it[key].as_u64()).sum::<u64>();
-            let is_placed = sum("home") > 0 && regions.values().all(|it| it["owned"] == it["home"]);
-            is_placed.then(|| regions.values().filter(|it| it["owned"] != 0).count() == 3)
-        })
-    };
-    let mut attempts = (0..5).map(|_| ThreeNodes::start_at_level(Some(2)));
-    let mut world = attempts.find(is_spread).expect("a node always joined late");
+    let mut world = ThreeNodes::start_at_level(Some(2));
+    until("every region owns its workloads", || {
+        let regions = world.json("region status")["regions"].as_object()?.clone();
+        let is_served = |it: &&Value| it["home"] != 0 && it["owned"] == it["home"];
+        (regions.values().filter(is_served).count() == 3).then_some(())
+    });
     assert_eq!(world.json("site list")["enabled"], false);
     let log: String =
         (0..30).map(|n| guesses(n * 900..n * 900 + 30, &format!("45.2.0.{n}"))).collect();
