@@ -25,6 +25,9 @@ const INFO_KEY: &str = "watchfire.segment";
 const GROUP_ROWS: usize = 16_384;
 const GROUP_BYTES: usize = 8 << 20;
 
+/// The number of values that are copied out of a journal at a time.
+const BATCH_ROWS: usize = 1_024;
+
 // The positions of the columns.
 pub(crate) const TIME: usize = 0;
 pub(crate) const SITE: usize = 1;
@@ -88,7 +91,8 @@ pub(crate) fn write(
     journal: &Contents<'_>,
     is_compressed: bool,
 ) -> Result<(SegmentInfo, Vec<u8>)> {
-    let mut records = Vec::new();
+    let rows = journal.frames.iter().map(|(header, bytes)| bytes.len().min(header.rows as usize));
+    let mut records = Vec::with_capacity(rows.sum());
     for (header, bytes) in &journal.frames {
         let ranges = info.add(header);
         let is_new = |row: &Row<'_>| ranges.iter().any(|it| (it.0..it.1).contains(&row.offset));
@@ -197,15 +201,21 @@ fn write_bytes<'a>(
 
 fn write_column<T: DataType>(
     group: &mut GroupWriter<'_>,
-    values: impl Iterator<Item = Option<T::T>>,
+    mut values: impl Iterator<Item = Option<T::T>>,
 ) -> Result<()> {
-    let mut levels = Vec::new();
-    let values: Vec<T::T> =
-        values.inspect(|it| levels.push(it.is_some().into())).flatten().collect();
     let missing = || ParquetError::General("the schema lacks a column".into());
     let mut column = group.next_column()?.ok_or_else(missing)?;
     let writer = column.typed::<T>();
-    let levels = (writer.get_descriptor().max_def_level() > 0).then_some(&levels[..]);
-    writer.write_batch(&values, levels, None)?;
+    let is_optional = writer.get_descriptor().max_def_level() > 0;
+    loop {
+        let mut levels = Vec::with_capacity(BATCH_ROWS);
+        let batch = values.by_ref().take(BATCH_ROWS);
+        let batch: Vec<T::T> =
+            batch.inspect(|it| levels.push(it.is_some().into())).flatten().collect();
+        if levels.is_empty() {
+            break;
+        }
+        writer.write_batch(&batch, is_optional.then_some(&levels), None)?;
+    }
     column.close()
 }
