@@ -223,6 +223,13 @@ impl IngestStats {
         let counters = bounded_entry(&mut sources, source, MAX_SOURCES);
         if counters.add_error(error, self.clock.now()) {
             tracing::warn!(source, error = counters.errors.example, "ingest failed");
+            if counters.logged_errors.len() == MAX_LOGGED_ERRORS {
+                tracing::warn!(
+                    source,
+                    "logged {MAX_LOGGED_ERRORS} different errors in an hour; further ones are only \
+                     counted in watchfire_ingest_errors_total"
+                );
+            }
         }
     }
 
