@@ -241,6 +241,7 @@ enum Command {
 }
 
 fn main() -> ExitCode {
+    allocator::configure();
     host::http::install_crypto_provider();
     let arguments = commands::notify::escape_channel_name(std::env::args_os().collect());
     let cli = parse(arguments).unwrap_or_else(|error| {

@@ -64,6 +64,9 @@ pub struct InviteArgs {
 }
 
 pub fn run(command: &EdgeCommand) -> Result<ExitCode> {
+    if matches!(command, EdgeCommand::Join(_) | EdgeCommand::Run(_)) {
+        allocator::minimize_memory();
+    }
     match command {
         EdgeCommand::Join(args) => return join::join(args),
         EdgeCommand::Run(args) => return join::run(args),

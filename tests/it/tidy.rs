@@ -67,6 +67,7 @@ const HOST_EXEMPTIONS: &[(&str, &str)] = &[
     ("actors/src/mailbox.rs", "tokio's clock, which simulations pause"),
     ("engine/detection/build.rs", "lists the rule files when it is built"),
     ("engine/parsers/build.rs", "lists the built-in parsers at build time"),
+    ("io/allocator/src/glibc.rs", "respects the allocator's own environment variables"),
     ("io/store/src/file.rs", "opens, locks and replaces the database's file"),
     ("io/store/src/journal.rs", "opens the journal's file"),
     ("io/store/src/sealed_file.rs", "reads and writes the blocks of both"),

@@ -1,8 +1,15 @@
-//! Installs mimalloc as the global allocator of any program that links this crate, and controls
-//! how soon it returns freed memory to the system.
+//! Installs the global allocator of any program that links this crate, and controls how soon it
+//! returns freed memory to the system.
 //!
 //! Events are allocated on one thread and freed on another, which is the system allocator's slowest
-//! case. This is a crate of its own so that the entry points are optimized for speed.
+//! case, so small blocks come from mimalloc. Large ones do not, because mimalloc retains pages for
+//! each of their sizes in every thread. This is a crate of its own so that the entry points are
+//! optimized for speed.
+
+mod glibc;
+mod split;
+
+pub use glibc::{configure, minimize_memory};
 
 use mimalloc::sys::{mi_option_arena_purge_mult, mi_option_purge_delay};
 use std::ffi::c_long;
@@ -10,17 +17,17 @@ use std::sync::{Mutex, PoisonError};
 use std::time::Duration;
 
 #[global_allocator]
-static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
+static ALLOCATOR: split::SplitAllocator = split::SplitAllocator;
 
-/// The allocator's own setting, and then those of the live [`ReleaseGuard`]s. The lowest applies.
+/// mimalloc's own setting, and then those of the live [`ReleaseGuard`]s. The lowest applies.
 static DELAYS: Mutex<Vec<c_long>> = Mutex::new(Vec::new());
 
 /// Restores the previous delay when it is dropped.
 #[must_use]
 pub struct ReleaseGuard(c_long);
 
-/// Returns the memory that is free now, and from now on returns freed memory within `delay`. The
-/// default is four seconds. Without any delay, analysis takes about a third more CPU time.
+/// Returns mimalloc's free memory now, and from now on within `delay`. The default is four seconds.
+/// A shorter delay costs CPU time.
 pub fn release_within(delay: Duration) -> ReleaseGuard {
     let millis = c_long::try_from(delay.as_millis()).unwrap_or(c_long::MAX);
     let setting = millis / mimalloc::option_get(mi_option_arena_purge_mult).max(1);
