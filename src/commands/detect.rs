@@ -337,7 +337,11 @@ fn finish(
             eprintln!("watchfire: {}: {warning}", text::visible(&source.name));
         }
     }
+    if let Some(warning) = report.examples.warning() {
+        eprintln!("watchfire: {warning}");
+    }
     write_result?;
+    report.examples.check()?;
     let worst = report.incidents.iter().map(|i| i.severity).max();
     if arguments.fail_on.is_some_and(|limit| worst.is_some_and(|w| w >= limit)) {
         return Ok(ExitCode::from(exit::SEVERITY_REACHED));

@@ -349,11 +349,12 @@ impl FindingsActor {
         let barrier = state.barriers.pop_last().map(|(_, b)| b).unwrap_or_default();
         self.write_record(state, &barrier, true).await?;
         let Some((_, reply)) = state.finish.take() else { return Ok(()) };
+        let aggregator = std::mem::take(&mut state.aggregator.aggregator);
         let outcome = RunOutcome {
             tally: std::mem::take(&mut state.aggregator.tally),
-            findings: state.aggregator.aggregator.open_findings().cloned().collect(),
             training_rows: state.sample.max_seen(),
-            rejected: state.aggregator.aggregator.losses().refused,
+            rejected: aggregator.losses().refused,
+            findings: aggregator.into_findings(),
             latency: Latency::from_samples(&state.latencies),
             windows: state.windows.monitor.status(),
         };

@@ -229,6 +229,11 @@ impl FindingAggregator {
         self.open.values().map(|open| &open.finding)
     }
 
+    /// Returns the open findings, ordered by ID.
+    pub fn into_findings(self) -> Vec<Finding> {
+        self.open.into_values().map(|open| open.finding).collect()
+    }
+
     pub fn open_count(&self) -> usize {
         self.open.len()
     }

@@ -31,7 +31,9 @@ use pipeline::adapters::output::{FindingsOutput, checkpoint_name};
 use pipeline::dispatcher::ShardDispatcher;
 use pipeline::inputs::{Input, follow_position, start_time};
 use pipeline::reader::{self, InputOpener, InputReader, InputSummary, MAX_MERGED_INPUTS};
-use pipeline::recorder::{self, Bundles, NEWEST_CHECKPOINT, RecorderHandle, StoreRecorder};
+use pipeline::recorder::{
+    self, Bundles, NEWEST_CHECKPOINT, RecorderHandle, StoreRecorder, write_findings,
+};
 use pipeline::supervision_tree::{self, Node, PipelineDeps};
 use pipeline::training;
 use report::model::RunReport;
@@ -58,6 +60,8 @@ pub enum Error {
     Baseline(#[from] training::Error),
     #[error("{path}: {source}")]
     Output { path: PathBuf, source: std::io::Error },
+    #[error("cannot write the findings: {0}")]
+    Write(std::io::Error),
     #[error(transparent)]
     Input(#[from] pipeline::inputs::Error),
     #[error("cannot start the pipeline: {0}")]
@@ -181,7 +185,11 @@ pub async fn run(
     if let Some(store) = &store {
         request.exceptions = Arc::new(Exceptions::new(store.view()?.exceptions()?));
     }
-    let recorder = RecorderHandle(Arc::new(build_recorder(&request, store.clone(), started)?));
+    let mut output = open_output(&request, store.as_deref())?;
+    let run = (!request.follow).then(|| format!("run {}/", started.micros()));
+    let (stream, names) = (output.take_if(|_| request.follow), request.source_names());
+    let recorder = StoreRecorder::new(store.clone(), stream, run, names, started);
+    let recorder = RecorderHandle(Arc::new(recorder));
     let bundle_store = Arc::new(Bundles(store.clone()));
     let warnings = train_on_baseline(&mut request).await?;
     let (models, labels) = init_models(&mut request, &bundle_store).await?;
@@ -212,18 +220,20 @@ pub async fn run(
     );
     let inputs = openers(&mut request, store.as_deref())?;
     let mut inputs = InputReader::new(inputs, dispatcher, Arc::clone(&clock), reading.clone());
-    let (totals, node) = dispatch_all(&mut inputs, node, stop).await?;
+    let (mut totals, node) = dispatch_all(&mut inputs, node, stop).await?;
     node.stop().await;
     let rejected =
         |(name, reason)| InputSummary { name, problems: vec![reason], ..Default::default() };
     let mut sources: Vec<_> = request.problems.iter().cloned().map(rejected).collect();
     sources.extend(inputs.into_summaries());
-    let mut filed = None;
-    if let Some(store) = store {
-        request.losses.raise_to(Loss::FindingEvidenceEvicted, store.evicted());
-        let checkpoints = sources.iter_mut().filter_map(|input| input.end.take()).collect();
-        store.commit(&Commit { checkpoints, durable: true, ..Commit::default() })?;
-        filed = Some(triage::local::snapshot(&store, clock.wall())?.list);
+    let filed = store.map(|it| finish_store(&it, &request, &mut sources, &*clock)).transpose()?;
+    let mut recorded = recorder.0.take_report_data();
+    if request.follow {
+        // Leave out the findings that were resumed but have not changed.
+        totals.findings = std::mem::take(&mut recorded.findings).into_values().collect();
+    }
+    if let Some(output) = &mut output {
+        write_findings(output, &totals.findings, &recorded.examples).map_err(Error::Write)?;
     }
     Ok(report_builder::build_report(ReportInputs {
         filed,
@@ -233,10 +243,23 @@ pub async fn run(
         elapsed: clock.now(),
         sources,
         totals,
-        recorded: recorder.0.take_report_data(),
+        recorded,
         bundle: models.current(),
         backpressure_stalls: reading.read().0.held_back,
     }))
+}
+
+/// Commits the final position in each input, and returns the incidents of the store.
+fn finish_store(
+    store: &Store,
+    request: &RunRequest,
+    sources: &mut [InputSummary],
+    clock: &dyn Clock,
+) -> Result<incidents::IncidentList, Error> {
+    request.losses.raise_to(Loss::FindingEvidenceEvicted, store.evicted());
+    let checkpoints = sources.iter_mut().filter_map(|input| input.end.take()).collect();
+    store.commit(&Commit { checkpoints, durable: true, ..Commit::default() })?;
+    Ok(triage::local::snapshot(store, clock.wall())?.list)
 }
 
 /// The stored state that a follower adds to.
@@ -332,26 +355,19 @@ async fn dispatch_all(
     }
 }
 
-fn build_recorder(
+fn open_output(
     request: &RunRequest,
-    store: Option<Arc<Store>>,
-    started: domain::Timestamp,
-) -> Result<StoreRecorder, Error> {
-    let output = match &request.output {
-        None => None,
-        Some(path) if path.as_os_str() == "-" => Some(FindingsOutput::stdout()),
-        Some(path) => {
-            let opened = match &store {
-                Some(store) if request.follow => {
-                    FindingsOutput::resume(path, store.view()?.checkpoint(&checkpoint_name(path))?)
-                }
-                _ => FindingsOutput::create(path),
-            };
-            Some(opened.map_err(|source| Error::Output { path: path.clone(), source })?)
+    store: Option<&Store>,
+) -> Result<Option<FindingsOutput>, Error> {
+    let Some(path) = &request.output else { return Ok(None) };
+    let opened = match store {
+        _ if path.as_os_str() == "-" => Ok(FindingsOutput::stdout()),
+        Some(store) if request.follow => {
+            FindingsOutput::resume(path, store.view()?.checkpoint(&checkpoint_name(path))?)
         }
+        _ => FindingsOutput::create(path),
     };
-    let run = (!request.follow).then(|| format!("run {}/", started.micros()));
-    Ok(StoreRecorder::new(store, output, run, request.source_names(), started))
+    opened.map(Some).map_err(|source| Error::Output { path: path.clone(), source })
 }
 
 fn pipeline_deps(

@@ -9,11 +9,12 @@ use detection::exceptions::Exceptions;
 use detection::incidents::{Escalations, group_with};
 use detection::rules::Chains;
 use detection::tally::{BIN_WIDTH, Tally};
-use domain::{CounterKind, Example, Finding, FindingId, HourCounts, Incident, Timestamp};
+use domain::{CounterKind, Finding, FindingId, HourCounts, Incident, Timestamp};
 use forecast::forecasters::ForecastersSnapshot;
 use forecast::{ForecastConfig, Forecasters, History, Outlook};
 use incidents::{IncidentId, IncidentList, combine};
 use learning::sample::FIRST_BUNDLE_ROWS;
+use pipeline::adapters::examples::ExampleStore;
 use pipeline::reader::InputSummary;
 use pipeline::recorder::ReportData;
 use report::evidence::add_techniques;
@@ -52,8 +53,7 @@ pub struct ReportInputs<'a> {
 
 pub fn build_report(inputs: ReportInputs<'_>) -> RunReport {
     let ReportInputs { request, sources, totals, recorded, bundle, .. } = inputs;
-    let mut tally = totals.tally;
-    let findings: Vec<Finding> = recorded.findings.into_values().collect();
+    let (mut tally, findings) = (totals.tally, totals.findings);
     let filed = inputs.filed.unwrap_or_default();
     let incidents = group_incidents(
         &findings,
@@ -119,7 +119,7 @@ pub fn build_report(inputs: ReportInputs<'_>) -> RunReport {
 fn group_incidents(
     findings: &[Finding],
     (filings, chains): (&domain::Filings, &Chains),
-    examples: &BTreeMap<FindingId, Vec<Example>>,
+    examples: &ExampleStore,
     filed: &IncidentList,
 ) -> Vec<Incident> {
     let stored = filed.incidents.iter().flat_map(|it| it.findings().map(|id| (id, it.id)));
@@ -150,8 +150,9 @@ fn group_incidents(
     }
     let describe = |(id, (rank, groups)): (Option<IncidentId>, (usize, Vec<Incident>))| {
         let mut incident = Incident { id: id?.into(), ..combine(groups)? };
-        let matched: Vec<_> = incident.findings.iter().filter_map(|id| examples.get(id)).collect();
-        add_techniques(&mut incident, matched.into_iter().flatten());
+        for id in incident.findings.clone() {
+            add_techniques(&mut incident, examples.get(id).iter());
+        }
         Some((rank, incident))
     };
     let mut all: Vec<_> = members.into_iter().filter_map(describe).collect();

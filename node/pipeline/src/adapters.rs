@@ -2,6 +2,7 @@
 
 pub mod context;
 pub mod documents;
+pub mod examples;
 pub mod indicators;
 pub mod output;
 pub mod parsers;

@@ -16,7 +16,9 @@ pub use bundles::{
     Bundles, MAX_BUNDLES, describe, find_bundle, latest_bundle, store_bundle, store_cluster_bundle,
 };
 pub use commits::CommitBuilder;
-pub use feed::{ChangeFeed, FindingChange, FindingWriter, ReportData, ReportingMode};
+pub use feed::{
+    ChangeFeed, FindingChange, FindingWriter, ReportData, ReportingMode, write_findings,
+};
 pub use hours::HourlyCounter;
 pub use windows::load_windows;
 
@@ -58,7 +60,7 @@ struct RecorderState {
 }
 
 impl StoreRecorder {
-    /// Creates a recorder that commits to `store`, if any, and writes findings to `output`.
+    /// Creates a recorder that commits to `store`, if any, and streams findings to `output`.
     pub fn new(
         store: Option<Arc<Store>>,
         output: Option<FindingsOutput>,

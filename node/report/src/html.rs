@@ -15,6 +15,7 @@ use super::document::head;
 use super::forecasts;
 use super::model::{RunReport, RunState};
 use maud::{DOCTYPE, Markup, PreEscaped, html};
+use std::io::BufWriter;
 use text::{duration, number, percent, span, time, visible};
 
 /// Maximum number of findings shown with a full explanation, including the most severe finding of
@@ -69,10 +70,9 @@ pub fn page(report: &RunReport) -> String {
 fn nonce(report: &RunReport) -> String {
     let mut hasher = blake3::Hasher::new();
     // If the report cannot be serialized, derive the nonce from its headline and render anyway.
-    match serde_json::to_vec(report) {
-        Ok(bytes) => hasher.update(&bytes),
-        Err(_) => hasher.update(report.headline().as_bytes()),
-    };
+    if serde_json::to_writer(BufWriter::new(&mut hasher), report).is_err() {
+        hasher.update(report.headline().as_bytes());
+    }
     hasher.finalize().to_hex()[..32].to_owned()
 }
 

@@ -6,11 +6,11 @@ use detection::drift::DriftStatus;
 use detection::tally::{AccountRisk, NewDevice};
 use domain::verdict::Absence;
 use domain::{
-    DetectorKind, EventClass, Example, Finding, FindingId, Incident, IntakeCounts, Severity, Text,
-    Timestamp,
+    DetectorKind, EventClass, Finding, Incident, IntakeCounts, Severity, Text, Timestamp,
 };
 use forecast::Outlook;
 use host::DatagramStats;
+use pipeline::adapters::examples::ExampleStore;
 use quality::QualityIssue;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -238,7 +238,7 @@ pub struct OutputPaths {
 }
 
 /// The complete results of one run. `verdicts.total` equals the number of events in all sources.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[derive(Debug, Default, Serialize)]
 pub struct RunReport {
     pub version: String,
     /// Wall-clock start time.
@@ -249,7 +249,6 @@ pub struct RunReport {
     pub elapsed_secs: f64,
     pub command: Vec<String>,
     /// The counts of entity-window detection.
-    #[serde(default)]
     pub windows: entities::MonitorStatus,
     pub sources: Vec<SourceReport>,
     pub state: RunState,
@@ -267,18 +266,15 @@ pub struct RunReport {
     pub last_event: Option<Timestamp>,
     pub verdicts: VerdictCounts,
     /// Verdicts suppressed by exceptions.
-    #[serde(default)]
     pub hidden: SuppressionReport,
-    #[serde(rename = "threats")]
     pub findings: Vec<Finding>,
     /// Findings grouped into incidents, most severe first.
     pub incidents: Vec<Incident>,
     /// Replayable example verdicts for each finding.
-    pub examples: BTreeMap<FindingId, Vec<Example>>,
+    pub examples: ExampleStore,
     /// Total and flagged events over event time.
     pub timeline: Vec<TimelineBucket>,
     /// Forecasts for the days after the last event. Requires at least two days of input.
-    #[serde(default, rename = "next")]
     pub forecasts: Vec<Outlook>,
     pub histograms: Vec<Histogram>,
     /// The entities with the most flagged events, in descending order.
@@ -286,7 +282,6 @@ pub struct RunReport {
     /// Accounts whose logons put them at risk, highest risk first.
     pub accounts: Vec<AccountRisk>,
     /// Devices that are absent from the bundle's training data, with their most unusual events.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub new_devices: Vec<NewDevice>,
     /// Detection counts by ground-truth label, if the input is labelled.
     pub labelled: Option<BTreeMap<Text, LabelReport>>,
@@ -294,7 +289,6 @@ pub struct RunReport {
     pub drift: Vec<DriftStatus>,
     pub overload: OverloadReport,
     /// Discarded data and reached limits, by the name of their [`Loss`].
-    #[serde(default)]
     pub losses: BTreeMap<String, u64>,
     pub outputs: OutputPaths,
 }

@@ -10,7 +10,6 @@ pub(crate) mod lines;
 
 use crate::accounts::{advice, factors};
 use crate::model::{MissingVoter, RunState, SourceReport};
-use crate::timeline::examples;
 use crate::words::{self, absence};
 use crate::{RunReport, digest};
 use detection::tally::{NewDevice, RiskLevel};
@@ -317,8 +316,11 @@ fn time_json(t: Timestamp) -> Value {
 /// Returns the summary as JSON with stable keys. Times are given both in RFC 3339 and in
 /// microseconds.
 pub fn json(r: &RunReport) -> Value {
-    let incidents: Value =
-        r.incidents.iter().map(|i| with_timeline_json(i, examples(r, i))).collect();
+    let incidents: Value = r
+        .incidents
+        .iter()
+        .map(|i| with_timeline_json(i, &r.examples.get_all(&i.findings)))
+        .collect();
     let accounts = r.accounts.iter().map(|a| {
         json!({
             "account": a.account, "risk": f64::from(a.risk), "level": a.level,

@@ -1,8 +1,7 @@
 //! The timeline of an incident: the activity of a host or account in chronological order, across
 //! all logs.
 
-use super::RunReport;
-use domain::{EventClass, Example, Incident, Severity, Timestamp};
+use domain::{EventClass, Example, Severity, Timestamp};
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
 
@@ -16,14 +15,6 @@ pub struct TimelineStep<'r> {
     pub summary: &'r str,
     /// Title of the most severe matching rule, or `None` if only the models flagged the event.
     pub rule: Option<&'r str>,
-}
-
-/// Returns the examples of all findings in an incident.
-pub fn examples<'r>(
-    report: &'r RunReport,
-    incident: &Incident,
-) -> impl Iterator<Item = &'r Example> {
-    incident.findings.iter().filter_map(|id| report.examples.get(id)).flatten()
 }
 
 /// Builds a timeline from an incident's examples, keeping the most severe step for each rule and

@@ -63,8 +63,8 @@ async fn by_detect(logs: &[PathBuf], bundle: Arc<Bundle>) -> FindingsById {
         ..RunRequest::new(places, rules, Budget::PerMillion(10.0))
     };
     let (_stop, stopped) = watch::channel(false);
-    let mut report = run(request, stopped, |_| {}).await.unwrap();
-    let mut examples = |id| without_event_index(report.examples.remove(&id).unwrap_or_default());
+    let report = run(request, stopped, |_| {}).await.unwrap();
+    let examples = |id| without_event_index(report.examples.get(id).into_owned());
     report.findings.into_iter().map(|t| (t.id, (t.clone(), examples(t.id)))).collect()
 }
 

@@ -8,7 +8,6 @@ use actors::detection::recorder::DetectionRecord;
 use actors::ports::Error;
 use domain::{CounterKind, SourceId};
 use std::collections::BTreeMap;
-use std::io::ErrorKind;
 use store::{Commit, LedgerEntry};
 
 /// Builds one commit per record.
@@ -43,12 +42,8 @@ impl CommitBuilder {
         let changes = self.feed.changes(&record);
         let mut commit = Commit { durable: is_streaming || record.is_last, ..Commit::default() };
         for writer in &mut self.writers {
-            match writer.write(&changes) {
-                // A finite run reports last, so a closed pipe (as with `head`) is not an error.
-                Err(e) if e.kind() == ErrorKind::BrokenPipe && !is_streaming => {}
-                other => other.map_err(|e| Error::Storage(e.to_string()))?,
-            }
-            commit.checkpoints.extend(is_streaming.then(|| writer.position()));
+            writer.write(&changes).map_err(|e| Error::Storage(e.to_string()))?;
+            commit.checkpoints.push(writer.position());
         }
         drop(changes);
         self.feed.forget(&record.closed);

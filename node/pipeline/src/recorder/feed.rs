@@ -1,18 +1,26 @@
 //! The change feed of findings, and the data that a run retains for its report.
 
+use crate::adapters::examples::ExampleStore;
 use crate::adapters::output::FindingsOutput;
 use crate::findings::{self, Activity};
 use actors::detection::recorder::DetectionRecord;
 use domain::{CounterKind, Example, Finding, FindingId, Severity};
+use std::borrow::Cow;
 use std::collections::BTreeMap;
 use std::io;
 
 /// A finding that was created, updated or closed.
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Debug)]
 pub struct FindingChange<'a> {
     pub activity: Activity,
     pub finding: &'a Finding,
-    pub examples: &'a [Example],
+    pub examples: Cow<'a, [Example]>,
+}
+
+impl<'a> FindingChange<'a> {
+    fn new(activity: Activity, finding: &'a Finding, examples: &'a ExampleStore) -> Self {
+        Self { activity, finding, examples: examples.get(finding.id) }
+    }
 }
 
 /// A consumer of the change feed.
@@ -26,8 +34,27 @@ pub trait FindingWriter: Send {
     fn position(&self) -> (String, Vec<u8>);
 }
 
-/// The most output that is held in memory. A finite run writes all of its findings at once.
-const MAX_BUFFERED_BYTES: usize = 1 << 20;
+/// The number of findings that a finite run formats and writes at a time.
+const FINDINGS_PER_WRITE: usize = 200;
+
+/// Writes the findings of a finite run, oldest first.
+pub fn write_findings(
+    writer: &mut dyn FindingWriter,
+    findings: &[Finding],
+    examples: &ExampleStore,
+) -> io::Result<()> {
+    let mut sorted: Vec<&Finding> = findings.iter().collect();
+    sorted.sort_by_key(|finding| (finding.first_seen, finding.id));
+    for chunk in sorted.chunks(FINDINGS_PER_WRITE) {
+        let change = |finding| FindingChange::new(Activity::Create, finding, examples);
+        match writer.write(&chunk.iter().copied().map(change).collect::<Vec<_>>()) {
+            // The analysis is complete, so a closed pipe (as with `head`) is not an error.
+            Err(error) if error.kind() == io::ErrorKind::BrokenPipe => break,
+            other => other?,
+        }
+    }
+    Ok(())
+}
 
 /// Writes OCSF findings, one JSON object per line.
 impl FindingWriter for FindingsOutput {
@@ -36,10 +63,6 @@ impl FindingWriter for FindingsOutput {
         for FindingChange { activity, finding, examples } in changes {
             lines += &findings::to_ocsf_line(finding, examples, host::VERSION, *activity);
             lines.push('\n');
-            if lines.len() >= MAX_BUFFERED_BYTES {
-                self.append(&lines)?;
-                lines.clear();
-            }
         }
         self.append(&lines)
     }
@@ -52,7 +75,7 @@ impl FindingWriter for FindingsOutput {
 /// The points at which findings are reported.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ReportingMode {
-    /// Once per finding, at the end of the run.
+    /// Once per finding, after the run, with [`write_findings`]. The feed has no changes.
     AtEnd,
     /// When a finding is created, becomes more severe or matches another rule, or its hour ends.
     Streaming,
@@ -61,9 +84,9 @@ pub enum ReportingMode {
 /// The findings and examples that a run retains for its report.
 #[derive(Debug, Default)]
 pub struct ReportData {
-    /// All findings, including closed ones.
+    /// The open findings of a streaming run. A finite run takes them from the aggregator instead.
     pub findings: BTreeMap<FindingId, Finding>,
-    pub examples: BTreeMap<FindingId, Vec<Example>>,
+    pub examples: ExampleStore,
     pub filings: domain::Filings,
     /// A finite run's counts by hour of event time, limited to the latest [`MAX_HOURLY_COUNTS`].
     pub hours: BTreeMap<(i64, CounterKind), u64>,
@@ -97,20 +120,12 @@ impl ChangeFeed {
 
     /// Applies a record and returns its changes. Call [`Self::forget`] afterwards.
     pub fn changes<'a>(&'a mut self, record: &'a DetectionRecord) -> Vec<FindingChange<'a>> {
-        let at_end = self.reporting == ReportingMode::AtEnd;
-        self.retain(record, at_end);
-        let Self { reported, retained, .. } = self;
-        let retained = &*retained;
-        let change = |finding: &'a Finding, activity| {
-            let examples = retained.examples.get(&finding.id).map_or(&[][..], Vec::as_slice);
-            FindingChange { activity, finding, examples }
-        };
-        if at_end {
-            let mut all: Vec<&Finding> =
-                retained.findings.values().filter(|_| record.is_last).collect();
-            all.sort_by_key(|t| (t.first_seen, t.id));
-            return all.into_iter().map(|finding| change(finding, Activity::Create)).collect();
+        self.retain(record);
+        if self.reporting == ReportingMode::AtEnd {
+            return Vec::new();
         }
+        let Self { reported, retained, .. } = self;
+        let change = |finding, activity| FindingChange::new(activity, finding, &retained.examples);
         let mut all = Vec::new();
         for finding in &record.findings {
             let now = (finding.severity, finding.rules.counts.len());
@@ -125,25 +140,21 @@ impl ChangeFeed {
         all
     }
 
-    fn retain(&mut self, record: &DetectionRecord, hours: bool) {
-        let retained = &mut self.retained;
+    fn retain(&mut self, record: &DetectionRecord) {
+        let (retained, is_finite) = (&mut self.retained, self.reporting == ReportingMode::AtEnd);
         for (id, _, example) in &record.examples {
-            let examples = retained.examples.entry(*id).or_default();
-            // Most findings have fewer than the four for which a vector would make room.
-            examples.reserve_exact(1);
-            examples.push(example.clone());
-        }
-        for finding in record.findings.iter().chain(&record.closed) {
-            retained.findings.insert(finding.id, finding.clone());
+            retained.examples.extend(*id, [example.clone()]);
         }
         // A signal has no finding whose closing would drop it.
-        let keeps_signals = self.reporting != ReportingMode::Streaming;
-        for (id, filing) in
-            record.filings.iter().filter(|it| keeps_signals || it.1.signal.is_none())
-        {
+        for (id, filing) in record.filings.iter().filter(|it| is_finite || it.1.signal.is_none()) {
             retained.filings.entry(*id).or_default().join(filing);
         }
-        for ((_, hour, counted), count) in record.hours.iter().filter(|_| hours) {
+        if !is_finite {
+            let changed = record.findings.iter().chain(&record.closed);
+            return retained.findings.extend(changed.map(|it| (it.id, it.clone())));
+        }
+        retained.examples.spill_if_large();
+        for ((_, hour, counted), count) in &record.hours {
             *retained.hours.entry((*hour, *counted)).or_default() += count;
         }
         while retained.hours.len() > MAX_HOURLY_COUNTS {
@@ -153,13 +164,11 @@ impl ChangeFeed {
 
     /// Drops closed findings, after the writers have received their last change.
     pub fn forget(&mut self, closed: &[Finding]) {
-        if self.reporting == ReportingMode::Streaming {
-            for finding in closed {
-                self.retained.examples.remove(&finding.id);
-                self.retained.findings.remove(&finding.id);
-                self.retained.filings.remove(&finding.id);
-                self.reported.remove(&finding.id);
-            }
+        for finding in closed {
+            self.retained.examples.remove(finding.id);
+            self.retained.findings.remove(&finding.id);
+            self.retained.filings.remove(&finding.id);
+            self.reported.remove(&finding.id);
         }
     }
 }

@@ -86,7 +86,7 @@ fn controls(r: &RunReport) -> Markup {
 
 fn finding(r: &RunReport, f: &Finding, open: bool) -> Markup {
     let key = severity_key(f.severity);
-    let examples = r.examples.get(&f.id).map_or(&[][..], Vec::as_slice);
+    let examples = r.examples.get(f.id);
     html! {
         details.finding id=(anchor(f.id)) data-severity=(key) open[open] {
             summary {

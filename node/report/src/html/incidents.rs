@@ -166,7 +166,7 @@ fn card(r: &RunReport, i: &Incident, findings: &BTreeMap<FindingId, &Finding>) -
                     @else { p.soft { "decided by rules" } }
                 }
             }
-            (steps(&timeline::steps(timeline::examples(r, i))))
+            (steps(&timeline::steps(r.examples.get_all(&i.findings).iter())))
             p.foot {
                 @for id in &i.techniques { (technique(id)) " " }
                 @for f in ranked.iter().take(MAX_LINKS) {

@@ -4,7 +4,7 @@ use super::lines::TextPage;
 use super::{TerminalStyle, time_json};
 use crate::RunReport;
 use crate::evidence::{rule_name, rules_json};
-use crate::timeline::{TimelineStep, examples, steps};
+use crate::timeline::{TimelineStep, steps};
 use domain::evidence::matched_rules;
 use domain::{Example, Incident, Severity};
 use serde_json::{Value, json};
@@ -30,7 +30,7 @@ pub(super) fn show_run(page: &mut TextPage, report: &RunReport) {
     for incident in all.by_ref().take(MAX_DETAILED_INCIDENTS) {
         page.blank();
         show_incident(page, incident);
-        show_timeline(page, &examples(report, incident).collect::<Vec<_>>());
+        show_timeline(page, &report.examples.get_all(&incident.findings));
     }
     if all.len() == 0 {
         return;
@@ -93,8 +93,8 @@ fn show_incident(page: &mut TextPage, i: &Incident) {
 }
 
 /// Shows the most severe steps in order of time, then every other rule that matched.
-fn show_timeline(page: &mut TextPage, examples: &[&Example]) {
-    let steps = steps(examples.iter().copied());
+fn show_timeline(page: &mut TextPage, examples: &[Example]) {
+    let steps = steps(examples.iter());
     let mut most_severe: Vec<&TimelineStep<'_>> = steps.iter().collect();
     most_severe.sort_by_key(|step| (Reverse(step.severity), step.time));
     most_severe.truncate(MAX_STEPS);
@@ -105,7 +105,7 @@ fn show_timeline(page: &mut TextPage, examples: &[&Example]) {
         let name = if n == 0 { "timeline" } else { "" };
         page.field(name, &format!("{} {rule}{summary}", text::time(step.time)));
     }
-    let mut rules = matched_rules(examples.iter().copied());
+    let mut rules = matched_rules(examples);
     // Informational rules only feed correlations, and a single rule adds little to the title.
     rules.retain(|rule| rule.hit.severity >= Severity::Low);
     if rules.len() > 1 {
@@ -123,7 +123,7 @@ fn show_timeline(page: &mut TextPage, examples: &[&Example]) {
 pub fn with_timeline(incident: &Incident, examples: &[Example], style: &TerminalStyle) -> String {
     let mut page = TextPage::new(style);
     show_incident(&mut page, incident);
-    show_timeline(&mut page, &examples.iter().collect::<Vec<_>>());
+    show_timeline(&mut page, examples);
     page.finish()
 }
 

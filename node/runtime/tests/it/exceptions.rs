@@ -84,7 +84,7 @@ fn connection_to_listed_address_names_its_indicator_list() {
     let report = run_detection(request(dir.path(), &log, rules));
     let [found] = report.findings.as_slice() else { panic!("{:?}", report.findings) };
     assert_eq!((found.severity, found.count), (Severity::High, 1));
-    let hit = &report.examples[&found.id][0].verdict.rules[0];
+    let hit = &report.examples.get(found.id)[0].verdict.rules[0];
     assert_eq!(hit.title, "Connection to listed host 203.0.113.9 (feed)");
     assert!(hit.fields.iter().any(|(_, value)| value == "somebody's controller"));
 }

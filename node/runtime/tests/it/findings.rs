@@ -20,7 +20,7 @@ fn golden(name: &str, got: &str) {
 fn ocsf_finding_matches_golden_file() {
     let r = support::one();
     let t = &r.findings[0];
-    let f = to_ocsf(t, &r.examples[&t.id], &r.version, Activity::Create);
+    let f = to_ocsf(t, &r.examples.get(t.id), &r.version, Activity::Create);
     golden("finding.json", &format!("{}\n", serde_json::to_string_pretty(&f).unwrap()));
 }
 
@@ -30,7 +30,7 @@ fn ocsf_finding_has_required_attributes() {
     for (t, activity) in
         r.findings.iter().zip([Activity::Create, Activity::Update, Activity::Close].iter().cycle())
     {
-        let text = to_ocsf_line(t, &r.examples[&t.id], &r.version, *activity);
+        let text = to_ocsf_line(t, &r.examples.get(t.id), &r.version, *activity);
         assert!(!text.contains('\n'));
         let f: Value = serde_json::from_str(&text).unwrap();
         let n = |p: &str| f.pointer(p).and_then(Value::as_u64).unwrap_or_else(|| panic!("{p}"));
@@ -139,7 +139,7 @@ fn pointer(name: &str) -> String {
 fn observable_names_point_to_their_attribute() {
     let r = support::mixed();
     for t in &r.findings {
-        for examples in [&r.examples[&t.id][..], &[]] {
+        for examples in [&r.examples.get(t.id)[..], &[]] {
             let f = to_ocsf(t, examples, &r.version, Activity::Create);
             let observables = f["observables"].as_array().unwrap();
             assert!(observables.len() > t.targets.counts.len().min(1), "{observables:?}");
@@ -158,7 +158,7 @@ fn each_finding_update_has_distinct_event_uid() {
     let r = support::one();
     let mut t = r.findings[0].clone();
     let uid = |t: &domain::Finding, activity| {
-        let f = to_ocsf(t, &r.examples[&t.id], &r.version, activity);
+        let f = to_ocsf(t, &r.examples.get(t.id), &r.version, activity);
         assert_eq!(f["finding_info"]["uid"], t.id.to_string());
         f["metadata"]["uid"].as_str().unwrap().to_owned()
     };

@@ -106,7 +106,9 @@ async fn joining_batches_does_not_change_findings_or_bundle() {
     stream.readers.push((log.display().to_string(), Box::new(std::io::Cursor::new(text))));
     let (_stop, stopped) = watch::channel(false);
     let apart = run(stream, stopped, |_| {}).await.unwrap();
-    assert!(joined.bundle.is_some() && !joined.examples.is_empty());
+    let ids: Vec<_> = joined.findings.iter().map(|it| it.id).collect();
+    let examples = joined.examples.get_all(&ids);
+    assert!(joined.bundle.is_some() && !examples.is_empty());
     assert_eq!(joined.bundle, apart.bundle);
-    assert_eq!((joined.findings, joined.examples), (apart.findings, apart.examples));
+    assert_eq!((joined.findings, examples), (apart.findings, apart.examples.get_all(&ids)));
 }

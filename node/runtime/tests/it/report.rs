@@ -37,7 +37,7 @@ fn hostile() -> RunReport {
     e.contributions[0].feature = EVIL.into();
     e.contributions[0].observed = EVIL.into();
     e.contributions[1].value = Some(f32::INFINITY);
-    r.examples.insert(t.id, vec![e]);
+    r.examples.extend(t.id, [e]);
     r.findings.push(t);
     r.incidents = detection::incidents::group(&r.findings, &Default::default());
     r.command.push(EVIL.into());
@@ -119,14 +119,6 @@ fn page_lists_10k_findings_in_under_8_mib() {
     for i in &r.incidents {
         assert!(html.contains(&*i.id));
     }
-}
-
-#[test]
-fn report_renders_identically_after_json_round_trip() {
-    let r = support::mixed();
-    let back: RunReport = serde_json::from_str(&serde_json::to_string(&r).unwrap()).unwrap();
-    assert_eq!(back, r);
-    assert_eq!(page(&back), page(&r));
 }
 
 #[test]

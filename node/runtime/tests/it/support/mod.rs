@@ -194,7 +194,7 @@ pub fn one() -> RunReport {
     );
     let e = example(&t, RAW, Ballot::Abstained(Abstention::NotApplicable));
     let mut r = base_report(vec![t.clone()], 10_403);
-    r.examples.insert(t.id, vec![e]);
+    r.examples.extend(t.id, [e]);
     charts(&mut r, 60, 1);
     r
 }
@@ -236,7 +236,7 @@ pub fn mixed() -> RunReport {
     let mut r = base_report(all, 10_403);
     for t in r.findings.clone() {
         let missing = Ballot::Missing(Absence::Late);
-        r.examples.insert(t.id, vec![example(&t, RAW, missing), example(&t, RAW, missing)]);
+        r.examples.extend(t.id, [example(&t, RAW, missing), example(&t, RAW, missing)]);
     }
     r.sources[0].counts.quarantined = 3;
     r.sources[0].counts.read += 3;
@@ -289,7 +289,7 @@ pub fn many(findings: usize) -> RunReport {
     let mut r = base_report(all.into_values().collect(), 1_204_000);
     for t in r.findings.clone() {
         let e = example(&t, RAW, voted(DetectorKind::Sequence, 4.1, 2.2, false).ballot);
-        r.examples.insert(t.id, vec![e.clone(), e.clone(), e]);
+        r.examples.extend(t.id, [e.clone(), e.clone(), e]);
     }
     charts(&mut r, 400, 11);
     r
