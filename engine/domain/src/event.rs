@@ -9,6 +9,7 @@ mod bodies;
 mod depth;
 mod field_text;
 mod path;
+mod path_table;
 mod process;
 
 use crate::EntityId;
@@ -22,6 +23,7 @@ pub use bodies::{
 };
 pub use field_text::FieldText;
 pub use path::path_after;
+pub use path_table::{PathId, PathTable, PathValues};
 pub use process::{Process, file_name};
 use serde::{Deserialize, Serialize};
 

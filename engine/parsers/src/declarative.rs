@@ -5,6 +5,7 @@
 
 mod condition;
 mod definition;
+mod mapping;
 mod parser;
 mod path;
 mod pattern;
@@ -14,6 +15,7 @@ mod transform;
 mod value;
 
 pub use definition::{MAX_PARSER_BYTES, ParserTest};
+pub(crate) use mapping::HeaderValues;
 pub use parser::Parser;
 pub(crate) use parser::{Line, Record};
 pub(crate) use value::TimeDefaults;
@@ -31,7 +33,7 @@ pub const BUILT_IN_PARSERS: &[(&str, &str)] = include!(concat!(env!("OUT_DIR"), 
 /// A test validates these, so that a run compiles only the patterns that it needs.
 static BUILT_IN: LazyLock<Group> = LazyLock::new(|| {
     let parsed = BUILT_IN_PARSERS.iter().filter_map(|(_, yaml)| Definition::from_yaml(yaml).ok());
-    Group::new(parsed.map(Parser).collect())
+    Group::new(parsed.map(Parser::new).collect())
 });
 
 /// Parsers in the order in which they are tried.

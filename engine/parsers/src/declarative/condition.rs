@@ -1,9 +1,8 @@
 //! The conditions of `match` and `when`.
 
-use super::path::{self, NameFilter};
+use super::path::{self, NameFilter, Path};
 use super::pattern::{Wildcard, one_or_many, yaml_text};
-use crate::json::Fields;
-use domain::event::Value;
+use domain::event::{PathTable, PathValues, Value};
 use serde::Deserialize;
 use yaml_serde::Value as Yaml;
 
@@ -20,7 +19,7 @@ struct Alternative {
 
 #[derive(Debug)]
 struct FieldTest {
-    path: String,
+    path: Path,
     patterns: Vec<Wildcard>,
     may_be_missing: bool,
 }
@@ -32,7 +31,7 @@ impl TryFrom<Yaml> for Conditions {
         let test = |(path, value): (&Yaml, &Yaml)| {
             let patterns = one_or_many(value).iter().filter(|it| !it.is_null());
             Ok(FieldTest {
-                path: yaml_text(path)?,
+                path: yaml_text(path)?.into(),
                 patterns: patterns.map(Wildcard::from_yaml).collect::<Result<_, _>>()?,
                 may_be_missing: one_or_many(value).iter().any(Yaml::is_null),
             })
@@ -48,36 +47,39 @@ impl TryFrom<Yaml> for Conditions {
 }
 
 fn required_paths(tests: &[FieldTest]) -> impl Iterator<Item = &str> {
-    tests.iter().filter(|test| !test.may_be_missing).map(|test| test.path.as_str())
+    tests.iter().filter(|test| !test.may_be_missing).map(|test| &*test.path.name)
 }
 
 impl FieldTest {
-    fn holds(&self, fields: &Fields) -> bool {
-        let is_present = || path::any(fields, &self.path, &mut |value| *value != Value::Null);
+    fn holds(&self, record: &PathValues<'_>) -> bool {
+        let is_present = || self.path.values(record).any(|value| !matches!(value, Value::Null));
         if self.patterns.iter().any(Wildcard::is_any) {
             return self.may_be_missing || is_present();
         }
-        let mut matches = |value: &Value| {
+        let matches = |value| {
             path::scalar(value).is_some_and(|it| self.patterns.iter().any(|p| p.matches(&it)))
         };
-        path::any_element(fields, &self.path, &mut matches)
-            || (self.may_be_missing && !is_present())
+        self.path.elements(record).any(matches) || (self.may_be_missing && !is_present())
     }
 }
 
 impl Conditions {
+    /// Adds the fields to `table`, which must then resolve the records to test.
+    pub(super) fn bind(&mut self, table: &mut PathTable) {
+        self.0.iter_mut().flat_map(|it| &mut it.tests).for_each(|test| test.path.bind(table));
+    }
+
     pub(super) fn is_empty(&self) -> bool {
         self.0.is_empty()
     }
 
-    pub(super) fn hold(&self, fields: &Fields) -> bool {
-        self.is_empty() || self.0.iter().any(|it| it.tests.iter().all(|test| test.holds(fields)))
+    pub(super) fn hold(&self, record: &PathValues<'_>) -> bool {
+        self.is_empty() || self.0.iter().any(|it| it.tests.iter().all(|test| test.holds(record)))
     }
 
-    /// Like [`Self::hold`], but faster, given the filter of the fields' names.
-    pub(super) fn hold_among(&self, fields: &Fields, names: NameFilter) -> bool {
-        let mut possible = self.0.iter().filter(|it| names.includes(it.required));
-        possible.any(|it| it.tests.iter().all(|test| test.holds(fields)))
+    /// Returns `false` if a record with these names lacks a field of every alternative.
+    pub(super) fn may_hold(&self, names: NameFilter) -> bool {
+        self.0.iter().any(|it| names.includes(it.required))
     }
 
     /// Returns whether a table with these columns has all fields that an alternative requires.
@@ -88,8 +90,8 @@ impl Conditions {
     }
 
     /// Returns the field that fails in the alternative with the fewest failures.
-    pub(super) fn failed_field(&self, fields: &Fields) -> Option<&str> {
-        let failures = self.0.iter().map(|it| it.tests.iter().filter(|test| !test.holds(fields)));
-        failures.min_by_key(|it| it.clone().count())?.next().map(|test| test.path.as_str())
+    pub(super) fn failed_field(&self, record: &PathValues<'_>) -> Option<&str> {
+        let failures = self.0.iter().map(|it| it.tests.iter().filter(|test| !test.holds(record)));
+        failures.min_by_key(|it| it.clone().count())?.next().map(|test| &*test.path.name)
     }
 }

@@ -2,73 +2,55 @@
 
 use crate::json::Fields;
 use crate::value::ValueExt;
-use domain::Text;
-use domain::event::{Value, path_after};
+use domain::event::{PathId, PathTable, PathValues, Value, path_after};
 use std::borrow::Cow;
 
-/// Returns whether `visit` returns `true` for any value at `path`. A list counts as one value.
-pub(super) fn any<'f>(
-    fields: &'f Fields,
-    path: &str,
-    visit: &mut impl FnMut(&'f Value) -> bool,
-) -> bool {
-    let mut rest = fields.as_slice();
-    while let Some((at, inner)) = find(rest, path) {
-        let value = &rest[at].1;
-        let is_found =
-            if inner.is_empty() { visit(value) } else { any_within(value, inner, visit) };
-        if is_found {
-            return true;
-        }
-        rest = &rest[at + 1..];
-    }
-    false
+/// The name of an input field, with its index once it is bound to a table.
+#[derive(Debug)]
+pub(super) struct Path {
+    pub(super) name: String,
+    id: PathId,
 }
 
-/// Returns the index of the first field that `path` starts with, and the rest of the path.
-fn find<'p>(fields: &[(Text, Value)], path: &'p str) -> Option<(usize, &'p str)> {
-    // Nearly all names are ruled out by their length, which needs no access to their text.
-    let may_end_at =
-        |length| path.as_bytes().get(length).map_or(length == path.len(), |it| *it == b'.');
-    for (at, (name, _)) in fields.iter().enumerate() {
-        if may_end_at(name.len())
-            && let Some(rest) = path_after(path, name)
-        {
-            return Some((at, rest));
-        }
-    }
-    None
-}
-
-fn any_within<'f>(value: &'f Value, path: &str, visit: &mut impl FnMut(&'f Value) -> bool) -> bool {
-    match value {
-        Value::Map(members) => any(members, path, visit),
-        Value::List(items) => items.iter().any(|item| any_within(item, path, visit)),
-        _ => false,
+impl From<String> for Path {
+    fn from(name: String) -> Self {
+        Self { name, id: PathId::default() }
     }
 }
 
-/// Like [`any`], but visits the elements of a list at `path` one by one.
-pub(super) fn any_element<'f>(
-    fields: &'f Fields,
-    path: &str,
-    visit: &mut impl FnMut(&'f Value) -> bool,
-) -> bool {
-    any(fields, path, &mut |value| match value {
-        Value::List(items) => items.iter().any(&mut *visit),
-        one => visit(one),
-    })
+impl Path {
+    pub(super) fn bind(&mut self, table: &mut PathTable) {
+        self.id = table.insert(&self.name);
+    }
+
+    /// Returns the field's values. A list counts as one value.
+    pub(super) fn values<'f>(&self, record: &PathValues<'f>) -> impl Iterator<Item = &'f Value> {
+        record.get(self.id)
+    }
+
+    /// Like [`Self::values`], but returns the elements of a list one by one.
+    pub(super) fn elements<'f>(&self, record: &PathValues<'f>) -> impl Iterator<Item = &'f Value> {
+        self.values(record).flat_map(elements)
+    }
+}
+
+/// Returns the elements of a list, or else the value itself.
+pub(super) fn elements(value: &Value) -> &[Value] {
+    if let Value::List(items) = value { items } else { std::slice::from_ref(value) }
 }
 
 /// Calls `keep` with each value at `path` and its depth, and removes those for which it returns
-/// `false`.
+/// `false`. This searches by name, because each step of a transformation moves the fields.
 pub(super) fn retain(
     fields: &mut Fields,
     path: &str,
     depth: usize,
     keep: &mut impl FnMut(&mut Value, usize) -> bool,
 ) {
-    if find(fields, path).is_none() {
+    // Nearly all names are ruled out by their length, which needs no access to their text.
+    let may_end_at =
+        |length| path.as_bytes().get(length).map_or(length == path.len(), |it| *it == b'.');
+    if !fields.iter().any(|(name, _)| may_end_at(name.len()) && path_after(path, name).is_some()) {
         return;
     }
     fields.retain_mut(|(name, value)| match path_after(path, name) {

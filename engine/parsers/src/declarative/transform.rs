@@ -53,8 +53,8 @@ fn unicase(name: &str) -> domain::Text {
 /// and those that may hold its value. A repeated name gives a list.
 pub(super) fn add_pairs(fields: &mut Fields, name: &str, keys: &[String]) {
     let mut pairs = BTreeMap::<String, Vec<Value>>::new();
-    path::any_element(fields, name, &mut |pair| {
-        let Value::Map(members) = pair else { return false };
+    let mut add = |pair: &Value| {
+        let Value::Map(members) = pair else { return };
         let member = |key: &String| {
             let is_it = |(name, value): &&(domain::Text, Value)| {
                 name.eq_ignore_ascii_case(key) && *value != Value::Null
@@ -67,7 +67,10 @@ pub(super) fn add_pairs(fields: &mut Fields, name: &str, keys: &[String]) {
         {
             pairs.entry(format!("{name}.{key}")).or_default().push(value.clone());
         }
-        false
+    };
+    path::retain(fields, name, 0, &mut |list, _| {
+        path::elements(list).iter().for_each(&mut add);
+        true
     });
     for (name, mut values) in pairs {
         let value = if values.len() == 1 { values.remove(0) } else { Value::List(values) };

@@ -1,11 +1,10 @@
 //! The values of `map` and `add`: fields, constants and templates, and their conversions.
 
-use super::path;
+use super::path::{self, Path};
 use super::pattern::{LazyRegex, Texts, Wildcard, one_or_many, yaml_text};
-use crate::json::Fields;
 use crate::value::ValueExt;
 use domain::Timestamp;
-use domain::event::Value;
+use domain::event::{PathTable, PathValues, Value};
 use jiff::fmt::strtime;
 use jiff::tz::Offset;
 use serde::Deserialize;
@@ -38,10 +37,10 @@ struct Expression {
 
 #[derive(Debug)]
 enum Source {
-    Fields(Vec<String>),
+    Fields(Vec<Path>),
     Constant(Value),
-    /// Text and field names in turn, starting with text.
-    Template(Vec<String>),
+    /// Pieces of text, each but the last followed by a field.
+    Template(Vec<(String, Option<Path>)>),
 }
 
 /// An [`Expression`] as it is written.
@@ -94,7 +93,9 @@ fn parse_template(template: &str) -> Result<Source, String> {
     if braces.chunks(2).any(|pair| pair != ["{", "}"]) {
         return Err(format!("the braces of the template `{template}` do not match"));
     }
-    Ok(Source::Template(template.split(['{', '}']).map(Into::into).collect()))
+    let mut parts = template.split(['{', '}']).map(String::from);
+    let pairs = std::iter::from_fn(|| Some((parts.next()?, parts.next().map(Path::from))));
+    Ok(Source::Template(pairs.collect()))
 }
 
 impl Expression {
@@ -102,7 +103,9 @@ impl Expression {
         let ExpressionSpec { from, value, template, extract, values, lowercase, scale, format } =
             spec;
         let source = match (from, value, template) {
-            (Some(Texts(names)), None, None) => Source::Fields(names),
+            (Some(Texts(names)), None, None) => {
+                Source::Fields(names.into_iter().map(Path::from).collect())
+            }
             (None, Some(value), None) => Source::Constant(constant(&value)?),
             (None, None, Some(template)) => parse_template(&template)?,
             _ => return Err("expected exactly one of `from`, `value` and `template`".into()),
@@ -118,21 +121,15 @@ impl Expression {
     /// Returns the first result of `convert` for the values of the source.
     fn find<'f, T>(
         &'f self,
-        fields: &'f Fields,
+        record: &PathValues<'f>,
         convert: impl Fn(Cow<'f, Value>) -> Option<T>,
     ) -> Option<T> {
-        let in_field = |name: &str, convert: &dyn Fn(Cow<'f, Value>) -> Option<T>| {
-            let mut found = None;
-            path::any_element(fields, name, &mut |value| {
-                found = borrow_scalar(value).and_then(convert);
-                found.is_some()
-            });
-            found
-        };
         match &self.source {
-            Source::Fields(names) => names.iter().find_map(|name| in_field(name, &convert)),
+            Source::Fields(paths) => paths.iter().find_map(|path| {
+                path.elements(record).find_map(|value| convert(borrow_scalar(value)?))
+            }),
             Source::Constant(value) => convert(borrow_scalar(value)?),
-            Source::Template(parts) => convert(owned_text(fill_template(parts, fields)?)),
+            Source::Template(parts) => convert(owned_text(fill_template(parts, record)?)),
         }
     }
 
@@ -167,14 +164,14 @@ impl Expression {
         Some(value)
     }
 
-    /// Returns the names of the fields if they are taken as they are.
-    fn plain_fields(&self) -> Option<&[String]> {
+    /// Returns the fields if they are taken as they are.
+    fn plain_fields(&self) -> Option<&[Path]> {
         let converts = self.lowercase
             || self.extract.is_some()
             || self.scale.is_some()
             || self.format.is_some();
         match &self.source {
-            Source::Fields(names) if !converts && self.values.is_empty() => Some(names),
+            Source::Fields(paths) if !converts && self.values.is_empty() => Some(paths),
             _ => None,
         }
     }
@@ -192,15 +189,12 @@ fn owned_text(text: impl Into<domain::Text>) -> Cow<'static, Value> {
     Cow::Owned(Value::Text(text.into().into()))
 }
 
-fn fill_template(parts: &[String], fields: &Fields) -> Option<String> {
+fn fill_template(parts: &[(String, Option<Path>)], record: &PathValues<'_>) -> Option<String> {
     let mut text = String::new();
-    for pair in parts.chunks(2) {
-        text += &pair[0];
-        let mut append = |value: &Value| {
-            path::scalar(value).filter(|it| !it.is_empty()).map(|it| text += &it).is_some()
-        };
-        if pair.get(1).is_some_and(|name| !path::any_element(fields, name, &mut append)) {
-            return None;
+    for (literal, field) in parts {
+        text += literal;
+        if let Some(path) = field {
+            text += &path.elements(record).filter_map(path::scalar).find(|it| !it.is_empty())?;
         }
     }
     Some(text)
@@ -224,35 +218,44 @@ fn parse_time(text: &str, format: &str, defaults: TimeDefaults) -> Option<jiff::
 }
 
 impl Expressions {
+    /// Adds the fields to `table`, which must then resolve the records to read.
+    pub(super) fn bind(&mut self, table: &mut PathTable) {
+        for expression in &mut self.0 {
+            match &mut expression.source {
+                Source::Fields(paths) => paths.iter_mut().for_each(|path| path.bind(table)),
+                Source::Template(parts) => {
+                    parts.iter_mut().flat_map(|it| &mut it.1).for_each(|path| path.bind(table));
+                }
+                Source::Constant(_) => {}
+            }
+        }
+    }
+
     /// Returns the first string, number or boolean.
     pub(super) fn scalar<'f>(
         &'f self,
-        fields: &'f Fields,
+        record: &PathValues<'f>,
         defaults: TimeDefaults,
     ) -> Option<Cow<'f, Value>> {
-        self.0.iter().find_map(|it| it.find(fields, |value| it.convert(value, defaults)))
+        self.0.iter().find_map(|it| it.find(record, |value| it.convert(value, defaults)))
     }
 
     /// Like [`Self::scalar`], but copies all values of a plain field, objects included.
-    pub(super) fn whole(&self, fields: &Fields, defaults: TimeDefaults) -> Option<Value> {
-        let copy = |name: &String| {
-            let mut all = Vec::new();
-            path::any(fields, name, &mut |value| {
-                let is_missing = *value == Value::Null || value.as_str() == Some("");
-                all.extend((!is_missing).then(|| value.clone()));
-                false
-            });
+    pub(super) fn whole(&self, record: &PathValues<'_>, defaults: TimeDefaults) -> Option<Value> {
+        let copy = |path: &Path| {
+            let is_present = |it: &&Value| !matches!(it, Value::Null) && it.as_str() != Some("");
+            let mut all: Vec<_> = path.values(record).filter(is_present).cloned().collect();
             if all.len() > 1 { Some(Value::List(all)) } else { all.pop() }
         };
         self.0.iter().find_map(|it| match it.plain_fields() {
-            Some(names) => names.iter().find_map(copy),
-            None => it.find(fields, |value| it.convert(value, defaults)).map(Cow::into_owned),
+            Some(paths) => paths.iter().find_map(copy),
+            None => it.find(record, |value| it.convert(value, defaults)).map(Cow::into_owned),
         })
     }
 
     /// Returns the first text that a conversion starts from, for an error message.
-    pub(super) fn input(&self, fields: &Fields) -> Option<domain::Text> {
-        self.0.iter().find_map(|it| it.find(fields, |value| value.text()))
+    pub(super) fn input(&self, record: &PathValues<'_>) -> Option<domain::Text> {
+        self.0.iter().find_map(|it| it.find(record, |value| value.text()))
     }
 
     /// Returns the results that the parser spells out, so that they can be validated in advance.

@@ -5,7 +5,7 @@
 use super::syslog::history::History;
 use super::{DecoderOptions, ParseContext, syslog};
 use crate::auth_message;
-use crate::declarative::{Line, Parser, Record, TimeDefaults};
+use crate::declarative::{HeaderValues, Line, Parser, Record, TimeDefaults};
 use crate::error::Error;
 use crate::json::{self, Fields};
 use crate::record::Parsed;
@@ -51,7 +51,8 @@ pub(crate) fn read(
     fields: Fields,
     ctx: &mut ParseContext<'_>,
 ) -> Result<Parsed, Error> {
-    build(parser, Record { fields, host: None, time: ctx.envelope.time }, ctx)
+    let header = HeaderValues { host: None, time: ctx.envelope.time };
+    build(parser, Record { fields, header }, ctx)
 }
 
 /// Splits off a syslog header, if the line has one.

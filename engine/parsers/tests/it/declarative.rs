@@ -172,6 +172,27 @@ fn redacted_values_remain_nowhere_in_the_event() {
 }
 
 #[test]
+fn kind_is_selected_before_its_mask_and_mapped_after_it() {
+    let kind = "events: [{when: {secret: 'hunter*'}, class: generic, mask: [secret], \
+                map: {uid: secret}, add: {copy: secret}}]\n\
+                add: {copy: syslog.program, other: syslog.host}";
+    let line = "Jan  5 08:00:00 web1 shop: refused ann with hunter2";
+    let (event, raw) = only_event(&format!("{TEXT}{kind}"), line);
+    assert_eq!(event.uid.as_deref(), Some("***"));
+    let added = ["copy", "other"].map(|name| event.extra(name).cloned());
+    assert_eq!(added, ["***", "web1"].map(|text| Some(Value::Text(text.into()))));
+    assert!(!raw.contains("hunter2"), "{raw}");
+}
+
+#[test]
+fn lifted_field_replaces_the_outer_one_in_any_case() {
+    let record = r#"{"at":1767600000,"CLIENT":"10.0.0.1","x":1,"data":{"client":"10.0.0.2"}}"#;
+    let (event, _) = only_event(JSON, record);
+    assert_eq!(event.src.as_ref().unwrap().host.to_string(), "10.0.0.2");
+    assert_eq!((event.extra("CLIENT"), event.extra("x")), (None, Some(&Value::Int(1))));
+}
+
+#[test]
 fn repeated_message_counts_every_attempt() {
     let yaml =
         format!("{TEXT}events: [{{class: authentication, map: {{status: {{value: failure}}}}}}]");

@@ -1,0 +1,151 @@
+//! Turns a record's fields into an event, with all field names resolved when the parser loads.
+
+use super::condition::Conditions;
+use super::definition::{Definition, EventKind, LogSource, TIME, ValueMap};
+use super::slots::{Class, Draft, Slot};
+use super::transform::Mask;
+use super::value::{Expressions, TimeDefaults};
+use crate::error::{Error, abbreviate};
+use crate::json::Fields;
+use crate::record::EventDraft;
+use crate::value::ValueExt;
+use domain::event::{PathTable, PathValues};
+use domain::{Host, Text, Timestamp};
+use std::collections::BTreeMap;
+use std::mem::take;
+
+/// An index in [`Mapping::sources`].
+type SourceId = usize;
+
+/// A parser's `map`, `add` and `events`.
+#[derive(Debug)]
+pub(super) struct Mapping {
+    /// The input fields that the conditions and sources read.
+    paths: PathTable,
+    /// The sources of all output fields.
+    sources: Vec<Expressions>,
+    /// The untyped fields that all kinds add, sorted by name.
+    shared: Vec<(Text, SourceId)>,
+    pub(super) kinds: Vec<Kind>,
+    /// The kind of a record to which no entry of `events` applies.
+    pub(super) fallback: Kind,
+}
+
+/// An entry of `events`, merged with the parser's top-level settings.
+#[derive(Debug)]
+pub(super) struct Kind {
+    when: Conditions,
+    pub(super) class: Class,
+    pub(super) product: String,
+    pub(super) service: String,
+    pub(super) masks: Vec<Mask>,
+    time: Option<SourceId>,
+    /// The typed fields that have a source, in the order in which they are filled.
+    typed: Vec<(&'static Slot, SourceId)>,
+    added: Vec<(Text, SourceId)>,
+    /// The entries of [`Mapping::shared`] that `added` replaces, in ascending order.
+    replaced: Vec<SourceId>,
+}
+
+/// The time and the host from a record's header or envelope.
+#[derive(Clone, Copy)]
+pub(crate) struct HeaderValues<'a> {
+    pub(crate) host: Option<&'a str>,
+    pub(crate) time: Option<Timestamp>,
+}
+
+/// Moves the expressions of `map` to `sources`, and returns their indexes by field name.
+fn register(map: ValueMap, sources: &mut Vec<Expressions>) -> BTreeMap<Text, SourceId> {
+    let mut push = |expressions| {
+        sources.push(expressions);
+        sources.len() - 1
+    };
+    map.into_iter().map(|(name, expressions)| (name.into(), push(expressions))).collect()
+}
+
+impl Mapping {
+    /// Takes `map`, `add` and `events` out of a valid definition.
+    pub(super) fn take_from(definition: &mut Definition) -> Self {
+        let (mut paths, mut sources) = (PathTable::default(), Vec::new());
+        let common = register(take(&mut definition.map), &mut sources);
+        let shared = register(take(&mut definition.add), &mut sources);
+        let defaults = &definition.logsource;
+        let mut compile = |EventKind { mut when, class, logsource, mask, map, add }| {
+            when.bind(&mut paths);
+            let (own, added) = (register(map, &mut sources), register(add, &mut sources));
+            let source = |name| own.get(name).or(common.get(name)).copied();
+            let LogSource { product, service } = logsource;
+            Kind {
+                when,
+                class,
+                product: product.or_else(|| defaults.product.clone()).unwrap_or_default(),
+                service: service.or_else(|| defaults.service.clone()).unwrap_or_default(),
+                masks: mask,
+                time: source(TIME),
+                typed: class.slots().filter_map(|slot| Some((slot, source(slot.0)?))).collect(),
+                replaced: added.keys().filter_map(|name| shared.get(name)).copied().collect(),
+                added: added.into_iter().collect(),
+            }
+        };
+        let kinds = take(&mut definition.events).into_iter().map(&mut compile).collect();
+        let fallback = compile(EventKind::default());
+        sources.iter_mut().for_each(|source| source.bind(&mut paths));
+        Self { paths, sources, shared: shared.into_iter().collect(), kinds, fallback }
+    }
+
+    /// Selects the kind of a record, applies the kind's masks and maps the fields. Sets `is_masked`
+    /// if a mask changes the record.
+    pub(super) fn apply(
+        &self,
+        fields: &mut Fields,
+        header: HeaderValues<'_>,
+        defaults: TimeDefaults,
+        is_masked: &mut bool,
+    ) -> Result<(&Kind, EventDraft), Error> {
+        let mut values = self.paths.resolve(fields);
+        let kind = self.kinds.iter().find(|it| it.when.hold(&values)).unwrap_or(&self.fallback);
+        if !kind.masks.is_empty() {
+            kind.masks.iter().for_each(|mask| *is_masked |= mask.apply(fields));
+            values = self.paths.resolve(fields);
+        }
+        Ok((kind, self.fill(kind, &values, header, defaults)?))
+    }
+
+    fn fill(
+        &self,
+        kind: &Kind,
+        values: &PathValues<'_>,
+        HeaderValues { host, time }: HeaderValues<'_>,
+        defaults: TimeDefaults,
+    ) -> Result<EventDraft, Error> {
+        let mut draft = Draft::new(kind.class, defaults.utc_offset_seconds);
+        let time_source = kind.time.map(|source| &self.sources[source]);
+        draft.event.time = match time_source.and_then(|it| it.scalar(values, defaults)) {
+            Some(value) => Some(value.time(defaults.utc_offset_seconds)?),
+            None => match time_source.and_then(|it| it.input(values)) {
+                Some(text) if time.is_none() => return Err(Error::Time(abbreviate(&text))),
+                _ => time,
+            },
+        };
+        for &(slot, source) in &kind.typed {
+            match self.sources[source].scalar(values, defaults) {
+                Some(value) => draft.set(slot, &value)?,
+                None if kind.class.required_slot() == Some(slot.0) => {
+                    return Err(Error::Missing(slot.0));
+                }
+                None => {}
+            }
+        }
+        let mut event = draft.finish();
+        if kind.class != Class::Flow && event.dst_host.is_none() {
+            event.dst_host = host.map(Host::parse);
+        }
+        let shared = self.shared.iter().filter(|it| kind.replaced.binary_search(&it.1).is_err());
+        for (name, source) in shared.chain(&kind.added) {
+            if let Some(value) = self.sources[*source].whole(values, defaults) {
+                event.add_extra(name, value);
+            }
+        }
+        Ok(event)
+    }
+}
