@@ -100,6 +100,10 @@ impl NameFilter {
         Self(names.fold(0, |all, name| all | 1 << bit(name)))
     }
 
+    pub(super) fn may_contain(self, name: &str) -> bool {
+        self.includes(Self::new(std::iter::once(name)))
+    }
+
     pub(super) const fn includes(self, other: Self) -> bool {
         self.0 & other.0 == other.0
     }

@@ -1,6 +1,6 @@
 //! The steps that reshape a record before it is mapped: `lift`, `decode`, `pairs`, `drop`, `mask`.
 
-use super::path;
+use super::path::{self, NameFilter};
 use super::pattern::LazyRegex;
 use crate::json::{self, Fields};
 use domain::event::Value;
@@ -39,7 +39,10 @@ pub(super) fn lift(fields: &mut Fields, name: &str) {
         false
     });
     if !lifted.is_empty() {
-        let names: BTreeSet<_> = lifted.iter().map(|(name, _)| unicase(name)).collect();
+        // Few names occur on both levels, and sorting all of them would take longer than parsing.
+        let outer = NameFilter::new(fields.iter().map(|(name, _)| &**name));
+        let clashing = lifted.iter().filter(|(name, _)| outer.may_contain(name));
+        let names: BTreeSet<_> = clashing.map(|(name, _)| unicase(name)).collect();
         fields.retain(|(name, _)| !names.contains(&unicase(name)));
         fields.append(&mut lifted);
     }
