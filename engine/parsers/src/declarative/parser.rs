@@ -11,6 +11,7 @@ use crate::json::{self, Fields};
 use crate::record::Parsed;
 use domain::event::{PathTable, Value};
 use domain::{Text, Timestamp};
+use memchr::memmem::Finder;
 use std::collections::BTreeSet;
 use std::fmt;
 
@@ -19,6 +20,8 @@ use std::fmt;
 pub struct Parser {
     /// The settings other than those in `mapping`.
     definition: Definition,
+    /// Searchers for the strings in `contains`.
+    finders: Vec<Finder<'static>>,
     /// The fields that `match` reads.
     match_paths: PathTable,
     mapping: Mapping,
@@ -76,7 +79,8 @@ impl Parser {
     pub(super) fn new(mut definition: Definition) -> Self {
         let mut match_paths = PathTable::default();
         definition.conditions.bind(&mut match_paths);
-        Self { mapping: Mapping::take_from(&mut definition), definition, match_paths }
+        let finders = definition.contains.0.iter().map(|it| Finder::new(it).into_owned()).collect();
+        Self { mapping: Mapping::take_from(&mut definition), definition, finders, match_paths }
     }
 
     pub fn name(&self) -> &str {
@@ -161,8 +165,8 @@ impl Parser {
     }
 
     pub(crate) fn read_line<'a>(&'a self, line: &Line<'a>) -> Result<Record<'a>, Mismatch<'a>> {
-        let Definition { contains, program, .. } = &self.definition;
-        if !contains.0.is_empty() && !contains.0.iter().any(|it| line.whole.contains(it)) {
+        let (program, bytes) = (&self.definition.program, line.whole.as_bytes());
+        if !self.finders.is_empty() && self.finders.iter().all(|it| it.find(bytes).is_none()) {
             return Err(Mismatch::Contains);
         }
         let is_own = |name: &str| program.0.iter().any(|it| it == name);
