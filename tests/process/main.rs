@@ -31,6 +31,7 @@ mod evaluate;
 mod evidence;
 mod federation;
 mod feed;
+mod field_names;
 mod finding_forecast;
 mod fixtures;
 mod floods;

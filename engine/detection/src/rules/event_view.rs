@@ -260,19 +260,21 @@ fn collect_nested<'v>(fields: &'v [(Text, Value)], path: &str, found: &mut Vec<&
         match path_after(path, name) {
             None => {}
             Some("") => found.push(value),
-            Some(rest) => {
-                for element in elements(value) {
-                    if let Value::Map(members) = element {
-                        collect_nested(members, rest, found);
-                    }
-                }
-            }
+            Some(rest) => collect_within(value, rest, found),
         }
     }
 }
 
+fn collect_within<'v>(value: &'v Value, path: &str, found: &mut Vec<&'v Value>) {
+    match value {
+        Value::Map(members) => collect_nested(members, path, found),
+        Value::List(items) => items.iter().for_each(|item| collect_within(item, path, found)),
+        _ => {}
+    }
+}
+
 /// Like [`borrowed`], but turns objects into JSON text, in which public rules search for strings.
-fn comparable(value: &Value) -> EventValue<'_> {
+pub(super) fn comparable(value: &Value) -> EventValue<'_> {
     match value {
         Value::Map(_) => EventValue::Str(borrowed(value).to_json().to_string().into()),
         Value::List(items) => EventValue::Array(items.iter().map(comparable).collect()),

@@ -5,11 +5,13 @@
 //! required test, and only rules whose test fires run their [`Prefilter`]. The prefilter reuses the
 //! automaton's results for its other strings.
 
-use super::event_view::EventView;
+use super::event_view::{EventView, comparable};
 use super::field::Field;
 use super::patterns::{Occurrences, PatternSet};
 use super::prefilter::{FieldTest, Prefilter, ValueCheck};
+use super::taxonomy::is_native;
 use crate::window_fields::WindowField;
+use domain::event::{PathId, PathTable, PathValues};
 use rsigma_eval::EventValue;
 use std::cell::OnceCell;
 use std::collections::BTreeMap;
@@ -43,12 +45,15 @@ pub(super) struct RuleIndex {
     fields: Vec<IndexedField>,
     /// Rules that are always candidates.
     always: BitSet,
+    /// The untyped fields that the prefilters read.
+    paths: PathTable,
 }
 
 /// A field that rules test, with the rules that each of its values triggers.
 struct IndexedField {
     field: Field,
     path: Box<str>,
+    path_id: Option<PathId>,
     /// Without a set, every pattern may occur and the prefilters compare.
     patterns: Option<PatternSet>,
     /// Whether any rule is triggered by this field.
@@ -144,12 +149,15 @@ impl RuleIndex {
         let bounds = bounds.collect();
         let mut tests = Vec::new();
         prefilters.iter_mut().for_each(|prefilter| prefilter.collect_tests(&mut tests));
+        let mut paths = PathTable::default();
+        let mut bind = |field, path: &str| (field == Field::Untyped).then(|| paths.insert(path));
+        tests.iter_mut().for_each(|test| test.path_id = bind(test.field, &test.path));
         let weight = |test: &FieldTest| {
             if test.field == Field::AllStrings { MIN_INDEXED_PATTERNS } else { 1 }
         };
         let searches = tests.iter().filter(|test| pattern_of(&test.check).is_some());
         if searches.map(|test| weight(test)).sum::<usize>() < min_patterns {
-            return Self { prefilters, bounds, fields: Vec::new(), always };
+            return Self { prefilters, bounds, fields: Vec::new(), always, paths };
         }
         let mut names = FieldTable::new();
         for test in tests {
@@ -168,7 +176,9 @@ impl RuleIndex {
         fields.sort_by_key(|(_, (slot, ..))| *slot);
         let mut fields: Vec<IndexedField> = fields
             .into_iter()
-            .map(|(path, (_, field, patterns))| IndexedField::new(path, *field, patterns))
+            .map(|(path, (_, field, patterns))| {
+                IndexedField::new(path, bind(*field, path), *field, patterns)
+            })
             .collect();
         for (rule, prefilter) in (0u32..).zip(&prefilters) {
             let Some((_, tests)) = rarest(prefilter, &|test| frequency(test, &names)) else {
@@ -180,13 +190,13 @@ impl RuleIndex {
             }
         }
         prefilters.iter_mut().for_each(Prefilter::group_patterns);
-        Self { prefilters, bounds, fields, always }
+        Self { prefilters, bounds, fields, always, paths }
     }
 
     /// Calls `visit` for each rule that may match the event, in order.
     pub fn for_each_candidate(&self, view: &EventView<'_>, visit: &mut dyn FnMut(usize)) {
         let lookups = self.fields.iter().map(|_| OnceCell::new()).collect();
-        let lookups = FieldLookups { view, fields: &self.fields, lookups };
+        let lookups = FieldLookups { view, index: self, lookups, nested: OnceCell::new() };
         let mut found = Vec::new();
         if !self.fields.is_empty() {
             found.clone_from(&self.always);
@@ -215,12 +225,13 @@ impl RuleIndex {
 }
 
 impl IndexedField {
-    fn new(path: &str, field: Field, patterns: &PatternTable) -> Self {
+    fn new(path: &str, path_id: Option<PathId>, field: Field, patterns: &PatternTable) -> Self {
         let mut by_index = vec![""; patterns.len()];
         patterns.iter().for_each(|(text, (slot, _))| by_index[*slot as usize] = text);
         Self {
             field,
             path: path.into(),
+            path_id,
             patterns: PatternSet::new(&by_index, field == Field::AllStrings),
             has_triggers: false,
             by_text: vec![Vec::new(); patterns.len()],
@@ -266,8 +277,8 @@ impl IndexedField {
         triggered.into_iter().for_each(|triggered| set_bits(rules, triggered));
     }
 
-    fn lookup<'v>(&self, view: &'v EventView<'v>) -> FieldLookup<'v> {
-        let value = view.value(self.field, &self.path);
+    fn lookup<'v>(&self, lookups: &FieldLookups<'_, 'v>) -> FieldLookup<'v> {
+        let (view, value) = (lookups.view, lookups.value(self.field, &self.path, self.path_id));
         // The rule engine also matches numbers as strings.
         let found = match (&self.patterns, &value) {
             (_, None) => Occurrences::None,
@@ -285,8 +296,10 @@ impl IndexedField {
 /// One event's values for the indexed fields, each looked up on first use.
 pub(super) struct FieldLookups<'i, 'v> {
     pub view: &'v EventView<'v>,
-    fields: &'i [IndexedField],
+    index: &'i RuleIndex,
     lookups: Vec<OnceCell<FieldLookup<'v>>>,
+    /// The untyped fields of an event from a YAML parser.
+    nested: OnceCell<Option<PathValues<'v>>>,
 }
 
 struct FieldLookup<'v> {
@@ -297,7 +310,24 @@ struct FieldLookup<'v> {
 impl<'v> FieldLookups<'_, 'v> {
     #[inline]
     fn lookup(&self, field: usize) -> &FieldLookup<'v> {
-        self.lookups[field].get_or_init(|| self.fields[field].lookup(self.view))
+        self.lookups[field].get_or_init(|| self.index.fields[field].lookup(self))
+    }
+
+    /// Like [`EventView::value`], but finds all nested fields of an event in one pass.
+    pub fn value(&self, field: Field, path: &str, id: Option<PathId>) -> Option<EventValue<'v>> {
+        let event = self.view.event();
+        let resolve =
+            || (!is_native(&event.origin.product)).then(|| self.index.paths.resolve(&event.extra));
+        if let Some(id) = id
+            && let Some(nested) = self.nested.get_or_init(resolve)
+        {
+            let mut values = nested.get(id);
+            // Among several values, the view gives precedence to the exact name.
+            if let (only, None) = (values.next()?, values.next()) {
+                return Some(comparable(only));
+            }
+        }
+        self.view.value(field, path)
     }
 
     /// Returns the patterns that occur in the field with this index.

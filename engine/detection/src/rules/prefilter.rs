@@ -10,6 +10,7 @@ use super::index::{FieldLookups, IndexSlot};
 use super::literals::required_literals;
 use super::patterns::Occurrences;
 use crate::window_fields::WindowField;
+use domain::event::PathId;
 use rsigma_eval::compiler::compile_detection;
 use rsigma_eval::{CompiledDetection, CompiledMatcher, EventValue};
 use rsigma_parser::{
@@ -55,6 +56,8 @@ impl PatternTests {
 pub(super) struct FieldTest {
     pub field: Field,
     pub path: Box<str>,
+    /// The index of `path` among the untyped fields that the rules of its log source read.
+    pub path_id: Option<PathId>,
     pub check: ValueCheck,
     /// Whether the check is equivalent to the rule's condition, and not merely necessary.
     pub exact: bool,
@@ -176,13 +179,18 @@ impl Prefilter {
 }
 
 impl FieldTest {
+    fn new(path: &str, check: ValueCheck, exact: bool) -> Self {
+        let field = Field::parse(path);
+        Self { field, path: path.into(), path_id: None, check, exact, slot: None }
+    }
+
     fn evaluate(&self, lookups: &FieldLookups<'_, '_>) -> Option<bool> {
         match (self.field, self.slot) {
             (Field::Window(window), _) => {
                 self.check.evaluate_number(f64::from(lookups.view.window(window)))
             }
             (_, Some(slot)) => lookups.evaluate(slot, &self.check),
-            (field, None) => match lookups.view.value(field, &self.path) {
+            (field, None) => match lookups.value(field, &self.path, self.path_id) {
                 Some(value) => self.check.evaluate(&value),
                 None => Some(false),
             },
@@ -339,14 +347,12 @@ fn from_keyword(value: &SigmaValue, field: &FieldSpec) -> Prefilter {
 
 /// Builds a test that is necessary for the rule's condition.
 fn test(path: &str, check: ValueCheck) -> Prefilter {
-    let field = Field::parse(path);
-    Prefilter::Test(FieldTest { field, path: path.into(), check, exact: false, slot: None })
+    Prefilter::Test(FieldTest::new(path, check, false))
 }
 
 /// Builds a test that is equivalent to the rule's condition.
 fn exact(path: &str, check: ValueCheck) -> Prefilter {
-    let field = Field::parse(path);
-    Prefilter::Test(FieldTest { field, path: path.into(), check, exact: true, slot: None })
+    Prefilter::Test(FieldTest::new(path, check, true))
 }
 
 /// Modifiers that re-encode a value.

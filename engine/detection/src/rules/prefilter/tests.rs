@@ -8,7 +8,7 @@ use proptest::prelude::*;
 use rsigma_eval::{CompiledRule, compile_rule, evaluate_rule};
 
 /// The last entry selects keywords.
-const FIELDS: [&str; 6] = ["Image", "user_agent", "n", "window.pair.count", "flag", ""];
+const FIELDS: [&str; 7] = ["Image", "p.Image", "user_agent", "n", "window.pair.count", "flag", ""];
 const MODIFIERS: [&str; 15] = [
     "",
     "|contains",
@@ -91,20 +91,38 @@ fn event(texts: &[usize; 2], number: Option<i64>, flag: u8) -> Event {
     e
 }
 
+/// Turns an event into that of a YAML parser, with its `Image` in one of the nested layouts.
+fn nest(event: &mut Event, layout: usize) {
+    let field = |name: &str, value: &Value| (name.into(), value.clone());
+    let (image, other) = (event.extra[0].1.clone(), Value::Text("ab".into()));
+    let object = |value| Value::Map(vec![field("IMAGE", value)]);
+    let list = Value::List(vec![object(&image)]);
+    event.origin = Origin::new("acme", "app");
+    event.extra.extend(match layout {
+        0 => vec![field("p", &object(&image))],
+        1 => vec![field("P.image", &image)],
+        2 => vec![field("p", &Value::List(vec![object(&other), object(&image)]))],
+        3 => vec![field("p", &Value::List(vec![list]))],
+        _ => vec![field("p", &object(&other)), field("p.Image", &image)],
+    });
+}
+
 proptest! {
     #![proptest_config(ProptestConfig::with_cases(20_000))]
     /// The prefilter must never reject an event that the rule matches.
     #[test]
     fn prefilter_never_rejects_a_match(
-        items in prop::collection::vec((0..6usize, 0..15usize, 0..13usize), 2..6),
+        items in prop::collection::vec((0..7usize, 0..15usize, 0..13usize), 2..6),
         condition in 0..10usize,
         texts in [0..11usize, 0..11usize],
         number in prop::option::of(0..9i64),
         flag in 0..4u8,
         count in 0..9u8,
+        layout in prop::option::of(0..5usize),
     ) {
         let Some((prefilter, rule)) = rule(&items, condition) else { return Ok(()) };
-        let event = event(&texts, number, flag);
+        let mut event = event(&texts, number, flag);
+        layout.into_iter().for_each(|layout| nest(&mut event, layout));
         let mut window = WindowValues::default();
         window.set(WindowField::PairCount, f32::from(count));
         let view = EventView::new(&event, &window, &[]);
