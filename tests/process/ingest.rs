@@ -219,6 +219,21 @@ fn large_body_is_accepted_and_only_its_oversized_line_rejected() {
 }
 
 #[test]
+fn node_logs_that_a_source_has_reached_the_limit_of_logged_errors() {
+    let (site, _up) = Site::start();
+    for n in 0..25 {
+        let (status, problem) = site.post(0, LOGS, &format!("Content-Encoding: x{n}\r\n"), b"a\n");
+        assert!((400..500).contains(&status), "{problem}");
+    }
+    assert_eq!(site.metric(0, "watchfire_ingest_errors_total{source=\"http:shipper\"}"), 25);
+    let log = until("the limit is logged", || {
+        let log = std::fs::read_to_string(site.dir.join("watchfire-cluster/eu-1.log")).ok()?;
+        log.contains("logged 20 different errors in an hour").then_some(log)
+    });
+    assert_eq!(log.matches("ingest failed").count(), 20, "{log}");
+}
+
+#[test]
 fn each_protocol_names_the_cause_when_nothing_is_parsed() {
     let (site, _up) = Site::start();
     let (status, problem) = site.post(0, LOGS, "", b"not a log\n");
