@@ -79,6 +79,14 @@ impl Coordinator {
         }
     }
 
+    /// Returns the number of workloads that are due to move, including those that return to a
+    /// recovered region after [`FAILBACK_DELAY`]. Moves that merely balance the load do not count.
+    pub(crate) fn pending_moves(&self, now: Duration, log: &ControlLog) -> usize {
+        let mut conditions = self.conditions(now, log, &directives::all(log.settings()));
+        conditions.recovering.clear();
+        self.plan_under(log, &conditions).steps.len()
+    }
+
     fn log_move(&self, step: &impl std::fmt::Display) {
         tracing::info!(leader = self.me, %step, "moving workload");
     }
@@ -89,11 +97,14 @@ impl Coordinator {
         log: &ControlLog,
         directives: &BTreeMap<Text, RegionDirective>,
     ) -> FailoverPlan {
-        let conditions = self.conditions(now, log, directives);
-        let sites = self.site_conditions(log, &conditions);
+        self.plan_under(log, &self.conditions(now, log, directives))
+    }
+
+    fn plan_under(&self, log: &ControlLog, conditions: &ClusterConditions) -> FailoverPlan {
+        let sites = self.site_conditions(log, conditions);
         // Sites come first, because senders are waiting for them.
         let mut plan = site_placement::plan(log, &sites, &self.reports.latency(log));
-        let shared = failover::plan(log, &conditions, FailoverPolicy::default());
+        let shared = failover::plan(log, conditions, FailoverPolicy::default());
         plan.steps.extend(shared.steps);
         plan.unplaced.extend(shared.unplaced);
         plan

@@ -139,6 +139,13 @@ impl Inner {
         self.read(view).1
     }
 
+    pub(super) fn pending_moves(&self) -> usize {
+        let state = &self.coordination;
+        let count =
+            |log: &ControlLog| lock(&state.coordinator).pending_moves(state.clock.now(), log);
+        self.consensus.read(count).1
+    }
+
     pub(super) fn sites_view(&self) -> SitesView {
         let state = &self.coordination;
         let mut view =

@@ -56,6 +56,11 @@ impl ControlLogReader {
         Some(self.0.upgrade()?.placement_status())
     }
 
+    /// Returns the number of workloads that this node would move if it were the leader.
+    pub fn pending_moves(&self) -> usize {
+        self.0.upgrade().map_or(0, |inner| inner.pending_moves())
+    }
+
     /// Returns whether this node's region is cut off from the quorum and continues on its own.
     pub fn is_detached(&self) -> bool {
         self.0.upgrade().is_some_and(|inner| inner.is_detached())

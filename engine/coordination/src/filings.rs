@@ -44,6 +44,13 @@ impl FilingReplica {
         &self.digests
     }
 
+    /// Returns one digest of all filings except those of `excluded`, which must not repeat an ID.
+    pub fn digest_without(&self, excluded: &[FindingId]) -> u64 {
+        let hashes =
+            excluded.iter().filter_map(|id| Some(hash_bytes(&encode(*id, self.all.get(id)?))));
+        hashes.chain(self.digests.iter().copied()).fold(0, |digest, hash| digest ^ hash)
+    }
+
     /// Returns the filings of those of `findings` that have one.
     pub fn select(&self, findings: impl IntoIterator<Item = FindingId>) -> Filings {
         findings.into_iter().filter_map(|id| Some((id, self.all.get(&id)?.clone()))).collect()

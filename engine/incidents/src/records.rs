@@ -6,7 +6,7 @@ use coordination::findings::limits::MAX_RECORDS;
 use crdts::LWWReg;
 use domain::FindingId;
 use domain::entity::hash_bytes;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The ranges of keys that have a digest.
 pub const BUCKETS: usize = 1_024;
@@ -62,6 +62,12 @@ impl Records {
     /// Returns a digest that changes whenever a record does.
     pub fn digest(&self) -> u64 {
         self.digests.iter().fold(0, |all, it| all ^ it)
+    }
+
+    /// Returns the digest that the replica would have without the records of `keys`.
+    pub(crate) fn digest_without(&self, keys: &BTreeSet<RecordKey>) -> u64 {
+        let excluded = keys.iter().filter_map(|key| self.all.get(key));
+        excluded.fold(self.digest(), |digest, record| digest ^ hash_bytes(&encode(record)))
     }
 
     pub fn bucket(&self, bucket: u16) -> impl Iterator<Item = (&RecordKey, &Record)> {

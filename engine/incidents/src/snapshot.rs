@@ -115,6 +115,12 @@ impl Snapshot {
         self.records.digest()
     }
 
+    /// Returns a digest of the records that are not [obsolete](Self::obsolete). Replicas remove
+    /// those at different times, so only this digest shows whether they hold the same incidents.
+    pub fn live_digest(&self) -> u64 {
+        self.records.digest_without(&self.obsolete())
+    }
+
     fn incident_of(&self, finding: FindingId) -> IncidentId {
         match self.records.membership(finding) {
             Some(incident) => self.journal.leader(incident.val),

@@ -224,4 +224,8 @@ impl Reporter for AuditSpool {
         let help = "Audit entries stored on this node until it reaches the quorum.";
         out.one(("audit_spool_entries", "gauge", help), self.waiting() as f64);
     }
+
+    fn backlog(&self, out: &mut monitor::Backlog) {
+        out.add_queue("audit entries to commit", self.waiting());
+    }
 }

@@ -41,6 +41,7 @@ mod notify;
 mod placement;
 mod playbooks;
 mod privacy;
+pub mod progress;
 pub mod query;
 mod record_fields;
 mod regions;
@@ -57,6 +58,7 @@ mod summary;
 mod survey;
 mod triage;
 mod vault;
+
 mod workloads;
 
 pub use self::learning::RetrainingUpdate;

@@ -93,7 +93,7 @@ use limits::{
     LINK_TTL_SECS, MAX_FILE_BYTES, PASSWORD_ATTEMPT_BURST, PASSWORD_ATTEMPTS_PER_SECOND,
     REQUEST_BURST, REQUESTS_PER_SECOND,
 };
-use monitor::Monitor;
+use monitor::{Backlog, Monitor, Reporter};
 use passwords::PasswordService;
 use problem::Problem;
 use rate_limit::RateLimiter;
@@ -327,6 +327,8 @@ pub struct Api {
     listen_address: Option<SocketAddr>,
     /// The bound address, once listening.
     bound: watch::Sender<Option<SocketAddr>>,
+    /// The reason why the last attempt to listen failed.
+    bind_error: Mutex<Option<String>>,
     shutdown_requested: watch::Sender<bool>,
     shutdown_complete: watch::Sender<bool>,
 }
@@ -351,6 +353,7 @@ impl Api {
             app: OnceLock::new(),
             listen_address,
             bound: watch::Sender::default(),
+            bind_error: Mutex::default(),
             shutdown_requested: watch::Sender::default(),
             shutdown_complete: watch::Sender::default(),
         }
@@ -500,21 +503,21 @@ impl Api {
         };
         // A restarted actor binds the same address as its previous incarnation.
         let listen_address = self.bound.borrow().unwrap_or(address);
-        let mut warned = false;
         let listener = loop {
-            match PeerListener::bind(&listen_address.to_string()).await {
+            let error = match PeerListener::bind(&listen_address.to_string()).await {
                 Ok(listener) => break listener,
-                Err(error) if !warned => {
-                    warned = true;
-                    tracing::warn!(
-                        address = %listen_address, %error,
-                        "failed to bind the API address; retrying (see `listen` under [api])"
-                    );
-                }
-                Err(_) => {}
+                Err(error) => error,
+            };
+            let is_first_failure = lock(&self.bind_error).replace(error.to_string()).is_none();
+            if is_first_failure {
+                tracing::warn!(
+                    address = %listen_address, %error,
+                    "failed to bind the API address; retrying (see `listen` under [api])"
+                );
             }
             sleep(BIND_RETRY_INTERVAL).await;
         };
+        *lock(&self.bind_error) = None;
         self.bound.send_replace(listener.address().ok());
         let tls = tls.map(|tls| TlsAcceptor::from(Arc::new(tls)));
         let losses = self.state.monitor.losses();
@@ -593,6 +596,17 @@ impl Api {
             .layer(middleware::from_fn_with_state(Arc::clone(&self.state), instrumentation::record))
             .layer(CompressionLayer::new().quality(CompressionLevel::Fastest));
         Ok(cors::apply(app, &self.state.cors_origins))
+    }
+}
+
+impl Reporter for Api {
+    fn backlog(&self, out: &mut Backlog) {
+        let Some(address) = self.listen_address else { return };
+        if let Some(error) = &*lock(&self.bind_error) {
+            out.starting.push(format!("the API cannot listen on {address}: {error}"));
+        } else if self.bound.borrow().is_none() {
+            out.starting.push("the API is starting".into());
+        }
     }
 }
 

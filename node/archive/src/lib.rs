@@ -42,7 +42,7 @@ use cluster::topology::ClusterView;
 use cluster::transport::Transport;
 use detection::rules::RuleSet;
 use domain::time::Clock;
-use monitor::{Metrics, Reporter};
+use monitor::{Backlog, Metrics, Reporter};
 use std::path::PathBuf;
 use std::sync::atomic::AtomicBool;
 use std::sync::{Arc, Mutex};
@@ -155,6 +155,14 @@ impl Reporter for Archive {
         ] {
             out.add((name, "gauge", help), [([], value as f64)]);
         }
+    }
+
+    fn backlog(&self, out: &mut Backlog) {
+        if !self.is_enabled() {
+            return;
+        }
+        out.add_queue("requests to archive", Arc::strong_count(&self.queued) - 1);
+        out.add_queue("archived records to analyze", self.catalog.totals().pending as usize);
     }
 }
 

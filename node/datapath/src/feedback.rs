@@ -15,11 +15,11 @@ use actors::supervise::Fatal;
 use cluster::replication::Replication;
 use cluster::topology::ClusterView;
 use cluster::transport::Transport;
-use domain::{Example, FindingId, Label, Timestamp};
+use domain::{Classification, Example, FindingId, Label, Timestamp, lock};
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 use std::convert::Infallible;
-use std::sync::Arc;
+use std::sync::{Arc, Mutex};
 use std::time::Duration;
 use store::Store;
 use store::limits::MAX_LABELS;
@@ -41,6 +41,9 @@ const LONG_RETRY_POLLS: u32 = 720;
 
 type Labels = BTreeMap<FindingId, Label>;
 
+/// A finding's classification, or `None` if it was cleared, and the time of that change.
+type Classified = (FindingId, Option<Classification>, Timestamp);
+
 /// The service that applies analyst feedback to a node's models.
 pub struct FeedbackService {
     /// Holds labels and verdicts.
@@ -53,6 +56,22 @@ pub struct FeedbackService {
     pub bundle_store: Arc<dyn BundleStore>,
     pub threads: ThreadMode,
     pub losses: Losses,
+    /// The classifications that the models reflect.
+    pub applied: Mutex<ClassificationVersion>,
+}
+
+/// Changes whenever a finding's classification does, because each change has a new time.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct ClassificationVersion {
+    count: usize,
+    sum_of_times: i64,
+}
+
+impl ClassificationVersion {
+    fn of(classified: &[Classified]) -> Self {
+        let times = classified.iter().map(|(_, _, at)| at.micros());
+        Self { count: classified.len(), sum_of_times: times.fold(0, i64::wrapping_add) }
+    }
 }
 
 impl FeedbackService {
@@ -75,6 +94,12 @@ impl FeedbackService {
         })
     }
 
+    /// Returns whether the models reflect every classification that the node knows.
+    pub async fn is_up_to_date(&self) -> bool {
+        let current = ClassificationVersion::of(&self.findings.classified().await);
+        current == *lock(&self.applied)
+    }
+
     pub async fn run(&self) -> Result<Infallible, store::Error> {
         let store = Arc::clone(&self.store);
         let known = self.run_blocking(move || store.view()?.labels()).await?;
@@ -82,6 +107,7 @@ impl FeedbackService {
         self.host.release_windows(labels.values());
         let mut missed = BTreeMap::new();
         let (mut applied_to, mut changed, mut more) = (None, false, false);
+        let mut synced = ClassificationVersion::default();
         loop {
             let base = self.host.base();
             let id = base.as_ref().map(|bundle| bundle.id());
@@ -90,8 +116,14 @@ impl FeedbackService {
                 self.apply_labels(base, &labels).await;
                 (applied_to, changed) = (id, false);
             }
+            if !more {
+                *lock(&self.applied) = synced;
+            }
+
             sleep(POLL_INTERVAL).await;
-            let (new, left) = self.sync_labels(&mut labels, &mut missed).await?;
+            let classified = self.findings.classified().await;
+            synced = ClassificationVersion::of(&classified);
+            let (new, left) = self.sync_labels(classified, &mut labels, &mut missed).await?;
             if new {
                 self.host.release_windows(labels.values());
             }
@@ -110,6 +142,7 @@ impl FeedbackService {
     /// Syncs labels with classifications. Returns whether any changed, and whether more remain.
     async fn sync_labels(
         &self,
+        mut classified: Vec<Classified>,
         labels: &mut Labels,
         missed: &mut BTreeMap<(FindingId, Timestamp), u32>,
     ) -> Result<(bool, bool), store::Error> {
@@ -118,7 +151,6 @@ impl FeedbackService {
             *polls > 0
         });
         let (mut changed, mut lookups) = (false, 0);
-        let mut classified = self.findings.classified().await;
         // Only the newest fit within the label limit.
         classified.sort_unstable_by_key(|(id, _, at)| Reverse((*at, *id)));
         for (id, current, at) in classified.into_iter().take(MAX_LABELS) {

@@ -1,5 +1,6 @@
-//! The metrics and health of a node's detection, read from what its actors publish.
+//! The metrics, health and backlog of a node's detection, read from what its actors publish.
 
+use super::limits::MAX_CONCURRENT_APPENDS;
 use super::{DataPath, RunningState};
 use actors::detection::ensemble::EnsembleStatus;
 use actors::detection::findings::FindingsStatus;
@@ -8,7 +9,7 @@ use domain::DetectorKind;
 use flow::breaker::{BreakerMetrics, BreakerState};
 use flow::tree::LifecycleStatus;
 use monitor::health::{BreakerHealth, HealthDetails, ImpairedActor, ModelHealth, ModelStatus};
-use monitor::{Metrics, Reporter};
+use monitor::{Backlog, Metrics, Reporter};
 use pipeline::supervision_tree::is_required;
 
 const DETACHED: &str = "this region is detached from the quorum: it keeps analyzing its own logs, \
@@ -141,6 +142,26 @@ impl Reporter for DataPath {
         for actor in running.directory().list().into_iter().filter(|it| is_impaired(&it.status)) {
             let (required, status) = (is_required(&actor.path), actor.status.name());
             out.impaired_actors.push(ImpairedActor { path: actor.path, status, required });
+        }
+    }
+
+    fn backlog(&self, out: &mut Backlog) {
+        let Some(running) = self.running.get() else {
+            return out.starting.push("detection is starting".into());
+        };
+
+        let requests = MAX_CONCURRENT_APPENDS - self.appends.available_permits();
+        out.add_queue("requests with logs in progress", requests);
+        out.add_queue("batches under analysis", running.writer.unfinished_jobs());
+
+        for actor in running.directory().list() {
+            if matches!(actor.status, LifecycleStatus::Starting | LifecycleStatus::Restarting) {
+                out.starting.push(format!("{} is {}", actor.path, actor.status.name()));
+            }
+            // The depth includes the message being handled, which is often a timer's tick or a
+            // long poll. Subsystems for which that one matters report it themselves.
+            let waiting = actor.mailbox.map_or(0, |mailbox| mailbox.depth.saturating_sub(1));
+            out.add_queue(&format!("messages waiting for {}", actor.path), waiting);
         }
     }
 }

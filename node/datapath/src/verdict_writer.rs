@@ -102,6 +102,11 @@ impl VerdictWriter {
         self.events.load(Relaxed)
     }
 
+    /// Returns the number of dispatched jobs whose verdicts are not durable yet.
+    pub fn unfinished_jobs(&self) -> usize {
+        lock(&self.state).jobs.len()
+    }
+
     /// Returns a reader of the analysis progress, which does not keep the store open.
     pub fn progress_reader(self: &Arc<Self>) -> impl Fn() -> Option<Progress> + use<> {
         let writer = Arc::downgrade(self);

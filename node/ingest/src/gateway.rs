@@ -11,6 +11,7 @@ mod streams;
 pub use semaphores::Semaphores;
 pub use streams::IngestPosition;
 
+use actors::mailbox::{MessageGuard, Meter};
 use archive::Received;
 use datapath::accounting::{IngestStats, Tally};
 use datapath::limits::{CHUNK_BYTES, MAX_APPEND_WEIGHT, MAX_RECORD_BYTES};
@@ -21,6 +22,7 @@ use domain::{EventBatch, IntakeCounts, Text};
 use headers::HeaderStore;
 use host::clock::{Clock as _, SystemClock, set_reference_date};
 use host::timezone::Timezone;
+use monitor::{Backlog, Reporter};
 use parsers::{Decoder, DecoderOptions};
 use pipeline::parallel_decoding;
 use pipeline::recognition::UntypedCounts;
@@ -104,6 +106,21 @@ pub struct Gateway {
     headers: HeaderStore,
     /// Makes a retry wait for an attempt that still runs at this node.
     attempts: Semaphores,
+    /// The records that were received and are not analyzed yet.
+    unanalyzed: Meter,
+}
+
+/// Records that a listener has queued for analysis.
+pub(crate) struct QueuedRecords {
+    pub records: Vec<u8>,
+    /// From [`Gateway::count_as_unanalyzed`].
+    pub _guard: MessageGuard,
+}
+
+impl Reporter for Gateway {
+    fn backlog(&self, out: &mut Backlog) {
+        out.add_queue("received batches to analyze", self.unanalyzed.metrics().depth);
+    }
 }
 
 impl Gateway {
@@ -115,7 +132,13 @@ impl Gateway {
             streams: Streams::default(),
             headers: HeaderStore::new(),
             attempts: Semaphores::new(1),
+            unanalyzed: Meter::default(),
         }
+    }
+
+    /// Counts one batch of records in the node's backlog until the guard is dropped.
+    pub(crate) fn count_as_unanalyzed(&self) -> MessageGuard {
+        self.unanalyzed.start()
     }
 
     fn data(&self) -> Result<Arc<DataPath>, Error> {
@@ -214,6 +237,7 @@ impl Gateway {
         analyzes: bool,
         on_rejection: OnRejection<'_>,
     ) -> Result<PushOutcome, Error> {
+        let _unanalyzed = self.count_as_unanalyzed();
         let (data, registers) = (self.data()?, &*self.registers()?);
         let headers = self.headers.load(registers, request.source, self.clock.now()).await?;
         let parsers = data.rules()?.parsers().clone();

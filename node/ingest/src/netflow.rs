@@ -4,7 +4,7 @@
 //! template, and counts the flows for which its queue has no room.
 
 use crate::adapters::udp::DatagramSocket;
-use crate::gateway::{Gateway, IngestPosition, PushRequest};
+use crate::gateway::{Gateway, IngestPosition, PushRequest, QueuedRecords};
 use crate::senders::{check_senders, parse_network};
 use ::netflow::Collector;
 use actors::service::Service;
@@ -97,9 +97,9 @@ impl NetflowIngest {
 
 /// The flows that were decoded but not yet analyzed.
 struct Backlog {
-    batches: mpsc::Receiver<Vec<u8>>,
+    batches: mpsc::Receiver<QueuedRecords>,
     /// The batch in progress. Only these records may be sent at `position` again.
-    batch: Option<Vec<u8>>,
+    batch: Option<QueuedRecords>,
     position: IngestPosition,
 }
 
@@ -111,7 +111,7 @@ struct Listener {
     senders: Vec<IpNet>,
     gateway: Arc<Gateway>,
     collector: Mutex<Collector>,
-    queue: mpsc::Sender<Vec<u8>>,
+    queue: mpsc::Sender<QueuedRecords>,
     backlog: Mutex<Backlog>,
 }
 
@@ -135,6 +135,7 @@ impl Listener {
         loop {
             // A batch starts with its first datagram, so an idle listener has no timer.
             let (length, sender) = socket.receive(&mut buffer).await?;
+            let guard = self.gateway.count_as_unanalyzed();
             self.decode(collector, sender, &buffer[..length]);
             let mut timer = pin!(sleep(BATCH_INTERVAL));
             while collector.pending() < BATCH_FLOWS {
@@ -144,7 +145,7 @@ impl Listener {
                 };
                 self.decode(collector, sender, &buffer[..length]);
             }
-            self.enqueue(collector);
+            self.enqueue(QueuedRecords { records: collector.take_lines(), _guard: guard });
             let example = "datagrams dropped by the kernel; raise net.core.rmem_max";
             self.reject(RejectReason::Overload, socket.take_drops(), example);
         }
@@ -172,12 +173,11 @@ impl Listener {
         self.gateway.stats().reject(&self.source, reason, count, example);
     }
 
-    fn enqueue(&self, collector: &mut Collector) {
-        let lines = collector.take_lines();
-        if !lines.is_empty()
-            && let Err(full) = self.queue.try_send(lines)
+    fn enqueue(&self, batch: QueuedRecords) {
+        if !batch.records.is_empty()
+            && let Err(full) = self.queue.try_send(batch)
         {
-            let flows = memchr::memchr_iter(b'\n', &full.into_inner()).count() as u64;
+            let flows = memchr::memchr_iter(b'\n', &full.into_inner().records).count() as u64;
             self.reject(
                 RejectReason::Overload,
                 flows,
@@ -194,7 +194,7 @@ impl Listener {
             if batch.is_none() {
                 *batch = batches.recv().await;
             }
-            let Some(records) = batch.as_deref() else { return };
+            let Some(QueuedRecords { records, .. }) = &*batch else { return };
             let (site, durability) = (self.settings.site.as_deref(), Durability::Local);
             let request =
                 PushRequest { source, site, records, timezone, durability, wants_scores: false };

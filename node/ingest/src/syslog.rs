@@ -6,7 +6,7 @@
 mod datagrams;
 mod framing;
 
-use crate::gateway::{Gateway, IngestPosition, PushRequest};
+use crate::gateway::{Gateway, IngestPosition, PushRequest, QueuedRecords};
 use crate::senders::check_senders;
 use actors::behavior::{Behavior, Context, Handled};
 use actors::mailbox::{CreditedRef, Inbox};
@@ -147,7 +147,7 @@ impl SyslogIngest {
                 gateway: Arc::clone(&self.gateway),
                 counts: Arc::default(),
                 queue,
-                backlog: Mutex::new(Backlog { chunks, batch: Vec::new(), position }),
+                backlog: Mutex::new(Backlog { chunks, batch: None, position }),
                 // One message is being handled, and the other covers whatever arrives meanwhile.
                 mailbox: inbox.credited(2),
                 permits: Arc::new(Semaphore::new(MAX_CONNECTIONS)),
@@ -218,10 +218,21 @@ impl Behavior for SyslogSource {
 /// The records that were received but not yet analyzed. Senders cannot repeat them, so they survive
 /// a restart of the actor.
 struct Backlog {
-    chunks: mpsc::Receiver<Vec<u8>>,
+    chunks: mpsc::Receiver<QueuedRecords>,
     /// The batch in progress. Only these records may be sent at `position` again.
-    batch: Vec<u8>,
+    batch: Option<QueuedRecords>,
     position: IngestPosition,
+}
+
+/// Joins the oldest queued chunks into one batch. Returns `None` if the queue is empty.
+fn take_batch(chunks: &mut mpsc::Receiver<QueuedRecords>) -> Option<QueuedRecords> {
+    let mut batch = chunks.try_recv().ok()?;
+    while batch.records.len() < BATCH_BYTES
+        && let Ok(chunk) = chunks.try_recv()
+    {
+        batch.records.extend(chunk.records);
+    }
+    Some(batch)
 }
 
 struct Listener {
@@ -230,7 +241,7 @@ struct Listener {
     settings: SyslogConfig,
     gateway: Arc<Gateway>,
     counts: Arc<SyslogCounters>,
-    queue: mpsc::Sender<Vec<u8>>,
+    queue: mpsc::Sender<QueuedRecords>,
     backlog: Mutex<Backlog>,
     mailbox: CreditedRef<SyslogMessage>,
     permits: Arc<Semaphore>,
@@ -241,20 +252,15 @@ impl Listener {
     async fn analyze_batch(&self) -> bool {
         let (source, timezone) = (&*self.source, &self.settings.timezone);
         let Backlog { chunks, batch, position } = &mut *self.backlog.lock().await;
-        if batch.is_empty() {
-            while batch.len() < BATCH_BYTES
-                && let Ok(more) = chunks.try_recv()
-            {
-                batch.extend(more);
-            }
+        if batch.is_none() {
+            *batch = take_batch(chunks);
         }
-        if batch.is_empty() {
-            return false;
-        }
+        let Some(QueuedRecords { records, .. }) = batch else { return false };
+
         let request = PushRequest {
             source,
             site: self.settings.site.as_deref(),
-            records: batch,
+            records,
             timezone,
             durability: Durability::Local,
             wants_scores: false,
@@ -263,7 +269,8 @@ impl Listener {
             Ok(outcome) => {
                 self.counts.events.fetch_add(outcome.counts.events, Relaxed);
                 self.counts.set_aside.fetch_add(outcome.counts.quarantined, Relaxed);
-                (*batch, *position) = (Vec::new(), outcome.end);
+                *batch = None;
+                *position = outcome.end;
                 !chunks.is_empty()
             }
             Err(error) => {
@@ -348,8 +355,11 @@ impl Listener {
             self.counts.too_long.fetch_add(too_long, Relaxed);
             let example = "a syslog message exceeds 64 KiB";
             stats.reject(source, RejectReason::Oversized, too_long, example);
-            // The queue cannot close, because `self` owns the receiver.
-            if !records.is_empty() && self.queue.send(records).await.is_ok() {
+
+            if !records.is_empty() {
+                let guard = self.gateway.count_as_unanalyzed();
+                // The queue cannot close, because `self` owns the receiver.
+                let _closed = self.queue.send(QueuedRecords { records, _guard: guard }).await;
                 let _full = self.mailbox.try_send(SyslogMessage::Received);
             }
             if read == 0 {

@@ -51,8 +51,8 @@ use detection::calibration::Budget;
 use domain::lock;
 use leader::{RolloutActor, RolloutMessage};
 use message::{Framed, ModelRequest, ModelResponse};
-use monitor::Reporter;
 use monitor::control_log::ControlLogUsage;
+use monitor::{Backlog, Reporter};
 use pipeline::adapters::documents::{DocumentOwner, is_private};
 use shadow::Shadowing;
 use signatures::Provenance;
@@ -122,6 +122,8 @@ struct RolloutCore {
     controller: CreditedRef<RolloutMessage>,
     /// Signalled after each fetch.
     fetched: Notify,
+    /// The last change of the control log for which all files are fetched and loaded.
+    fetched_change: Mutex<Option<u64>>,
 }
 
 impl Reporter for Rollout {
@@ -150,6 +152,17 @@ impl Reporter for Rollout {
             usage.metrics(out);
         }
     }
+
+    fn backlog(&self, out: &mut Backlog) {
+        let Some(core) = self.core.get() else { return };
+        let latest_change = core.deps.view.changes().map(|changes| *changes.borrow());
+        if *lock(&core.fetched_change) != latest_change {
+            out.queued.push("loading the cluster's rules, models and other files".into());
+        }
+        if let Some(version) = core.bundle_to_switch_to() {
+            out.queued.push(format!("switching to model bundle {version}"));
+        }
+    }
 }
 
 impl RolloutCore {
@@ -170,6 +183,7 @@ impl Rollout {
             shadow: Arc::clone(&shadow),
             controller: self.inbox.credited(limits::MAX_QUEUED_REPORTS),
             fetched: Notify::new(),
+            fetched_change: Mutex::default(),
             deps,
         };
         // This is called only once.

@@ -1,15 +1,18 @@
-//! Collects a node's losses, warnings, metrics and health for `cluster status` and the API.
+//! Collects a node's losses, warnings, metrics, health and backlog for the CLI and the API.
 //!
 //! Each subsystem detects its own problems and implements [`Reporter`]. The kinds of loss are
 //! declared in `actors`, and the HTTP endpoint is in `api`. Start with [`Monitor`].
 
+mod backlog;
 pub mod control_log;
 pub mod health;
 mod metrics;
 
 use actors::losses::{Loss, Losses};
+pub use backlog::Backlog;
 use cluster::replication::Replication;
 use coordination::failure_detector::Liveness;
+use coordination::{site_placement, spread};
 use domain::lock;
 use health::{DependencyKind, HealthDetails};
 pub use metrics::{Family, Metrics};
@@ -29,6 +32,9 @@ pub trait Reporter: Send + Sync {
     fn metrics(&self, _out: &mut Metrics) {}
 
     fn health(&self, _out: &mut HealthDetails) {}
+
+    /// Adds the work that `cluster wait` must wait for.
+    fn backlog(&self, _out: &mut Backlog) {}
 }
 
 /// The loss counters and the reporters of one node.
@@ -74,6 +80,15 @@ impl Monitor {
         health
     }
 
+    pub fn backlog(&self) -> Backlog {
+        let reporters = lock(&self.reporters).clone();
+        let mut backlog = Backlog::default();
+        for reporter in reporters {
+            reporter.backlog(&mut backlog);
+        }
+        backlog
+    }
+
     pub fn metrics(&self, out: &mut Metrics) {
         let reporters = self.poll();
         // Every series exists from the start: `increase` misses the first value of a new one.
@@ -104,6 +119,12 @@ impl<T: Reporter> Reporter for Weak<T> {
     fn health(&self, out: &mut HealthDetails) {
         if let Some(reporter) = self.upgrade() {
             reporter.health(out);
+        }
+    }
+
+    fn backlog(&self, out: &mut Backlog) {
+        if let Some(reporter) = self.upgrade() {
+            reporter.backlog(out);
         }
     }
 }
@@ -138,6 +159,20 @@ impl Reporter for cluster::member::ControlLogReader {
                 (_, None) => Err("no heartbeat since this node started".into()),
             });
             out.add_dependency(DependencyKind::Peer, &member.name, state);
+        }
+    }
+
+    fn backlog(&self, out: &mut Backlog) {
+        if !self.is_leader() {
+            return;
+        }
+        out.add_queue("workloads to move", self.pending_moves());
+
+        // The default tenant's part of the log defines the workloads of all tenants.
+        if self.tenant().is_none() {
+            let missing = self
+                .read(|log| site_placement::missing_sites(log).len() + spread::commands(log).len());
+            out.add_queue("sites and workloads to create", missing.unwrap_or(0));
         }
     }
 }

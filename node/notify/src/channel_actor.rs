@@ -6,6 +6,7 @@ use super::limits::{REFRESH_INTERVAL, SCAN_INTERVAL};
 use super::mailbox::ChannelMessage;
 use super::message::{ChannelStatus, DeliveryLogEntry, DeliveryOutcome, NotifyResponse};
 use super::notifier::Notifier;
+use super::progress::ChannelProgress;
 use super::protocol::ChannelDriver;
 use actors::behavior::{Behavior, Context, Handled};
 use domain::lock;
@@ -42,6 +43,7 @@ impl ChannelActor {
     async fn deliver(&mut self) -> Duration {
         let (notifier, name) = (&self.notifier, &self.config.name);
         if let ChannelDriver::Consumer(_) = self.config.spec.target.driver() {
+            notifier.set_progress(name, ChannelProgress::Fetched);
             return REFRESH_INTERVAL;
         }
         let (lease, now) = (notifier.deps.cluster.lease_for(name), notifier.deps.clock.now());

@@ -16,6 +16,7 @@ use super::limits::{
 use super::message::{DeliveryLogEntry, DeliveryOutcome};
 use super::notices;
 use super::notifier::Notifier;
+use super::progress::{ChannelProgress, ScanInputs};
 use super::protocol::{
     ChannelDriver, DeliveryContext, DeliveryStep, MachineChannel, Payload, SendOutcome,
 };
@@ -110,6 +111,8 @@ impl DeliveryLoop {
     pub async fn round(&mut self) -> Duration {
         self.replicate();
         let (config, notifier) = (Arc::clone(&self.config), Arc::clone(&self.notifier));
+        let mut inputs = notifier.scan_inputs();
+
         if self.state.gone() == Some(config.added) {
             let problem = "the endpoint returned 410 Gone: add the channel again to resume";
             notifier.update_status(&config.name, |status| status.problem = Some(problem.into()));
@@ -118,12 +121,15 @@ impl DeliveryLoop {
         if notifier.is_paused(&config.name) {
             notifier.update_status(&config.name, |status| status.problem = None);
             self.idle_digest = None;
+            notifier.set_progress(&config.name, ChannelProgress::Delivered(inputs));
             return SCAN_INTERVAL;
         }
+
         if notifier.apply_replay(&config.name, &mut self.replay, &mut self.state).await {
             self.idle_digest = None;
         }
         self.deliver_alerts().await;
+
         let is_human = config.spec.target.is_human();
         let interval = if is_human { GROUPING_INTERVAL } else { SCAN_INTERVAL };
         let mut digest = notifier.digest(&config.spec);
@@ -134,13 +140,20 @@ impl DeliveryLoop {
             // Risk also changes with time.
             let period = if is_risk { self.wall().secs() / RISK_INTERVAL_SECS } else { 0 };
             digest = mix64(digest) ^ assessed.list.version ^ period as u64;
+            inputs.incidents = assessed.list.version;
             snapshot = assessed;
         }
-        let is_retry_due = self.rejections.is_due(notifier.deps.clock.now());
-        let is_quiet = self.idle_digest == Some(digest) && !is_retry_due;
-        if is_quiet || !config.spec.filter.is_active(self.wall()) {
+
+        if !config.spec.filter.is_active(self.wall()) {
+            notifier.set_progress(&config.name, ChannelProgress::Delivered(inputs));
             return interval;
         }
+        let is_retry_due = self.rejections.is_due(notifier.deps.clock.now());
+        if self.idle_digest == Some(digest) && !is_retry_due {
+            self.report_drained(inputs);
+            return interval;
+        }
+
         let result = match config.spec.target.driver() {
             ChannelDriver::Human(channel) => self.deliver_notices(channel, &snapshot).await,
             ChannelDriver::Risk(channel) => self.deliver_risk(channel, &snapshot).await,
@@ -153,7 +166,11 @@ impl DeliveryLoop {
                 self.idle_digest = is_drained.then_some(digest);
                 let problem = self.rejections.reason().map(str::to_owned);
                 notifier.update_status(&config.name, |status| status.problem = problem);
-                if is_drained { pause.max(interval) } else { pause }
+                if !is_drained {
+                    return pause;
+                }
+                self.report_drained(inputs);
+                pause.max(interval)
             }
             Err(RoundFailure { reason, retry_after }) => {
                 self.client = new_client(&notifier, &config);
@@ -166,6 +183,13 @@ impl DeliveryLoop {
                 let jitter = backoff.min(MAX_BACKOFF).mul_f64(0.8 + (random() % 400) as f64 / 1e3);
                 pause.unwrap_or_default().max(jitter)
             }
+        }
+    }
+
+    /// Reports that a scan of `inputs` found nothing new, unless failed messages await a retry.
+    fn report_drained(&self, inputs: ScanInputs) {
+        if self.rejections.reason().is_none() && self.alerts.failures == 0 {
+            self.notifier.set_progress(&self.config.name, ChannelProgress::Delivered(inputs));
         }
     }
 

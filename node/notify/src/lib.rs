@@ -40,6 +40,7 @@ mod notifier;
 pub mod oauth;
 pub mod outages;
 mod parties;
+mod progress;
 pub mod protocol;
 mod redaction;
 mod rejections;

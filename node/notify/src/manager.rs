@@ -76,6 +76,7 @@ impl ChannelManager {
         if self.retained.as_ref() != Some(&names) {
             lock(&self.notifier.statuses).retain(|name, _| channels.contains_key(name));
             lock(&self.notifier.deliveries).retain(|name, _| channels.contains_key(name));
+            lock(&self.notifier.progress).retain(|name, _| channels.contains_key(name));
             self.notifier.store.retain(|name| channels.contains_key(name));
             self.retained = Some(names);
         }

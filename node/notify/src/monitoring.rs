@@ -2,9 +2,10 @@
 
 use super::message::{ChannelStatus, DeliveryOutcome};
 use super::notifier::Notifier;
+use super::progress::ChannelProgress;
 use domain::lock;
 use monitor::health::{DependencyKind, HealthDetails};
-use monitor::{Metrics, Reporter};
+use monitor::{Backlog, Metrics, Reporter};
 
 const OUTCOMES: [(DeliveryOutcome, &str); 3] = [
     (DeliveryOutcome::Sent, "sent"),
@@ -48,6 +49,10 @@ impl Reporter for Notifier {
         }
     }
 
+    fn backlog(&self, out: &mut Backlog) {
+        self.add_undelivered(out);
+    }
+
     fn metrics(&self, out: &mut Metrics) {
         let (channels, deliveries) = (self.channels(), lock(&self.deliveries).clone());
         let attempts = channels.iter().flat_map(|(name, _)| {
@@ -66,5 +71,23 @@ impl Reporter for Notifier {
         let help = "Whether this node cannot deliver to a notification channel.";
         let failing = gauge(|status| f64::from(u8::from(status.problem.is_some())));
         out.add(("notification_channel_failing", "gauge", help), failing);
+    }
+}
+
+impl Notifier {
+    /// Adds the channels to which this node has yet to deliver.
+    fn add_undelivered(&self, out: &mut Backlog) {
+        let up_to_date = ChannelProgress::Delivered(self.scan_inputs());
+        for name in self.committed_channels().into_keys().filter(|name| self.is_sender(name)) {
+            let progress = lock(&self.progress).get(&name).copied();
+            if progress == Some(ChannelProgress::Fetched) || progress == Some(up_to_date) {
+                continue;
+            }
+            let problem = lock(&self.statuses).get(&name).and_then(|status| status.problem.clone());
+            out.queued.push(match problem {
+                Some(problem) => format!("notification channel {name} is failing: {problem}"),
+                None => format!("delivering to notification channel {name}"),
+            });
+        }
     }
 }

@@ -11,6 +11,7 @@ use super::mailbox::NotifierMessage;
 use super::message::{
     ChannelStatus, DeliveryLogEntry, DeliveryOutcome, NotifyRequest, NotifyResponse,
 };
+use super::progress::{ChannelProgress, ScanInputs};
 use crate::adapters::delivery_store::{DeliveryStore, Error};
 use actors::losses::Losses;
 use actors::mailbox::Inbox;
@@ -55,6 +56,7 @@ pub struct Notifier {
     pub(super) statuses: Mutex<BTreeMap<String, ChannelStatus>>,
     /// Delivery attempts since the start, by channel and outcome.
     pub(super) deliveries: Mutex<BTreeMap<String, BTreeMap<DeliveryOutcome, u64>>>,
+    pub(super) progress: Mutex<BTreeMap<String, ChannelProgress>>,
     /// Snapshots of delivery state that peers are reading page by page.
     snapshots: Mutex<BTreeMap<String, Arc<DeliveryState>>>,
     alerts: Mutex<Arc<[Alert]>>,
@@ -65,10 +67,17 @@ pub struct Notifier {
 
 impl Notifier {
     pub fn new(deps: NotifierDeps) -> Arc<Self> {
-        let store = DeliveryStore::new(&deps.data);
-        let (statuses, deliveries, snapshots, alerts, signing_keys) = Default::default();
-        let inbox = Inbox::new();
-        Arc::new(Self { deps, store, statuses, deliveries, snapshots, alerts, signing_keys, inbox })
+        Arc::new(Self {
+            store: DeliveryStore::new(&deps.data),
+            deps,
+            statuses: Mutex::default(),
+            deliveries: Mutex::default(),
+            progress: Mutex::default(),
+            snapshots: Mutex::default(),
+            alerts: Mutex::default(),
+            signing_keys: Mutex::default(),
+            inbox: Inbox::new(),
+        })
     }
 
     /// Changes or, if `edit` returns false, removes entries of the delivery log. It blocks.
@@ -140,6 +149,17 @@ impl Notifier {
         }
     }
 
+    pub(super) fn scan_inputs(&self) -> ScanInputs {
+        ScanInputs {
+            control_log: self.deps.view.read(|log| log.applied()).unwrap_or(0),
+            incidents: self.deps.incidents.version(),
+        }
+    }
+
+    pub(super) fn set_progress(&self, channel: &str, progress: ChannelProgress) {
+        lock(&self.progress).insert(channel.to_owned(), progress);
+    }
+
     /// Returns whether this node delivers to a channel.
     pub(super) fn is_sender(&self, name: &str) -> bool {
         self.deps.cluster.lease_for(name).is_some()
@@ -155,6 +175,7 @@ impl Notifier {
     /// Clears the status of a channel that has moved to another node.
     pub(super) fn clear_status(&self, name: &str) {
         lock(&self.statuses).remove(name);
+        lock(&self.progress).remove(name);
     }
 
     pub(super) fn log(&self, entries: &[DeliveryLogEntry]) {

@@ -31,6 +31,7 @@ impl ResponseService {
         loop {
             // Also rescan periodically, in case a playbook could not start earlier.
             let received = timeout(RESCAN_INTERVAL, changes.recv()).await;
+            let _matching = self.progress.matching.start();
             match received.unwrap_or(Err(RecvError::Lagged(0))) {
                 Ok(records) => {
                     for record in records.iter() {

@@ -2,6 +2,7 @@
 //! performed, so a restarted actor resumes from the control log.
 
 use super::executor::{ActionContext, ActionResult};
+use super::progress::RunInputs;
 use super::stored::{Error, StoredRun};
 use super::{POLL_INTERVAL, RETRY_DELAY, ResponseService};
 use actors::behavior::{Behavior, Context, Handled};
@@ -101,10 +102,16 @@ impl Behavior for RunActor {
         while self.has_lease()
             && let Some(version) = self.service.version(&self.id)
         {
+            let can_act = self.service.can_act();
             if next.is_none() && !self.has_due_input(version) {
                 self.handled_at = self.service.deps.clock.now();
+                if self.in_flight.keys.is_empty() {
+                    self.service.progress.set_idle(&self.id, RunInputs { version, can_act });
+                }
                 return Ok(());
             }
+
+            self.service.progress.clear_idle(&self.id);
             let Some((version, stored)) = self.service.load(&self.id) else { break };
             let stored = stored.map_err(|reason| format!("cannot decode the run: {reason}"))?;
             let mut result = next.take().unwrap_or_else(|| self.take_due_input(version).into());
@@ -125,6 +132,12 @@ impl Behavior for RunActor {
     fn status(&self) -> RunStatus {
         let actions_in_flight = self.in_flight.keys.len();
         RunStatus { version: self.version, actions_in_flight, is_held: self.is_held }
+    }
+}
+
+impl Drop for RunActor {
+    fn drop(&mut self) {
+        self.service.progress.clear_idle(&self.id);
     }
 }
 
@@ -219,7 +232,7 @@ impl RunActor {
 }
 
 impl ResponseService {
-    fn can_act(&self) -> bool {
+    pub(super) fn can_act(&self) -> bool {
         !self.is_halted() && self.config().is_some()
     }
 

@@ -25,6 +25,7 @@ mod io;
 pub mod message;
 mod optimizer;
 mod plan;
+mod progress;
 mod proposals;
 mod questions;
 mod replay;
@@ -54,6 +55,7 @@ use domain::{Text, lock};
 use monitor::health::{DependencyKind, HealthDetails};
 use optimizer::{Optimizer, OptimizerMessage};
 use pipeline::adapters::documents::{DocumentOwner, RESPONSE_CONFIG};
+use progress::ResponseProgress;
 use response::actions::SiteConfig;
 use response::safety::ProtectedEntry;
 use runs::RunManager;
@@ -104,6 +106,7 @@ pub struct ResponseService {
     optimizer: Inbox<OptimizerMessage>,
     /// Whether the last request to each actuator reached it, or the reason why not.
     actuators: Mutex<BTreeMap<String, Result<(), String>>>,
+    progress: ResponseProgress,
 }
 
 impl ResponseService {
@@ -119,6 +122,7 @@ impl ResponseService {
             selector,
             optimizer,
             actuators,
+            progress: ResponseProgress::default(),
         })
     }
 
@@ -210,6 +214,10 @@ impl monitor::Reporter for ResponseService {
         for name in config.site.actuators.keys() {
             out.add_dependency(DependencyKind::Actuator, name, contacted.get(name).cloned());
         }
+    }
+
+    fn backlog(&self, out: &mut monitor::Backlog) {
+        self.add_unfinished(out);
     }
 }
 

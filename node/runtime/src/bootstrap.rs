@@ -16,6 +16,7 @@ use admin::actor_admin::ActorAdmin;
 use admin::adapters::audit::AuditFile;
 use admin::adapters::cluster_files::{self, NodeIdentity};
 use admin::config::NodeConfig;
+use admin::progress::ProgressService;
 use admin::{ClusterClient, FindingSource, NodeClient};
 use api::{Api, ApiState, ControlLogHandle, Uploads};
 use cluster::consensus::{ConsensusStorage, MissingVoters};
@@ -157,6 +158,7 @@ pub struct RunningNode {
     pub tenants: Option<Arc<TenantHost>>,
     vault: Arc<NodeVault>,
     registry: Arc<Registry>,
+    progress: Arc<ProgressService>,
     identity: NodeIdentity,
 }
 
@@ -213,7 +215,7 @@ pub fn start(
         };
         let mut seeds = config.seeds.clone();
         seeds.retain(|seed| *seed != me.address);
-        let subsystems = Subsystems::default();
+        let subsystems = Subsystems::new();
         let parts = MemberDeps {
             transport: Arc::clone(&transport),
             listener: Box::new(listener),
@@ -251,14 +253,23 @@ pub fn start(
 }
 
 /// The handlers of one tenant's requests, which must exist before its member does.
-#[derive(Default)]
 struct Subsystems {
     data: Arc<DataPath>,
     rollout: Arc<Rollout>,
     registry: Arc<Registry>,
+    progress: Arc<ProgressService>,
 }
 
 impl Subsystems {
+    fn new() -> Self {
+        let registry = Arc::<Registry>::default();
+        // Clients take a node without this service for one of an older release, so it must answer
+        // from the node's first moment.
+        let progress = Arc::default();
+        registry.register(&progress);
+        Self { data: Arc::default(), rollout: Arc::default(), registry, progress }
+    }
+
     fn assemble(
         self,
         config: &NodeConfig,
@@ -267,11 +278,13 @@ impl Subsystems {
         (vault, identity): (Arc<NodeVault>, NodeIdentity),
         new_api: impl FnOnce(ApiState) -> Api,
     ) -> RunningNode {
-        let Self { data, rollout, registry } = self;
+        let Self { data, rollout, registry, progress } = self;
         let (transport, gateway) = (Arc::clone(member.transport()), Arc::new(Gateway::new(&data)));
         let state = api_state(config, &member, &transport, &gateway);
         let monitor = Arc::clone(&state.monitor);
         let api = Arc::new(new_api(state).with_frontend(Console::new));
+        monitor.register_weak(&api);
+        monitor.register_weak(&gateway);
         let cluster = Arc::new(cluster_view(&member));
         let traces = Arc::new(FindingTraces::new(member.replication(), transport.clone(), cluster));
         let changed = FindingChanges::new(FINDING_CHANNEL_CAPACITY);
@@ -286,6 +299,7 @@ impl Subsystems {
             tenants: None,
             vault,
             registry,
+            progress,
             api,
             transport,
             traces,

@@ -12,4 +12,4 @@ mod service;
 
 pub use limits::MAX_RANKED_ENTITIES;
 pub use message::{IncidentRequest, IncidentResponse, Outcome, RiskQuery};
-pub use service::{IncidentDeps, IncidentService};
+pub use service::{IncidentDeps, IncidentProgress, IncidentService};

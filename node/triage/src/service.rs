@@ -4,7 +4,10 @@
 //! ID stores what it files, so each side of a partition has one such node. A person's action stores
 //! it too. The records merge, so it does no harm if several nodes file at once.
 
+mod progress;
 mod replication;
+
+pub use progress::IncidentProgress;
 
 use crate::limits::{
     FILING_BUDGET_DIVISOR, LIST_CHUNK_BYTES, MAX_CONCURRENT_UPDATES, MAX_RECORDS_PER_MESSAGE,
@@ -156,6 +159,13 @@ impl IncidentService {
             Some(snapshot) if is_recent && !is_free => Ok(Arc::clone(snapshot)),
             _ => self.refresh(&mut latest).await,
         }
+    }
+
+    /// Returns the version that an up-to-date snapshot has. It changes with the findings, their
+    /// filings, the attack chains and the incidents' records.
+    pub fn version(&self) -> u64 {
+        let inputs = self.findings_digest(&self.deps.rules.current().chains);
+        inputs ^ self.replica.read().digest()
     }
 
     /// Returns a digest of the findings, their filings and the attack chains.

@@ -89,6 +89,7 @@ async fn remote_finding_is_explained_and_its_label_applied() {
         bundle_store,
         losses: Default::default(),
         threads: ThreadMode::default(),
+        applied: Default::default(),
     };
     let running = tokio::spawn(async move { feedback.run().await });
     let wait_for_bundle = async |labelled: bool| {

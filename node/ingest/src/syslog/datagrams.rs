@@ -3,6 +3,7 @@
 use super::framing::push_line;
 use super::{CHUNK_BYTES, Listener, RETRY_DELAY, SyslogMessage};
 use crate::adapters::udp::DatagramSocket;
+use crate::gateway::QueuedRecords;
 use crate::senders::parse_network;
 use datapath::accounting::RejectReason;
 use std::convert::Infallible;
@@ -39,6 +40,7 @@ impl Listener {
         loop {
             // A batch starts with its first datagram, so an idle listener has no timer.
             let mut received = Some(socket.receive(&mut buffer).await?);
+            let guard = self.gateway.count_as_unanalyzed();
             let (deadline, mut records) = (Instant::now() + BATCH_INTERVAL, Vec::new());
             let mut refused = None;
             while let Some((length, sender)) = received.take() {
@@ -55,8 +57,8 @@ impl Listener {
                 self.report(&format!("refused syslog from {address}, which is not in `senders`"));
             }
             let count = memchr::memchr_iter(b'\n', &records).count() as u64;
-            let unqueued =
-                if count > 0 && self.queue.try_send(records).is_err() { count } else { 0 };
+            let batch = QueuedRecords { records, _guard: guard };
+            let unqueued = if count > 0 && self.queue.try_send(batch).is_err() { count } else { 0 };
             let example = "messages arrive faster than they are analyzed; send them over TCP";
             stats.reject(source, RejectReason::Overload, unqueued + socket.take_drops(), example);
             let _full = self.mailbox.try_send(SyslogMessage::Received);

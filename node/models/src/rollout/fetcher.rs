@@ -55,12 +55,13 @@ impl RolloutCore {
         // Remember stored playbooks, since there are many.
         let mut stored_playbooks: BTreeSet<Hash> = BTreeSet::new();
         loop {
-            changes.mark_unchanged();
+            let change = *changes.borrow_and_update();
             let me = self.deps.me.id;
             let referenced =
                 self.deps.view.read(|log| Referenced::from_log(log, me)).ok_or(Error::Shutdown)?;
             lock(&self.bundles).retain(|version, _| referenced.bundles.contains_key(version));
             let mut missing = false;
+            let mut has_untrusted = false;
             for (version, (hash, used)) in &referenced.bundles {
                 let known = lock(&self.bundles).get(version).cloned();
                 let verified = self.deps.view.read(|log| signatures::verify(log, *version, hash));
@@ -70,8 +71,8 @@ impl RolloutCore {
                     Some(BundleState::Stored) if !used => continue,
                     _ => self.fetch_bundle(*hash, *used, &referenced.peers).await?,
                 };
-                // A change of the trusted signers wakes nobody.
-                missing |= matches!(state, BundleState::Missing(_) | BundleState::Untrusted(_));
+                missing |= matches!(state, BundleState::Missing(_));
+                has_untrusted |= matches!(state, BundleState::Untrusted(_));
                 lock(&self.bundles).insert(*version, state);
                 self.fetched.notify_one();
             }
@@ -84,7 +85,10 @@ impl RolloutCore {
                 missing |= !stored_playbooks.contains(hash);
             }
             missing |= self.sync_documents(referenced.documents, &referenced.peers).await?;
-            if missing {
+            *lock(&self.fetched_change) = (!missing).then_some(change);
+
+            // A change of the trusted signers wakes nobody.
+            if missing || has_untrusted {
                 sleep(RETRY_DELAY).await;
             } else if changes.changed().await.is_err() {
                 return Err(Error::Shutdown);

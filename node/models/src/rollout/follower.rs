@@ -83,6 +83,13 @@ impl RolloutCore {
         }
     }
 
+    /// Returns the version of the assigned bundle if it is loaded but not in use yet.
+    pub(super) fn bundle_to_switch_to(&self) -> Option<u64> {
+        let assigned = self.deps.view.read(|log| log.bundles().used_in(&self.deps.me.region))??;
+        let in_use = lock(&self.active).as_ref().map(|(version, _)| *version);
+        (in_use != Some(assigned) && self.loaded_bundle(assigned).is_some()).then_some(assigned)
+    }
+
     /// Switches to the assigned bundle. Until it loads, the current one stays unless rolled back.
     fn use_bundle(&self, desired: &DesiredState) {
         let mut active = lock(&self.active);

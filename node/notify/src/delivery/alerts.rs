@@ -21,7 +21,7 @@ const MAX_PER_ROUND: usize = 50;
 #[derive(Default)]
 pub(super) struct AlertDelivery {
     /// Failures since the last success.
-    failures: u32,
+    pub failures: u32,
     pub retry_at: Duration,
     /// The start of the rate limit window, and the messages sent in it.
     window: (Duration, usize),

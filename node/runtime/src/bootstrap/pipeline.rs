@@ -162,10 +162,10 @@ pub(super) fn prepare(
         threads: ThreadMode::default(),
         clock,
     };
-    let feedback = Arc::new(feedback_service(running, &store, &view, &pipeline)).service();
+    let feedback = Arc::new(feedback_service(running, &store, &view, &pipeline));
     let health = Arc::new(health(config, running, source_monitor(config, running, &notifications)));
     let logs = group("logs", log_follower(config, running).services());
-    let own = [feedback, health.service(), logs, incidents.service()];
+    let own = [Arc::clone(&feedback).service(), health.service(), logs, incidents.service()];
     let (consensus, services) =
         services(&running.member, &running.rollout, &running.actor_admin, own);
     let archive = archive::open(config, running, &view, &pipeline);
@@ -187,7 +187,7 @@ pub(super) fn prepare(
         checkpoint_interval: datapath::limits::CHECKPOINT_INTERVAL,
         capacity: capacity(config),
     };
-    init_admin(running, health, &responses);
+    init_admin(running, health, &responses, &incidents, &feedback);
     Ok(Prepared { actors: Arc::clone(&running.data).run(deps), archive })
 }
 
@@ -230,7 +230,14 @@ fn incidents(
     Ok(incidents)
 }
 
-fn init_admin(running: &RunningNode, health: Arc<HealthChecker>, responses: &Arc<ResponseService>) {
+fn init_admin(
+    running: &RunningNode,
+    health: Arc<HealthChecker>,
+    responses: &Arc<ResponseService>,
+    incidents: &Arc<IncidentService>,
+    feedback: &Arc<FeedbackService>,
+) {
+    running.progress.init(running.member.reader(), &running.monitor, incidents, feedback);
     let deps = ActorAdminDeps {
         local: running.member.me().clone(),
         view: running.member.reader(),
@@ -451,6 +458,7 @@ fn feedback_service(
         bundle_store: Arc::new(Bundles(Some(Arc::clone(store)))),
         threads: parts.threads,
         losses: running.monitor.losses().clone(),
+        applied: Default::default(),
     }
 }
 

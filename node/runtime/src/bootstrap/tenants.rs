@@ -135,7 +135,7 @@ impl TenantHost {
         });
         let (findings, events, rules) =
             opened.await.map_err(|it| Error::Tenant(it.to_string()))??;
-        let parts = Subsystems::default();
+        let parts = Subsystems::new();
         let deps = TenantDeps {
             findings: findings.with_retention(config.retention()),
             wall: Arc::new(clock::wall),
@@ -221,6 +221,15 @@ impl Reporter for TenantHost {
     fn metrics(&self, out: &mut monitor::Metrics) {
         let help = "Tenants that the node runs, other than the default one.";
         out.one(("tenants", "gauge", help), lock(&self.meters).len() as f64);
+    }
+
+    fn backlog(&self, out: &mut monitor::Backlog) {
+        let committed = self.deps.log.read(|log| log.tenants().all().keys().cloned().collect());
+        let running: BTreeSet<Text> = lock(&self.meters).keys().cloned().collect();
+        if let Some(committed) = committed {
+            let changing = running.symmetric_difference(&committed).count();
+            out.add_queue("tenants to start or stop", changing);
+        }
     }
 }
 
