@@ -15,6 +15,7 @@ mod bar;
 mod log_level;
 mod ml;
 mod networks;
+mod wait;
 
 const AFTER_HELP: &str = "\
 The --cluster file lists node addresses and the operator's certificate. `watchfire up` writes one:
@@ -31,6 +32,9 @@ Exit codes: 0 done, 1 failed, or a node is unreachable or unhealthy.";
 pub enum ClusterCommand {
     /// Show each member's health: serving, durability, role, log position, release and warnings
     Status(ClusterArgs),
+    /// Wait until the nodes agree on the control log, findings and incidents, and are idle
+    #[command(after_help = wait::AFTER_HELP)]
+    Wait(wait::WaitArgs),
     /// List the members of the cluster
     Members(ClusterArgs),
     /// Promote a learner (a non-voting member) to a voter
@@ -108,6 +112,7 @@ pub struct MemberArgs {
 pub async fn run(command: &ClusterCommand) -> Result<ExitCode> {
     match command {
         ClusterCommand::Status(common) => return status(common).await,
+        ClusterCommand::Wait(args) => return wait::run(args).await,
         ClusterCommand::Flag(args) => return flag(args).await,
         ClusterCommand::Members(common) => members(common).await?,
         ClusterCommand::Promote(args) => change(args, MembershipChange::Promote).await?,

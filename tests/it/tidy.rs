@@ -86,6 +86,7 @@ const HOST_EXEMPTIONS: &[(&str, &str)] = &[
     ("cluster/src/replication.rs", "tokio's clock, which simulations pause"),
     ("cluster/src/replication/writes.rs", "tokio's clock, which simulations pause"),
     ("cluster/src/rpc.rs", "tokio's clock, which simulations pause"),
+    ("node/admin/src/wait.rs", "tokio's clock, which simulations pause"),
     ("cluster/src/tcp.rs", "the TCP implementation of the transport"),
     ("cluster/src/testing.rs", "certificates are checked against the host's clock"),
     ("cluster/src/log_throttle.rs", "tokio's clock, which simulations pause"),

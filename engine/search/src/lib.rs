@@ -28,4 +28,4 @@ pub use response::{FoundEvent, Gap, Search, SearchRequest, SearchResponse, Table
 pub use row::{
     IRREGULAR, KEYS, Key, Restorer, Row, StoredRow, UNPARSED, field_text, unparsed_event,
 };
-pub use time::{TimeRange, format_time};
+pub use time::{TimeRange, format_time, parse_duration};

@@ -60,7 +60,7 @@ impl TimeRange {
 }
 
 /// Parses a duration such as `90s`, `15m`, `24h`, `7d` or `2w` into seconds.
-pub(crate) fn parse_duration(text: &str) -> Option<i64> {
+pub fn parse_duration(text: &str) -> Option<i64> {
     let units = [('s', 1), ('m', 60), ('h', 3_600), ('d', 86_400), ('w', 604_800)];
     let (number, secs) = units.iter().find_map(|it| Some((text.strip_suffix(it.0)?, it.1)))?;
     number.parse::<u32>().ok().filter(|n| (1..=1_000_000).contains(n)).map(|n| i64::from(n) * secs)

@@ -58,7 +58,7 @@ mod summary;
 mod survey;
 mod triage;
 mod vault;
-
+pub mod wait;
 mod workloads;
 
 pub use self::learning::RetrainingUpdate;
