@@ -111,13 +111,7 @@ pub fn run(arguments: &Arguments) -> Result<()> {
         let stopped = match startup {
             Ok(Some(())) => {
                 print_status(dir).await;
-                print_next_steps(arguments);
-                if !arguments.no_api
-                    && let Err(error) = print_sign_in(arguments, &nodes).await
-                {
-                    let error = crate::format_error(&error);
-                    eprintln!("watchfire: cannot create the administrator invitation: {error}");
-                }
+                announce_readiness(arguments, &nodes).await;
                 tokio::select! {
                     stopped = watch(dir, &nodes, &mut children, stop) => stopped,
                     never = feed(arguments) => match never {},
@@ -290,7 +284,25 @@ fn generate_day(dir: &Path) -> Result<()> {
     Ok(())
 }
 
-fn print_next_steps(arguments: &Arguments) {
+/// Prints the next steps. The invitation is created first, so that a script that waits for `ready.`
+/// finds it.
+async fn announce_readiness(arguments: &Arguments, nodes: &[PlannedNode]) {
+    let mut lines = next_steps(arguments);
+    if !arguments.no_api {
+        match sign_in_line(arguments, nodes).await {
+            Ok(line) => lines.extend(line),
+            Err(error) => {
+                let error = crate::format_error(&error);
+                eprintln!("watchfire: cannot create the administrator invitation: {error}");
+            }
+        }
+    }
+    // One string, because each part of a format would be written on its own.
+    let text = format!("\n{}\n", lines.join("\n"));
+    print!("{text}");
+}
+
+fn next_steps(arguments: &Arguments) -> Vec<String> {
     let dir = &arguments.folder;
     let file = dir.join("operator.toml");
     let cluster = if file == Path::new(crate::backend::LOCAL_CLUSTER) {
@@ -298,34 +310,35 @@ fn print_next_steps(arguments: &Arguments) {
     } else {
         format!(" --cluster {}", file.display())
     };
-    println!("\nready. In another terminal:");
-    println!("  watchfire cluster status{cluster}");
-    println!("  watchfire cluster members{cluster}");
-    println!("  watchfire region status{cluster}");
+
+    let mut lines = vec![
+        "ready. In another terminal:".to_owned(),
+        format!("  watchfire cluster status{cluster}"),
+        format!("  watchfire cluster members{cluster}"),
+        format!("  watchfire region status{cluster}"),
+    ];
     if arguments.feed.is_empty() {
-        println!("  watchfire send PATH{cluster}");
+        lines.push(format!("  watchfire send PATH{cluster}"));
     }
-    println!("  watchfire findings list{cluster}");
-    println!("Logs and state are in {}. Ctrl-C stops all nodes.", dir.display());
+    lines.push(format!("  watchfire findings list{cluster}"));
+    lines.push(format!("Logs and state are in {}. Ctrl-C stops all nodes.", dir.display()));
+    lines
 }
 
-/// Prints the console URL, with a sign-in link for the first administrator if there are no users
-/// yet.
-async fn print_sign_in(arguments: &Arguments, nodes: &[PlannedNode]) -> Result<()> {
+/// Returns the line with the console's URL, which is a sign-in link for the first administrator if
+/// there are no users yet.
+async fn sign_in_line(arguments: &Arguments, nodes: &[PlannedNode]) -> Result<Option<String>> {
     let cluster = ClusterClient::open(&arguments.folder.join("operator.toml"))?;
-    let Some(node) = nodes.iter().find(|node| node.is_running) else { return Ok(()) };
+    let Some(node) = nodes.iter().find(|node| node.is_running) else { return Ok(None) };
     let url = crate::commands::access::local_api_url(&node.address);
-    if cluster.access().await?.users().is_empty() {
-        let (name, secs) = (api::FIRST_ADMIN, api::limits::LINK_TTL_SECS);
-        let issued = cluster.create_token(TokenKind::Link, name, Role::Admin, secs, &[]).await?;
-        println!(
-            "Console (single-use administrator link): {url}{}",
-            sign_in_path(None, &issued.secret)
-        );
-    } else {
-        println!("Console and API: {url}");
+    if !cluster.access().await?.users().is_empty() {
+        return Ok(Some(format!("Console and API: {url}")));
     }
-    Ok(())
+
+    let secs = api::limits::LINK_TTL_SECS;
+    let link = cluster.create_token(TokenKind::Link, api::FIRST_ADMIN, Role::Admin, secs, &[]);
+    let path = sign_in_path(None, &link.await?.secret);
+    Ok(Some(format!("Console (single-use administrator link): {url}{path}")))
 }
 
 /// Waits for a stop signal, reporting any node that exits in the meantime. The other nodes keep

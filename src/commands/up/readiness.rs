@@ -1,9 +1,11 @@
-//! Waits until the nodes of `up` form a cluster.
+//! Waits until the nodes of `up` form a cluster and serve their APIs.
 
 use super::{PlannedNode, last_line, log_path};
-use admin::{ClusterClient, operator};
+use admin::{ClusterClient, NodeClient, operator};
 use anyhow::{Result, bail};
+use cluster::transport::Transport;
 use node::bootstrap::NodeStatus;
+use std::collections::BTreeSet;
 use std::io::IsTerminal as _;
 use std::path::Path;
 use std::sync::Arc;
@@ -17,9 +19,32 @@ const READY_TIMEOUT: Duration = Duration::from_secs(60);
 /// A node that was interrupted during its first start requests admission every second.
 const REMOVED_AFTER: Duration = Duration::from_secs(4);
 
-/// Waits until every running node is a member, and stops nodes that were removed. A resumed cluster
-/// continues without nodes that exited or are not ready, because the others may be needed to repair
-/// them.
+/// Time after which the reason for a delay is printed. A start takes a few seconds.
+const EXPLAIN_AFTER: Duration = Duration::from_secs(10);
+
+const POLL_INTERVAL: Duration = Duration::from_millis(100);
+
+/// The result of one poll of the running nodes, which are identified by their index in the plan.
+#[derive(Default)]
+struct Poll {
+    /// The nodes that are members and have a quorum.
+    joined: Vec<(usize, NodeStatus)>,
+    /// The nodes that are not ready. Those that have joined come with the part that is missing.
+    waiting: Vec<(usize, Option<String>)>,
+}
+
+impl Poll {
+    /// Returns whether the most up-to-date node lists `name` as a member.
+    fn is_member(&self, name: &str) -> bool {
+        let statuses = self.joined.iter().map(|(_, status)| status);
+        let newest = statuses.max_by_key(|status| status.applied);
+        newest.is_some_and(|status| status.members.values().any(|member| member.name == name))
+    }
+}
+
+/// Waits until every running node is a member and its API answers, and stops nodes that were
+/// removed. A resumed cluster continues without nodes that exited or are not ready, because the
+/// others may be needed to repair them.
 pub async fn wait(
     directory: &Path,
     nodes: &mut [PlannedNode],
@@ -27,61 +52,113 @@ pub async fn wait(
 ) -> Result<()> {
     let transport = Arc::new(operator(&directory.join("operator.toml"))?.0);
     let is_fresh = !nodes.iter().any(|node| node.has_state);
-    let (started, mut working_since, mut shown) = (Instant::now(), None, usize::MAX);
+    let started = Instant::now();
+    let mut working_since = None;
+    let mut progress = Progress::default();
+
     loop {
         mark_exited(directory, is_fresh, nodes, children)?;
-        let (mut ready, mut waiting) = (Vec::new(), Vec::new());
-        for (index, node) in nodes.iter().enumerate().filter(|(_, node)| node.is_running) {
-            // Query each node directly, because a removed node has an outdated member list.
-            let status = ClusterClient::new(Arc::clone(&transport), vec![node.address.clone()])
-                .first_reachable()
-                .await;
-            match status {
-                Ok((_, status)) if is_ready(&status, nodes) => ready.push((index, status)),
-                _ => waiting.push(index),
-            }
+        let poll = poll_nodes(&transport, nodes).await;
+        progress.show(&poll, nodes, started.elapsed());
+
+        let is_working = !poll.joined.is_empty();
+        if is_working && poll.waiting.is_empty() {
+            return Ok(());
         }
-        // A removed node may be unaware of its removal and still report that it is ready.
-        let newest = ready.iter().map(|(_, status)| status).max_by_key(|status| status.applied);
-        let is_member = |name: &str| {
-            newest.is_some_and(|status| status.members.values().any(|member| member.name == name))
-        };
-        waiting.extend(ready.iter().filter(|(_, s)| !is_member(&s.name)).map(|(index, _)| *index));
-        if ready.len() != shown && !waiting.is_empty() && std::io::stderr().is_terminal() {
-            shown = ready.len();
-            eprintln!("{shown} of {} nodes are ready", nodes.len());
-        }
-        let is_late = started.elapsed() > READY_TIMEOUT;
-        if is_late && (is_fresh || ready.is_empty()) {
-            bail!("not ready within {READY_TIMEOUT:?}; logs are in {}", directory.display());
-        }
-        if !ready.is_empty() {
-            let is_settled =
-                working_since.get_or_insert_with(Instant::now).elapsed() > REMOVED_AFTER;
-            for &index in &waiting {
+
+        if is_working && working_since.get_or_insert_with(Instant::now).elapsed() > REMOVED_AFTER {
+            for &(index, _) in &poll.waiting {
                 let node = &mut nodes[index];
-                if is_settled && node.has_state && !is_member(&node.name) {
+                if node.has_state && !poll.is_member(&node.name) {
                     stop_removed(node, &mut children[index]).await?;
-                } else if is_late {
-                    let reason = last_line(&log_path(directory, node));
-                    println!(
-                        "{} is not ready; the other nodes keep running\n  {reason}",
-                        node.name
-                    );
                 }
             }
-            if waiting.is_empty() || is_late {
-                return Ok(());
+        }
+
+        if started.elapsed() > READY_TIMEOUT {
+            if is_fresh || !is_working {
+                bail!("not ready within {READY_TIMEOUT:?}; logs are in {}", directory.display());
+            }
+            for (index, reason) in poll.waiting {
+                let node = &nodes[index];
+                let reason = reason.unwrap_or_else(|| last_line(&log_path(directory, node)));
+                println!("{} is not ready; the other nodes keep running\n  {reason}", node.name);
+            }
+            return Ok(());
+        }
+        tokio::time::sleep(POLL_INTERVAL).await;
+    }
+}
+
+async fn poll_nodes(transport: &Arc<Transport>, nodes: &[PlannedNode]) -> Poll {
+    let mut poll = Poll::default();
+    for (index, node) in nodes.iter().enumerate().filter(|(_, node)| node.is_running) {
+        // Query each node directly, because a removed node has an outdated member list.
+        let client = ClusterClient::new(Arc::clone(transport), vec![node.address.clone()]);
+        match client.first_reachable().await {
+            Ok((_, status)) if has_joined(&status, nodes) => poll.joined.push((index, status)),
+            _ => poll.waiting.push((index, None)),
+        }
+    }
+
+    let mut unready = Vec::new();
+    for (index, status) in &poll.joined {
+        let address = nodes[*index].address.clone();
+        let node = NodeClient { transport: Arc::clone(transport), address };
+        // A removed node may be unaware of its removal and still report that it is ready.
+        if !poll.is_member(&status.name) {
+            unready.push((*index, None));
+        } else if let Some(part) = starting_part(&node).await {
+            unready.push((*index, Some(part)));
+        }
+    }
+    poll.waiting.extend(unready);
+    poll
+}
+
+/// Describes a part of the node that does not serve yet, such as its API.
+///
+/// The node is asked instead of its API, which may have a certificate that this process does not
+/// trust, and whose port may be held by another program.
+async fn starting_part(node: &NodeClient) -> Option<String> {
+    match node.progress().await {
+        Ok(progress) => progress?.backlog.starting.into_iter().next(),
+        Err(error) => Some(error.to_string()),
+    }
+}
+
+/// The progress that has been printed.
+#[derive(Default)]
+struct Progress {
+    ready: Option<usize>,
+    explanations: BTreeSet<String>,
+}
+
+impl Progress {
+    fn show(&mut self, poll: &Poll, nodes: &[PlannedNode], elapsed: Duration) {
+        let ready = nodes.iter().filter(|node| node.is_running).count() - poll.waiting.len();
+        let has_changed = self.ready.replace(ready) != Some(ready);
+        if has_changed && !poll.waiting.is_empty() && std::io::stderr().is_terminal() {
+            eprintln!("{ready} of {} nodes are ready", nodes.len());
+        }
+
+        if elapsed < EXPLAIN_AFTER {
+            return;
+        }
+        for (index, reason) in &poll.waiting {
+            let Some(reason) = reason else { continue };
+            let explanation = format!("waiting for {}: {reason}", nodes[*index].name);
+            if self.explanations.insert(explanation.clone()) {
+                eprintln!("{explanation}");
             }
         }
-        tokio::time::sleep(Duration::from_millis(100)).await;
     }
 }
 
 /// Returns whether a node has a quorum and sees every running new node admitted, as a voter if so
 /// planned. Existing members keep the role that the operator gave them.
-fn is_ready(status: &NodeStatus, nodes: &[PlannedNode]) -> bool {
-    let has_joined = |node: &PlannedNode| {
+fn has_joined(status: &NodeStatus, nodes: &[PlannedNode]) -> bool {
+    let is_in_place = |node: &PlannedNode| {
         status.members.iter().any(|(id, member)| {
             member.name == node.name
                 && member.admitted
@@ -90,7 +167,7 @@ fn is_ready(status: &NodeStatus, nodes: &[PlannedNode]) -> bool {
     };
     let mut new = nodes.iter().filter(|node| node.is_running && !node.has_state);
     let is_admitted = status.members.get(&status.id).is_some_and(|member| member.admitted);
-    status.durable && is_admitted && new.all(has_joined)
+    status.durable && is_admitted && new.all(is_in_place)
 }
 
 /// Marks the nodes whose process has exited. Fails if that leaves no cluster.
