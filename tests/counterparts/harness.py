@@ -1,6 +1,6 @@
 """Starts a three-node cluster and runs one test module against it: `harness.py MODULE`.
 
-`tests/process/counterparts.rs` passes the binary in WATCHFIRE, and two blocks of free ports in
+`python.rs` passes the binary in WATCHFIRE, and two blocks of free ports in
 WATCHFIRE_PORTS.
 """
 

@@ -1,109 +1,50 @@
-//! Tests the archive through the binary: storage, search, replay and the tools that read it.
+//! Tests of `search` over files.
 
-mod pages;
-mod queries;
-mod replay;
-mod storage;
-mod tools;
+use crate::support::command::{json, output, run, text};
+use crate::support::scenarios::archive::search;
+use crate::support::scenarios::archive_queries::{LOGS, Queries, count, generate};
 
-use crate::cluster::{TestCluster, run, until};
-use crate::floods::{json, output};
-use crate::kills::NodeProcesses;
-use crate::ports::reserve_ports;
-use serde_json::Value;
-use std::path::{Path, PathBuf};
-use std::process::Child;
-use tempfile::TempDir;
-
-/// The nodes of one region, which the test can kill.
-struct Region {
-    nodes: NodeProcesses,
-    temp: TempDir,
-    port: u16,
-}
-
-impl Region {
-    /// Starts `count` nodes whose configurations end with `tables`.
-    fn start(count: usize, tables: &str) -> Self {
-        let (temp, port) = (tempfile::tempdir().unwrap(), reserve_ports());
-        let up = TestCluster::start(
-            temp.path(),
-            port,
-            &["--regions", "eu", "--nodes", &count.to_string()],
+#[test]
+fn saved_rule_matches_what_its_search_finds() {
+    let temp = tempfile::tempdir().unwrap();
+    let dir = temp.path();
+    generate(dir);
+    let mut queries = Queries::new(dir, 3);
+    for _ in 0..8 {
+        let filter = queries.filter(3);
+        std::fs::write(
+            dir.join("rule.yml"),
+            output(dir, &["search", &filter, "--as-rule", "Saved: 1"]),
+        )
+        .unwrap();
+        let explained = json(
+            dir,
+            &[&["rules", "explain", "Saved: 1", "--rules", "rule.yml", "--json"][..], &LOGS]
+                .concat(),
         );
-        for node in 1..=count {
-            let path = temp.path().join(format!("watchfire-cluster/eu-{node}.toml"));
-            std::fs::write(&path, std::fs::read_to_string(&path).unwrap() + tables).unwrap();
-        }
-        let region = Self { nodes: NodeProcesses::take_over(up, temp.path()), temp, port };
-        until("a quorum is up", || {
-            run(region.dir(), &["cluster", "flag", "up", "1"]).status.success().then_some(())
-        });
-        region
-    }
-
-    fn dir(&self) -> &Path {
-        self.temp.path()
-    }
-
-    fn run(&self, line: &str) -> String {
-        output(self.dir(), &line.split(' ').collect::<Vec<_>>())
-    }
-
-    /// Returns the files with this extension in a node's archive.
-    fn files(&self, node: &str, extension: &str) -> Vec<PathBuf> {
-        files(self.dir(), node, extension)
+        assert_eq!(explained["matches"], search(dir, &filter, &LOGS)["matched"], "{filter}");
     }
 }
 
-/// A process that is killed on drop.
-struct Running(Child);
-
-impl Drop for Running {
-    fn drop(&mut self) {
-        let _ = self.0.kill().and(self.0.wait());
-    }
-}
-
-fn files(dir: &Path, node: &str, extension: &str) -> Vec<PathBuf> {
-    let all = std::fs::read_dir(dir.join(format!("watchfire-cluster/{node}/archive")));
-    let paths = all.into_iter().flatten().map(|entry| entry.unwrap().path());
-    paths.filter(|path| path.extension().is_some_and(|it| it == extension)).collect()
-}
-
-fn search(dir: &Path, query: &str, more: &[&str]) -> Value {
-    json(dir, &[&["search", query, "--output", "json"], more].concat())
-}
-
-/// Waits until the archive has this many records. A slow disk does not delay an acknowledgement.
-fn wait_for_records(dir: &Path, count: u64) {
-    until(&format!("the archive has {count} records"), || {
-        let printed = run(dir, &["search", "* | count"]).stdout;
-        (printed == format!("{count}\n").as_bytes()).then_some(())
+#[test]
+fn log_text_stays_text_and_mistakes_are_explained() {
+    let temp = tempfile::tempdir().unwrap();
+    let dir = temp.path();
+    let record = serde_json::json!({
+        "time": "2026-01-05T08:00:00Z", "user": "=cmd|\u{1b}[2J", "path": r"C:\Temp\a*b"
     });
-}
-
-/// Returns the result of a search once it lacks nothing.
-fn complete_search(dir: &Path, query: &str, more: &[&str]) -> Value {
-    until("every node answers the search", || {
-        let output = run(dir, &[&["search", query, "--output", "json"], more].concat());
-        let found: Value = serde_json::from_slice(&output.stdout).ok()?;
-        found["missing"].as_array()?.is_empty().then_some(found)
-    })
-}
-
-/// Returns whether Python has these modules, and otherwise skips the test.
-fn has_python(modules: &str) -> bool {
-    let check =
-        std::process::Command::new("python3").args(["-c", &format!("import {modules}")]).output();
-    let is_installed = check.is_ok_and(|it| it.status.success());
-    if !is_installed {
-        testkit::skip(&format!("Python lacks {modules}"));
+    std::fs::write(dir.join("app.json"), format!("{record}\n{{\"cut\n")).unwrap();
+    for query in [r"C:\Temp\a", r"path:*\temp\a\*b", "product:unparsed"] {
+        assert_eq!(search(dir, query, &["app.json"])["matched"], 1, "{query}");
     }
-    is_installed
-}
-
-fn python(dir: &Path, script: &str, arguments: &[&str]) -> String {
-    let mut command = std::process::Command::new("python3");
-    crate::nodes::run_ok(command.current_dir(dir).args(["-c", script]).args(arguments))
+    assert!(
+        output(dir, &["search", "user:* | top user", "app.json", "--output", "csv"])
+            .contains("\n'=cmd")
+    );
+    assert!(!output(dir, &["search", "* | top user", "app.json"]).contains('\u{1b}'));
+    std::fs::write(dir.join("junk.log"), "x y\n".repeat(50_000)).unwrap();
+    assert!((1_000..5_000).contains(&count(dir, "junk.log")), "rejected lines are not joined");
+    let failed = run(dir, &["search", "user:(ann", "app.json"]);
+    assert_eq!(failed.status.code(), Some(1));
+    assert!(text(&failed.stderr).contains("parenthesis is not closed"));
 }

@@ -1,8 +1,6 @@
 //! Tests of `watchfire bench --jobs`.
 
-use crate::bundle::run;
-use crate::cluster::text;
-use crate::command::watchfire;
+use crate::support::command::{text, try_run, watchfire};
 use std::os::unix::fs::PermissionsExt as _;
 
 const SMALL: [&str; 6] = ["bench", "--jobs", "--rounds", "1", "--hours", "0.4"];
@@ -38,7 +36,7 @@ fn jobs_are_measured_for_both_binaries_and_the_peer() {
 #[test]
 fn unusable_arguments_are_named() {
     let temp = tempfile::tempdir().unwrap();
-    let error = |more: [&str; 2]| run(temp.path(), &[&SMALL[..], &more].concat()).unwrap_err();
+    let error = |more: [&str; 2]| try_run(temp.path(), &[&SMALL[..], &more].concat()).unwrap_err();
     assert!(error(["--sigma", "."]).contains("rules/windows"));
     assert!(error(["--beside", "/bin/false"]).contains("false detect sample --no-state"));
 }

@@ -1,43 +1,16 @@
 //! Tests of one-shot commands: their output, inputs and exit codes.
 
-use crate::conn::{Conn, SCAN_EVERY};
+use crate::support::command::{run, signal, text, wait, watchfire};
+use crate::support::conn::{Conn, SCAN_EVERY};
 use serde_json::Value;
-use std::io::Write;
+use std::io::Write as _;
 use std::path::Path;
-use std::process::{Child, Command, Output, Stdio};
+use std::process::{Output, Stdio};
 use std::time::Duration;
 use store::Store;
 
-/// Returns a command for the binary that keeps its state in `dir` and ignores the caller's
-/// `RUST_LOG`.
-pub fn watchfire(dir: &Path) -> Command {
-    let mut command = Command::new(env!("CARGO_BIN_EXE_watchfire"));
-    command.env_remove("RUST_LOG").env("XDG_STATE_HOME", dir).current_dir(dir);
-    command
-}
-
-/// Sends the named signal to `child`.
-pub fn signal(child: &Child, name: &str) {
-    assert!(signal_process(child.id(), name));
-}
-
-/// Sends the named signal to a process and returns whether that succeeded. Uses the shell's
-/// built-in `kill`, because minimal systems lack the program.
-#[must_use]
-pub fn signal_process(id: u32, name: &str) -> bool {
-    Command::new("sh").args(["-c", &format!("kill -s {name} {id}")]).status().unwrap().success()
-}
-
-fn run(dir: &Path, arguments: &[&str]) -> Output {
-    watchfire(dir).args(arguments).output().unwrap()
-}
-
 fn code(output: &Output) -> i32 {
     output.status.code().unwrap_or(-1)
-}
-
-fn text(bytes: &[u8]) -> String {
-    String::from_utf8_lossy(bytes).into_owned()
 }
 
 fn write_file(dir: &Path, name: &str, content: &str) {
@@ -185,7 +158,7 @@ fn interrupted_run_prints_partial_results_and_exits_130() {
     // The pipe stays open, so only the signal can end the run.
     std::thread::sleep(Duration::from_secs(2));
     signal(&child, "INT");
-    let output = crate::follow::wait(child, Duration::from_secs(20));
+    let output = wait(child, Duration::from_secs(20));
     drop(stdin);
     assert_eq!(code(&output), 130, "{}", text(&output.stderr));
     let json: Value = serde_json::from_slice(&output.stdout).unwrap();

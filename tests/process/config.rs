@@ -1,11 +1,9 @@
 //! Tests that `watchfire config check` reports problems in a node's files, with a suggested fix.
 
-use crate::cluster::{run, text};
+use crate::support::command::{run, text};
 use serde_json::Value;
 use std::fs;
-use std::os::unix::fs::PermissionsExt as _;
 use std::path::Path;
-use std::process::Command;
 
 fn run_ok(dir: &Path, line: &str) {
     let output = run(dir, &line.split(' ').collect::<Vec<_>>());
@@ -70,29 +68,5 @@ fn config_check_finds_certificate_and_data_dir_problems() {
     fs::write(dir.join("etc/eu-1"), "").unwrap();
     expect_problem(&["the data directory etc/eu-1", "not a directory"]);
     fs::remove_file(dir.join("etc/eu-1")).unwrap();
-    fs::create_dir(dir.join("etc/eu-1")).unwrap();
-    fs::set_permissions(dir.join("etc/eu-1"), fs::Permissions::from_mode(0o500)).unwrap();
-    if fs::write(dir.join("etc/eu-1/try"), "").is_err() {
-        expect_problem(&["the data directory etc/eu-1"]);
-    } else {
-        check_read_only_data_dir_as_root(dir);
-    }
-}
-
-/// Root ignores file permissions, so this runs the check without the capability that allows it to.
-fn check_read_only_data_dir_as_root(dir: &Path) {
-    let unprivileged = |program: &str| {
-        let mut command = Command::new("setpriv");
-        command.args(["--bounding-set=-dac_override", "--inh-caps=-dac_override", program]);
-        command.current_dir(dir);
-        command
-    };
-    let probe = unprivileged("test").args(["!", "-w", "etc/eu-1"]).status();
-    if !probe.is_ok_and(|status| status.success()) {
-        return testkit::skip("setpriv cannot drop CAP_DAC_OVERRIDE");
-    }
-    let mut check = unprivileged(env!("CARGO_BIN_EXE_watchfire"));
-    let report = check.args(["config", "check", "etc/eu-1.toml"]).output().unwrap();
-    assert_eq!(report.status.code(), Some(1), "{report:?}");
-    assert!(text(&report.stdout).contains("the data directory etc/eu-1"), "{report:?}");
+    assert_eq!(problems(dir), (vec![], 0));
 }

@@ -1,90 +1,13 @@
 //! Tests of flood detection. The floods exist only as log records.
 
-use crate::cluster::{TestCluster, until};
-use crate::fixtures::items;
-use crate::floods::{START, findings, json, output};
-use crate::ports::reserve_ports;
+use crate::support::command::{json, output};
+use crate::support::queries::findings;
+use crate::support::scenarios::ddos::{Log, VICTIM, busy_server, datagrams, outsider, titles};
 use serde_json::{Value, json};
-use std::net::Ipv4Addr;
-use std::path::Path;
-
-const VICTIM: &str = "10.0.0.80";
-
-/// Returns the `n`th external address.
-fn outsider(n: u32) -> String {
-    Ipv4Addr::from_bits((60 << 24) + n * 256 + 9).to_string()
-}
-
-/// Zeek connection records.
-#[derive(Default)]
-pub struct Log(Vec<Value>);
-
-impl Log {
-    /// Adds `per_second` records in each of the `seconds`. By default, each is a SYN from another
-    /// source to the victim, without a count of replies.
-    fn with(
-        mut self,
-        seconds: std::ops::Range<u32>,
-        per_second: u32,
-        fields: impl Fn(u32) -> Value,
-    ) -> Self {
-        for n in seconds.start * per_second..seconds.end * per_second {
-            let mut record = json!({
-                "ts": START as f64 + f64::from(n) / f64::from(per_second),
-                "uid": format!("C{}", self.0.len()), "id.orig_h": outsider(n),
-                "id.orig_p": 40_000 + n % 9_000, "id.resp_h": VICTIM, "id.resp_p": 443,
-                "proto": "tcp", "conn_state": "S0", "orig_pkts": 1,
-            });
-            record.as_object_mut().unwrap().extend(fields(n).as_object().unwrap().clone());
-            self.0.push(record);
-        }
-        self
-    }
-
-    /// Returns a SYN flood of 300 packets per second on 10.0.0.80.
-    pub fn syn_flood() -> Self {
-        Self::default().with(0..12, 300, |_| json!({ "resp_pkts": 0 }))
-    }
-
-    /// Writes the records to `conn.log`, in the order of time.
-    pub fn write(mut self, dir: &Path) {
-        let time = |record: &Value| record["ts"].as_f64().unwrap();
-        self.0.sort_by(|a, b| time(a).total_cmp(&time(b)));
-        let lines: String = self.0.iter().map(|record| format!("{record}\n")).collect();
-        std::fs::write(dir.join("conn.log"), lines).unwrap();
-    }
-
-    /// Returns the number of findings and the titles of the incidents.
-    fn detect(self) -> (u64, Vec<String>) {
-        let temp = tempfile::tempdir().unwrap();
-        self.write(temp.path());
-        let report = json(temp.path(), &["detect", "conn.log", "--no-state", "--json"]);
-        (report["findings"].as_u64().unwrap(), titles(&report["incidents"]))
-    }
-}
-
-fn titles(incidents: &Value) -> Vec<String> {
-    let mut all: Vec<_> = items(incidents).map(|it| it["title"].as_str().unwrap().into()).collect();
-    all.sort_unstable();
-    all
-}
-
-/// Returns the fields of a one-way record of `packets` datagrams of 1,000 bytes.
-fn datagrams(port: u32, packets: u32) -> Value {
-    json!({
-        "proto": "udp", "conn_state": "OTH", "id.orig_p": port, "orig_pkts": packets,
-        "orig_ip_bytes": packets * 1_000,
-    })
-}
 
 fn merged(mut fields: Value, more: Value) -> Value {
     fields.as_object_mut().unwrap().extend(more.as_object().unwrap().clone());
     fields
-}
-
-/// Returns a log in which the victim receives 1,000 datagrams per second for three minutes.
-fn busy_server() -> Log {
-    Log::default().with(0..180, 5, |_| datagrams(4_000, 200))
 }
 
 #[test]
@@ -204,35 +127,4 @@ fn flood_from_one_source_names_the_source() {
     let log = Log::default().with(0..13, 1_000, |_| json!({ "id.orig_h": "45.2.0.3" }));
     let title = "Single-source SYN flood from 45.2.0.3 against 10.0.0.80";
     assert_eq!(log.detect(), (1, vec![title.into()]));
-}
-
-#[test]
-fn three_nodes_report_the_floods_that_detect_reports() {
-    let temp = tempfile::tempdir().unwrap();
-    let dir = temp.path();
-    // The slow start of the second flood looks like a scan, and joins its incident.
-    let other = |_| json!({ "id.resp_h": "10.0.7.1" });
-    let log = busy_server().with(180..200, 20, |_| datagrams(4_000, 1_000));
-    log.with(200..210, 5, other).with(210..220, 200, other).write(dir);
-    let expected = [
-        "SYN flood against 10.0.7.1: 200 packets/s (usually none)",
-        "UDP flood against 10.0.0.80: 20,000 packets/s (usually at most 1,000), 160 Mbit/s",
-    ];
-    assert_eq!(titles(&json(dir, &["detect", "conn.log", "--json"])["incidents"]), expected);
-    let counts = |source: &[&str]| {
-        let describe = |it: &Value| format!("{} {}", it["id"], it["verdicts"]);
-        let mut all: Vec<_> = findings(dir, source).iter().map(describe).collect();
-        all.sort_unstable();
-        all
-    };
-    let alone = counts(&["--state"]);
-
-    let _up = TestCluster::start(dir, reserve_ports(), &[]);
-    output(dir, &["send", "conn.log"]);
-    for node in ["eu-1", "us-1", "ap-1"] {
-        until("the node has the same findings and incidents", || {
-            let listed = json(dir, &["findings", "incidents", "--output", "json", "--node", node]);
-            (titles(&listed) == expected && counts(&["--node", node]) == alone).then_some(())
-        });
-    }
 }

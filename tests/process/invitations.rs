@@ -1,103 +1,11 @@
-//! Tests of joining a multi-process cluster with an invitation token.
+//! Tests of invalid and expired invitation tokens.
 
-use crate::cluster::{TestCluster, run, text, until};
-use crate::command::watchfire;
-use crate::ports::reserve_ports;
+use crate::support::command::{run, text};
+use crate::support::scenarios::invitations::{Invitation, assert_refused, try_join};
+use crate::support::wait::until;
 use admin::adapters::enrollment::JoinToken;
-use serde_json::Value;
-use std::fs;
-use std::io::{BufRead as _, BufReader, Write as _};
+use std::io::Write as _;
 use std::net::{TcpListener, TcpStream};
-use std::os::unix::fs::PermissionsExt as _;
-use std::path::Path;
-use std::process::{Child, Output, Stdio};
-
-/// A running `ca invite` process and its token.
-struct Invitation {
-    child: Child,
-    out: BufReader<std::process::ChildStdout>,
-    token: String,
-}
-
-impl Invitation {
-    fn start(dir: &Path, ca_dir: &str, more: &[&str]) -> Self {
-        let mut child = watchfire(dir)
-            .args(["ca", "invite", "eu-2", "--region", "eu", "--folder", ca_dir])
-            .args(["--listen", "127.0.0.1:0"])
-            .args(more)
-            .stdout(Stdio::piped())
-            .stderr(Stdio::piped())
-            .spawn()
-            .unwrap();
-        let mut out = BufReader::new(child.stdout.take().unwrap());
-        let token = loop {
-            let mut line = String::new();
-            assert!(out.read_line(&mut line).unwrap() > 0, "no token was printed");
-            if let Some(token) = line.trim().strip_prefix("watchfire join ") {
-                break token.to_owned();
-            }
-        };
-        Self { child, out, token }
-    }
-
-    /// Waits for the process to exit, and returns whether it succeeded and its output.
-    fn finish(mut self) -> (bool, String) {
-        let mut printed = String::new();
-        std::io::Read::read_to_string(&mut self.out, &mut printed).unwrap();
-        let output = self.child.wait_with_output().unwrap();
-        (output.status.success(), printed + &text(&output.stderr))
-    }
-}
-
-fn try_join(dir: &Path, token: &str, node_dir: &str) -> Output {
-    run(dir, &["join", token, "--folder", node_dir, "--listen", "127.0.0.1:1", "--prepare"])
-}
-
-/// Asserts that joining fails with the `expected` message and writes nothing.
-fn assert_refused(dir: &Path, token: &str, expected: &str) {
-    let output = try_join(dir, token, "nothing");
-    let error = text(&output.stderr);
-    assert!(!output.status.success() && error.contains(expected), "{expected}: {error}");
-    assert!(!dir.join("nothing").exists(), "{expected}: something was written");
-}
-
-#[test]
-fn node_joins_with_single_use_token() {
-    let temp = tempfile::tempdir().unwrap();
-    let dir = &temp.path().canonicalize().unwrap();
-    let port = reserve_ports();
-    let _up = TestCluster::start(dir, port, &["--regions", "eu"]);
-    let own = format!("127.0.0.1:{}", port + 1);
-    let invitation = Invitation::start(dir, "watchfire-cluster", &[]);
-    let token = invitation.token.clone();
-    let mut node = watchfire(dir)
-        .args(["join", &token, "--folder", "new", "--listen", &own, "--while-stdin"])
-        .stdin(Stdio::piped())
-        .stdout(Stdio::null())
-        .stderr(Stdio::piped())
-        .spawn()
-        .unwrap();
-    let (succeeded, printed) = invitation.finish();
-    assert!(succeeded && printed.contains("eu-2 has its certificate"), "{printed}");
-    // The token cannot be reused, because the inviter has exited. Meanwhile the node becomes a
-    // member.
-    assert_refused(dir, &token, "cannot reach");
-    until("the node is a member", || {
-        let all = run(dir, &["cluster", "members", "--output", "json"]);
-        let all: Value = serde_json::from_slice(&all.stdout).ok()?;
-        let member = all.as_object()?.values().find(|m| m["name"] == "eu-2")?.clone();
-        (member["admitted"] == true && member["address"] == *own).then_some(())
-    });
-    let mode = fs::metadata(dir.join("new/eu-2.key")).unwrap().permissions().mode();
-    assert_eq!(mode & 0o777, 0o600);
-    let check = run(dir, &["config", "check", "new/node.toml"]);
-    assert!(check.status.success(), "{}", text(&check.stderr));
-    // The node generated its own key, so the CA directory has no copy.
-    assert!(!dir.join("watchfire-cluster/eu-2.key").exists());
-    drop(node.stdin.take());
-    let ended = node.wait_with_output().unwrap();
-    assert!(ended.status.success(), "{}", text(&ended.stderr));
-}
 
 #[test]
 fn invalid_token_is_rejected_without_writing_files() {

@@ -1,7 +1,7 @@
 //! Tests that labelling a finding affects the next run and can be undone.
 
-use crate::command::watchfire;
-use crate::conn::Conn;
+use crate::support::command::watchfire;
+use crate::support::conn::Conn;
 use serde_json::Value;
 use std::path::Path;
 

@@ -1,30 +1,11 @@
 //! Tests that logons are counted as attempts, and that slow attacks are told from people.
 
-use crate::fixtures::{Cluster, items};
-use crate::floods::json;
+use crate::support::command::json;
+use crate::support::queries::items;
+use crate::support::scenarios::logons::{
+    OUTSIDE, accepted, failed, line, repeat, spray_with_success, sshd,
+};
 use serde_json::Value;
-
-const OUTSIDE: &str = "198.51.100.7";
-
-/// Returns a syslog line of web1, `secs` seconds after the start of 5 January.
-fn line(secs: i64, tag: &str, message: &str) -> String {
-    let (day, hour, minute) = (5 + secs / 86_400, secs / 3_600 % 24, secs / 60 % 60);
-    format!("Jan {day:2} {hour:02}:{minute:02}:{:02} web1 {tag}: {message}\n", secs % 60)
-}
-
-/// Returns a line of sshd about the connection that started at `start`.
-fn sshd((start, delay): (i64, i64), result: &str, user: &str, from: &str) -> String {
-    let message = format!("{result} for {user} from {from} port {} ssh2", 1_024 + start % 60_000);
-    line(start + delay, &format!("sshd[{start}]"), &message)
-}
-
-fn failed(secs: i64, user: &str, from: &str) -> String {
-    sshd((secs, 0), "Failed password", user, from)
-}
-
-fn accepted(secs: i64, user: &str, from: &str) -> String {
-    sshd((secs, 0), "Accepted password", user, from)
-}
 
 fn pam(secs: i64, module: &str, user: &str, from: &str) -> String {
     let message = format!("{module}(sshd:auth): authentication failure; rhost={from} user={user}");
@@ -39,10 +20,6 @@ fn typo(secs: i64, user: &str, from: &str) -> String {
         + &pam(secs, "pam_sss", user, from)
         + &sshd((secs, 2), "Failed password", user, from)
         + &line(secs + 5, &format!("sshd-session[{secs}]"), &format!("{closed} [preauth]"))
-}
-
-fn repeat(count: i64, lines: impl Fn(i64) -> String) -> String {
-    (0..count).map(lines).collect()
 }
 
 /// Returns the incidents of at least medium severity.
@@ -160,11 +137,6 @@ fn slow_and_hidden_attacks_are_reported() {
     }
 }
 
-fn spray_with_success() -> String {
-    repeat(30, |n| failed(n * 900, &format!("user{n}"), OUTSIDE))
-        + &accepted(30_000, "kim", OUTSIDE)
-}
-
 #[test]
 fn logon_after_an_attack_is_critical_and_names_the_account() {
     let guess = |count, gap| {
@@ -193,50 +165,6 @@ fn logon_after_an_attack_is_critical_and_names_the_account() {
         assert!(title.starts_with("Attacker logged on as kim: "), "{title}");
         assert!(items(&incident["actors"]).any(|it| it["name"] == OUTSIDE), "{incident}");
         assert_eq!(incident["severity_id"], 5, "{title}");
-    }
-}
-
-#[test]
-fn cluster_reports_a_logon_after_a_slow_spray() {
-    let cluster = Cluster::start();
-    std::fs::write(cluster.dir().join("auth.log"), spray_with_success()).unwrap();
-    cluster.run("send auth.log --year 2026");
-    crate::cluster::until("the finding names the account", || {
-        cluster.run("findings list --output json").contains("account kim").then_some(())
-    });
-}
-
-#[test]
-fn local_time_of_nxlog_follows_the_time_zone() {
-    let temp = tempfile::tempdir().unwrap();
-    let record = r#"{"EventTime":"2026-07-01 11:00:05","EventID":1102,"Channel":"Security",
-        "Hostname":"ws1"}"#;
-    std::fs::write(temp.path().join("nx.json"), record.replace('\n', "")).unwrap();
-    for zone in ["+02:00", "Europe/Berlin"] {
-        let arguments = ["detect", "nx.json", "--no-state", "--json", "--timezone", zone];
-        let report = json(temp.path(), &arguments);
-        assert_eq!(report["incidents"][0]["first_seen"]["time"], "2026-07-01T09:00:05Z", "{zone}");
-    }
-}
-
-#[test]
-fn cluster_reads_times_with_the_zone_and_date_order_of_send() {
-    if "Europe/Berlin".parse::<host::timezone::Timezone>().is_err() {
-        return testkit::skip("tzdata is not installed");
-    }
-    let cluster = Cluster::start();
-    let guesses = |from: &str| repeat(30, |n| failed(36_000 + n, "root", from));
-    let log = guesses("198.51.100.1") + &guesses("198.51.100.2").replace("Jan", "Jul");
-    std::fs::write(cluster.dir().join("auth.log"), log).unwrap();
-    cluster.run("send auth.log --year 2026 --timezone Europe/Berlin");
-    let probe = |n| format!("08/09/2026 10:00:{n:02},10.1.0.66,10.1.0.5,{},tcp,REJ\n", 1_000 + n);
-    let table = "time,src_ip,dst_ip,dst_port,proto,conn_state\n".to_owned() + &repeat(40, probe);
-    std::fs::write(cluster.dir().join("flows.csv"), table).unwrap();
-    cluster.run("send flows.csv --date-order mdy --timezone Europe/Berlin");
-    for time in ["2026-01-05T09:00:", "2026-07-05T08:00:", "2026-08-09T08:00:"] {
-        crate::cluster::until("a finding has the time in UTC", || {
-            cluster.run("findings list --output json").contains(time).then_some(())
-        });
     }
 }
 

@@ -1,23 +1,9 @@
 //! Tests internal networks, and the scans and beacons that connection states alone do not show.
 
-use crate::cluster::{run, text, until};
-use crate::fixtures::{Cluster, items};
-use crate::floods::json;
+use crate::support::command::{json, run, run_line, text};
+use crate::support::queries::items;
+use crate::support::scenarios::networks::{log, pings, proxied_beacon, requests, spread};
 use serde_json::{Value, json};
-
-/// Returns `count` Zeek records, `gap` seconds apart. `fields` replace the defaults.
-fn log(count: u32, gap: f64, fields: impl Fn(u32) -> Value) -> String {
-    let record = |n: u32| {
-        let mut record = json!({
-            "ts": 1_767_600_000.0 + f64::from(n) * gap, "uid": format!("C{n}"),
-            "id.orig_h": "10.0.0.66", "id.orig_p": 40_000 + n, "id.resp_h": "10.0.0.5",
-            "id.resp_p": 443,
-        });
-        record.as_object_mut().unwrap().extend(fields(n).as_object().unwrap().clone());
-        format!("{record}\n")
-    };
-    (0..count).map(record).collect()
-}
 
 /// Returns the titles of the incidents.
 fn detect(log: &str, options: &[&str]) -> Vec<String> {
@@ -26,17 +12,6 @@ fn detect(log: &str, options: &[&str]) -> Vec<String> {
     let report =
         json(temp.path(), &[&["detect", "zeek.json", "--no-state", "--json"], options].concat());
     items(&report["incidents"]).map(|it| it["title"].as_str().unwrap().to_owned()).collect()
-}
-
-/// Returns the connections of a host with a public address that opens SMB on fifty others.
-fn spread(network: &str, is_marked: Option<bool>) -> String {
-    log(50, 2.0, |n| {
-        json!({
-            "id.orig_h": format!("{network}.200"), "id.resp_h": format!("{network}.{}", n + 1),
-            "id.resp_p": 445, "proto": "tcp", "conn_state": if n % 3 == 0 { "REJ" } else { "SF" },
-            "orig_bytes": 900, "resp_bytes": 900, "local_orig": is_marked, "local_resp": is_marked,
-        })
-    })
 }
 
 #[test]
@@ -51,21 +26,15 @@ fn public_addresses_are_internal_if_listed_or_marked() {
     assert!(text(&refused.stderr).contains("is not a network such as"));
 }
 
-/// Runs a command that must succeed.
-fn succeed(dir: &std::path::Path, line: &str) {
-    let output = run(dir, &line.split(' ').collect::<Vec<_>>());
-    assert!(output.status.success(), "{line}: {output:?}");
-}
-
 #[test]
 fn ordinary_hours_with_public_addresses_raise_no_incident() {
     let temp = tempfile::tempdir().unwrap();
     // Suricata does not mark local addresses.
     let generate = "generate --out day --hours 2 --public-addresses --format eve --format auth";
-    succeed(temp.path(), generate);
+    run_line(temp.path(), generate);
     let log = std::fs::read_to_string(temp.path().join("day/auth.log")).unwrap();
     assert!(log.contains("pam_sss(sshd:auth): authentication failure") && log.contains(" 240.20."));
-    succeed(
+    run_line(
         temp.path(),
         "detect day --no-state --fail-on medium --internal-networks 240.20.0.0/16",
     );
@@ -81,29 +50,10 @@ fn training_learns_the_baselines_of_listed_networks() {
         })
     });
     std::fs::write(temp.path().join("conn.json"), flows).unwrap();
-    succeed(temp.path(), "train conn.json --output own --internal-networks 192.0.2.0/24");
-    succeed(temp.path(), "train conn.json --output other");
+    run_line(temp.path(), "train conn.json --output own --internal-networks 192.0.2.0/24");
+    run_line(temp.path(), "train conn.json --output other");
     let size = |name| temp.path().join(name).metadata().unwrap().len();
     assert!(size("own") > size("other"));
-}
-
-#[test]
-fn cluster_applies_its_internal_networks() {
-    let cluster = Cluster::start();
-    assert_eq!(cluster.run("cluster networks"), "no public networks are internal\n");
-    assert_eq!(cluster.run("cluster networks 192.0.2.9/24"), "192.0.2.0/24\n");
-    std::fs::write(cluster.dir().join("conn.json"), spread("192.0.2", None)).unwrap();
-    assert_eq!(cluster.run("cluster networks"), "192.0.2.0/24\n");
-    // The site's owner may get the list a moment later. A log under a new name is analyzed again.
-    let mut attempt = 0;
-    until("the lateral movement is reported", || {
-        attempt += 1;
-        cluster.run(&format!("send conn.json --source try{attempt}"));
-        cluster.run("findings list --output json").contains("lateral_movement").then_some(())
-    });
-    let refused = run(cluster.dir(), &["cluster", "flag", "internal-networks", "192.0.2/24"]);
-    assert!(text(&refused.stderr).contains("is not a network such as"), "{refused:?}");
-    assert_eq!(cluster.run("cluster networks --clear"), "no public networks are internal\n");
 }
 
 #[test]
@@ -172,17 +122,6 @@ fn scans_are_found_in_flow_tables() {
     }
 }
 
-/// Returns `count` pings, `gap` seconds apart, that cycle through a hundred hosts.
-fn pings(count: u32, gap: f64, is_answered: fn(u32) -> bool) -> String {
-    log(count, gap, |n| {
-        json!({
-            "proto": "icmp", "conn_state": "OTH", "id.orig_p": 8, "id.resp_p": 0,
-            "id.resp_h": format!("10.0.1.{}", n % 100 + 1), "orig_pkts": 1,
-            "resp_pkts": u8::from(is_answered(n)),
-        })
-    })
-}
-
 #[test]
 fn ping_sweep_is_told_from_monitoring_and_errors() {
     let suricata = |kind: u8| {
@@ -205,21 +144,6 @@ fn ping_sweep_is_told_from_monitoring_and_errors() {
     ] {
         assert_eq!(detect(&log, &[]).len(), incidents, "{case}");
     }
-}
-
-/// Returns 35 requests to an internal web proxy, a minute apart. `fields` replace the defaults.
-fn requests(host: &str, uri: &str, fields: &Value) -> String {
-    log(35, 60.0, |_| {
-        let mut request = json!({
-            "id.resp_p": 3_128, "trans_depth": 1, "method": "GET", "host": host, "uri": uri,
-        });
-        request.as_object_mut().unwrap().extend(fields.as_object().cloned().unwrap_or_default());
-        request
-    })
-}
-
-fn proxied_beacon() -> String {
-    requests("c2.example.com:443", "c2.example.com:443", &json!({ "method": "CONNECT" }))
 }
 
 #[test]
@@ -250,19 +174,6 @@ fn popular_hosting_service_does_not_hide_a_beacon() {
         detect(&sessions, &[]).len()
     };
     assert_eq!([count("cloudfront.net"), count("example.com")], [1, 0]);
-}
-
-#[test]
-fn cluster_reports_a_ping_sweep_and_a_proxied_beacon() {
-    let cluster = Cluster::start();
-    for (file, log, rule) in [
-        ("conn.json", pings(100, 0.1, |_| false), "Fast host sweep"),
-        ("http.json", proxied_beacon(), "C2 beaconing to one server name over HTTP"),
-    ] {
-        std::fs::write(cluster.dir().join(file), log).unwrap();
-        cluster.run(&format!("send {file} --source {}", file.trim_end_matches(".json")));
-        until(rule, || cluster.run("findings list --output json").contains(rule).then_some(()));
-    }
 }
 
 #[test]

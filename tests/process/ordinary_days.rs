@@ -1,8 +1,7 @@
 //! Tests that ordinary days of cloud, identity and web logs are read completely and stay quiet.
 
-use crate::cluster::{run, text};
-use crate::fixtures::items;
-use crate::floods::{json, output};
+use crate::support::command::{json, output, run, text};
+use crate::support::queries::items;
 use serde_json::Value;
 use std::path::Path;
 

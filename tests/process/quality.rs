@@ -1,7 +1,7 @@
 //! Tests that a source whose data degrades midway is reported, and that the unmodified source is
 //! not.
 
-use crate::command::watchfire;
+use crate::support::command::watchfire;
 use serde_json::Value;
 use std::path::Path;
 

@@ -1,6 +1,6 @@
 //! Tests of adding rules to a state directory from directories, archives and URLs.
 
-use crate::command::watchfire;
+use crate::support::command::watchfire;
 use rustls::pki_types::PrivateKeyDer;
 use rustls::{ServerConfig, ServerConnection, Stream};
 use std::io::{Read as _, Write as _};

@@ -1,7 +1,7 @@
 //! Tests of the `exceptions` and `indicators` commands.
 
-use crate::command::watchfire;
-use crate::conn::{Conn, SCAN_EVERY};
+use crate::support::command::watchfire;
+use crate::support::conn::{Conn, SCAN_EVERY};
 use serde_json::Value;
 use std::path::Path;
 

@@ -1,7 +1,7 @@
 //! Tests that `detect` reports the records it could not analyze, and counts all others once.
 
-use crate::cluster::{run, text, until};
-use crate::command::{signal, watchfire};
+use crate::support::command::{run, signal, text, wait, watchfire};
+use crate::support::wait::until;
 use serde_json::Value;
 use std::io::Write as _;
 use std::path::Path;
@@ -83,7 +83,7 @@ fn follow_after_detect_reads_only_new_records() {
         std::fs::read_to_string(dir.join("out")).ok().filter(|it| it.contains("198.51.100.8"))
     });
     signal(&follower, "TERM");
-    let output = crate::follow::wait(follower, Duration::from_secs(20));
+    let output = wait(follower, Duration::from_secs(20));
     let summary: Value = serde_json::from_slice(&output.stdout).unwrap();
     assert!(summary["verdicts"]["total"].as_u64().unwrap() <= 100, "{summary}");
     assert_eq!(stored_verdicts(dir, "198.51.100.7"), before);

@@ -1,23 +1,8 @@
 //! Tests of command names, the choice between a cluster and local state, and the `detect` summary.
 
-use crate::cluster::TestCluster;
-use crate::command::watchfire;
-use crate::conn::{Conn, SCAN_EVERY};
-use crate::nodes::run_ok;
-use crate::ports::reserve_ports;
-use std::path::Path;
-
-/// Runs a command line that must succeed, and returns its standard output and standard error.
-fn run(dir: &Path, line: &str) -> String {
-    run_ok(watchfire(dir).args(line.split(' ')))
-}
-
-/// Runs `detect` on a scan with the default state, and returns the ID that it offers to explain.
-fn detect_scan(dir: &Path) -> String {
-    std::fs::write(dir.join("scan.log"), Conn::log(7, 0.2, true, SCAN_EVERY + 200)).unwrap();
-    let summary = run(dir, "detect scan.log");
-    summary.split_once("watchfire explain ").unwrap().1[..12].to_owned()
-}
+use crate::support::command::{run_ok, watchfire};
+use crate::support::conn::Conn;
+use crate::support::scenarios::usability::{detect_scan, run};
 
 #[test]
 fn corrupt_state_error_names_the_file() {
@@ -41,43 +26,6 @@ fn threats_is_an_alias_of_findings() {
     assert_eq!(run(dir, "threats list --state"), listed);
     let help = run(dir, "--help");
     assert!(help.contains("\n  findings ") && !help.contains("\n  threats "), "{help}");
-}
-
-#[test]
-fn commands_use_the_local_cluster_only_while_it_runs() {
-    let temp = tempfile::tempdir().unwrap();
-    let dir = temp.path();
-    let expect = |line: &str, expected: &str| {
-        let printed = run(dir, line);
-        assert!(printed.contains(expected), "{line}: {printed}");
-    };
-    let id = detect_scan(dir);
-    std::fs::write(dir.join("feed.txt"), "203.0.113.9\n").unwrap();
-    let up = TestCluster::start(dir, reserve_ports(), &["--no-api"]);
-    let changes =
-        ["exceptions add --host 10.9.9.9 --reason shared", "indicators add feed feed.txt"];
-    for change in changes {
-        expect(change, "applied to the cluster");
-    }
-    expect("exceptions list", "shared");
-    expect("exceptions list --state", "no exceptions");
-    expect("indicators list --state", "no lists");
-    expect("indicators add other feed.txt --state own", "applied to the local state (own)");
-    // Only the local state has the finding that `detect` printed.
-    expect(&format!("explain {id}"), "Example 1");
-    expect(&format!("label {id} tp"), "applied to the local state");
-
-    up.stop();
-    expect("exceptions list", "no exceptions");
-    expect("rules list --off", "cannot reach ./watchfire-cluster");
-    let listed = watchfire(dir).args(["findings", "list"]).output().unwrap();
-    assert_eq!(listed.status.code(), Some(1), "an outage is not an empty list: {listed:?}");
-    expect("findings list --state", &id);
-    for change in changes {
-        expect(change, "applied to the local state");
-    }
-    let explicit = ["exceptions", "list", "--cluster", "watchfire-cluster/operator.toml"];
-    assert!(!watchfire(dir).args(explicit).output().unwrap().status.success());
 }
 
 #[test]

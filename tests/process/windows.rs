@@ -1,55 +1,18 @@
 //! Tests the detection of hosts and accounts that exceed their baselines.
 
-use crate::cluster::{TestCluster, run, text, until};
-use crate::command::{signal, watchfire};
-use crate::conn::HEADER;
-use crate::fixtures::{Cluster, items};
-use crate::floods::{findings, json, output};
-use crate::kills::NodeProcesses;
-use crate::limits::{loss_count, metrics};
-use crate::monitoring::wait_for_model;
-use crate::nodes::ThreeNodes;
-use crate::ports::reserve_ports;
-use crate::sites::wait_for_sites;
+use crate::support::command::{json, output, run, signal, text, watchfire};
+use crate::support::conn::HEADER;
+use crate::support::queries::{findings, items};
+use crate::support::scenarios::windows::{assert_verified, flow, office, write};
+use crate::support::wait::until;
 use serde_json::Value;
 use std::fs;
-use std::io::Write;
+use std::io::Write as _;
 use std::ops::Range;
 use std::path::Path;
 use std::process::{Command, Stdio};
-use std::time::{Duration, Instant};
-
-/// Monday, 5 January 2026.
-const MONDAY: i64 = 1_767_571_200;
 
 const TITLE: &str = "Host 10.0.0.7: Possible data exfiltration";
-
-fn flow(minute: i64, host: i64, to: &str, sent: u64) -> String {
-    let time = MONDAY + minute * 60;
-    format!(
-        "{time}.0\tC{minute}x{host}\t10.0.0.{host}\t50000\t{to}\t443\ttcp\tssl\t\
-         1.0\t{sent}\t9000\tSF\t8\t1220\t12\t9480\n"
-    )
-}
-
-/// Returns the flows of thirty hosts that use one server. From Tuesday on, one of them uploads
-/// `megabytes` to a new address each morning.
-fn office(hours: Range<i64>, megabytes: u64) -> String {
-    let mut log = String::new();
-    for minute in hours.start * 60..hours.end * 60 {
-        log.extend(
-            (1..=30).filter(|n| (n + minute) % 15 == 0).map(|n| flow(minute, n, "10.0.1.1", 900)),
-        );
-        if minute > 1_440 && minute % 1_440 == 600 {
-            log += &flow(minute, 7, &format!("45.9.0.{}", minute / 1_440), megabytes * 1_000_000);
-        }
-    }
-    log
-}
-
-fn write(dir: &Path, name: &str, hours: Range<i64>) {
-    fs::write(dir.join(name), HEADER.to_owned() + &office(hours, 90)).unwrap();
-}
 
 /// Returns the incidents of at least medium severity that `detect` reports.
 fn detect(dir: &Path, arguments: &[&str]) -> Vec<Value> {
@@ -62,19 +25,6 @@ fn detect(dir: &Path, arguments: &[&str]) -> Vec<Value> {
 
 fn titles(incidents: &[Value]) -> Vec<&str> {
     incidents.iter().map(|it| it["title"].as_str().unwrap()).collect()
-}
-
-fn assert_verified(dir: &Path, id: &str) {
-    let explained = output(dir, &["explain", "--verify", id]);
-    for expected in [
-        "Possible data exfiltration by 10.0.0.7",
-        "90 MB sent to one rare address in 1 h; previously at most 0; peers at most 0",
-        "verify pca",
-        "verify mixture",
-        "verify inputs: identical",
-    ] {
-        assert!(explained.contains(expected), "{expected}\n{explained}");
-    }
 }
 
 #[test]
@@ -166,47 +116,6 @@ fn training_warns_about_baselines_that_do_not_fit() {
 }
 
 #[test]
-fn cluster_with_an_older_member_refuses_a_bundle_with_baselines() {
-    let world = ThreeNodes::start_at_level(Some(2));
-    let dir = world.dir();
-    for (hours, is_accepted) in [(0..30, false), (0..20, true)] {
-        write(dir, "good.log", hours);
-        output(dir, &["train", "good.log", "--output", "m"]);
-        let registered = run(dir, &["bundle", "register", "m", "--cluster", "operator.toml"]);
-        let error = text(&registered.stderr);
-        assert_eq!(registered.status.success(), is_accepted, "{error}");
-        assert_eq!(error.contains("upgrade all nodes first"), !is_accepted, "{error}");
-    }
-}
-
-#[test]
-fn voters_are_supervised_and_their_loss_is_reported() {
-    let cluster = Cluster::start();
-    wait_for_sites(|| cluster.json("site list --output json"));
-    let send = |hours: Range<i64>| {
-        let name = format!("{}.log", hours.start);
-        write(cluster.dir(), &name, hours);
-        cluster.run(&format!("send {name} --site eu"));
-        let all = findings(cluster.dir(), &["--node", "eu-1"]);
-        all.iter().filter(|it| it["class"] == "exfiltration").count()
-    };
-    let stop = |voter: &str| {
-        cluster.run(&format!("actors stop eu-1 node/detection/detectors/{voter}"));
-        wait_for_model(&cluster, 0, voter, "down");
-    };
-    wait_for_model(&cluster, 0, "pca", "untrained");
-    assert_eq!(send(0..30), 0);
-    wait_for_model(&cluster, 0, "pca", "available");
-    stop("window_forest");
-    assert_eq!(send(30..36), 1, "two voters are enough");
-    stop("pca");
-    assert_eq!(send(36..60), 1, "one is not");
-    assert!(loss_count(&metrics(cluster.port, &cluster.auth), "window_unscored") >= Some(1.0));
-    cluster.run("cluster ml off --model mixture");
-    wait_for_model(&cluster, 0, "mixture", "disabled");
-}
-
-#[test]
 fn follower_keeps_its_baselines_across_a_restart() {
     let temp = tempfile::tempdir().unwrap();
     let dir = temp.path();
@@ -226,47 +135,6 @@ fn follower_keeps_its_baselines_across_a_restart() {
         found.contains("Possible data exfiltration: 10.0.0.7")
     };
     assert_eq!([follow(0..30, "45.8.0.1"), follow(30..36, "45.8.0.2")], [false, true]);
-}
-
-#[test]
-fn cluster_keeps_the_baselines_when_the_owner_dies_and_learns_from_a_label() {
-    let temp = tempfile::tempdir().unwrap();
-    let dir = &temp.path().canonicalize().unwrap();
-    let layout = ["--regions", "eu", "--nodes", "3"];
-    let mut nodes =
-        NodeProcesses::take_over(TestCluster::start(dir, reserve_ports(), &layout), dir);
-    let send = |hours: Range<i64>| {
-        let name = format!("{}.log", hours.start);
-        write(dir, &name, hours);
-        output(dir, &["send", &name, "--site", "eu"]);
-    };
-    let owner = || {
-        let sites = wait_for_sites(|| json(dir, &["site", "list", "--output", "json"]));
-        sites["sites"]["eu"]["owner"].as_str().unwrap().to_owned()
-    };
-    let uploads = || {
-        let all = findings(dir, &["--node", &owner()]).into_iter();
-        all.filter(|it| it["class"] == "exfiltration").collect::<Vec<_>>()
-    };
-    send(0..30);
-    let (first, sent_at) = (owner(), Instant::now());
-    until("a checkpoint has reached its replica", || {
-        let status = json(dir, &["region", "status", "--output", "json"]);
-        let age = status["regions"]["eu"]["nodes"][&first]["checkpoint_sent_ms"].as_u64()?;
-        (u128::from(age) < sent_at.elapsed().as_millis()).then_some(())
-    });
-    nodes.kill(&first);
-    send(30..36);
-    nodes.start(&first);
-    let id = uploads()[0]["id"].as_str().unwrap().to_owned();
-    until("all nodes answer", || run(dir, &["explain", &id]).status.success().then_some(()));
-    assert_verified(dir, &id);
-
-    output(dir, &["label", &id, "fp"]);
-    // Nodes poll for labels every five seconds.
-    std::thread::sleep(Duration::from_secs(15));
-    send(36..60);
-    assert_eq!(uploads().len(), 1);
 }
 
 #[test]

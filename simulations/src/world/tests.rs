@@ -57,7 +57,7 @@ fn library_experiments_pass_first_seed() {
         while let Some((name, text)) = next() {
             let experiment = Experiment::parse(text).unwrap();
             if experiment.world == WorldKind::Processes {
-                // These need the binary and a capable host. See `tests/process/real_nodes.rs`.
+                // These need the binary and a capable host. See `tests/system/real_nodes.rs`.
                 continue;
             }
             let run = Run::execute(&expand(&experiment, 1), &experiment);

@@ -1,6 +1,6 @@
 //! The reference page of the configuration files, from the doc comments of their structs.
 
-use super::{cell, check_page, read};
+use crate::support::scenarios::reference::{cell, check_page, read};
 use std::fmt::Write as _;
 
 /// The files that define configuration structs.

@@ -1,6 +1,6 @@
 //! The reference page of the built-in rules.
 
-use super::{cell, check_page};
+use crate::support::scenarios::reference::{cell, check_page};
 use detection::rules::pack::PACK;
 use domain::technique;
 use serde::Deserialize;

@@ -3,7 +3,7 @@
 #![allow(clippy::unwrap_used, clippy::expect_used, reason = "a test binary")]
 
 mod bad_input;
-#[path = "../../../../tests/process/conn.rs"]
+#[path = "../../../../tests/support/conn.rs"]
 mod conn;
 mod datagrams;
 mod exceptions;

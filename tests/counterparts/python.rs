@@ -1,0 +1,65 @@
+//! Runs the Python tests of this directory, in which real clients and servers talk to the binary.
+
+use crate::support::command::text;
+use crate::support::ports::reserve_ports;
+use std::process::{Command, Stdio};
+
+/// The exit code with which a test reports a missing program or library.
+const MISSING_TOOL: i32 = 77;
+
+fn run_python(name: &str) {
+    if !testkit::require_program("python3") {
+        return;
+    }
+    let output = Command::new("python3")
+        .args(["-B", "harness.py", name])
+        .current_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/tests/counterparts"))
+        .env("WATCHFIRE", env!("CARGO_BIN_EXE_watchfire"))
+        .env("WATCHFIRE_PORTS", format!("{} {}", reserve_ports(), reserve_ports()))
+        .stdin(Stdio::null())
+        .output()
+        .unwrap();
+    let printed = text(&output.stdout) + &text(&output.stderr);
+    match output.status.code() {
+        Some(MISSING_TOOL) => testkit::skip(printed.trim()),
+        code => assert_eq!(code, Some(0), "{printed}"),
+    }
+}
+
+macro_rules! python_tests {
+    ($($(#[$attribute:meta])* $name:ident,)*) => {$(
+        #[test]
+        $(#[$attribute])*
+        fn $name() {
+            run_python(stringify!($name));
+        }
+    )*};
+}
+
+python_tests! {
+    shipper_protocols,
+    nats_authentication,
+    kafka_and_s3,
+    notification_channels,
+    analysis_and_export,
+    streams,
+    generated_client,
+    single_sign_on,
+    risk_and_targets,
+    noisy_month,
+    capacity,
+    kubernetes,
+    encryption,
+    privacy,
+    evidence,
+    content_packs,
+    edge_node,
+    tenants,
+    tenant_isolation,
+    #[ignore = "a benchmark"]
+    tenant_load,
+    #[ignore = "waits ten minutes for the first expiry"]
+    retention,
+    #[ignore = "starts OpenSearch, which takes a minute"]
+    opensearch,
+}

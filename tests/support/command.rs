@@ -1,0 +1,99 @@
+//! Runs the binary and other processes.
+
+use serde_json::Value;
+use std::io::BufRead as _;
+use std::path::Path;
+use std::process::{Child, Command, Output};
+use std::thread;
+use std::time::{Duration, Instant};
+
+/// Runs a command. Returns its standard output on success, or all output on failure.
+pub fn try_run(dir: &Path, arguments: &[&str]) -> Result<String, String> {
+    let output = watchfire(dir).args(arguments).output().unwrap();
+    let stdout = text(&output.stdout);
+    if output.status.success() { Ok(stdout) } else { Err(stdout + &text(&output.stderr)) }
+}
+
+pub fn run(dir: &Path, arguments: &[&str]) -> Output {
+    watchfire(dir).args(arguments).output().unwrap()
+}
+
+pub fn text(bytes: &[u8]) -> String {
+    String::from_utf8_lossy(bytes).into_owned()
+}
+
+/// Returns a command for the binary that keeps its state in `dir` and ignores the caller's
+/// `RUST_LOG`.
+pub fn watchfire(dir: &Path) -> Command {
+    let mut command = Command::new(env!("CARGO_BIN_EXE_watchfire"));
+    command.env_remove("RUST_LOG").env("XDG_STATE_HOME", dir).current_dir(dir);
+    command
+}
+
+/// Sends the named signal to `child`.
+pub fn signal(child: &Child, name: &str) {
+    assert!(signal_process(child.id(), name));
+}
+
+/// Sends the named signal to a process and returns whether that succeeded. Uses the shell's
+/// built-in `kill`, because minimal systems lack the program.
+#[must_use]
+pub fn signal_process(id: u32, name: &str) -> bool {
+    Command::new("sh").args(["-c", &format!("kill -s {name} {id}")]).status().unwrap().success()
+}
+
+/// Runs a command that must succeed, and returns only its standard output.
+pub fn run_for_stdout(command: &mut Command) -> String {
+    let output = command.output().unwrap();
+    let printed = String::from_utf8_lossy(&output.stdout).into_owned();
+    let error = String::from_utf8_lossy(&output.stderr);
+    assert!(output.status.success(), "{command:?}\n{printed}{error}");
+    printed
+}
+
+/// Runs a command that must succeed, and returns its output.
+pub fn output(dir: &Path, arguments: &[&str]) -> String {
+    let output = run(dir, arguments);
+    assert!(output.status.success(), "{arguments:?}: {}", text(&output.stderr));
+    text(&output.stdout)
+}
+
+/// Runs a command that must succeed, and parses its output as JSON.
+pub fn json(dir: &Path, arguments: &[&str]) -> Value {
+    serde_json::from_str(&output(dir, arguments)).unwrap()
+}
+
+/// Waits for `child` to exit, and panics if that takes longer than `timeout`.
+pub fn wait(mut child: Child, timeout: Duration) -> Output {
+    let started = Instant::now();
+    while child.try_wait().unwrap().is_none() {
+        if started.elapsed() > timeout {
+            child.kill().unwrap();
+            panic!("the process did not end within {timeout:?}");
+        }
+        thread::sleep(Duration::from_millis(20));
+    }
+    child.wait_with_output().unwrap()
+}
+
+/// Runs a command with space-separated arguments, which must succeed, and returns its output.
+pub fn run_line(dir: &Path, line: &str) -> String {
+    try_run(dir, &line.split(' ').collect::<Vec<_>>()).unwrap()
+}
+
+/// Runs a command that must succeed, and returns all of its output.
+pub fn run_ok(command: &mut Command) -> String {
+    let output = command.output().unwrap();
+    let printed = text(&output.stdout) + &text(&output.stderr);
+    assert!(output.status.success(), "{command:?}\n{printed}");
+    printed
+}
+
+/// A process that is killed on drop.
+pub struct ChildGuard(pub Child);
+
+impl Drop for ChildGuard {
+    fn drop(&mut self) {
+        let _ended = self.0.kill().and_then(|()| self.0.wait());
+    }
+}

@@ -1,0 +1,134 @@
+//! Tests of the HTTP API on a multi-process cluster, as used by API clients and browsers.
+
+use crate::support::command::{run, text};
+use crate::support::http::{API_PORT_OFFSET, http_request};
+use crate::support::ports::reserve_ports;
+use crate::support::up::{TestCluster, admin_session, kill};
+use crate::support::wait::until;
+use serde_json::{Value, json};
+use std::io::{Read as _, Write as _};
+use std::net::TcpStream;
+
+/// Checks that a region-scoped API key created on one node is enforced by another.
+fn check_region_scoped_key(session: &str, second: u16, third: u16) {
+    let key = json!({ "name": "drain", "role": "chaos-operator", "regions": ["eu"] });
+    let (_, _, created) = http_request(second, "POST /api/v1/keys", session, &key).unwrap();
+    let key = format!("Authorization: Bearer {}", created["key"].as_str().unwrap());
+    let order = json!({ "order": "drain", "plan": true });
+    until("the third node plans a drain of the key's region", || {
+        let response = http_request(third, "PUT /api/v1/regions/eu/order", &key, &order);
+        response.filter(|(status, ..)| *status == 200)
+    });
+    let other = http_request(third, "PUT /api/v1/regions/us/order", &key, &order).unwrap();
+    assert_eq!(other.0, 403, "{}", other.2);
+}
+
+/// Returns the body of a GET response as text.
+fn get_text(node: u16, path: &str, headers: &str) -> String {
+    let mut stream = TcpStream::connect(("127.0.0.1", node + API_PORT_OFFSET)).unwrap();
+    let head =
+        format!("GET {path} HTTP/1.1\r\nHost: node\r\nConnection: close\r\n{headers}\r\n\r\n");
+    stream.write_all(head.as_bytes()).unwrap();
+    let mut response = String::new();
+    stream.read_to_string(&mut response).unwrap();
+    response.split_once("\r\n\r\n").unwrap().1.to_owned()
+}
+
+fn check_metrics(metrics: &str) {
+    assert!(metrics.contains("\nwatchfire_raft_is_leader "), "{metrics}");
+    assert!(metrics.contains("watchfire_actor_up{actor=\"node\"} 1\n"), "{metrics}");
+}
+
+fn check_assets_are_compressed_and_cacheable(node: u16) {
+    for (path, cache_control) in [("/console.css?1", "immutable"), ("/console.css", "no-store")] {
+        let mut stream = TcpStream::connect(("127.0.0.1", node + API_PORT_OFFSET)).unwrap();
+        let headers = "Host: node\r\nConnection: close\r\nAccept-Encoding: gzip";
+        stream.write_all(format!("GET {path} HTTP/1.1\r\n{headers}\r\n\r\n").as_bytes()).unwrap();
+        let mut response = Vec::new();
+        stream.read_to_end(&mut response).unwrap();
+        let response = String::from_utf8_lossy(&response);
+        let (head, _) = response.split_once("\r\n\r\n").unwrap();
+        assert!(head.contains("content-encoding: gzip") && head.contains(cache_control), "{head}");
+    }
+}
+
+#[test]
+fn any_node_serves_the_api_even_after_the_first_fails() {
+    let temp = tempfile::tempdir().unwrap();
+    let dir = temp.path();
+    let first = reserve_ports();
+    let _up = TestCluster::start(dir, first, &[]);
+    let cookie = admin_session(dir, first);
+    check_assets_are_compressed_and_cacheable(first);
+
+    // A session created on one node soon works on all of them.
+    let (second, third) = (first + 1, first + 2);
+    let key = json!({ "name": "nightly", "role": "analyst" });
+    let created = until("the second node accepts the session", || {
+        http_request(second, "POST /api/v1/keys", &cookie, &key)
+            .filter(|(status, ..)| *status == 201)
+    });
+    let key = format!("Authorization: Bearer {}", created.2["key"].as_str().unwrap());
+    let excepted = json!({ "host": "10.0.0.5", "reason": "our own scanner" });
+    until("the third node accepts the key", || {
+        let response = http_request(third, "POST /api/v1/exceptions", &key, &excepted);
+        response.filter(|(status, ..)| *status == 201)
+    });
+    let members = http_request(third, "DELETE /api/v1/people/admin", &key, &Value::Null).unwrap();
+    assert_eq!(members.0, 403, "an analyst must not remove users");
+    check_region_scoped_key(&cookie, second, third);
+
+    // A log's findings exist once the log is acknowledged.
+    let cleared = json!({
+        "EventTime": "2026-12-22T05:00:00Z", "Hostname": "ws1.corp.example", "EventID": 1102,
+        "Channel": "Security", "SourceName": "Microsoft-Windows-Eventlog",
+        "SubjectUserName": "ann",
+    });
+    let refused = http_request(third, "POST /api/v1/logs", &key, &cleared).unwrap();
+    assert_eq!(refused.0, 403, "an analyst must not send logs");
+    let retried = format!("{cookie}\r\nIdempotency-Key: 1");
+    for _ in 0..2 {
+        let (status, _, accepted) =
+            http_request(second, "POST /api/v1/logs", &retried, &cleared).unwrap();
+        assert_eq!(
+            (status, &accepted["events"], &accepted["set_aside"]),
+            (200, &json!(1), &json!(0))
+        );
+    }
+    // The response includes the findings and incidents, whichever node scored the events.
+    let (status, _, response) =
+        http_request(second, "POST /api/threat/detect-realtime", &retried, &cleared).unwrap();
+    assert_eq!(
+        (status, &response["threats"][0]["entity"]["name"]),
+        (200, &json!("ws1.corp.example"))
+    );
+    assert!(response["incidents"][0]["advice"].is_string(), "{response}");
+    let finding = until("the third node has the finding", || {
+        let response = http_request(third, "GET /api/v1/findings", &key, &Value::Null)?.2;
+        response["threats"].get(0).cloned()
+    });
+    assert_eq!(
+        (&finding["entity"]["name"], &finding["verdicts"]),
+        (&json!("ws1.corp.example"), &json!(1))
+    );
+
+    check_metrics(&get_text(third, "/metrics", &key));
+
+    kill(dir, "eu-1");
+    let all = until("the remaining nodes serve reads", || {
+        let response = http_request(second, "GET /api/v1/exceptions", &key, &Value::Null);
+        response.filter(|(status, ..)| *status == 200)
+    });
+    assert_eq!(all.2["exceptions"][0]["by"], "nightly", "{}", all.2);
+    until("the remaining nodes accept changes", || {
+        let delete =
+            format!("DELETE /api/v1/exceptions/{}", all.2["exceptions"][0]["id"].as_str()?);
+        http_request(third, &delete, &key, &Value::Null).filter(|(status, ..)| *status == 204)
+    });
+    assert!(run(dir, &["cluster", "flag", "maintenance", "eu"]).status.success());
+    let verified = run(dir, &["audit", "verify", "--file", "watchfire-cluster/us-1/audit.jsonl"]);
+    assert!(verified.status.success(), "{}{}", text(&verified.stdout), text(&verified.stderr));
+    let audit_log = text(&run(dir, &["audit"]).stdout);
+    assert!(audit_log.contains("nightly added an exception"), "{audit_log}");
+    assert!(audit_log.contains("used the CLI to set flag maintenance to eu"), "{audit_log}");
+}

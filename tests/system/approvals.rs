@@ -1,0 +1,93 @@
+//! Tests of approvals and run history on three nodes, through the console's forms.
+
+use crate::support::cluster::Cluster;
+use crate::support::scenarios::approvals::{crowdsec, request_block};
+use crate::support::session::{Session, between, invite};
+use crate::support::wait::until;
+use serde_json::json;
+
+fn sign_in(cluster: &Cluster, node: u16, name: &str, role: &str) -> Session {
+    Session::sign_in(cluster.port + node, &invite(cluster.dir(), name, role))
+}
+
+#[test]
+fn approved_block_shows_who_approved_and_undid_it() {
+    let (cluster, bans) = (Cluster::start(), crowdsec());
+    let pending = request_block(&cluster, &bans);
+    let (id, finding) = (pending["id"].as_str().unwrap(), pending["finding"].as_str().unwrap());
+    let (incident, address) = (format!("/threats/{finding}"), format!("/responses?run={id}"));
+    let ann = sign_in(&cluster, 0, "ann", "analyst");
+    let bob = sign_in(&cluster, 1, "bob", "responder");
+    let eve = sign_in(&cluster, 2, "eve", "responder");
+
+    let page = ann.wait_for("/responses", " matching events, last seen ");
+    let card = between(&page, "<article", "</article>");
+    for text in [
+        "Block 203.0.113.77 for 60 minutes on bans?",
+        " min</b> left, until ",
+        "class=\"badge ",
+        &incident,
+        "business impact <b>20</b>",
+        "Undo reverts the change on bans.",
+        "Ask a user with the role responder or admin",
+    ] {
+        assert!(card.contains(text), "{text}: {card}");
+    }
+    let page = bob.wait_for(&incident, "Awaiting approval");
+    assert!(!page.contains("name=\"playbook\""), "a pending playbook is not offered: {page}");
+
+    let question = between(card, "name=\"question\" value=\"", "\"");
+    let approve = [("act", "approve"), ("run", id), ("question", question), ("reason", "<i>real")];
+    let refused = ann.post("respond", &approve);
+    assert!(refused.status == 403 && refused.body.contains("&lt;i&gt;real"), "{refused:?}");
+    assert!(bans.accepted().is_empty());
+    bob.submit("respond", &approve);
+    let page = eve.wait_for(&address, "Approved by bob, succeeded");
+    for text in ["</time>: &lt;i&gt;real", "deny 203.0.113.77, active until", "value=\"undo\""] {
+        assert!(page.contains(text), "{text}: {page}");
+    }
+    assert_eq!(bans.accepted(), ["POST"]);
+    assert_eq!(eve.post("respond", &approve).status, 422, "the question is gone");
+
+    eve.submit("respond", &[("act", "undo"), ("run", id)]);
+    let page = ann.wait_for(&address, "<b>Undone by eve</b> at <time");
+    assert!(!page.contains("active until") && !page.contains("value=\"undo\""), "{page}");
+    assert_eq!(bans.accepted(), ["POST", "DELETE"]);
+    bob.wait_for(&incident, "name=\"playbook\"");
+
+    let run = cluster.get(0, &format!("/api/v1/responses/{id}"));
+    let (decisions, undo) = (run["decisions"].as_array().unwrap(), &run["undo"]);
+    let (approved_at, undone_at) = (decisions[0]["at"].as_str().unwrap(), &undo["at"]);
+    let approval =
+        json!({ "answer": "approve", "by": "bob", "at": approved_at, "reason": "<i>real" });
+    assert_eq!(*decisions, [approval]);
+    assert_eq!(*undo, json!({ "status": "undone", "by": "eve", "at": undone_at }));
+    assert_eq!((&run["canUndo"], &run["effects"][0]["undoneAt"]), (&json!(false), undone_at));
+    let printed = until("the command shows the undo", || {
+        Some(cluster.run(&format!("respond show {id}")))
+            .filter(|it| it.contains("Undone by eve at"))
+    });
+    assert!(printed.contains(&format!("Approved by bob at {approved_at}: <i>real")), "{printed}");
+    assert!(printed.contains("deny 203.0.113.77, undone at"), "{printed}");
+}
+
+#[test]
+fn rejected_block_shows_reason_and_can_be_started_again() {
+    let (cluster, bans) = (Cluster::start(), crowdsec());
+    let pending = request_block(&cluster, &bans);
+    let (id, finding) = (pending["id"].as_str().unwrap(), pending["finding"].as_str().unwrap());
+    let bob = sign_in(&cluster, 1, "bob", "responder");
+    bob.submit("respond", &[("act", "reject"), ("run", id), ("reason", "our scanner")]);
+    let page = bob.wait_for("/responses", "<b>Rejected by bob</b> at <time");
+    assert!(page.contains("</time>: our scanner") && !page.contains("value=\"undo\""), "{page}");
+    assert!(bans.accepted().is_empty());
+
+    // The confirmation's Undo button reverts a run that was started from the incident.
+    bob.wait_for(&format!("/threats/{finding}"), "name=\"playbook\"");
+    let start = [("act", "run"), ("playbook", "block address"), ("finding", finding)];
+    let next = bob.submit("respond", &start);
+    bob.wait_for("/responses", "active until");
+    bob.submit("undo", &[("token", next.split_once("done=").unwrap().1)]);
+    bob.wait_for("/responses", "Undone by bob");
+    assert_eq!(bans.accepted(), ["POST", "DELETE"]);
+}

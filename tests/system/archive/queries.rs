@@ -1,0 +1,99 @@
+//! Compares searches over the archive with a plain filter over the input.
+
+use crate::archive::complete_search;
+use crate::support::queries::items;
+use crate::support::scenarios::archive::{Region, search, wait_for_records};
+use crate::support::scenarios::archive_queries::{LOGS, Queries, count, generate};
+use crate::support::wait::until;
+use serde_json::Value;
+use std::path::Path;
+
+/// Returns the parts of a result that do not depend on where the records are.
+fn essence(found: &Value) -> (Value, Value, Vec<String>) {
+    let event = |it: &Value| format!("{} {} {}", it["time"], it["raw"], it["fields"]);
+    let mut events: Vec<String> = items(&found["events"]).map(event).collect();
+    events.sort();
+    (found["matched"].clone(), found["table"].clone(), events)
+}
+
+fn assert_equal_results(dir: &Path, seed: u64) {
+    let (mut queries, mut selective) = (Queries::new(dir, seed), 0);
+    for index in 0..14 {
+        let query = if index == 0 { "* | count by log".to_owned() } else { queries.query() };
+        // A short period keeps the events within one page of the search over files.
+        let minutes = 10 + queries.rng.below(40);
+        let period = [minutes, minutes + 8].map(|minute| format!("2026-01-05T08:{minute}:00Z"));
+        let options = ["--limit", "5000", "--since", &period[0], "--until", &period[1]];
+        let options = if query.contains('|') { &[][..] } else { &options };
+        let expected = search(dir, &query, &[options, &LOGS, &["--year", "2026"]].concat());
+        assert!(essence(&complete_search(dir, &query, options)) == essence(&expected), "{query}");
+        selective +=
+            usize::from(expected["matched"] != 0 && expected["matched"] != expected["searched"]);
+    }
+    assert!(selective >= 4, "only {selective} queries were selective");
+}
+
+#[test]
+fn one_node_finds_what_a_plain_filter_finds() {
+    let mut region = Region::start(1, "");
+    generate(region.dir());
+    region.run("send first --year 2026");
+    wait_for_records(region.dir(), count(region.dir(), "first"));
+    // The journal is recovered and sealed, and the second one stays open.
+    region.nodes.kill("eu-1");
+    region.nodes.start("eu-1");
+    region.run("send second");
+    assert_equal_results(region.dir(), 1);
+
+    // Pages neither repeat nor skip an event.
+    let all = region.run("search class:* --all --output ndjson");
+    let mut lines: Vec<&str> = all.lines().collect();
+    lines.sort_unstable();
+    lines.dedup();
+    let total = search(region.dir(), "*", &LOGS)["matched"].as_u64().unwrap();
+    assert!(total > 5_000 && lines.len() as u64 == total && all.lines().count() == lines.len());
+}
+
+#[test]
+fn three_nodes_find_each_record_once_after_retries_and_a_failover() {
+    let mut region = Region::start(3, "[archive]\nseal_secs = 2\n");
+    let dir = &region.dir().to_owned();
+    generate(dir);
+    region.run("send first --year 2026 --to eu-1 --state one");
+    // A sender that has lost its positions repeats everything, here at another node.
+    region.run("send first --year 2026 --to eu-2 --state two");
+    wait_for_records(dir, count(dir, "first"));
+    region.nodes.kill("eu-1");
+    region.run("send second --to eu-3 --state one");
+    region.nodes.start("eu-1");
+    let stored = |node| region.files(node, "parquet").len() + region.files(node, "journal").len();
+    assert!(["eu-1", "eu-2", "eu-3"].map(stored).iter().all(|count| *count > 0));
+    assert_equal_results(dir, 2);
+
+    // Only eu-3 has received `second`. Its copies answer for it, and the answer names the node.
+    let names = |node| {
+        Vec::from_iter(
+            region.files(node, "parquet").iter().map(|it| it.file_name().unwrap().to_owned()),
+        )
+    };
+    until("every segment has a copy", || {
+        let others = [names("eu-1"), names("eu-2")].concat();
+        let is_copied = names("eu-3").iter().all(|name| others.contains(name));
+        (is_copied && region.files("eu-3", "journal").is_empty()).then_some(())
+    });
+    region.nodes.kill("eu-3");
+    let found = until("only that node is missing", || {
+        Some(search(dir, "product:okta | count", &[]))
+            .filter(|it| items(&it["missing"]).count() == 1)
+    });
+    assert_eq!(found["matched"], search(dir, "product:okta", &LOGS)["matched"]);
+    let [gap] = &found["missing"].as_array().unwrap()[..] else { panic!("{found}") };
+    assert!(
+        gap["node"] == "eu-3" && gap["reason"].as_str().unwrap().contains("copies of"),
+        "{gap}"
+    );
+
+    // A search needs no quorum.
+    region.nodes.kill("eu-2");
+    assert_eq!(items(&search(dir, "* | count", &[])["missing"]).count(), 2);
+}

@@ -1,0 +1,132 @@
+//! Tests backtests, look-backs, deferred analysis, and who may search.
+
+use crate::support::cluster::Cluster;
+use crate::support::command::{json, run, text};
+use crate::support::http::{http_request, metrics, value};
+use crate::support::logs::{failure, log_cleared, sshd};
+use crate::support::queries::{findings, items, key};
+use crate::support::scenarios::archive::{Region, search, wait_for_records};
+use crate::support::wait::until;
+use serde_json::{Value, json};
+use std::fs;
+
+const DAY: i64 = 86_400;
+
+/// Three logons of one account within a minute, which no built-in rule reports.
+const CORRELATION: &str = "title: Logon\nid: logon\nname: logon
+logsource: {product: watchfire, category: authentication}
+detection: {it: {status: success}, condition: it}\n---\ntitle: Busy account\nid: busy
+correlation: {type: event_count, rules: [logon], group-by: [user], timespan: 1m,
+  condition: {gte: 3}}\n";
+
+const WINDOW: &str =
+    "title: Fifth failure\nlogsource: {product: watchfire, category: authentication}
+detection: {it: {window.auth.failures_src_10m|gte: 4.5}, condition: it}\n";
+
+fn counts(list: &Value) -> Vec<(&str, u64)> {
+    items(list).map(|it| (it["name"].as_str().unwrap(), it["hits"].as_u64().unwrap())).collect()
+}
+
+#[test]
+fn rules_and_indicators_are_tried_on_the_past_without_findings() {
+    let cluster = Cluster::start();
+    let dir = cluster.dir();
+    let logon = |secs, user: &str| {
+        sshd(secs, "web1", &format!("Accepted password for {user} from 45.2.0.7"))
+    };
+    let busy = [0, 10, 20, DAY, DAY + 10, DAY + 20].map(|secs| logon(secs, "ann")).concat();
+    let typos: String = (0..5).map(|secs| failure(secs, "10.0.0.9")).collect();
+    for (name, content) in [
+        ("eu-1", busy),
+        ("us-1", typos + &logon(100, "ben")),
+        ("busy.yml", CORRELATION.into()),
+        ("window.yml", WINDOW.into()),
+        ("bad.txt", "45.2.0.7\n45.2.0.8\n".into()),
+    ] {
+        fs::write(dir.join(name), content).unwrap();
+    }
+    ["eu-1", "us-1"].iter().for_each(|node| _ = cluster.run(&format!("send {node} --to {node}")));
+    wait_for_records(dir, 12);
+
+    let backtest =
+        |more: &[&str]| json(dir, &[&["rules", "backtest", "--output", "json"], more].concat());
+    let report = backtest(&["busy.yml"]);
+    assert_eq!(counts(&report["days"]), [("2026-01-05", 1), ("2026-01-06", 1)], "{report}");
+    assert_eq!(counts(&report["entities"]), [("45.2.0.7", 2)]);
+    assert_eq!(backtest(&["busy.yml", "--since", "2026-01-06"])["hits"], 1);
+    assert_eq!(counts(&backtest(&["window.yml"])["entities"]), [("10.0.0.9", 1)]);
+    cluster.run("rules add busy.yml");
+    assert_eq!(backtest(&["Busy account"])["hits"], 2);
+
+    let added = cluster.json("indicators add feed bad.txt --look-back 2026-01-01 --output json");
+    let [(title, 7)] = counts(&added["look_back"]["titles"])[..] else { panic!("{added}") };
+    assert!(title.contains("45.2.0.7"), "{title}");
+    let reported = Value::from(findings(dir, &[])).to_string();
+    assert!(["Busy", "Fifth", "feed"].iter().all(|it| !reported.contains(it)), "{reported}");
+}
+
+#[test]
+fn search_needs_its_permission_and_is_audited() {
+    let cluster = Cluster::start();
+    let (dir, request) = (cluster.dir(), json!({ "query": "user:from-api" }));
+    let status = |role| {
+        let auth = key(dir, role);
+        until("the key is known", || {
+            http_request(cluster.port, "POST /api/v1/search", &auth, &request)
+                .map(|it| it.0)
+                .filter(|it| *it != 401)
+        })
+    };
+    assert_eq!((status("viewer"), status("analyst")), (403, 200));
+    let (status, problem) = cluster.request(0, "POST /api/v1/search", &json!({ "query": "a AND" }));
+    assert_eq!(status, 422, "{problem}");
+
+    cluster.run("ca issue eve --operator --role viewer --folder watchfire-cluster");
+    let operator = fs::read_to_string(dir.join("watchfire-cluster/operator.toml")).unwrap();
+    fs::write(dir.join("watchfire-cluster/eve.toml"), operator.replace("\"operator.", "\"eve."))
+        .unwrap();
+    let refused = run(dir, &["search", "*", "--cluster", "watchfire-cluster/eve.toml"]);
+    assert!(text(&refused.stderr).contains("events:search"), "{refused:?}");
+
+    assert!(text(&run(dir, &["search", "*", "--site", "mars"]).stderr).contains("no site mars"));
+    search(dir, "user:from-cli", &[]);
+    until("both searches are in the audit log", || {
+        let log = cluster.get(0, "/api/v1/audit").to_string();
+        ["from-api", "from-cli"].iter().all(|it| log.contains(it)).then_some(())
+    });
+}
+
+#[test]
+fn low_priority_source_catches_up_from_the_archive_after_overload() {
+    let mut region = Region::start(1, "[archive]\nlow_priority = [\"http:ship*\"]\n");
+    let (dir, port) = (&region.dir().to_owned(), region.port);
+    let [admin, shipper] = ["admin", "shipper"].map(|role| key(dir, role));
+    let post = |auth: &str, host: &str| {
+        let record = log_cleared(host, "2026-12-22T05:00:00Z");
+        http_request(port, "POST /api/v1/logs", auth, &record).is_some_and(|it| it.0 == 200)
+    };
+    let is_reported = |host: &str| Value::from(findings(dir, &[])).to_string().contains(host);
+    until("analysis works", || post(&shipper, "before.example").then_some(()));
+    let deferred = || value(&metrics(port, &admin), "watchfire_archive_deferred_records");
+    until("nothing is deferred", || (deferred() == Some(0.0)).then_some(()));
+
+    region.run("actors suspend eu-1 node/dealer");
+    std::thread::scope(|scope| {
+        let urgent = scope.spawn(|| {
+            until("the urgent record is accepted", || post(&admin, "urgent.example").then_some(()))
+        });
+        until("the urgent record waits", || {
+            (search(dir, "urgent", &[])["matched"] == 1).then_some(())
+        });
+        // A request counts as slow after one second.
+        std::thread::sleep(std::time::Duration::from_millis(1_200));
+        assert!(post(&shipper, "deferred.example"));
+        assert_eq!((deferred(), is_reported("deferred.example")), (Some(1.0), false));
+        assert_eq!(search(dir, "deferred", &[])["matched"], 1);
+        region.nodes.kill("eu-1");
+        region.nodes.start("eu-1");
+        urgent.join().unwrap();
+    });
+    until("the deferred record is analyzed", || is_reported("deferred.example").then_some(()));
+    until("nothing is deferred any more", || (deferred() == Some(0.0)).then_some(()));
+}

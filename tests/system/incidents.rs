@@ -1,0 +1,217 @@
+//! Tests of incidents as records, through the API and the CLI, on a cluster and on a local store.
+
+use crate::support::cluster::Cluster;
+use crate::support::command::{run, text};
+use crate::support::http::http_request;
+use crate::support::nodes::NODE_NAMES;
+use crate::support::queries::{items, key};
+use crate::support::scenarios::incidents::{
+    Cli, RELEASED_ID, check_merging, check_triage, ids, string, write_attack,
+};
+use crate::support::wait::until;
+use serde_json::{Value, json};
+use std::cell::Cell;
+use std::collections::BTreeSet;
+
+#[test]
+fn cli_triages_and_merges_in_a_cluster() {
+    let cluster = Cluster::start();
+    let (dir, cli) = (cluster.dir(), Cli::on_node(&cluster, 1));
+    cluster.run("access invite ann --role analyst");
+    // Reading makes the filing node file. If it lacked a record, or saw a closing before it had
+    // filed the other findings, it would open a second incident, and so add an alias.
+    let wait_for_all_nodes = |findings: usize| {
+        until("all nodes have filed the findings", || {
+            let all = [0, 1, 2].map(|node| cluster.get(node, "/api/v1/incidents?status=all"));
+            let count =
+                |it: &Value| items(&it["findings"]).chain(items(&it["closed_findings"])).count();
+            let is_complete = items(&all[0]).map(count).sum::<usize>() == findings;
+            (is_complete && all.iter().all(|it| *it == all[0])).then_some(())
+        });
+    };
+    let sent = Cell::new(0);
+    let attack = |host: &str, hour| {
+        wait_for_all_nodes(sent.get());
+        cluster.run(&format!("send {}", write_attack(dir, host, hour)));
+        sent.set(sent.get() + 1);
+        wait_for_all_nodes(sent.get());
+    };
+    let id = check_triage(&cli, &attack);
+    check_merging(&cli, &attack, &id);
+
+    cli.assert_refused(&format!("set {id} --assignee nobody"), "\"nobody\" is not a user");
+    let finding = string(&cli.wait_for("ws1", 3)["findings"][0]);
+    let refused = run(dir, &["findings", "set", &finding, "--assignee", "nobody"]);
+    assert!(text(&refused.stderr).contains("is not a user"), "{refused:?}");
+    assert_eq!(cli.change(&format!("set {id} --assignee operator"))["assignees"][0], "operator");
+
+    for node in [0, 2] {
+        until("the nodes agree, and the API agrees with the CLI", || {
+            let all = cluster.get(node, "/api/v1/incidents?status=all");
+            let one = cluster.get(node, &format!("/api/v1/incidents/{id}"));
+            (all == cli.json("list --status all") && one == cli.json(&format!("show {id}")))
+                .then_some(())
+        });
+    }
+    assert_eq!(ids(&cluster.json("findings incidents --output json")), ids(&cli.json("list")));
+    let audit = cluster.run("audit");
+    assert!(audit.contains(&id) && !audit.contains("isolated"), "{audit}");
+}
+
+/// Starts a cluster with an incident on `ws1`, and returns its path once every node has it.
+fn cluster_with_incident() -> (Cluster, String) {
+    let cluster = Cluster::start();
+    cluster.attack("ws1");
+    let ids = [0, 1, 2].map(|node| string(&Cli::on_node(&cluster, node).wait_for("ws1", 1)["id"]));
+    assert!(ids.iter().all(|id| *id == ids[0]), "{ids:?}");
+    (cluster, format!("/api/v1/incidents/{}", ids[0]))
+}
+
+#[test]
+fn api_triages_only_the_findings_that_were_shown() {
+    let (cluster, path) = cluster_with_incident();
+    let patch = |body: Value| cluster.request(0, &format!("PATCH {path}"), &body);
+    let seen = cluster.get(0, &path)["findings"].take();
+    cluster.run(&format!("send {}", write_attack(cluster.dir(), "ws1", 6)));
+    Cli::on_node(&cluster, 0).wait_for("ws1", 2);
+    let (status, partly) = patch(json!({ "status": "closed", "findings": seen }));
+    assert_eq!(
+        (status, &partly["status"], &partly["closed_findings"]),
+        (200, &json!("open"), &seen)
+    );
+    let closed = patch(json!({ "status": "closed", "reason": "expected", "contained": true })).1;
+    assert!(closed["closing_reason"] == "expected" && closed["contained_at"].is_object());
+    assert_eq!(cluster.get(0, "/api/v1/incidents"), json!([]));
+    assert_eq!(patch(json!({ "status": "open" })).1["status"], "open");
+    for invalid in [json!({}), json!({ "reason": "expected" }), json!({ "comment": "x" })] {
+        assert_eq!(patch(invalid.clone()).0, 422, "{invalid}");
+    }
+    for (path, expected) in [("?status=new", 400), ("/nonsense", 400), ("/inc-000000000000", 404)] {
+        let request = format!("GET /api/v1/incidents{path}");
+        assert_eq!(cluster.request(0, &request, &Value::Null).0, expected, "{path}");
+    }
+
+    cluster.attack("ws2");
+    let other = string(&Cli::on_node(&cluster, 0).wait_for("ws2", 1)["id"]);
+    let list =
+        http_request(cluster.port, "GET /api/v1/incidents?limit=1", &cluster.auth, &Value::Null);
+    let (_, head, page) = list.unwrap();
+    assert!(head.contains("x-total-count: 2") && items(&page).count() == 1, "{head}");
+    let merged = cluster.request(0, &format!("POST {path}/aliases"), &json!({ "id": other }));
+    assert_eq!((merged.0, &merged.1["aliases"]), (200, &json!([other])));
+    for id in [&other, RELEASED_ID] {
+        let path = format!("/api/v1/incidents/{id}");
+        until("the ID resolves", || (cluster.get(2, &path)["id"] == merged.1["id"]).then_some(()));
+    }
+    let separated = cluster.request(2, &format!("DELETE {path}/aliases/{other}"), &Value::Null);
+    assert_eq!((separated.0, &separated.1["aliases"]), (200, &json!([])));
+}
+
+#[test]
+fn api_assigns_only_to_users() {
+    let (cluster, path) = cluster_with_incident();
+    let finding = string(&cluster.get(0, &path)["findings"][0]);
+    let invite = |name: &str| {
+        let user = json!({ "name": name, "role": "analyst" });
+        string(&cluster.request(0, "POST /api/v1/links", &user).1["link"])
+    };
+    invite("invited");
+    for name in ["ann", "gone"] {
+        let link = json!({ "link": invite(name).split_once('#').unwrap().1 });
+        until("the user signs in", || {
+            http_request(cluster.port, "POST /api/v1/sessions", "X: 1", &link)
+                .filter(|it| it.0 == 201)
+        });
+    }
+    let disabled = json!({ "role": "analyst", "locked": true });
+    assert_eq!(cluster.request(0, "PUT /api/v1/people/gone", &disabled).0, 204);
+    let assign = |name: &str| {
+        let change = json!({ "assignee": name });
+        let many = json!({ "ids": [finding], "change": change });
+        [
+            cluster.request(0, &format!("PATCH {path}"), &change).0,
+            cluster.request(0, &format!("PATCH /api/v1/findings/{finding}"), &change).0,
+            cluster.request(0, "POST /api/v1/findings/changes", &many).0,
+        ]
+    };
+    for (name, status) in [("nobody", 422), ("gone", 422), ("invited", 200), ("ann", 200)] {
+        assert_eq!(assign(name), [status; 3], "{name}");
+    }
+    assert_eq!(cluster.get(0, "/api/v1/incidents?assignee=ann")[0]["assignees"][0], "ann");
+    assert_eq!(cluster.get(0, "/api/v1/incidents?assignee="), json!([]));
+
+    // An operator has no account. Their assignment can be restated, as an undo does.
+    let id = path.rsplit('/').next().unwrap();
+    cluster.run(&format!("findings set {finding} --assignee operator --node eu-1"));
+    cluster.run(&format!("incidents set {id} --assignee operator --node eu-1"));
+    assert_eq!(assign("operator"), [200; 3]);
+    let cleared = cluster.request(0, &format!("PATCH {path}"), &json!({ "assignee": null }));
+    assert_eq!(cleared.1["assignees"], json!([]));
+}
+
+#[test]
+fn comments_survive_the_loss_of_all_nodes() {
+    let (mut cluster, path) = cluster_with_incident();
+    let (analyst, viewer) = (key(cluster.dir(), "analyst"), key(cluster.dir(), "viewer"));
+    let mut nodes = cluster.take_over();
+    let send = |auth: &str, line: &str, text: Option<&str>| {
+        let body = text.map_or(Value::Null, |text| json!({ "text": text }));
+        let (status, _, body) = until("the node responds", || {
+            http_request(cluster.port + 1, line, auth, &body).filter(|it| it.0 != 401)
+        });
+        (status, body)
+    };
+    let post = format!("POST {path}/comments");
+    let comment = |auth: &str, text: &str| {
+        let (status, body) = send(auth, &post, Some(text));
+        assert_eq!(status, 201, "{body}");
+        format!("{path}/comments/{}", string(&body["id"]))
+    };
+    let (own, mistake) = (comment(&cluster.auth, "first"), comment(&analyst, "hunter2"));
+    assert_eq!(send(&viewer, &post, Some("no")).0, 403);
+    assert_eq!(send(&analyst, &post, Some(" ")).0, 422);
+    assert_eq!(send(&analyst, &format!("PUT {own}"), Some("forged")).0, 403);
+    assert_eq!(send(&analyst, &format!("DELETE {own}"), None).0, 403);
+    assert_eq!(send(&cluster.auth, &format!("PUT {own}"), Some("corrected")).0, 200);
+    assert_eq!(send(&cluster.auth, &format!("DELETE {mistake}"), None).0, 204);
+    comment(&analyst, "last");
+
+    NODE_NAMES.iter().rev().for_each(|name| nodes.kill(name));
+    NODE_NAMES.iter().for_each(|name| nodes.start(name));
+    let expected = json!([["admin", "corrected"], ["analyst", null], ["analyst", "last"]]);
+    for node in 0..3 {
+        until("the node has the comments", || {
+            let incident = cluster.get(node, &path);
+            let comments = items(&incident["history"]).filter(|it| it["kind"] == "comment");
+            let comments: Value = comments.map(|it| json!([it["author"], it["text"]])).collect();
+            (comments == expected).then_some(())
+        });
+    }
+    let audit = cluster.run("audit --output json");
+    assert!(audit.contains("/comments") && !audit.contains("hunter2"), "{audit}");
+}
+
+#[test]
+fn simultaneous_intrusions_are_separate_critical_incidents() {
+    const INTRUSIONS: usize = 26;
+    let cluster = Cluster::start();
+    let campaigns = " --campaign intrusion".repeat(INTRUSIONS);
+    let size = "--hours 3 --hosts 200 --users 150 --rate 0.01";
+    cluster.run(&format!("generate --out logs --format windows {size}{campaigns}"));
+    // The servers that the intruders move on to have incidents of their own.
+    let critical = |all: &Value| -> Value {
+        let workstations = items(all).filter(|it| string(&it["entity"]).starts_with("ws"));
+        workstations.filter(|it| it["severity"] == "Critical").cloned().collect()
+    };
+    let reported = critical(&cluster.json("detect --json --state state logs")["incidents"]);
+    let hosts: BTreeSet<String> = items(&reported).map(|it| string(&it["entity"])).collect();
+    assert_eq!((hosts.len(), ids(&reported).len()), (INTRUSIONS, INTRUSIONS), "{hosts:?}");
+    let local = Cli { dir: cluster.dir(), place: ["--state", "state"] };
+    assert_eq!(ids(&critical(&local.json("list"))), ids(&reported));
+
+    cluster.run("send logs");
+    until("all nodes have the same incidents", || {
+        let all = [0, 1, 2].map(|node| ids(&critical(&cluster.get(node, "/api/v1/incidents"))));
+        (all[0].len() == INTRUSIONS && all.iter().all(|ids| *ids == all[0])).then_some(())
+    });
+}

@@ -1,0 +1,87 @@
+//! Tests of a node's memory budget.
+
+use crate::support::cluster::Cluster;
+use crate::support::conn::{Conn, HEADER};
+use crate::support::http::loss_count;
+use crate::support::nodes::NODE_NAMES;
+use crate::support::three_nodes::ThreeNodes;
+use crate::support::up::processes;
+use crate::support::wait::until;
+use std::fmt::Write as _;
+
+/// Returns a log with one connection from each of `count` addresses, half of them internal.
+fn many_sources(count: u32) -> String {
+    let mut log = HEADER.to_owned();
+    for n in 0..count {
+        let ([_, a, b, c], first) = (n.to_be_bytes(), if n % 2 == 0 { 10 } else { 61 });
+        let (time, server) = (1_767_500_000.0 + f64::from(n) / 50.0, n % 250 + 1);
+        let ends = format!("{first}.{}.{b}.{c}\t40000\t10.0.1.{server}\t443", a + 100);
+        writeln!(log, "{time:.6}\tM{n}\t{ends}\ttcp\tssl\t0.5\t400\t900\tSF\t9\t760\t9\t1260")
+            .unwrap();
+    }
+    log
+}
+
+/// Restarts the nodes with a budget, and sends `count` addresses and then a port scan. Returns
+/// the highest peak memory of a node in MiB.
+fn send_with_budget(cluster: &mut Cluster, budget: u32, count: u32) -> u32 {
+    for name in NODE_NAMES {
+        let path = cluster.dir().join(format!("watchfire-cluster/{name}.toml"));
+        let config = std::fs::read_to_string(&path).unwrap();
+        std::fs::write(&path, format!("memory_mb = {budget}\n{config}")).unwrap();
+    }
+    let _nodes = cluster.take_over();
+    std::fs::write(cluster.dir().join("many.log"), many_sources(count)).unwrap();
+    std::fs::write(cluster.dir().join("scan.log"), Conn::log(1, 0.1, true, 2_500)).unwrap();
+    cluster.run("send many.log --quiet");
+    assert!(evictions(cluster) > 0.0);
+    cluster.run("send scan.log --quiet");
+    until("the scan is found", || cluster.run("findings list").contains("10.0.9.66").then_some(()));
+    let peak = |id: u32| -> u32 {
+        let status = std::fs::read_to_string(format!("/proc/{id}/status")).unwrap();
+        let line = status.lines().find_map(|line| line.strip_prefix("VmHWM:")).unwrap();
+        line.trim().trim_end_matches(" kB").parse::<u32>().unwrap() / 1_024
+    };
+    NODE_NAMES.iter().flat_map(|name| processes(cluster.dir(), name)).map(peak).max().unwrap()
+}
+
+fn evictions(cluster: &Cluster) -> f64 {
+    cluster.sum(|metrics| loss_count(metrics, "entity_state_evicted"))
+}
+
+#[test]
+fn small_budget_evicts_entities_and_still_detects() {
+    let mut cluster = Cluster::start();
+    std::fs::write(cluster.dir().join("first.log"), many_sources(6_000)).unwrap();
+    cluster.run("send first.log --quiet");
+    assert_eq!(evictions(&cluster), 0.0, "the default budget has room");
+    let peak = send_with_budget(&mut cluster, 320, 12_000);
+    assert!(peak <= 320, "{peak} MiB");
+}
+
+#[test]
+fn node_warns_when_it_exceeds_its_budget() {
+    let mut nodes = ThreeNodes::start();
+    if nodes.shim.is_none() {
+        return testkit::skip("cannot compile the shim that occupies memory");
+    }
+    nodes.stop("us-1");
+    let path = nodes.dir().join("us-1.toml");
+    let config = std::fs::read_to_string(&path).unwrap();
+    std::fs::write(&path, format!("memory_mb = 320\n{config}")).unwrap();
+    let mut command = nodes.command("us-1");
+    command.arg("-v").env("BALLAST", "330");
+    nodes.spawn("us-1", command);
+    nodes.wait_ready("us-1");
+    let warns = |name: &str| nodes.status()[name]["warnings"].to_string().contains("budget of 320");
+    until("the node warns", || warns("us-1").then_some(()));
+    assert!(!warns("eu-1"));
+    assert!(nodes.output("us-1").contains("lowered `archive.seal_mb`"));
+}
+
+#[test]
+#[ignore = "takes minutes"]
+fn budget_holds_for_a_million_addresses() {
+    let peak = send_with_budget(&mut Cluster::start(), 512, 1_100_000);
+    assert!(peak <= 512, "{peak} MiB");
+}

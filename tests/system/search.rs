@@ -1,0 +1,86 @@
+//! Tests of finding search in the console and the API.
+
+use crate::support::cluster::Cluster;
+use crate::support::scenarios::search::{EXPLOITER, HOST, SCANNER, SEARCHES, entities, write_logs};
+use crate::support::wait::until;
+use serde_json::Value;
+use std::collections::BTreeSet;
+
+/// Invalid searches, each with a part of its error message.
+const ERRORS: &[(&str, &str)] = &[
+    ("usr:nadia.d", "Unknown field"),
+    ("src.ip:10.20.32.24", "Unknown field"),
+    ("user: nadia.d", "needs a value"),
+    ("user=nadia.d", "Comparisons"),
+    ("status:op*", "wildcards"),
+    ("(a OR b c", "not closed"),
+    ("usr:(user:a)", "Unknown field"),
+    ("a) b", "has no"),
+    ("!nadia.d", "To exclude"),
+    ("nadia.d OR", "a word on each side"),
+    ("rule:\"log cleared", "not closed"),
+    ("10.20.0.0/99", "not a network"),
+    ("last:yesterday", "a period"),
+    ("severity:urgent", "critical"),
+    ("is:open", "brute_force"),
+];
+
+fn encode(query: &str) -> String {
+    query.bytes().map(|byte| format!("%{byte:02X}")).collect()
+}
+
+#[test]
+fn every_node_finds_the_names_in_flagged_events() {
+    let cluster = Cluster::start();
+    write_logs(cluster.dir());
+    cluster.run("send logs.json");
+    let api =
+        |node, query: &str| cluster.get(node, &format!("/api/v1/findings?q={}", encode(query)));
+    // One node analyzed the logs, and the other two have only what it replicated.
+    for node in 0..3 {
+        until("all findings and their filings arrive", || {
+            (api(node, "10.20.32.24 OR sid:2020899 OR CINS")["matching"] == 5).then_some(())
+        });
+        for (query, expected) in SEARCHES {
+            let expected: BTreeSet<&str> = expected.iter().copied().collect();
+            assert_eq!(entities(&api(node, query)), expected, "{query} on node {node}");
+        }
+    }
+    let page = |path: &str, query: &str, expected: &str| {
+        until(&format!("{path}q={query} shows {expected}"), || {
+            let (_, html) = cluster.get_text(2, &format!("{path}q={}", encode(query)))?;
+            html.contains(expected).then_some(html)
+        })
+    };
+    for (query, problem) in ERRORS {
+        let path = format!("GET /api/v1/findings?q={}", encode(query));
+        let (status, body) = cluster.request(1, &path, &Value::Null);
+        assert!(status == 400 && body["detail"].as_str().unwrap().contains(problem), "{body}");
+        assert!(page("/threats?", query, problem).contains("<h1>Invalid search</h1>"));
+        assert!(!page("/search?", query, problem).contains("No results"));
+    }
+
+    // Only the matching hour of the host is listed, and so only it can be selected.
+    let id = api(2, "nadia.d")["threats"][0]["id"].as_str().unwrap().to_owned();
+    let html = page("/threats?", "nadia.d", "<h1>1 open finding matches the filter</h1>");
+    assert!(html.contains(&format!("name=\"findings\" value=\"{id}\"")), "{html}");
+    page("/threats?", "", "ET EXPLOIT D-Link HNAP (SID 2020899)</a>");
+    assert!(!page("/threats?", "sid:9000001", "&lt;b&gt;Odd").contains("<b>Odd"));
+    page("/threats?view=closed&", "", "<h1>No closed findings</h1>");
+    cluster.run("access invite ann --role analyst");
+    cluster.run(&format!("findings set {id} --assignee ann"));
+    // The other findings of an unassigned incident follow the one that was assigned.
+    page("/threats?", "assignee:Ann nadia.d", "<h1>1 open finding matches the filter</h1>");
+    until("the assignee reaches the node", || {
+        (entities(&api(2, "assignee:Ann")) == [HOST, "10.20.32.24"].into()).then_some(())
+    });
+    page("/threats?view=mine&", "", "<h1>No findings assigned to you</h1>");
+
+    // The global search also finds incidents, and the IDs that pages display.
+    let title = "ET EXPLOIT D-Link HNAP (SID 2020899) and 1 other signature from 2 hosts";
+    let html = page("/search?", "CINS", title);
+    let incident = &html[html.find("/incidents/inc-").unwrap() + "/incidents/".len()..][..16];
+    page("/search?", incident, title);
+    assert_eq!(entities(&api(2, incident)), [SCANNER, EXPLOITER].into());
+    page("/search?", &id[..12], &format!("href=\"/threats/{id}\""));
+}

@@ -1,0 +1,242 @@
+//! Sends events to a multi-process cluster while nodes are killed, and checks that every
+//! acknowledged event has a verdict on the surviving nodes' disks.
+
+use crate::support::command::watchfire;
+use crate::support::ports::reserve_ports;
+use crate::support::up::{TestCluster, kill, processes};
+use crate::support::wait::until;
+use serde_json::Value;
+use std::collections::BTreeMap;
+use std::fmt::Write as _;
+use std::fs;
+use std::io::Write as _;
+use std::path::Path;
+use std::process::Stdio;
+use std::thread::sleep;
+use std::time::{Duration, Instant};
+use store::Store;
+
+/// Number of events in the log.
+const EVENTS: u64 = 40_000;
+
+/// Returns a log of failed logons from many hosts.
+fn log(run: u64) -> String {
+    let mut text = String::new();
+    for n in 0..EVENTS {
+        let (minute, second) = (n / 600 % 60, n / 10 % 60);
+        let (host, id, port) = (n * 31 % 250, n + run, 1_024 + n % 60_000);
+        writeln!(
+            text,
+            "Jan 10 10:{minute:02}:{second:02} gate sshd[{id}]: Failed password for root from \
+             10.1.{}.{host} port {port} ssh2",
+            n % 7
+        )
+        .unwrap();
+    }
+    text
+}
+
+/// Counts the distinct events of the matching sources that have a verdict on the disks of `nodes`.
+pub fn scored_events(dir: &Path, nodes: &[&str], matches_source: impl Fn(&str) -> bool) -> u64 {
+    let mut entries: BTreeMap<(String, u64), u64> = BTreeMap::new();
+    for node in nodes {
+        let path = dir.join("watchfire-cluster").join(node).join("events.redb");
+        // An exiting process loses its command line before it releases its locks.
+        let store = until("the node releases its store", || match Store::open(&path) {
+            Err(store::Error::InUse { .. }) => None,
+            opened => Some(opened.unwrap()),
+        });
+        let view = store.view().unwrap();
+        for name in view.ledger_sources().unwrap() {
+            if !name.split_once('/').is_some_and(|(_, source)| matches_source(source)) {
+                continue;
+            }
+            let ledger = view.ledger(&name).unwrap();
+            assert!(ledger.folded.is_none(), "the test's log is short enough");
+            for entry in ledger.entries {
+                let known = entries.entry((name.clone(), entry.end)).or_insert(entry.events);
+                assert_eq!(*known, entry.events, "nodes disagree on the count of {name}");
+            }
+        }
+    }
+    entries.values().sum()
+}
+
+/// Sends a log to `eu-1` and kills another node after `after` milliseconds, along with the sender
+/// if `after` is even. The surviving nodes must hold every acknowledged event.
+fn send_with_kill(port: u16, more: &[&str], names: &[&str], durability: &str, after: u64) {
+    let temp = tempfile::tempdir().unwrap();
+    let dir = &temp.path().canonicalize().unwrap();
+    let up = TestCluster::start(dir, port, more);
+    fs::write(dir.join("auth.log"), log(after)).unwrap();
+    let send = || {
+        let mut command = watchfire(dir);
+        command.args(["send", "auth.log", "--source", "gate", "--to", "eu-1", "--output", "json"]);
+        command.args(["--year", "2026", "--durability", durability]);
+        command.stdin(Stdio::null()).stdout(Stdio::piped()).stderr(Stdio::piped());
+        command
+    };
+    let mut first = send().spawn().unwrap();
+    sleep(Duration::from_millis(after));
+    let victim = names[1];
+    kill(dir, victim);
+    if after.is_multiple_of(2) {
+        // Kill the sender too. It resumes from its stored position.
+        let _ = first.kill();
+        first.wait().unwrap();
+        first = send().spawn().unwrap();
+    }
+    let output = first.wait_with_output().unwrap();
+    let result: Value = serde_json::from_slice(&output.stdout).unwrap_or_default();
+    let log_result = &result["auth.log"];
+    let errors = String::from_utf8_lossy(&output.stderr);
+    assert_eq!(log_result["acknowledged"], true, "after {after} ms: {result} {errors}");
+    assert_eq!(
+        (&log_result["events"], &log_result["quarantined"]),
+        (&EVENTS.into(), &0.into()),
+        "{result}"
+    );
+    drop(up);
+    let survivors: Vec<&str> = names.iter().copied().filter(|n| *n != victim).collect();
+    until("all nodes exit", || names.iter().all(|n| processes(dir, n).is_empty()).then_some(()));
+    assert_eq!(
+        scored_events(dir, &survivors, |source| source == "gate"),
+        EVENTS,
+        "killed after {after} ms"
+    );
+}
+
+/// Runs `send` for one log, and returns its JSON result and whether it succeeded.
+fn run_send(dir: &Path, arguments: &[&str], input: &str) -> (Value, bool) {
+    let mut command = watchfire(dir);
+    command.args(["send", "--output", "json", "--year", "2026"]).args(arguments);
+    command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped());
+    let mut child = command.spawn().unwrap();
+    // The process may reject the input before reading all of it.
+    let _ = child.stdin.take().unwrap().write_all(input.as_bytes());
+    let output = child.wait_with_output().unwrap();
+    let result: Value = serde_json::from_slice(&output.stdout).unwrap_or_default();
+    let one = result.as_object().and_then(|all| all.values().next()).cloned();
+    (one.unwrap_or_default(), output.status.success())
+}
+
+fn logons(first: u32, count: u32) -> String {
+    let line = |n: u32| {
+        let (minute, second, host) = (n / 60 % 60, n % 60, n % 200);
+        format!(
+            "Jan 10 10:{minute:02}:{second:02} gate sshd[{n}]: Failed password for root from \
+             10.2.3.{host} port 4022 ssh2\n"
+        )
+    };
+    (first..first + count).map(line).collect()
+}
+
+/// Events may be skipped only if the bytes before them are identical to those already sent.
+#[test]
+fn different_log_with_known_name_is_analyzed_in_full() {
+    let temp = tempfile::tempdir().unwrap();
+    let dir = &temp.path().canonicalize().unwrap();
+    let _up = TestCluster::start(dir, reserve_ports(), &["--regions", "eu", "--nodes", "1"]);
+    let counts = |result: &Value| {
+        let count = |name: &str| result[name].as_u64().unwrap_or(u64::MAX);
+        [count("events"), count("earlier"), count("judged"), count("left_out")]
+    };
+    let pipe = |input: &str, more: &[&str]| {
+        let (result, succeeded) =
+            run_send(dir, &[&["-", "--source", "gate"], more].concat(), input);
+        assert!(succeeded, "{result}");
+        counts(&result)
+    };
+    let (one, other) = (logons(0, 900), logons(5_000, 1_000));
+    assert_eq!(pipe(&one, &[]), [900, 0, 900, 0]);
+    assert_eq!(pipe(&other, &[]), [1_000, 0, 1_000, 0]);
+    // Send the same logs again, one of them with new lines.
+    assert_eq!(pipe(&one, &[]), [900, 900, 0, 0]);
+    assert_eq!(pipe(&logons(5_000, 1_010), &[]), [1_010, 1_000, 10, 0]);
+    assert_eq!(pipe(&one, &["--again"]), [900, 0, 0, 900]);
+    // Without the stored position, the sender cannot identify the log.
+    let unknown = ["-", "--source", "gate", "--state", "elsewhere"];
+    let (result, succeeded) = run_send(dir, &unknown, &one);
+    let error = result["error"].as_str().unwrap_or_default().to_owned();
+    assert!(
+        !succeeded && error.contains("--again") && error.contains("another --source"),
+        "{result}"
+    );
+    let (result, _) = run_send(dir, &[&unknown[..], &["--again"]].concat(), &one);
+    assert_eq!(counts(&result), [900, 0, 0, 900]);
+    // A table with a long header that is replaced every day.
+    let names: String = (0..200).map(|n| format!(",column_{n}")).collect();
+    for day in 1..3 {
+        let row = |n: u32| {
+            let cells = ",0".repeat(200);
+            format!("2026-01-{day:02}T10:{:02}:{:02}Z,10.4.5.{}{cells}\n", n / 60, n % 60, n % 99)
+        };
+        let rows: String = (0..500 + day).map(row).collect();
+        fs::write(dir.join("day.csv"), format!("time,src_ip{names}\n{rows}")).unwrap();
+        let (result, succeeded) = run_send(dir, &["day.csv"], "");
+        // The file is new, and its last line is complete.
+        assert!(succeeded, "{result}");
+        assert_eq!(counts(&result), [500 + day, 0, 500 + day, 0].map(u64::from), "day {day}");
+    }
+}
+
+/// The timeout applies whatever the cause, and once for all logs rather than per log.
+#[test]
+fn send_times_out_without_acknowledgement() {
+    let temp = tempfile::tempdir().unwrap();
+    let dir = &temp.path().canonicalize().unwrap();
+    let port = reserve_ports();
+    let up = TestCluster::start(dir, port, &["--regions", "eu", "--nodes", "1"]);
+    // With a timeout of three seconds for each of these logs, the command would take a minute.
+    let logs: Vec<String> = (1..=20).map(|n| format!("{n}.log")).collect();
+    let logs: Vec<&str> = logs.iter().map(String::as_str).collect();
+    for (n, log) in (0..).zip(&logs) {
+        fs::write(dir.join(log), logons(n * 1_000, 100)).unwrap();
+    }
+    let gives_up = |durability: &str, reason: &str| {
+        let started = Instant::now();
+        let arguments = [&["--patience", "3", "--durability", durability], &logs[..]].concat();
+        let (result, succeeded) = run_send(dir, &arguments, "");
+        let elapsed = started.elapsed();
+        assert!(!succeeded && elapsed < Duration::from_secs(45), "{reason}: {elapsed:?} {result}");
+    };
+    // Global durability is impossible, because there is no other region.
+    gives_up("global", "nodes that do not acknowledge");
+    drop(up);
+    until("the node exits", || processes(dir, "eu-1").is_empty().then_some(()));
+    gives_up("local", "no node is listening");
+    let listener = std::net::TcpListener::bind(("127.0.0.1", port)).unwrap();
+    // The thread ends with the test process.
+    std::thread::spawn(move || listener.incoming().for_each(drop));
+    gives_up("local", "connections are dropped");
+}
+
+const REGIONS: [&str; 3] = ["eu-1", "us-1", "ap-1"];
+const NODES: [&str; 3] = ["eu-1", "eu-2", "eu-3"];
+
+#[test]
+fn global_durability_survives_region_loss() {
+    send_with_kill(reserve_ports(), &[], &REGIONS, "global", 700);
+}
+
+#[test]
+fn region_durability_survives_node_loss() {
+    send_with_kill(reserve_ports(), &["--regions", "eu", "--nodes", "3"], &NODES, "region", 451);
+}
+
+#[test]
+#[ignore = "takes half an hour: fifty regions and fifty nodes are killed"]
+fn fifty_regions_and_nodes_killed_without_losing_events() {
+    for round in 0..50 {
+        let after = 50 + round * 37;
+        send_with_kill(reserve_ports(), &[], &REGIONS, "global", after);
+        send_with_kill(
+            reserve_ports(),
+            &["--regions", "eu", "--nodes", "3"],
+            &NODES,
+            "region",
+            after,
+        );
+        println!("round {round} passed");
+    }
+}
