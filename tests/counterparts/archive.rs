@@ -13,15 +13,8 @@ use crate::support::wait::until;
 use std::path::Path;
 use std::process::{Command, Stdio};
 
-/// Returns whether Python has these modules, and otherwise skips the test.
-fn has_python(modules: &str) -> bool {
-    let check =
-        std::process::Command::new("python3").args(["-c", &format!("import {modules}")]).output();
-    let is_installed = check.is_ok_and(|it| it.status.success());
-    if !is_installed {
-        testkit::skip(&format!("Python lacks {modules}"));
-    }
-    is_installed
+fn require_python(modules: &str) {
+    run_ok(Command::new("python3").args(["-c", &format!("import {modules}")]));
 }
 
 fn python(dir: &Path, script: &str, arguments: &[&str]) -> String {
@@ -31,7 +24,7 @@ fn python(dir: &Path, script: &str, arguments: &[&str]) -> String {
 
 #[test]
 fn analyst_goes_from_an_incident_to_events_to_a_rule_and_its_backtest() {
-    let Some(driver) = Driver::start() else { return };
+    let driver = Driver::start();
     let cluster = Cluster::start();
     send_attack(&cluster);
     let ann = driver.browser(cluster.dir());
@@ -77,9 +70,7 @@ print(duckdb.sql("""SELECT count(*), min(epoch(time))::BIGINT, min(site), min(sr
 
 #[test]
 fn duckdb_reads_a_segment_from_the_bucket() {
-    if !has_python("boto3, duckdb, moto.server") {
-        return;
-    }
+    require_python("boto3, duckdb, moto.server");
     let port = reserve_ports().to_string();
     let endpoint = format!("http://127.0.0.1:{port}");
     let mut moto = Command::new("moto_server");
@@ -165,9 +156,7 @@ asyncio.run(main())
 
 #[test]
 fn official_mcp_client_investigates_over_http_and_stdio() {
-    if !has_python("mcp") {
-        return;
-    }
+    require_python("mcp");
     let cluster = Cluster::start();
     let keys = ["analyst", "viewer"].map(|role| key(cluster.dir(), role));
     let mut record = log_cleared("ws1.example", "2026-12-22T05:00:00Z");

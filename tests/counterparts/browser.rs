@@ -38,9 +38,9 @@ impl Drop for Driver {
 }
 
 impl Driver {
-    /// Starts `chromedriver` on an ephemeral port. Returns `None` if it is not installed.
-    pub fn start() -> Option<Self> {
-        testkit::require_program("chromedriver").then_some(())?;
+    /// Starts `chromedriver` on an ephemeral port.
+    pub fn start() -> Self {
+        testkit::require_program("chromedriver");
         let mut command = Command::new("chromedriver");
         command.arg("--port=0").stdout(Stdio::piped()).stderr(Stdio::null());
         let mut child = command.spawn().unwrap();
@@ -51,7 +51,7 @@ impl Driver {
         });
         // Drain the remaining output, so that the driver never blocks on a full pipe.
         std::thread::spawn(move || lines.for_each(drop));
-        Some(Self { child, port: port.expect("chromedriver prints its port") })
+        Self { child, port: port.expect("chromedriver prints its port") }
     }
 
     pub fn request(&self, request_line: &str, body: &Value) -> Result<Value, String> {

@@ -42,9 +42,7 @@ impl Drop for Terminal<'_> {
 
 #[test]
 fn incident_can_be_opened_and_labelled() {
-    if !testkit::require_program("tmux") {
-        return;
-    }
+    testkit::require_program("tmux");
     let temp = tempfile::tempdir().unwrap();
     let dir = &temp.path().canonicalize().unwrap();
     let _up = TestCluster::start(dir, reserve_ports(), &[]);
@@ -90,9 +88,7 @@ fn incident_can_be_opened_and_labelled() {
 
 #[test]
 fn queue_shows_approvals_before_incidents_that_can_be_triaged() {
-    if !testkit::require_program("tmux") {
-        return;
-    }
+    testkit::require_program("tmux");
     let (cluster, service) = (Cluster::start(), MockService::http(|_, _, _| (200, "{}".into())));
     let record = log_cleared("ws1", "2021-06-06T05:00:00Z");
     std::fs::write(cluster.dir().join("events.json"), format!("{record}\n")).unwrap();
@@ -131,9 +127,7 @@ fn queue_shows_approvals_before_incidents_that_can_be_triaged() {
 
 #[test]
 fn incidents_can_be_handed_over_and_merged_and_undo_spares_earlier_work() {
-    if !testkit::require_program("tmux") {
-        return;
-    }
+    testkit::require_program("tmux");
     let cluster = Cluster::start();
     cluster.run("access invite ann --role analyst");
     cluster.attack("ws1");

@@ -24,15 +24,8 @@ fn image_is_self_contained() {
         command.args(inside).arg(image.join("rootfs")).arg("/bin/watchfire").args(arguments);
         command.env_clear().output()
     };
-    let version = match run(&["--version"]) {
-        Ok(output) => output,
-        Err(error) => return testkit::skip(&format!("cannot run unshare: {error}")),
-    };
-    let printed = String::from_utf8_lossy(&version.stderr).into_owned();
-    if printed.contains("unshare failed") || printed.contains("Operation not permitted") {
-        return testkit::skip(&format!("cannot create a user namespace: {printed}"));
-    }
-    assert!(version.status.success(), "{printed}");
+    let version = run(&["--version"]).unwrap();
+    assert!(version.status.success(), "{}", String::from_utf8_lossy(&version.stderr));
     // Creating a CA shows that threads, files and signatures work in the image too.
     let init = run(&["ca", "init", "demo", "--folder", "/data"]).unwrap();
     assert!(init.status.success(), "{}", String::from_utf8_lossy(&init.stderr));
@@ -74,10 +67,6 @@ fn compose_cluster_is_reachable_from_the_host() {
     let _ = fs::remove_dir_all(dir.join("etc"));
     let _ = fs::remove_dir_all(dir.join("image"));
     run_for_stdout(Command::new(dir.join("prepare")).arg(env!("CARGO_BIN_EXE_watchfire")));
-    let root = Command::new("unshare").args(["--mount", "chroot", "/", "true"]).status();
-    if !root.is_ok_and(|status| status.success()) {
-        return testkit::skip("only root can enter the image as its user");
-    }
     // The configured ports are fixed, so replace them with free ones.
     let port = reserve_ports();
     for file in ["operator.toml", "eu-1/eu-1.toml", "us-1/us-1.toml", "ap-1/ap-1.toml"] {

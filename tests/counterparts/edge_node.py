@@ -67,7 +67,7 @@ class Branch:
         threading.Thread(target=relay, args=(listener, lambda: socket.create_connection(address), self.state), daemon=True).start()
         holder = cluster.spawn("unshare", "-rn", sys.executable, "-B", HERE / "edge_node.py", path, stdout=subprocess.PIPE)
         if holder.stdout.readline() != b"ready\n":
-            raise ModuleNotFoundError("cannot create a network namespace")
+            raise RuntimeError("cannot create a network namespace")
         self.command = ["nsenter", "-t", str(holder.pid), "-U", "-n", "--preserve-credentials", os.environ["WATCHFIRE"]]
 
     def try_run(self, *arguments):

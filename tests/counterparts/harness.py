@@ -20,14 +20,12 @@ from pathlib import Path
 
 HERE = Path(__file__).resolve().parent
 NODES = ["eu-1", "us-1", "ap-1"]
-MISSING_TOOL = 77
 OPENER = urllib.request.build_opener(urllib.request.ProxyHandler({}))
 
 
 def require(*programs):
     for program in programs:
-        if not shutil.which(program):
-            raise ModuleNotFoundError(f"{program} is not installed")
+        assert shutil.which(program), f"{program} is not installed; `.ci/run full` installs it"
 
 
 def until(description, poll, timeout=90):
@@ -195,9 +193,6 @@ def main():
         cluster = Cluster(directory)
         try:
             importlib.import_module(sys.argv[1]).run(cluster)
-        except ModuleNotFoundError as error:
-            print(error)
-            sys.exit(MISSING_TOOL)
         except BaseException:
             log = cluster.dir / "programs.log"
             print(log.read_text()[-3000:] if log.exists() else "")

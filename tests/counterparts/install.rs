@@ -16,8 +16,8 @@ pub fn commands(page: &str) -> Vec<String> {
 }
 
 /// Runs scripts on the machines that `install/machines` sets up; that script documents how they
-/// differ from real ones. Returns the output, or `None` if this host cannot create such machines.
-fn on_machines(scripts: &[String]) -> Option<String> {
+/// differ from real ones. Returns the output.
+fn on_machines(scripts: &[String]) -> String {
     let isolated = ["--mount", "--net", "--pid", "--fork", "--kill-child", "--mount-proc"];
     let unshare = || {
         let mut command = Command::new("timeout");
@@ -26,11 +26,9 @@ fn on_machines(scripts: &[String]) -> Option<String> {
     };
     let needed = "ip link add lan type bridge\n\
         for tool in dpkg-shlibdeps systemd-analyze runuser; do command -v $tool; done";
-    let probe = unshare().args(["sh", "-ec", needed]).output();
-    if !probe.as_ref().is_ok_and(|probe| probe.status.success()) {
-        testkit::skip(&format!("requires root, iproute2, dpkg-dev and systemd's tools: {probe:?}"));
-        return None;
-    }
+    let probe = unshare().args(["sh", "-ec", needed]).output().unwrap();
+    assert!(probe.status.success(), "needs root, iproute2, dpkg-dev and systemd: {probe:?}");
+
     let temp = tempfile::tempdir().unwrap();
     let (steps, log) = (temp.path().join("steps"), temp.path().join("log"));
     fs::create_dir(&steps).unwrap();
@@ -47,7 +45,7 @@ fn on_machines(scripts: &[String]) -> Option<String> {
         .unwrap();
     let output = fs::read_to_string(&log).unwrap();
     assert!(status.success(), "{status}\n{output}");
-    Some(output)
+    output
 }
 
 #[test]
@@ -62,7 +60,7 @@ fn install_guide_yields_a_three_region_cluster() {
          done\n"
             .into(),
     );
-    let Some(output) = on_machines(&steps) else { return };
+    let output = on_machines(&steps);
     let scan = |line: &str| line.contains(" open ") && line.ends_with(" scan");
     assert!(output.lines().any(scan), "{output}");
     let (_, end) = output.rsplit_once("watchfire cluster members").unwrap();

@@ -71,13 +71,12 @@ fn received_equals_analyzed_plus_rejected_for_each_source() {
                 });
                 stream.write_all(batch(3, number).join("\n").as_bytes()).unwrap();
             });
-            scope.spawn(move || bus.as_ref().map(|bus| bus.publish(batch(4, number).into_iter())));
+            scope.spawn(move || bus.publish(batch(4, number).into_iter()));
         }
     });
 
     let syslog = format!("syslog:127.0.0.1:{syslog}");
-    let mut sources = vec!["http:shipper", "http:platform-operator", &syslog];
-    sources.extend(bus.as_ref().map(|_| "nats:logs"));
+    let sources = ["http:shipper", "http:platform-operator", &syslog, "nats:logs"];
     let all = until("all records are counted", || {
         let all: Vec<_> = (0..3).map(|node| metrics(site.port + node, &site.viewer)).collect();
         sources.iter().all(|it| count(&all, it, "received") >= 56 * BATCHES).then_some(all)
@@ -105,10 +104,9 @@ struct NatsServer {
 }
 
 impl NatsServer {
-    /// Starts a server and configures the site's first node for it. Returns `None` if
-    /// `nats-server` is not installed.
-    pub fn start(site: &Site, config: &str, ack_wait_secs: u64) -> Option<Self> {
-        testkit::require_program("nats-server").then_some(())?;
+    /// Starts a server and configures the site's first node for it.
+    pub fn start(site: &Site, config: &str, ack_wait_secs: u64) -> Self {
+        testkit::require_program("nats-server");
         let (port, file) = (reserve_ports(), site.dir.join("nats.conf"));
         std::fs::write(&file, format!("max_payload: 8MB\n{config}")).unwrap();
         let mut server = Command::new("nats-server");
@@ -125,7 +123,7 @@ impl NatsServer {
         site.configure(&format!(
             "[[nats]]\nserver = \"nats://127.0.0.1:{port}\"\nstream = \"logs\"\n"
         ));
-        Some(bus)
+        bus
     }
 
     /// Calls the JetStream API and waits for the response.
@@ -151,7 +149,7 @@ impl NatsServer {
 #[test]
 fn backlog_over_the_byte_limit_of_a_pull_counts_once() {
     let (site, up) = Site::start();
-    let Some(bus) = NatsServer::start(&site, "", 60) else { return };
+    let bus = NatsServer::start(&site, "", 60);
     let wide = |n| failure("198.51.100.7", n).replace('\n', &(" ".repeat(70_000) + "\n"));
     bus.publish((0..300).map(wide));
     let _nodes = NodeProcesses::take_over(up, &site.dir);
@@ -165,7 +163,7 @@ fn redelivered_messages_count_once_after_a_kill() {
     // The server never receives an acknowledgement, so it redelivers everything.
     let deny_acks = "no_auth_user: u\nauthorization { users: [\n\
                 { user: u, password: p, permissions: { publish: { deny: \"$JS.ACK.>\" } } }\n] }";
-    let Some(bus) = NatsServer::start(&site, deny_acks, 1) else { return };
+    let bus = NatsServer::start(&site, deny_acks, 1);
     bus.publish(attack("198.51.100.7", 100).lines().map(str::to_owned));
     let mut nodes = NodeProcesses::take_over(up, &site.dir);
     site.expect_events(100);

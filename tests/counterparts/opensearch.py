@@ -9,7 +9,7 @@ from harness import OPENER, until
 
 def run(cluster):
     if "OPENSEARCH_HOME" not in os.environ:
-        raise ModuleNotFoundError("OPENSEARCH_HOME is not set")
+        raise RuntimeError("OPENSEARCH_HOME is not set")
     home = shutil.copytree(os.environ["OPENSEARCH_HOME"], cluster.dir / "opensearch")
     (home / "plugins").mkdir(exist_ok=True)
     user = {}

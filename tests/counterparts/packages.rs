@@ -46,9 +46,7 @@ fn check_installation(root: &Path) {
 
 #[test]
 fn packages_run_outside_of_the_checkout() {
-    if !testkit::require_program("dpkg-shlibdeps") {
-        return;
-    }
+    testkit::require_program("dpkg-shlibdeps");
     let temp = tempfile::tempdir().unwrap();
     let [first, again, tar, deb] = ["first", "again", "tar", "deb"].map(|n| temp.path().join(n));
     let files = build_packages(&first);

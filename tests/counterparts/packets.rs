@@ -22,9 +22,7 @@ fn export(dir: &Path, network: u8, port: u16, options: &str) {
 
 #[test]
 fn softflowd_exports_reveal_the_scanner_in_all_versions() {
-    if !testkit::require_program("softflowd") {
-        return;
-    }
+    testkit::require_program("softflowd");
     let (mut cluster, port) = (Cluster::start(), reserve_ports());
     for (node, port) in NODE_NAMES.into_iter().zip(port..) {
         listen(&cluster, node, port, "senders = [\"127.0.0.0/8\"]");
@@ -56,9 +54,7 @@ fn softflowd_exports_reveal_the_scanner_in_all_versions() {
 
 #[test]
 fn sampling_rates_multiply_the_counts() {
-    if !testkit::require_program("softflowd") {
-        return;
-    }
+    testkit::require_program("softflowd");
     let (mut cluster, port) = (Cluster::start(), reserve_ports());
     listen(&cluster, "eu-1", port, "senders = [\"127.0.0.1\"]");
     listen(&cluster, "eu-1", port + 1, "senders = [\"127.0.0.1\"]\nsampling_rate = 7");

@@ -14,7 +14,7 @@ use crate::support::wait::until;
 
 #[test]
 fn analyst_sees_new_finding_and_labels_it() {
-    let Some(driver) = Driver::start() else { return };
+    let driver = Driver::start();
     let temp = tempfile::tempdir().unwrap();
     let dir = &temp.path().canonicalize().unwrap();
     let first = reserve_ports();
@@ -83,7 +83,7 @@ fn undo(browser: &Browser<'_>, confirmation: &str) {
 
 #[test]
 fn two_analysts_work_a_shift_on_different_nodes() {
-    let Some(driver) = Driver::start() else { return };
+    let driver = Driver::start();
     let cluster = Cluster::start();
     ["ws1", "ws2", "lab3"].into_iter().for_each(|host| cluster.attack(host));
     let ann = sign_in(&driver, &cluster, 0, ["ann", "analyst"]);
@@ -185,7 +185,7 @@ fn invite_colleague(driver: &Driver, cluster: &Cluster, admin: &Browser<'_>) {
 
 #[test]
 fn operator_actions_are_visible_to_other_users() {
-    let Some(driver) = Driver::start() else { return };
+    let driver = Driver::start();
     let temp = tempfile::tempdir().unwrap();
     let dir = &temp.path().canonicalize().unwrap();
     std::fs::write(dir.join("good.log"), Conn::log(8, 0.2, false, 4_000)).unwrap();
@@ -243,7 +243,7 @@ fn operator_actions_are_visible_to_other_users() {
 #[cfg(feature = "simulate")]
 #[test]
 fn user_runs_experiment_and_opens_its_report() {
-    let Some(driver) = Driver::start() else { return };
+    let driver = Driver::start();
     let temp = tempfile::tempdir().unwrap();
     let dir = &temp.path().canonicalize().unwrap();
     let _up = TestCluster::start(dir, reserve_ports(), &["--regions", "eu"]);

@@ -5,11 +5,8 @@ use serde_json::Value;
 
 #[test]
 fn community_rules_for_cloud_logs_work_unchanged() {
-    let (Some(rules), Some(logs)) =
-        (testkit::data("../sigma-cloud"), testkit::data("../recordings"))
-    else {
-        return;
-    };
+    let rules = testkit::data("../sigma-cloud");
+    let logs = testkit::data("../recordings");
     let temp = tempfile::tempdir().unwrap();
     let sources =
         ["cloudtrail", "entra-signin-audit", "github-audit", "kubernetes", "m365-entra", "okta"];

@@ -68,9 +68,8 @@ fn assert_promtool_accepts(metrics: &str) {
 
 #[test]
 fn prometheus_has_data_for_each_panel_and_each_alert() {
-    if !["promtool", "prometheus"].into_iter().all(testkit::require_program) {
-        return;
-    }
+    testkit::require_program("promtool");
+    testkit::require_program("prometheus");
     let deploy = Path::new(env!("CARGO_MANIFEST_DIR")).join("deploy");
     let alerts = deploy.join("prometheus");
     let mut tested = Command::new("promtool");

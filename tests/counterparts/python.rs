@@ -4,13 +4,8 @@ use crate::support::command::text;
 use crate::support::ports::reserve_ports;
 use std::process::{Command, Stdio};
 
-/// The exit code with which a test reports a missing program or library.
-const MISSING_TOOL: i32 = 77;
-
 fn run_python(name: &str) {
-    if !testkit::require_program("python3") {
-        return;
-    }
+    testkit::require_program("python3");
     let output = Command::new("python3")
         .args(["-B", "harness.py", name])
         .current_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/tests/counterparts"))
@@ -20,10 +15,7 @@ fn run_python(name: &str) {
         .output()
         .unwrap();
     let printed = text(&output.stdout) + &text(&output.stderr);
-    match output.status.code() {
-        Some(MISSING_TOOL) => testkit::skip(printed.trim()),
-        code => assert_eq!(code, Some(0), "{printed}"),
-    }
+    assert!(output.status.success(), "{printed}");
 }
 
 macro_rules! python_tests {

@@ -66,7 +66,7 @@ fn check_counts(browser: &Browser<'_>, open: usize) {
 
 #[test]
 fn queue_lists_approvals_then_incidents_then_system_problems() {
-    let Some(driver) = Driver::start() else { return };
+    let driver = Driver::start();
     let temp = tempfile::tempdir().unwrap();
     let dir = &temp.path().canonicalize().unwrap();
     let _up = TestCluster::start(dir, reserve_ports(), &[]);
@@ -101,7 +101,7 @@ fn queue_lists_approvals_then_incidents_then_system_problems() {
 
 #[test]
 fn navigation_reaches_every_page_and_unknown_addresses_are_not_found() {
-    let Some(driver) = Driver::start() else { return };
+    let driver = Driver::start();
     let temp = tempfile::tempdir().unwrap();
     let dir = &temp.path().canonicalize().unwrap();
     let port = reserve_ports();

@@ -1,6 +1,6 @@
 //! Tests of response actions against a real firewall, in a dedicated network namespace.
 
-use crate::support::command::{signal_process, text};
+use crate::support::command::{run_ok, signal_process, text};
 use crate::support::scenarios::ddos::Log;
 use crate::support::up::processes;
 use crate::support::wait::until;
@@ -28,17 +28,11 @@ impl Drop for Site {
 }
 
 impl Site {
-    /// Returns `None` if network namespaces or nftables are unavailable.
-    fn new(number: u32) -> Option<Self> {
+    fn new(number: u32) -> Self {
         let name = format!("watchfire-test-{}-{number}", std::process::id());
-        let is_installed = |program: &str| Command::new(program).arg("-V").output().is_ok();
-        let created = is_installed("nft")
-            && is_installed("ip")
-            && Command::new("ip").args(["netns", "add", &name]).status().unwrap().success();
-        if !created {
-            testkit::skip("cannot run nft in a network namespace");
-            return None;
-        }
+        testkit::require_program("nft");
+        run_ok(Command::new("ip").args(["netns", "add", &name]));
+
         let temp = tempfile::tempdir().unwrap();
         let dir = temp.path().canonicalize().unwrap();
         let mut site = Self { name, dir, up: None, _temp: temp };
@@ -46,7 +40,7 @@ impl Site {
         site.start();
         site.run(&["playbook", "publish", "block.json"]);
         site.run(&["playbook", "activate", "block address", "1"]);
-        Some(site)
+        site
     }
 
     fn inside(&self, program: &str) -> Command {
@@ -138,7 +132,7 @@ const EDGE: &str = "[site.actuators.edge]\ntype = \"nftables\"\n\
 
 #[test]
 fn block_applies_once_despite_kill_and_can_be_undone() {
-    let Some(mut site) = Site::new(1) else { return };
+    let mut site = Site::new(1);
     let attacker = "198.51.100.7";
     // Use a slow firewall, so that the node is killed in the middle of a change.
     let slow = site.dir.join("slow-nft");
@@ -174,7 +168,7 @@ fn block_applies_once_despite_kill_and_can_be_undone() {
 
 #[test]
 fn approvals_and_protected_addresses_are_enforced() {
-    let Some(site) = Site::new(2) else { return };
+    let site = Site::new(2);
     let console = "console = \"https://soc.example/\"\n";
     site.configure(&format!("{console}[site.safety]\noperators = [\"198.51.100.8\"]\n{EDGE}"));
     for attacker in ["198.51.100.7", "198.51.100.8"] {
@@ -220,7 +214,7 @@ fn approvals_and_protected_addresses_are_enforced() {
 
 #[test]
 fn automatic_playbook_runs_once_per_finding() {
-    let Some(site) = Site::new(3) else { return };
+    let site = Site::new(3);
     let automatic = "[[automatic]]\nplaybook = \"block address\"\nseverity = \"high\"\n\
                      classes = [\"brute_force\"]\napproval = false\n";
     site.configure(&format!("{EDGE}{automatic}"));
@@ -240,7 +234,7 @@ fn automatic_playbook_runs_once_per_finding() {
 
 #[test]
 fn rate_limit_is_approved_expires_and_can_be_undone() {
-    let Some(site) = Site::new(9) else { return };
+    let site = Site::new(9);
     site.configure(&format!("[site.safety]\noperators = [\"10.0.0.9\"]\n{EDGE}"));
     let sample = site.run(&["playbook", "sample", "limit-rate"]);
     fs::write(site.dir.join("limit.json"), sample).unwrap();

@@ -83,7 +83,7 @@ def replay_examples(cluster, key):
 def run(cluster):
     require("node")
     if subprocess.run(["node", "-e", 'require("splunk-logging")'], capture_output=True, check=False).returncode:
-        raise ModuleNotFoundError("splunk-logging is not in NODE_PATH")
+        raise RuntimeError("splunk-logging is not in NODE_PATH")
     port = cluster.spare_ports[0]
     udp = f'[[syslog]]\nlisten = "127.0.0.1:{port}"\nprotocol = "udp"\nsenders = ["127.0.0.1"]\n'
     cluster.start(lambda name: udp if name == "us-1" else "")

@@ -12,9 +12,7 @@ use std::process::{Command, Stdio};
 
 #[test]
 fn attack_shipped_by_rsyslog_is_detected() {
-    if !testkit::require_program("rsyslogd") {
-        return;
-    }
+    testkit::require_program("rsyslogd");
     let temp = tempfile::tempdir().unwrap();
     let dir = &temp.path().canonicalize().unwrap();
     let first = reserve_ports();
@@ -75,9 +73,7 @@ action(type="omelasticsearch" server="127.0.0.1" serverport="{port}" bulkmode="o
 
 #[test]
 fn syslog_is_accepted_over_tcp_and_tls() {
-    if !testkit::require_program("openssl") {
-        return;
-    }
+    testkit::require_program("openssl");
     let temp = tempfile::tempdir().unwrap();
     let dir = &temp.path().canonicalize().unwrap();
     let (first, syslog_port) = (reserve_ports(), reserve_ports());
@@ -138,9 +134,7 @@ pub fn publish(port: u16, messages: &[(&str, String)]) -> Option<()> {
 
 #[test]
 fn records_are_consumed_from_nats_stream() {
-    if !testkit::require_program("nats-server") {
-        return;
-    }
+    testkit::require_program("nats-server");
     let temp = tempfile::tempdir().unwrap();
     let dir = &temp.path().canonicalize().unwrap();
     let (first, bus) = (reserve_ports(), reserve_ports());

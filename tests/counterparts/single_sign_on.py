@@ -24,7 +24,7 @@ METHODS = ["client_secret_basic", "client_secret_post", "client_secret_basic"]
 def run(cluster):
     require("node")
     if subprocess.run(["node", "-e", 'require.resolve("oidc-provider")'], capture_output=True, check=False).returncode:
-        raise ModuleNotFoundError("oidc-provider is not in NODE_PATH")
+        raise RuntimeError("oidc-provider is not in NODE_PATH")
     port, secret = cluster.spare_ports[0], cluster.write("secret", "a+b c\n")
     clients = [{"client_id": name, "client_secret": "a+b c", "token_endpoint_auth_method": METHODS[node],
                 "redirect_uris": [cluster.url(node) + "/sign-in"]} for node, name in enumerate(NODES)]

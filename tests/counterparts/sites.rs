@@ -7,7 +7,7 @@ use crate::support::session::invite;
 
 #[test]
 fn operator_manages_sites_in_the_console() {
-    let Some(driver) = Driver::start() else { return };
+    let driver = Driver::start();
     let cluster = Cluster::start();
     let (dir, browser) = (cluster.dir(), driver.browser(cluster.dir()));
     browser.open(&invite(dir, "pat", "admin"));

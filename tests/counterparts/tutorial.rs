@@ -42,9 +42,9 @@ fn tutorial_ends_with_a_closed_finding_and_an_undone_block() {
         command.args(["--mount-proc", "sh", "-ec"]);
         command
     };
-    if !unshare().arg("ip link && nft list tables").output().is_ok_and(|it| it.status.success()) {
-        return testkit::skip("requires root, iproute2 and nftables");
-    }
+    let probe = unshare().arg("ip link && nft list tables").output().unwrap();
+    assert!(probe.status.success(), "needs root, iproute2 and nftables: {probe:?}");
+
     let steps: String = commands("docs/tutorial.md").iter().map(|block| script(block)).collect();
     let last = "eventually prints '0900bfb9354b.*closed' watchfire findings list";
     let temp = tempfile::tempdir().unwrap();

@@ -48,8 +48,8 @@ pub struct ThreeNodes {
     /// The port on which the first node listens.
     pub port: u16,
     pub nodes: BTreeMap<&'static str, Child>,
-    /// The compiled fault injection shim, if a C compiler is available.
-    pub shim: Option<PathBuf>,
+    /// The compiled fault injection shim.
+    shim: PathBuf,
     /// The flags whose writes were acknowledged.
     flags: BTreeSet<String>,
 }
@@ -155,9 +155,9 @@ impl ThreeNodes {
     pub fn command(&self, name: &str) -> Command {
         let mut command = watchfire(self.dir());
         command.args(["node", "--config", &format!("{name}.toml")]).stdin(Stdio::null());
-        if let Some(shim) = &self.shim {
-            command.env("LD_PRELOAD", shim).env("FAULT", self.dir().join(format!("{name}.fault")));
-        }
+        command
+            .env("LD_PRELOAD", &self.shim)
+            .env("FAULT", self.dir().join(format!("{name}.fault")));
         command
     }
 
@@ -251,12 +251,10 @@ impl ThreeNodes {
     }
 }
 
-/// Compiles the shim, or returns `None` if there is no C compiler.
-fn compile_shim(dir: &Path) -> Option<PathBuf> {
-    let (source, shim) = (dir.join("shim.c"), dir.join("shim.so"));
+fn compile_shim(dir: &Path) -> PathBuf {
+    let source = dir.join("shim.c");
+    let shim = dir.join("shim.so");
     fs::write(&source, SHIM).unwrap();
-    let mut cc = Command::new("cc");
-    cc.args(["-shared", "-fPIC", "-o"]).arg(&shim).arg(&source).arg("-ldl");
-    let compiled = cc.stderr(Stdio::null()).status().is_ok_and(|s| s.success());
-    compiled.then_some(shim)
+    run_ok(Command::new("cc").args(["-shared", "-fPIC", "-o"]).arg(&shim).arg(&source).arg("-ldl"));
+    shim
 }

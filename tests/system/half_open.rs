@@ -1,6 +1,7 @@
 //! Tests a node's peer listener against thousands of unauthenticated connections that send nothing,
 //! garbage or half a handshake.
 
+use crate::support::command::run_ok;
 use crate::support::three_nodes::ThreeNodes;
 use crate::support::wait::until;
 use serde_json::Value;
@@ -29,12 +30,11 @@ const HALF_HELLO: [u8; 48] = {
     hello
 };
 
-/// Tries to raise this process's open file limit to `files`.
-fn raise_file_limit(files: usize) -> bool {
+/// Raises this process's open file limit to `files`.
+fn raise_file_limit(files: usize) {
     let own = std::process::id().to_string();
     let limit = format!("--nofile={files}:{files}");
-    let raised = Command::new("prlimit").args(["--pid", &own, &limit]).status();
-    raised.is_ok_and(|s| s.success())
+    run_ok(Command::new("prlimit").args(["--pid", &own, &limit]));
 }
 
 /// Returns the resident memory of a process in KiB.
@@ -49,9 +49,7 @@ fn half_open_flood_has_bounded_memory_and_spares_members() {
     // Start the nodes before raising the file limit, so that they run with the original one.
     let mut world = ThreeNodes::start();
     world.commit_flag("before");
-    if !raise_file_limit(CONNECTIONS + 2_000) {
-        return testkit::skip(&format!("cannot raise the file limit for {CONNECTIONS} sockets"));
-    }
+    raise_file_limit(CONNECTIONS + 2_000);
     let name = "eu-1";
     let member = |world: &ThreeNodes| world.status()[name].clone();
     let before = member(&world);

@@ -149,9 +149,6 @@ fn certificate_expiry_is_reported_before_and_after() {
 #[test]
 fn only_the_skewed_node_warns_of_clock_skew() {
     let mut world = ThreeNodes::start();
-    let Some(_) = &world.shim else {
-        return testkit::skip("cannot compile the shim that skews the clock");
-    };
     world.stop("us-1");
     let mut command = world.command("us-1");
     command.env("AHEAD", "20");

@@ -30,9 +30,6 @@ fn local_time_of_nxlog_follows_the_time_zone() {
 
 #[test]
 fn cluster_reads_times_with_the_zone_and_date_order_of_send() {
-    if "Europe/Berlin".parse::<host::timezone::Timezone>().is_err() {
-        return testkit::skip("tzdata is not installed");
-    }
     let cluster = Cluster::start();
     let guesses = |from: &str| repeat(30, |n| failed(36_000 + n, "root", from));
     let log = guesses("198.51.100.1") + &guesses("198.51.100.2").replace("Jan", "Jul");

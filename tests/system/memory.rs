@@ -62,9 +62,6 @@ fn small_budget_evicts_entities_and_still_detects() {
 #[test]
 fn node_warns_when_it_exceeds_its_budget() {
     let mut nodes = ThreeNodes::start();
-    if nodes.shim.is_none() {
-        return testkit::skip("cannot compile the shim that occupies memory");
-    }
     nodes.stop("us-1");
     let path = nodes.dir().join("us-1.toml");
     let config = std::fs::read_to_string(&path).unwrap();

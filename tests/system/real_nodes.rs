@@ -47,8 +47,8 @@ for = "7s"
 target = "all"
 "#;
 
-/// Returns whether this host can run real nodes, and reports a skip otherwise.
-fn can_run_real_nodes(dir: &Path) -> bool {
+/// Checks that this host can run real nodes.
+fn require_real_nodes(dir: &Path) {
     let output = watchfire(dir).args(["simulate", "probe", "--json"]).output().unwrap();
     assert!(output.status.success(), "{}", text(&output.stderr));
     let all: Vec<Value> = serde_json::from_slice(&output.stdout).unwrap();
@@ -57,10 +57,7 @@ fn can_run_real_nodes(dir: &Path) -> bool {
     let missing = all.iter().find(|a| {
         needed.iter().any(|name| a["ability"] == *name) && a["can"] == Value::Bool(false)
     });
-    if let Some(missing) = missing {
-        testkit::skip(&format!("real nodes require {}: {}", missing["ability"], missing["seen"]));
-    }
-    missing.is_none()
+    assert_eq!(missing, None, "this host cannot run real nodes");
 }
 
 /// Counts the node processes whose configuration is under `below`.
@@ -75,9 +72,7 @@ fn count_nodes(below: &Path) -> usize {
 fn kill_and_partition_violate_no_invariant() {
     let temp = tempfile::tempdir().unwrap();
     let dir = temp.path();
-    if !can_run_real_nodes(dir) {
-        return;
-    }
+    require_real_nodes(dir);
     let scratch = dir.join("own");
     fs::create_dir(&scratch).unwrap();
     fs::write(dir.join("short.toml"), EXPERIMENT).unwrap();
@@ -118,9 +113,7 @@ fn kill_and_partition_violate_no_invariant() {
 fn interrupted_run_leaves_no_processes() {
     let temp = tempfile::tempdir().unwrap();
     let dir = temp.path();
-    if !can_run_real_nodes(dir) {
-        return;
-    }
+    require_real_nodes(dir);
     let scratch = dir.join("own");
     fs::create_dir(&scratch).unwrap();
     fs::write(dir.join("short.toml"), EXPERIMENT).unwrap();

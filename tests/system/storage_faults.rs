@@ -45,9 +45,6 @@ fn corrupt(path: &Path) {
 #[test]
 fn failed_fsync_stops_node_until_restart() {
     let mut world = ThreeNodes::start();
-    if world.shim.is_none() {
-        return testkit::skip("cannot compile the shim that fails syncs");
-    }
     for (n, name) in (0..).zip(NODE_NAMES) {
         let fault = world.dir().join(format!("{name}.fault"));
         fs::write(&fault, "").unwrap();
@@ -137,25 +134,21 @@ pub struct SmallDisk {
 }
 
 impl SmallDisk {
-    pub fn mount(mount_point: &Path, size: &str) -> Option<Self> {
+    pub fn mount(mount_point: &Path, size: &str) -> Self {
         fs::create_dir_all(mount_point).unwrap();
         let mount = format!("mount -t tmpfs -o size={size} tmpfs \"$0\" && : > \"$0/.there\"");
         let mut holder = Command::new("unshare");
         holder.args(["-Urm", "sh", "-c", &format!("{mount} && cat")]).arg(mount_point);
-        let holder = holder.stdin(Stdio::piped()).stdout(Stdio::null()).stderr(Stdio::null());
-        let cwd = mount_point.parent()?.to_owned();
-        let mut disk = Self { holder: holder.spawn().ok()?, cwd };
-        let since = Instant::now();
-        loop {
-            if disk.holder.try_wait().ok()?.is_some() || since.elapsed() > WAIT_TIMEOUT {
-                return None;
-            }
+        let holder = holder.stdin(Stdio::piped()).stdout(Stdio::null()).spawn().unwrap();
+        let mut disk = Self { holder, cwd: mount_point.parent().unwrap().to_owned() };
+
+        until("the tmpfs is mounted", || {
+            let exit = disk.holder.try_wait().unwrap();
+            assert_eq!(exit, None, "cannot mount a tmpfs in a user namespace");
             let mounted = disk.inside("test").arg("-e").arg(mount_point.join(".there")).status();
-            if mounted.is_ok_and(|s| s.success()) {
-                return Some(disk);
-            }
-            sleep(Duration::from_millis(20));
-        }
+            mounted.unwrap().success().then_some(())
+        });
+        disk
     }
 
     /// Returns a command that runs inside the namespace.
@@ -185,9 +178,7 @@ fn full_disk_stops_node_until_space_is_freed() {
     let data = world.data(name);
     let saved = world.dir().join("kept");
     fs::rename(&data, &saved).unwrap();
-    let Some(disk) = SmallDisk::mount(&data, "48m") else {
-        return testkit::skip("cannot mount a tmpfs in a user namespace");
-    };
+    let disk = SmallDisk::mount(&data, "48m");
     run_ok(disk.inside("cp").arg("-a").arg(saved.join(".")).arg(&data));
     let inside = |world: &ThreeNodes| {
         let plain = world.command(name);

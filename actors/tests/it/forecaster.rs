@@ -204,8 +204,8 @@ async fn historical_query_does_not_change_state() {
 }
 
 /// Loads the hourly attack counts of nine honeypots, with one source per honeypot.
-fn honeypots() -> Option<(Arc<FixedStore>, Vec<String>)> {
-    let text = std::fs::read_to_string(testkit::data("honeypot/attacks-per-hour.csv")?).unwrap();
+fn honeypots() -> (Arc<FixedStore>, Vec<String>) {
+    let text = std::fs::read_to_string(testkit::data("honeypot/attacks-per-hour.csv")).unwrap();
     let mut lines = text.lines();
     let names: Vec<String> = lines.next().unwrap().split(',').skip(1).map(str::to_owned).collect();
     let names = names[..names.len() - 1].to_vec();
@@ -221,15 +221,16 @@ fn honeypots() -> Option<(Arc<FixedStore>, Vec<String>)> {
         }
         history.add(&counts);
     }
-    Some((Arc::new(FixedStore { history, ..FixedStore::default() }), names))
+    (Arc::new(FixedStore { history, ..FixedStore::default() }), names)
 }
 
 /// 4 March 2013, in hours since the epoch.
 const HONEYPOT_START: i64 = 378_432;
 
 #[tokio::test(flavor = "current_thread")]
+#[ignore = "needs public data"]
 async fn intervals_reach_nominal_coverage_on_honeypot_data() {
-    let Some((hours, names)) = honeypots() else { return };
+    let (hours, names) = honeypots();
     let from = HONEYPOT_START + 4 * WEEK;
     let harness = Harness::start(hours, from).await;
     for hour in from..=from + WEEK {

@@ -261,9 +261,7 @@ mod tests {
         let dir = tempfile::tempdir().unwrap();
         let path = dir.path().join("pipe");
         let status = std::process::Command::new("mkfifo").arg(&path).status();
-        if !status.is_ok_and(|s| s.success()) {
-            return testkit::skip("mkfifo cannot create a pipe");
-        }
+        assert!(status.unwrap().success());
         let w = walk(&[path]);
         assert_eq!(w.inputs[0].size, None);
         assert_eq!(walk(&[dir.path().to_owned()]).special, 1);

@@ -114,9 +114,7 @@ fn full_disk_pauses_only_the_archive() {
     let mut region = Region::start(1, "[archive]\npath = \"../small\"\n");
     let dir = &region.dir().to_owned();
     region.nodes.kill("eu-1");
-    let Some(disk) = SmallDisk::mount(&dir.join("small"), "8m") else {
-        return testkit::skip("cannot mount a tmpfs in a user namespace");
-    };
+    let disk = SmallDisk::mount(&dir.join("small"), "8m");
     let mut node = disk.inside(env!("CARGO_BIN_EXE_watchfire"));
     node.args(["node", "--config", "watchfire-cluster/eu-1.toml"]).stdout(Stdio::null());
     let _node = ChildGuard(node.spawn().unwrap());

@@ -45,8 +45,9 @@ fn tunnel_and_beacon_are_found_among_busy_hosts() {
 }
 
 #[test]
+#[ignore = "needs public data"]
 fn attackers_in_public_captures_are_found() {
-    let Some(captures) = testkit::data("zeek") else { return };
+    let captures = testkit::data("zeek");
     let rules = built_in_rules();
     for (capture, attacker, class) in [
         ("portscan-002", "172.16.1.11", FindingClass::Scan),

@@ -24,8 +24,9 @@ fn rule_ids(info: &str) -> Vec<String> {
 }
 
 #[test]
+#[ignore = "needs public data"]
 fn public_positives_fire() {
-    let Some(root) = testkit::data("sigma") else { return };
+    let root = testkit::data("sigma");
     let files: Vec<(String, String)> = files_under(&root.join("rules"), "yml")
         .into_iter()
         .map(|p| (p.display().to_string(), fs::read_to_string(&p).expect("readable rule")))

@@ -63,10 +63,11 @@ const MALFORMED: [(&str, u64, &str); 5] = [
 ];
 
 #[test]
+#[ignore = "needs public data"]
 fn real_logs_quarantine_only_malformed_records() {
     let mut all = Vec::new();
     for name in ["zeek", "zeek-json", "suricata", "sshd", "iot-23"] {
-        let Some(dir) = testkit::data(name) else { return };
+        let dir = testkit::data(name);
         collect_files(&dir, &mut all);
     }
     let mut classes: BTreeMap<EventClass, u64> = BTreeMap::new();
@@ -115,8 +116,9 @@ fn real_logs_quarantine_only_malformed_records() {
 }
 
 #[test]
+#[ignore = "needs public data"]
 fn sigma_regression_events_have_flat_field_names() {
-    let Some(dir) = testkit::data("sigma/regression") else { return };
+    let dir = testkit::data("sigma/regression");
     let mut all = Vec::new();
     collect_files(&dir, &mut all);
     let mut read = 0;
@@ -137,8 +139,9 @@ fn sigma_regression_events_have_flat_field_names() {
 }
 
 #[test]
+#[ignore = "needs public data"]
 fn real_sshd_logon_counts_match_line_counts() {
-    let Some(path) = testkit::data("sshd/OpenSSH_2k.log") else { return };
+    let path = testkit::data("sshd/OpenSSH_2k.log");
     let text = String::from_utf8_lossy(&bytes(&path)).into_owned();
     let lines = |word: &str| text.lines().filter(|l| l.contains(word)).count();
     let (_, events) = decode(text.as_bytes());

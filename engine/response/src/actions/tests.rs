@@ -87,9 +87,8 @@ impl Drop for TempDir {
 pub struct Namespace(String);
 
 impl Namespace {
-    /// Creates a namespace in which `program` can run. Reports a skip and returns `None` if
-    /// that is impossible.
-    pub fn with(program: &str) -> Option<Self> {
+    /// Creates a namespace in which `program` can run.
+    pub fn with(program: &str) -> Self {
         static COUNT: AtomicU32 = AtomicU32::new(0);
         let number = COUNT.fetch_add(1, Ordering::Relaxed);
         let name = format!("response-{}-{number}", std::process::id());
@@ -98,10 +97,8 @@ impl Namespace {
         let created = run(&words(&["ip", "netns", "add", &name]), "");
         let found = run(&words(&["sh", "-c", "command -v \"$0\"", program]), "");
         let error = created.error().or_else(|| found.error());
-        if let Some(error) = &error {
-            testkit::skip(&format!("cannot run {program} in a network namespace: {error}"));
-        }
-        error.is_none().then_some(namespace)
+        assert_eq!(error, None, "cannot run {program} in a network namespace");
+        namespace
     }
 
     /// Prefixes `argv` so that it runs in the namespace.

@@ -6,44 +6,45 @@ use response::document::{Command, Playbook};
 use response::run::{Prompt, Run, RunEffect, RunInput, RunOutcome, RunParams, UserAnswer};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// Reads an example, or returns `None` if the public data set is missing.
-fn example(name: &str) -> Option<String> {
-    let path = testkit::data(&format!("cacao/soarca/examples/{name}-playbook.json"))?;
-    Some(std::fs::read_to_string(path).unwrap())
+/// Reads an example.
+fn example(name: &str) -> String {
+    let path = testkit::data(&format!("cacao/soarca/examples/{name}-playbook.json"));
+    std::fs::read_to_string(path).unwrap()
 }
 
 /// Imports an example.
-fn imported(name: &str) -> Option<Playbook> {
-    let report = import(&example(name)?);
+fn imported(name: &str) -> Playbook {
+    let report = import(&example(name));
     let problems = format!("{name}: {:#?}", report.problems);
-    Some(report.accepted().expect(&problems))
+    report.accepted().expect(&problems)
 }
 
 #[test]
+#[ignore = "needs public data"]
 fn examples_fail_strict_check_but_import_with_warnings() {
     for name in ["fin", "http", "manual", "openc2", "powershell", "ssh"] {
-        let Some(text) = example(name) else { return };
+        let text = example(name);
         assert!(check(&text).accepted().is_none(), "{name}");
         let report = import(&text);
         assert!(report.problems.iter().any(|p| p.level == ProblemLevel::Warning), "{name}");
         let runnable = report.problems.iter().all(|p| p.level != ProblemLevel::Unrunnable);
         assert_eq!(runnable, !["fin", "powershell"].contains(&name), "{name}");
-        assert!(imported(name).is_some());
+        imported(name);
     }
 }
 
 const NOW: Timestamp = Timestamp::from_micros(1_800_000_000_000_000);
 
-fn begin(name: &str) -> Option<(Run, Vec<RunEffect>)> {
+fn begin(name: &str) -> (Run, Vec<RunEffect>) {
     let (values, approve) = (BTreeMap::new(), BTreeSet::new());
-    let playbook = imported(name)?;
+    let playbook = imported(name);
     let start = RunParams { id: name.into(), playbook, values, approve, lookup: &|_, _| None };
-    Some(Run::start(NOW, start).unwrap())
+    Run::start(NOW, start).unwrap()
 }
 
 /// Runs an example to completion and returns each command with its target's name.
-fn run_example(name: &str) -> Option<Vec<(Command, String)>> {
-    let (mut run, mut effects) = begin(name)?;
+fn run_example(name: &str) -> Vec<(Command, String)> {
+    let (mut run, mut effects) = begin(name);
     let mut commands = Vec::new();
     while let Some(RunEffect::Execute(action)) = effects.first() {
         commands.push((action.command.clone(), action.target.clone().unwrap().name));
@@ -51,13 +52,14 @@ fn run_example(name: &str) -> Option<Vec<(Command, String)>> {
         effects = run.step(NOW, RunInput::Done { key, output: "200".into() });
     }
     assert_eq!(effects, [RunEffect::Ended(RunOutcome::Succeeded)]);
-    Some(commands)
+    commands
 }
 
 #[test]
+#[ignore = "needs public data"]
 fn nonstandard_request_lines_are_parsed() {
     for (name, expected) in [("http", ("GET", "/get")), ("openc2", ("POST", "/post"))] {
-        let Some(commands) = run_example(name) else { return };
+        let commands = run_example(name);
         let [(Command::HttpApi(http) | Command::Openc2Http(http), target)] = commands.as_slice()
         else {
             panic!("{commands:?}")
@@ -71,8 +73,9 @@ fn nonstandard_request_lines_are_parsed() {
 }
 
 #[test]
+#[ignore = "needs public data"]
 fn shell_commands_substitute_constants() {
-    let Some(commands) = run_example("ssh") else { return };
+    let commands = run_example("ssh");
     let line = |(command, target): &(Command, String)| match command {
         Command::Ssh(line) => format!("{target}: {}", line.command),
         other => panic!("{other:?}"),
@@ -84,8 +87,9 @@ fn shell_commands_substitute_constants() {
 }
 
 #[test]
+#[ignore = "needs public data"]
 fn manual_step_uses_playbook_timeout() {
-    let Some((mut run, effects)) = begin("manual") else { return };
+    let (mut run, effects) = begin("manual");
     let RunEffect::Ask(question) = &effects[0] else { panic!("{effects:?}") };
     let Prompt::Manual { action, values } = &question.prompt else { panic!("{question:?}") };
     assert!(matches!(&action.command, Command::Manual(l) if l.command.contains("hyperspeed")));
@@ -102,9 +106,10 @@ fn manual_step_uses_playbook_timeout() {
 }
 
 #[test]
+#[ignore = "needs public data"]
 fn unrunnable_example_fails_to_start_with_reason() {
     for name in ["powershell", "fin"] {
-        let Some(playbook) = imported(name) else { return };
+        let playbook = imported(name);
         let (values, approve) = (BTreeMap::new(), BTreeSet::new());
         let start = RunParams { id: name.into(), playbook, values, approve, lookup: &|_, _| None };
         let reason = Run::start(NOW, start).unwrap_err().to_string();

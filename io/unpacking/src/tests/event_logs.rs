@@ -230,8 +230,9 @@ fn real_logs(root: &Path) -> Vec<PathBuf> {
 }
 
 #[test]
+#[ignore = "needs public data"]
 fn real_logs_are_read_without_problems() {
-    let Some(root) = testkit::data("evtx-mitre") else { return };
+    let root = testkit::data("evtx-mitre");
     let files = real_logs(&root);
     assert!(!files.is_empty());
     for path in files {

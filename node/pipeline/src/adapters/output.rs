@@ -116,12 +116,10 @@ fn sync(file: &File) -> io::Result<()> {
 mod tests {
     use super::*;
 
+    #[cfg(target_os = "linux")]
     #[test]
     fn write_error_names_file_and_devices_skip_sync() {
         let full = Path::new("/dev/full");
-        if !full.exists() {
-            return testkit::skip("/dev/full does not exist");
-        }
         let error = FindingsOutput::create(full).unwrap().append("one\n").unwrap_err();
         assert!(error.to_string().starts_with("/dev/full: No space"), "{error}");
         FindingsOutput::create(Path::new("/dev/null")).unwrap().append("one\n").unwrap();

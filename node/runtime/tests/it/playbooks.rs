@@ -79,8 +79,9 @@ fn malformed_or_oversized_document_is_rejected() {
 }
 
 #[test]
+#[ignore = "needs public data"]
 fn third_party_playbooks_are_accepted() {
-    let Some(dir) = testkit::data("cacao/soarca/examples") else { return };
+    let dir = testkit::data("cacao/soarca/examples");
     for file in std::fs::read_dir(dir).unwrap() {
         let path = file.unwrap().path();
         let name = playbook_name(&std::fs::read(&path).unwrap());

@@ -9,8 +9,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
 
 /// Returns the files of data set `name` that have the given suffix, grouped by parent directory.
-fn recordings(name: &str, suffix: &str) -> Option<BTreeMap<PathBuf, Vec<InputLocation>>> {
-    let root = testkit::data(name)?;
+fn recordings(name: &str, suffix: &str) -> BTreeMap<PathBuf, Vec<InputLocation>> {
+    let root = testkit::data(name);
     let mut found: BTreeMap<PathBuf, Vec<InputLocation>> = BTreeMap::new();
     for input in walk(&[root]).inputs {
         let path = PathBuf::from(input.location.to_string());
@@ -18,7 +18,7 @@ fn recordings(name: &str, suffix: &str) -> Option<BTreeMap<PathBuf, Vec<InputLoc
             found.entry(path.parent().unwrap().to_owned()).or_default().push(input.location);
         }
     }
-    Some(found)
+    found
 }
 
 /// Returns the rule hits in a recording that are severe enough to create a finding.
@@ -45,8 +45,9 @@ fn rule_hits(rules: &RuleSet, place: &InputLocation) -> Vec<RuleHit> {
 }
 
 #[test]
+#[ignore = "needs public data"]
 fn recorded_windows_attacks_match_their_technique() {
-    let Some(recordings) = recordings("evtx-mitre", ".evtx") else { return };
+    let recordings = recordings("evtx-mitre", ".evtx");
     let (rules, _) = RuleSet::load(true, &[]);
     let (mut all, mut named, mut missed) = (0, 0, Vec::new());
     for (dir, places) in recordings {
@@ -68,8 +69,9 @@ fn recorded_windows_attacks_match_their_technique() {
 }
 
 #[test]
+#[ignore = "needs public data"]
 fn builtin_rules_detect_sigma_regression_samples() {
-    let Some(recordings) = recordings("sigma/regression", ".json") else { return };
+    let recordings = recordings("sigma/regression", ".json");
     let (rules, _) = RuleSet::load(true, &[]);
     let all = recordings.len();
     let found = |places: &Vec<InputLocation>| {

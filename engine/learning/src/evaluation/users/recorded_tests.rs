@@ -12,8 +12,8 @@ type Blocks = Vec<Vec<String>>;
 
 /// Loads the 50 clean blocks of each account.
 #[expect(clippy::disallowed_methods, reason = "a public set is read by its test")]
-fn recorded() -> Option<Vec<Blocks>> {
-    let dir = testkit::data("masquerade/commands")?;
+fn recorded() -> Vec<Blocks> {
+    let dir = testkit::data("masquerade/commands");
     let read = |n| std::fs::read_to_string(dir.join(format!("user{n}.txt"))).ok();
     let blocks = |text: String| {
         let commands: Vec<String> = text.lines().take(5_000).map(Into::into).collect();
@@ -21,7 +21,7 @@ fn recorded() -> Option<Vec<Blocks>> {
     };
     let all: Vec<Blocks> = (0..40).filter_map(read).map(blocks).collect();
     assert_eq!(all.len(), 35, "the data set is incomplete");
-    Some(all)
+    all
 }
 
 /// Inserts a run of impostor blocks into each account, where `run[i]` is the number of impostor
@@ -62,8 +62,9 @@ fn worst_four(mut all: Vec<f64>) -> f64 {
 }
 
 #[test]
+#[ignore = "needs public data"]
 fn impostors_are_detected_in_most_variable_accounts() {
-    let Some(all) = recorded() else { return };
+    let all = recorded();
     let mut means = [0.0; 4];
     let mut by_account = vec![Vec::new(); all.len()];
     for seed in 0..SEEDS {
@@ -87,8 +88,9 @@ fn impostors_are_detected_in_most_variable_accounts() {
 }
 
 #[test]
+#[ignore = "needs public data"]
 fn persistent_and_gradual_impostors_are_detected() {
-    let Some(all) = recorded() else { return };
+    let all = recorded();
     for (name, run) in [("stays", &[100; 20][..]), ("creeps in", &[20, 40, 60, 80, 100])] {
         let (mut found, mut runs) = ([0; 3], 0);
         for seed in 0..SEEDS {

@@ -21,17 +21,15 @@ struct Machine(TempDir);
 const MOUNT_WRAPPER: &str = r#"mount --bind "$0/etc" /etc && exec "$@""#;
 
 impl Machine {
-    fn new() -> Option<Self> {
+    fn new() -> Self {
         let machine = Self(TempDir::new());
         let copy = run(&["cp", "-a", "/etc", &machine.0.path("etc")].map(String::from), "");
         let add = "useradd anna && echo anna:secret | chpasswd && useradd -e 2030-05-06 bert && \
                    flock --version && chage -i -l anna";
         let add = run(&machine.argv(&["sh", "-c", add]), "");
         let error = copy.error().or(add.error());
-        if let Some(error) = &error {
-            testkit::skip(&format!("cannot create accounts in a copy of /etc: {error}"));
-        }
-        error.is_none().then_some(machine)
+        assert_eq!(error, None, "cannot create accounts in a copy of /etc");
+        machine
     }
 
     fn argv(&self, argv: &[&str]) -> Vec<String> {
@@ -74,8 +72,9 @@ impl Machine {
 }
 
 #[test]
+#[ignore = "needs root and passwd"]
 fn account_stays_locked_until_last_owner_unlocks() {
-    let Some(machine) = Machine::new() else { return };
+    let machine = Machine::new();
     for account in ["anna", "bert"] {
         let before = machine.entry(account);
         assert_eq!(machine.lock("first", account), Progress::Done(()));
@@ -93,8 +92,9 @@ fn account_stays_locked_until_last_owner_unlocks() {
 }
 
 #[test]
+#[ignore = "needs root and passwd"]
 fn interrupted_lock_is_completed_and_reversible() {
-    let Some(machine) = Machine::new() else { return };
+    let machine = Machine::new();
     let before = machine.entry("anna");
     // The owner file exists, but the account is not locked yet.
     assert_eq!(machine.lock("one", "anna"), Progress::Done(()));
@@ -107,8 +107,9 @@ fn interrupted_lock_is_completed_and_reversible() {
 }
 
 #[test]
+#[ignore = "needs root and passwd"]
 fn hostile_account_name_is_not_interpreted() {
-    let Some(machine) = Machine::new() else { return };
+    let machine = Machine::new();
     for name in ["$(touch x)", "a; rm b", "-D", "0", "", "anna bert", "anna\nbert"] {
         let next = machine.lock("one", name);
         assert!(matches!(next, Progress::Failed(_)), "{name:?}: {next:?}");

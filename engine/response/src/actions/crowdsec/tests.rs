@@ -24,8 +24,8 @@ struct Server {
 }
 
 impl Server {
-    fn new() -> Option<Self> {
-        let namespace = Namespace::with("crowdsec")?;
+    fn new() -> Self {
+        let namespace = Namespace::with("crowdsec");
         let dir = TempDir::new();
         let config = include_str!("config.yaml").replace("FOLDER", dir.root());
         let path = dir.path("config.yaml");
@@ -47,7 +47,7 @@ impl Server {
         let url = ["http://127.0.0.1:8080/health"];
         let up = run(&server.namespace.argv(&[&curl[..], &url].concat()), "");
         assert_eq!(up.error(), None, "{}", server.dir.root());
-        Some(server)
+        server
     }
 
     /// Sends a request from inside the namespace.
@@ -100,8 +100,9 @@ fn crowdsec() -> Crowdsec {
 }
 
 #[test]
+#[ignore = "needs root and CrowdSec"]
 fn ban_persists_until_last_owner_is_undone() {
-    let Some(server) = Server::new() else { return };
+    let server = Server::new();
     for network in ["203.0.113.7/32", "2001:db8::/64"] {
         for word in ["first", "second", "first"] {
             let next = server.put(word, network, 600);

@@ -59,8 +59,10 @@ fn undo(site: &SiteConfig, word: &str, effects: Vec<AppliedEffect>) -> ActionExe
 }
 
 #[test]
+#[ignore = "needs root and nftables"]
 fn action_is_applied_and_undone_on_all_actuators() {
-    let (Some(edge), Some(core)) = (Namespace::with("nft"), Namespace::with("nft")) else { return };
+    let edge = Namespace::with("nft");
+    let core = Namespace::with("nft");
     let (site, mut budget) = (site(&edge, &core), EffectBudget::default());
     // Route each request to the namespace named in its arguments.
     let perform = |request: &IoRequest| match request.to_string().contains(&edge.argv(&[])[3]) {
@@ -94,8 +96,10 @@ fn action_is_applied_and_undone_on_all_actuators() {
 }
 
 #[test]
+#[ignore = "needs root and nftables"]
 fn actuator_failure_rolls_back_earlier_tasks() {
-    let (Some(edge), Some(core)) = (Namespace::with("nft"), Namespace::with("nft")) else { return };
+    let edge = Namespace::with("nft");
+    let core = Namespace::with("nft");
     let (site, mut budget) = (site(&edge, &core), EffectBudget::default());
     let (mut changes, is_edge) =
         (0, |request: &IoRequest| request.to_string().contains(&edge.argv(&[])[3]));
@@ -112,8 +116,10 @@ fn actuator_failure_rolls_back_earlier_tasks() {
 }
 
 #[test]
+#[ignore = "needs root and nftables"]
 fn retry_after_any_interruption_applies_once() {
-    let (Some(edge), Some(core)) = (Namespace::with("nft"), Namespace::with("nft")) else { return };
+    let edge = Namespace::with("nft");
+    let core = Namespace::with("nft");
     let (site, mut budget) = (site(&edge, &core), EffectBudget::default());
     let perform = |request: &IoRequest| match request.to_string().contains(&edge.argv(&[])[3]) {
         true => edge.perform(request),

@@ -54,8 +54,9 @@ fn is_about(next: &Progress<u32>, seconds: u32) -> bool {
 }
 
 #[test]
+#[ignore = "needs root and nftables"]
 fn each_traffic_kind_is_applied_and_undone() {
-    let Some(namespace) = Namespace::with("nft") else { return };
+    let namespace = Namespace::with("nft");
     let connection = Connection {
         source: Some("203.0.113.7/32".parse().unwrap()),
         destination_port: Some(22),
@@ -88,8 +89,9 @@ fn each_traffic_kind_is_applied_and_undone() {
 }
 
 #[test]
+#[ignore = "needs root and nftables"]
 fn shared_rule_persists_until_last_owner_is_undone() {
-    let Some(namespace) = Namespace::with("nft") else { return };
+    let namespace = Namespace::with("nft");
     let rule = deny("203.0.113.7/32");
     assert!(is_about(&put(&namespace, "first", &rule, 900), 900));
     assert!(is_about(&put(&namespace, "second", &rule, 300), 300));
@@ -110,8 +112,9 @@ fn run_list(namespace: &Namespace) -> Table {
 }
 
 #[test]
+#[ignore = "needs root and nftables"]
 fn rule_expires_in_kernel() {
-    let Some(namespace) = Namespace::with("nft") else { return };
+    let namespace = Namespace::with("nft");
     let rule = deny("2001:db8::/64");
     assert!(matches!(put(&namespace, "short", &rule, 1), Progress::Done(0..=1)));
     assert_eq!(run(&namespace.argv(&["sleep", "1.2"]), "").error(), None);
@@ -121,8 +124,9 @@ fn rule_expires_in_kernel() {
 }
 
 #[test]
+#[ignore = "needs root and nftables"]
 fn concurrent_change_causes_retry_without_loss() {
-    let Some(namespace) = Namespace::with("nft") else { return };
+    let namespace = Namespace::with("nft");
     let rule = deny("203.0.113.7/32");
     for round in 0..3 {
         let (own, other) = (format!("own {round}"), format!("other {round}"));
@@ -142,8 +146,9 @@ fn concurrent_change_causes_retry_without_loss() {
 }
 
 #[test]
+#[ignore = "needs root and nftables"]
 fn lost_reply_or_retry_leaves_one_effect() {
-    let Some(namespace) = Namespace::with("nft") else { return };
+    let namespace = Namespace::with("nft");
     let rule = deny("203.0.113.7/32");
     let put = |replies: &[IoReply]| firewall(&namespace).apply(&key("one"), &rule, 600, replies);
     // The change is applied but its reply is lost, so it is read back.
@@ -163,8 +168,9 @@ fn lost_reply_or_retry_leaves_one_effect() {
 }
 
 #[test]
+#[ignore = "needs root and nftables"]
 fn flushed_chain_is_repaired() {
-    let Some(namespace) = Namespace::with("nft") else { return };
+    let namespace = Namespace::with("nft");
     let rule = deny("203.0.113.7/32");
     assert!(is_about(&put(&namespace, "one", &rule, 600), 600));
     let flush = namespace.argv(&["nft", "flush", "chain", "inet", table::NAME, "arriving"]);
@@ -213,6 +219,7 @@ while True:
 "#;
 
 #[test]
+#[ignore = "needs root, nftables and Python"]
 fn established_connections_are_cut() {
     assert_cut_by(&deny("203.0.113.7/32"));
     let connection = Connection {
@@ -228,10 +235,8 @@ fn established_connections_are_cut() {
 }
 
 fn assert_cut_by(rule: &FirewallRule) {
-    let Some(namespace) = Namespace::with("python3") else { return };
-    if Namespace::with("nft").is_none() {
-        return;
-    }
+    let namespace = Namespace::with("python3");
+    testkit::require_program("nft");
     for arguments in
         ["link set lo up", "addr add 203.0.113.7 dev lo", "addr add 198.51.100.1 dev lo"]
     {
@@ -252,8 +257,9 @@ fn assert_cut_by(rule: &FirewallRule) {
 }
 
 #[test]
+#[ignore = "needs root and nftables"]
 fn rate_limit_expires_in_kernel_and_is_cleaned_up() {
-    let Some(namespace) = Namespace::with("nft") else { return };
+    let namespace = Namespace::with("nft");
     let limit = |word: &str, address: &str, seconds| {
         let target = serde_json::json!({ "dst_addr": address, "packets_per_second": 50 });
         let command =

@@ -76,9 +76,9 @@ struct Machine {
 }
 
 impl Machine {
-    fn new() -> Option<Self> {
-        Namespace::with("nft")?;
-        let namespace = Namespace::with("sshd")?;
+    fn new() -> Self {
+        testkit::require_program("nft");
+        let namespace = Namespace::with("sshd");
         let dir = TempDir::new();
         let argv = namespace.argv(&["unshare", "-m", "sh", "-c", SERVER, dir.root()]);
         let mut server = Command::new(&argv[0]);
@@ -87,7 +87,7 @@ impl Machine {
         let wait = "for i in $(seq 300); do ss -ltn | grep -q :22 && exit; sleep .1; done; exit 1";
         let up = run(&machine.namespace.argv(&["sh", "-c", wait]), "");
         assert_eq!(up.error(), None);
-        Some(machine)
+        machine
     }
 
     fn place(&self, key: &str) -> ExecutionHost {
@@ -119,8 +119,9 @@ impl Drop for Machine {
 }
 
 #[test]
+#[ignore = "needs root, sshd and nftables"]
 fn actuators_work_over_ssh() {
-    let Some(machine) = Machine::new() else { return };
+    let machine = Machine::new();
     let perform = |request: &IoRequest| machine.perform(request);
     let line = |key: &str, text: &str| ShellCommand { host: machine.place(key), text: text.into() };
     let run = |line: ShellCommand| run_to_end(|replies| line.run(false, replies), perform);

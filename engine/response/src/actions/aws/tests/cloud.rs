@@ -21,8 +21,8 @@ pub struct Moto {
 }
 
 impl Moto {
-    pub fn new() -> Option<Self> {
-        let namespace = Namespace::with("moto_server")?;
+    pub fn new() -> Self {
+        let namespace = Namespace::with("moto_server");
         run(&namespace.argv(&["ip", "link", "set", "lo", "up"]), "");
         let argv = namespace.argv(&["sh", "-c", CLEAN_ENV, "sh", "python3", "-c"]);
         let mut command = Command::new(&argv[0]);
@@ -30,10 +30,8 @@ impl Moto {
         let mut child = command.stdin(Stdio::piped()).stdout(Stdio::piped()).spawn().unwrap();
         let mut stdout = BufReader::new(child.stdout.take().unwrap());
         let is_ready = stdout.read_line(&mut String::new()).unwrap() > 0;
-        if !is_ready {
-            testkit::skip("Python lacks moto's server or awscli");
-        }
-        is_ready.then_some(Self { child: RefCell::new((child, stdout)), namespace })
+        assert!(is_ready, "Python lacks moto's server or awscli");
+        Self { child: RefCell::new((child, stdout)), namespace }
     }
 
     /// Performs a request in a separate process, as a node does.
@@ -91,8 +89,8 @@ pub struct Cloud {
 }
 
 impl Cloud {
-    pub fn new() -> Option<Self> {
-        let moto = Moto::new()?;
+    pub fn new() -> Self {
+        let moto = Moto::new();
         let vpc = moto.id("create-vpc --cidr-block 10.0.0.0/16", "Vpc.VpcId");
         let line = format!("create-subnet --vpc-id {vpc} --cidr-block 10.0.1.0/24");
         let subnet = moto.id(&line, "Subnet.SubnetId");
@@ -120,7 +118,7 @@ impl Cloud {
              --tag-specifications ResourceType=instance,Tags=[{{Key=Name,Value=web1}}]"
         );
         let instance = moto.id(&line, "Instances[0].InstanceId");
-        Some(Self { moto, subnet, acl, quarantine, spare, instance, interfaces })
+        Self { moto, subnet, acl, quarantine, spare, instance, interfaces }
     }
 
     /// Queries each interface.

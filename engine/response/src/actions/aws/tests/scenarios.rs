@@ -100,8 +100,9 @@ impl Cloud {
 }
 
 #[test]
+#[ignore = "needs root, moto and awscli"]
 fn vpc_changes_are_applied_and_restored() {
-    let Some(cloud) = Cloud::new() else { return };
+    let cloud = Cloud::new();
     let before = cloud.state();
     for scenario in [
         each_change_is_applied_once_across_crashes,
