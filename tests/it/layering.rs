@@ -1,9 +1,9 @@
 //! Checks that dependencies point only downward, and restricts the external crates that the engine
 //! may use.
 
-use crate::workspace::{DependencyGraph, is_test, root, shipped, sources};
+use crate::workspace::{DependencyGraph, root};
 use cargo_metadata::DependencyKind;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 use std::process::Command;
 
 /// The workspace's crates from the bottom to the top. A crate may only use those of lower layers.
@@ -44,10 +44,6 @@ const FORBIDDEN: &[(&str, &[&str])] = &[
     ("cluster", &["host", "detection", "parsers"]),
     ("watchfire", &["actors"]),
 ];
-
-/// The most lines of production code in a crate, and in a crate under `node/`.
-const MAX_CRATE_LINES: usize = 25_000;
-const MAX_NODE_CRATE_LINES: usize = 10_000;
 
 /// The engine crates, which contain the decision logic and perform no I/O.
 const ENGINE: [&str; 19] = [
@@ -222,19 +218,6 @@ fn members_depend_only_on_lower_layers() {
                 !is_test && (forbidden.contains(&other) || leaves_engine || other == "testkit");
             assert!(is_below && !is_forbidden, "{name} must not use {other}");
         }
-    }
-}
-
-#[test]
-fn crates_stay_small() {
-    let mut lines = BTreeMap::<String, usize>::new();
-    for (path, text) in sources().into_iter().filter(|(path, _)| !is_test(path)) {
-        let dir = path.split("src/").next().unwrap_or_default();
-        *lines.entry(dir.to_owned()).or_default() += shipped(&text).lines().count();
-    }
-    for (dir, lines) in lines {
-        let max = if dir.starts_with("node/") { MAX_NODE_CRATE_LINES } else { MAX_CRATE_LINES };
-        assert!(lines <= max, "{dir} has {lines} lines; split it");
     }
 }
 

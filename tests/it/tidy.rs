@@ -2,14 +2,12 @@
 
 use crate::workspace::{DependencyGraph, files, is_test, shipped, sources, text};
 
-/// Maximum lines per file. A file should be split by responsibility well before it gets this long.
-const MAX_LINES: usize = 600;
+/// Maximum lines of code per file. A file should be split by responsibility well before it gets
+/// this long. Blank lines and comments are free, as they are in clippy's limit per function.
+const MAX_CODE_LINES: usize = 600;
 
 /// Maximum columns per line. rustfmt does not wrap comments or strings.
 const MAX_COLUMNS: usize = 100;
-
-/// Files exempt from [`MAX_LINES`], with the reason.
-const LONG_FILE_EXEMPTIONS: &[(&str, &str)] = &[];
 
 /// Strings that must not appear in the repository: machine-specific paths, references to an
 /// individual's workflow, and certain services. Each is split in two so that this file does not
@@ -130,14 +128,28 @@ fn assert_no_violations(violations: &[String]) {
     assert!(violations.is_empty(), "{violations:#?}");
 }
 
+/// Returns the number of lines that are neither blank nor only a comment.
+fn count_code_lines(text: &str) -> usize {
+    let is_code = |line: &&str| !line.is_empty() && !line.starts_with("//");
+    text.lines().map(str::trim_start).filter(is_code).count()
+}
+
+#[test]
+fn blank_lines_and_comments_are_not_code() {
+    let text = "//! A module.\n\n/// A function.\nfn f() {\n    // Why.\n\n    g(); // Now.\n}\n";
+    assert_eq!(count_code_lines(text), 3);
+}
+
 #[test]
 fn files_are_short() {
-    let long = |(path, text): &(String, String)| {
-        let lines = text.lines().count();
-        let fits = lines <= MAX_LINES || LONG_FILE_EXEMPTIONS.iter().any(|(p, _)| p == path);
-        (!fits).then(|| format!("{path}: {lines} lines"))
-    };
-    assert_no_violations(&sources().iter().filter_map(long).collect::<Vec<_>>());
+    let mut violations = Vec::new();
+    for (path, text) in sources() {
+        let lines = count_code_lines(&text);
+        if lines > MAX_CODE_LINES {
+            violations.push(format!("{path}: {lines} lines of code"));
+        }
+    }
+    assert_no_violations(&violations);
 }
 
 #[test]
