@@ -5,13 +5,15 @@ mod feeds;
 
 use crate::conn::{SCAN_EVERY, SCAN_FLOWS};
 use actors::detection::detector::fault_points;
+use actors::detection::ensemble::EnsembleStatus;
 use actors::ports::Buggify;
-use detect::{Error, LIVE_STALL_TIMEOUT, RunHandles, RunRequest, run};
+use detect::{Error, FILE_STALL_TIMEOUT, LIVE_STALL_TIMEOUT, RunHandles, RunRequest, run};
 use detection::bundle::Bundle;
 use detection::rules::RuleSet;
 use domain::DetectorKind;
 use domain::verdict::Absence;
 use feeds::{BATCH_INTERVAL, FLOWS, Feed, LOGINS, OTHERS, PacedReader};
+use flow::breaker::BreakerState;
 use host::InputLocation;
 use learning::{CLASS_MIN_ROWS, TrainingConfig};
 use pipeline::supervision_tree::{DETECTOR_POLICY, tree_spec};
@@ -35,9 +37,14 @@ const NAN: Fault = (3, &[Absence::NotANumber]);
 /// The number of verdicts that can be in flight when counters are read: one shard's credits.
 const MAX_IN_FLIGHT: u64 = 9 * 256;
 
-/// Votes have a real-time deadline, so only a few runs may compete for the CPU.
-const MAX_CONCURRENT_RUNS: u32 = 3;
-static RUN_PERMITS: Semaphore = Semaphore::const_new(MAX_CONCURRENT_RUNS as usize);
+/// A vote timeout that a healthy detector meets on a busy machine too.
+const RELAXED_TIMEOUT: Duration = FILE_STALL_TIMEOUT;
+
+/// Ends a test that hangs.
+const WAIT_TIMEOUT: Duration = Duration::from_secs(120);
+
+/// A run mostly waits for its paced input, but each hung detector occupies a core.
+static RUN_PERMITS: Semaphore = Semaphore::const_new(6);
 
 /// Fault points, which fire for as long as they are in the set.
 #[derive(Default)]
@@ -131,7 +138,7 @@ impl LiveRun {
     async fn wait_for_verdicts(&self, more: u64) {
         let (from, start) = (self.counts().0, Instant::now());
         while self.counts().0 < from + more {
-            assert!(start.elapsed() < Duration::from_secs(30), "no verdicts: {:?}", self.counts());
+            assert!(start.elapsed() < WAIT_TIMEOUT, "no verdicts: {:?}", self.counts());
             assert!(!self.run.is_finished(), "the run ended early");
             tokio::time::sleep(Duration::from_millis(5)).await;
         }
@@ -169,7 +176,21 @@ impl LiveRun {
             if differences.is_empty() {
                 return;
             }
-            assert!(start.elapsed() < Duration::from_secs(20), "{differences:?}");
+            assert!(start.elapsed() < WAIT_TIMEOUT, "{differences:?}");
+            tokio::time::sleep(Duration::from_millis(20)).await;
+        }
+    }
+
+    /// Waits until the ensemble asks every detector again.
+    async fn wait_for_closed_breakers(&self) {
+        let start = Instant::now();
+        loop {
+            let path = "node/detection/shard[0]/ensemble";
+            let (status, _) = self.progress.directory.read::<EnsembleStatus>(path).unwrap();
+            if status.breakers.values().all(|breaker| breaker.state == BreakerState::Closed) {
+                return;
+            }
+            assert!(start.elapsed() < WAIT_TIMEOUT, "{:?}", status.breakers);
             tokio::time::sleep(Duration::from_millis(20)).await;
         }
     }
@@ -192,19 +213,19 @@ fn missing(report: &RunReport, detector: DetectorKind, reasons: &[Absence]) -> u
 }
 
 /// Injects one kind of fault into some detectors for a while and checks all invariants. Returns the
-/// failover time, or an error that names a healthy voter that was late.
+/// failover time.
 async fn run_with_faults(
     feed: Feed,
-    kind: usize,
-    reasons: &'static [Absence],
+    (kind, reasons): Fault,
     faulty: &[DetectorKind],
-    (permits, vote_timeout): (u32, Duration),
-) -> Result<Duration, String> {
-    let _permits = RUN_PERMITS.acquire_many(permits).await.unwrap();
+    vote_timeout: Duration,
+) -> Duration {
+    let _permit = RUN_PERMITS.acquire().await.unwrap();
     let points: Vec<&'static str> = faulty.iter().map(|&d| fault_points(d)[kind]).collect();
     let live = LiveRun::start(feed, vote_timeout).await;
     live.wait_for_verdicts(3_000).await;
     let (before, flagged) = live.counts();
+
     live.inject(&points);
     let failover_time = live.longest_stall(Duration::from_millis(400)).await;
     // Two scans start within this many flows.
@@ -212,34 +233,30 @@ async fn run_with_faults(
     let during = live.counts();
     let found = during.1 - flagged;
     assert!(feed.path != "conn" || found >= SCAN_FLOWS / 2, "{points:?}: rules found {during:?}");
+
     live.heal();
-    // The circuit breaker probes after at most 1.2 s, and the restart backoff is no longer than
-    // that.
-    tokio::time::sleep(Duration::from_secs(3)).await;
     live.wait_until_healthy().await;
+    live.wait_for_closed_breakers().await;
     let healed = live.counts().0;
     live.wait_for_verdicts(6_000).await;
     let report = live.finish().await;
+
     for &detector in faulty {
         let named = missing(&report, detector, reasons);
         assert!(named > 0, "{points:?}: {:?}", report.verdicts.missing);
     }
     for other in feed.voters.iter().filter(|v| !faulty.contains(v)) {
         let gone = missing(&report, *other, reasons);
-        let message = format!("{points:?} also disabled {other:?}: {:?}", report.verdicts.missing);
-        if gone > 0 {
-            assert_eq!(gone, missing(&report, *other, &[Absence::Late]), "{message}");
-            return Err(message);
-        }
+        assert_eq!(gone, 0, "{points:?} also disabled {other:?}: {:?}", report.verdicts.missing);
     }
     let back = report.verdicts.total - healed + before - 2 * MAX_IN_FLIGHT;
     assert!(report.verdicts.by_voters > back, "{points:?}: {:?}", report.verdicts);
     println!("{points:?}: failed over in {failover_time:?}, latency {:?} ms", report.latency_ms);
-    Ok(failover_time)
+    failover_time
 }
 
-/// Injects a fault into each detector, and into all at once. Returns the failover times.
-async fn check_each_and_all_detectors((kind, reasons): Fault) -> Vec<Duration> {
+/// Returns the feed and the faulty detectors of each run: every detector alone, and all at once.
+fn fault_runs() -> Vec<(Feed, Vec<DetectorKind>)> {
     let mut runs: Vec<(Feed, Vec<DetectorKind>)> =
         FLOWS.voters.iter().map(|&detector| (FLOWS, vec![detector])).collect();
     runs.push((FLOWS, FLOWS.voters.to_vec()));
@@ -247,22 +264,15 @@ async fn check_each_and_all_detectors((kind, reasons): Fault) -> Vec<Duration> {
     // on account activity.
     runs.push((OTHERS, vec![DetectorKind::Neighbours]));
     runs.push((LOGINS, vec![DetectorKind::Users]));
-    let runs = runs.into_iter().map(|(feed, detectors)| async move {
-        // Load on the machine can starve a healthy voter beyond the vote timeout, so a late run is
-        // repeated alone, with a longer timeout. A voter that the fault itself blocks is late in
-        // every attempt.
-        let mut errors = Vec::new();
-        let alone = MAX_CONCURRENT_RUNS;
-        for (permits, factor) in [(1, 1), (alone, 4), (alone, 8), (alone, 8)] {
-            let attempt = (permits, LIVE_STALL_TIMEOUT * factor);
-            match run_with_faults(feed, kind, reasons, &detectors, attempt).await {
-                Ok(time) => return time,
-                Err(error) => errors.push(error),
-            }
-        }
-        panic!("{errors:#?}")
-    });
-    runs.collect::<JoinSet<_>>().join_all().await
+    runs
+}
+
+async fn check_each_and_all_detectors(fault: Fault) {
+    let mut runs = JoinSet::new();
+    for (feed, faulty) in fault_runs() {
+        runs.spawn(async move { run_with_faults(feed, fault, &faulty, RELAXED_TIMEOUT).await });
+    }
+    runs.join_all().await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -289,7 +299,10 @@ async fn nan_scores_do_not_count_as_votes() {
 #[ignore = "measures speed"]
 async fn faulty_detectors_are_bypassed_within_100_ms() {
     for fault in [PANIC, ERROR, HANG, NAN] {
-        let times = check_each_and_all_detectors(fault).await;
+        let mut times = Vec::new();
+        for (feed, faulty) in fault_runs() {
+            times.push(run_with_faults(feed, fault, &faulty, LIVE_STALL_TIMEOUT).await);
+        }
         // Occasional delay comes from the machine, consistent delay from the node.
         assert!(times.iter().any(|time| time.as_millis() <= 100), "{fault:?}: {times:?}");
         assert!(times.iter().all(|time| time.as_millis() <= 500), "{fault:?}: {times:?}");
@@ -308,7 +321,7 @@ async fn killed_detectors_are_restarted() {
     for (feed, killed) in
         feeds.into_iter().chain(single_voters.map(|(feed, kind)| (feed, vec![kind])))
     {
-        let live = LiveRun::start(feed, LIVE_STALL_TIMEOUT).await;
+        let live = LiveRun::start(feed, RELAXED_TIMEOUT).await;
         live.wait_for_verdicts(2_000).await;
         for &detector in &killed {
             live.progress.directory.actor(&path_of(detector)).unwrap().kill();
@@ -338,7 +351,7 @@ async fn storm(live: &LiveRun, path: &str, window: Duration) {
 async fn crash_looping_detector_backs_off_and_loses_only_its_vote() {
     let _permit = RUN_PERMITS.acquire().await.unwrap();
     let (live, forest) =
-        (LiveRun::start(FLOWS, LIVE_STALL_TIMEOUT).await, path_of(DetectorKind::Forest));
+        (LiveRun::start(FLOWS, RELAXED_TIMEOUT).await, path_of(DetectorKind::Forest));
     live.wait_for_verdicts(1_000).await;
     storm(&live, &forest, Duration::from_secs(4)).await;
     let list = live.progress.directory.list();
@@ -356,7 +369,7 @@ async fn crash_looping_detector_backs_off_and_loses_only_its_vote() {
 #[tokio::test(flavor = "multi_thread")]
 async fn all_detectors_crash_looping_escalates_at_restart_limit() {
     let _permit = RUN_PERMITS.acquire().await.unwrap();
-    let live = LiveRun::start(FLOWS, LIVE_STALL_TIMEOUT).await;
+    let live = LiveRun::start(FLOWS, RELAXED_TIMEOUT).await;
     live.wait_for_verdicts(1_000).await;
     let start = Instant::now();
     let paths = FLOWS.voters.map(path_of);
@@ -383,7 +396,7 @@ async fn losing_batch_holding_actor_fails_run_with_its_path() {
     let _permit = RUN_PERMITS.acquire().await.unwrap();
     for actor in ["shard[0]/features", "shard[0]/ensemble", "threats"] {
         let path = format!("node/detection/{actor}");
-        let live = LiveRun::start(FLOWS, LIVE_STALL_TIMEOUT).await;
+        let live = LiveRun::start(FLOWS, RELAXED_TIMEOUT).await;
         live.wait_for_verdicts(1_000).await;
         storm(&live, &path, Duration::from_secs(20)).await;
         live.end.store(true, SeqCst);
