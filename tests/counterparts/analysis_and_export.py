@@ -36,6 +36,7 @@ def check_analysis(cluster):
     for node in range(2):
         undated = {"userId": "bob", "events": [{"eventType": "login", "host": "desk2"}]}
         cluster.call("POST", behavior, undated, headers={"Idempotency-Key": "k"}, node=node)
+        # The repetition must arrive in another second, which would give it another timestamp.
         time.sleep(1.1)
     assert 'reason="duplicate"' in "".join(
         line for line in cluster.call("GET", "/metrics", node=1).decode().splitlines() if line.endswith(" 1"))
@@ -65,7 +66,8 @@ def check_export(cluster):
         return cluster.call("GET", f"/api/threat/export?format={query}")
 
     day = "&since=2026-12-22T00:00:00Z&until=2026-12-23T00:00:00Z"
-    until("all findings are exported", lambda: len(export("json" + day)) == 1201)
+    cluster.settle()
+    assert len(export("json" + day)) == 1201
     rows = list(csv.DictReader(io.StringIO(export("csv").decode())))
     ranks = [["critical", "high", "medium", "low", "informational"].index(row["severity"]) for row in rows]
     assert ranks == sorted(ranks) and len({row["id"] for row in rows}) == len(rows) > 1201

@@ -75,7 +75,8 @@ def exercise(cluster, hook, round_):
     with open(cluster.dir / "followed.log", "a") as log:
         log.write(process(at, HOST, ACCOUNT, "whoami.exe") + "\n")
     finding = cluster.finding(f"203.0.113.{round_ * 3 + 1}")
-    incident = until("an incident", lambda: cluster.call("GET", f"/api/v1/incidents?q=203.0.113.{round_ * 3 + 1}"))[0]
+    cluster.settle()
+    incident = cluster.call("GET", f"/api/v1/incidents?q=203.0.113.{round_ * 3 + 1}")[0]
     cluster.run("incidents", "comment", incident["id"], "zqcomment")
     cluster.run("label", finding["id"], "tp")
     cluster.run("exceptions", "add", "--account", f"{ACCOUNT}{round_}", "--rule", "zqrule", "--reason", "zqreason")
@@ -84,7 +85,8 @@ def exercise(cluster, hook, round_):
     cluster.run("context", "add", f"assets{round_}", cluster.write("assets.csv", f"host,owner\n{HOST},zqowner\n"))
     # There is too little data to train on, but the samples are saved.
     cluster.try_run("learning", "run")
-    until("a notification", lambda: hook.bodies(f"203.0.113.{round_ * 3 + 1}"))
+    cluster.settle()
+    assert hook.bodies(f"203.0.113.{round_ * 3 + 1}")
     assert all(headers["authorization"] == f"Bearer {TOKEN}" for _, headers, _ in hook.requests)
     until("the archive", lambda: events(cluster) == 122 * (round_ + 1))
 

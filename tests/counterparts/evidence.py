@@ -31,7 +31,8 @@ def run(cluster):
     for node, hours_ago in enumerate((6, 5, 1)):
         send(cluster, guesses(HOUR - hours_ago * 3_600, "gate1", "root", "203.0.113.9"), node)
     send(cluster, [process(HOUR - 60, "pc1", "ann", "procdump.exe -ma lsass.exe out.dmp")])
-    incident = until("an incident", lambda: cluster.call("GET", "/api/v1/incidents?q=pc1"))[0]["id"]
+    cluster.settle()
+    incident = cluster.call("GET", "/api/v1/incidents?q=pc1")[0]["id"]
     cluster.run("incidents", "set", incident, "--status", "closed", "--reason", "true-positive")
     cluster.run("rules", "add", cluster.write("rule.yml", RULE), "--name", "own")
     cluster.call("POST", "/api/v1/keys", {"name": "=SUM(1)<b>", "role": "auditor"})

@@ -8,7 +8,7 @@ import subprocess
 import sys
 
 import jsonschema
-from harness import HERE, cleared, failures, require, until
+from harness import HERE, cleared, failures, require
 
 
 def validate(cluster, spec, method, template, values, body=None):
@@ -71,7 +71,8 @@ def run(cluster):
 
     events = [*failures("198.51.100.7"), json.dumps(cleared("ws1"))]
     finding = call("analyze_records_in_real_time", body=models.AnalysisRequest(events=events)).threats[0]
-    incident = until("an incident", lambda: call("list_incidents"))[0]
+    cluster.settle()
+    incident = call("list_incidents")[0]
     assert call("explain_finding", finding.id).matched_rules
     call("comment_on_incident", incident.id, body=models.CommentRequest(text="Blocked."))
     close = models.IncidentUpdateRequest(status=models.RequestedStatus.CLOSED, reason="true_positive")

@@ -20,6 +20,7 @@ from pathlib import Path
 
 HERE = Path(__file__).resolve().parent
 NODES = ["eu-1", "us-1", "ap-1"]
+FOLDER = "watchfire-cluster"
 OPENER = urllib.request.build_opener(urllib.request.ProxyHandler({}))
 
 
@@ -29,6 +30,7 @@ def require(*programs):
 
 
 def until(description, poll, timeout=90):
+    """Polls for what `Cluster.settle` does not cover: the effect of a timer or another program."""
     deadline = time.monotonic() + timeout
     while time.monotonic() < deadline:
         try:
@@ -54,6 +56,31 @@ def failures(address, count=100, start=0):
         f"{address} port 40001 ssh2"
         for n in range(start, start + count)
     ]
+
+
+def region_of(name):
+    return name.split("-")[0]
+
+
+def tls_table(name):
+    return f'[tls]\nauthorities = "ca.pem"\ncertificate = "{name}.pem"\nkey = "{name}.key"\n'
+
+
+def node_config(name, addresses):
+    """Returns the start of a node's configuration file."""
+    settings = {
+        "cluster": "dev",
+        "region": region_of(name),
+        "name": name,
+        "listen": addresses[name],
+        "data": name,
+        "seeds": [address for peer, address in addresses.items() if peer != name],
+        "votes": True,
+        # With `lan`, a busy machine causes elections.
+        "profile": "wan80",
+    }
+    lines = [f"{key} = {json.dumps(value)}\n" for key, value in settings.items()]
+    return "".join(lines) + tls_table(name)
 
 
 class Service(http.server.ThreadingHTTPServer):
@@ -117,30 +144,39 @@ class Cluster:
         return result.stdout
 
     def start(self, config="", names=NODES, detection=""):
-        """Creates the cluster, and appends `config` to the configuration of each node.
+        """Creates and starts the cluster, with `config` appended to the configuration of each node.
 
-        `detection` holds further keys of the section of that name.
+        `config` may be a function of the node's name. `detection` holds the keys of that section.
         """
-        regions = ",".join(name.split("-")[0] for name in names)
-        up = self.spawn(os.environ["WATCHFIRE"], "up", "--port", self.port, "--regions", regions)
-        for node in range(len(names)):
-            self.wait_ready(node)
-        self.key = until("a key", lambda: self.try_run("access", "key", "admin", "--role", "admin").stdout).split()[0]
-        up.terminate()
-        up.wait()
-        for name in names:
-            file = self.dir / f"watchfire-cluster/{name}.toml"
-            text = file.read_text().replace("[detection]\n", f"[detection]\n{detection}\n")
-            file.write_text(text + (config(name) if callable(config) else config))
-            self.start_node(name)
-        for node in range(len(names)):
-            self.wait_ready(node)
-            until("the key is known", lambda node=node: self.request("GET", "/api/v1/me", node=node)[0] == 200)
+        addresses = {name: f"127.0.0.1:{self.port + node}" for node, name in enumerate(names)}
+        self.run("ca", "init", "dev", "--folder", FOLDER)
+        self.run("ca", "issue", "operator", "--operator", "--folder", FOLDER)
+        nodes = json.dumps(list(addresses.values()))
+        self.write(f"{FOLDER}/operator.toml", f"nodes = {nodes}\n{tls_table('operator')}")
 
-    def start_node(self, name):
-        config = f"watchfire-cluster/{name}.toml"
-        self.nodes[name] = self.spawn(os.environ["WATCHFIRE"], "node", "--while-stdin", "--config", config,
-                                      stdin=subprocess.PIPE)
+        for name in names:
+            self.run("ca", "issue", name, "--region", region_of(name), "--folder", FOLDER)
+            extra = config(name) if callable(config) else config
+            text = f"{node_config(name, addresses)}[detection]\n{detection}\n{extra}"
+            self.write(f"{FOLDER}/{name}.toml", text)
+            self.start_node(name, found=name == names[0])
+
+        # `cluster wait` knows only the nodes that have joined.
+        for node in range(len(names)):
+            self.wait_ready(node)
+        self.settle("--all")
+        self.key = self.run("access", "key", "admin", "--role", "admin").split()[0]
+        self.settle()
+
+    def start_node(self, name, found=False):
+        command = [os.environ["WATCHFIRE"], "node", "--while-stdin", "--config", f"{FOLDER}/{name}.toml"]
+        if found:
+            command.append("--found")
+        self.nodes[name] = self.spawn(*command, stdin=subprocess.PIPE)
+
+    def settle(self, *options):
+        """Waits until the nodes agree and have nothing left to do."""
+        self.run("cluster", "wait", "--timeout", "80s", *options)
 
     def kill(self, name):
         self.nodes[name].kill()

@@ -8,7 +8,6 @@ import os
 import random
 import time
 
-from harness import until
 from records import guesses, process, send, sweep
 
 DAY, HOUR = 86400, 3600
@@ -109,11 +108,12 @@ def run(cluster):
     def listed(node, query=""):
         return {id for it in cluster.call("GET", "/api/v1/incidents" + query, node=node) for id in it["findings"]}
 
-    def agreed_queue():
-        queues = [listed(node, "?folded=false") for node in range(3) if listed(node) == later.keys()]
-        return queues if len(queues) == 3 and queues[0] == queues[1] == queues[2] else None
+    cluster.settle()
+    queue = listed(0, "?folded=false")
+    for node in range(3):
+        assert listed(node) == later.keys()
+        assert listed(node, "?folded=false") == queue
 
-    queue = until("all nodes have the same queue", agreed_queue)[0]
     false = {id for id, key in later.items() if key not in attacks}
     planted = sorted(attacks, key=lambda it: it[1])[14:]
     missing = [it for it in planted if it not in {later[id] for id in queue}]

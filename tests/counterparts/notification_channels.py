@@ -7,7 +7,6 @@ import json
 import os
 import ssl
 import subprocess
-import time
 
 from aiosmtpd.controller import Controller
 from aiosmtpd.smtp import AuthResult
@@ -146,16 +145,15 @@ def run(cluster):
         "url": hook.url, "events": ["finding.created"], "authentication": {"type": "bearer", "token": "hush-3"},
         "filters": {"severity": "medium"}, "batchSize": 10, "internal": True})["name"]
     cluster.run("notify", "pause", name)
-    for node in range(3):
-        until("the pause is known", lambda node=node: any(
-            it["paused"] for it in cluster.call("GET", "/api/v1/notify/targets", node=node)["targets"]))
+    cluster.settle()
     hosts = ["pc1.corp", "pc2.corp", "pc3.corp"]
     cluster.call("POST", "/api/v1/logs", "\n".join(json.dumps(cleared(it)) for it in hosts).encode())
 
-    until("Splunk has one request each", lambda: len(splunk.bodies("CEF:0")) == 3)
+    cluster.settle()
+    assert len(splunk.bodies("CEF:0")) == 3
     until("syslog-ng has one line each", lambda: [
         line.count("LEEF:") for line in (cluster.dir / "siem.log").read_text().splitlines()] == [1, 1, 1])
-    until("Sentinel has the rows", lambda: azure.bodies("pc3.corp"))
+    assert azure.bodies("pc3.corp")
     path, headers, _ = azure.requests[-1]
     assert path == "/dataCollectionRules/dcr-1/streams/Custom-Watchfire_CL?api-version=2023-01-01"
     assert headers["authorization"] == "Bearer t0ken" and len(azure.bodies("client_credentials")) == 1
@@ -163,16 +161,17 @@ def run(cluster):
     def delivered():
         return [item["data"]["entity"]["name"] for body in hook.bodies("") for item in json.loads(body)["data"]]
 
-    time.sleep(2)
     assert not hook.requests
     cluster.call("POST", f"/api/v1/notify/targets/{name}/resume")
-    until("the webhook catches up", lambda: sorted(delivered()) == hosts)
+    cluster.settle()
+    assert sorted(delivered()) == hosts
     assert len(hook.requests) == 1 and hook.requests[0][1]["authorization"] == "Bearer hush-3"
     cluster.run("notify", "replay", name, "--since", "1h")
-    until("the findings are replayed", lambda: sorted(delivered()) == sorted(hosts * 2))
+    cluster.settle()
+    assert sorted(delivered()) == sorted(hosts * 2)
     cluster.call("PATCH", f"/api/v1/findings/{cluster.finding('pc1')['id']}", {"status": "closed"})
-    until("Splunk has the closed finding", lambda: len(splunk.bodies("CEF:0")) == 4)
-    time.sleep(2)
+    cluster.settle()
+    assert len(splunk.bodies("CEF:0")) == 4
     assert len(delivered()) == 6
     assert "hush" not in cluster.run("audit")
     check_jira(cluster)

@@ -45,10 +45,12 @@ def plant(cluster, hook):
     send(cluster, [json.dumps({"EventTime": "2026-01-01T00:00:00Z", "Message": f"Name:\t{ERASED.upper()}"})])
     for node in range(3):
         cluster.finding(ERASED, node)
-    incident = until("an incident", lambda: cluster.call("GET", "/api/v1/incidents?q=203.0.113.3"))[0]
+    cluster.settle()
+    incident = cluster.call("GET", "/api/v1/incidents?q=203.0.113.3")[0]
     cluster.run("incidents", "comment", incident["id"], f"Ask {ERASED} about this")
     cluster.run("label", cluster.finding("203.0.113.1")["id"], "tp")
-    until("a notification", lambda: hook.bodies(ERASED))
+    cluster.settle()
+    assert hook.bodies(ERASED)
     expected = {"finding", "incident", "comment", "evidence", "label", "search_terms", "profile",
                 "training_sample", "delivery", "record"}
     until(f"all of {expected}", lambda: print(found := kinds(cluster, ERASED)) or found == expected)
@@ -68,12 +70,8 @@ def assert_erased(cluster):
         for segment in data(cluster, name).glob("archive/*.parquet"):
             assert duckdb.sql(f"SELECT raw FROM '{segment}' WHERE raw ILIKE '%{ERASED}%'").fetchall() == []
 
-    def converged():
-        statuses = json.loads(cluster.try_run("cluster", "status", "--output", "json").stdout)
-        digests = {json.dumps(findings(cluster, node), sort_keys=True) for node in range(3)}
-        return statuses and len(digests) == 1
-
-    until("equal findings", converged)
+    cluster.settle("--all")
+    assert findings(cluster, 0) == findings(cluster, 1) == findings(cluster, 2)
     assert len([it for it in export(cluster, OTHER) if it["kind"] == "record"]) == 42
 
 
@@ -89,9 +87,11 @@ def erases(cluster, incident):
         cluster.run("backup", "create", "--config", data(cluster, f"{name}.toml"), "--to", f"backup/{name}")
     for name in NODES:
         cluster.start_node(name)
-    until("the hold", lambda: cluster.try_run("privacy", "hold", HELD, "--reason", "case 17").returncode == 0)
+    cluster.settle("--all")
+    cluster.run("privacy", "hold", HELD, "--reason", "case 17")
     assert "legal hold" in cluster.try_run("privacy", "erase", HELD, "--yes").stderr
-    assert "suspends" in until("all nodes", lambda: (it := cluster.try_run("privacy", "retention")).returncode == 0 and it.stdout)
+    cluster.settle()
+    assert "suspends" in cluster.run("privacy", "retention")
     plan = cluster.try_run("privacy", "erase", ERASED)
     assert plan.returncode == 1 and "delete 1 finding" in plan.stdout and kinds(cluster, ERASED), plan
     assert "many spellings" not in plan.stderr
@@ -125,8 +125,9 @@ def erases(cluster, incident):
         restore(cluster, name)
     for name in NODES:
         cluster.start_node(name)
-    until("the restored cluster", lambda: kinds(cluster, ERASED))
-    until("the list", lambda: cluster.try_run("privacy", "apply", saved).returncode == 0)
+    cluster.settle("--all")
+    assert kinds(cluster, ERASED)
+    cluster.run("privacy", "apply", saved)
     assert_erased(cluster)
     assert "case 17" in cluster.run("privacy", "list")
 

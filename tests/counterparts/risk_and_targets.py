@@ -74,7 +74,8 @@ def check_chain_across_sites(cluster, receiver, chat):
     chain = incident(cluster, "class:lateral", is_escalated("Attack chain"))
     assert chain["severity"] == "Critical" and "203.0.113.9" in [it["name"] for it in chain["actors"]], chain
     assert b"Attack chain" in until("the page", lambda: cluster.request("GET", f"/incidents/{chain['id']}")[2])
-    until("all nodes agree", lambda: risk(cluster, "ANN", 0) == risk(cluster, "ann", 1) == risk(cluster, "ann", 2))
+    cluster.settle()
+    assert risk(cluster, "ANN", 0) == risk(cluster, "ann", 1) == risk(cluster, "ann", 2)
     scored = risk(cluster, "ann")
     assert scored["level"] == "high" and scored["history"][-1] == scored["score"] and scored["history"][0] == 0
     assert risk(cluster, "nobody")["score"] == 0 and "ann" in cluster.run("risk")
@@ -98,6 +99,7 @@ def check_cascade(cluster):
 
 def check_slow_intrusion(cluster, chat):
     for day, command in enumerate(SLOW_INTRUSION):
+        cluster.settle()
         assert day < 3 or not chat.bodies("ws042")
         send(cluster, [process(NOW - (5 - day) * 86400, "ws042", "bob", command)], node=day % 2)
     slow = incident(cluster, "host:ws042", is_escalated("weak signals of 4 tactics"))

@@ -88,8 +88,7 @@ def run(cluster):
     udp = f'[[syslog]]\nlisten = "127.0.0.1:{port}"\nprotocol = "udp"\nsenders = ["127.0.0.1"]\n'
     cluster.start(lambda name: udp if name == "us-1" else "")
     key = cluster.run("access", "key", "shipper", "--role", "shipper").split()[0]
-    for node in range(3):
-        until("the key is known", lambda node=node: cluster.request("POST", "/_bulk", b"", key=key, node=node)[0] != 401)
+    cluster.settle()
 
     client = elasticsearch.Elasticsearch(cluster.url(), api_key=("any", key))
     assert client.ping() and client.cluster.health()["status"] == "green"

@@ -49,8 +49,7 @@ def run(cluster):
     for name in NODES:
         cluster.kill(name)
         cluster.start_node(name)
-    for node in range(3):
-        cluster.wait_ready(node)
+    cluster.settle("--all")
 
     cluster.env["WATCHFIRE_API_KEY"] = cluster.key
     consume = ["tail", "--url", cluster.url(2), "--consumer", "soar", "--json", "--count"]

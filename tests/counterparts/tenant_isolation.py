@@ -34,11 +34,13 @@ class Tenant:
         if name != "default":
             cluster.run("tenants", "add", name)
         self.key = self.run("access", "key", f"{name}-admin", "--role", "admin").split()[0]
-        for node in range(3):
-            until("the key is known", lambda node=node: self.request("GET", "/api/v1/me", node=node)[0] == 200)
+        self.settle()
 
     def run(self, *arguments):
         return self.cluster.run("--tenant", self.name, *arguments)
+
+    def settle(self):
+        self.run("cluster", "wait", "--timeout", "80s")
 
     def try_run(self, *arguments):
         return self.cluster.try_run("--tenant", self.name, *arguments)
@@ -72,7 +74,8 @@ def populate(tenant):
         send(tenant, [process(NOW - 60, f"{SECRET}{node}", NAME, f"{SECRET}.exe")], node)
     send(tenant, guesses(NOW - 600, SECRET, NAME, "203.0.113.9"))
     finding = [tenant.finding(entity) for entity in [f"{SECRET}1", f"{SECRET}2", "203.0.113.9"]][-1]["id"]
-    incident = until("an incident", lambda: tenant.call("GET", "/api/v1/incidents?q=203.0.113.9"))[0]["id"]
+    tenant.settle()
+    incident = tenant.call("GET", "/api/v1/incidents?q=203.0.113.9")[0]["id"]
     comment = tenant.call("POST", f"/api/v1/incidents/{incident}/comments", {"text": SECRET})["id"]
     source = until("a source", lambda: tenant.call("GET", "/api/v1/sources")["sources"])[0]["id"]
     return {"id": [finding, incident, key, exception, source, NAME], "comment": [comment], "alias": [incident],

@@ -46,9 +46,10 @@ def check_equal_addresses(cluster, tenants):
     expected = {name: alone(cluster, lines) for name, lines in LOGS.items()}
     assert "10.0.0.9" in str(alone(cluster, sorted(LOGS["acme"] + LOGS["globex"]))) and "10.0.0.9" not in str(expected)
     for name, tenant in tenants.items():
+        tenant.settle()
         for node in range(3):
-            until(f"the incidents of {name}",
-                  lambda t=tenant, n=node: summary(t.call("GET", "/api/v1/incidents", node=n)) == expected[t.name])
+            assert summary(tenant.call("GET", "/api/v1/incidents", node=node)) == expected[name]
+    cluster.settle()
     assert cluster.call("GET", "/api/v1/incidents") == []
 
 
@@ -79,7 +80,8 @@ def check_roles(cluster, tenants):
     assert [it["name"] for it in bo("GET", "/api/v1/tenants")[2]] == ["acme"]
     assert bo("POST", "/api/v1/links", {"name": "ann@provider", "role": "admin"})[0] == 409
     cluster.run("tenants", "revoke", "ann", "acme")
-    until("the revocation", lambda: ann("GET", "/t/acme/api/v1/me")[0] == 401)
+    cluster.settle()
+    assert ann("GET", "/t/acme/api/v1/me")[0] == 401
 
 
 def check_certificates(cluster, acme):
@@ -117,7 +119,8 @@ def check_host_access(cluster, acme):
     acme.run("playbook", "activate", "block address", 1)
     send(acme, guesses(AT, "gate2", "root", "198.51.100.7"))
     acme.try_run("respond", "run", "block address", "--finding", acme.finding("198.51.100.7")["id"])
-    until("the refusal", lambda: "may not run programs" in json.dumps(acme.call("GET", "/api/v1/responses")))
+    acme.settle()
+    assert "may not run programs" in json.dumps(acme.call("GET", "/api/v1/responses"))
     assert not marker.exists()
     cluster.run("tenants", "set", "acme", "--host-access", "true")
     until("the permission", lambda: acme.try_run(*add).returncode == 0)
@@ -188,7 +191,9 @@ def check_restart(cluster, acme, hook):
     assert not [it for it in cluster.dir.glob("watchfire-cluster/*/tenants/**/*") if it.is_file() and b"gate1" in it.read_bytes()]
     cluster.attack("of-provider")
     acme.call("POST", "/api/v1/logs", cleared("of-acme"))
-    until("the notification", lambda: hook.bodies("of-acme"))
+    cluster.settle("--all")
+    acme.settle()
+    assert hook.bodies("of-acme")
     assert not hook.bodies("of-provider")
 
 
