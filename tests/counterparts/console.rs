@@ -7,7 +7,7 @@ use crate::support::mock::MockService;
 use crate::support::ports::reserve_ports;
 use crate::support::queries::incident_id;
 use crate::support::up::TestCluster;
-use crate::support::wait::until;
+use crate::support::wait::{settle, until};
 use serde_json::{Value, json};
 use std::path::Path;
 use std::process::Command;
@@ -53,6 +53,7 @@ fn incident_can_be_opened_and_labelled() {
     });
     std::fs::write(dir.join("events.json"), format!("{cleared}\n")).unwrap();
     assert!(run(dir, &["send", "events.json"]).status.success());
+    settle(dir);
 
     let terminal = Terminal(dir);
     let console = format!("{} console --record seen.jsonl", env!("CARGO_BIN_EXE_watchfire"));
@@ -98,9 +99,7 @@ fn queue_shows_approvals_before_incidents_that_can_be_triaged() {
     let command = json!({ "type": "http-api", "command": "POST /block HTTP/1.1" });
     cluster.add_playbook("block", 0.9, &command, &service);
     let start = json!({ "id": "run-1", "playbook": "block", "approval": true });
-    until("the run starts", || {
-        (cluster.request(0, "POST /api/v1/responses", &start).0 < 300).then_some(())
-    });
+    assert!(cluster.request(0, "POST /api/v1/responses", &start).0 < 300);
 
     let terminal = Terminal(cluster.dir());
     let console = format!("{} console", env!("CARGO_BIN_EXE_watchfire"));

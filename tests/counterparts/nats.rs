@@ -3,7 +3,6 @@
 use crate::shippers::publish;
 use crate::support::command::ChildGuard;
 use crate::support::http::{metrics, value};
-use crate::support::nodes::NodeProcesses;
 use crate::support::ports::reserve_ports;
 use crate::support::queries::{key, warnings};
 use crate::support::scenarios::ingest::{HEC, LOGS, Site, attack, failure, post};
@@ -12,6 +11,7 @@ use serde_json::{Value, json};
 use std::io::Write as _;
 use std::net::TcpStream;
 use std::process::{Command, Stdio};
+use tempfile::TempDir;
 
 const BATCHES: u64 = 6;
 
@@ -45,11 +45,11 @@ fn count(all: &[String], source: &str, outcome: &str) -> u64 {
 
 #[test]
 fn received_equals_analyzed_plus_rejected_for_each_source() {
-    let (site, up) = Site::start();
-    let (syslog, splunk) = (reserve_ports(), key(&site.dir, "platform-operator"));
-    site.configure(&format!("[[syslog]]\nlisten = \"127.0.0.1:{syslog}\"\n"));
-    let bus = NatsServer::start(&site, "", 60);
-    let _nodes = NodeProcesses::take_over(up, &site.dir);
+    let syslog = reserve_ports();
+    let bus = NatsServer::start("", 60);
+    let listener = format!("[[syslog]]\nlisten = \"127.0.0.1:{syslog}\"\n");
+    let site = Site::start_with(|nodes| nodes.configure("eu-1", &(listener + &bus.table())));
+    let splunk = key(site.cluster.dir(), "platform-operator");
     let (site, bus, splunk) = (&site, &bus, &format!("{splunk}\r\n"));
     std::thread::scope(|scope| {
         for number in 0..BATCHES {
@@ -62,7 +62,8 @@ fn received_equals_analyzed_plus_rejected_for_each_source() {
                 let events = batch(2, number).into_iter().map(|it| json!({ "event": it }));
                 let body: String = events.map(|event| event.to_string()).collect();
                 until("HEC accepts the batch", || {
-                    post(site.port + node, HEC, splunk, body.as_bytes()).filter(|r| r.0 == 200)
+                    post(site.cluster.port + node, HEC, splunk, body.as_bytes())
+                        .filter(|r| r.0 == 200)
                 });
             });
             scope.spawn(move || {
@@ -78,10 +79,11 @@ fn received_equals_analyzed_plus_rejected_for_each_source() {
     let syslog = format!("syslog:127.0.0.1:{syslog}");
     let sources = ["http:shipper", "http:platform-operator", &syslog, "nats:logs"];
     let all = until("all records are counted", || {
-        let all: Vec<_> = (0..3).map(|node| metrics(site.port + node, &site.viewer)).collect();
+        let all: Vec<_> =
+            (0..3).map(|node| metrics(site.cluster.port + node, &site.cluster.auth)).collect();
         sources.iter().all(|it| count(&all, it, "received") >= 56 * BATCHES).then_some(all)
     });
-    let warnings = warnings(&site.dir);
+    let warnings = warnings(site.cluster.dir());
     for source in &sources {
         for (outcome, expected) in EXPECTED {
             assert_eq!(count(&all, source, outcome), expected * BATCHES, "{source}: {outcome}");
@@ -101,18 +103,20 @@ fn received_equals_analyzed_plus_rejected_for_each_source() {
 struct NatsServer {
     port: u16,
     _server: ChildGuard,
+    _dir: TempDir,
 }
 
 impl NatsServer {
-    /// Starts a server and configures the site's first node for it.
-    pub fn start(site: &Site, config: &str, ack_wait_secs: u64) -> Self {
+    fn start(config: &str, ack_wait_secs: u64) -> Self {
         testkit::require_program("nats-server");
-        let (port, file) = (reserve_ports(), site.dir.join("nats.conf"));
+        let dir = tempfile::tempdir().unwrap();
+        let port = reserve_ports();
+        let file = dir.path().join("nats.conf");
         std::fs::write(&file, format!("max_payload: 8MB\n{config}")).unwrap();
         let mut server = Command::new("nats-server");
         server.args(["-js", "-a", "127.0.0.1", "-p", &port.to_string(), "-c"]).arg(file);
-        let server = server.arg("-sd").arg(site.dir.join("bus")).stderr(Stdio::null()).spawn();
-        let bus = Self { port, _server: ChildGuard(server.unwrap()) };
+        let server = server.arg("-sd").arg(dir.path().join("bus")).stderr(Stdio::null()).spawn();
+        let bus = Self { port, _server: ChildGuard(server.unwrap()), _dir: dir };
         let stream = json!({ "name": "logs", "subjects": ["logs.>"], "storage": "file" });
         bus.create("STREAM.CREATE.logs", &stream, "logs");
         let consumer = json!({ "stream_name": "logs", "config": {
@@ -120,10 +124,12 @@ impl NatsServer {
             "ack_wait": ack_wait_secs * 1_000_000_000,
         }});
         bus.create("CONSUMER.DURABLE.CREATE.logs.watchfire", &consumer, "logs/obs/watchfire");
-        site.configure(&format!(
-            "[[nats]]\nserver = \"nats://127.0.0.1:{port}\"\nstream = \"logs\"\n"
-        ));
         bus
+    }
+
+    /// Returns the table with which a node reads the stream.
+    fn table(&self) -> String {
+        format!("[[nats]]\nserver = \"nats://127.0.0.1:{}\"\nstream = \"logs\"\n", self.port)
     }
 
     /// Calls the JetStream API and waits for the response.
@@ -148,29 +154,28 @@ impl NatsServer {
 
 #[test]
 fn backlog_over_the_byte_limit_of_a_pull_counts_once() {
-    let (site, up) = Site::start();
-    let bus = NatsServer::start(&site, "", 60);
+    let bus = NatsServer::start("", 60);
     let wide = |n| failure("198.51.100.7", n).replace('\n', &(" ".repeat(70_000) + "\n"));
     bus.publish((0..300).map(wide));
-    let _nodes = NodeProcesses::take_over(up, &site.dir);
+    let site = Site::start_with(|nodes| nodes.configure("eu-1", &bus.table()));
+    until("the backlog is read", || (site.analyzed_events() >= 300).then_some(()));
     site.expect_events(300);
     assert_eq!(site.metric(0, "watchfire_ingest_errors_total{source=\"nats:logs\"}"), 0);
 }
 
 #[test]
 fn redelivered_messages_count_once_after_a_kill() {
-    let (site, up) = Site::start();
     // The server never receives an acknowledgement, so it redelivers everything.
     let deny_acks = "no_auth_user: u\nauthorization { users: [\n\
                 { user: u, password: p, permissions: { publish: { deny: \"$JS.ACK.>\" } } }\n] }";
-    let bus = NatsServer::start(&site, deny_acks, 1);
+    let bus = NatsServer::start(deny_acks, 1);
     bus.publish(attack("198.51.100.7", 100).lines().map(str::to_owned));
-    let mut nodes = NodeProcesses::take_over(up, &site.dir);
+    let site = Site::start_with(|nodes| nodes.configure("eu-1", &bus.table()));
+    until("the backlog is read", || (site.analyzed_events() >= 100).then_some(()));
     site.expect_events(100);
     let verdicts = |address| site.findings(address)[0]["verdicts"].as_u64().unwrap();
 
-    nodes.kill("eu-1");
-    nodes.start("eu-1");
+    site.cluster.nodes.restart("eu-1");
     let received = "watchfire_ingest_received_total{source=\"nats:logs\"}";
     until("the batch is replayed", || (site.metric(0, received) >= 100).then_some(()));
     bus.publish(attack("198.51.100.8", 100).lines().map(str::to_owned));

@@ -23,11 +23,12 @@ fn export(dir: &Path, network: u8, port: u16, options: &str) {
 #[test]
 fn softflowd_exports_reveal_the_scanner_in_all_versions() {
     testkit::require_program("softflowd");
-    let (mut cluster, port) = (Cluster::start(), reserve_ports());
-    for (node, port) in NODE_NAMES.into_iter().zip(port..) {
-        listen(&cluster, node, port, "senders = [\"127.0.0.0/8\"]");
-    }
-    let _nodes = cluster.take_over();
+    let port = reserve_ports();
+    let cluster = Cluster::start_with(|nodes| {
+        for (node, port) in NODE_NAMES.into_iter().zip(port..) {
+            listen(nodes, node, port, "senders = [\"127.0.0.0/8\"]");
+        }
+    });
     let exports = [(1, 0, "-v 5"), (2, 1, "-v 9"), (3, 2, "-v 10"), (4, 2, "-v 10 -b -A milli")];
     (0..3).for_each(|node| wait_for(&cluster, "received", port + node, "", 0));
     for (network, node, options) in exports {
@@ -39,9 +40,8 @@ fn softflowd_exports_reveal_the_scanner_in_all_versions() {
         wait_for(&cluster, "analyzed", port + node, "", flows);
         assert_eq!(counter(&cluster, "received", port + node, ""), Some(flows.into()));
     }
-    let found = until("all scans are reported", || {
-        Some(scanners(cluster.dir(), &[])).filter(|found| found.len() >= exports.len())
-    });
+    cluster.settle();
+    let found = scanners(cluster.dir(), &[]);
     assert_eq!(entities(&found), ["10.1.0.66", "10.2.0.66", "10.3.0.66", "10.4.0.66"]);
     let listed = json(cluster.dir(), &["findings", "list", "--output", "json"]).to_string();
     assert!(listed.contains("2026-01-05T10:00:"), "{listed}");
@@ -55,17 +55,16 @@ fn softflowd_exports_reveal_the_scanner_in_all_versions() {
 #[test]
 fn sampling_rates_multiply_the_counts() {
     testkit::require_program("softflowd");
-    let (mut cluster, port) = (Cluster::start(), reserve_ports());
-    listen(&cluster, "eu-1", port, "senders = [\"127.0.0.1\"]");
-    listen(&cluster, "eu-1", port + 1, "senders = [\"127.0.0.1\"]\nsampling_rate = 7");
-    let selection = "sampling_rate: 7, orig_pkts: 7, orig_ip_bytes: 280, dst_port: 1";
-    add_rule(cluster.dir(), "Sampled", "flow", selection);
-    for node in NODE_NAMES {
-        let path = cluster.dir().join(format!("watchfire-cluster/{node}.toml"));
-        let config = fs::read_to_string(&path).unwrap();
-        fs::write(path, config.replace("# rules = [\"rules\"]", "rules = [\"../rules\"]")).unwrap();
-    }
-    let _nodes = cluster.take_over();
+    let port = reserve_ports();
+    let cluster = Cluster::start_with(|nodes| {
+        listen(nodes, "eu-1", port, "senders = [\"127.0.0.1\"]");
+        listen(nodes, "eu-1", port + 1, "senders = [\"127.0.0.1\"]\nsampling_rate = 7");
+        let selection = "sampling_rate: 7, orig_pkts: 7, orig_ip_bytes: 280, dst_port: 1";
+        add_rule(nodes.dir(), "Sampled", "flow", selection);
+        nodes.edit_all_configs(|config| {
+            config.replace("# rules = [\"rules\"]", "rules = [\"../rules\"]")
+        });
+    });
     (0..2).for_each(|listener| wait_for(&cluster, "received", port + listener, "", 0));
     let exports = [(1, 0, "-v 5 -s 7"), (2, 0, "-v 9 -s 7"), (3, 0, "-v 10 -s 7"), (4, 1, "-v 9")];
     for (network, listener, options) in exports {

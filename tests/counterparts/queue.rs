@@ -4,9 +4,10 @@ use crate::browser::{Browser, Driver};
 use crate::support::command::{run, text};
 use crate::support::http::http_request;
 use crate::support::ports::reserve_ports;
+use crate::support::queries::findings;
 use crate::support::session::invite;
 use crate::support::up::{TestCluster, kill};
-use crate::support::wait::until;
+use crate::support::wait::{settle, until};
 use serde_json::{Value, json};
 use std::fs;
 use std::path::Path;
@@ -52,10 +53,8 @@ fn request_block(dir: &Path) {
     succeed(dir, &["respond", "setup", "response.toml"]);
     succeed(dir, &["playbook", "publish", "block.json"]);
     succeed(dir, &["playbook", "activate", "block address", "1"]);
-    let finding = until("the attacker is found", || {
-        let list = succeed(dir, &["findings", "list", "--entity", ATTACKER, "--output", "json"]);
-        Some(serde_json::from_str::<Value>(&list).ok()?["threats"][0]["id"].as_str()?.to_owned())
-    });
+    settle(dir);
+    let finding = findings(dir, &["--entity", ATTACKER])[0]["id"].as_str().unwrap().to_owned();
     succeed(dir, &["respond", "run", "block address", "--finding", &finding, "--approval"]);
 }
 

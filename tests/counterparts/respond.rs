@@ -85,9 +85,20 @@ impl Site {
         printed
     }
 
+    fn settle(&self) {
+        self.run(&["cluster", "wait"]);
+    }
+
+    /// Returns the status of the latest run once the node has nothing left to do.
+    fn settled_status(&self) -> Value {
+        self.settle();
+        self.latest()["status"].take()
+    }
+
     fn configure(&self, config: &str) {
         fs::write(self.dir.join("response.toml"), config).unwrap();
         self.run(&["respond", "setup", "response.toml"]);
+        self.settle();
     }
 
     /// Sends a password-guessing attack from `attacker`, timestamped in the last minute.
@@ -106,12 +117,10 @@ impl Site {
     }
 
     fn finding(&self, attacker: &str) -> String {
-        until("the attacker is found", || {
-            let response =
-                self.run(&["findings", "list", "--entity", attacker, "--output", "json"]);
-            let response: Value = serde_json::from_str(&response).unwrap();
-            Some(response["threats"][0]["id"].as_str()?.to_owned())
-        })
+        self.settle();
+        let response = self.run(&["findings", "list", "--entity", attacker, "--output", "json"]);
+        let response: Value = serde_json::from_str(&response).unwrap();
+        response["threats"][0]["id"].as_str().unwrap().to_owned()
     }
 
     /// Returns the number of actions that currently block `address`.
@@ -154,7 +163,7 @@ fn block_applies_once_despite_kill_and_can_be_undone() {
     until("the firewall is being changed", || site.dir.join("changing").exists().then_some(()));
     site.kill();
     site.start();
-    until("the run resumes", || (site.latest()["status"] == "succeeded").then_some(()));
+    assert_eq!(site.settled_status(), "succeeded");
     assert_eq!(site.blocks(attacker), 1);
     // The block persists while the node is down, and only the node removes it.
     site.kill();
@@ -162,8 +171,8 @@ fn block_applies_once_despite_kill_and_can_be_undone() {
     site.start();
     let run = site.latest()["id"].as_str().unwrap().to_owned();
     site.run(&["respond", "undo", &run]);
-    until("the block is undone", || (site.blocks(attacker) == 0).then_some(()));
-    until("the run is stopped", || (site.latest()["status"] == "stopped").then_some(()));
+    assert_eq!(site.settled_status(), "stopped");
+    assert_eq!(site.blocks(attacker), 0);
 }
 
 #[test]
@@ -187,13 +196,13 @@ fn approvals_and_protected_addresses_are_enforced() {
         site.latest()["id"].as_str().unwrap().to_owned()
     };
     let run = start_run("198.51.100.8", &[]);
-    until("the run fails", || (site.latest()["status"] == "failed").then_some(()));
+    assert_eq!(site.settled_status(), "failed");
     let printed = site.run(&["respond", "show", &run]);
     assert!(printed.contains("198.51.100.8 is protected"), "{printed}");
     assert!(printed.contains(&format!("https://soc.example/responses?run={run}")), "{printed}");
 
     let run = start_run("198.51.100.7", &["--approval"]);
-    until("the run awaits approval", || (site.latest()["status"] == "waiting").then_some(()));
+    assert_eq!(site.settled_status(), "waiting");
     assert!(
         !site.try_run(&["respond", "done", &run]).status.success(),
         "`done` must not approve a run"
@@ -201,14 +210,15 @@ fn approvals_and_protected_addresses_are_enforced() {
     assert_eq!(site.blocks("198.51.100.7"), 0);
     site.run(&["respond", "stop-all"]);
     site.run(&["respond", "approve", &run]);
-    std::thread::sleep(std::time::Duration::from_secs(1));
+    site.settle();
     assert_eq!(site.blocks("198.51.100.7"), 0, "all responses are stopped");
     // Undo does not wait for an action that was never dispatched.
     let held = start_run("198.51.100.7", &[]);
     site.run(&["respond", "undo", &held]);
     assert_eq!(site.latest()["status"], "stopped");
     site.run(&["respond", "resume"]);
-    until("the address is blocked", || (site.blocks("198.51.100.7") == 1).then_some(()));
+    site.settle();
+    assert_eq!(site.blocks("198.51.100.7"), 1);
     assert_eq!(site.blocks("198.51.100.8"), 0);
 }
 
@@ -219,17 +229,16 @@ fn automatic_playbook_runs_once_per_finding() {
                      classes = [\"brute_force\"]\napproval = false\n";
     site.configure(&format!("{EDGE}{automatic}"));
     site.attack("198.51.100.7");
-    until("the address is blocked", || (site.blocks("198.51.100.7") == 1).then_some(()));
+    site.settle();
+    assert_eq!(site.blocks("198.51.100.7"), 1);
     // A continuing attack belongs to the same finding.
     site.attack("198.51.100.7");
-    std::thread::sleep(std::time::Duration::from_secs(1));
+    site.settle();
     let response = site.run(&["respond", "list", "--output", "json"]);
     let response: Value = serde_json::from_str(&response).unwrap();
     assert_eq!(response["runs"].as_array().unwrap().len(), 1, "{response}");
-    until("the outcome is recorded", || {
-        let printed = site.run(&["playbook", "compare", "block address", "block address"]);
-        printed.contains("1 of 1 runs succeeded\nneither").then_some(())
-    });
+    let printed = site.run(&["playbook", "compare", "block address", "block address"]);
+    assert!(printed.contains("1 of 1 runs succeeded\nneither"), "{printed}");
 }
 
 #[test]
@@ -251,11 +260,11 @@ fn rate_limit_is_approved_expires_and_can_be_undone() {
     let approve = |inputs: &[&str], status: &str| {
         let before = limits().matches("limit rate").count();
         site.run(&[&["respond", "run", "limit rate"], inputs].concat());
-        until("the run awaits approval", || (site.latest()["status"] == "waiting").then_some(()));
+        assert_eq!(site.settled_status(), "waiting");
         assert_eq!(limits().matches("limit rate").count(), before);
         let run = site.latest()["id"].as_str().unwrap().to_owned();
         site.run(&["respond", "approve", &run]);
-        until("the run ends", || (site.latest()["status"] == status).then_some(()));
+        assert_eq!(site.settled_status(), status);
         run
     };
     let first = approve(&["--finding", &finding], "succeeded");
@@ -268,7 +277,8 @@ fn rate_limit_is_approved_expires_and_can_be_undone() {
     // Undoing one limit leaves the others.
     approve(&["--set", "target=2001:db8::/64", "--set", "rate=200"], "succeeded");
     site.run(&["respond", "undo", &first]);
-    until("the limit is undone", || (!limits().contains("10.0.0.80")).then_some(()));
+    site.settle();
+    assert!(!limits().contains("10.0.0.80"));
     assert_eq!(limits().matches("limit rate over 200/second").count(), 3);
     assert_eq!(limits().matches("limit rate").count(), 3);
 }

@@ -22,13 +22,15 @@ fn script(block: &str) -> String {
             return "watchfire up >up.log 2>&1 &\neventually grep '^ready[.]' up.log\n".into();
         }
         "watchfire findings incidents" => {
-            "eventually prints 0900bfb9354b watchfire findings incidents"
+            "watchfire cluster wait\nprints 0900bfb9354b watchfire findings incidents"
         }
         "watchfire respond list" => {
-            "eventually prints succeeded watchfire respond list\nis_blocked\n\
+            "watchfire cluster wait\nprints succeeded watchfire respond list\nis_blocked\n\
              run=$(watchfire respond list | awk '/succeeded/ { print $1 }')"
         }
-        "watchfire respond undo RUN" => "eventually is_unblocked\necho the block is undone",
+        "watchfire respond undo RUN" => {
+            "watchfire cluster wait\nis_unblocked\necho the block is undone"
+        }
         _ => "",
     };
     format!("{}{checks}\n", block.replace(" RUN", " \"$run\""))
@@ -46,7 +48,7 @@ fn tutorial_ends_with_a_closed_finding_and_an_undone_block() {
     assert!(probe.status.success(), "needs root, iproute2 and nftables: {probe:?}");
 
     let steps: String = commands("docs/tutorial.md").iter().map(|block| script(block)).collect();
-    let last = "eventually prints '0900bfb9354b.*closed' watchfire findings list";
+    let last = "watchfire cluster wait\nprints '0900bfb9354b.*closed' watchfire findings list";
     let temp = tempfile::tempdir().unwrap();
     let bin = Path::new(env!("CARGO_BIN_EXE_watchfire")).parent().unwrap().display();
     let output = unshare()

@@ -1,12 +1,12 @@
 //! Tests of one-shot commands: their output, inputs and exit codes.
 
-use crate::support::command::{run, signal, text, wait, watchfire};
+use crate::support::command::{run, signal, text, wait_for_exit, watchfire};
 use crate::support::conn::{Conn, SCAN_EVERY};
+use crate::support::wait::until;
 use serde_json::Value;
 use std::io::Write as _;
 use std::path::Path;
 use std::process::{Output, Stdio};
-use std::time::Duration;
 use store::Store;
 
 fn code(output: &Output) -> i32 {
@@ -152,13 +152,13 @@ fn interrupted_run_prints_partial_results_and_exits_130() {
         .stdout(Stdio::piped())
         .spawn()
         .unwrap();
-    let log = std::fs::read(temp.path().join("scan.log")).unwrap();
+    let log = Conn::log(7, 0.2, true, 40_000);
     let mut stdin = child.stdin.take().unwrap();
-    stdin.write_all(&log).unwrap();
-    // The pipe stays open, so only the signal can end the run.
-    std::thread::sleep(Duration::from_secs(2));
+    stdin.write_all(log.as_bytes()).unwrap();
+    // The pipe stays open, so only the signal can end the run. A pipe holds far less than the log,
+    // so the run has begun by now.
     signal(&child, "INT");
-    let output = wait(child, Duration::from_secs(20));
+    let output = wait_for_exit(child);
     drop(stdin);
     assert_eq!(code(&output), 130, "{}", text(&output.stderr));
     let json: Value = serde_json::from_slice(&output.stdout).unwrap();
@@ -205,11 +205,11 @@ fn finding_verifies_unless_its_bundle_is_corrupt() {
 fn locked_state_error_names_the_holder() {
     let temp = logs();
     let mut first = watchfire(temp.path())
-        .args(["detect", "--state", "state", "--follow", "good.log"])
+        .args(["detect", "--state", "state", "--follow", "good.log", "--output", "out"])
         .stdout(Stdio::null())
         .spawn()
         .unwrap();
-    std::thread::sleep(Duration::from_secs(1));
+    until("the first run has begun", || temp.path().join("out").exists().then_some(()));
     let second = run(temp.path(), &["detect", "--state", "state", "scan.log"]);
     assert_eq!(code(&second), 1);
     let pid = first.id().to_string();

@@ -1,12 +1,11 @@
 //! Tests of the incident pages and their forms, without script.
 
-use crate::support::command::watchfire;
+use crate::support::command::{ChildGuard, watchfire};
 use crate::support::http::API_PORT_OFFSET;
 use crate::support::logs::{START, failure, sshd};
 use crate::support::ports::reserve_ports;
 use crate::support::scenarios::incident_pages::Page;
 use crate::support::session::{Session, between};
-use crate::support::up::TestCluster;
 use crate::support::wait::until;
 use serde_json::json;
 use std::fs::File;
@@ -54,14 +53,14 @@ fn write_logs(dir: &Path) {
 }
 
 /// Runs `detect --serve` on the logs until the first value is dropped.
-fn serve(dir: &Path) -> (TestCluster, Session) {
+fn serve(dir: &Path) -> (ChildGuard, Session) {
     write_logs(dir);
     let port = reserve_ports();
     let mut command = watchfire(dir);
     command.args(["detect", "windows.json", "auth.log", "eve.json", "conn.log", "--serve"]);
     command.arg(format!("127.0.0.1:{}", port + API_PORT_OFFSET)).stderr(Stdio::null());
     let child = command.stdout(File::create(dir.join("out")).unwrap()).spawn().unwrap();
-    let server = TestCluster { child };
+    let server = ChildGuard(child);
     let printed = until("the link is printed", || {
         std::fs::read_to_string(dir.join("out")).ok().filter(|it| it.contains("Ctrl-C"))
     });

@@ -23,13 +23,13 @@ fn cli_triages_and_merges_in_a_local_store() {
     let id = check_triage(&cli, &attack);
     check_merging(&cli, &attack, &id);
 
-    let finding = string(&cli.wait_for("ws2", 1)["findings"][0]);
+    let finding = string(&cli.incident_on("ws2", 1)["findings"][0]);
     let set = ["findings", "set", &finding, "--status=in-progress", "--assignee=bo"];
     assert!(run(dir, &[&set[..], &["--state=state"]].concat()).status.success());
     assert_eq!(cli.json("list --status in-progress")[0]["assignees"], json!(["bo"]));
 
     // A run reports the incidents that an analyst has merged as one.
-    cli.json(&format!("merge {id} {}", string(&cli.wait_for("ws2", 1)["id"])));
+    cli.json(&format!("merge {id} {}", string(&cli.incident_on("ws2", 1)["id"])));
     let logs = ["ws1", "ws2"].map(|host| write_attack(dir, host, 11));
     let output = run(dir, &["detect", "--json", "--state", "state", &logs[0], &logs[1]]);
     let report: Value = serde_json::from_slice(&output.stdout).unwrap();
@@ -51,7 +51,7 @@ fn attack_that_continues_reopens_its_incident_in_a_local_store() {
         assert!(run(dir, &["detect", "--state", "state", &name]).status.success());
     };
     attack(10);
-    let id = string(&cli.wait_for("ws1", 1)["id"]);
+    let id = string(&cli.incident_on("ws1", 1)["id"]);
     assert_eq!(cli.change(&format!("set {id} --status closed"))["status"], "closed");
     attack(30);
     assert_eq!(ids(&cli.json("list --status open")), [id.clone()].into());

@@ -1,5 +1,5 @@
-//! The default tier's tests of the `watchfire` binary: one-shot commands, and one cluster that fails
-//! over. They need no other program, no privilege and no data set.
+//! The default tier's tests of the `watchfire` binary: one-shot commands, and one cluster that
+//! fails over. They need no other program, no privilege and no data set.
 
 #![allow(clippy::unwrap_used, clippy::expect_used, reason = "a test binary")]
 
@@ -18,6 +18,7 @@ mod ddos;
 mod digest;
 mod evaluate;
 mod evidence;
+mod failover;
 mod finding_forecast;
 mod floods;
 mod forecast;

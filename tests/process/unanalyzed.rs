@@ -1,12 +1,11 @@
 //! Tests that `detect` reports the records it could not analyze, and counts all others once.
 
-use crate::support::command::{run, signal, text, wait, watchfire};
+use crate::support::command::{run, signal, text, wait_for_exit, watchfire};
 use crate::support::wait::until;
 use serde_json::Value;
 use std::io::Write as _;
 use std::path::Path;
 use std::process::Stdio;
-use std::time::Duration;
 
 fn logons(address: &str, count: u32) -> String {
     let line = |n: u32| {
@@ -83,7 +82,7 @@ fn follow_after_detect_reads_only_new_records() {
         std::fs::read_to_string(dir.join("out")).ok().filter(|it| it.contains("198.51.100.8"))
     });
     signal(&follower, "TERM");
-    let output = wait(follower, Duration::from_secs(20));
+    let output = wait_for_exit(follower);
     let summary: Value = serde_json::from_slice(&output.stdout).unwrap();
     assert!(summary["verdicts"]["total"].as_u64().unwrap() <= 100, "{summary}");
     assert_eq!(stored_verdicts(dir, "198.51.100.7"), before);

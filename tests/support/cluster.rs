@@ -4,47 +4,69 @@ use crate::support::command::{run, run_ok, watchfire};
 use crate::support::http::{API_PORT_OFFSET, http_request, metrics};
 use crate::support::logs::log_cleared;
 use crate::support::mock::MockService;
-use crate::support::nodes::{NODE_NAMES, NodeProcesses};
+use crate::support::nodes::{Layout, NodeProcesses};
 use crate::support::ports::reserve_ports;
 use crate::support::queries::key;
-use crate::support::up::TestCluster;
-use crate::support::wait::until;
+use crate::support::wait::{settle, settle_all, until};
 use serde_json::{Value, json};
-use std::io::{self, BufRead as _, Read as _, Write as _};
+use std::io::{self, Write as _};
 use std::net::TcpStream;
-use std::path::{Path, PathBuf};
+use std::path::Path;
+use std::sync::{Arc, Mutex, Weak};
 use tempfile::TempDir;
 
-/// A three-node cluster and an API key for it. Nodes are numbered as in [`NODE_NAMES`].
+/// A cluster and an API key for it. Nodes are numbered in the order of their ports.
 pub struct Cluster {
-    up: Option<TestCluster>,
+    /// Declared before the directory, so that the nodes exit before it is deleted.
+    pub nodes: NodeProcesses,
     temp: TempDir,
     pub port: u16,
     pub auth: String,
 }
 
 impl Cluster {
+    /// Starts one node in each of three regions, and waits until they have settled.
     pub fn start() -> Self {
-        Self::start_with_env(&[])
+        Self::start_with(|_| {})
     }
 
-    pub fn start_with_env(env: &[(&str, &str)]) -> Self {
-        let (temp, port) = (tempfile::tempdir().unwrap(), reserve_ports());
-        let up = Some(TestCluster::start_with_env(temp.path(), port, &[], env));
-        Self { up, auth: key(temp.path(), "admin"), temp, port }
+    /// Like [`Self::start`], but lets `set_up` configure the nodes first.
+    pub fn start_with(set_up: impl FnOnce(&mut NodeProcesses)) -> Self {
+        Self::start_in(Layout::THREE_REGIONS, set_up)
     }
 
-    /// Appends to the configuration of a node, for its next start.
-    pub fn configure(&self, node: &str, tables: &str) {
-        let path = self.dir().join(format!("watchfire-cluster/{node}.toml"));
-        std::fs::write(&path, std::fs::read_to_string(&path).unwrap() + tables).unwrap();
+    pub fn start_in(layout: Layout, set_up: impl FnOnce(&mut NodeProcesses)) -> Self {
+        let temp = tempfile::tempdir().unwrap();
+        let port = reserve_ports();
+        let mut nodes = NodeProcesses::create(temp.path(), port, layout);
+        set_up(&mut nodes);
+        nodes.found_cluster();
+        Self { auth: key(temp.path(), "admin"), nodes, temp, port }
     }
 
-    /// Restarts the nodes as children of the test, and waits until they are ready.
-    pub fn take_over(&mut self) -> NodeProcesses {
-        let nodes = NodeProcesses::take_over(self.up.take().unwrap(), self.dir());
-        (0..3).for_each(|node| self.wait_ready(node));
-        nodes
+    /// Returns the cluster of the tests that only read. Those that run at the same time share one,
+    /// and the last of them stops it.
+    pub fn shared() -> Arc<Self> {
+        static SHARED: Mutex<Weak<Cluster>> = Mutex::new(Weak::new());
+
+        let mut shared = SHARED.lock().unwrap();
+        shared.upgrade().unwrap_or_else(|| {
+            let cluster = Arc::new(Self::start());
+            *shared = Arc::downgrade(&cluster);
+            cluster
+        })
+    }
+
+    /// See [`settle`].
+    #[track_caller]
+    pub fn settle(&self) {
+        settle(self.dir());
+    }
+
+    /// See [`settle_all`].
+    #[track_caller]
+    pub fn settle_all(&self) {
+        settle_all(self.dir());
     }
 
     pub fn wait_ready(&self, node: u16) {
@@ -55,8 +77,8 @@ impl Cluster {
         self.temp.path()
     }
 
-    pub fn log_file(&self, node: u16) -> PathBuf {
-        self.dir().join(format!("watchfire-cluster/{}.log", NODE_NAMES[usize::from(node)]))
+    pub fn log(&self, node: usize) -> String {
+        self.nodes.log(&self.nodes.names()[node])
     }
 
     /// Runs a command with space-separated arguments, which must succeed, and returns its output.
@@ -70,11 +92,11 @@ impl Cluster {
         serde_json::from_slice(&output.stdout).unwrap_or_default()
     }
 
-    /// Sends an authenticated request, once the node knows the key.
+    /// Sends an authenticated request.
+    #[track_caller]
     pub fn request(&self, node: u16, line: &str, body: &Value) -> (u16, Value) {
-        let (status, _, body) = until("the node responds", || {
-            http_request(self.port + node, line, &self.auth, body).filter(|it| it.0 != 401)
-        });
+        let response = http_request(self.port + node, line, &self.auth, body);
+        let (status, _, body) = response.unwrap_or_else(|| panic!("no response to {line}"));
         (status, body)
     }
 
@@ -94,11 +116,16 @@ impl Cluster {
     }
 
     /// Triggers a finding about `host`.
+    #[track_caller]
     pub fn attack(&self, host: &str) {
-        let record = log_cleared(host, "2026-12-22T05:00:00Z");
-        until("the log is accepted", || {
-            (self.request(0, "POST /api/v1/logs", &record).0 == 200).then_some(())
-        });
+        self.post_log(0, &log_cleared(host, "2026-12-22T05:00:00Z"));
+    }
+
+    /// Sends a record, which the node must accept.
+    #[track_caller]
+    pub fn post_log(&self, node: u16, record: &Value) {
+        let (status, body) = self.request(node, "POST /api/v1/logs", record);
+        assert_eq!(status, 200, "{body}");
     }
 
     /// Returns the sum of a value over the metrics of all nodes.
@@ -134,11 +161,13 @@ impl Cluster {
         std::fs::write(self.dir().join("playbook.json"), playbook.to_string()).unwrap();
         self.run("playbook publish playbook.json");
         self.run(&format!("playbook activate {name} 1"));
+        self.settle();
     }
 
     /// Uploads a `response.toml`.
     pub fn set_up_responses(&self, config: &str) {
         std::fs::write(self.dir().join("response.toml"), config).unwrap();
         self.run("respond setup response.toml");
+        self.settle();
     }
 }

@@ -1,11 +1,9 @@
 //! Runs the binary and other processes.
 
+use crate::support::wait::until;
 use serde_json::Value;
-use std::io::BufRead as _;
 use std::path::Path;
 use std::process::{Child, Command, Output};
-use std::thread;
-use std::time::{Duration, Instant};
 
 /// Runs a command. Returns its standard output on success, or all output on failure.
 pub fn try_run(dir: &Path, arguments: &[&str]) -> Result<String, String> {
@@ -63,16 +61,9 @@ pub fn json(dir: &Path, arguments: &[&str]) -> Value {
     serde_json::from_str(&output(dir, arguments)).unwrap()
 }
 
-/// Waits for `child` to exit, and panics if that takes longer than `timeout`.
-pub fn wait(mut child: Child, timeout: Duration) -> Output {
-    let started = Instant::now();
-    while child.try_wait().unwrap().is_none() {
-        if started.elapsed() > timeout {
-            child.kill().unwrap();
-            panic!("the process did not end within {timeout:?}");
-        }
-        thread::sleep(Duration::from_millis(20));
-    }
+/// Waits for `child` to exit, and returns its output.
+pub fn wait_for_exit(mut child: Child) -> Output {
+    until("the process exits", || child.try_wait().unwrap());
     child.wait_with_output().unwrap()
 }
 

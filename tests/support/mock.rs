@@ -44,6 +44,14 @@ impl MockService {
         })
     }
 
+    /// Starts an HTTP service that accepts the body of every request.
+    pub fn recorder() -> Self {
+        Self::http(|service, _, body| {
+            service.accept(body);
+            (200, String::new())
+        })
+    }
+
     pub fn is_broken(&self) -> bool {
         self.broken.load(Ordering::SeqCst)
     }

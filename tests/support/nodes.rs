@@ -1,117 +1,238 @@
-//! The nodes of a cluster as children of the test, which can kill and restart them.
+//! The nodes of a cluster as children of the test, which can configure, kill and restart them.
 
-use crate::support::command::{run, signal, watchfire};
-use crate::support::queries::leader;
-use crate::support::up::TestCluster;
-use crate::support::wait::until;
-use admin::operator;
-use domain::entropy::Rng;
-use node::bootstrap::{ControlRequest, ControlResponse, call_leader};
-use serde_json::Value;
-use std::collections::{BTreeMap, BTreeSet};
+use crate::support::command::{output, wait_for_exit, watchfire};
+use crate::support::queries::{all_status, items};
+use crate::support::wait::{settle_all, until};
+use admin::config::{NodeConfigTemplate, OperatorConfig};
+use std::collections::BTreeMap;
+use std::fs::{self, File};
 use std::path::{Path, PathBuf};
 use std::process::{Child, Stdio};
-use std::time::Duration;
+use std::sync::Mutex;
 
-/// Time that the cluster may take to accept writes again after its nodes restart.
-pub const RECOVERY_TIMEOUT: Duration = Duration::from_secs(60);
-
+/// The nodes of [`Layout::THREE_REGIONS`], in the order of their ports.
 pub const NODE_NAMES: [&str; 3] = ["eu-1", "us-1", "ap-1"];
 
-/// A cluster's node processes, which exit when this is dropped.
+/// The directory in which commands look for a cluster by default.
+const FOLDER: &str = "watchfire-cluster";
+
+/// The shape of a cluster. Its first three nodes vote, or the first one if there are fewer.
+#[derive(Clone, Copy, Debug)]
+pub struct Layout {
+    pub regions: &'static [&'static str],
+    pub nodes_per_region: usize,
+    /// The timing profile of Raft.
+    pub profile: &'static str,
+    /// The simulated round trip between regions.
+    pub wan_ms: u64,
+}
+
+impl Layout {
+    /// The profile is not `lan`, with which a busy machine causes elections.
+    pub const THREE_REGIONS: Self =
+        Self { regions: &["eu", "us", "ap"], nodes_per_region: 1, profile: "wan80", wan_ms: 0 };
+
+    pub const fn one_region(nodes: usize) -> Self {
+        Self { regions: &["eu"], nodes_per_region: nodes, ..Self::THREE_REGIONS }
+    }
+}
+
+/// A cluster's node processes. Dropping it kills them and waits until they have exited.
 pub struct NodeProcesses {
     dir: PathBuf,
-    running: BTreeMap<String, Child>,
     names: Vec<String>,
+    voters: usize,
+    env: BTreeMap<String, String>,
+    running: Mutex<BTreeMap<String, Child>>,
 }
 
 impl NodeProcesses {
-    /// Stops an `up` cluster and restarts its nodes as children of the test.
-    pub fn take_over(mut up: TestCluster, dir: &Path) -> Self {
-        signal(&up.child, "TERM");
-        up.child.wait().unwrap();
-        let all = std::fs::read_dir(dir.join("watchfire-cluster")).unwrap();
-        let files = all.map(|entry| entry.unwrap().file_name().into_string().unwrap());
-        let name = |file: String| file.strip_suffix(".log").map(str::to_owned);
-        let names: Vec<String> = files.filter_map(name).collect();
-        let mut nodes = Self { dir: dir.to_owned(), running: BTreeMap::new(), names };
-        for name in nodes.names.clone() {
-            nodes.start(&name);
-        }
-        until("a leader is elected", || leader(dir));
+    /// Starts a new cluster in `dir`, and waits until it has settled.
+    pub fn launch(dir: &Path, port: u16, layout: Layout) -> Self {
+        let nodes = Self::create(dir, port, layout);
+        nodes.found_cluster();
         nodes
+    }
+
+    /// Writes the files of a new cluster, with the names that `up` uses.
+    pub fn create(dir: &Path, port: u16, layout: Layout) -> Self {
+        let numbers = 1..=layout.nodes_per_region;
+        let members: Vec<(&str, String)> = numbers
+            .flat_map(|n| {
+                layout.regions.iter().map(move |region| (*region, format!("{region}-{n}")))
+            })
+            .collect();
+        let addresses: Vec<String> =
+            (port..).take(members.len()).map(|port| format!("127.0.0.1:{port}")).collect();
+        let voters = if members.len() < 3 { 1 } else { 3 };
+
+        let folder = dir.join(FOLDER);
+        output(dir, &["ca", "init", "dev", "--folder", FOLDER]);
+        output(dir, &["ca", "issue", "operator", "--operator", "--folder", FOLDER]);
+        let operator = OperatorConfig::text(&addresses, "operator");
+        fs::write(folder.join("operator.toml"), operator).unwrap();
+
+        for (index, (region, name)) in members.iter().enumerate() {
+            output(
+                dir,
+                &["ca", "issue", name, "--region", region, "--days", "365", "--folder", FOLDER],
+            );
+            let listen = &addresses[index];
+            let config = NodeConfigTemplate {
+                cluster: "dev".into(),
+                region: (*region).into(),
+                name: name.clone(),
+                listen: listen.clone(),
+                advertise: None,
+                data: name.into(),
+                seeds: addresses[..voters].iter().filter(|seed| *seed != listen).cloned().collect(),
+                votes: index < voters,
+                profile: layout.profile.into(),
+                wan_ms: layout.wan_ms,
+            };
+            fs::write(folder.join(format!("{name}.toml")), config.text()).unwrap();
+        }
+
+        Self {
+            dir: dir.to_owned(),
+            names: members.into_iter().map(|(_, name)| name).collect(),
+            voters,
+            env: BTreeMap::new(),
+            running: Mutex::default(),
+        }
+    }
+
+    /// Starts all nodes for the first time, and waits until the cluster has settled.
+    pub fn found_cluster(&self) {
+        self.spawn(&self.names[0], &["--found"]);
+        for name in &self.names[1..] {
+            self.start(name);
+        }
+
+        // `cluster wait` knows only the nodes that have joined.
+        for name in &self.names {
+            until(&format!("{name} has joined"), || {
+                let log = self.log(name);
+                assert!(self.is_running(name), "{name} exited: {log}");
+                log.contains("ready: ").then_some(())
+            });
+        }
+        settle_all(&self.dir);
+
+        let status = all_status(&self.dir);
+        assert_eq!(items(&status[&self.names[0]]["voters"]).count(), self.voters, "{status}");
+    }
+
+    pub fn dir(&self) -> &Path {
+        &self.dir
     }
 
     pub fn names(&self) -> &[String] {
         &self.names
     }
 
-    pub fn start(&mut self, name: &str) {
-        let log = std::fs::File::options()
-            .append(true)
-            .open(self.dir.join(format!("watchfire-cluster/{name}.log")))
-            .unwrap();
+    /// Appends to the configuration of a node, for its next start.
+    pub fn configure(&self, name: &str, tables: &str) {
+        self.edit_config(name, |config| config + tables);
+    }
+
+    pub fn configure_all(&self, tables: &str) {
+        self.edit_all_configs(|config| config + tables);
+    }
+
+    pub fn edit_config(&self, name: &str, edit: impl FnOnce(String) -> String) {
+        let path = self.dir.join(format!("{FOLDER}/{name}.toml"));
+        fs::write(&path, edit(fs::read_to_string(&path).unwrap())).unwrap();
+    }
+
+    pub fn edit_all_configs(&self, edit: impl Fn(String) -> String) {
+        for name in &self.names {
+            self.edit_config(name, &edit);
+        }
+    }
+
+    /// Sets an environment variable for the nodes that start from now on.
+    pub fn set_env(&mut self, variable: &str, value: &str) {
+        self.env.insert(variable.into(), value.into());
+    }
+
+    fn log_path(&self, name: &str) -> PathBuf {
+        self.dir.join(format!("{FOLDER}/{name}.log"))
+    }
+
+    /// Returns the output of all runs of a node.
+    pub fn log(&self, name: &str) -> String {
+        fs::read_to_string(self.log_path(name)).unwrap()
+    }
+
+    /// Starts a node without waiting for it.
+    pub fn start(&self, name: &str) {
+        self.spawn(name, &[]);
+    }
+
+    fn spawn(&self, name: &str, options: &[&str]) {
+        let log = File::options().create(true).append(true).open(self.log_path(name)).unwrap();
+        // With `--while-stdin`, the node also ends if the test process is killed.
         let child = watchfire(&self.dir)
             .args(["node", "--while-stdin", "--log-format", "json", "--config"])
-            .arg(format!("watchfire-cluster/{name}.toml"))
+            .arg(format!("{FOLDER}/{name}.toml"))
+            .args(options)
+            .envs(&self.env)
             .stdin(Stdio::piped())
             .stdout(log.try_clone().unwrap())
             .stderr(log)
             .spawn()
             .unwrap();
-        self.running.insert(name.to_owned(), child);
+        self.running.lock().unwrap().insert(name.to_owned(), child);
     }
 
-    pub fn kill(&mut self, name: &str) {
-        let mut child = self.running.remove(name).unwrap();
-        assert!(child.try_wait().unwrap().is_none(), "{name} had already exited: see its log");
+    fn is_running(&self, name: &str) -> bool {
+        let mut running = self.running.lock().unwrap();
+        running.get_mut(name).is_some_and(|child| child.try_wait().unwrap().is_none())
+    }
+
+    fn take(&self, name: &str) -> Child {
+        let child = self.running.lock().unwrap().remove(name);
+        child.unwrap_or_else(|| panic!("{name} was not started"))
+    }
+
+    /// Kills a node with SIGKILL, and waits until it has exited.
+    pub fn kill(&self, name: &str) {
+        assert!(self.is_running(name), "{name} had already exited: {}", self.log(name));
+        let mut child = self.take(name);
         child.kill().unwrap();
         child.wait().unwrap();
     }
 
+    /// Kills a node and starts it again, without waiting for it.
+    pub fn restart(&self, name: &str) {
+        self.kill(name);
+        self.start(name);
+    }
+
     /// Waits until a node exits by itself, and returns its exit code.
-    pub fn wait_for_exit(&mut self, name: &str) -> Option<i32> {
-        let mut child = self.running.remove(name).unwrap();
-        until("the node exits", || child.try_wait().unwrap()).code()
+    pub fn wait_for_exit(&self, name: &str) -> Option<i32> {
+        wait_for_exit(self.take(name)).status.code()
     }
+}
 
-    /// Picks the nodes to kill: all of them, the leader (any node if there is none), or up to three
-    /// at random.
-    pub fn victims(&self, rng: &mut Rng) -> BTreeSet<String> {
-        match rng.below(6) {
-            0 => self.names.iter().cloned().collect(),
-            1 | 2 => {
-                let leader = leader(&self.dir);
-                BTreeSet::from([leader.unwrap_or_else(|| self.any(rng))])
-            }
-            _ => (0..=rng.below(3)).map(|_| self.any(rng)).collect(),
+impl Drop for NodeProcesses {
+    fn drop(&mut self) {
+        let running = self.running.get_mut().unwrap_or_else(std::sync::PoisonError::into_inner);
+        for child in running.values_mut() {
+            let _exited = child.kill();
         }
-    }
+        for child in running.values_mut() {
+            let _ = child.wait();
+        }
 
-    pub fn any(&self, rng: &mut Rng) -> String {
-        self.names[rng.below(self.names.len())].clone()
-    }
-
-    /// Waits until all nodes have the same log, and returns the flags.
-    pub fn settle(&self) -> BTreeMap<String, String> {
-        until("all logs are equal", || {
-            let output = run(&self.dir, &["cluster", "status", "--output", "json"]);
-            let all: Value = serde_json::from_slice(&output.stdout).ok()?;
-            let nodes = all.as_object()?;
-            let digests: BTreeSet<&str> =
-                nodes.values().map(|n| n["digest"].as_str().unwrap_or_default()).collect();
-            let complete = nodes.len() == self.names.len() && !digests.contains("");
-            (complete && digests.len() == 1).then_some(())
-        });
-        let (links, addresses) =
-            operator(&self.dir.join("watchfire-cluster/operator.toml")).unwrap();
-        let runtime = tokio::runtime::Runtime::new().unwrap();
-        let request = ControlRequest::Flags { linearizable: true };
-        let response = runtime
-            .block_on(async { call_leader(&links, &addresses, &request, RECOVERY_TIMEOUT).await });
-        let Ok(ControlResponse::Flags(_, flags)) = response else {
-            panic!("no flags: {response:?}")
-        };
-        flags
+        if std::thread::panicking() {
+            for name in &self.names {
+                let log = fs::read_to_string(self.log_path(name)).unwrap_or_default();
+                let lines: Vec<&str> = log.lines().collect();
+                let last = &lines[lines.len().saturating_sub(15)..];
+                eprintln!("the end of the log of {name}:\n{}", last.join("\n"));
+            }
+        }
     }
 }

@@ -1,12 +1,12 @@
 //! Commands that many tests run, and accessors for their output.
 
 use crate::support::cluster::Cluster;
-use crate::support::command::{json, run, text};
-use crate::support::wait::until;
+use crate::support::command::{json, output, run};
+use crate::support::wait::settle;
 use serde_json::Value;
-use std::io::BufRead as _;
 use std::path::Path;
 
+/// Returns the output of `cluster status`, or null.
 pub fn all_status(dir: &Path) -> Value {
     let output = run(dir, &["cluster", "status", "--output", "json"]);
     serde_json::from_slice(&output.stdout).unwrap_or_default()
@@ -38,11 +38,10 @@ pub fn entities(findings: &[Value]) -> Vec<&str> {
 
 /// Returns the ID of the open incident whose title names `host`.
 pub fn incident_id(cluster: &Cluster, host: &str) -> String {
-    until(&format!("{host} has an incident"), || {
-        let all = cluster.get(0, "/api/v1/incidents");
-        let found = items(&all).find(|it| it["title"].to_string().contains(host))?;
-        Some(found["id"].as_str()?.to_owned())
-    })
+    cluster.settle();
+    let all = cluster.get(0, "/api/v1/incidents");
+    let found = items(&all).find(|incident| incident["title"].to_string().contains(host));
+    found.unwrap_or_else(|| panic!("{host} has no incident: {all}"))["id"].as_str().unwrap().into()
 }
 
 /// Returns the warnings of all nodes in `cluster status`, one per line.
@@ -54,14 +53,21 @@ pub fn warnings(dir: &Path) -> String {
     all.filter_map(Value::as_str).collect::<Vec<_>>().join("\n")
 }
 
-/// Creates an API key and returns its header line.
+/// Creates an API key, and returns its header line once all nodes know it.
 pub fn key(dir: &Path, role: &str) -> String {
-    let output = run(dir, &["access", "key", role, "--role", role]);
-    format!("Authorization: Bearer {}", text(&output.stdout).lines().next().unwrap())
+    let printed = output(dir, &["access", "key", role, "--role", role]);
+    settle(dir);
+    format!("Authorization: Bearer {}", printed.lines().next().unwrap())
 }
 
 /// Returns the output of `site list`, or null.
 pub fn list_sites(dir: &Path) -> Value {
     let output = run(dir, &["site", "list", "--output", "json"]);
     serde_json::from_slice(&output.stdout).unwrap_or_default()
+}
+
+/// Returns the node that owns a site once the cluster has settled.
+pub fn site_owner(dir: &Path, site: &str) -> String {
+    settle(dir);
+    list_sites(dir)["sites"][site]["owner"].as_str().unwrap().to_owned()
 }

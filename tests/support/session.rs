@@ -3,7 +3,6 @@
 use crate::support::cluster::Cluster;
 use crate::support::command::{run, text};
 use crate::support::http::API_PORT_OFFSET;
-use crate::support::up::admin_session;
 use crate::support::wait::until;
 use std::io::{self, Write as _};
 use std::net::TcpStream;
@@ -51,7 +50,7 @@ pub struct Session {
 
 impl Session {
     pub fn admin(cluster: &Cluster) -> Self {
-        Self { port: cluster.port, cookie: admin_session(cluster.dir(), cluster.port) }
+        Self::sign_in(cluster.port, &invite(cluster.dir(), "admin", "admin"))
     }
 
     /// Submits the sign-in form with `link`. Returns `None` if it is refused.

@@ -3,7 +3,7 @@
 use crate::support::command::{run_ok, signal, text, watchfire};
 use crate::support::nodes::NODE_NAMES;
 use crate::support::ports::reserve_ports;
-use crate::support::wait::until;
+use crate::support::wait::{cluster_wait, until};
 use crate::support::wiretap::Wiretap;
 use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
@@ -132,6 +132,7 @@ impl ThreeNodes {
         for name in NODE_NAMES {
             self.wait_ready(name);
         }
+        self.settle_all();
         self
     }
 
@@ -222,6 +223,18 @@ impl ThreeNodes {
         self.flags.insert(flag.to_owned());
     }
 
+    /// See [`settle`](super::wait::settle).
+    #[track_caller]
+    pub fn settle(&self) {
+        cluster_wait(self.dir(), &["--cluster", "operator.toml"]);
+    }
+
+    /// See [`settle_all`](super::wait::settle_all).
+    #[track_caller]
+    pub fn settle_all(&self) {
+        cluster_wait(self.dir(), &["--cluster", "operator.toml", "--all"]);
+    }
+
     pub fn status(&self) -> Value {
         self.json("cluster status")
     }
@@ -229,15 +242,10 @@ impl ThreeNodes {
     /// Waits until all three nodes have the same state, and asserts that it includes every
     /// acknowledged flag.
     pub fn assert_converged(&self) {
-        until("all nodes converge", || {
-            let all = self.status();
-            let all: Vec<&Value> = all.as_object()?.values().collect();
-            let same = |key: &str| {
-                let values: BTreeSet<&str> = all.iter().filter_map(|n| n[key].as_str()).collect();
-                all.iter().all(|n| n[key].is_string()) && values.len() == 1
-            };
-            (all.len() == 3 && same("digest")).then_some(())
-        });
+        self.settle_all();
+        let status = self.status();
+        let digests = NODE_NAMES.map(|name| status[name]["digest"].as_str().unwrap());
+        assert_eq!(digests, [digests[0]; 3]);
         let flags = self.cluster(&["flag"]).unwrap();
         for flag in &self.flags {
             assert!(flags.contains(&format!("{flag} = 1")), "{flag} is lost: {flags}");

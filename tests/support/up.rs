@@ -1,21 +1,17 @@
 //! A cluster that `watchfire up` runs.
 
-use crate::support::command::{signal, signal_process, text, watchfire};
+use crate::support::command::{signal_process, text, watchfire};
 use crate::support::http::http_request;
-use crate::support::wait::until;
+use crate::support::wait::{settle, until};
 use serde_json::json;
 use std::fs::File;
-use std::io::Read as _;
 use std::path::Path;
 use std::process::Child;
 
 /// Signs in with the link that `up` printed and returns the session's `Cookie` header.
 pub fn admin_session(dir: &Path, first: u16) -> String {
-    let link = until("a link", || {
-        let output = std::fs::read_to_string(dir.join("up.out")).unwrap();
-        let (_, link) = output.split_once("/sign-in#")?;
-        Some(link.lines().next()?.to_owned()).filter(|_| link.contains('\n'))
-    });
+    let printed = up_output(dir);
+    let link = printed.split_once("/sign-in#").unwrap().1.lines().next().unwrap();
     let sent = json!({ "link": link });
     let (status, head, me) = http_request(first, "POST /api/v1/sessions", "X: 1", &sent).unwrap();
     assert_eq!((status, &me["role"]), (201, &json!("admin")), "{head}");
@@ -30,57 +26,55 @@ pub fn kill(dir: &Path, node: &str) {
     }
 }
 
-/// A `watchfire up` cluster that is killed on drop.
+/// A `watchfire up` cluster. Dropping it stops the nodes and waits until they have exited.
 pub struct TestCluster {
     pub child: Child,
 }
 
 impl TestCluster {
-    /// Stops the cluster and waits until its nodes have released their ports and files. After a
-    /// drop, the nodes are still exiting.
-    pub fn stop(mut self) {
-        signal(&self.child, "TERM");
-        self.child.wait().unwrap();
-    }
-
-    pub fn start(dir: &Path, port: u16, extra_args: &[&str]) -> Self {
-        Self::start_with_env(dir, port, extra_args, &[])
-    }
-
-    /// Starts a cluster whose nodes have the environment variables `env`.
-    pub fn start_with_env(
-        dir: &Path,
-        port: u16,
-        extra_args: &[&str],
-        env: &[(&str, &str)],
-    ) -> Self {
-        let out = File::create(dir.join("up.out")).unwrap();
-        let error = out.try_clone().unwrap();
-        let child = watchfire(dir)
-            .args(["up", "--port", &port.to_string()])
-            .args(extra_args)
-            .envs(env.iter().copied())
-            .stdout(out)
-            .stderr(error)
-            .spawn()
-            .unwrap();
-        let mut up = Self { child };
-        until("ready", || {
-            let mut printed = String::new();
-            File::open(dir.join("up.out")).unwrap().read_to_string(&mut printed).unwrap();
+    /// Starts or resumes the cluster in `dir`, and waits until it has settled.
+    pub fn start(dir: &Path, port: u16, options: &[&str]) -> Self {
+        let mut up = Self::spawn(dir, port, options);
+        until("`up` is ready", || {
+            let printed = up_output(dir);
             assert!(up.child.try_wait().unwrap().is_none(), "`up` exited: {printed}");
-            printed.contains("ready.").then_some(())
+            printed.contains("\nready.").then_some(())
         });
+        settle(dir);
         up
+    }
+
+    /// Starts `up` without waiting for it.
+    pub fn spawn(dir: &Path, port: u16, options: &[&str]) -> Self {
+        let mut command = watchfire(dir);
+        command.args(["up", "--port", &port.to_string()]).args(options);
+        // This selects the profile `wan80`. With `lan`, a busy machine causes elections.
+        if !options.contains(&"--wan") {
+            command.args(["--wan", "12ms"]);
+        }
+
+        let out = File::create(dir.join("up.out")).unwrap();
+        Self { child: command.stderr(out.try_clone().unwrap()).stdout(out).spawn().unwrap() }
+    }
+
+    pub fn stop(self) {
+        drop(self);
     }
 }
 
 impl Drop for TestCluster {
     fn drop(&mut self) {
-        // The nodes exit when `up` does.
-        let _ = self.child.kill();
-        let _ = self.child.wait();
+        // `up` exits after its nodes have.
+        if let Ok(None) = self.child.try_wait() {
+            let _exited_meanwhile = signal_process(self.child.id(), "TERM");
+            let _ = self.child.wait();
+        }
     }
+}
+
+/// Returns what `up` has printed.
+pub fn up_output(dir: &Path) -> String {
+    std::fs::read_to_string(dir.join("up.out")).unwrap()
 }
 
 /// Returns the IDs of the processes that run in `dir` with this node's configuration.

@@ -1,22 +1,30 @@
 //! Waits for conditions.
 
 use crate::support::cluster::Cluster;
+use crate::support::command::{run, text};
 use crate::support::queries::items;
 use serde_json::Value;
+use std::path::Path;
 use std::thread::sleep;
 use std::time::{Duration, Instant};
 
 /// Ends a test that hangs. It is generous, because no test may depend on the speed of the machine.
 pub const WAIT_TIMEOUT: Duration = Duration::from_secs(180);
 
+/// Polls for a condition that [`settle`] does not cover: one that a timer or another program brings
+/// about, or one that holds while the cluster is busy.
+#[track_caller]
 pub fn until<T>(description: &str, mut poll: impl FnMut() -> Option<T>) -> T {
     let since = Instant::now();
+    let mut pause = Duration::from_millis(10);
     loop {
         if let Some(found) = poll() {
             return found;
         }
         assert!(since.elapsed() < WAIT_TIMEOUT, "timed out waiting until: {description}");
-        sleep(Duration::from_millis(50));
+        // Many polls start a process, and would otherwise slow down what they wait for.
+        sleep(pause);
+        pause = (pause * 2).min(Duration::from_millis(250));
     }
 }
 
@@ -35,15 +43,22 @@ pub fn wait_for_model(cluster: &Cluster, node: u16, name: &str, status: &str) {
     });
 }
 
-/// Waits until every site in the output of `site list` is active in its home region.
-pub fn wait_for_sites(list: impl Fn() -> Value) -> Value {
-    until("all sites are active at home", || {
-        let all = list();
-        let region = |site: &Value| &all["nodes"][site["owner"].as_str().unwrap_or("")]["region"];
-        let is_ready = |site: &Value| site["served"] == true && *region(site) == site["home"];
-        let sites = all["sites"].as_object()?;
-        let has_site = |node: &Value| sites.contains_key(node["region"].as_str().unwrap());
-        let is_complete = all["nodes"].as_object()?.values().all(has_site);
-        (is_complete && sites.values().all(is_ready)).then(|| all.clone())
-    })
+/// Runs `watchfire cluster wait`. Afterwards, the reachable nodes agree and have nothing left to
+/// do, so a test can assert at once, also that something has not happened.
+#[track_caller]
+pub fn settle(dir: &Path) {
+    cluster_wait(dir, &[]);
+}
+
+/// Like [`settle`], but also waits for the nodes that are down, as after a restart.
+#[track_caller]
+pub fn settle_all(dir: &Path) {
+    cluster_wait(dir, &["--all"]);
+}
+
+#[track_caller]
+pub fn cluster_wait(dir: &Path, options: &[&str]) {
+    let timeout = format!("{}s", WAIT_TIMEOUT.as_secs());
+    let output = run(dir, &[&["cluster", "wait", "--timeout", &timeout], options].concat());
+    assert!(output.status.success(), "{}", text(&output.stderr));
 }

@@ -5,15 +5,10 @@ use crate::support::http::{API_PORT_OFFSET, http_request};
 use crate::support::ports::reserve_ports;
 use crate::support::queries::key;
 use crate::support::up::TestCluster;
-use crate::support::wait::until;
 use serde_json::{Value, json};
 use std::io::{Read as _, Write as _};
 use std::net::TcpStream;
 use std::path::Path;
-
-fn wait_for_api(port: u16) {
-    until("the API listens", || http_request(port, "GET /api/v1/me", "X: 1", &Value::Null));
-}
 
 /// Posts `body` with the given content type and returns the status code.
 fn post(port: u16, path: &str, auth: &str, content_type: &str, body: &str) -> u16 {
@@ -35,13 +30,11 @@ fn shipper_key_can_only_send_logs() {
     let temp = tempfile::tempdir().unwrap();
     let (dir, port) = (temp.path(), reserve_ports());
     let _up = TestCluster::start(dir, port, &[]);
-    wait_for_api(port);
+
     let auth = key(dir, "shipper");
     let line =
         "Jan 10 10:00:00 web sshd[7]: Accepted publickey for bob from 10.7.0.1 port 4 ssh2\n";
-    until("logs are accepted", || {
-        (post(port, "/api/v1/logs", &auth, "text/plain", line) == 200).then_some(())
-    });
+    assert_eq!(post(port, "/api/v1/logs", &auth, "text/plain", line), 200);
     for request in [
         "DELETE /api/v1/members/ap-1",
         "PUT /api/v1/regions/us/order",
@@ -77,7 +70,7 @@ fn password_change_requires_current_password_or_new_link() {
     let temp = tempfile::tempdir().unwrap();
     let (dir, port) = (temp.path(), reserve_ports());
     let _up = TestCluster::start(dir, port, &["--regions", "eu"]);
-    wait_for_api(port);
+
     let set = |session: &str, body| {
         http_request(port, "PUT /api/v1/me/password", session, &body).unwrap().0
     };

@@ -2,12 +2,12 @@
 
 use crate::support::cluster::Cluster;
 use crate::support::command::{run, run_ok, signal_process, text, watchfire};
-use crate::support::http::{http_request, metrics, value};
+use crate::support::http::{http_request, value};
 use crate::support::logs::log_cleared;
 use crate::support::mock::MockService;
-use crate::support::nodes::{NODE_NAMES, NodeProcesses};
+use crate::support::nodes::NODE_NAMES;
 use crate::support::ports::reserve_ports;
-use crate::support::queries::{items, key};
+use crate::support::queries::{items, key, leader};
 use crate::support::three_nodes::ThreeNodes;
 use crate::support::up::processes;
 use crate::support::wait::until;
@@ -112,7 +112,8 @@ impl RemoteActor<'_> {
         self.wait_for("is resumed", |it| it["status"] == "up");
     }
 
-    fn kill(&self, nodes: &mut NodeProcesses) {
+    fn kill(&self) {
+        let nodes = &self.cluster.nodes;
         let before = self.wait_for("is up", |it| it["status"] == "up")["restarts"].as_u64();
         self.send("kill");
         if is_restartable(self.path) {
@@ -151,23 +152,20 @@ fn wait_for_sessions(cluster: &Cluster, node: u16) {
 }
 
 /// Starts a cluster that has an actor of every kind: sources, a channel and an unfinished run.
-fn start_with_all_actors() -> (Cluster, NodeProcesses, MockService) {
-    let mut cluster = Cluster::start();
-    let service = MockService::http(|service, _, body| {
-        service.accept(body);
-        (200, String::new())
+fn start_with_all_actors() -> (Cluster, MockService) {
+    let cluster = Cluster::start_with(|nodes| {
+        std::fs::write(nodes.dir().join("auth.log"), "").unwrap();
+        let syslog = format!("[[syslog]]\nlisten = \"127.0.0.1:{}\"\n", reserve_ports());
+        nodes.configure("eu-1", &format!("{syslog}[[logs]]\npath = \"../auth.log\"\n"));
     });
-    std::fs::write(cluster.dir().join("auth.log"), "").unwrap();
-    let syslog = format!("[[syslog]]\nlisten = \"127.0.0.1:{}\"\n", reserve_ports());
-    cluster.configure("eu-1", &format!("{syslog}[[logs]]\npath = \"../auth.log\"\n"));
-    let nodes = cluster.take_over();
-    cluster.run(&format!("notify add hook webhook http://{} --internal", service.address));
+    let service = MockService::recorder();
+
     cluster.set_up_responses("");
     cluster.add_playbook("check", 0.5, &json!({ "type": "manual", "command": "Check" }), &service);
-    until("the run starts", || {
-        run(cluster.dir(), &["respond", "run", "check"]).status.success().then_some(())
-    });
-    (cluster, nodes, service)
+    cluster.run("respond run check");
+    cluster.run(&format!("notify add hook webhook http://{} --internal", service.address));
+    cluster.settle();
+    (cluster, service)
 }
 
 /// Returns the path of every actor, apart from further shards, with a node that has it.
@@ -184,13 +182,11 @@ fn all_paths(cluster: &Cluster) -> BTreeMap<String, u16> {
 
 #[test]
 fn every_actor_is_controlled_from_another_node_without_losing_events() {
-    let (cluster, mut nodes, hook) = start_with_all_actors();
+    let (cluster, hook) = start_with_all_actors();
     let load = Load::start(&cluster);
     let kinds = ["logs/source[", "syslog/source[", "/channel[", "/run["];
-    let paths = until("all kinds of actor are running", || {
-        let paths = all_paths(&cluster);
-        kinds.iter().all(|kind| paths.keys().any(|path| path.contains(kind))).then_some(paths)
-    });
+    let paths = all_paths(&cluster);
+    assert!(kinds.iter().all(|kind| paths.keys().any(|path| path.contains(kind))), "{paths:?}");
     (0..3).for_each(|node| wait_for_sessions(&cluster, node));
     let actor = |(path, node): (&'_ String, &u16)| (path.clone(), *node);
     // Killing a node or a supervisor moves or replaces its members, so those go first.
@@ -204,22 +200,21 @@ fn every_actor_is_controlled_from_another_node_without_losing_events() {
     let before = steward(&cluster, 1)["remote_calls"].as_u64().unwrap();
     for actor in &all {
         actor.suspend_and_resume();
-        actor.kill(&mut nodes);
+        actor.kill();
     }
     assert!(steward(&cluster, 1)["remote_calls"].as_u64().unwrap() > before + all.len() as u64);
 
     let acknowledged = load.finish();
     assert!(acknowledged > 2 * HOSTS, "{acknowledged}");
+    cluster.settle_all();
     for name in NODE_NAMES {
-        let counted = || {
-            let list = cluster.json(&format!("findings list --node {name} --output json"));
-            items(&list["threats"]).filter_map(|it| it["verdicts"].as_u64()).sum::<u64>()
-        };
-        let counted =
-            until("all records are counted", || Some(counted()).filter(|n| *n >= acknowledged));
+        let list = cluster.json(&format!("findings list --node {name} --output json"));
+        let counted: u64 = items(&list["threats"]).filter_map(|it| it["verdicts"].as_u64()).sum();
         assert_eq!(counted, acknowledged, "{name}");
     }
-    (0..HOSTS).for_each(|host| hook.wait_for(&format!("\"ws{host}\"")));
+    for host in 0..HOSTS {
+        assert!(hook.count(&format!("\"ws{host}\"")) > 0, "ws{host} was not delivered");
+    }
     assert_eq!(cluster.json("respond list --output json")["runs"][0]["status"], "waiting");
 }
 
@@ -242,7 +237,7 @@ fn queries_pass_through_the_remote_mailbox() {
     selector.send("resume");
     assert_eq!(query().0, 200);
     // The target logs who asked, although another node relayed the command.
-    let log = std::fs::read_to_string(cluster.log_file(1)).unwrap();
+    let log = cluster.log(1);
     assert!(log.contains("operator/operator") && log.contains("admin\""), "{log}");
 
     let refused = |arguments: &[&str]| text(&run(cluster.dir(), arguments).stderr);
@@ -250,17 +245,14 @@ fn queries_pass_through_the_remote_mailbox() {
     assert!(refused(&["actors", "restart", "us-1", "node/dealer"]).contains("node would exit"));
     let (viewer, body) =
         (key(cluster.dir(), "viewer"), json!({ "node": "us-1", "path": "node", "act": "kill" }));
-    let response = until("the key is known", || {
-        http_request(cluster.port, "POST /api/v1/actors/acts", &viewer, &body)
-            .filter(|it| it.0 != 401)
-    });
+    let response = http_request(cluster.port, "POST /api/v1/actors/acts", &viewer, &body).unwrap();
     assert_eq!(response.0, 403);
 }
 
 #[test]
 fn cluster_keeps_analyzing_while_the_coordinator_of_its_leader_is_suspended() {
     let cluster = Cluster::start();
-    let leader = until("a leader is elected", || crate::support::queries::leader(cluster.dir()));
+    let leader = leader(cluster.dir()).unwrap();
     let node = NODE_NAMES.iter().position(|name| *name == leader).unwrap() as u16;
     let coordinator = RemoteActor { cluster: &cluster, node, path: "node/cluster/coordinator" };
     coordinator.send("suspend");
@@ -278,37 +270,34 @@ fn cluster_keeps_analyzing_while_the_coordinator_of_its_leader_is_suspended() {
 
 #[test]
 fn resumed_channel_does_not_repeat_what_another_node_delivered() {
-    let (cluster, _nodes, hook) = start_with_all_actors();
+    let (cluster, hook) = start_with_all_actors();
     let path = "node/edge/channels/channel[hook]";
     let is_sender = |node: &&str| {
         cluster.json(&format!("actors inspect {node} {path}"))["state"]["is_sender"] == true
     };
-    let owned_by = |node: &str| {
-        let port = cluster.port + NODE_NAMES.iter().position(|it| *it == node).unwrap() as u16;
-        value(&metrics(port, &cluster.auth), "watchfire_workloads_owned").unwrap()
-    };
-    until("the workloads are spread", || {
-        NODE_NAMES.iter().all(|it| owned_by(it) >= 21.0).then_some(())
-    });
-    let sender = until("a node is the sender", || NODE_NAMES.into_iter().find(is_sender));
+    let sender = NODE_NAMES.into_iter().find(is_sender).unwrap();
     let region = &sender[..2];
     cluster.run(&format!("actors suspend {sender} {path}"));
     cluster.run(&format!("region drain {region}"));
     cluster.attack("first.example");
     hook.wait_for("first.example");
     cluster.run(&format!("region failback {region}"));
-    until("the workloads have returned", || (owned_by(sender) >= 21.0).then_some(()));
+    until("the channel has returned", || {
+        let regions = cluster.json("region status --output json");
+        let returned = &regions["regions"][region];
+        (returned["owned"] == returned["home"]).then_some(())
+    });
     cluster.run(&format!("actors resume {sender} {path}"));
     cluster.attack("second.example");
-    hook.wait_for("second.example");
-    assert_eq!(hook.count("first.example"), 1);
+    cluster.settle();
+    assert_eq!(["first.example", "second.example"].map(|host| hook.count(host)), [1, 1]);
 }
 
 #[test]
 fn syslog_connection_survives_a_restart_of_its_source() {
-    let (mut cluster, port) = (Cluster::start(), reserve_ports());
-    cluster.configure("eu-1", &format!("[[syslog]]\nlisten = \"127.0.0.1:{port}\"\n"));
-    let _nodes = cluster.take_over();
+    let port = reserve_ports();
+    let listener = format!("[[syslog]]\nlisten = \"127.0.0.1:{port}\"\n");
+    let cluster = Cluster::start_with(|nodes| nodes.configure("eu-1", &listener));
     let path =
         all_paths(&cluster).into_keys().find(|path| path.contains("syslog/source[")).unwrap();
     let source = RemoteActor { cluster: &cluster, node: 0, path: &path };

@@ -4,21 +4,20 @@ use crate::support::command::{run, text};
 use crate::support::http::{API_PORT_OFFSET, http_request};
 use crate::support::ports::reserve_ports;
 use crate::support::up::{TestCluster, admin_session, kill};
-use crate::support::wait::until;
+use crate::support::wait::settle;
 use serde_json::{Value, json};
 use std::io::{Read as _, Write as _};
 use std::net::TcpStream;
+use std::path::Path;
 
 /// Checks that a region-scoped API key created on one node is enforced by another.
-fn check_region_scoped_key(session: &str, second: u16, third: u16) {
+fn check_region_scoped_key(dir: &Path, session: &str, second: u16, third: u16) {
     let key = json!({ "name": "drain", "role": "chaos-operator", "regions": ["eu"] });
     let (_, _, created) = http_request(second, "POST /api/v1/keys", session, &key).unwrap();
     let key = format!("Authorization: Bearer {}", created["key"].as_str().unwrap());
     let order = json!({ "order": "drain", "plan": true });
-    until("the third node plans a drain of the key's region", || {
-        let response = http_request(third, "PUT /api/v1/regions/eu/order", &key, &order);
-        response.filter(|(status, ..)| *status == 200)
-    });
+    settle(dir);
+    assert_eq!(http_request(third, "PUT /api/v1/regions/eu/order", &key, &order).unwrap().0, 200);
     let other = http_request(third, "PUT /api/v1/regions/us/order", &key, &order).unwrap();
     assert_eq!(other.0, 403, "{}", other.2);
 }
@@ -61,22 +60,18 @@ fn any_node_serves_the_api_even_after_the_first_fails() {
     let cookie = admin_session(dir, first);
     check_assets_are_compressed_and_cacheable(first);
 
-    // A session created on one node soon works on all of them.
+    // A session created on one node works on all of them.
     let (second, third) = (first + 1, first + 2);
     let key = json!({ "name": "nightly", "role": "analyst" });
-    let created = until("the second node accepts the session", || {
-        http_request(second, "POST /api/v1/keys", &cookie, &key)
-            .filter(|(status, ..)| *status == 201)
-    });
+    settle(dir);
+    let created = http_request(second, "POST /api/v1/keys", &cookie, &key).unwrap();
     let key = format!("Authorization: Bearer {}", created.2["key"].as_str().unwrap());
     let excepted = json!({ "host": "10.0.0.5", "reason": "our own scanner" });
-    until("the third node accepts the key", || {
-        let response = http_request(third, "POST /api/v1/exceptions", &key, &excepted);
-        response.filter(|(status, ..)| *status == 201)
-    });
+    settle(dir);
+    assert_eq!(http_request(third, "POST /api/v1/exceptions", &key, &excepted).unwrap().0, 201);
     let members = http_request(third, "DELETE /api/v1/people/admin", &key, &Value::Null).unwrap();
     assert_eq!(members.0, 403, "an analyst must not remove users");
-    check_region_scoped_key(&cookie, second, third);
+    check_region_scoped_key(dir, &cookie, second, third);
 
     // A log's findings exist once the log is acknowledged.
     let cleared = json!({
@@ -103,10 +98,9 @@ fn any_node_serves_the_api_even_after_the_first_fails() {
         (200, &json!("ws1.corp.example"))
     );
     assert!(response["incidents"][0]["advice"].is_string(), "{response}");
-    let finding = until("the third node has the finding", || {
-        let response = http_request(third, "GET /api/v1/findings", &key, &Value::Null)?.2;
-        response["threats"].get(0).cloned()
-    });
+    settle(dir);
+    let listed = http_request(third, "GET /api/v1/findings", &key, &Value::Null).unwrap().2;
+    let finding = &listed["threats"][0];
     assert_eq!(
         (&finding["entity"]["name"], &finding["verdicts"]),
         (&json!("ws1.corp.example"), &json!(1))
@@ -115,16 +109,12 @@ fn any_node_serves_the_api_even_after_the_first_fails() {
     check_metrics(&get_text(third, "/metrics", &key));
 
     kill(dir, "eu-1");
-    let all = until("the remaining nodes serve reads", || {
-        let response = http_request(second, "GET /api/v1/exceptions", &key, &Value::Null);
-        response.filter(|(status, ..)| *status == 200)
-    });
+    settle(dir);
+    let all = http_request(second, "GET /api/v1/exceptions", &key, &Value::Null).unwrap();
     assert_eq!(all.2["exceptions"][0]["by"], "nightly", "{}", all.2);
-    until("the remaining nodes accept changes", || {
-        let delete =
-            format!("DELETE /api/v1/exceptions/{}", all.2["exceptions"][0]["id"].as_str()?);
-        http_request(third, &delete, &key, &Value::Null).filter(|(status, ..)| *status == 204)
-    });
+    let delete =
+        format!("DELETE /api/v1/exceptions/{}", all.2["exceptions"][0]["id"].as_str().unwrap());
+    assert_eq!(http_request(third, &delete, &key, &Value::Null).unwrap().0, 204);
     assert!(run(dir, &["cluster", "flag", "maintenance", "eu"]).status.success());
     let verified = run(dir, &["audit", "verify", "--file", "watchfire-cluster/us-1/audit.jsonl"]);
     assert!(verified.status.success(), "{}{}", text(&verified.stdout), text(&verified.stderr));

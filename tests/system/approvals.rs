@@ -3,7 +3,6 @@
 use crate::support::cluster::Cluster;
 use crate::support::scenarios::approvals::{crowdsec, request_block};
 use crate::support::session::{Session, between, invite};
-use crate::support::wait::until;
 use serde_json::json;
 
 fn sign_in(cluster: &Cluster, node: u16, name: &str, role: &str) -> Session {
@@ -40,6 +39,7 @@ fn approved_block_shows_who_approved_and_undid_it() {
     let approve = [("act", "approve"), ("run", id), ("question", question), ("reason", "<i>real")];
     let refused = ann.post("respond", &approve);
     assert!(refused.status == 403 && refused.body.contains("&lt;i&gt;real"), "{refused:?}");
+    cluster.settle();
     assert!(bans.accepted().is_empty());
     bob.submit("respond", &approve);
     let page = eve.wait_for(&address, "Approved by bob, succeeded");
@@ -63,10 +63,9 @@ fn approved_block_shows_who_approved_and_undid_it() {
     assert_eq!(*decisions, [approval]);
     assert_eq!(*undo, json!({ "status": "undone", "by": "eve", "at": undone_at }));
     assert_eq!((&run["canUndo"], &run["effects"][0]["undoneAt"]), (&json!(false), undone_at));
-    let printed = until("the command shows the undo", || {
-        Some(cluster.run(&format!("respond show {id}")))
-            .filter(|it| it.contains("Undone by eve at"))
-    });
+    cluster.settle();
+    let printed = cluster.run(&format!("respond show {id}"));
+    assert!(printed.contains("Undone by eve at"), "{printed}");
     assert!(printed.contains(&format!("Approved by bob at {approved_at}: <i>real")), "{printed}");
     assert!(printed.contains("deny 203.0.113.77, undone at"), "{printed}");
 }
@@ -80,6 +79,7 @@ fn rejected_block_shows_reason_and_can_be_started_again() {
     bob.submit("respond", &[("act", "reject"), ("run", id), ("reason", "our scanner")]);
     let page = bob.wait_for("/responses", "<b>Rejected by bob</b> at <time");
     assert!(page.contains("</time>: our scanner") && !page.contains("value=\"undo\""), "{page}");
+    cluster.settle();
     assert!(bans.accepted().is_empty());
 
     // The confirmation's Undo button reverts a run that was started from the incident.

@@ -5,7 +5,7 @@ use crate::support::command::{try_run, watchfire};
 use crate::support::conn::Conn;
 use crate::support::ports::reserve_ports;
 use crate::support::up::TestCluster;
-use crate::support::wait::until;
+use crate::support::wait::{settle, until};
 use detection::bundle::Bundle;
 use detection::calibration::Calibrator;
 use serde_json::Value;
@@ -80,7 +80,8 @@ fn good_bundle_rolls_out_and_poisoned_bundle_rolls_back() {
     let plan = try_run(dir, &["bundle", "activate", "1", "--plan"]).unwrap();
     assert!(plan.contains("all nodes switch from") && plan.contains("to bundle 1;"), "{plan}");
     try_run(dir, &["bundle", "activate", "1"]).unwrap();
-    until("all nodes use bundle 1", || (versions_in_use(dir) == [Some(1); 3]).then_some(()));
+    settle(dir);
+    assert_eq!(versions_in_use(dir), [Some(1); 3]);
     try_run(dir, &["send", "some.log", "--quiet"]).unwrap();
 
     let stdout = try_run(dir, &["bundle", "register", "poison.model"]).unwrap();
@@ -88,16 +89,15 @@ fn good_bundle_rolls_out_and_poisoned_bundle_rolls_back() {
     try_run(dir, &["bundle", "shadow", "2"]).unwrap();
     let canary = ["bundle", "canary", "2", "--region", "us"];
     until("a node is ready", || try_run(dir, &canary).ok());
-    until("only region us uses bundle 2", || {
-        let list = list(dir);
-        let uses = |name: &str| list["nodes"][name]["uses"].as_u64();
-        (uses("us-1") == Some(2) && uses("eu-1") == Some(1)).then_some(())
-    });
+    settle(dir);
+    let nodes = &list(dir)["nodes"];
+    assert_eq!([&nodes["us-1"]["uses"], &nodes["eu-1"]["uses"]], [2, 1]);
     try_run(dir, &["send", "more.log", "--quiet"]).unwrap();
     until("bundle 2 is rolled back", || {
         (list(dir)["bundles"]["2"]["stage"] == "rolled back").then_some(())
     });
-    until("all nodes use bundle 1 again", || (versions_in_use(dir) == [Some(1); 3]).then_some(()));
+    settle(dir);
+    assert_eq!(versions_in_use(dir), [Some(1); 3]);
     let stdout = try_run(dir, &["bundle", "list"]).unwrap();
     // The reason depends on whether the shadow scores or the live verdicts are reported first.
     let reasons =

@@ -6,7 +6,7 @@ use crate::support::http::{http_request, loss_count, metrics, value};
 use crate::support::ports::reserve_ports;
 use crate::support::queries::{key, leader, warnings};
 use crate::support::up::{TestCluster, kill};
-use crate::support::wait::until;
+use crate::support::wait::{settle, until};
 use serde_json::{Value, json};
 use std::path::Path;
 
@@ -34,16 +34,13 @@ fn exactly_one_conditional_change_wins_across_nodes() {
     std::fs::write(dir.join("auth.log"), (0..100).map(line).collect::<String>()).unwrap();
     succeed(dir, &["send", "auth.log"]);
     let get = |node, path: &str| http_request(node, &format!("GET {path}"), &auth, &Value::Null);
-    let path = until("a finding", || {
-        let page = get(port, "/api/v1/findings")?.2;
-        let first = page.as_object()?.values().find_map(|list| list.get(0))?;
-        Some(format!("/api/v1/findings/{}", first["id"].as_str()?))
-    });
+    settle(dir);
+    let page = get(port, "/api/v1/findings").unwrap().2;
+    let path = format!("/api/v1/findings/{}", page["threats"][0]["id"].as_str().unwrap());
     let tag = |node| Some(get(node, &path)?.1.split("etag: ").nth(1)?.lines().next()?.to_owned());
     for round in 0..5 {
-        let tag = until("all nodes agree", || {
-            tag(port).filter(|first| (1..3).all(|n| tag(port + n).as_ref() == Some(first)))
-        });
+        settle(dir);
+        let tag = tag(port).unwrap();
         let (request, headers) = (format!("PATCH {path}"), format!("{auth}\r\nIf-Match: {tag}"));
         let assign = |node| {
             let change = json!({ "assignee": format!("user-{}", round % 2 * 3 + node - port) });
@@ -88,7 +85,7 @@ fn change_that_times_out_has_an_unknown_outcome() {
     let _up = TestCluster::start(dir, port, &[]);
     write_playbook(dir, port);
     std::fs::write(dir.join("list.txt"), "203.0.113.9\n").unwrap();
-    let leader = until("a leader", || leader(dir));
+    let leader = leader(dir).unwrap();
     for name in ["eu-1", "us-1", "ap-1"].into_iter().filter(|name| *name != leader) {
         kill(dir, name);
     }
@@ -133,7 +130,7 @@ fn waiting_runs_hide_secrets_and_leave_room_for_urgent_ones() {
             response().filter(|(status, ..)| *status != 429)
         })
     };
-    until("the playbook is active", || (start("run-0", true).0 < 300).then_some(()));
+    assert!(start("run-0", true).0 < 300);
     let details = http_request(port, "GET /api/v1/responses/run-0", &viewer, &Value::Null)
         .unwrap()
         .2

@@ -3,10 +3,11 @@
 use crate::support::command::{output, run_ok, watchfire};
 use crate::support::http::{loss_count, metrics};
 use crate::support::logs::{DAY, failure, sshd};
+use crate::support::nodes::NODE_NAMES;
 use crate::support::ports::reserve_ports;
 use crate::support::queries::{entities, findings, key, warnings};
 use crate::support::up::TestCluster;
-use crate::support::wait::until;
+use crate::support::wait::settle;
 use std::path::Path;
 
 fn send(dir: &Path, name: &str, lines: impl Iterator<Item = String>) {
@@ -54,17 +55,15 @@ fn cluster_finds_only_real_attacks_despite_clock_skew() {
     let stdin = std::fs::File::open(dir.join("mixed.log")).unwrap();
     run_ok(watchfire(dir).args(["send", "-", "--source", "mixed"]).stdin(stdin));
 
-    // The node that analyzed an event has its finding when `send` returns.
-    for node in ["eu-1", "us-1", "ap-1"] {
-        until("the node reports only the attackers", || {
-            let found = findings(dir, &["--node", node]);
-            let mut names = entities(&found);
-            names.dedup();
-            (names == attackers).then_some(())
-        });
+    settle(dir);
+    for node in NODE_NAMES {
+        let found = findings(dir, &["--node", node]);
+        let mut names = entities(&found);
+        names.dedup();
+        assert_eq!(names, attackers, "{node}");
     }
     let auth = key(dir, "viewer");
     let late = (port..port + 3).filter_map(|node| loss_count(&metrics(node, &auth), "event_late"));
     assert!(late.sum::<f64>() >= 30.0);
-    until("the status warns", || warnings(dir).contains("event_late").then_some(()));
+    assert!(warnings(dir).contains("event_late"));
 }

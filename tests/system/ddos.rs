@@ -1,11 +1,12 @@
 //! Tests of flood detection. The floods exist only as log records.
 
 use crate::support::command::{json, output};
+use crate::support::nodes::NODE_NAMES;
 use crate::support::ports::reserve_ports;
 use crate::support::queries::findings;
 use crate::support::scenarios::ddos::{busy_server, datagrams, titles};
 use crate::support::up::TestCluster;
-use crate::support::wait::until;
+use crate::support::wait::settle;
 use serde_json::{Value, json};
 
 #[test]
@@ -31,10 +32,10 @@ fn three_nodes_report_the_floods_that_detect_reports() {
 
     let _up = TestCluster::start(dir, reserve_ports(), &[]);
     output(dir, &["send", "conn.log"]);
-    for node in ["eu-1", "us-1", "ap-1"] {
-        until("the node has the same findings and incidents", || {
-            let listed = json(dir, &["findings", "incidents", "--output", "json", "--node", node]);
-            (titles(&listed) == expected && counts(&["--node", node]) == alone).then_some(())
-        });
+    settle(dir);
+    for node in NODE_NAMES {
+        let listed = json(dir, &["findings", "incidents", "--output", "json", "--node", node]);
+        assert_eq!(titles(&listed), expected, "{node}");
+        assert_eq!(counts(&["--node", node]), alone, "{node}");
     }
 }

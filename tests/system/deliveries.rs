@@ -113,7 +113,8 @@ fn repairable_rejections_are_shown_and_retried() {
     let server = format!("--from w@a.example --server {} --tcp", mail.address);
     cluster.add(&format!("team mail ann@a.example gone@a.example {server}"));
     cluster.attack("first.example");
-    all.iter().for_each(|service| service.wait_for("first.example"));
+    cluster.settle();
+    assert_eq!(all.map(|service| service.count("first.example")), [1; 4]);
 
     all.iter().for_each(|service| service.set_broken(true));
     cluster.attack("second.example");
@@ -135,8 +136,8 @@ fn repairable_rejections_are_shown_and_retried() {
 
     [hook, index, mail].iter().for_each(|service| service.set_broken(false));
     add_jira("new-token");
-    all.iter().for_each(|service| service.wait_for("second.example"));
-    until("no channel fails", || (!warnings(cluster.dir()).contains("is failing")).then_some(()));
+    cluster.settle();
+    assert!(!warnings(cluster.dir()).contains("is failing"));
     assert_eq!(all.map(|service| service.count("second.example")), [1; 4]);
     assert_eq!(cluster.sum(|metrics| loss_count(metrics, "notification_rejected")), 0.0);
     assert_eq!(cluster.sum(|metrics| loss_count(metrics, "mail_recipient_rejected")), 2.0);
@@ -154,10 +155,9 @@ fn incidents_over_the_rate_limit_are_counted() {
         |metrics: &str| value(metrics, "watchfire_notifications_pending{channel=\"chat\"}");
     until("all notifications are pending", || (cluster.sum(pending) == 12.0).then_some(()));
     chat.set_broken(false);
-    chat.wait_for("3 more incidents");
-    until("the summarized incidents are counted", || {
-        (cluster.sum(|metrics| loss_count(metrics, "notification_summarized")) == 3.0).then_some(())
-    });
+    cluster.settle();
+    assert_eq!(chat.count("3 more incidents"), 1);
+    assert_eq!(cluster.sum(|metrics| loss_count(metrics, "notification_summarized")), 3.0);
 }
 
 #[test]
@@ -165,12 +165,13 @@ fn faulty_message_is_dropped_visibly_without_blocking_others() {
     let (cluster, hook) = (Cluster::start(), MockService::http(webhook));
     cluster.add(&format!("hook webhook http://{}/path-secret", hook.address));
     cluster.attack("first.example");
-    hook.wait_for("first.example");
+    cluster.settle();
     cluster.attack("poison.example");
     until("the message is rejected", || (cluster.failing("hook") == 1.0).then_some(()));
     cluster.attack("second.example");
-    hook.wait_for("second.example");
-    until("the message is dropped", || (cluster.failing("hook") == 0.0).then_some(()));
+    cluster.settle();
+    assert_eq!(hook.count("second.example"), 1);
+    assert_eq!(cluster.failing("hook"), 0.0);
     let log = cluster.notify("log");
     let dropped = log.lines().find(|line| line.contains("REFUSED")).unwrap();
     assert!(dropped.contains("poison.example (HTTP 400: cannot parse this one)"), "{log}");

@@ -2,14 +2,10 @@
 
 use crate::support::command::{ChildGuard, run_for_stdout, signal, watchfire};
 use crate::support::ports::reserve_ports;
-use crate::support::wait::until;
+use crate::support::wait::{cluster_wait, until};
 use std::fs;
 use std::path::Path;
 use std::process::Stdio;
-use std::thread::sleep;
-use std::time::{Duration, Instant};
-
-const READY_TIMEOUT: Duration = Duration::from_secs(60);
 
 fn start_node(dir: &Path, name: &str, arguments: &[&str]) -> ChildGuard {
     let out = fs::File::create(dir.join(format!("{name}.out"))).unwrap();
@@ -25,15 +21,12 @@ fn start_node(dir: &Path, name: &str, arguments: &[&str]) -> ChildGuard {
 }
 
 fn wait_ready(dir: &Path, name: &str) {
-    let since = Instant::now();
-    loop {
-        let printed = fs::read_to_string(dir.join(format!("{name}.out"))).unwrap();
-        if printed.contains("ready: ") {
-            return;
-        }
-        assert!(since.elapsed() < READY_TIMEOUT, "{name}: {printed}");
-        sleep(Duration::from_millis(50));
-    }
+    until(&format!("{name} is ready"), || {
+        fs::read_to_string(dir.join(format!("{name}.out")))
+            .unwrap()
+            .contains("ready: ")
+            .then_some(())
+    });
 }
 
 /// Boots a template on loopback by running the commands that `config template` prints.
@@ -88,10 +81,9 @@ fn check_rejoin(dir: &Path, name: &str, founder: &mut ChildGuard) {
     founder.0.wait().unwrap();
     fs::remove_dir_all(dir.join("etc").join(name)).unwrap();
     let operator = ["--cluster", "etc/operator.toml"];
-    let remove = || watchfire(dir).args(["cluster", "remove", name]).args(operator).output();
-    until("the node is removed", || remove().unwrap().status.success().then_some(()));
-    let status = || watchfire(dir).args(["cluster", "status"]).args(operator).output();
-    until("the remaining nodes are healthy", || status().unwrap().status.success().then_some(()));
+    cluster_wait(dir, &operator);
+    run_for_stdout(watchfire(dir).args(["cluster", "remove", name]).args(operator));
+    cluster_wait(dir, &operator);
     *founder = start_node(dir, name, &["--config", &format!("etc/{name}.toml")]);
     wait_ready(dir, name);
     let members = run_for_stdout(watchfire(dir).args(["cluster", "members"]).args(operator));

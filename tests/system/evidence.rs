@@ -5,10 +5,10 @@ use crate::support::command::output;
 use crate::support::http::{API_PORT_OFFSET, http_request};
 use crate::support::ports::reserve_ports;
 use crate::support::scenarios::evidence::{
-    HOSTS, RULES, SUCCESS, assert_names_every_step, assert_separate, finding_id, write_logs,
+    SUCCESS, assert_names_every_step, assert_separate, finding_id, write_logs,
 };
 use crate::support::up::{TestCluster, admin_session};
-use crate::support::wait::until;
+use crate::support::wait::settle;
 use serde_json::Value;
 use std::io::{Read as _, Write as _};
 use std::net::TcpStream;
@@ -31,25 +31,16 @@ fn three_nodes_show_every_rule_and_every_incident() {
     let (session, cluster) =
         (admin_session(dir, port), ["--cluster", "watchfire-cluster/operator.toml"]);
     output(dir, &[&["rules", "add", "steps.yml"], &cluster[..]].concat());
-    // Nodes adopt the rules one at a time. A log under a new name is analyzed again.
-    let mut round = 0;
+    settle(dir);
     output(dir, &["send", "auth.log"]);
-    until("all nodes use the rules", || {
-        round += 1;
-        let name = format!("windows-{round}.json");
-        std::fs::copy(dir.join("windows.json"), dir.join(&name)).unwrap();
-        output(dir, &["send", &name]);
-        let shown = output(dir, &["findings", "show", &finding_id(dir, "ws0", &[])]);
-        (0..RULES).all(|n| shown.contains(&format!("T1562.{n:03}"))).then_some(())
-    });
+    output(dir, &["send", "windows.json"]);
+    settle(dir);
 
     let get = |node, path: &str| {
         http_request(node, &format!("GET {path}"), &session, &Value::Null).unwrap()
     };
     for (node, name) in (port..).zip(["eu-1", "us-1", "ap-1"]) {
-        let all = until("the node has all incidents", || {
-            Some(get(node, "/api/v1/incidents").2).filter(|all| all.get(HOSTS).is_some())
-        });
+        let all = get(node, "/api/v1/incidents").2;
         assert_separate(&all);
         let (_, head, page) = get(node, "/api/v1/incidents?limit=5&offset=28");
         assert!(head.contains("x-total-count: 31"), "{head}");

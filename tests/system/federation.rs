@@ -5,7 +5,7 @@ use crate::support::command::{run_ok, watchfire};
 use crate::support::conn::Conn;
 use crate::support::nodes::NODE_NAMES;
 use crate::support::three_nodes::ThreeNodes;
-use crate::support::wait::{until, wait_for_sites};
+use crate::support::wait::until;
 use cluster::rpc;
 use cluster::tcp::TcpConnector;
 use cluster::transport::{Credentials, Transport};
@@ -46,7 +46,6 @@ fn activate_dns_models(world: &ThreeNodes) {
 #[test]
 fn regions_train_together_without_exchanging_rows() {
     let (world, tap) = ThreeNodes::start_tapped();
-    wait_for_sites(|| world.json("site list"));
     activate_dns_models(&world);
     for (seed, node) in (10..).step_by(2).zip(NODE_NAMES) {
         let flows = Conn::log(seed, 10.0, false, 3_000).replace("10.0.0.", CLIENTS);
@@ -55,7 +54,8 @@ fn regions_train_together_without_exchanging_rows() {
     }
     request_samples(&world).unwrap();
     assert!(operator(&world, "learning set --federated true --percent 100").contains("federated"));
-    let refusal = until("the node refuses", || request_samples(&world).err());
+    world.settle();
+    let refusal = request_samples(&world).unwrap_err();
     assert!(refusal.to_string().contains("samples stay in their region"), "{refusal}");
 
     let before = tap.count(CLIENTS, between_regions);
@@ -68,7 +68,8 @@ fn regions_train_together_without_exchanging_rows() {
     operator(&world, "bundle compare 2 2 --on us-1.conn");
 
     operator(&world, "learning set --federated false");
-    until("the node agrees", || request_samples(&world).ok());
+    world.settle();
+    request_samples(&world).unwrap();
     operator(&world, "learning run");
     assert!(tap.count(CLIENTS, between_regions) > before + 5_000, "the tap sees central training");
 }

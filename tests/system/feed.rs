@@ -2,12 +2,11 @@
 
 use crate::support::command::{run, signal, text, watchfire};
 use crate::support::ports::reserve_ports;
-use crate::support::up::{TestCluster, processes};
-use crate::support::wait::until;
+use crate::support::up::{TestCluster, up_output};
+use crate::support::wait::{settle, until};
 use serde_json::Value;
 use std::fmt::Write as _;
 use std::fs;
-use std::path::Path;
 use std::process::Stdio;
 
 /// Number of failed logons, all from one address to one host.
@@ -27,10 +26,6 @@ fn log() -> String {
     text
 }
 
-fn up_output(dir: &Path) -> String {
-    fs::read_to_string(dir.join("up.out")).unwrap()
-}
-
 #[test]
 fn feed_resumes_after_restart_without_duplicates() {
     let temp = tempfile::tempdir().unwrap();
@@ -45,14 +40,12 @@ fn feed_resumes_after_restart_without_duplicates() {
     });
     assert!(up_output(dir).contains("missing.log"), "{}", up_output(dir));
     assert!(up_output(dir).contains("watchfire findings list"), "{}", up_output(dir));
+    settle(dir);
     let listed = run(dir, &["findings", "list"]);
     let listing = text(&listed.stdout);
     assert!(listed.status.success() && listing.contains("10.1.2.3"), "{listing}");
-    signal(&up.child, "TERM");
-    until("all nodes exit", || {
-        ["eu-1", "us-1", "ap-1"].iter().all(|n| processes(dir, n).is_empty()).then_some(())
-    });
-    drop(up);
+    up.stop();
+
     let _up = TestCluster::start(dir, port, &feed);
     until("the feed resumes at its saved position", || {
         up_output(dir).contains("analyzed now: nothing new").then_some(())
@@ -65,7 +58,6 @@ fn node_follows_configured_logs() {
     let temp = tempfile::tempdir().unwrap();
     let dir = &temp.path().canonicalize().unwrap();
     TestCluster::start(dir, reserve_ports(), &["--regions", "eu", "--nodes", "1"]).stop();
-    until("the node exits", || processes(dir, "eu-1").is_empty().then_some(()));
     let config = "watchfire-cluster/eu-1.toml";
     let original = fs::read_to_string(dir.join(config)).unwrap();
     fs::write(dir.join(config), original + "\n[[logs]]\npath = \"../logs\"\n").unwrap();

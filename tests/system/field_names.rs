@@ -1,7 +1,6 @@
 //! Tests that parsers and rules find a field however a record nests and spells its name.
 
 use crate::support::cluster::Cluster;
-use crate::support::wait::until;
 use serde_json::{Value, json};
 
 const PARSER: &str = "name: vault
@@ -45,6 +44,7 @@ fn parser_and_rule_read_a_field_in_every_layout() {
     write("rule.yml", RULE);
     cluster.run("parsers add vault.yml");
     cluster.run("rules add rule.yml");
+    cluster.settle();
     for (user, mut record) in records() {
         record["at"] = json!("2026-01-05T08:00:00Z");
         write("audit.json", &format!("{record}\n"));
@@ -52,6 +52,7 @@ fn parser_and_rule_read_a_field_in_every_layout() {
             cluster.run("detect audit.json --no-state --parsers vault.yml --rules rule.yml");
         assert!(report.contains("Root key read") && report.contains(user), "{report}");
         cluster.run("send audit.json");
-        until(user, || cluster.run("findings list").contains(user).then_some(()));
+        cluster.settle();
+        assert!(cluster.run("findings list").contains(user), "{user}");
     }
 }

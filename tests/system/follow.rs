@@ -1,7 +1,7 @@
 //! Kills `detect --follow` with SIGKILL while its log grows and rotates. Every line must be scored
 //! exactly once, and every finding reported exactly once.
 
-use crate::support::command::{signal, wait, watchfire};
+use crate::support::command::{signal, wait_for_exit, watchfire};
 use crate::support::conn::{Conn, HEADER};
 use crate::support::wait::until;
 use serde_json::Value;
@@ -19,9 +19,6 @@ use store::Store;
 
 /// Interval between rotations, chosen so that some occur between a kill and the next start.
 const ROTATION_INTERVAL: Duration = Duration::from_millis(2_300);
-
-/// Maximum number of restarts to catch up before the remaining lines count as lost.
-const MAX_CATCH_UPS: usize = 6;
 
 /// The totals of the log writer.
 pub struct WriterTotals {
@@ -100,19 +97,14 @@ fn run_with_kills(kills: u32, seed: u64) {
     }
     stop.store(true, SeqCst);
     let written = writing.join().unwrap();
-    let mut previous = u64::MAX;
-    for _ in 0..MAX_CATCH_UPS {
+    // The store can be read only between runs, and a slow machine may need several.
+    until("every line is analyzed", || {
         let child = start(dir);
-        thread::sleep(Duration::from_secs(4));
+        thread::sleep(Duration::from_secs(2));
         signal(&child, "TERM");
-        let output = wait(child, Duration::from_secs(20));
-        assert!(output.status.success(), "{}", stderr());
-        let now = scored_events(dir);
-        if now == previous || now >= written.lines {
-            break;
-        }
-        previous = now;
-    }
+        assert!(wait_for_exit(child).status.success(), "{}", stderr());
+        (scored_events(dir) >= written.lines).then_some(())
+    });
     check(dir, &written);
 }
 

@@ -1,10 +1,10 @@
 //! Tests of a node's early warnings: its log, certificate expiry and clock skew.
 
-use crate::support::command::{run, signal, text, watchfire};
+use crate::support::command::{run, text, watchfire};
 use crate::support::ports::reserve_ports;
 use crate::support::three_nodes::ThreeNodes;
-use crate::support::up::{TestCluster, processes};
-use crate::support::wait::until;
+use crate::support::up::TestCluster;
+use crate::support::wait::{settle, until};
 use admin::adapters::cluster_files::{credentials, node_config, write_key_pair};
 use admin::renewal::CertificateRenewer;
 use cluster::tcp::TcpConnector;
@@ -26,7 +26,6 @@ struct Node(Child);
 
 impl Node {
     fn start(dir: &Path, arguments: &[&str], log: &str) -> Self {
-        until("the previous process exits", || processes(dir, "eu-1").is_empty().then_some(()));
         let log = fs::File::create(dir.join(log)).unwrap();
         let config = ["node", "--config", "watchfire-cluster/eu-1.toml", "--while-stdin"];
         let mut command = watchfire(dir);
@@ -71,17 +70,16 @@ fn node_logs_only_timestamped_warnings() {
     assert!(shape.starts_with("0000-00-00T00:00:00") && shape.ends_with('Z'), "{warned}");
     assert!(rest.trim_start().starts_with("WARN"), "{warned}");
     // Neither joining nor shutting down should log a warning.
-    signal(&up.child, "TERM");
+    up.stop();
     for name in ["eu-1", "eu-2"] {
-        until("the node exits", || processes(dir, name).is_empty().then_some(()));
         let log = fs::read_to_string(dir.join(format!("watchfire-cluster/{name}.log"))).unwrap();
         let warnings = log.lines().filter(|l| l.contains("WARN") || l.contains("ERROR"));
         assert!(warnings.clone().all(|line| line.contains("is on the deny list")), "{log}");
     }
-    up.stop();
+
     // The same warning in JSON format.
     let _node = Node::start(dir, &["--log-format", "json"], "json.log");
-    until("the node responds", || run(dir, &["cluster", "members"]).status.success().then_some(()));
+    settle(dir);
     assert!(!refused().status.success());
     let warned: Value =
         serde_json::from_str(&wait_for_line(&dir.join("json.log"), "is on the deny list")).unwrap();

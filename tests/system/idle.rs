@@ -35,7 +35,11 @@ fn measure(per_region: usize) {
     let count = per_region * REGIONS.len();
     assert!(count <= usize::from(MAX_NODES));
     let started = Instant::now();
-    let _up = TestCluster::start(dir, reserve_ports(), &["--nodes", &per_region.to_string()]);
+    let _up = TestCluster::start(
+        dir,
+        reserve_ports(),
+        &["--nodes", &per_region.to_string(), "--wan", "0ms"],
+    );
     let ready = started.elapsed();
     let names = || REGIONS.iter().flat_map(|r| (1..=per_region).map(move |n| (*r, n)));
     let mut regions: BTreeMap<u32, &str> = BTreeMap::new();

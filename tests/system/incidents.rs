@@ -8,9 +8,7 @@ use crate::support::queries::{items, key};
 use crate::support::scenarios::incidents::{
     Cli, RELEASED_ID, check_merging, check_triage, ids, string, write_attack,
 };
-use crate::support::wait::until;
 use serde_json::{Value, json};
-use std::cell::Cell;
 use std::collections::BTreeSet;
 
 #[test]
@@ -18,40 +16,32 @@ fn cli_triages_and_merges_in_a_cluster() {
     let cluster = Cluster::start();
     let (dir, cli) = (cluster.dir(), Cli::on_node(&cluster, 1));
     cluster.run("access invite ann --role analyst");
-    // Reading makes the filing node file. If it lacked a record, or saw a closing before it had
-    // filed the other findings, it would open a second incident, and so add an alias.
-    let wait_for_all_nodes = |findings: usize| {
-        until("all nodes have filed the findings", || {
-            let all = [0, 1, 2].map(|node| cluster.get(node, "/api/v1/incidents?status=all"));
-            let count =
-                |it: &Value| items(&it["findings"]).chain(items(&it["closed_findings"])).count();
-            let is_complete = items(&all[0]).map(count).sum::<usize>() == findings;
-            (is_complete && all.iter().all(|it| *it == all[0])).then_some(())
-        });
-    };
-    let sent = Cell::new(0);
+    // If the filing node saw a closing before it had filed the other findings, it would open a
+    // second incident.
     let attack = |host: &str, hour| {
-        wait_for_all_nodes(sent.get());
+        cluster.settle();
         cluster.run(&format!("send {}", write_attack(dir, host, hour)));
-        sent.set(sent.get() + 1);
-        wait_for_all_nodes(sent.get());
+        cluster.settle();
     };
     let id = check_triage(&cli, &attack);
     check_merging(&cli, &attack, &id);
 
     cli.assert_refused(&format!("set {id} --assignee nobody"), "\"nobody\" is not a user");
-    let finding = string(&cli.wait_for("ws1", 3)["findings"][0]);
+    let finding = string(&cli.incident_on("ws1", 3)["findings"][0]);
     let refused = run(dir, &["findings", "set", &finding, "--assignee", "nobody"]);
     assert!(text(&refused.stderr).contains("is not a user"), "{refused:?}");
     assert_eq!(cli.change(&format!("set {id} --assignee operator"))["assignees"][0], "operator");
 
+    cluster.settle();
     for node in [0, 2] {
-        until("the nodes agree, and the API agrees with the CLI", || {
-            let all = cluster.get(node, "/api/v1/incidents?status=all");
-            let one = cluster.get(node, &format!("/api/v1/incidents/{id}"));
-            (all == cli.json("list --status all") && one == cli.json(&format!("show {id}")))
-                .then_some(())
-        });
+        assert_eq!(
+            cluster.get(node, "/api/v1/incidents?status=all"),
+            cli.json("list --status all")
+        );
+        assert_eq!(
+            cluster.get(node, &format!("/api/v1/incidents/{id}")),
+            cli.json(&format!("show {id}"))
+        );
     }
     assert_eq!(ids(&cluster.json("findings incidents --output json")), ids(&cli.json("list")));
     let audit = cluster.run("audit");
@@ -62,7 +52,8 @@ fn cli_triages_and_merges_in_a_cluster() {
 fn cluster_with_incident() -> (Cluster, String) {
     let cluster = Cluster::start();
     cluster.attack("ws1");
-    let ids = [0, 1, 2].map(|node| string(&Cli::on_node(&cluster, node).wait_for("ws1", 1)["id"]));
+    let ids =
+        [0, 1, 2].map(|node| string(&Cli::on_node(&cluster, node).incident_on("ws1", 1)["id"]));
     assert!(ids.iter().all(|id| *id == ids[0]), "{ids:?}");
     (cluster, format!("/api/v1/incidents/{}", ids[0]))
 }
@@ -73,7 +64,7 @@ fn api_triages_only_the_findings_that_were_shown() {
     let patch = |body: Value| cluster.request(0, &format!("PATCH {path}"), &body);
     let seen = cluster.get(0, &path)["findings"].take();
     cluster.run(&format!("send {}", write_attack(cluster.dir(), "ws1", 6)));
-    Cli::on_node(&cluster, 0).wait_for("ws1", 2);
+    Cli::on_node(&cluster, 0).incident_on("ws1", 2);
     let (status, partly) = patch(json!({ "status": "closed", "findings": seen }));
     assert_eq!(
         (status, &partly["status"], &partly["closed_findings"]),
@@ -92,16 +83,17 @@ fn api_triages_only_the_findings_that_were_shown() {
     }
 
     cluster.attack("ws2");
-    let other = string(&Cli::on_node(&cluster, 0).wait_for("ws2", 1)["id"]);
+    let other = string(&Cli::on_node(&cluster, 0).incident_on("ws2", 1)["id"]);
     let list =
         http_request(cluster.port, "GET /api/v1/incidents?limit=1", &cluster.auth, &Value::Null);
     let (_, head, page) = list.unwrap();
     assert!(head.contains("x-total-count: 2") && items(&page).count() == 1, "{head}");
     let merged = cluster.request(0, &format!("POST {path}/aliases"), &json!({ "id": other }));
     assert_eq!((merged.0, &merged.1["aliases"]), (200, &json!([other])));
+    cluster.settle();
     for id in [&other, RELEASED_ID] {
         let path = format!("/api/v1/incidents/{id}");
-        until("the ID resolves", || (cluster.get(2, &path)["id"] == merged.1["id"]).then_some(()));
+        assert_eq!(cluster.get(2, &path)["id"], merged.1["id"]);
     }
     let separated = cluster.request(2, &format!("DELETE {path}/aliases/{other}"), &Value::Null);
     assert_eq!((separated.0, &separated.1["aliases"]), (200, &json!([])));
@@ -118,10 +110,9 @@ fn api_assigns_only_to_users() {
     invite("invited");
     for name in ["ann", "gone"] {
         let link = json!({ "link": invite(name).split_once('#').unwrap().1 });
-        until("the user signs in", || {
-            http_request(cluster.port, "POST /api/v1/sessions", "X: 1", &link)
-                .filter(|it| it.0 == 201)
-        });
+        cluster.settle();
+        let session = http_request(cluster.port, "POST /api/v1/sessions", "X: 1", &link);
+        assert_eq!(session.unwrap().0, 201);
     }
     let disabled = json!({ "role": "analyst", "locked": true });
     assert_eq!(cluster.request(0, "PUT /api/v1/people/gone", &disabled).0, 204);
@@ -151,14 +142,12 @@ fn api_assigns_only_to_users() {
 
 #[test]
 fn comments_survive_the_loss_of_all_nodes() {
-    let (mut cluster, path) = cluster_with_incident();
+    let (cluster, path) = cluster_with_incident();
     let (analyst, viewer) = (key(cluster.dir(), "analyst"), key(cluster.dir(), "viewer"));
-    let mut nodes = cluster.take_over();
+    let nodes = &cluster.nodes;
     let send = |auth: &str, line: &str, text: Option<&str>| {
         let body = text.map_or(Value::Null, |text| json!({ "text": text }));
-        let (status, _, body) = until("the node responds", || {
-            http_request(cluster.port + 1, line, auth, &body).filter(|it| it.0 != 401)
-        });
+        let (status, _, body) = http_request(cluster.port + 1, line, auth, &body).unwrap();
         (status, body)
     };
     let post = format!("POST {path}/comments");
@@ -179,13 +168,12 @@ fn comments_survive_the_loss_of_all_nodes() {
     NODE_NAMES.iter().rev().for_each(|name| nodes.kill(name));
     NODE_NAMES.iter().for_each(|name| nodes.start(name));
     let expected = json!([["admin", "corrected"], ["analyst", null], ["analyst", "last"]]);
+    cluster.settle_all();
     for node in 0..3 {
-        until("the node has the comments", || {
-            let incident = cluster.get(node, &path);
-            let comments = items(&incident["history"]).filter(|it| it["kind"] == "comment");
-            let comments: Value = comments.map(|it| json!([it["author"], it["text"]])).collect();
-            (comments == expected).then_some(())
-        });
+        let incident = cluster.get(node, &path);
+        let comments = items(&incident["history"]).filter(|it| it["kind"] == "comment");
+        let comments: Value = comments.map(|it| json!([it["author"], it["text"]])).collect();
+        assert_eq!(comments, expected, "node {node}");
     }
     let audit = cluster.run("audit --output json");
     assert!(audit.contains("/comments") && !audit.contains("hunter2"), "{audit}");
@@ -210,8 +198,7 @@ fn simultaneous_intrusions_are_separate_critical_incidents() {
     assert_eq!(ids(&critical(&local.json("list"))), ids(&reported));
 
     cluster.run("send logs");
-    until("all nodes have the same incidents", || {
-        let all = [0, 1, 2].map(|node| ids(&critical(&cluster.get(node, "/api/v1/incidents"))));
-        (all[0].len() == INTRUSIONS && all.iter().all(|ids| *ids == all[0])).then_some(())
-    });
+    cluster.settle();
+    let all = [0, 1, 2].map(|node| ids(&critical(&cluster.get(node, "/api/v1/incidents"))));
+    assert!(all[0].len() == INTRUSIONS && all.iter().all(|ids| *ids == all[0]), "{all:?}");
 }

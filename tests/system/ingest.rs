@@ -1,7 +1,6 @@
 //! Tests that every record a sender pushes is either analyzed once or rejected with a reason.
 
 use crate::support::conn::{Conn, HEADER};
-use crate::support::nodes::NodeProcesses;
 use crate::support::ports::reserve_ports;
 use crate::support::queries::warnings;
 use crate::support::scenarios::ingest::{HEC, LOGS, Site, attack, failure, post};
@@ -20,7 +19,7 @@ fn gzip(bytes: &[u8]) -> Vec<u8> {
 
 #[test]
 fn identical_requests_without_a_key_are_all_analyzed() {
-    let (site, _up) = Site::start();
+    let site = Site::start();
     let event = json!({ "event": failure("198.51.100.7", 0) }).to_string();
     for number in 0..80 {
         assert_eq!(site.post(number % 3, HEC, "", event.as_bytes()).0, 200);
@@ -31,8 +30,8 @@ fn identical_requests_without_a_key_are_all_analyzed() {
 
 #[test]
 fn retry_with_a_key_counts_once_at_any_node_and_after_a_restart() {
-    let (site, up) = Site::start();
-    let mut nodes = NodeProcesses::take_over(up, &site.dir);
+    let site = Site::start();
+    let nodes = &site.cluster.nodes;
     let (log, first) = (attack("198.51.100.7", 100), "Idempotency-Key: 1\r\n");
     let document = json!({ "message": failure("198.51.100.8", 0) });
     let bulk = format!("{}\n{document}\n", json!({ "create": { "_id": "a" } }));
@@ -56,13 +55,14 @@ fn retry_with_a_key_counts_once_at_any_node_and_after_a_restart() {
 
 #[test]
 fn request_interrupted_by_a_kill_counts_once_when_retried_elsewhere() {
-    let (site, up) = Site::start();
-    let mut nodes = NodeProcesses::take_over(up, &site.dir);
+    let site = Site::start();
+    let nodes = &site.cluster.nodes;
     let address = "198.51.100.7";
     // Long lines make the request span many chunks, between which the node can be killed.
     let padded = |n: u32| failure(address, n / 10).replace('\n', &format!("{:2000}\n", ""));
     let log: String = (0..8_000).map(padded).collect();
-    let (headers, port) = (format!("{}\r\nIdempotency-Key: 1\r\n", site.shipper), site.port);
+    let (headers, port) =
+        (format!("{}\r\nIdempotency-Key: 1\r\n", site.shipper), site.cluster.port);
     site.post(0, LOGS, "", failure("192.0.2.1", 0).as_bytes());
     std::thread::scope(|scope| {
         scope.spawn(|| post(port, LOGS, &headers, log.as_bytes()));
@@ -72,23 +72,22 @@ fn request_interrupted_by_a_kill_counts_once_when_retried_elsewhere() {
     nodes.start("eu-1");
     let (status, response) = site.post(1, LOGS, "Idempotency-Key: 1\r\n", log.as_bytes());
     assert_eq!((status, &response["events"]), (200, &json!(8_000)));
+    site.cluster.settle_all();
     // Only the first few attempts precede the threshold.
-    let verdicts = until("the count is complete", || {
-        site.findings(address)[0]["verdicts"].as_u64().filter(|count| *count > 7_900)
-    });
-    assert!(verdicts <= 8_000, "{verdicts}");
+    let verdicts = site.findings(address)[0]["verdicts"].as_u64().unwrap();
+    assert!((7_901..=8_000).contains(&verdicts), "{verdicts}");
 }
 
 #[test]
 fn zeek_header_applies_at_other_nodes_and_after_a_restart() {
-    let (site, up) = Site::start();
-    let mut nodes = NodeProcesses::take_over(up, &site.dir);
+    let site = Site::start();
+    let nodes = &site.cluster.nodes;
     let log = Conn::log(7, 0.2, false, 50);
     let rows = log.strip_prefix(HEADER).unwrap().as_bytes();
     let (status, problem) = site.post(0, LOGS, "", rows);
     assert_eq!(status, 422);
     assert!(problem["detail"].as_str().unwrap().contains("without a #fields line"), "{problem}");
-    assert!(warnings(&site.dir).contains("50 records rejected as missing_header"));
+    assert!(warnings(site.cluster.dir()).contains("50 records rejected as missing_header"));
 
     nodes.kill("ap-1");
     assert_eq!(site.post(0, LOGS, "", HEADER.as_bytes()).0, 200);
@@ -102,7 +101,7 @@ fn zeek_header_applies_at_other_nodes_and_after_a_restart() {
 
 #[test]
 fn large_body_is_accepted_and_only_its_oversized_line_rejected() {
-    let (site, _up) = Site::start();
+    let site = Site::start();
     let wide = failure("198.51.100.7", 0).replace('\n', &(" ".repeat(100_000) + "\n"));
     let body = [wide.repeat(170), "x".repeat(1_200_000), "\n".into(), wide.repeat(170)].concat();
     assert!(body.len() > 32 << 20);
@@ -117,27 +116,25 @@ fn large_body_is_accepted_and_only_its_oversized_line_rejected() {
 
     assert_eq!(site.post(0, LOGS, "", &gzip(&vec![b'\n'; 65 << 20])).0, 413);
     assert_eq!(site.metric(0, "watchfire_ingest_errors_total{source=\"http:shipper\"}"), 1);
-    assert!(warnings(&site.dir).contains("exceeds 64 MiB"));
+    assert!(warnings(site.cluster.dir()).contains("exceeds 64 MiB"));
 }
 
 #[test]
 fn node_logs_that_a_source_has_reached_the_limit_of_logged_errors() {
-    let (site, _up) = Site::start();
+    let site = Site::start();
     for n in 0..25 {
         let (status, problem) = site.post(0, LOGS, &format!("Content-Encoding: x{n}\r\n"), b"a\n");
         assert!((400..500).contains(&status), "{problem}");
     }
     assert_eq!(site.metric(0, "watchfire_ingest_errors_total{source=\"http:shipper\"}"), 25);
-    let log = until("the limit is logged", || {
-        let log = std::fs::read_to_string(site.dir.join("watchfire-cluster/eu-1.log")).ok()?;
-        log.contains("logged 20 different errors in an hour").then_some(log)
-    });
+    let log = site.cluster.log(0);
+    assert!(log.contains("logged 20 different errors in an hour"), "{log}");
     assert_eq!(log.matches("ingest failed").count(), 20, "{log}");
 }
 
 #[test]
 fn each_protocol_names_the_cause_when_nothing_is_parsed() {
-    let (site, _up) = Site::start();
+    let site = Site::start();
     let (status, problem) = site.post(0, LOGS, "", b"not a log\n");
     assert_eq!(status, 422);
     assert!(problem["detail"].as_str().unwrap().contains("no known format"), "{problem}");
@@ -159,16 +156,17 @@ fn each_protocol_names_the_cause_when_nothing_is_parsed() {
 
 #[test]
 fn local_times_use_the_zone_configured_for_their_source() {
-    let (site, up) = Site::start();
     let syslog = reserve_ports();
-    std::fs::write(site.dir.join("auth.log"), attack("198.51.100.4", 100)).unwrap();
-    site.configure(&format!(
-        "[api.timezones]\nshipper = \"-05:00\"\n\
-         [[syslog]]\nlisten = \"127.0.0.1:{syslog}\"\ntimezone = \"+03:00\"\n\
-         [[logs]]\npath = {:?}\ntimezone = \"+04:00\"\n",
-        site.dir.join("auth.log")
-    ));
-    let _nodes = NodeProcesses::take_over(up, &site.dir);
+    let site = Site::start_with(|nodes| {
+        std::fs::write(nodes.dir().join("auth.log"), attack("198.51.100.4", 100)).unwrap();
+        let sources = format!(
+            "[api.timezones]\nshipper = \"-05:00\"\n\
+             [[syslog]]\nlisten = \"127.0.0.1:{syslog}\"\ntimezone = \"+03:00\"\n\
+             [[logs]]\npath = \"../auth.log\"\ntimezone = \"+04:00\"\n"
+        );
+        nodes.configure("eu-1", &sources);
+    });
+
     site.post(0, LOGS, "", attack("198.51.100.1", 100).as_bytes());
     site.post(0, "/api/v1/logs?timezone=+02:00", "", attack("198.51.100.2", 100).as_bytes());
     let mut stream =
@@ -192,13 +190,14 @@ fn local_times_use_the_zone_configured_for_their_source() {
 
 #[test]
 fn rate_limited_sender_is_counted_and_named() {
-    let (site, _up) = Site::start();
+    let site = Site::start();
     let (headers, line) = (format!("{}\r\n", site.shipper), failure("192.0.2.1", 0));
     // Requests with an unknown time zone fail at once, so they drain the bucket on any machine.
-    let send = || post(site.port + 1, "/api/v1/logs?timezone=Mars", &headers, line.as_bytes());
+    let send =
+        || post(site.cluster.port + 1, "/api/v1/logs?timezone=Mars", &headers, line.as_bytes());
     until("the rate limit applies", || (0..300).find(|_| send().is_some_and(|it| it.0 == 429)));
     assert_eq!(site.metric(1, "watchfire_losses_total{kind=\"api_rate_limited\"}"), 1);
-    let warnings = warnings(&site.dir);
+    let warnings = warnings(site.cluster.dir());
     assert!(warnings.contains("(api_rate_limited)"), "{warnings}");
     assert!(warnings.contains("http:shipper: a request was refused: too many"), "{warnings}");
 }

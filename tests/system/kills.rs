@@ -1,9 +1,11 @@
 //! Repeatedly kills followers, the leader or all nodes while clients write to the control log. No
 //! acknowledged write may be lost or applied twice, and all logs must be equal at the end.
 
-use crate::support::nodes::{NodeProcesses, RECOVERY_TIMEOUT};
+use crate::support::command::json;
+use crate::support::nodes::{Layout, NodeProcesses};
 use crate::support::ports::reserve_ports;
-use crate::support::up::TestCluster;
+use crate::support::queries::{all_status, leader};
+use crate::support::wait::{settle_all, until};
 use admin::operator;
 use domain::entropy::Rng;
 use host::entropy::random;
@@ -11,6 +13,7 @@ use node::bootstrap::{
     Client, Command, CommandReply, CommandRequest, ControlRequest, ControlResponse, call,
     call_leader,
 };
+use std::collections::BTreeSet;
 use std::path::Path;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
@@ -28,13 +31,13 @@ const REQUEST_TIMEOUT: Duration = Duration::from_secs(2);
 
 #[test]
 fn node_kills_lose_no_acknowledged_write() {
-    run_kill_cycles(reserve_ports(), &["--nodes", "1"], 6);
+    run_kill_cycles(Layout::THREE_REGIONS, 6);
 }
 
 #[test]
 #[ignore = "takes six minutes or more: nine nodes, two hundred kills"]
 fn two_hundred_kills_lose_nothing_acknowledged() {
-    run_kill_cycles(reserve_ports(), &["--nodes", "3"], 200);
+    run_kill_cycles(Layout { nodes_per_region: 3, ..Layout::THREE_REGIONS }, 200);
 }
 
 /// State shared with the clients: their acknowledged writes and the stop flag.
@@ -74,12 +77,11 @@ impl WriteLoad {
 
     /// Waits until every client has had a new write acknowledged.
     pub fn wait_for_progress(&self) {
-        let (before, since) = (self.acknowledged(), Instant::now());
-        while !before.iter().zip(self.acknowledged()).all(|(before, now)| now > *before) {
+        let before = self.acknowledged();
+        until("writes resume", || {
             self.assert_running();
-            assert!(since.elapsed() < RECOVERY_TIMEOUT, "writes did not resume after the restart");
-            sleep(Duration::from_millis(20));
-        }
+            before.iter().zip(self.acknowledged()).all(|(before, now)| now > *before).then_some(())
+        });
     }
 
     /// Stops the clients and asserts that all logs are equal and contain every acknowledged write.
@@ -87,7 +89,14 @@ impl WriteLoad {
     pub fn finish(self, nodes: &NodeProcesses) -> u64 {
         self.progress.stop.store(true, Ordering::SeqCst);
         self.clients.join().unwrap();
-        let flags = nodes.settle();
+
+        settle_all(nodes.dir());
+        let statuses = all_status(nodes.dir());
+        let digests: BTreeSet<&str> =
+            nodes.names().iter().map(|name| statuses[name]["digest"].as_str().unwrap()).collect();
+        assert_eq!(digests.len(), 1, "{statuses}");
+
+        let flags = &json(nodes.dir(), &["cluster", "flag", "--output", "json"])["flags"];
         for (n, acknowledged) in self.progress.all().into_iter().enumerate() {
             assert_eq!(flags[&format!("client-{n}")], acknowledged.to_string());
         }
@@ -95,15 +104,27 @@ impl WriteLoad {
     }
 }
 
-fn run_kill_cycles(port: u16, more: &[&str], cycles: usize) {
+/// Picks the nodes to kill: all of them, the leader (any node if there is none), or up to three at
+/// random.
+fn pick_victims(nodes: &NodeProcesses, rng: &mut Rng) -> BTreeSet<String> {
+    let names = nodes.names();
+    let any = |rng: &mut Rng| names[rng.below(names.len())].clone();
+    match rng.below(6) {
+        0 => names.iter().cloned().collect(),
+        1 | 2 => BTreeSet::from([leader(nodes.dir()).unwrap_or_else(|| any(rng))]),
+        _ => (0..=rng.below(3)).map(|_| any(rng)).collect(),
+    }
+}
+
+fn run_kill_cycles(layout: Layout, cycles: usize) {
     let temp = tempfile::tempdir().unwrap();
     let dir = &temp.path().canonicalize().unwrap();
-    let mut nodes = NodeProcesses::take_over(TestCluster::start(dir, port, more), dir);
+    let nodes = NodeProcesses::launch(dir, reserve_ports(), layout);
     let load = WriteLoad::start(dir);
     let mut rng = Rng::fork(20, "kills");
     for cycle in 0..cycles {
         sleep(Duration::from_millis(rng.below(700) as u64));
-        let victims = nodes.victims(&mut rng);
+        let victims = pick_victims(&nodes, &mut rng);
         for name in &victims {
             nodes.kill(name);
         }

@@ -6,10 +6,10 @@ use crate::support::command::{run_line, try_run, watchfire};
 use crate::support::conn::Conn;
 use crate::support::http::http_request;
 use crate::support::ports::reserve_ports;
-use crate::support::queries::leader;
+use crate::support::queries::{items, leader};
 use crate::support::scenarios::digest::log;
 use crate::support::up::{TestCluster, admin_session, kill, processes};
-use crate::support::wait::until;
+use crate::support::wait::{settle, until};
 use serde_json::{Value, json};
 use std::fs::File;
 use std::io::{Seek as _, SeekFrom};
@@ -87,7 +87,8 @@ fn activate_manually(dir: &Path) {
     run_line(dir, "bundle shadow 1");
     until("a node is ready", || try_run(dir, &["bundle", "canary", "1", "--region", "eu"]).ok());
     run_line(dir, "bundle activate 1");
-    until("all nodes use bundle 1", || (versions_in_use(dir) == [Some(1); 3]).then_some(()));
+    settle(dir);
+    assert_eq!(versions_in_use(dir), [Some(1); 3]);
 }
 
 #[test]
@@ -186,7 +187,8 @@ fn check_model_api(dir: &Path, port: u16, cookie: &str, version: u64) {
     let clear = |flag: &str| {
         http_request(port, &format!("DELETE /api/v1/flags/{flag}"), &key, &Value::Null).unwrap().0
     };
-    until("the key can change flags", || (clear("any") == 204).then_some(()));
+    settle(dir);
+    assert_eq!(clear("any"), 204);
     assert_eq!(["learning.mode", "responses-stopped"].map(clear), [403; 2]);
 }
 
@@ -218,12 +220,10 @@ fn schedule_and_labels_trigger_cycles() {
     expect_cycle_after(25, "schedule");
     run_line(dir, "generate --out day --hours 0.2 --campaign scan");
     run_line(dir, "send day/conn.log --quiet");
-    // Findings from other nodes may arrive first.
-    let finding = until("the scan is known", || {
-        let all = ask("GET /api/v1/findings", Value::Null).2;
-        let is_scan = |it: &&Value| it.to_string().contains("T1046");
-        all["threats"].as_array()?.iter().find(is_scan)?["id"].as_str().map(str::to_owned)
-    });
+    settle(dir);
+    let all = ask("GET /api/v1/findings", Value::Null).2;
+    let scan = items(&all["threats"]).find(|finding| finding.to_string().contains("T1046"));
+    let finding = scan.unwrap()["id"].as_str().unwrap();
     run_line(dir, &format!("label {finding} tp --cluster watchfire-cluster/operator.toml"));
     run_line(dir, "learning set --labels 1");
     until("the label is known", || (status(dir)["truePositives"] == 1).then_some(()));

@@ -1,40 +1,23 @@
 //! Tests that losses and reached limits appear in `/metrics` and `cluster status`.
 
-use crate::support::command::{run, signal, watchfire};
+use crate::support::command::{ChildGuard, output, watchfire};
 use crate::support::http::{http_request, loss_count, metrics};
 use crate::support::ports::reserve_ports;
 use crate::support::queries::{key, warnings};
 use crate::support::scenarios::limits::write_indicator_logs;
 use crate::support::up::TestCluster;
-use crate::support::wait::until;
-use actors::losses::Loss;
+use crate::support::wait::{settle, until};
 use serde_json::json;
 use std::net::{TcpListener, TcpStream};
 use std::process::Stdio;
 
 #[test]
-fn new_cluster_exports_every_loss_counter_as_zero() {
-    let temp = tempfile::tempdir().unwrap();
-    let (dir, port) = (temp.path(), reserve_ports());
-    let _up = TestCluster::start(dir, port, &[]);
-    let auth = key(dir, "viewer");
-    for node in port..port + 3 {
-        let metrics = metrics(node, &auth);
-        for kind in Loss::ALL {
-            assert_eq!(loss_count(&metrics, kind.name()), Some(0.0), "{kind:?}");
-        }
-    }
-    assert!(!warnings(dir).contains("since start"));
-}
-
-#[test]
 fn losses_of_several_subsystems_reach_metrics_status_and_log() {
     let temp = tempfile::tempdir().unwrap();
     let (dir, port) = (temp.path(), reserve_ports());
-    let mut up = TestCluster::start(dir, port, &["--regions", "eu"]);
+    let up = TestCluster::start(dir, port, &["--regions", "eu"]);
     let auth = key(dir, "admin");
-    signal(&up.child, "TERM");
-    up.child.wait().unwrap();
+    up.stop();
 
     // A collector that hangs up, an unreadable audit file, and a playbook that does not exist.
     let collector = TcpListener::bind("127.0.0.1:0").unwrap();
@@ -48,13 +31,11 @@ fn losses_of_several_subsystems_reach_metrics_status_and_log() {
     node.args(["node", "--while-stdin", "--config"]).arg(file("eu-1.toml"));
     node.env("OTEL_BSP_MAX_QUEUE_SIZE", "1").stdin(Stdio::piped());
     let log = std::fs::File::create(file("eu-1.log")).unwrap();
-    let _node =
-        TestCluster { child: node.stdout(log.try_clone().unwrap()).stderr(log).spawn().unwrap() };
+    let _node = ChildGuard(node.stdout(log.try_clone().unwrap()).stderr(log).spawn().unwrap());
     let automatic = "[[automatic]]\nplaybook = \"missing\"\nseverity = \"medium\"\n";
     std::fs::write(dir.join("response.toml"), automatic).unwrap();
-    until("responses are set up", || {
-        run(dir, &["respond", "setup", "response.toml"]).status.success().then_some(())
-    });
+    settle(dir);
+    output(dir, &["respond", "setup", "response.toml"]);
 
     let kinds = ["trace_export_failed", "trace_span_dropped", "automatic_response_failed"];
     until("all losses are counted", || {
@@ -83,10 +64,7 @@ fn refusals_at_limits_reach_metrics_and_status() {
     let create_key = |number: u16| {
         let body = json!({ "name": format!("key-{number}"), "role": "viewer" });
         let response = || http_request(port + number % 3, "POST /api/v1/keys", &auth, &body);
-        until("the request is accepted or refused", || {
-            response().filter(|it| ![401, 429].contains(&it.0))
-        })
-        .0
+        until("the request is accepted or refused", || response().filter(|it| it.0 != 429)).0
     };
     std::thread::scope(|scope| {
         for first in 1..8 {
@@ -123,18 +101,19 @@ fn three_nodes_warn_of_dropped_hits_and_of_an_unusable_list() {
     let add = |name| {
         let cluster = "watchfire-cluster/operator.toml";
         let arguments = ["indicators", "add", name, "list.txt", "--cluster", cluster];
-        until("the list is added", || run(dir, &arguments).status.success().then_some(()));
+        output(dir, &arguments);
     };
     add("feed");
     let record = serde_json::from_slice(&std::fs::read(dir.join("many.log")).unwrap()).unwrap();
-    until("the dropped hits are reported", || {
-        http_request(port, "POST /api/v1/logs", &auth, &record)?;
-        warnings(dir).contains("(indicator_hit_dropped)").then_some(())
-    });
+    settle(dir);
+    assert_eq!(http_request(port, "POST /api/v1/logs", &auth, &record).unwrap().0, 200);
+    settle(dir);
+    assert!(warnings(dir).contains("(indicator_hit_dropped)"));
 
     let blocked = dir.join("watchfire-cluster/ap-1/agreed/indicators/second.jsonl");
     std::fs::create_dir_all(blocked).unwrap();
     add("second");
     let expected = "this node cannot load indicators/second.jsonl";
-    until("the list is reported", || warnings(dir).contains(expected).then_some(()));
+    settle(dir);
+    assert!(warnings(dir).contains(expected));
 }

@@ -3,16 +3,14 @@
 use crate::support::cluster::Cluster;
 use crate::support::command::json;
 use crate::support::scenarios::logons::{failed, repeat, spray_with_success};
-use crate::support::wait::until;
 
 #[test]
 fn cluster_reports_a_logon_after_a_slow_spray() {
     let cluster = Cluster::start();
     std::fs::write(cluster.dir().join("auth.log"), spray_with_success()).unwrap();
     cluster.run("send auth.log --year 2026");
-    until("the finding names the account", || {
-        cluster.run("findings list --output json").contains("account kim").then_some(())
-    });
+    cluster.settle();
+    assert!(cluster.run("findings list --output json").contains("account kim"));
 }
 
 #[test]
@@ -39,9 +37,9 @@ fn cluster_reads_times_with_the_zone_and_date_order_of_send() {
     let table = "time,src_ip,dst_ip,dst_port,proto,conn_state\n".to_owned() + &repeat(40, probe);
     std::fs::write(cluster.dir().join("flows.csv"), table).unwrap();
     cluster.run("send flows.csv --date-order mdy --timezone Europe/Berlin");
+    cluster.settle();
+    let listed = cluster.run("findings list --output json");
     for time in ["2026-01-05T09:00:", "2026-07-05T08:00:", "2026-08-09T08:00:"] {
-        until("a finding has the time in UTC", || {
-            cluster.run("findings list --output json").contains(time).then_some(())
-        });
+        assert!(listed.contains(time), "{time}: {listed}");
     }
 }

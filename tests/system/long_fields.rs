@@ -1,7 +1,6 @@
 //! Tests that rules see the long fields that stay in the raw record until they are read.
 
 use crate::support::cluster::Cluster;
-use crate::support::wait::until;
 use serde_json::json;
 
 const TIME: &str = "2026-01-05T08:00:00Z";
@@ -42,6 +41,7 @@ fn rule_matches_the_end_of_a_long_escaped_field_in_every_layout() {
         let report = cluster.run(&format!("detect {host} --no-state"));
         assert!(report.contains("T1490"), "{report}");
         cluster.run(&format!("send {host}"));
-        until(host, || cluster.run("findings list").contains(host).then_some(()));
+        cluster.settle();
+        assert!(cluster.run("findings list").contains(host), "{host}");
     }
 }

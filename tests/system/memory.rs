@@ -22,21 +22,21 @@ fn many_sources(count: u32) -> String {
     log
 }
 
-/// Restarts the nodes with a budget, and sends `count` addresses and then a port scan. Returns
-/// the highest peak memory of a node in MiB.
-fn send_with_budget(cluster: &mut Cluster, budget: u32, count: u32) -> u32 {
-    for name in NODE_NAMES {
-        let path = cluster.dir().join(format!("watchfire-cluster/{name}.toml"));
-        let config = std::fs::read_to_string(&path).unwrap();
-        std::fs::write(&path, format!("memory_mb = {budget}\n{config}")).unwrap();
-    }
-    let _nodes = cluster.take_over();
+fn start_with_budget(mebibytes: u32) -> Cluster {
+    Cluster::start_with(|nodes| {
+        nodes.edit_all_configs(|config| format!("memory_mb = {mebibytes}\n{config}"))
+    })
+}
+
+/// Sends `count` addresses and then a port scan. Returns the highest peak memory of a node in MiB.
+fn peak_memory_after(cluster: &Cluster, count: u32) -> u32 {
     std::fs::write(cluster.dir().join("many.log"), many_sources(count)).unwrap();
     std::fs::write(cluster.dir().join("scan.log"), Conn::log(1, 0.1, true, 2_500)).unwrap();
     cluster.run("send many.log --quiet");
     assert!(evictions(cluster) > 0.0);
     cluster.run("send scan.log --quiet");
-    until("the scan is found", || cluster.run("findings list").contains("10.0.9.66").then_some(()));
+    cluster.settle();
+    assert!(cluster.run("findings list").contains("10.0.9.66"));
     let peak = |id: u32| -> u32 {
         let status = std::fs::read_to_string(format!("/proc/{id}/status")).unwrap();
         let line = status.lines().find_map(|line| line.strip_prefix("VmHWM:")).unwrap();
@@ -51,11 +51,13 @@ fn evictions(cluster: &Cluster) -> f64 {
 
 #[test]
 fn small_budget_evicts_entities_and_still_detects() {
-    let mut cluster = Cluster::start();
+    let cluster = Cluster::start();
     std::fs::write(cluster.dir().join("first.log"), many_sources(6_000)).unwrap();
     cluster.run("send first.log --quiet");
     assert_eq!(evictions(&cluster), 0.0, "the default budget has room");
-    let peak = send_with_budget(&mut cluster, 320, 12_000);
+    drop(cluster);
+
+    let peak = peak_memory_after(&start_with_budget(320), 12_000);
     assert!(peak <= 320, "{peak} MiB");
 }
 
@@ -79,6 +81,6 @@ fn node_warns_when_it_exceeds_its_budget() {
 #[test]
 #[ignore = "takes minutes"]
 fn budget_holds_for_a_million_addresses() {
-    let peak = send_with_budget(&mut Cluster::start(), 512, 1_100_000);
+    let peak = peak_memory_after(&start_with_budget(512), 1_100_000);
     assert!(peak <= 512, "{peak} MiB");
 }

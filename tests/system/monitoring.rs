@@ -1,13 +1,12 @@
 //! Tests of the health endpoints, latency histograms, log level and model switch of a cluster.
 
 use crate::support::cluster::Cluster;
-use crate::support::command::{run, text};
+use crate::support::command::{output, run, text};
 use crate::support::conn::{Conn, HEADER};
 use crate::support::http::{http_request, metrics, value};
 use crate::support::mock::MockService;
 use crate::support::nodes::NODE_NAMES;
-use crate::support::queries::{items, warnings};
-use crate::support::up::kill;
+use crate::support::queries::{findings, items, warnings};
 use crate::support::wait::{until, wait_for_health, wait_for_model};
 use serde_json::{Value, json};
 
@@ -27,7 +26,7 @@ fn start_with_models() -> Cluster {
             .then_some(())
     });
     cluster.run("bundle activate 1");
-    (0..3).for_each(|node| wait_for_model(&cluster, node, "forest", "available"));
+    cluster.settle();
     cluster
 }
 
@@ -96,25 +95,24 @@ fn health_follows_detectors_and_required_actors() {
 
 #[test]
 fn health_lists_failing_dependencies() {
-    let mut cluster = Cluster::start();
     let service = MockService::http(|_, _, _| (503, String::new()));
     let url = format!("http://{}", service.address);
     let occupied = format!("[[syslog]]\nlisten = \"{}\"\n", service.address);
-    cluster.configure("eu-1", &occupied);
-    let _nodes = cluster.take_over();
+    let cluster = Cluster::start_with(|nodes| nodes.configure("eu-1", &occupied));
     wait_for_dependency(&cluster, "stream", &format!("syslog:{}", service.address), "down");
     wait_for_dependency(&cluster, "peer", "ap-1", "up");
-    kill(&cluster.dir().canonicalize().unwrap(), "ap-1");
+    cluster.nodes.kill("ap-1");
+    cluster.settle();
     let peer = wait_for_dependency(&cluster, "peer", "ap-1", "down");
     assert!(peer["error"].as_str().unwrap().contains("no heartbeat"), "{peer}");
 
-    until("a channel is added", || {
-        let add = ["notify", "add", "hook", "webhook", &format!("{url}/path-secret"), "--internal"];
-        run(cluster.dir(), &add).status.success().then_some(())
-    });
+    cluster.run(&format!("notify add hook webhook {url}/path-secret --internal"));
     cluster.attack("ws1");
     let channel = wait_for_dependency(&cluster, "channel", "hook", "down").to_string();
     assert!(channel.contains("503") && !channel.contains("path-secret"), "{channel}");
+
+    // The cluster cannot settle while a channel fails.
+    cluster.run("notify remove hook");
 
     let bans = format!("type = 'crowdsec'\nurl = '{url}'\nmachine = 'm'\npassword = 'p'\n");
     cluster.set_up_responses(&format!(
@@ -125,10 +123,8 @@ fn health_lists_failing_dependencies() {
         .unwrap();
     cluster.run("playbook publish block.json");
     assert!(run(cluster.dir(), &["playbook", "activate", "block address", "1"]).status.success());
-    until("the run starts", || {
-        let start = ["respond", "run", "block address", "--set", "address=198.51.100.7"];
-        run(cluster.dir(), &start).status.success().then_some(())
-    });
+    cluster.settle();
+    output(cluster.dir(), &["respond", "run", "block address", "--set", "address=198.51.100.7"]);
     wait_for_dependency(&cluster, "actuator", "bans", "down");
 }
 
@@ -178,9 +174,8 @@ fn models_are_switched_by_name_and_region_while_rules_decide() {
     let before = inferences(&cluster, "bayes");
     send_flows(&cluster, 2);
     cluster.attack("ws1");
-    until("a rule finds the attack", || {
-        cluster.json("findings list --entity ws1 --output json")["threats"].get(0).cloned()
-    });
+    cluster.settle();
+    assert_eq!(findings(cluster.dir(), &["--entity", "ws1"]).len(), 1);
     assert_eq!(inferences(&cluster, "bayes"), before);
     assert!(warnings(cluster.dir()).contains("models are turned off"));
 
@@ -196,29 +191,26 @@ fn models_are_switched_by_name_and_region_while_rules_decide() {
 fn latencies_are_exported_as_histograms() {
     let cluster = Cluster::start();
     cluster.attack("ws1");
+    cluster.settle();
     for series in [
         "watchfire_api_request_seconds_count{method=\"POST\",route=\"/api/v1/logs\"}",
         "watchfire_ingest_to_finding_seconds_count",
         "watchfire_actor_mailbox_wait_seconds_count{actor=\"features\"}",
     ] {
-        until(series, || (cluster.sum(|metrics| value(metrics, series)) >= 1.0).then_some(()));
+        assert!(cluster.sum(|metrics| value(metrics, series)) >= 1.0, "{series}");
     }
 }
 
 #[test]
 fn log_level_changes_on_a_running_node() {
     let cluster = Cluster::start();
-    let has_debug =
-        |node| std::fs::read_to_string(cluster.log_file(node)).unwrap().contains("DEBUG");
+    let has_debug = |node| cluster.log(node).contains("DEBUG");
     let initial = cluster.json("cluster log-level --output json");
     let (status, changed) =
         cluster.request(0, "PUT /api/v1/members/us-1/log-level", &json!({ "level": "debug" }));
     assert!(status == 200 && changed["level"].as_str().unwrap().contains("debug"), "{changed}");
-    until("the node logs the end of a session", || {
-        cluster.run("actors restart eu-1 node/cluster/steward");
-        std::thread::sleep(std::time::Duration::from_secs(5));
-        has_debug(1).then_some(())
-    });
+    cluster.run("actors restart eu-1 node/cluster/steward");
+    until("the node logs the end of a session", || has_debug(1).then_some(()));
     assert!(!has_debug(2));
     assert_eq!(cluster.json("cluster log-level default --output json"), initial);
     let refused = run(cluster.dir(), &["cluster", "log-level", "dbug"]);

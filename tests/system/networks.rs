@@ -3,7 +3,6 @@
 use crate::support::cluster::Cluster;
 use crate::support::command::{run, text};
 use crate::support::scenarios::networks::{pings, proxied_beacon, spread};
-use crate::support::wait::until;
 
 #[test]
 fn cluster_applies_its_internal_networks() {
@@ -12,13 +11,10 @@ fn cluster_applies_its_internal_networks() {
     assert_eq!(cluster.run("cluster networks 192.0.2.9/24"), "192.0.2.0/24\n");
     std::fs::write(cluster.dir().join("conn.json"), spread("192.0.2", None)).unwrap();
     assert_eq!(cluster.run("cluster networks"), "192.0.2.0/24\n");
-    // The site's owner may get the list a moment later. A log under a new name is analyzed again.
-    let mut attempt = 0;
-    until("the lateral movement is reported", || {
-        attempt += 1;
-        cluster.run(&format!("send conn.json --source try{attempt}"));
-        cluster.run("findings list --output json").contains("lateral_movement").then_some(())
-    });
+    cluster.settle();
+    cluster.run("send conn.json");
+    cluster.settle();
+    assert!(cluster.run("findings list --output json").contains("lateral_movement"));
     let refused = run(cluster.dir(), &["cluster", "flag", "internal-networks", "192.0.2/24"]);
     assert!(text(&refused.stderr).contains("is not a network such as"), "{refused:?}");
     assert_eq!(cluster.run("cluster networks --clear"), "no public networks are internal\n");
@@ -33,6 +29,7 @@ fn cluster_reports_a_ping_sweep_and_a_proxied_beacon() {
     ] {
         std::fs::write(cluster.dir().join(file), log).unwrap();
         cluster.run(&format!("send {file} --source {}", file.trim_end_matches(".json")));
-        until(rule, || cluster.run("findings list --output json").contains(rule).then_some(()));
+        cluster.settle();
+        assert!(cluster.run("findings list --output json").contains(rule), "{rule}");
     }
 }

@@ -1,10 +1,10 @@
 //! Tests that a webhook receives every finding in a signed request, even across outages.
 
-use crate::support::command::{run, text};
+use crate::support::command::{output, run, text};
 use crate::support::http::http_request;
 use crate::support::ports::reserve_ports;
 use crate::support::up::TestCluster;
-use crate::support::wait::until;
+use crate::support::wait::{settle, until};
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use ring::hmac;
@@ -76,6 +76,7 @@ fn check_api_hides_secrets(dir: &Path, node: u16) {
     let created = run(dir, &["access", "key", "engineer", "--role", "detection-engineer"]);
     let key = text(&created.stdout).lines().next().unwrap().to_owned();
     let key = format!("Authorization: Bearer {key}");
+    settle(dir);
     let duty = json!({
         "target": { "kind": "pagerduty", "key": "key-secret" },
         "filter": { "severity": "critical" },
@@ -129,9 +130,11 @@ fn signed_webhook_gets_every_finding_despite_outage() {
     let created =
         text(&run(dir, &["access", "key", "shipper", "--role", "platform-operator"]).stdout);
     let key = format!("Authorization: Bearer {}", created.lines().next().unwrap());
+    settle(dir);
     // Findings that predate the channel are not sent.
     clear_log(first, &key, "before.example");
 
+    settle(dir);
     let webhook = TcpListener::bind(("127.0.0.1", webhook_port)).unwrap();
     let address = webhook.local_addr().unwrap();
     let url = format!("http://{address}/path-secret");
@@ -160,10 +163,9 @@ fn signed_webhook_gets_every_finding_despite_outage() {
     let deliveries = [next_delivery(&webhook, secret, true), next_delivery(&webhook, secret, true)];
     let hosts: BTreeSet<&str> = deliveries.iter().map(Delivery::host).collect();
     assert_eq!(hosts, ["ws2.example", "ws3.example"].into());
-    until("all findings are delivered", || {
-        let log = text(&run(dir, &["notify", "log", "soar"]).stdout);
-        (log.matches(" sent ").count() == 3).then_some(())
-    });
+    settle(dir);
+    let log = output(dir, &["notify", "log", "soar"]);
+    assert_eq!(log.matches(" sent ").count(), 3, "{log}");
     check_api_hides_secrets(dir, first);
     assert_no_secret_leaks(dir, &[secret, "path-secret", "key-secret"]);
 }

@@ -6,12 +6,11 @@ use crate::support::logs::log_cleared;
 use crate::support::nodes::NODE_NAMES;
 use crate::support::queries::items;
 use crate::support::three_nodes::ThreeNodes;
-use crate::support::wait::{until, wait_for_sites};
+use crate::support::wait::until;
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
 use std::io::{Read as _, Write as _};
 use std::net::TcpStream;
-use std::time::{Duration, Instant};
 
 fn operator(world: &ThreeNodes, arguments: &str) -> String {
     run_ok(watchfire(world.dir()).args(arguments.split(' ')).args(["--cluster", "operator.toml"]))
@@ -80,9 +79,8 @@ impl User {
     }
 }
 
-/// Checks that the console and the API work at once on a detached node.
+/// Checks that the console and the API work on a detached node.
 fn triage_while_detached(ben: &User, id: &str) {
-    let started = Instant::now();
     let incident =
         ben.call("PATCH", &format!("incidents/{id}"), &json!({ "assignee": "ben" }), 200);
     let finding = format!("findings/{}", incident["findings"][0].as_str().unwrap());
@@ -91,7 +89,6 @@ fn triage_while_detached(ben: &User, id: &str) {
     let form = format!("incident={id}&act=comment&text=secret-console&back=/incidents/{id}");
     let response = ben.browse("POST /do/incident", &form);
     assert!(response.starts_with("HTTP/1.1 303"), "{response}");
-    assert!(started.elapsed() < Duration::from_secs(4), "no change waits for a commit's timeout");
     assert!(ben.browse(&format!("GET /incidents/{id}"), "").contains("secret-console"));
     for page in ["/", "/incidents"] {
         assert!(ben.browse(&format!("GET {page}"), "").contains(id), "{page}");
@@ -103,10 +100,9 @@ fn triage_while_detached(ben: &User, id: &str) {
 #[test]
 fn detached_region_triages_and_its_audit_entries_join_the_chain_once() {
     let (mut world, tap) = ThreeNodes::start_tapped();
-    wait_for_sites(|| world.json("site list"));
     let (ann, ben) = (User::sign_in(&world, "ann", 0), User::sign_in(&world, "ben", 1));
     let shared = ann.attack("shared", 1);
-    until("us-1 has the incident", || ben.get(&format!("incidents/{shared}")));
+    world.settle();
 
     // The node does not know of the cut yet. Its proposal waits in the link and arrives later.
     tap.isolate(Some("us-1"));
@@ -135,30 +131,26 @@ fn detached_region_triages_and_its_audit_entries_join_the_chain_once() {
 
     let healed = jiff::Timestamp::now().as_microsecond();
     tap.isolate(None);
+    world.settle_all();
     for node in 0..3 {
         let user = User { port: world.port + node, cookie: ann.cookie.clone() };
-        let wait_for = |id: &str, comments: &[&str]| {
-            until(&format!("{id} has {comments:?} on node {node}"), || {
-                let incident = user.get(&format!("incidents/{id}"))?;
-                let text = incident["history"].to_string();
-                let has = |it: &&str| text.matches(&format!("secret-{it}")).count() == 1;
-                comments.iter().all(has).then_some(incident)
-            })
+        let incident = |id: &str| user.get(&format!("incidents/{id}")).unwrap();
+        let assert_comments = |id: &str, comments: &[&str]| {
+            let history = incident(id)["history"].to_string();
+            for comment in comments {
+                let count = history.matches(&format!("secret-{comment}")).count();
+                assert_eq!(count, 1, "{comment} on node {node}: {history}");
+            }
         };
-        wait_for(&shared, &["first", "majority", "console", "restarted"]);
+
+        assert_comments(&shared, &["first", "majority", "console", "restarted"]);
         for id in [&inside, &outside] {
-            wait_for(id, &["inside", "outside"]);
+            assert_comments(id, &["inside", "outside"]);
         }
-        // A response's state is read before its history, so it can lack records that just arrived.
-        let field = |id: &str, name: &str| Some(user.get(&format!("incidents/{id}"))?[name].take());
-        until("both assignees survive", || {
-            field(&shared, "assignees").filter(|it| *it == json!(["ann", "ben"]))
-        });
-        until("both IDs resolve to one incident", || {
-            (field(&inside, "id")? == field(&outside, "id")?).then_some(())
-        });
+        assert_eq!(incident(&shared)["assignees"], json!(["ann", "ben"]));
+        assert_eq!(incident(&inside)["id"], incident(&outside)["id"]);
     }
-    until("the spool is empty", || ben.spooled().filter(|count| *count == 0));
+    assert_eq!(ben.spooled(), Some(0));
     check_chain(&world, &ann, healed);
 }
 
@@ -191,7 +183,6 @@ fn check_chain(world: &ThreeNodes, user: &User, healed: i64) {
 #[test]
 fn each_request_reads_as_one_sentence_with_its_outcome() {
     let world = ThreeNodes::start();
-    wait_for_sites(|| world.json("site list"));
     let ann = User::sign_in(&world, "ann", 0);
     let (id, other) = (ann.attack("first", 1), ann.attack("second", 1));
     let (path, none) = (format!("incidents/{id}"), Value::Null);

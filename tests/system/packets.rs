@@ -5,7 +5,6 @@ use crate::support::command::output;
 use crate::support::ports::reserve_ports;
 use crate::support::queries::{entities, warnings};
 use crate::support::scenarios::packets::{Pcap, listen, scanners, wait_for};
-use crate::support::wait::until;
 use flate2::Compression;
 use flate2::write::GzEncoder;
 use serde_json::Value;
@@ -29,17 +28,17 @@ fn compressed_capture_gives_the_same_scan_in_detect_and_in_a_cluster() {
     let summary = |all: &[Value]| -> Vec<_> {
         all.iter().map(|it| ["entity", "verdicts"].map(|key| it[key].clone())).collect()
     };
-    until("the cluster reports the scan", || {
-        (summary(&scanners(dir, &["--node", "us-1"])) == summary(&alone)).then_some(())
-    });
+    cluster.settle();
+    assert_eq!(summary(&scanners(dir, &["--node", "us-1"])), summary(&alone));
 }
 
 #[test]
 fn unusable_datagrams_are_counted_and_explained() {
-    let (mut cluster, port) = (Cluster::start(), reserve_ports());
-    listen(&cluster, "eu-1", port, "senders = [\"127.0.0.1\"]");
-    listen(&cluster, "eu-1", port + 1, "senders = [\"192.0.2.0/24\"]");
-    let _nodes = cluster.take_over();
+    let port = reserve_ports();
+    let cluster = Cluster::start_with(|nodes| {
+        listen(nodes, "eu-1", port, "senders = [\"127.0.0.1\"]");
+        listen(nodes, "eu-1", port + 1, "senders = [\"192.0.2.0/24\"]");
+    });
     (0..2).for_each(|listener| wait_for(&cluster, "received", port + listener, "", 0));
     let without_template = [&[0, 10, 0, 24][..], &[0; 12], &[1, 0, 0, 8], &[0; 4]].concat();
     let socket = UdpSocket::bind("127.0.0.1:0").unwrap();

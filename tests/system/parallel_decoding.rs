@@ -2,7 +2,6 @@
 
 use crate::support::cluster::Cluster;
 use crate::support::http::API_PORT_OFFSET;
-use crate::support::wait::until;
 use std::io::Write as _;
 use std::net::TcpStream;
 
@@ -23,10 +22,12 @@ fn windows_log(host: &str) -> String {
 #[test]
 fn nodes_parse_sent_and_uploaded_logs_in_parallel() {
     let log_filter = "info,pipeline::parallel_decoding=debug";
-    let cluster =
-        Cluster::start_with_env(&[("TOKIO_WORKER_THREADS", "4"), ("RUST_LOG", log_filter)]);
+    let cluster = Cluster::start_with(|nodes| {
+        nodes.set_env("TOKIO_WORKER_THREADS", "4");
+        nodes.set_env("RUST_LOG", log_filter);
+    });
     let is_parallel = |source: &str| {
-        let logs = (0..3).map(|node| std::fs::read_to_string(cluster.log_file(node)).unwrap());
+        let logs = (0..3).map(|node| cluster.log(node));
         let has = |line: &str| line.contains("parsed in parallel") && line.contains(source);
         logs.collect::<String>().lines().any(has)
     };
@@ -34,8 +35,6 @@ fn nodes_parse_sent_and_uploaded_logs_in_parallel() {
     let summary = cluster.run("send sent.json");
     assert!(summary.contains("3000 events") && is_parallel("sent.json"), "{summary}");
 
-    // The node knows the key once it answers this.
-    cluster.get(1, "/api/v1/findings");
     let body = windows_log("uploaded-host");
     let mut stream = TcpStream::connect(("127.0.0.1", cluster.port + 1 + API_PORT_OFFSET)).unwrap();
     let head = "POST /api/v1/logs HTTP/1.1\r\nHost: node\r\nConnection: close";
@@ -44,8 +43,7 @@ fn nodes_parse_sent_and_uploaded_logs_in_parallel() {
     let response = std::io::read_to_string(stream).unwrap();
     assert!(response.contains(":3000") && is_parallel("http:"), "{response}");
 
-    until("both cleared logs are found", || {
-        let findings = cluster.run("findings list");
-        (findings.contains("sent-host") && findings.contains("uploaded-host")).then_some(())
-    });
+    cluster.settle();
+    let findings = cluster.run("findings list");
+    assert!(findings.contains("sent-host") && findings.contains("uploaded-host"), "{findings}");
 }

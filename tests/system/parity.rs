@@ -4,9 +4,8 @@ use crate::support::command::{json, output};
 use crate::support::conn::{Conn, HEADER};
 use crate::support::logs::failure;
 use crate::support::ports::reserve_ports;
-use crate::support::queries::items;
+use crate::support::queries::{items, site_owner};
 use crate::support::up::TestCluster;
-use crate::support::wait::until;
 use serde_json::Value;
 use std::collections::BTreeSet;
 use std::fs;
@@ -42,11 +41,9 @@ fn assert_parity(dir: &Path, layout: &[&str], reader: &str, min_incidents: usize
 
     let _up = TestCluster::start(dir, reserve_ports(), layout);
     output(dir, &["send", "--year", "2026", "--to", "eu-1", "logs"]);
-    let sites = json(dir, &["site", "list", "--output", "json"]);
-    let owner = sites["sites"]["eu"]["owner"].as_str().unwrap();
-    // After a slow grouping, a node serves the previous incidents for ten times as long.
-    until("the owner has them", || (list(&["--node", owner]) == alone).then_some(()));
-    until("another node has them", || (list(&["--node", reader]) == alone).then_some(()));
+    let owner = site_owner(dir, "eu");
+    assert_eq!(list(&["--node", &owner]), alone);
+    assert_eq!(list(&["--node", reader]), alone);
 }
 
 #[test]

@@ -73,8 +73,8 @@ fn check_unsorted_log_is_masked(cluster: &Cluster) {
     std::fs::write(dir.join("reversed.log"), (0..600).map(line).collect::<String>()).unwrap();
     let sent = run(dir, &["send", "reversed.log", "--cluster", "watchfire-cluster/agent.toml"]);
     assert!(sent.status.success() && !text(&sent.stderr).contains("parsers"), "{sent:?}");
-    let finding =
-        until("the export is reported", || findings(dir, &["--search", "user:eve"]).pop());
+    cluster.settle();
+    let finding = findings(dir, &["--search", "user:eve"]).pop().unwrap();
     let explained = cluster.run(&format!("explain {}", finding["id"].as_str().unwrap()));
     assert!(explained.contains("export all, ***") && !explained.contains("s3cret"), "{explained}");
 }

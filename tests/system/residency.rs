@@ -7,7 +7,7 @@ use crate::support::logs::{log_cleared, sshd};
 use crate::support::nodes::NODE_NAMES;
 use crate::support::queries::items;
 use crate::support::three_nodes::ThreeNodes;
-use crate::support::wait::{until, wait_for_sites};
+use crate::support::wait::until;
 use serde_json::Value;
 use std::collections::BTreeMap;
 
@@ -33,7 +33,6 @@ fn counts(world: &ThreeNodes, node: &str) -> BTreeMap<String, u64> {
 #[test]
 fn raw_events_stay_in_their_region() {
     let (world, tap) = ThreeNodes::start_tapped();
-    wait_for_sites(|| world.json("site list"));
     let flows =
         Conn::log(7, 0.2, true, 3_000).replace("\tC", "\tCflowmark").replace("\tS2", "\tSscanmark");
     let logon =
@@ -42,9 +41,8 @@ fn raw_events_stay_in_their_region() {
     std::fs::write(world.dir().join("auth.log"), (0..50).map(logon).collect::<String>()).unwrap();
     operator(&world, "send conn.log auth.log --to us-1 --durability global");
     let sent_at = std::time::Instant::now();
-    until("every node has the finding", || {
-        NODE_NAMES.iter().all(|node| counts(&world, node).contains_key("10.0.9.66")).then_some(())
-    });
+    world.settle();
+    assert!(NODE_NAMES.iter().all(|node| counts(&world, node).contains_key("10.0.9.66")));
     until("the checkpoint has reached the failover region", || {
         let status = world.json("region status");
         let age = status["regions"]["us"]["nodes"]["us-1"]["checkpoint_sent_ms"].as_u64()?;
@@ -62,14 +60,11 @@ fn raw_events_stay_in_their_region() {
 #[test]
 fn cut_off_region_detects_on_its_own_and_merges_afterwards() {
     let (world, tap) = ThreeNodes::start_tapped();
-    wait_for_sites(|| world.json("site list"));
     let key = operator(&world, "access key ops --role admin");
     let auth = format!("Authorization: Bearer {}", key.lines().next().unwrap());
     let call =
         |node: u16, line: &str, body: &Value| http_request(world.port + node, line, &auth, body);
-    until("us-1 knows the key", || {
-        call(1, "GET /api/v1/findings", &Value::Null).filter(|it| it.0 == 200)
-    });
+    world.settle();
 
     tap.isolate(Some("us-1"));
     until("us-1 reports that it is detached", || {
@@ -95,31 +90,28 @@ fn cut_off_region_detects_on_its_own_and_merges_afterwards() {
 
     tap.isolate(None);
     all.extend(outside);
-    until("the findings merge", || {
-        NODE_NAMES.iter().all(|it| counts(&world, it) == all).then_some(())
-    });
-    until("the site is back", || {
-        let site = &world.json("site list")["sites"]["us"];
-        let is_attached = site["detached"][0].is_null();
-        (is_attached && site["owner"] == "us-1" && site["served"] == true).then_some(())
-    });
+    world.settle_all();
+    for node in NODE_NAMES {
+        assert_eq!(counts(&world, node), all, "{node}");
+    }
+    let site = &world.json("site list")["sites"]["us"];
+    assert!(site["detached"][0].is_null() && site["owner"] == "us-1", "{site}");
     operator(&world, "send conn.log --to us-1 --again");
+    world.settle();
     assert_eq!(counts(&world, "us-1"), all);
 }
 
 #[test]
 fn site_without_failover_waits_for_its_region() {
     let (mut world, tap) = ThreeNodes::start_tapped();
-    wait_for_sites(|| world.json("site list"));
     operator(&world, "site add vault --home us --failover none");
-    wait_for_sites(|| world.json("site list"));
+    world.settle_all();
     let flows = Conn::log(7, 0.2, false, 100).replace("\tC", "\tCflowmark");
     std::fs::write(world.dir().join("conn.log"), flows).unwrap();
     world.stop("us-1");
-    until("the default site fails over", || {
-        let site = &world.json("site list")["sites"]["us"];
-        (site["owner"] != "us-1" && site["served"] == true).then_some(())
-    });
+    world.settle();
+    let site = &world.json("site list")["sites"]["us"];
+    assert!(site["owner"] != "us-1" && site["served"] == true, "{site}");
     let refused = world.json("send conn.log --site vault --patience 3");
     assert_eq!(refused["conn.log"]["acknowledged"], false, "{refused}");
     world.run("us-1");

@@ -3,9 +3,8 @@
 
 use crate::kills::WriteLoad;
 use crate::support::command::{run, text};
-use crate::support::nodes::NodeProcesses;
+use crate::support::nodes::{Layout, NodeProcesses};
 use crate::support::ports::reserve_ports;
-use crate::support::up::TestCluster;
 use crate::support::wait::until;
 use domain::entropy::Rng;
 use serde_json::Value;
@@ -15,7 +14,7 @@ use std::thread::sleep;
 use std::time::{Duration, Instant};
 
 /// Long enough for several elections.
-const SEVERAL_ELECTIONS: Duration = Duration::from_secs(3);
+const SEVERAL_ELECTIONS: Duration = Duration::from_secs(5);
 
 #[test]
 fn old_backups_and_lost_disks_lose_no_write() {
@@ -31,15 +30,15 @@ fn twenty_old_backups_and_lost_disks_lose_no_write() {
 fn run_cycles(port: u16, cycles: usize) {
     let temp = tempfile::tempdir().unwrap();
     let dir = &temp.path().canonicalize().unwrap();
-    let mut nodes = NodeProcesses::take_over(TestCluster::start(dir, port, &["--nodes", "1"]), dir);
+    let nodes = NodeProcesses::launch(dir, port, Layout::THREE_REGIONS);
     let load = WriteLoad::start(dir);
     let mut rng = Rng::fork(29, "restores");
     for cycle in 0..cycles {
         let mut names = nodes.names().to_vec();
         names.rotate_left(rng.below(3));
-        restore_old_backup(dir, &mut nodes, &load, &names);
+        restore_old_backup(dir, &nodes, &load, &names);
         names.rotate_left(rng.below(3));
-        lose_disk(dir, &mut nodes, &names[0]);
+        lose_disk(dir, &nodes, &names[0]);
         load.wait_for_progress();
         println!("cycle {cycle}: {} acknowledged", load.acknowledged().iter().sum::<u64>());
     }
@@ -49,7 +48,7 @@ fn run_cycles(port: u16, cycles: usize) {
 /// Restores `one` from a backup, so that it forgets the entries it committed with `third` while
 /// `other` was down. `one` and `other` then form a majority that lacks those entries, and must not
 /// commit anything.
-fn restore_old_backup(dir: &Path, nodes: &mut NodeProcesses, load: &WriteLoad, names: &[String]) {
+fn restore_old_backup(dir: &Path, nodes: &NodeProcesses, load: &WriteLoad, names: &[String]) {
     let [one, other, third] = names else { panic!("expected three nodes") };
     let config = format!("watchfire-cluster/{one}.toml");
     let backup = dir.join("backup");
@@ -79,7 +78,7 @@ fn restore_old_backup(dir: &Path, nodes: &mut NodeProcesses, load: &WriteLoad, n
 
 /// Replaces a node's disk with an empty one. The node must neither resume its old identity nor
 /// bootstrap a new cluster.
-fn lose_disk(dir: &Path, nodes: &mut NodeProcesses, name: &str) {
+fn lose_disk(dir: &Path, nodes: &NodeProcesses, name: &str) {
     nodes.kill(name);
     fs::remove_dir_all(dir.join("watchfire-cluster").join(name)).unwrap();
     let config = format!("watchfire-cluster/{name}.toml");

@@ -34,13 +34,12 @@ fn every_node_finds_the_names_in_flagged_events() {
     let cluster = Cluster::start();
     write_logs(cluster.dir());
     cluster.run("send logs.json");
+    cluster.settle();
     let api =
         |node, query: &str| cluster.get(node, &format!("/api/v1/findings?q={}", encode(query)));
     // One node analyzed the logs, and the other two have only what it replicated.
     for node in 0..3 {
-        until("all findings and their filings arrive", || {
-            (api(node, "10.20.32.24 OR sid:2020899 OR CINS")["matching"] == 5).then_some(())
-        });
+        assert_eq!(api(node, "10.20.32.24 OR sid:2020899 OR CINS")["matching"], 5);
         for (query, expected) in SEARCHES {
             let expected: BTreeSet<&str> = expected.iter().copied().collect();
             assert_eq!(entities(&api(node, query)), expected, "{query} on node {node}");
@@ -71,9 +70,8 @@ fn every_node_finds_the_names_in_flagged_events() {
     cluster.run(&format!("findings set {id} --assignee ann"));
     // The other findings of an unassigned incident follow the one that was assigned.
     page("/threats?", "assignee:Ann nadia.d", "<h1>1 open finding matches the filter</h1>");
-    until("the assignee reaches the node", || {
-        (entities(&api(2, "assignee:Ann")) == [HOST, "10.20.32.24"].into()).then_some(())
-    });
+    cluster.settle();
+    assert_eq!(entities(&api(2, "assignee:Ann")), [HOST, "10.20.32.24"].into());
     page("/threats?view=mine&", "", "<h1>No findings assigned to you</h1>");
 
     // The global search also finds incidents, and the IDs that pages display.

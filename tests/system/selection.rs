@@ -4,8 +4,8 @@ use crate::support::cluster::Cluster;
 use crate::support::command::{run, text};
 use crate::support::logs::log_cleared;
 use crate::support::mock::MockService;
-use crate::support::queries::items;
-use crate::support::wait::until;
+use crate::support::nodes::NODE_NAMES;
+use crate::support::queries::{findings, items};
 use serde_json::{Value, json};
 
 /// Starts a cluster with the playbooks `favourite`, which claims more but always fails, and
@@ -21,38 +21,24 @@ fn start(config: &str) -> (Cluster, MockService) {
         cluster.add_playbook(name, success, &command, &service);
     }
     cluster.set_up_responses(config);
-    for node in 0..3 {
-        until("the node has the playbooks and the configuration", || {
-            let (status, _) =
-                cluster.request(node, "GET /api/v1/responses/queue?hours=1", &Value::Null);
-            (status == 200).then_some(())
-        });
-    }
     (cluster, service)
 }
 
 /// Triggers a current finding about `host`, and returns its ID.
 fn attack(cluster: &Cluster, host: &str) -> String {
     let record = log_cleared(host, &jiff::Timestamp::now().to_string());
-    until("the log is accepted", || {
-        (cluster.request(0, "POST /api/v1/logs", &record).0 == 200).then_some(())
-    });
-    until("the finding exists", || {
-        let list = cluster.json(&format!("findings list --entity {host} --output json"));
-        Some(list["threats"][0]["id"].as_str()?.to_owned())
-    })
+    cluster.post_log(0, &record);
+    cluster.settle();
+    findings(cluster.dir(), &["--entity", host])[0]["id"].as_str().unwrap().to_owned()
 }
 
 /// Triggers a finding, and returns the playbook and the result of its automatic run.
 fn respond(cluster: &Cluster, host: &str) -> (String, bool) {
     let finding = attack(cluster, host);
-    until("the run has finished", || {
-        let list = cluster.json("respond list --output json");
-        let run = items(&list["runs"]).find(|run| run["finding"] == *finding)?;
-        let succeeded = run["status"] == "succeeded";
-        (succeeded || run["status"] == "failed")
-            .then(|| (run["playbook"].as_str().unwrap().into(), succeeded))
-    })
+    let list = cluster.json("respond list --output json");
+    let run = items(&list["runs"]).find(|run| run["finding"] == *finding).unwrap();
+    assert!(run["status"] == "succeeded" || run["status"] == "failed", "{run}");
+    (run["playbook"].as_str().unwrap().into(), run["status"] == "succeeded")
 }
 
 const BEST: &str = "[[automatic]]\nplaybook = 'best'\nseverity = 'medium'\napproval = false\n";
@@ -70,10 +56,7 @@ fn selector_switches_to_the_playbook_with_better_outcomes() {
         "underdog": { "runs": 8 - failures, "succeeded": 8 - failures },
     });
     for node in ["eu-1", "us-1", "ap-1"] {
-        until("the selector has all outcomes", || {
-            let state = cluster.json(&format!("actors query {node} selector"));
-            (state["playbooks"] == expected).then_some(())
-        });
+        assert_eq!(cluster.json(&format!("actors query {node} selector"))["playbooks"], expected);
     }
 }
 
@@ -81,13 +64,9 @@ fn selector_switches_to_the_playbook_with_better_outcomes() {
 fn nothing_starts_below_the_minimum_success_probability() {
     let (cluster, service) = start(&format!("{BEST}min_success = 0.95\n"));
     attack(&cluster, "ws1");
-    until("a selector has ranked the playbooks", || {
-        let rankings = |node: &str| {
-            cluster.json(&format!("actors query {node} selector"))["rankings"].as_u64()
-        };
-        ["eu-1", "us-1", "ap-1"].into_iter().find(|node| rankings(node) > Some(0))
-    });
-    std::thread::sleep(std::time::Duration::from_secs(1));
+    let rankings =
+        |node: &&str| cluster.json(&format!("actors query {node} selector"))["rankings"].as_u64();
+    assert!(NODE_NAMES.iter().any(|node| rankings(node) > Some(0)));
     assert_eq!(
         (service.accepted().len(), &cluster.json("respond list --output json")["runs"]),
         (0, &json!([]))
@@ -104,10 +83,9 @@ fn optimizer_schedules_the_most_severe_findings_within_the_hours() {
     let findings = ["ws1", "ws2", "ws3"].map(|host| attack(&cluster, host));
     let urgent = &findings[2];
     cluster.run(&format!("findings set {urgent} --severity critical"));
-    let queue = until("the urgent finding is first", || {
-        let queue = cluster.json("respond queue --hours 1 --output json");
-        (queue["scheduled"][0]["finding"] == **urgent).then_some(queue)
-    });
+    cluster.settle();
+    let queue = cluster.json("respond queue --hours 1 --output json");
+    assert_eq!(queue["scheduled"][0]["finding"], **urgent);
     let count = |key: &str| items(&queue[key]).count();
     assert_eq!((count("scheduled"), count("deferred")), (2, 1), "{queue}");
     assert_eq!(queue["scheduled"][0]["playbook"], "favourite");

@@ -1,9 +1,10 @@
 //! Sends events to a multi-process cluster while nodes are killed, and checks that every
 //! acknowledged event has a verdict on the surviving nodes' disks.
 
-use crate::support::command::watchfire;
+use crate::support::command::{wait_for_exit, watchfire};
+use crate::support::nodes::{Layout, NodeProcesses};
 use crate::support::ports::reserve_ports;
-use crate::support::up::{TestCluster, kill, processes};
+use crate::support::up::TestCluster;
 use crate::support::wait::until;
 use serde_json::Value;
 use std::collections::BTreeMap;
@@ -13,7 +14,7 @@ use std::io::Write as _;
 use std::path::Path;
 use std::process::Stdio;
 use std::thread::sleep;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 use store::Store;
 
 /// Number of events in the log.
@@ -41,7 +42,7 @@ pub fn scored_events(dir: &Path, nodes: &[&str], matches_source: impl Fn(&str) -
     let mut entries: BTreeMap<(String, u64), u64> = BTreeMap::new();
     for node in nodes {
         let path = dir.join("watchfire-cluster").join(node).join("events.redb");
-        // An exiting process loses its command line before it releases its locks.
+        // A process that another test has forked may still hold a copy of the lock.
         let store = until("the node releases its store", || match Store::open(&path) {
             Err(store::Error::InUse { .. }) => None,
             opened => Some(opened.unwrap()),
@@ -64,10 +65,11 @@ pub fn scored_events(dir: &Path, nodes: &[&str], matches_source: impl Fn(&str) -
 
 /// Sends a log to `eu-1` and kills another node after `after` milliseconds, along with the sender
 /// if `after` is even. The surviving nodes must hold every acknowledged event.
-fn send_with_kill(port: u16, more: &[&str], names: &[&str], durability: &str, after: u64) {
+fn send_with_kill(layout: Layout, durability: &str, after: u64) {
     let temp = tempfile::tempdir().unwrap();
     let dir = &temp.path().canonicalize().unwrap();
-    let up = TestCluster::start(dir, port, more);
+    let nodes = NodeProcesses::launch(dir, reserve_ports(), layout);
+    let names = nodes.names().to_vec();
     fs::write(dir.join("auth.log"), log(after)).unwrap();
     let send = || {
         let mut command = watchfire(dir);
@@ -78,8 +80,8 @@ fn send_with_kill(port: u16, more: &[&str], names: &[&str], durability: &str, af
     };
     let mut first = send().spawn().unwrap();
     sleep(Duration::from_millis(after));
-    let victim = names[1];
-    kill(dir, victim);
+    let victim = &names[1];
+    nodes.kill(victim);
     if after.is_multiple_of(2) {
         // Kill the sender too. It resumes from its stored position.
         let _ = first.kill();
@@ -96,9 +98,8 @@ fn send_with_kill(port: u16, more: &[&str], names: &[&str], durability: &str, af
         (&EVENTS.into(), &0.into()),
         "{result}"
     );
-    drop(up);
-    let survivors: Vec<&str> = names.iter().copied().filter(|n| *n != victim).collect();
-    until("all nodes exit", || names.iter().all(|n| processes(dir, n).is_empty()).then_some(()));
+    drop(nodes);
+    let survivors: Vec<&str> = names.iter().map(String::as_str).filter(|n| *n != victim).collect();
     assert_eq!(
         scored_events(dir, &survivors, |source| source == "gate"),
         EVENTS,
@@ -187,23 +188,22 @@ fn send_times_out_without_acknowledgement() {
     let dir = &temp.path().canonicalize().unwrap();
     let port = reserve_ports();
     let up = TestCluster::start(dir, port, &["--regions", "eu", "--nodes", "1"]);
-    // With a timeout of three seconds for each of these logs, the command would take a minute.
-    let logs: Vec<String> = (1..=20).map(|n| format!("{n}.log")).collect();
+    // With a timeout for each of these logs, the command would outlast the wait for it.
+    let logs: Vec<String> = (1..=100).map(|n| format!("{n}.log")).collect();
     let logs: Vec<&str> = logs.iter().map(String::as_str).collect();
     for (n, log) in (0..).zip(&logs) {
         fs::write(dir.join(log), logons(n * 1_000, 100)).unwrap();
     }
     let gives_up = |durability: &str, reason: &str| {
-        let started = Instant::now();
-        let arguments = [&["--patience", "3", "--durability", durability], &logs[..]].concat();
-        let (result, succeeded) = run_send(dir, &arguments, "");
-        let elapsed = started.elapsed();
-        assert!(!succeeded && elapsed < Duration::from_secs(45), "{reason}: {elapsed:?} {result}");
+        let mut send = watchfire(dir);
+        send.args(["send", "--year", "2026", "--patience", "3", "--durability", durability])
+            .args(&logs);
+        let child = send.stdout(Stdio::null()).stderr(Stdio::null()).spawn().unwrap();
+        assert_eq!(wait_for_exit(child).status.code(), Some(1), "{reason}");
     };
     // Global durability is impossible, because there is no other region.
     gives_up("global", "nodes that do not acknowledge");
     drop(up);
-    until("the node exits", || processes(dir, "eu-1").is_empty().then_some(()));
     gives_up("local", "no node is listening");
     let listener = std::net::TcpListener::bind(("127.0.0.1", port)).unwrap();
     // The thread ends with the test process.
@@ -211,17 +211,14 @@ fn send_times_out_without_acknowledgement() {
     gives_up("local", "connections are dropped");
 }
 
-const REGIONS: [&str; 3] = ["eu-1", "us-1", "ap-1"];
-const NODES: [&str; 3] = ["eu-1", "eu-2", "eu-3"];
-
 #[test]
 fn global_durability_survives_region_loss() {
-    send_with_kill(reserve_ports(), &[], &REGIONS, "global", 700);
+    send_with_kill(Layout::THREE_REGIONS, "global", 700);
 }
 
 #[test]
 fn region_durability_survives_node_loss() {
-    send_with_kill(reserve_ports(), &["--regions", "eu", "--nodes", "3"], &NODES, "region", 451);
+    send_with_kill(Layout::one_region(3), "region", 451);
 }
 
 #[test]
@@ -229,14 +226,8 @@ fn region_durability_survives_node_loss() {
 fn fifty_regions_and_nodes_killed_without_losing_events() {
     for round in 0..50 {
         let after = 50 + round * 37;
-        send_with_kill(reserve_ports(), &[], &REGIONS, "global", after);
-        send_with_kill(
-            reserve_ports(),
-            &["--regions", "eu", "--nodes", "3"],
-            &NODES,
-            "region",
-            after,
-        );
+        send_with_kill(Layout::THREE_REGIONS, "global", after);
+        send_with_kill(Layout::one_region(3), "region", after);
         println!("round {round} passed");
     }
 }

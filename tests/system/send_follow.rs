@@ -3,11 +3,13 @@
 
 use crate::follow::writer;
 use crate::send::scored_events;
-use crate::support::command::{run, signal, text, wait, watchfire};
+use crate::support::command::{run, signal, text, wait_for_exit, watchfire};
+use crate::support::nodes::{Layout, NodeProcesses};
 use crate::support::ports::reserve_ports;
-use crate::support::up::{TestCluster, kill, processes};
-use crate::support::wait::until;
+use crate::support::wait::{settle, until};
+use serde_json::Value;
 use std::fs::File;
+use std::io::Write as _;
 use std::path::Path;
 use std::process::{Child, Stdio};
 use std::sync::Arc;
@@ -15,6 +17,19 @@ use std::sync::atomic::AtomicBool;
 use std::sync::atomic::Ordering::SeqCst;
 use std::thread::{sleep, spawn};
 use std::time::Duration;
+
+const LAST_UID: &str = "CLastLine";
+
+/// Repeats the last line of the log with [`LAST_UID`].
+fn append_last_line(dir: &Path) {
+    let path = dir.join("conn.log");
+    let log = std::fs::read_to_string(&path).unwrap();
+    let mut fields: Vec<&str> = log.lines().last().unwrap().split('\t').collect();
+    fields[1] = LAST_UID;
+
+    let mut file = File::options().append(true).open(path).unwrap();
+    writeln!(file, "{}", fields.join("\t")).unwrap();
+}
 
 fn start(dir: &Path) -> Child {
     let error = File::options().create(true).append(true).open(dir.join("stderr")).unwrap();
@@ -39,8 +54,7 @@ fn unsent_events(dir: &Path) -> u64 {
 fn follow_survives_rotation_kills_and_node_loss() {
     let temp = tempfile::tempdir().unwrap();
     let dir = &temp.path().canonicalize().unwrap();
-    let names = ["eu-1", "eu-2", "eu-3"];
-    let up = TestCluster::start(dir, reserve_ports(), &["--regions", "eu", "--nodes", "3"]);
+    let nodes = NodeProcesses::launch(dir, reserve_ports(), Layout::one_region(3));
     let stop = Arc::new(AtomicBool::new(false));
     let writing = spawn({
         let (dir, stop) = (dir.clone(), Arc::clone(&stop));
@@ -55,23 +69,28 @@ fn follow_survives_rotation_kills_and_node_loss() {
         child.kill().unwrap();
         child.wait().unwrap();
         if round == 4 {
-            kill(dir, "eu-2");
+            nodes.kill("eu-2");
         }
     }
     let child = start(dir);
     stop.store(true, SeqCst);
     let written = writing.join().unwrap();
-    sleep(Duration::from_secs(8));
+    append_last_line(dir);
+    until("the last line has reached the cluster", || {
+        let found = run(dir, &["search", LAST_UID, "--output", "json"]);
+        let found: Value = serde_json::from_slice(&found.stdout).ok()?;
+        (found["matched"] == 1).then_some(())
+    });
+    settle(dir);
     signal(&child, "TERM");
-    let output = wait(child, Duration::from_secs(20));
+    let output = wait_for_exit(child);
     assert!(output.status.success(), "{}", stderr());
     // A run without `--follow` resumes from the follower's position.
     assert_eq!(unsent_events(dir), 0, "{}", stderr());
-    drop(up);
-    until("all nodes exit", || names.iter().all(|n| processes(dir, n).is_empty()).then_some(()));
+    drop(nodes);
     assert!(written.rotations > 2, "{}", written.rotations);
     assert_eq!(
         scored_events(dir, &["eu-1", "eu-3"], |source| source.contains("conn.log")),
-        written.lines
+        written.lines + 1
     );
 }

@@ -5,12 +5,12 @@ use crate::support::command::{json, output, run, text};
 use crate::support::conn::{Conn, HEADER};
 use crate::support::http::http_request;
 use crate::support::logs::{START, failure, sshd};
-use crate::support::nodes::{NODE_NAMES, NodeProcesses};
+use crate::support::nodes::{Layout, NODE_NAMES, NodeProcesses};
 use crate::support::ports::reserve_ports;
-use crate::support::queries::{entities, findings, items, list_sites};
+use crate::support::queries::{entities, findings, items, list_sites, site_owner};
 use crate::support::three_nodes::ThreeNodes;
 use crate::support::up::{TestCluster, kill};
-use crate::support::wait::{until, wait_for_sites};
+use crate::support::wait::{settle, until};
 use serde_json::{Value, json};
 use std::fs;
 use std::path::Path;
@@ -32,7 +32,8 @@ fn key_or_option_selects_the_site() {
     cluster.run("site add tokyo --home ap");
     let key = cluster.run("access key tokyo-shipper --role shipper --site tokyo");
     let auth = format!("Authorization: Bearer {}", key.lines().next().unwrap());
-    let sites = wait_for_sites(|| list_sites(dir));
+    cluster.settle();
+    let sites = list_sites(dir);
     assert_eq!(sites["sites"]["tokyo"]["keys"], json!(["tokyo-shipper"]));
 
     let flows = |seed| Conn::log(seed, 0.2, false, 100);
@@ -43,7 +44,7 @@ fn key_or_option_selects_the_site() {
     );
     let record = json!({ "message": failure(0, "45.2.0.3") });
     let post = |path: &str| http_request(cluster.port, &format!("POST {path}"), &auth, &record);
-    until("the key is accepted", || post("/api/v1/logs").filter(|it| it.0 == 200));
+    assert_eq!(post("/api/v1/logs").unwrap().0, 200);
     assert_eq!(post("/api/v1/logs?site=eu").unwrap().0, 403);
     until("the key's site has load", || {
         (list_sites(dir)["sites"]["tokyo"]["events_per_second"].as_u64()? > 0).then_some(())
@@ -70,9 +71,10 @@ fn division_takes_its_network_and_keeps_the_counts() {
         &flows[..flows.find("\tC3000\t").and_then(|at| flows[..at].rfind('\n')).unwrap() + 1];
     assert_eq!(send(dir, "conn.log", first, &[]), json!({ "eu-1": 3_000 }));
     cluster.run("site add lab --parent eu --network 10.0.9.0/24 --home us");
-    wait_for_sites(|| list_sites(dir));
+    cluster.settle();
     assert_eq!(send(dir, "conn.log", &flows, &[]), json!({ "eu-1": 1_100, "us-1": 100 }));
     let counts = || {
+        cluster.settle();
         let all = findings(dir, &["--node", "us-1"]);
         all.iter().map(|it| (it["id"].to_string(), it["verdicts"].as_u64())).collect::<Vec<_>>()
     };
@@ -95,8 +97,10 @@ fn sites_on_one_node_do_not_share_windows() {
     let log = |part: usize| HEADER.to_owned() + &probes[part * 12..][..12].concat();
     send(dir, "a.log", &log(0), &[]);
     send(dir, "b.log", &log(1), &["--site", "branch"]);
+    settle(dir);
     assert_eq!(findings(dir, &[]), [] as [Value; 0]);
     send(dir, "c.log", &log(2), &["--site", "branch"]);
+    settle(dir);
     assert_eq!(entities(&findings(dir, &[])), ["10.0.9.66"]);
 }
 
@@ -104,8 +108,10 @@ fn sites_on_one_node_do_not_share_windows() {
 fn spraying_and_travel_are_detected_across_regions() {
     let cluster = Cluster::start();
     let dir = cluster.dir();
-    wait_for_sites(|| list_sites(dir));
-    let titles = || cluster.json("findings list --node ap-1 --output json").to_string();
+    let titles = || {
+        cluster.settle();
+        cluster.json("findings list --node ap-1 --output json").to_string()
+    };
     for (index, node) in (0..).zip(NODE_NAMES) {
         assert!(!titles().contains("Password spraying"), "each region sees only three accounts");
         let attempt = |n| sshd(n, node, &format!("Failed password for user{n} from 45.2.0.3"));
@@ -132,8 +138,7 @@ fn killed_owner_is_replaced_without_losing_findings() {
     let temp = tempfile::tempdir().unwrap();
     let dir = &temp.path().canonicalize().unwrap();
     let _up = TestCluster::start(dir, reserve_ports(), &["--regions", "eu", "--nodes", "3"]);
-    let owner =
-        wait_for_sites(|| list_sites(dir))["sites"]["eu"]["owner"].as_str().unwrap().to_owned();
+    let owner = site_owner(dir, "eu");
     let durable = ["--durability", "region"];
     send(dir, "auth.log", &guesses(0..40, "45.2.0.3"), &durable);
     let acknowledged = findings(dir, &["--node", &owner]);
@@ -144,29 +149,24 @@ fn killed_owner_is_replaced_without_losing_findings() {
     let (successor, events) = analyzed.as_object().unwrap().iter().next().unwrap();
     assert!(*successor != owner && *events == 40, "{analyzed}");
     output(dir, &["send", "auth.log", "--again"]);
-    until("the successor has the acknowledged finding", || {
-        let same =
-            |it: &Value| ["id", "verdicts"].iter().all(|key| it[key] == acknowledged[0][key]);
-        findings(dir, &["--node", successor]).iter().any(same).then_some(())
-    });
+    settle(dir);
+    let same = |it: &Value| ["id", "verdicts"].iter().all(|key| it[key] == acknowledged[0][key]);
+    assert!(findings(dir, &["--node", successor]).iter().any(same));
 }
 
 #[test]
 fn one_of_two_busy_sites_moves_to_an_idle_node() {
     let temp = tempfile::tempdir().unwrap();
     let dir = &temp.path().canonicalize().unwrap();
-    let up = TestCluster::start(dir, reserve_ports(), &["--regions", "eu", "--nodes", "3"]);
+    let nodes = NodeProcesses::create(dir, reserve_ports(), Layout::one_region(3));
     // A low capacity makes the sites busy on any machine.
-    for node in 1..=3 {
-        let path = dir.join(format!("watchfire-cluster/eu-{node}.toml"));
-        let config = fs::read_to_string(&path).unwrap();
-        fs::write(path, config.replace("[detection]\n", "[detection]\ncapacity = 100\n")).unwrap();
-    }
-    let _nodes = NodeProcesses::take_over(up, dir);
+    nodes.edit_all_configs(|config| {
+        config.replace("[detection]\n", "[detection]\ncapacity = 100\n")
+    });
+    nodes.found_cluster();
     output(dir, &["site", "add", "branch", "--home", "eu"]);
     let owner = |site: &str| list_sites(dir)["sites"][site]["owner"].as_str().map(str::to_owned);
-    let busy =
-        wait_for_sites(|| list_sites(dir))["sites"]["eu"]["owner"].as_str().unwrap().to_owned();
+    let busy = site_owner(dir, "eu");
     if owner("branch").as_ref() != Some(&busy) {
         output(dir, &["site", "move", "branch", "--to", &busy]);
     }
@@ -188,11 +188,6 @@ fn one_of_two_busy_sites_moves_to_an_idle_node() {
 #[test]
 fn resending_across_the_switch_to_sites_changes_no_count() {
     let mut world = ThreeNodes::start_at_level(Some(2));
-    until("every region owns its workloads", || {
-        let regions = world.json("region status")["regions"].as_object()?.clone();
-        let is_served = |it: &&Value| it["home"] != 0 && it["owned"] == it["home"];
-        (regions.values().filter(is_served).count() == 3).then_some(())
-    });
     assert_eq!(world.json("site list")["enabled"], false);
     let log: String =
         (0..30).map(|n| guesses(n * 900..n * 900 + 30, &format!("45.2.0.{n}"))).collect();
@@ -200,14 +195,14 @@ fn resending_across_the_switch_to_sites_changes_no_count() {
     let sent = world.json("send auth.log --durability global");
     assert_eq!(sent["auth.log"]["judged_by"].as_object().unwrap().len(), 3, "{sent}");
     let counts = |world: &ThreeNodes| {
-        until("all nodes have the same findings", || {
-            let [first, second, third] = NODE_NAMES.map(|node| {
-                let list = world.json(&format!("findings list --limit 1000 --node {node}"));
-                let count = |it: &Value| (it["id"].to_string(), it["verdicts"].as_u64());
-                items(&list["threats"]).map(count).collect::<Vec<_>>()
-            });
-            (first.len() >= 30 && first == second && second == third).then_some(first)
-        })
+        world.settle_all();
+        let [first, second, third] = NODE_NAMES.map(|node| {
+            let list = world.json(&format!("findings list --limit 1000 --node {node}"));
+            let count = |it: &Value| (it["id"].to_string(), it["verdicts"].as_u64());
+            items(&list["threats"]).map(count).collect::<Vec<_>>()
+        });
+        assert!(first.len() >= 30 && first == second && second == third);
+        first
     };
     let before = counts(&world);
 
@@ -217,7 +212,7 @@ fn resending_across_the_switch_to_sites_changes_no_count() {
         world.run(name);
         world.wait_ready(name);
     }
-    wait_for_sites(|| world.json("site list"));
+    world.settle_all();
     let again = world.json("send auth.log --again");
     assert_eq!(again["auth.log"]["left_out"], 900, "{again}");
     assert_eq!(counts(&world), before);

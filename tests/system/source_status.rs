@@ -76,9 +76,10 @@ fn assert_notified_once([slack, webhook]: &[MockService; 2], verb: &str, host: &
 
 #[test]
 fn silent_source_is_reported_once_across_moves_and_restarts() {
-    let mut cluster = Cluster::start();
-    NODE_NAMES.iter().for_each(|it| cluster.configure(it, "\n[sources]\nmin_silence_secs = 4\n"));
-    let mut nodes = cluster.take_over();
+    let cluster =
+        Cluster::start_with(|nodes| nodes.configure_all("\n[sources]\nmin_silence_secs = 4\n"));
+    let viewer = key(cluster.dir(), "viewer");
+    let nodes = &cluster.nodes;
     let channels = ["slack", "webhook"].map(|kind| add_channel(&cluster, kind));
     let list = |node| cluster.get(node, "/api/v1/sources");
     let feed = start_feed(&cluster, &["web1", "dc1", "old1"]);
@@ -109,7 +110,7 @@ fn silent_source_is_reported_once_across_moves_and_restarts() {
     assert!(cluster.get_text(1, "/sources").unwrap().1.contains("2 sources are silent"));
 
     // The whole cluster restarts, without one of its nodes.
-    let (dismiss, viewer) = (source(&all, "old1")["id"].clone(), key(cluster.dir(), "viewer"));
+    let dismiss = source(&all, "old1")["id"].clone();
     NODE_NAMES.iter().for_each(|name| nodes.kill(name));
     NODE_NAMES[..2].iter().for_each(|name| nodes.start(name));
     (0..2).for_each(|node| cluster.wait_ready(node));
@@ -153,11 +154,9 @@ fn failures_and_limits_are_shown_per_source() {
     let many: Value = (0..1_200).map(|n| record(format!("pc{n}"))).collect();
     assert_eq!(cluster.request(1, "POST /api/v1/logs", &many).0, 200);
     let other = key(cluster.dir(), "shipper");
-    until("another sender is accepted", || {
-        let sent =
-            http_request(cluster.port + 1, "POST /api/v1/logs", &other, &record("late".into()));
-        sent.filter(|it| it.0 == 200)
-    });
+    let sent = http_request(cluster.port + 1, "POST /api/v1/logs", &other, &record("late".into()));
+    assert_eq!(sent.unwrap().0, 200);
+    cluster.settle();
 
     let all = cluster.get(2, "/api/v1/sources");
     let counts = |name| {

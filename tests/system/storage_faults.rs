@@ -26,7 +26,8 @@ impl ThreeNodes {
     fn check_joins_as_new(&mut self, name: &'static str, flag: &str) {
         let (id, _) = self.identity(name);
         self.commit_flag(flag);
-        until("the node is removed", || self.cluster(&["remove", name]).ok());
+        self.settle();
+        self.cluster(&["remove", name]).unwrap();
         let _ = fs::remove_dir_all(self.data(name));
         self.run(name);
         self.wait_ready(name);
@@ -118,7 +119,8 @@ fn node_with_lost_state_cannot_keep_its_identity() {
     let output = world.wait_for_failure(name);
     assert!(output.contains(&format!("watchfire cluster remove {name}")), "{output}");
     world.commit_flag("second");
-    until("the node is removed", || world.cluster(&["remove", name]).ok());
+    world.settle();
+    world.cluster(&["remove", name]).unwrap();
     let _ = fs::remove_dir_all(world.data(name));
     world.run(name);
     world.wait_ready(name);

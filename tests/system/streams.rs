@@ -1,11 +1,10 @@
 //! Tests that a client of the findings event stream misses nothing when its node is killed and it
 //! reconnects to another.
 
-use crate::support::command::{run, text};
 use crate::support::http::{API_PORT_OFFSET, http_request};
-use crate::support::nodes::NodeProcesses;
+use crate::support::nodes::{Layout, NodeProcesses};
 use crate::support::ports::reserve_ports;
-use crate::support::up::TestCluster;
+use crate::support::queries::key;
 use crate::support::wait::until;
 use serde_json::{Value, json};
 use std::collections::{BTreeMap, BTreeSet};
@@ -145,9 +144,8 @@ fn send_records(first: u16, key: &str, stop: &AtomicBool) -> usize {
 fn follow_with_kills(first: u16, kills: usize) {
     let temp = tempfile::tempdir().unwrap();
     let dir = &temp.path().canonicalize().unwrap();
-    let mut nodes = NodeProcesses::take_over(TestCluster::start(dir, first, &[]), dir);
-    let created = run(dir, &["access", "key", "follower", "--role", "admin"]);
-    let key = format!("Authorization: Bearer {}", text(&created.stdout).lines().next().unwrap());
+    let nodes = NodeProcesses::launch(dir, first, Layout::THREE_REGIONS);
+    let key = key(dir, "admin");
     let client = Arc::new(StreamClient::default());
     let follower = {
         let (client, key) = (Arc::clone(&client), key.clone());

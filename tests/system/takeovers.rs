@@ -3,17 +3,22 @@
 
 use crate::kills::WriteLoad;
 use crate::regions::{wait_until_home, workloads};
-use crate::support::command::{json, output};
+use crate::support::command::output;
 use crate::support::conn::HEADER;
 use crate::support::logs::START;
-use crate::support::nodes::NodeProcesses;
+use crate::support::nodes::{Layout, NodeProcesses};
 use crate::support::ports::reserve_ports;
-use crate::support::queries::leader;
-use crate::support::up::TestCluster;
-use crate::support::wait::{until, wait_for_sites};
+use crate::support::queries::{leader, site_owner};
+use crate::support::wait::until;
 use std::net::Ipv4Addr;
 use std::thread::sleep;
 use std::time::{Duration, Instant};
+
+const LAN: Layout = Layout { profile: "lan", ..Layout::THREE_REGIONS };
+
+const WAN: Layout = Layout { profile: "wan80", wan_ms: 80, ..Layout::THREE_REGIONS };
+
+const ONE_REGION: Layout = Layout { profile: "lan", ..Layout::one_region(3) };
 
 /// Number of leader kills.
 const LEADER_KILLS: usize = 30;
@@ -24,31 +29,31 @@ const REGION_KILLS: usize = 12;
 #[test]
 #[ignore = "it measures: three minutes alone"]
 fn a_killed_leader_is_replaced_within_a_second() {
-    measure_leader_failover(reserve_ports(), &[], Duration::from_secs(1));
+    measure_leader_failover(LAN, Duration::from_secs(1));
 }
 
 #[test]
 #[ignore = "it measures: six minutes alone"]
 fn a_killed_leader_is_replaced_within_3500_ms_over_wan() {
-    measure_leader_failover(reserve_ports(), &["--wan", "80ms"], Duration::from_millis(3_500));
+    measure_leader_failover(WAN, Duration::from_millis(3_500));
 }
 
 #[test]
 #[ignore = "it measures: four minutes alone"]
 fn all_workloads_fail_over_within_five_seconds() {
-    measure_region_failover(reserve_ports(), &[], Duration::from_secs(5));
+    measure_region_failover(LAN, Duration::from_secs(5));
 }
 
 #[test]
 #[ignore = "it measures: five minutes alone"]
 fn all_workloads_fail_over_within_ten_seconds_over_wan() {
-    measure_region_failover(reserve_ports(), &["--wan", "80ms"], Duration::from_secs(10));
+    measure_region_failover(WAN, Duration::from_secs(10));
 }
 
 #[test]
 #[ignore = "it measures: three minutes alone"]
 fn site_moves_within_five_seconds() {
-    for layout in [&[][..], &["--regions", "eu", "--nodes", "3"]] {
+    for layout in [LAN, ONE_REGION] {
         measure_site_takeover(layout, 1_000, Duration::from_secs(5));
     }
 }
@@ -56,17 +61,17 @@ fn site_moves_within_five_seconds() {
 #[test]
 #[ignore = "it measures: ten minutes alone, in a release build"]
 fn site_with_a_million_entities_moves_within_thirty_seconds() {
-    for layout in [&[][..], &["--regions", "eu", "--nodes", "3"]] {
+    for layout in [LAN, ONE_REGION] {
         measure_site_takeover(layout, 1_000_000, Duration::from_secs(30));
     }
 }
 
 /// Kills the owner of a site with this many hosts, and measures the time until the site's next
 /// event is acknowledged.
-fn measure_site_takeover(layout: &[&str], hosts: u32, limit: Duration) {
+fn measure_site_takeover(layout: Layout, hosts: u32, limit: Duration) {
     let temp = tempfile::tempdir().unwrap();
     let dir = &temp.path().canonicalize().unwrap();
-    let mut nodes = NodeProcesses::take_over(TestCluster::start(dir, reserve_ports(), layout), dir);
+    let nodes = NodeProcesses::launch(dir, reserve_ports(), layout);
     let flow = |n: u32| {
         let (time, host) = (START + i64::from(n / 1_000), Ipv4Addr::from_bits((10 << 24) + n));
         let server = 1 + n % 200;
@@ -85,9 +90,8 @@ fn measure_site_takeover(layout: &[&str], hosts: u32, limit: Duration) {
     for round in 0..3 {
         // Long enough for a checkpoint to reach its replicas.
         sleep(Duration::from_secs(25));
-        let sites = wait_for_sites(|| json(dir, &["site", "list", "--output", "json"]));
-        let (owner, probe) =
-            (sites["sites"]["eu"]["owner"].as_str().unwrap(), format!("{round}.log"));
+        let owner = &site_owner(dir, "eu");
+        let probe = format!("{round}.log");
         write(&probe, hosts + round..hosts + round + 1);
         nodes.kill(owner);
         let since = Instant::now();
@@ -111,10 +115,10 @@ fn p95(label: &str, mut times: Vec<Duration>) -> Duration {
 
 /// Repeatedly kills the leader under load from eight clients, and measures the time until a command
 /// issued after the kill is acknowledged.
-fn measure_leader_failover(port: u16, more: &[&str], limit: Duration) {
+fn measure_leader_failover(layout: Layout, limit: Duration) {
     let temp = tempfile::tempdir().unwrap();
     let dir = &temp.path().canonicalize().unwrap();
-    let mut nodes = NodeProcesses::take_over(TestCluster::start(dir, port, more), dir);
+    let nodes = NodeProcesses::launch(dir, reserve_ports(), layout);
     let load = WriteLoad::start(dir);
     let mut times = Vec::new();
     for _ in 0..LEADER_KILLS {
@@ -139,10 +143,10 @@ fn measure_leader_failover(port: u16, more: &[&str], limit: Duration) {
 /// Repeatedly kills a single-node region, which holds the leader in every second round. Measures
 /// the time until each of its workloads has a new owner with a higher epoch, and until all are
 /// served.
-fn measure_region_failover(port: u16, more: &[&str], limit: Duration) {
+fn measure_region_failover(layout: Layout, limit: Duration) {
     let temp = tempfile::tempdir().unwrap();
     let dir = &temp.path().canonicalize().unwrap();
-    let mut nodes = NodeProcesses::take_over(TestCluster::start(dir, port, more), dir);
+    let nodes = NodeProcesses::launch(dir, reserve_ports(), layout);
     let (mut owned, mut served) = (Vec::new(), Vec::new());
     for round in 0..REGION_KILLS {
         let before = wait_until_home(dir);

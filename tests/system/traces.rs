@@ -4,7 +4,6 @@ use crate::support::cluster::Cluster;
 use crate::support::http::http_request;
 use crate::support::logs::log_cleared;
 use crate::support::mock::MockService;
-use crate::support::nodes::{NODE_NAMES, NodeProcesses};
 use crate::support::wait::until;
 use opentelemetry_proto::tonic::collector::trace::v1::ExportTraceServiceRequest;
 use opentelemetry_proto::tonic::common::v1::any_value::Value::StringValue;
@@ -88,9 +87,8 @@ const CLIENT_SPAN: &str = "00f067aa0ba902b7";
 fn send_traced(cluster: &Cluster, number: u16, line: &str, body: &Value) -> String {
     let trace = format!("{number:032x}");
     let headers = format!("{}\r\ntraceparent: 00-{trace}-{CLIENT_SPAN}-01", cluster.auth);
-    until("the request succeeds", || {
-        http_request(cluster.port, line, &headers, body).filter(|it| it.0 < 300)
-    });
+    let (status, _, response) = http_request(cluster.port, line, &headers, body).unwrap();
+    assert!(status < 300, "{response}");
     trace
 }
 
@@ -110,18 +108,15 @@ fn path_to(spans: &Mutex<Vec<Span>>, trace: &str, name: &str) -> Vec<Span> {
     })
 }
 
-fn start_traced() -> (Cluster, NodeProcesses, Arc<Mutex<Vec<Span>>>) {
-    let (mut cluster, (address, spans)) = (Cluster::start(), collector());
-    for node in NODE_NAMES {
-        cluster.configure(node, &format!("\n[traces]\nendpoint = \"http://{address}\"\n"));
-    }
-    let nodes = cluster.take_over();
-    (cluster, nodes, spans)
+fn start_traced() -> (Cluster, Arc<Mutex<Vec<Span>>>) {
+    let (address, spans) = collector();
+    let table = format!("\n[traces]\nendpoint = \"http://{address}\"\n");
+    (Cluster::start_with(|nodes| nodes.configure_all(&table)), spans)
 }
 
 #[test]
 fn trace_follows_a_record_across_nodes_to_a_webhook_and_a_playbook() {
-    let (cluster, _nodes, spans) = start_traced();
+    let (cluster, spans) = start_traced();
     let service = MockService::http(|service, head, body| {
         service.accept(&format!("{head}{body}"));
         (200, String::new())
@@ -161,12 +156,12 @@ fn trace_follows_a_record_across_nodes_to_a_webhook_and_a_playbook() {
 
 #[test]
 fn changes_are_traced_through_raft_and_into_the_logs_of_other_nodes() {
-    let (cluster, _nodes, spans) = start_traced();
+    let (cluster, spans) = start_traced();
     let trace = send_traced(&cluster, 1, "PUT /api/v1/ml", &json!({ "enabled": false }));
     path_to(&spans, &trace, "raft proposal");
     let command = json!({ "node": "us-1", "path": "node/edge/selector", "act": "resume" });
     let trace = send_traced(&cluster, 2, "POST /api/v1/actors/acts", &command);
-    let log = std::fs::read_to_string(cluster.log_file(1)).unwrap();
+    let log = cluster.log(1);
     let line = log.lines().find(|line| line.contains("actor command received")).unwrap();
     assert_eq!(serde_json::from_str::<Value>(line).unwrap()["trace_id"], trace, "{line}");
 }

@@ -53,7 +53,8 @@ fn rolling_upgrade_enables_features_only_when_all_members_support_them() {
     }
     expect_refusal(&world, "viewer", "API keys (feature level 2): ap-1 has level 1.");
     assert_ingests(&world);
-    let status = until("all nodes serve", || world.cluster(&["status"]).ok());
+    world.settle_all();
+    let status = world.cluster(&["status"]).unwrap();
     assert!(status.contains("1  upgrade required for newer features"), "{status}");
     assert_eq!(NODE_NAMES.map(|name| world.status()[name]["feature_level"].clone()), [3, 3, 1]);
 
@@ -89,10 +90,11 @@ fn member_that_cannot_apply_the_log_loses_its_workloads() {
         let status = serde_json::Deserializer::from_str(&status).into_iter::<Value>().next()?;
         status.ok()?["regions"]["ap"]["owned"].as_u64()
     };
-    until("ap-1 owns workloads", || owned(&world).filter(|count| *count > 0));
+    assert!(owned(&world) > Some(0));
     world.stop("ap-1");
     // The first entry that it cannot read is already in the log when it returns.
-    until("the key is created", || create_key(&world, "shipper").ok());
+    world.settle();
+    create_key(&world, "shipper").unwrap();
     world.set_level("ap-1", Some(2));
     world.run("ap-1");
     until("ap-1 is refused", || {
@@ -116,5 +118,6 @@ fn member_that_cannot_apply_the_log_loses_its_workloads() {
     stalled.wait().unwrap();
     world.set_level("ap-1", None);
     world.run("ap-1");
-    until("all nodes serve again", || world.cluster(&["status"]).ok());
+    world.settle_all();
+    world.cluster(&["status"]).unwrap();
 }

@@ -4,7 +4,6 @@ use crate::support::cluster::Cluster;
 use crate::support::http::http_request;
 use crate::support::queries::items;
 use crate::support::session::{Session, between};
-use crate::support::wait::until;
 use serde_json::Value;
 
 fn assert_hidden(cluster: &Cluster, admin: &Session, secret: &str) {
@@ -77,16 +76,19 @@ fn created_key_works_until_revoked() {
         let auth = format!("Authorization: Bearer {key}");
         http_request(cluster.port + 2, line, &auth, &Value::Null).unwrap().0
     };
-    until("another node accepts the key", || (status(&key, "GET /users") == 200).then_some(()));
+    cluster.settle();
+    assert_eq!(status(&key, "GET /users"), 200);
     assert_eq!(status(&key, "DELETE /api/v1/people/admin"), 403);
     let page = admin.wait_for("/users", "<b>report</b>");
     assert_hidden(&cluster, &admin, &key);
 
     let id = between(&page, "<b>report</b> <code class=\"soft\">", "<");
     admin.submit("user", &[("act", "revoke"), ("id", id)]);
-    until("the key is refused", || (status(&key, "GET /api/v1/me") == 401).then_some(()));
+    cluster.settle();
+    assert_eq!(status(&key, "GET /api/v1/me"), 401);
     assert!(items(&cluster.get(2, "/api/v1/keys")).all(|key| key["name"] != "report"));
 
     let key = create("shipper", "30").secret().to_owned();
-    until("a shipper cannot list users", || (status(&key, "GET /users") == 403).then_some(()));
+    cluster.settle();
+    assert_eq!(status(&key, "GET /users"), 403);
 }

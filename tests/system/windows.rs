@@ -3,15 +3,14 @@
 use crate::support::cluster::Cluster;
 use crate::support::command::{json, output, run, text};
 use crate::support::http::{loss_count, metrics};
-use crate::support::nodes::NodeProcesses;
+use crate::support::nodes::{Layout, NodeProcesses};
 use crate::support::ports::reserve_ports;
-use crate::support::queries::findings;
+use crate::support::queries::{findings, site_owner};
 use crate::support::scenarios::windows::{assert_verified, write};
 use crate::support::three_nodes::ThreeNodes;
-use crate::support::up::TestCluster;
-use crate::support::wait::{until, wait_for_model, wait_for_sites};
+use crate::support::wait::{settle, settle_all, until, wait_for_model};
 use std::ops::Range;
-use std::time::{Duration, Instant};
+use std::time::Instant;
 
 #[test]
 fn cluster_with_an_older_member_refuses_a_bundle_with_baselines() {
@@ -30,7 +29,6 @@ fn cluster_with_an_older_member_refuses_a_bundle_with_baselines() {
 #[test]
 fn voters_are_supervised_and_their_loss_is_reported() {
     let cluster = Cluster::start();
-    wait_for_sites(|| cluster.json("site list --output json"));
     let send = |hours: Range<i64>| {
         let name = format!("{}.log", hours.start);
         write(cluster.dir(), &name, hours);
@@ -58,18 +56,13 @@ fn voters_are_supervised_and_their_loss_is_reported() {
 fn cluster_keeps_the_baselines_when_the_owner_dies_and_learns_from_a_label() {
     let temp = tempfile::tempdir().unwrap();
     let dir = &temp.path().canonicalize().unwrap();
-    let layout = ["--regions", "eu", "--nodes", "3"];
-    let mut nodes =
-        NodeProcesses::take_over(TestCluster::start(dir, reserve_ports(), &layout), dir);
+    let nodes = NodeProcesses::launch(dir, reserve_ports(), Layout::one_region(3));
     let send = |hours: Range<i64>| {
         let name = format!("{}.log", hours.start);
         write(dir, &name, hours);
         output(dir, &["send", &name, "--site", "eu"]);
     };
-    let owner = || {
-        let sites = wait_for_sites(|| json(dir, &["site", "list", "--output", "json"]));
-        sites["sites"]["eu"]["owner"].as_str().unwrap().to_owned()
-    };
+    let owner = || site_owner(dir, "eu");
     let uploads = || {
         let all = findings(dir, &["--node", &owner()]).into_iter();
         all.filter(|it| it["class"] == "exfiltration").collect::<Vec<_>>()
@@ -84,13 +77,12 @@ fn cluster_keeps_the_baselines_when_the_owner_dies_and_learns_from_a_label() {
     nodes.kill(&first);
     send(30..36);
     nodes.start(&first);
+    settle_all(dir);
     let id = uploads()[0]["id"].as_str().unwrap().to_owned();
-    until("all nodes answer", || run(dir, &["explain", &id]).status.success().then_some(()));
     assert_verified(dir, &id);
 
     output(dir, &["label", &id, "fp"]);
-    // Nodes poll for labels every five seconds.
-    std::thread::sleep(Duration::from_secs(15));
+    settle(dir);
     send(36..60);
     assert_eq!(uploads().len(), 1);
 }

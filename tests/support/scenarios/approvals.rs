@@ -4,7 +4,6 @@ use crate::support::cluster::Cluster;
 use crate::support::command::run;
 use crate::support::mock::MockService;
 use crate::support::queries::items;
-use crate::support::wait::until;
 use serde_json::{Value, json};
 
 const ATTACKER: &str = "203.0.113.77";
@@ -49,8 +48,8 @@ pub fn request_block(cluster: &Cluster, bans: &MockService) -> Value {
     };
     std::fs::write(cluster.dir().join("auth.log"), (0..300).map(line).collect::<String>()).unwrap();
     cluster.run("send auth.log");
-    until("a run awaits approval", || {
-        let all = cluster.get(1, "/api/v1/responses");
-        items(&all["runs"]).find(|run| run["status"] == "waiting").cloned()
-    })
+    cluster.settle();
+    let all = cluster.get(1, "/api/v1/responses");
+    let waiting = items(&all["runs"]).find(|run| run["status"] == "waiting");
+    waiting.unwrap_or_else(|| panic!("no run awaits approval: {all}")).clone()
 }

@@ -2,9 +2,7 @@
 
 use crate::support::logs::{failure, sshd};
 use crate::support::queries::findings;
-use crate::support::wait::until;
 use serde_json::{Value, json};
-use std::io::Read as _;
 use std::path::Path;
 
 /// Number of rules that match in one finding, which exceeds the number that a replicated record
@@ -59,10 +57,8 @@ pub fn assert_names_every_step(text: &str) {
 }
 
 pub fn finding_id(dir: &Path, entity: &str, store_args: &[&str]) -> String {
-    until("the finding is listed", || {
-        let found = findings(dir, &[&["--entity", entity], store_args].concat());
-        Some(found.first()?["id"].as_str()?.to_owned())
-    })
+    let found = findings(dir, &[&["--entity", entity], store_args].concat());
+    found[0]["id"].as_str().unwrap().to_owned()
 }
 
 /// Asserts that each host has its own High incident, and the attacker a Critical one.

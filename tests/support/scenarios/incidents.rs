@@ -5,7 +5,7 @@ use crate::support::command::{run, text};
 use crate::support::logs::log_cleared;
 use crate::support::nodes::NODE_NAMES;
 use crate::support::queries::items;
-use crate::support::wait::until;
+use crate::support::wait::settle;
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
 use std::path::Path;
@@ -40,13 +40,22 @@ impl<'a> Cli<'a> {
         self.json(arguments)["incident"].take()
     }
 
-    /// Waits until the incident on `host` has this many open findings.
-    pub fn wait_for(&self, host: &str, findings: usize) -> Value {
-        until(&format!("{host} has {findings} findings"), || {
-            let is_wanted =
-                |it: &&Value| it["entity"] == host && items(&it["findings"]).count() == findings;
-            items(&self.json("list")).find(is_wanted).cloned()
-        })
+    /// Returns the incident on `host`, which must have this many open findings.
+    #[track_caller]
+    pub fn incident_on(&self, host: &str, findings: usize) -> Value {
+        self.settle();
+        let all = self.json("list");
+        let is_wanted = |incident: &&Value| {
+            incident["entity"] == host && items(&incident["findings"]).count() == findings
+        };
+        let found = items(&all).find(is_wanted);
+        found.unwrap_or_else(|| panic!("{host} should have {findings} findings: {all}")).clone()
+    }
+
+    fn settle(&self) {
+        if self.place[0] == "--node" {
+            settle(self.dir);
+        }
     }
 
     pub fn assert_refused(&self, arguments: &str, expected: &str) {
@@ -74,7 +83,7 @@ pub fn write_attack(dir: &Path, host: &str, hour: u32) -> String {
 /// Takes an incident from its first finding to closing and reopening. Returns its ID.
 pub fn check_triage(cli: &Cli<'_>, attack: &dyn Fn(&str, u32)) -> String {
     attack("ws1", 5);
-    let first = cli.wait_for("ws1", 1);
+    let first = cli.incident_on("ws1", 1);
     let (id, seen) = (string(&first["id"]), string(&first["findings"][0]));
     assert!(first["status"] == "open" && first["acknowledged_at"].is_null(), "{first}");
     assert_eq!(cli.json(&format!("show {RELEASED_ID}"))["id"], id);
@@ -91,7 +100,7 @@ pub fn check_triage(cli: &Cli<'_>, attack: &dyn Fn(&str, u32)) -> String {
     // Neither a later nor an earlier finding changes the ID.
     attack("ws1", 6);
     attack("ws1", 4);
-    assert_eq!(cli.wait_for("ws1", 3)["id"], id);
+    assert_eq!(cli.incident_on("ws1", 3)["id"], id);
     let partly = cli.change(&format!("set {id} --status closed --finding {seen}"));
     assert_eq!((&partly["status"], &partly["closed_findings"]), (&json!("open"), &json!([seen])));
 
@@ -114,7 +123,7 @@ pub fn check_triage(cli: &Cli<'_>, attack: &dyn Fn(&str, u32)) -> String {
 /// Merges a second incident into `id` and separates it again, then lets an attack recur.
 pub fn check_merging(cli: &Cli<'_>, attack: &dyn Fn(&str, u32), id: &str) {
     attack("ws2", 7);
-    let other = string(&cli.wait_for("ws2", 1)["id"]);
+    let other = string(&cli.incident_on("ws2", 1)["id"]);
     cli.json(&format!("comment {other} second"));
     let merged = cli.change(&format!("merge {other} {id}"));
     assert_eq!((&merged["id"], &merged["aliases"]), (&json!(id), &json!([other])));
@@ -124,12 +133,12 @@ pub fn check_merging(cli: &Cli<'_>, attack: &dyn Fn(&str, u32), id: &str) {
     cli.assert_refused(&format!("merge {id} {other}"), "already part of this incident");
 
     cli.json(&format!("unmerge {id} {other}"));
-    let separate = cli.wait_for("ws2", 1);
+    let separate = cli.incident_on("ws2", 1);
     assert_eq!((&separate["id"], &separate["comment_count"]), (&json!(other), &json!(1)));
 
     cli.json(&format!("set {other} --status closed --reason true-positive"));
     attack("ws2", 9);
-    assert_eq!(cli.wait_for("ws2", 1)["previous"], other);
+    assert_eq!(cli.incident_on("ws2", 1)["previous"], other);
     assert_eq!(cli.json(&format!("show {other}"))["status"], "closed");
     cli.assert_refused("show inc-000000000000", "not found");
 }

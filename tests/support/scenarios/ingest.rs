@@ -1,73 +1,68 @@
 //! A cluster to which a log shipper pushes records.
 
+use crate::support::cluster::Cluster;
 use crate::support::command::run;
 use crate::support::http::{API_PORT_OFFSET, metrics, value};
-use crate::support::ports::reserve_ports;
+use crate::support::nodes::NodeProcesses;
 use crate::support::queries::key;
-use crate::support::up::TestCluster;
 use crate::support::wait::until;
 use serde_json::Value;
 use std::io::{Read as _, Write as _};
 use std::net::TcpStream;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 use std::time::Duration;
 
 pub const LOGS: &str = "/api/v1/logs";
 
 pub const HEC: &str = "/services/collector/event";
 
-/// The directory, ports and keys of a three-node cluster.
+/// A three-node cluster, and the key of a log shipper.
 pub struct Site {
-    pub _directory: tempfile::TempDir,
-    pub dir: PathBuf,
-    pub port: u16,
+    pub cluster: Cluster,
     pub shipper: String,
-    pub viewer: String,
 }
 
 impl Site {
-    pub fn start() -> (Self, TestCluster) {
-        let directory = tempfile::tempdir().unwrap();
-        let (dir, port) = (directory.path().canonicalize().unwrap(), reserve_ports());
-        let up = TestCluster::start(&dir, port, &[]);
-        let (shipper, viewer) = (key(&dir, "shipper"), key(&dir, "viewer"));
-        (Self { _directory: directory, dir, port, shipper, viewer }, up)
+    pub fn start() -> Self {
+        Self::start_with(|_| {})
     }
 
-    /// Appends to the configuration of the first node.
-    pub fn configure(&self, tables: &str) {
-        let path = self.dir.join("watchfire-cluster/eu-1.toml");
-        std::fs::write(&path, std::fs::read_to_string(&path).unwrap() + tables).unwrap();
+    pub fn start_with(set_up: impl FnOnce(&mut NodeProcesses)) -> Self {
+        let cluster = Cluster::start_with(set_up);
+        Self { shipper: key(cluster.dir(), "shipper"), cluster }
     }
 
     /// Posts to a node, retrying like a log shipper until the response is final.
     pub fn post(&self, node: u16, path: &str, headers: &str, body: &[u8]) -> (u16, Value) {
         let headers = format!("{}\r\n{headers}", self.shipper);
         until("the node responds", || {
-            let response = post(self.port + node, path, &headers, body)?;
-            (![401, 429, 503].contains(&response.0)).then_some(response)
+            let response = post(self.cluster.port + node, path, &headers, body)?;
+            (![429, 503].contains(&response.0)).then_some(response)
         })
     }
 
     pub fn metric(&self, node: u16, series: &str) -> u64 {
-        value(&metrics(self.port + node, &self.viewer), series).unwrap_or_default() as u64
+        value(&metrics(self.cluster.port + node, &self.cluster.auth), series).unwrap_or_default()
+            as u64
     }
 
     /// Waits for brute-force findings about an address, and returns them.
     pub fn findings(&self, address: &str) -> Vec<Value> {
         until("the attack is found", || {
-            let found = findings(&self.dir, address);
+            let found = findings(self.cluster.dir(), address);
             (!found.is_empty()).then_some(found)
         })
     }
 
-    /// Waits until the nodes have analyzed exactly `count` events since their start.
+    /// Checks that the nodes have analyzed exactly `count` events since their start.
+    #[track_caller]
     pub fn expect_events(&self, count: u64) {
-        let total = || (0..3).map(|n| self.metric(n, "watchfire_events_total")).sum::<u64>();
-        assert_eq!(
-            until("the events are counted", || Some(total()).filter(|n| *n >= count)),
-            count
-        );
+        self.cluster.settle_all();
+        assert_eq!(self.analyzed_events(), count);
+    }
+
+    pub fn analyzed_events(&self) -> u64 {
+        (0..3).map(|node| self.metric(node, "watchfire_events_total")).sum()
     }
 }
 

@@ -2,6 +2,7 @@
 
 use crate::support::cluster::Cluster;
 use crate::support::http::value;
+use crate::support::nodes::NodeProcesses;
 use crate::support::queries::findings;
 use crate::support::wait::until;
 use serde_json::Value;
@@ -101,8 +102,8 @@ pub fn counter(cluster: &Cluster, name: &str, port: u16, labels: &str) -> Option
 }
 
 /// Adds a listener to a node's configuration.
-pub fn listen(cluster: &Cluster, node: &str, port: u16, settings: &str) {
-    cluster.configure(node, &format!("[[netflow]]\nlisten = \"127.0.0.1:{port}\"\n{settings}\n"));
+pub fn listen(nodes: &NodeProcesses, node: &str, port: u16, settings: &str) {
+    nodes.configure(node, &format!("[[netflow]]\nlisten = \"127.0.0.1:{port}\"\n{settings}\n"));
 }
 
 pub fn wait_for(cluster: &Cluster, name: &str, port: u16, labels: &str, expected: u16) {

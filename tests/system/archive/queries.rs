@@ -1,8 +1,9 @@
 //! Compares searches over the archive with a plain filter over the input.
 
 use crate::archive::complete_search;
+use crate::support::command::run_line;
 use crate::support::queries::items;
-use crate::support::scenarios::archive::{Region, search, wait_for_records};
+use crate::support::scenarios::archive::{assert_records, files, search, start_region};
 use crate::support::scenarios::archive_queries::{LOGS, Queries, count, generate};
 use crate::support::wait::until;
 use serde_json::Value;
@@ -35,18 +36,18 @@ fn assert_equal_results(dir: &Path, seed: u64) {
 
 #[test]
 fn one_node_finds_what_a_plain_filter_finds() {
-    let mut region = Region::start(1, "");
+    let region = start_region(1, "");
     generate(region.dir());
     region.run("send first --year 2026");
-    wait_for_records(region.dir(), count(region.dir(), "first"));
+    assert_records(region.dir(), count(region.dir(), "first"));
     // The journal is recovered and sealed, and the second one stays open.
-    region.nodes.kill("eu-1");
-    region.nodes.start("eu-1");
+    region.nodes.restart("eu-1");
     region.run("send second");
+    region.settle_all();
     assert_equal_results(region.dir(), 1);
 
     // Pages neither repeat nor skip an event.
-    let all = region.run("search class:* --all --output ndjson");
+    let all = run_line(region.dir(), "search class:* --all --output ndjson");
     let mut lines: Vec<&str> = all.lines().collect();
     lines.sort_unstable();
     lines.dedup();
@@ -56,30 +57,34 @@ fn one_node_finds_what_a_plain_filter_finds() {
 
 #[test]
 fn three_nodes_find_each_record_once_after_retries_and_a_failover() {
-    let mut region = Region::start(3, "[archive]\nseal_secs = 2\n");
+    let region = start_region(3, "[archive]\nseal_secs = 2\n");
     let dir = &region.dir().to_owned();
     generate(dir);
     region.run("send first --year 2026 --to eu-1 --state one");
     // A sender that has lost its positions repeats everything, here at another node.
     region.run("send first --year 2026 --to eu-2 --state two");
-    wait_for_records(dir, count(dir, "first"));
+    assert_records(dir, count(dir, "first"));
     region.nodes.kill("eu-1");
     region.run("send second --to eu-3 --state one");
     region.nodes.start("eu-1");
-    let stored = |node| region.files(node, "parquet").len() + region.files(node, "journal").len();
+    let stored = |node| {
+        files(region.dir(), node, "parquet").len() + files(region.dir(), node, "journal").len()
+    };
     assert!(["eu-1", "eu-2", "eu-3"].map(stored).iter().all(|count| *count > 0));
     assert_equal_results(dir, 2);
 
     // Only eu-3 has received `second`. Its copies answer for it, and the answer names the node.
     let names = |node| {
         Vec::from_iter(
-            region.files(node, "parquet").iter().map(|it| it.file_name().unwrap().to_owned()),
+            files(region.dir(), node, "parquet")
+                .iter()
+                .map(|it| it.file_name().unwrap().to_owned()),
         )
     };
     until("every segment has a copy", || {
         let others = [names("eu-1"), names("eu-2")].concat();
         let is_copied = names("eu-3").iter().all(|name| others.contains(name));
-        (is_copied && region.files("eu-3", "journal").is_empty()).then_some(())
+        (is_copied && files(region.dir(), "eu-3", "journal").is_empty()).then_some(())
     });
     region.nodes.kill("eu-3");
     let found = until("only that node is missing", || {

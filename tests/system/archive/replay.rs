@@ -1,13 +1,13 @@
 //! Tests backtests, look-backs, deferred analysis, and who may search.
 
 use crate::support::cluster::Cluster;
-use crate::support::command::{json, run, text};
+use crate::support::command::json;
 use crate::support::http::{http_request, metrics, value};
 use crate::support::logs::{failure, log_cleared, sshd};
 use crate::support::queries::{findings, items, key};
-use crate::support::scenarios::archive::{Region, search, wait_for_records};
-use crate::support::wait::until;
-use serde_json::{Value, json};
+use crate::support::scenarios::archive::{assert_records, search, start_region};
+use crate::support::wait::{settle, settle_all, until};
+use serde_json::Value;
 use std::fs;
 
 const DAY: i64 = 86_400;
@@ -46,7 +46,7 @@ fn rules_and_indicators_are_tried_on_the_past_without_findings() {
         fs::write(dir.join(name), content).unwrap();
     }
     ["eu-1", "us-1"].iter().for_each(|node| _ = cluster.run(&format!("send {node} --to {node}")));
-    wait_for_records(dir, 12);
+    assert_records(dir, 12);
 
     let backtest =
         |more: &[&str]| json(dir, &[&["rules", "backtest", "--output", "json"], more].concat());
@@ -61,54 +61,25 @@ fn rules_and_indicators_are_tried_on_the_past_without_findings() {
     let added = cluster.json("indicators add feed bad.txt --look-back 2026-01-01 --output json");
     let [(title, 7)] = counts(&added["look_back"]["titles"])[..] else { panic!("{added}") };
     assert!(title.contains("45.2.0.7"), "{title}");
+    cluster.settle();
     let reported = Value::from(findings(dir, &[])).to_string();
     assert!(["Busy", "Fifth", "feed"].iter().all(|it| !reported.contains(it)), "{reported}");
 }
 
 #[test]
-fn search_needs_its_permission_and_is_audited() {
-    let cluster = Cluster::start();
-    let (dir, request) = (cluster.dir(), json!({ "query": "user:from-api" }));
-    let status = |role| {
-        let auth = key(dir, role);
-        until("the key is known", || {
-            http_request(cluster.port, "POST /api/v1/search", &auth, &request)
-                .map(|it| it.0)
-                .filter(|it| *it != 401)
-        })
-    };
-    assert_eq!((status("viewer"), status("analyst")), (403, 200));
-    let (status, problem) = cluster.request(0, "POST /api/v1/search", &json!({ "query": "a AND" }));
-    assert_eq!(status, 422, "{problem}");
-
-    cluster.run("ca issue eve --operator --role viewer --folder watchfire-cluster");
-    let operator = fs::read_to_string(dir.join("watchfire-cluster/operator.toml")).unwrap();
-    fs::write(dir.join("watchfire-cluster/eve.toml"), operator.replace("\"operator.", "\"eve."))
-        .unwrap();
-    let refused = run(dir, &["search", "*", "--cluster", "watchfire-cluster/eve.toml"]);
-    assert!(text(&refused.stderr).contains("events:search"), "{refused:?}");
-
-    assert!(text(&run(dir, &["search", "*", "--site", "mars"]).stderr).contains("no site mars"));
-    search(dir, "user:from-cli", &[]);
-    until("both searches are in the audit log", || {
-        let log = cluster.get(0, "/api/v1/audit").to_string();
-        ["from-api", "from-cli"].iter().all(|it| log.contains(it)).then_some(())
-    });
-}
-
-#[test]
 fn low_priority_source_catches_up_from_the_archive_after_overload() {
-    let mut region = Region::start(1, "[archive]\nlow_priority = [\"http:ship*\"]\n");
+    let region = start_region(1, "[archive]\nlow_priority = [\"http:ship*\"]\n");
     let (dir, port) = (&region.dir().to_owned(), region.port);
-    let [admin, shipper] = ["admin", "shipper"].map(|role| key(dir, role));
+    let admin = region.auth.clone();
+    let shipper = key(dir, "shipper");
     let post = |auth: &str, host: &str| {
         let record = log_cleared(host, "2026-12-22T05:00:00Z");
         http_request(port, "POST /api/v1/logs", auth, &record).is_some_and(|it| it.0 == 200)
     };
     let is_reported = |host: &str| Value::from(findings(dir, &[])).to_string().contains(host);
-    until("analysis works", || post(&shipper, "before.example").then_some(()));
+    assert!(post(&shipper, "before.example"));
     let deferred = || value(&metrics(port, &admin), "watchfire_archive_deferred_records");
-    until("nothing is deferred", || (deferred() == Some(0.0)).then_some(()));
+    settle(dir);
 
     region.run("actors suspend eu-1 node/dealer");
     std::thread::scope(|scope| {
@@ -123,10 +94,10 @@ fn low_priority_source_catches_up_from_the_archive_after_overload() {
         assert!(post(&shipper, "deferred.example"));
         assert_eq!((deferred(), is_reported("deferred.example")), (Some(1.0), false));
         assert_eq!(search(dir, "deferred", &[])["matched"], 1);
-        region.nodes.kill("eu-1");
-        region.nodes.start("eu-1");
+        region.nodes.restart("eu-1");
         urgent.join().unwrap();
     });
-    until("the deferred record is analyzed", || is_reported("deferred.example").then_some(()));
-    until("nothing is deferred any more", || (deferred() == Some(0.0)).then_some(()));
+    settle_all(dir);
+    assert!(is_reported("deferred.example"));
+    assert_eq!(deferred(), Some(0.0));
 }

@@ -7,8 +7,8 @@ use crate::support::command::{ChildGuard, run, run_ok};
 use crate::support::http::{loss_count, metrics};
 use crate::support::logs::{failure, log_cleared};
 use crate::support::queries::{findings, items, key, warnings};
-use crate::support::scenarios::archive::{Region, files, search, wait_for_records};
-use crate::support::wait::until;
+use crate::support::scenarios::archive::{assert_records, files, search, start_region};
+use crate::support::wait::{settle, until};
 use std::fs;
 use std::process::Stdio;
 
@@ -21,7 +21,7 @@ fn guesses(from: i64, count: i64) -> String {
 
 #[test]
 fn hidden_fields_reach_neither_the_journal_nor_a_segment() {
-    let mut region = Region::start(1, "");
+    let region = start_region(1, "");
     let dir = &region.dir().to_owned();
     fs::write(dir.join("vault.yml"), PARSER).unwrap();
     region.run("parsers add vault.yml");
@@ -40,16 +40,15 @@ fn hidden_fields_reach_neither_the_journal_nor_a_segment() {
     )
     .unwrap();
     run(dir, &["send", "vault.log"]);
-    wait_for_records(dir, 6);
-    let journal = fs::read(&region.files("eu-1", "journal")[0]).unwrap();
+    assert_records(dir, 6);
+    let journal = fs::read(&files(region.dir(), "eu-1", "journal")[0]).unwrap();
     let journal = String::from_utf8_lossy(&journal);
     assert!(journal.contains("ann") && !journal.contains("s3cret"));
 
     // The records stay readable without their parser.
     region.run("parsers remove vault");
-    region.nodes.kill("eu-1");
-    region.nodes.start("eu-1");
-    until("the journal is sealed", || region.files("eu-1", "parquet").pop());
+    region.nodes.restart("eu-1");
+    until("the journal is sealed", || files(region.dir(), "eu-1", "parquet").pop());
     let all = complete_search(dir, "*", &[]);
     assert!(all["matched"] == 6 && !all.to_string().contains("s3cret"), "{all}");
     assert_eq!(search(dir, r#"product:vault request.token:"\*\*\*""#, &[])["matched"], 1);
@@ -58,18 +57,18 @@ fn hidden_fields_reach_neither_the_journal_nor_a_segment() {
 
 #[test]
 fn retention_deletes_old_and_excess_segments_and_says_so() {
-    let mut region = Region::start(1, "[archive]\nretention_days = 2\nmax_gb = 0.00002\n");
+    let region = start_region(1, "[archive]\nretention_days = 2\nmax_gb = 0.00002\n");
     let dir = &region.dir().to_owned();
     let auth = key(dir, "viewer");
     // A journal's name begins with the time of its creation.
-    let mut send = |name: &str, log: String, created: Option<&str>| {
+    let send = |name: &str, log: String, created: Option<&str>| {
         let count = log.lines().count() as u64;
         fs::write(dir.join(name), log).unwrap();
         region.run(&format!("send {name}"));
-        wait_for_records(dir, count);
+        assert_records(dir, count);
         region.nodes.kill("eu-1");
         if let Some(created) = created {
-            let journal = region.files("eu-1", "journal").pop().unwrap();
+            let journal = files(region.dir(), "eu-1", "journal").pop().unwrap();
             fs::rename(&journal, journal.with_file_name(format!("{created}-0.journal"))).unwrap();
         }
         region.nodes.start("eu-1");
@@ -96,22 +95,22 @@ fn retention_deletes_old_and_excess_segments_and_says_so() {
 #[test]
 fn detection_continues_when_the_archive_fails() {
     // A file is in the way of the directory.
-    let region = Region::start(1, "[archive]\npath = \"eu-1.toml/archive\"\n");
+    let region = start_region(1, "[archive]\npath = \"eu-1.toml/archive\"\n");
     let dir = region.dir();
     fs::write(dir.join("auth.log"), guesses(0, 200)).unwrap();
     region.run("send auth.log");
-    until("the attack is reported", || findings(dir, &[]).pop());
-    until("the failure is reported", || {
-        let warnings = warnings(dir);
-        let expected = ["archive cannot store records", "could not be archived"];
-        expected.iter().all(|it| warnings.contains(it)).then_some(())
-    });
+    settle(dir);
+    assert!(!findings(dir, &[]).is_empty());
+    let warnings = warnings(dir);
+    for expected in ["archive cannot store records", "could not be archived"] {
+        assert!(warnings.contains(expected), "{warnings}");
+    }
     assert_eq!(search(dir, "*", &[])["missing"][0]["node"], "eu-1");
 }
 
 #[test]
 fn full_disk_pauses_only_the_archive() {
-    let mut region = Region::start(1, "[archive]\npath = \"../small\"\n");
+    let region = start_region(1, "[archive]\npath = \"../small\"\n");
     let dir = &region.dir().to_owned();
     region.nodes.kill("eu-1");
     let disk = SmallDisk::mount(&dir.join("small"), "8m");
@@ -121,41 +120,38 @@ fn full_disk_pauses_only_the_archive() {
     run_ok(disk.inside("dd").args(["if=/dev/zero", "of=small/fill", "bs=64k", "count=120"]));
     fs::write(dir.join("first.log"), guesses(0, 200)).unwrap();
     region.run("send first.log");
-    until("the attack is reported", || findings(dir, &[]).pop());
-    until("the disk is reported", || warnings(dir).contains("free some space").then_some(()));
+    settle(dir);
+    assert!(!findings(dir, &[]).is_empty());
+    assert!(warnings(dir).contains("free some space"));
 
     run_ok(disk.inside("rm").arg("small/fill"));
     fs::write(dir.join("second.log"), guesses(600, 50)).unwrap();
     region.run("send second.log");
-    until("the new records are stored", || (search(dir, "*", &[])["matched"] == 50).then_some(()));
+    assert_records(dir, 50);
     let gap = &search(dir, "*", &[])["missing"][0];
     assert_eq!([&gap["from"], &gap["to"]], ["2026-01-05T08:00:00Z", "2026-01-05T08:03:19Z"]);
 }
 
 #[test]
 fn stalled_writer_is_reported_and_catches_up_or_leaves_a_gap() {
-    let mut region = Region::start(1, "");
+    let region = start_region(1, "");
     let dir = &region.dir().to_owned();
-    until("the writer is suspended", || {
-        let suspend = ["actors", "suspend", "eu-1", "node/edge/archive/writer"];
-        run(dir, &suspend).status.success().then_some(())
-    });
+    region.run("actors suspend eu-1 node/edge/archive/writer");
     fs::write(dir.join("auth.log"), guesses(0, 200)).unwrap();
     region.run("send auth.log");
     until("the stall is reported", || warnings(dir).contains("writer is stopped").then_some(()));
     region.run("actors resume eu-1 node/edge/archive/writer");
-    until("the records are stored", || (search(dir, "*", &[])["matched"] == 200).then_some(()));
+    assert_records(dir, 200);
     until("the warning ends", || (!warnings(dir).contains("archive")).then_some(()));
     complete_search(dir, "*", &[]);
 
     region.run("actors suspend eu-1 node/edge/archive/writer");
     fs::write(dir.join("lost.log"), guesses(3_600, 1)).unwrap();
     region.run("send lost.log");
-    let history = || fs::read_to_string(region.files("eu-1", "json").first()?).ok();
+    let history = || fs::read_to_string(files(region.dir(), "eu-1", "json").first()?).ok();
     until("the stall is saved", || history().filter(|it| it.contains("1767603600")));
-    region.nodes.kill("eu-1");
-    region.nodes.start("eu-1");
-    wait_for_records(dir, 200);
+    region.nodes.restart("eu-1");
+    assert_records(dir, 200);
     assert_eq!(search(dir, "*", &[])["missing"][0]["from"], "2026-01-05T09:00:00Z");
 }
 
@@ -163,10 +159,8 @@ fn stalled_writer_is_reported_and_catches_up_or_leaves_a_gap() {
 fn records_are_stored_in_the_region_of_their_site() {
     let cluster = Cluster::start();
     let record = log_cleared("ws1.example", "2026-12-22T05:00:00Z");
-    until("another region accepts the record", || {
-        (cluster.request(1, "POST /api/v1/logs?site=eu", &record).0 == 200).then_some(())
-    });
-    wait_for_records(cluster.dir(), 1);
+    assert_eq!(cluster.request(1, "POST /api/v1/logs?site=eu", &record).0, 200);
+    assert_records(cluster.dir(), 1);
     let journals = ["eu-1", "us-1"].map(|node| files(cluster.dir(), node, "journal").len());
     assert_eq!(journals, [1, 0]);
     let request = serde_json::json!({ "query": "host:ws1.example", "site": "eu" });
