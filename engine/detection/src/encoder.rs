@@ -60,8 +60,8 @@ impl Encoder {
     /// schema.categories`. NaN counts as 0. With no rows, every number encodes to 0 and every
     /// category is treated as unseen.
     pub fn fit(schema: &Schema, raw: &Array2<f32>, categories: &Array2<u64>) -> Self {
-        debug_assert_eq!(raw.ncols(), schema.numeric.len());
-        debug_assert_eq!(categories.ncols(), schema.categories.len());
+        assert_eq!(raw.ncols(), schema.numeric.len());
+        assert_eq!(categories.ncols(), schema.categories.len());
         let numeric = raw.columns().into_iter().map(|c| NumericEncoder::fit(c.to_vec())).collect();
         let rows = raw.nrows() as u64;
         let categories = categories.columns().into_iter().zip(&schema.categories);

@@ -33,7 +33,8 @@ impl RankIndex {
     pub(crate) fn new(keys: impl IntoIterator<Item = f32>) -> Self {
         let keys: Box<[f32]> = keys.into_iter().chain([f32::INFINITY; WINDOW]).collect();
         let count = keys.len() - WINDOW;
-        debug_assert!(keys.is_sorted() && u16::try_from(count).is_ok());
+        #[cfg(test)]
+        assert!(keys.is_sorted() && u16::try_from(count).is_ok());
         let buckets = if count <= WINDOW { 1 } else { MIN_BUCKETS.max(count * BUCKETS_PER_KEY) };
         let (min, last_bucket) = (keys[0], (buckets - 1) as f32);
         let scale = last_bucket / (keys[count.saturating_sub(1)] - min);

@@ -8,7 +8,7 @@ use super::message::{self, DataRequest, DataResponse, SiteChoice, SiteTarget};
 use super::{DataPath, DataPathUnavailable, RunningState, ledger, triage_time};
 use actors::response::forecaster::{ForecasterMessage, OutlookQuery};
 use cluster::BoxFuture;
-use cluster::transport::{Caller, Lane, Permission, Principal, RequestHandler, Resource};
+use cluster::transport::{Caller, Permission, Principal, RequestHandler, Resource};
 use coordination::control_log::limits::MAX_WORKLOADS;
 use domain::{FindingId, Text};
 use pipeline::explanation::{ExplainOptions, explain};
@@ -285,7 +285,8 @@ impl RequestHandler for DataPath {
         caller: &'a Caller,
         request: Vec<u8>,
     ) -> BoxFuture<'a, Vec<u8>> {
-        debug_assert_eq!(caller.lane, Lane::Data);
+        #[cfg(test)]
+        assert_eq!(caller.lane, cluster::transport::Lane::Data);
         let response = self.handle_request(caller, request);
         Box::pin(async move { message::encode_response(&response.await) })
     }
