@@ -9,6 +9,7 @@ const RULE: &str = "title: Ping\nlogsource: {product: zeek}\ndetection:\n  it: {
                     condition: it\n";
 
 #[test]
+#[ignore = "runs a benchmark for a minute"]
 fn jobs_are_measured_for_both_binaries_and_the_peer() {
     let temp = tempfile::tempdir().unwrap();
     let dir = temp.path();

@@ -367,12 +367,11 @@ fn acknowledged_commands_apply_once_under_faults() {
             assert_eq!(log.epoch(), u64::from(CLIENTS) * TIMES, "seed {seed}");
         });
     };
-    std::thread::scope(|scope| {
-        scope.spawn(|| (10..35).for_each(one));
-        (35..60).for_each(one);
-    });
-    let cuts = cuts.into_inner();
-    assert!(cuts > 200, "power was lost only {cuts} times");
+    let seeds = u64::from(testkit::cases(50));
+    (10..10 + seeds).for_each(one);
+
+    let cuts = cuts.into_inner() as u64;
+    assert!(cuts > 4 * seeds, "power was lost only {cuts} times");
 }
 
 #[test]

@@ -6,7 +6,6 @@ use crate::plan::{Plan, expand};
 use crate::run::{Run, RunVerdict};
 use crate::shrink::shrink;
 use domain::mutants::Mutant;
-use std::sync::Mutex;
 
 fn explore() -> Experiment {
     Experiment::parse(library::find("explore").unwrap()).unwrap()
@@ -49,31 +48,34 @@ fn first_explore_seeds_pass() {
     }
 }
 
-#[test]
-fn library_experiments_pass_first_seed() {
-    let left = Mutex::new(library::EXPERIMENTS.iter());
-    let next = || left.lock().unwrap().next();
-    let some = || {
-        while let Some((name, text)) = next() {
-            let experiment = Experiment::parse(text).unwrap();
-            if experiment.world == WorldKind::Processes {
-                // These need the binary and a capable host. See `tests/system/real_nodes.rs`.
-                continue;
-            }
-            let run = Run::execute(&expand(&experiment, 1), &experiment);
-            assert_eq!(
-                run.verdict(),
-                RunVerdict::Pass,
-                "{name}: {:?} {:?}",
-                run.first_violation(),
-                run.inconclusive_reasons
-            );
+/// Runs the first seed of the library's experiments in one world. Those with real processes need
+/// the binary and a capable host; see `tests/system/real_nodes.rs`.
+fn assert_first_seeds_pass(world: WorldKind) {
+    let mut executed = 0;
+    for (name, text) in library::EXPERIMENTS {
+        let experiment = Experiment::parse(text).unwrap();
+        if experiment.world != world {
+            continue;
         }
-    };
-    std::thread::scope(|scope| {
-        scope.spawn(some);
-        some();
-    });
+
+        let run = Run::execute(&expand(&experiment, 1), &experiment);
+        let violation = run.first_violation();
+        let inconclusive = &run.inconclusive_reasons;
+        assert_eq!(run.verdict(), RunVerdict::Pass, "{name}: {violation:?} {inconclusive:?}");
+        executed += 1;
+    }
+    assert!(executed > 0);
+}
+
+#[test]
+fn virtual_library_experiments_pass_first_seed() {
+    assert_first_seeds_pass(WorldKind::Virtual);
+}
+
+#[test]
+#[ignore = "takes minutes"]
+fn in_process_library_experiments_pass_first_seed() {
+    assert_first_seeds_pass(WorldKind::InProcess);
 }
 
 #[test]

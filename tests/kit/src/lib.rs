@@ -1,9 +1,16 @@
-//! Checks for the programs and data sets that a test needs.
+//! Checks for the programs and data sets that a test needs, and the size of randomized tests.
 //!
 //! libtest cannot skip a test at run time, so a test that returned early would count as passed. A
 //! test that lacks something therefore fails, and such tests stay out of the default tier.
 
 use std::path::{Path, PathBuf};
+
+/// Returns the number of cases or seeds of a costly test: `thorough` in `.ci/run full`, which sets
+/// `WATCHFIRE_THOROUGH_TESTS`, and a quarter of it otherwise.
+#[must_use]
+pub fn cases(thorough: u32) -> u32 {
+    if std::env::var_os("WATCHFIRE_THOROUGH_TESTS").is_some() { thorough } else { thorough / 4 }
+}
 
 /// Checks that `program` is in `PATH`.
 ///

@@ -228,8 +228,9 @@ fn run(seed: u64, cuts: usize) -> usize {
 
 #[test]
 fn acknowledged_writes_survive_power_loss_exactly_once() {
-    let steps: usize = (0..20).map(|seed| run(seed, 15)).sum();
-    assert!(steps > 2_000, "only {steps} steps were acknowledged");
+    let seeds = u64::from(testkit::cases(20));
+    let steps: usize = (0..seeds).map(|seed| run(seed, 15)).sum();
+    assert!(steps as u64 > 100 * seeds, "only {steps} steps were acknowledged");
 }
 
 /// The harness itself detects a disk that ignores fsync.

@@ -269,7 +269,7 @@ fn is_mutually_exclusive(steps: &[Step]) -> bool {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig::with_cases(16_384))]
+    #![proptest_config(ProptestConfig::with_cases(testkit::cases(16_384)))]
 
     #[test]
     fn no_grant_while_another_owner_can_act(

@@ -108,7 +108,7 @@ fn nest(event: &mut Event, layout: usize) {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig::with_cases(20_000))]
+    #![proptest_config(ProptestConfig::with_cases(testkit::cases(20_000)))]
     /// The prefilter must never reject an event that the rule matches.
     #[test]
     fn prefilter_never_rejects_a_match(
