@@ -168,7 +168,7 @@ async fn restart_storm_escalates_at_intensity_limit() {
     let all = vec![sibling.child("good"), branch];
     let (_, handle) =
         spawn_root("node", policy(Strategy::OneForOne, 3), all, context).await.unwrap();
-    tokio::time::timeout(Duration::from_secs(10), handle).await.expect("gives up").unwrap();
+    tokio::time::timeout(Duration::from_secs(120), handle).await.expect("gives up").unwrap();
     // Two restarts mean three starts in each of the branch's four incarnations.
     assert_eq!(puppets.starts(), 12);
     assert_eq!((sibling.starts(), sibling.stats.alive.load(SeqCst)), (1, 0));

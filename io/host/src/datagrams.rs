@@ -207,7 +207,7 @@ mod tests {
     fn wait_until(condition: impl Fn() -> bool) {
         let started = Instant::now();
         while !condition() {
-            assert!(started.elapsed() < Duration::from_secs(10), "no datagram arrived");
+            assert!(started.elapsed() < Duration::from_secs(120), "no datagram arrived");
             std::thread::sleep(Duration::from_millis(2));
         }
     }

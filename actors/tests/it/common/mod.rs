@@ -13,6 +13,9 @@ use std::sync::atomic::{AtomicI64, AtomicU64, Ordering::SeqCst};
 use std::time::{Duration, Instant};
 use tokio::sync::oneshot;
 
+/// Ends a test that hangs. No test may depend on the speed of the machine.
+const HANG_TIMEOUT: Duration = Duration::from_secs(120);
+
 pub const MS: Duration = Duration::from_millis(1);
 
 #[derive(Debug)]
@@ -163,7 +166,7 @@ pub async fn wait_for_tree(directory: &Directory, declared: &TreeSpec) {
         if differences.is_empty() {
             return;
         }
-        assert!(started.elapsed() < Duration::from_secs(10), "{differences:?}\n{live}");
+        assert!(started.elapsed() < HANG_TIMEOUT, "{differences:?}\n{live}");
         tokio::time::sleep(MS).await;
     }
 }
@@ -171,7 +174,7 @@ pub async fn wait_for_tree(directory: &Directory, declared: &TreeSpec) {
 pub async fn eventually(description: &str, mut condition: impl FnMut() -> bool) {
     let started = Instant::now();
     while !condition() {
-        assert!(started.elapsed() < Duration::from_secs(10), "never: {description}");
+        assert!(started.elapsed() < HANG_TIMEOUT, "never: {description}");
         tokio::time::sleep(MS).await;
     }
 }

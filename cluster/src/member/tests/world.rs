@@ -13,7 +13,7 @@ use std::sync::atomic::AtomicI64;
 use std::time::SystemTime;
 use tokio::task::AbortHandle;
 
-pub const TIMEOUT: Duration = Duration::from_secs(20);
+pub const TIMEOUT: Duration = Duration::from_secs(60);
 
 pub struct World {
     net: MemoryConnector,

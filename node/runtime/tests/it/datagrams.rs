@@ -15,7 +15,7 @@ const LOOPBACK: &str = "127.0.0.1:0";
 async fn wait_for_verdicts(progress: &RunHandles, events: u64) {
     let start = Instant::now();
     while progress.analyzed().is_none_or(|v| v.events < events) {
-        assert!(start.elapsed() < Duration::from_secs(20), "{:?}", progress.analyzed());
+        assert!(start.elapsed() < Duration::from_secs(120), "{:?}", progress.analyzed());
         tokio::time::sleep(Duration::from_millis(10)).await;
     }
 }
