@@ -58,10 +58,8 @@ class Tenant:
 def populate(tenant):
     """Stores marked data of every kind, and returns the values by which routes address it."""
     cluster = tenant.cluster
-    # Each makes three nodes compile all rules, which can outlast the request on a busy machine.
-    for command in [["rules", "add", cluster.write(f"{NAME}.yml", RULE)],
-                    ["indicators", "add", NAME, cluster.write("feed.txt", f"{SECRET}.example\n")]]:
-        until(command[0], lambda command=command: tenant.try_run(*command).returncode == 0)
+    tenant.run("rules", "add", cluster.write(f"{NAME}.yml", RULE))
+    tenant.run("indicators", "add", NAME, cluster.write("feed.txt", f"{SECRET}.example\n"))
     tenant.run("notify", "add", NAME, "consumer", "--reader", SECRET)
     playbook = json.loads((HERE / "../../deploy/playbooks/block-address.json").read_text())
     tenant.call("POST", "/api/v1/playbooks", playbook | {"name": NAME, "description": SECRET})

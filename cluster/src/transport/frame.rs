@@ -33,6 +33,12 @@ impl Frame {
         Self { number, body }
     }
 
+    /// Creates a response to no request, since requests are numbered from one. Clients of every
+    /// release ignore it, except as a sign of life.
+    pub(super) const fn keepalive() -> Self {
+        Self { number: RESPONSE_BIT, body: Vec::new() }
+    }
+
     /// Removes and returns the trace context of a request.
     pub(super) fn take_trace(&mut self) -> Option<TraceContext> {
         if self.number & TRACED_BIT == 0 {

@@ -7,8 +7,8 @@ use super::hello::{self, Caller, Hello};
 use super::identity::{Identity, Principal};
 use super::lane::Lane;
 use super::limits::{
-    ACCEPT_RETRY_DELAY, HELLO_TIMEOUT, LOG_INTERVAL, MAX_CONNECTIONS, MAX_FRAME_BYTES,
-    MAX_HALF_OPEN, MAX_IN_FLIGHT, MAX_QUEUED, SERVER_IDLE_TIMEOUT,
+    ACCEPT_RETRY_DELAY, HELLO_TIMEOUT, KEEPALIVE_INTERVAL, LOG_INTERVAL, MAX_CONNECTIONS,
+    MAX_FRAME_BYTES, MAX_HALF_OPEN, MAX_IN_FLIGHT, MAX_QUEUED, SERVER_IDLE_TIMEOUT,
 };
 use super::stream::{BoxStream, Listener};
 use super::writer;
@@ -17,6 +17,7 @@ use crate::log_throttle::LogThrottle;
 use crate::trace;
 use domain::{Text, lock};
 use std::collections::{BTreeMap, VecDeque};
+use std::pin::pin;
 use std::sync::{Arc, Mutex};
 use tokio::sync::{Semaphore, mpsc};
 use tokio::task::{AbortHandle, JoinSet};
@@ -252,7 +253,13 @@ impl Inner {
             let frames = frames.clone();
             tasks.spawn(async move {
                 let span = parent.map_or_else(Span::none, |parent| parent.adopt(rpc_span(&caller)));
-                let body = handler.handle_request(&caller, body).instrument(span).await;
+                let response = handler.handle_request(&caller, body).instrument(span);
+                // Nodes and senders rely on the silence to leave a peer that is stuck.
+                let body = if caller.lane == Lane::Control && caller.region().is_none() {
+                    with_keepalives(response, &frames).await
+                } else {
+                    response.await
+                };
                 // An oversized response is dropped, and the caller sees a timeout.
                 if frame::check_body(&body, MAX_FRAME_BYTES).is_ok() {
                     let frame = Frame { number: number | RESPONSE_BIT, body };
@@ -261,6 +268,21 @@ impl Inner {
                 drop(permit);
             });
         }
+    }
+}
+
+/// Awaits a response, and meanwhile keeps the client from taking the connection for dead.
+async fn with_keepalives(
+    response: impl Future<Output = Vec<u8>>,
+    frames: &mpsc::Sender<(Instant, Frame)>,
+) -> Vec<u8> {
+    let mut response = pin!(response);
+    loop {
+        if let Ok(body) = timeout(KEEPALIVE_INTERVAL, &mut response).await {
+            return body;
+        }
+        // The frames in a full queue are signs of life themselves.
+        let _ = frames.try_send((Instant::now(), Frame::keepalive()));
     }
 }
 

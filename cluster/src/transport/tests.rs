@@ -38,7 +38,7 @@ impl Cluster {
     }
 }
 
-/// Echoes the caller and the request length. It is slow for `s` and hangs for `never`.
+/// Echoes the caller and the request length. It is slow for `s` and `long`, and hangs for `never`.
 #[derive(Default)]
 struct Echo(AtomicUsize);
 
@@ -52,6 +52,7 @@ impl RequestHandler for Echo {
         Box::pin(async move {
             match &request[..] {
                 b"never" => std::future::pending().await,
+                b"long" => sleep(3 * limits::SILENCE_TIMEOUT).await,
                 b"s" => sleep(Duration::from_millis(200)).await,
                 _ => {}
             }
@@ -271,6 +272,17 @@ async fn silent_connection_is_replaced() {
     sleep(limits::SILENCE_TIMEOUT + Duration::from_secs(1)).await;
     call(&a.transport, 2, Lane::Data, b"x").await.unwrap();
     assert_eq!(b.server.stats().established, 2, "the client did not reconnect");
+}
+
+#[tokio::test(start_paused = true)]
+async fn request_of_an_operator_may_outlast_the_silence_timeout() {
+    let (net, cluster) = (MemoryConnector::default(), Cluster::new("acme"));
+    let _b = node(&net, cluster.node("two"), 2, "b");
+    let operator = Transport::new(cluster.operator(), Arc::new(net), None, 1);
+
+    let within = 4 * limits::SILENCE_TIMEOUT;
+    let response = operator.call("b", 2, Lane::Control, b"long".to_vec(), within).await.unwrap();
+    assert!(response.ends_with(b" 0 4"), "{response:?}");
 }
 
 #[tokio::test(start_paused = true)]

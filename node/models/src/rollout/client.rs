@@ -14,6 +14,9 @@ use std::time::Duration;
 /// The request timeout. It must cover testing and committing a bundle.
 pub const REQUEST_TIMEOUT: Duration = Duration::from_secs(15);
 
+/// Before it commits a document, a node compiles all rules and indicators with it.
+const PUT_DOCUMENT_TIMEOUT: Duration = Duration::from_secs(120);
+
 pub fn call<'a>(
     transport: &'a Transport,
     address: &'a str,
@@ -121,8 +124,9 @@ pub fn put_document<'a>(
 ) -> BoxFuture<'a, Result<(), Error>> {
     Box::pin(async move {
         let (upload, hash) = upload(transport, address, bytes).await?;
-        let request = ModelRequest::PutDocument { upload, hash, name: name.to_owned(), expected };
-        call(transport, address, &request, &[]).await.map(drop)
+        let header = ModelRequest::PutDocument { upload, hash, name: name.to_owned(), expected };
+        let request = Framed { header, body: Vec::new() };
+        rpc::call::<Rollout>(transport, address, &request, PUT_DOCUMENT_TIMEOUT).await.map(drop)
     })
 }
 
