@@ -29,7 +29,8 @@ use tokio::time::sleep;
 /// a million findings takes a few milliseconds.
 const POLL_INTERVAL: Duration = Duration::from_secs(5);
 
-/// Findings whose verdicts are fetched per poll. A dead peer costs each of them a timeout.
+/// Findings whose verdicts are fetched per poll. A dead peer costs each of them a timeout. A poll
+/// that reaches this limit and has found any is followed by the next at once.
 const MAX_LOOKUPS_PER_POLL: usize = 16;
 
 /// The time a peer has to return a finding's verdicts.
@@ -118,9 +119,13 @@ impl FeedbackService {
             }
             if !more {
                 *lock(&self.applied) = synced;
+                sleep(POLL_INTERVAL).await;
+                missed.retain(|_, polls| {
+                    *polls -= 1;
+                    *polls > 0
+                });
             }
 
-            sleep(POLL_INTERVAL).await;
             let classified = self.findings.classified().await;
             synced = ClassificationVersion::of(&classified);
             let (new, left) = self.sync_labels(classified, &mut labels, &mut missed).await?;
@@ -146,10 +151,6 @@ impl FeedbackService {
         labels: &mut Labels,
         missed: &mut BTreeMap<(FindingId, Timestamp), u32>,
     ) -> Result<(bool, bool), store::Error> {
-        missed.retain(|_, polls| {
-            *polls -= 1;
-            *polls > 0
-        });
         let (mut changed, mut lookups) = (false, 0);
         // Only the newest fit within the label limit.
         classified.sort_unstable_by_key(|(id, _, at)| Reverse((*at, *id)));
