@@ -22,7 +22,7 @@ const CALL_TIMEOUT: Duration = Duration::from_secs(30);
 #[derive(Serialize, Deserialize)]
 pub struct ProgressRequest {}
 
-/// What a node has yet to do, and the state in which it may differ from its peers.
+/// A node's unfinished work, and the state that `cluster wait` compares between nodes.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct NodeProgress {
