@@ -101,9 +101,8 @@ fn entity_is_unseen_only_if_every_class_lists_entities() {
 /// Path of a bundle written by an earlier build.
 const GOLDEN: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/golden/bundle-1.bin");
 
-/// A bundle from an earlier build must load and reproduce its reference scores. After an
-/// intentional format change, bump the version and regenerate the file with `--ignored
-/// write_golden`.
+/// A bundle from an earlier build must load and reproduce its reference scores. The file is never
+/// written again, because this build could then only disagree with itself.
 #[test]
 #[expect(clippy::disallowed_methods, reason = "the test reads its golden file")]
 fn golden_bundle_loads_with_identical_scores() {
@@ -112,15 +111,6 @@ fn golden_bundle_loads_with_identical_scores() {
     assert_eq!(bundle.encode().unwrap(), golden);
     let flow = &bundle.classes[&EventClass::Flow];
     assert_eq!((flow.models.len(), flow.reference.rows.len()), (2, 50));
-}
-
-#[test]
-#[ignore = "writes the golden file"]
-#[expect(clippy::disallowed_methods, reason = "the test writes its golden file")]
-fn write_golden() {
-    let classes = BTreeMap::from([(EventClass::Flow, class())]);
-    let bundle = Bundle::new(1, SEED, "golden", classes).unwrap();
-    std::fs::write(GOLDEN, bundle.encode().unwrap()).unwrap();
 }
 
 #[test]
