@@ -34,7 +34,7 @@ use pipeline::supervision_tree::{EDGE, LEARNING, idle};
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
 use std::path::PathBuf;
-use std::sync::Mutex;
+use std::sync::{LazyLock, Mutex};
 use std::time::{Duration, SystemTime};
 use store::LedgerEntry;
 use tokio::sync::watch;
@@ -43,6 +43,9 @@ use view::{FakeControlLog, FakeView};
 
 /// The number of shards in test clusters, four per workload.
 const SHARDS: usize = 32;
+
+/// The built-in rules, which take longer to load than a node takes to start.
+static RULES: LazyLock<Arc<RuleSet>> = LazyLock::new(|| Arc::new(RuleSet::load(true, &[]).0));
 
 struct TestNode {
     listener: TransportServer,
@@ -141,11 +144,10 @@ impl TestCluster {
             data.clone(),
         );
         let store = Arc::new(self.store(node));
-        let (rules, _) = RuleSet::load(true, &[]);
         let pipeline = PipelineDeps {
             shards: 2,
             memory: Default::default(),
-            rules: Arc::new(FixedValue(Arc::new(rules))),
+            rules: Arc::new(FixedValue(Arc::clone(&RULES))),
             budget: Budget::PerMillion(10.0),
             windows: Default::default(),
             stall_timeout: Duration::from_secs(1),

@@ -55,7 +55,7 @@ async fn train(dir: &Path) -> Arc<Bundle> {
 }
 
 async fn by_detect(logs: &[PathBuf], bundle: Arc<Bundle>) -> FindingsById {
-    let rules = Arc::new(RuleSet::load(true, &[]).0);
+    let rules = Arc::clone(&RULES);
     let places = logs.iter().map(|log| (InputLocation::File(log.clone()), None)).collect();
     let request = RunRequest {
         bundle: Some(bundle),

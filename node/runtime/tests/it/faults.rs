@@ -21,7 +21,7 @@ use report::RunReport;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::atomic::Ordering::SeqCst;
 use std::sync::atomic::{AtomicBool, AtomicU64};
-use std::sync::{Arc, Mutex};
+use std::sync::{Arc, LazyLock, Mutex};
 use std::time::{Duration, Instant};
 use tokio::sync::{Semaphore, oneshot, watch};
 use tokio::task::JoinSet;
@@ -57,7 +57,8 @@ impl Buggify for InjectedFaults {
 }
 
 fn rules() -> Arc<RuleSet> {
-    Arc::new(RuleSet::load(true, &[]).0)
+    static RULES: LazyLock<Arc<RuleSet>> = LazyLock::new(|| Arc::new(RuleSet::load(true, &[]).0));
+    Arc::clone(&RULES)
 }
 
 fn request(inputs: Vec<(InputLocation, Option<u64>)>) -> RunRequest {
