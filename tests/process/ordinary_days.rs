@@ -17,9 +17,9 @@ fn generate(dir: &Path, out: &str, arguments: &[&str]) {
     output(dir, &[&["generate", "--out", out], arguments].concat());
 }
 
-/// Generates [`DAYS`] days of 100 accounts, and returns the report of `detect` with `arguments`.
-fn detect_days(dir: &Path, arguments: &[&str]) -> Value {
-    let hours = (24 * DAYS).to_string();
+/// Generates `days` days of 100 accounts, and returns the report of `detect` with `arguments`.
+fn detect_days(dir: &Path, days: usize, arguments: &[&str]) -> Value {
+    let hours = (24 * days).to_string();
     let span = ["--format", "services", "--users", "100", "--start", MONDAY, "--hours", &hours];
     generate(dir, "days", &span);
     json(dir, &[&["detect", "days", "--no-state", "--json"], arguments].concat())
@@ -29,7 +29,7 @@ fn detect_days(dir: &Path, arguments: &[&str]) -> Value {
 fn every_record_is_read_as_a_typed_event() {
     let temp = tempfile::tempdir().unwrap();
     // An event without a class is reported as unrecognized only if no rule applies to its source.
-    let report = detect_days(temp.path(), &["--no-shipped-rules"]);
+    let report = detect_days(temp.path(), 1, &["--no-shipped-rules"]);
     assert_eq!(items(&report["sources"]).count(), 10);
     for source in items(&report["sources"]) {
         let path = temp.path().join(source["name"].as_str().unwrap());
@@ -43,7 +43,7 @@ fn every_record_is_read_as_a_typed_event() {
 fn findings_stay_within_the_noise_budget() {
     let temp = tempfile::tempdir().unwrap();
     let dir = temp.path();
-    let report = detect_days(dir, &["--output", "found.json"]);
+    let report = detect_days(dir, DAYS, &["--output", "found.json"]);
     let events = report["intake"]["events"].as_u64().unwrap() as usize;
     assert!((20_000..60_000).contains(&(events / DAYS)), "{events}");
     let incidents: Vec<_> = items(&report["incidents"])

@@ -7,7 +7,7 @@ use std::path::Path;
 
 /// Generates a `conn.log` and returns its header lines and records.
 fn conn(dir: &Path) -> (Vec<String>, Vec<String>) {
-    let arguments = ["generate", "--out", "made", "--hours", "3", "--format", "zeek-tsv"];
+    let arguments = "generate --out made --hours 3 --rate 1 --format zeek-tsv".split(' ');
     assert!(watchfire(dir).args(arguments).output().unwrap().status.success());
     let text = std::fs::read_to_string(dir.join("made/conn.log")).unwrap();
     let lines = text.lines().map(ToOwned::to_owned);

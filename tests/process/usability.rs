@@ -32,7 +32,7 @@ fn threats_is_an_alias_of_findings() {
 fn routine_diagnostics_need_verbose_but_input_warnings_do_not() {
     let temp = tempfile::tempdir().unwrap();
     let dir = temp.path();
-    run(dir, "generate --out sample --campaign scan --campaign beacon");
+    run(dir, "generate --out sample --rate 1 --campaign scan --campaign beacon");
     std::fs::write(dir.join("cut.log"), Conn::log(8, 0.2, false, 40) + "truncated\n").unwrap();
     let summary = run(dir, "detect --no-state sample");
     let verbose = run(dir, "detect --no-state sample -v");

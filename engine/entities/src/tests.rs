@@ -198,7 +198,7 @@ fn restored_monitor_alerts_as_the_original_does() {
     });
     assert_eq!((original.len(), &original), (1, &restored));
 
-    for at in 0..entries[0].bytes.len() {
+    for at in (0..entries[0].bytes.len()).step_by(testkit::stride()) {
         let (mut damaged, mut monitor) = (entries[0].clone(), Monitor::default());
         damaged.bytes[at] ^= 0xff;
         // Whatever is accepted must be safe to use.

@@ -217,5 +217,8 @@ fn comments_and_incident_ids_survive_a_partition() {
         _ => false,
     };
     assert!(run.journal.entries.iter().any(|entry| is_replaced(&entry.event)));
-    assert!(!IS_DETERMINISTIC || run.trace == run_experiment(text, 1).trace);
+
+    if IS_DETERMINISTIC && testkit::is_thorough() {
+        assert_eq!(run.trace, run_experiment(text, 1).trace);
+    }
 }

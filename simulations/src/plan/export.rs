@@ -221,7 +221,7 @@ mod tests {
     fn plans_round_trip_through_experiment_files() {
         for (name, text) in library::EXPERIMENTS {
             let experiment = Experiment::parse(text).unwrap();
-            for seed in 1..=200 {
+            for seed in 1..=u64::from(testkit::cases(200)) {
                 let mut plan = expand(&experiment, seed);
                 if let Some(work) = plan.workloads.first_mut() {
                     work.only = Some(vec![(0, seed as u32), (1, 7)]);

@@ -36,7 +36,7 @@ fn deserialized_plan_reproduces_run() {
 #[test]
 fn first_explore_seeds_pass() {
     let experiment = explore();
-    for seed in 1..=20 {
+    for seed in 1..=u64::from(testkit::cases(20)) {
         let run = Run::execute(&expand(&experiment, seed), &experiment);
         assert_eq!(
             run.verdict(),

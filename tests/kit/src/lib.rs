@@ -5,11 +5,23 @@
 
 use std::path::{Path, PathBuf};
 
-/// Returns the number of cases or seeds of a costly test: `thorough` in `.ci/run full`, which sets
-/// `WATCHFIRE_THOROUGH_TESTS`, and a quarter of it otherwise.
+/// Returns whether costly tests run in full. `.ci/run full` sets the variable.
+#[must_use]
+pub fn is_thorough() -> bool {
+    std::env::var_os("WATCHFIRE_THOROUGH_TESTS").is_some()
+}
+
+/// Returns the number of cases or seeds of a costly test: `thorough`, or a quarter of it.
 #[must_use]
 pub fn cases(thorough: u32) -> u32 {
-    if std::env::var_os("WATCHFIRE_THOROUGH_TESTS").is_some() { thorough } else { thorough / 4 }
+    if is_thorough() { thorough } else { thorough / 4 }
+}
+
+/// Returns the step of a costly test that tries every position of an input. It is odd, so that the
+/// test reaches every byte of an aligned word.
+#[must_use]
+pub fn stride() -> usize {
+    if is_thorough() { 1 } else { 5 }
 }
 
 /// Checks that `program` is in `PATH`.

@@ -137,14 +137,14 @@ fn run(seed: u64, cycles: u32, ignore_sync: bool) -> Result<u64, String> {
     Ok(in_open)
 }
 
-/// With `CYCLES`, this gives 1,600 faults.
-const SEEDS: u64 = 400;
+/// With `CYCLES`, this gives 1,600 faults in a thorough run.
+const SEEDS: u32 = 400;
 const CYCLES: u32 = 4;
 
 #[test]
 fn acknowledged_commits_survive_and_position_and_counts_agree() {
     let mut in_open = 0;
-    for seed in 0..SEEDS {
+    for seed in 0..u64::from(testkit::cases(SEEDS)) {
         in_open += run(seed, CYCLES, false).unwrap_or_else(|e| panic!("seed {seed}: {e}"));
     }
     assert!(in_open > 5, "cuts must hit opening too: {in_open}");

@@ -127,7 +127,7 @@ fn truncated_source_yields_prefix_and_reports_it() {
     let first = lines(1);
     for (name, bytes) in packed(&text) {
         let is_text = name == "plain" || name.starts_with("UTF-16") && !name.contains("zstd");
-        for cut in 16..bytes.len() {
+        for cut in (16..bytes.len()).step_by(testkit::stride()) {
             let Ok(read) = unpack(bytes[..cut].to_vec()) else {
                 assert!(name.starts_with("tar") && cut < 512, "{name} cut at {cut}");
                 continue;
@@ -171,7 +171,7 @@ fn corruption_that_changes_text_is_reported() {
             continue; // These formats have no checksums.
         }
         // Skip the magic number, without which the format is unknown.
-        for at in (8..bytes.len()).step_by(3) {
+        for at in (8..bytes.len()).step_by(3 * testkit::stride()) {
             let mut bytes = bytes.clone();
             bytes[at] ^= 0x10;
             let Ok(read) = unpack(bytes) else { continue };

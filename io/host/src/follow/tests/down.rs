@@ -221,7 +221,7 @@ fn corrupt_compressed_file_is_reported_and_skipped() {
 #[test]
 fn random_operations_yield_each_byte_once() {
     use domain::entropy::Rng;
-    for seed in 0..150 {
+    for seed in 0..u64::from(testkit::cases(150)) {
         let mut rng = Rng::new(seed);
         let mut w = Fixture::new();
         // Each log uses a single rotation scheme.
