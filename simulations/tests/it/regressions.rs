@@ -16,25 +16,34 @@ fn check_invariant(plan: &Plan, experiment: &Experiment, invariant: &str) -> Che
     found.unwrap_or_else(|| panic!("unknown invariant {invariant}")).1
 }
 
+fn replay(path: &Path) {
+    let name = path.file_stem().unwrap().to_str().unwrap();
+    let invariant = name.split('-').next().unwrap().to_uppercase();
+    let experiment = Experiment::parse(&std::fs::read_to_string(path).unwrap());
+    let experiment = experiment.unwrap_or_else(|error| panic!("{name}: {error}"));
+
+    let plan = expand(&experiment, experiment.seeds.from);
+    if plan.mutant.is_some() {
+        let found = check_invariant(&plan, &experiment, &invariant);
+        assert!(found.is_broken(), "{name}: the mutant was not detected: {found:?}");
+    }
+
+    let unmutated = Plan { mutant: None, ..plan };
+    let found = check_invariant(&unmutated, &experiment, &invariant);
+    assert!(found.is_held(), "{name}: {found:?}");
+}
+
 #[test]
 fn past_failures_stay_fixed() {
     let dir = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/regressions");
-    let mut files: Vec<_> =
+    let files: Vec<_> =
         std::fs::read_dir(dir).unwrap().map(|entry| entry.unwrap().path()).collect();
-    files.sort();
     assert!(!files.is_empty());
-    for path in files {
-        let name = path.file_stem().unwrap().to_str().unwrap();
-        let invariant = name.split('-').next().unwrap().to_uppercase();
-        let experiment = Experiment::parse(&std::fs::read_to_string(&path).unwrap());
-        let experiment = experiment.unwrap_or_else(|error| panic!("{name}: {error}"));
-        let plan = expand(&experiment, experiment.seeds.from);
-        if plan.mutant.is_some() {
-            let found = check_invariant(&plan, &experiment, &invariant);
-            assert!(found.is_broken(), "{name}: the mutant was not detected: {found:?}");
+
+    // This is the only long test of its binary, so it has to use the other cores itself.
+    std::thread::scope(|scope| {
+        for path in &files {
+            scope.spawn(move || replay(path));
         }
-        let unmutated = Plan { mutant: None, ..plan };
-        let found = check_invariant(&unmutated, &experiment, &invariant);
-        assert!(found.is_held(), "{name}: {found:?}");
-    }
+    });
 }
