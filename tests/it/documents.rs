@@ -1,6 +1,7 @@
 //! Checks that the links and test names in the documentation refer to things that exist.
 
 use crate::workspace::{files, root, text};
+use std::collections::BTreeSet;
 use std::path::Path;
 
 /// Returns whether a page has a heading to which GitHub gives this anchor.
@@ -47,8 +48,13 @@ fn invariants_refer_to_existing_tests() {
         })
         .collect();
     assert!(names.len() > 10, "only {} tests were found", names.len());
+
+    let functions: BTreeSet<&str> = all
+        .iter()
+        .flat_map(|(_, text)| text.split("fn ").skip(1))
+        .filter_map(|rest| Some(rest.split_once('(')?.0))
+        .collect();
     for name in names {
-        let function = format!("fn {name}(");
-        assert!(all.iter().any(|(_, text)| text.contains(&function)), "there is no test {name}");
+        assert!(functions.contains(name), "there is no test {name}");
     }
 }
