@@ -86,10 +86,9 @@ fn check_api_hides_secrets(dir: &Path, node: u16) {
     let refused = http_request(node, put, &key, &wrong).unwrap();
     assert_eq!(refused.0, 422);
     assert_eq!(http_request(node, put, &key, &duty).unwrap().0, 204);
-    let all = until("the channel is listed", || {
-        let all = http_request(node, "GET /api/v1/notify/targets", &key, &Value::Null).unwrap().2;
-        (all["targets"][0]["kind"] == "pagerduty").then_some(all)
-    });
+    settle(dir);
+    let all = http_request(node, "GET /api/v1/notify/targets", &key, &Value::Null).unwrap().2;
+    assert_eq!(all["targets"][0]["kind"], "pagerduty", "{all}");
     assert_eq!(all["targets"][0]["by"], "engineer", "{all}");
     let document = "GET /api/v1/documents/notify%2Fduty.json";
     let hidden = http_request(node, document, &key, &Value::Null).unwrap();

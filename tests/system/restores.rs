@@ -5,16 +5,16 @@ use crate::kills::WriteLoad;
 use crate::support::command::{run, text};
 use crate::support::nodes::{Layout, NodeProcesses};
 use crate::support::ports::reserve_ports;
+use crate::support::queries::all_status;
 use crate::support::wait::until;
 use domain::entropy::Rng;
 use serde_json::Value;
 use std::fs;
 use std::path::Path;
-use std::thread::sleep;
-use std::time::{Duration, Instant};
+use std::time::Instant;
 
-/// Long enough for several elections.
-const SEVERAL_ELECTIONS: Duration = Duration::from_secs(5);
+/// The number of elections that a node must lose to show that it cannot become the leader.
+const LOST_ELECTIONS: u64 = 3;
 
 #[test]
 fn old_backups_and_lost_disks_lose_no_write() {
@@ -69,8 +69,19 @@ fn restore_old_backup(dir: &Path, nodes: &NodeProcesses, load: &WriteLoad, names
     let before = load.acknowledged();
     nodes.start(one);
     nodes.start(other);
-    sleep(SEVERAL_ELECTIONS);
-    assert_eq!(load.acknowledged(), before, "{one} and {other} committed without {third}");
+
+    // An election proves something only if both nodes are up.
+    let current_term = || {
+        let status = all_status(dir);
+        status[one]["term"].as_u64().and(status[other]["term"].as_u64())
+    };
+    let first_term = until("both nodes respond", current_term);
+    until("the other node has lost several elections", || {
+        let term = current_term();
+        assert_eq!(load.acknowledged(), before, "{one} and {other} committed without {third}");
+        term.filter(|term| *term > first_term + LOST_ELECTIONS)
+    });
+
     nodes.start(third);
     load.wait_for_progress();
     wait_until_voter(dir, one);

@@ -2,7 +2,6 @@
 
 use crate::support::cluster::Cluster;
 use crate::support::scenarios::search::{EXPLOITER, HOST, SCANNER, SEARCHES, entities, write_logs};
-use crate::support::wait::until;
 use serde_json::Value;
 use std::collections::BTreeSet;
 
@@ -46,10 +45,9 @@ fn every_node_finds_the_names_in_flagged_events() {
         }
     }
     let page = |path: &str, query: &str, expected: &str| {
-        until(&format!("{path}q={query} shows {expected}"), || {
-            let (_, html) = cluster.get_text(2, &format!("{path}q={}", encode(query)))?;
-            html.contains(expected).then_some(html)
-        })
+        let (_, html) = cluster.get_text(2, &format!("{path}q={}", encode(query))).unwrap();
+        assert!(html.contains(expected), "{path}q={query} lacks {expected}: {html}");
+        html
     };
     for (query, problem) in ERRORS {
         let path = format!("GET /api/v1/findings?q={}", encode(query));
@@ -68,9 +66,9 @@ fn every_node_finds_the_names_in_flagged_events() {
     page("/threats?view=closed&", "", "<h1>No closed findings</h1>");
     cluster.run("access invite ann --role analyst");
     cluster.run(&format!("findings set {id} --assignee ann"));
-    // The other findings of an unassigned incident follow the one that was assigned.
-    page("/threats?", "assignee:Ann nadia.d", "<h1>1 open finding matches the filter</h1>");
     cluster.settle();
+    page("/threats?", "assignee:Ann nadia.d", "<h1>1 open finding matches the filter</h1>");
+    // The other findings of an unassigned incident follow the one that was assigned.
     assert_eq!(entities(&api(2, "assignee:Ann")), [HOST, "10.20.32.24"].into());
     page("/threats?view=mine&", "", "<h1>No findings assigned to you</h1>");
 
