@@ -276,7 +276,8 @@ async fn silent_connection_is_replaced() {
 
 #[tokio::test(start_paused = true)]
 async fn request_of_an_operator_may_outlast_the_silence_timeout() {
-    let (net, cluster) = (MemoryConnector::default(), Cluster::new("acme"));
+    let net = MemoryConnector::default();
+    let cluster = Cluster::new("acme");
     let _b = node(&net, cluster.node("two"), 2, "b");
     let operator = Transport::new(cluster.operator(), Arc::new(net), None, 1);
 
