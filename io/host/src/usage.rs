@@ -118,17 +118,33 @@ fn status_mib(key: &str) -> f64 {
 
 #[cfg(test)]
 mod tests {
+    use std::hint::black_box;
+
     use super::*;
 
     #[test]
-    fn usage_is_reported() {
-        assert!(free_bytes(Path::new(".")).is_some() && free_bytes(Path::new("nowhere")).is_none());
-        assert!(memory_mib() > 1.0 && peak_memory_mib() >= memory_mib());
+    fn free_space_is_known_only_for_an_existing_directory() {
+        assert!(free_bytes(Path::new(".")).is_some());
+        assert!(free_bytes(Path::new("nowhere")).is_none());
+    }
+
+    /// Other tests allocate and free memory meanwhile, so only lower bounds hold.
+    #[test]
+    fn memory_includes_a_block_and_the_peak_remembers_it() {
+        let block = black_box(vec![1u8; 64 << 20]);
+        let current = memory_mib();
+        drop(block);
+        let peak = peak_memory_mib();
+
+        // The kernel's counters are approximate.
+        assert!(current > 48.0, "{current} MiB");
+        assert!(peak > 48.0, "{peak} MiB");
+    }
+
+    #[test]
+    fn cpu_time_advances() {
         let before = cpu_time();
-        let mut x = 1u64;
-        for i in 0..200_000_000u64 {
-            x = std::hint::black_box(x.wrapping_mul(i | 1));
-        }
-        assert!(cpu_time() > before, "{x}");
+        // Reading the time is itself work. A million readings take many clock ticks.
+        assert!((0..1_000_000).any(|_| cpu_time() > before));
     }
 }
