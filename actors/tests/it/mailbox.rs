@@ -1,4 +1,6 @@
 //! Tests of credits and mailbox metrics with concurrent senders and a target that exits repeatedly.
+//!
+//! With paused time, a sleep ends only when no other task can make progress.
 
 use crate::common::{Command, MS, PuppetHandle, context, eventually, policy};
 use actors::mailbox::{CallError, SendError};
@@ -76,7 +78,7 @@ async fn credits_and_messages_balance_across_crashes() {
     node.stop(None);
 }
 
-#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[tokio::test(start_paused = true)]
 async fn blocked_sender_resumes_when_target_restarts() {
     let puppet = PuppetHandle::new();
     let target = puppet.inbox.credited(2);
@@ -109,7 +111,7 @@ async fn blocked_sender_resumes_when_target_restarts() {
     node.stop(None);
 }
 
-#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[tokio::test(start_paused = true)]
 async fn call_returns_response_or_specific_error() {
     let puppet = PuppetHandle::new();
     let call = |timeout| puppet.inbox.call(timeout, Command::Ping);
@@ -128,7 +130,7 @@ async fn call_returns_response_or_specific_error() {
     node.stop(None);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn suspended_actor_receives_all_messages_on_resume() {
     let (puppet, context) = (PuppetHandle::new(), context());
     let directory = context.directory.clone();
@@ -148,7 +150,7 @@ async fn suspended_actor_receives_all_messages_on_resume() {
     node.stop(None);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn ticks_do_not_pile_up_or_outlive_their_incarnation() {
     let (puppet, context) = (PuppetHandle::new(), context());
     let directory = context.directory.clone();
@@ -172,7 +174,7 @@ async fn ticks_do_not_pile_up_or_outlive_their_incarnation() {
     node.stop(None);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn stopped_actor_stays_down_until_started() {
     let (puppet, context) = (PuppetHandle::new(), context());
     let directory = context.directory.clone();

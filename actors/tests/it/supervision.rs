@@ -2,7 +2,7 @@
 //! shutdown.
 
 use crate::common::{
-    Command, MS, Puppet, PuppetHandle, context, eventually, policy, wait_for_tree,
+    Command, HANG_TIMEOUT, MS, Puppet, PuppetHandle, context, eventually, policy, wait_for_tree,
 };
 use actors::supervise::{
     ActorContext, Child, DRAIN_TIMEOUT, Error, SupervisorMessage, SupervisorStatus, spawn_root,
@@ -12,7 +12,7 @@ use flow::supervision::{ExitReason, Restart, Strategy};
 use flow::tree::{LifecycleStatus, TreeSpec};
 use std::sync::atomic::Ordering::SeqCst;
 use std::sync::{Arc, Mutex};
-use std::time::Duration;
+use std::time::{Duration, Instant};
 use tokio::sync::oneshot;
 
 const STRATEGIES: [Strategy; 3] = [Strategy::OneForOne, Strategy::RestForOne, Strategy::OneForAll];
@@ -119,7 +119,7 @@ async fn child_restarts_after_abort_or_failed_start() {
     node.stop(None);
 }
 
-#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[tokio::test(start_paused = true)]
 async fn failed_start_delays_dependent_siblings() {
     let puppets = new_puppets::<3>();
     puppets[1].stats.failing_starts.store(1, SeqCst);
@@ -133,7 +133,7 @@ async fn failed_start_delays_dependent_siblings() {
     node.stop(None);
 }
 
-#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[tokio::test(start_paused = true)]
 async fn transient_and_temporary_children_are_not_restarted() {
     let puppets = new_puppets::<3>();
     let kinds = [Restart::Permanent, Restart::Transient, Restart::Temporary];
@@ -286,20 +286,27 @@ async fn tree_converges_to_spec_after_random_failures() {
             tokio::time::sleep(rng.below(8) as u32 * MS).await;
         }
     }
-    // Let in-flight failures take effect first.
-    tokio::time::sleep(50 * MS).await;
-    wait_for_tree(&directory, &declared).await;
-    for (path, s) in &puppets {
-        let peak = s.stats.max_alive.load(SeqCst);
-        assert_eq!(peak, 1, "{path} ran {peak} times at once");
-        assert!(s.inbox.call(Duration::from_secs(5), Command::Ping).await.is_ok(), "{path}");
+
+    // An actor that answers has handled or lost every failure that was sent to it.
+    let started = Instant::now();
+    for (path, puppet) in &puppets {
+        while puppet.inbox.call(HANG_TIMEOUT, Command::Ping).await.is_err() {
+            assert!(started.elapsed() < HANG_TIMEOUT, "{path} does not answer");
+            tokio::time::sleep(MS).await;
+        }
     }
+    wait_for_tree(&directory, &declared).await;
+    for (path, puppet) in &puppets {
+        let peak = puppet.stats.max_alive.load(SeqCst);
+        assert_eq!(peak, 1, "{path} ran {peak} times at once");
+    }
+
     node.stop(None);
     handle.await.unwrap();
     assert!(puppets.iter().all(|(_, s)| s.stats.alive.load(SeqCst) == 0));
 }
 
-#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[tokio::test(start_paused = true)]
 async fn shutdown_drains_mailboxes_and_kills_hung_actors() {
     let (busy, stuck) = (PuppetHandle::new(), PuppetHandle::new());
     let inner = busy.clone();

@@ -14,7 +14,7 @@ use std::time::{Duration, Instant};
 use tokio::sync::oneshot;
 
 /// Ends a test that hangs. No test may depend on the speed of the machine.
-const HANG_TIMEOUT: Duration = Duration::from_secs(120);
+pub const HANG_TIMEOUT: Duration = Duration::from_secs(120);
 
 pub const MS: Duration = Duration::from_millis(1);
 
@@ -157,7 +157,7 @@ impl PuppetHandle {
     }
 }
 
-/// Waits until the live tree matches `declared`. Panics with the differences after 10 s.
+/// Waits until the live tree matches `declared`. Panics with the differences if it never does.
 pub async fn wait_for_tree(directory: &Directory, declared: &TreeSpec) {
     let started = Instant::now();
     loop {
