@@ -44,6 +44,15 @@ use view::{FakeControlLog, FakeView};
 /// The number of shards in test clusters, four per workload.
 const SHARDS: usize = 32;
 
+/// Ends a test that hangs. No test may depend on the speed of the machine.
+const HANG_TIMEOUT: Duration = Duration::from_secs(120);
+
+/// Yields until [`HANG_TIMEOUT`] has passed.
+fn attempts() -> impl Iterator<Item = ()> {
+    let started = std::time::Instant::now();
+    std::iter::from_fn(move || (started.elapsed() < HANG_TIMEOUT).then_some(()))
+}
+
 /// The built-in rules, which take longer to load than a node takes to start.
 static RULES: LazyLock<Arc<RuleSet>> = LazyLock::new(|| Arc::new(RuleSet::load(true, &[]).0));
 
@@ -110,7 +119,7 @@ impl TestCluster {
     fn findings(&self, node: u64) -> replication::ReplicaStorage {
         let dir = self.dir.path().join(format!("{node}"));
         std::fs::create_dir_all(&dir).unwrap();
-        for _ in 0..200 {
+        for () in attempts() {
             let fatal = FatalHandler::new(|e| panic!("{e}"));
             match replication::ReplicaStorage::open(&dir, "acme", fatal) {
                 Err(replication::Error::Store(store::Error::InUse { .. })) => {
@@ -150,7 +159,7 @@ impl TestCluster {
             rules: Arc::new(FixedValue(Arc::clone(&RULES))),
             budget: Budget::PerMillion(10.0),
             windows: Default::default(),
-            stall_timeout: Duration::from_secs(1),
+            stall_timeout: HANG_TIMEOUT,
             sources: SourceNames::default(),
             restored_findings: pipeline::recorder::load_open_findings(&store, &Default::default())
                 .unwrap(),
@@ -207,12 +216,13 @@ impl TestCluster {
         durability: Durability,
         sent: &mut SendProgress,
     ) -> bool {
-        self.send_as("firewall", log, to, durability, sent).await
+        self.send_within(HANG_TIMEOUT, log, to, durability, sent).await
     }
 
-    async fn send_as(
+    /// Like [`Self::send`], but gives up after `timeout` without progress.
+    async fn send_within(
         &self,
-        source: &str,
+        timeout: Duration,
         log: &[u8],
         to: &[u64],
         durability: Durability,
@@ -223,13 +233,13 @@ impl TestCluster {
             site: None,
             transport: &transport,
             nodes: to.iter().map(ToString::to_string).collect(),
-            source: source.into(),
+            source: "firewall".into(),
             durability,
             options: parsers::DecoderOptions {
                 reference_year: 2026,
                 ..parsers::DecoderOptions::default()
             },
-            timeout: Duration::from_secs(12),
+            timeout,
         };
         let mut rest = &log[sent.at.as_ref().map_or(0, |at| at.offset as usize)..];
         let read = |buffer: &mut Vec<u8>| -> Result<usize, ReadError> {
@@ -246,7 +256,7 @@ impl TestCluster {
 
     /// Opens the store of a killed node, once its actors have released it.
     fn store(&self, node: u64) -> Store {
-        for _ in 0..200 {
+        for () in attempts() {
             match Store::open(&self.path(node)) {
                 Err(store::Error::InUse { .. }) => std::thread::sleep(Duration::from_millis(20)),
                 opened => return opened.unwrap(),
@@ -412,7 +422,10 @@ async fn global_acknowledgement_requires_a_remote_replica() {
     cluster.log.0.lock().unwrap().owners.values_mut().for_each(|owner| *owner = 1);
     let log = log(300);
     let mut sent = SendProgress::default();
-    assert!(!cluster.send(&log, &[1], Durability::Global, &mut sent).await);
+    let several_attempts = 4 * limits::APPEND_TIMEOUT;
+    assert!(
+        !cluster.send_within(several_attempts, &log, &[1], Durability::Global, &mut sent).await
+    );
     assert_eq!(sent.counts.events, 0, "node 2 never ran");
     // A single node is a majority of its region. Then the other region comes up.
     assert!(cluster.send(&log, &[1], Durability::Region, &mut sent).await);

@@ -3,7 +3,7 @@
 use super::*;
 use crate::checkpoint_replication::part_len;
 use crate::lane::call;
-use crate::limits::{MAX_PART_STATE_BYTES, REPLICATION_TIMEOUT};
+use crate::limits::MAX_PART_STATE_BYTES;
 use crate::message::{DataRequest, DataResponse};
 use ::detection::features::FeatureBatch;
 use ::detection::window_fields::WindowField;
@@ -63,7 +63,7 @@ impl TestCluster {
 
     /// Waits until the replicas hold a checkpoint of node 1 that was captured after `at`.
     async fn wait_replicated_after(&self, at: Instant) {
-        for _ in 0..1_000 {
+        for () in attempts() {
             if self.log.0.lock().unwrap().sent.get(&1).is_some_and(|taken| *taken > at) {
                 return;
             }
@@ -75,7 +75,7 @@ impl TestCluster {
     async fn request(&self, node: u64, message: DataRequest) -> DataResponse {
         let transport = self.transport(&Identity::node("acme", "eu", "n-9").unwrap());
         let peer = Peer { node, region: String::new(), address: node.to_string() };
-        call(&transport, &peer, &message, REPLICATION_TIMEOUT).await.unwrap()
+        call(&transport, &peer, &message, HANG_TIMEOUT).await.unwrap()
     }
 
     /// Returns the node in the other region that holds the brute-forcing host's state, or the one
@@ -186,7 +186,7 @@ async fn operators_cannot_read_checkpoints() {
     for message in
         [DataRequest::CheckpointVersions, DataRequest::Fetch { workload: 0, after: None }]
     {
-        let response = call(&transport, &peer, &message, REPLICATION_TIMEOUT).await.unwrap();
+        let response = call(&transport, &peer, &message, HANG_TIMEOUT).await.unwrap();
         assert!(matches!(response, DataResponse::Refused(_)), "{response:?}");
     }
     node.kill().await;

@@ -35,8 +35,7 @@ async fn assert_explained(cluster: &TestCluster, id: domain::FindingId) {
     for node in ["1", "2"] {
         let request = DataRequest::Explain { id, budget: "10/million".into(), verify: true };
         let body = encode(&request, &[]).unwrap();
-        let response =
-            operator.call(node, 0, Lane::Data, body, Duration::from_secs(10)).await.unwrap();
+        let response = operator.call(node, 0, Lane::Data, body, HANG_TIMEOUT).await.unwrap();
         let DataResponse::Explained(verdicts) = decode_response(&response).unwrap() else {
             panic!()
         };
@@ -93,7 +92,7 @@ async fn remote_finding_is_explained_and_its_label_applied() {
     };
     let running = tokio::spawn(async move { feedback.run().await });
     let wait_for_bundle = async |labelled: bool| {
-        for _ in 0..400 {
+        for () in attempts() {
             let other = host.current().unwrap().id() != bundle.id();
             if other == labelled {
                 return store.view().unwrap().labels().unwrap();

@@ -2,7 +2,6 @@
 
 use super::*;
 use crate::hourly_counts::{HourlyCounts, history};
-use crate::limits::REPLICATION_TIMEOUT;
 use crate::message::{DataRequest, DataResponse};
 use actors::response::forecaster::{ForecastStore, OutlookQuery};
 use cluster::transport::Lane;
@@ -52,8 +51,7 @@ async fn operator_can_read_forecasts_and_counts() {
     let operator = cluster.transport(&Identity::operator("acme", "me").unwrap());
     let call = async |request: &DataRequest| {
         let body = crate::message::encode(request, &[]).unwrap();
-        let response =
-            operator.call("1", 0, Lane::Data, body, 10 * REPLICATION_TIMEOUT).await.unwrap();
+        let response = operator.call("1", 0, Lane::Data, body, HANG_TIMEOUT).await.unwrap();
         crate::message::decode_response(&response).unwrap()
     };
     let query = OutlookQuery { until: Some(HOUR + 1), ..OutlookQuery::default() };

@@ -23,7 +23,7 @@ async fn log_with_long_records_is_fully_ingested() {
     for log in [log.as_str(), log.trim_end(), &log[log.len() - 3_000_050..]] {
         let mut sent = SendProgress::default();
         let sending = cluster.send(log.as_bytes(), &[1], Durability::Local, &mut sent);
-        assert!(tokio::time::timeout(Duration::from_secs(60), sending).await.unwrap(), "{sent:?}");
+        assert!(tokio::time::timeout(HANG_TIMEOUT, sending).await.unwrap(), "{sent:?}");
         let max_record_bytes = limits::MAX_RECORD_BYTES;
         let options = parsers::DecoderOptions {
             reference_year: 2026,
@@ -63,7 +63,7 @@ async fn records_that_expand_when_parsed_reach_their_owner() {
     let log: String = (0..60).map(expanding_record).collect();
     let mut sent = SendProgress::default();
     let sending = cluster.send(log.as_bytes(), &[1], Durability::Local, &mut sent);
-    assert!(tokio::time::timeout(Duration::from_secs(60), sending).await.unwrap(), "{sent:?}");
+    assert!(tokio::time::timeout(HANG_TIMEOUT, sending).await.unwrap(), "{sent:?}");
     assert_eq!((sent.counts.events, sent.at.unwrap().offset), (60, log.len() as u64));
     for node in nodes {
         node.kill().await;

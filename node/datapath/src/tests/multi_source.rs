@@ -21,8 +21,8 @@ async fn count_rounds(dies_after: Option<usize>) -> usize {
         log
     });
     let transport = cluster.transport(&Identity::operator("acme", "me").unwrap());
-    let timeout = Duration::from_secs(30);
-    let mut client = IngestClient::new(&transport, vec!["1".into()], Durability::Region, timeout);
+    let mut client =
+        IngestClient::new(&transport, vec!["1".into()], Durability::Region, HANG_TIMEOUT);
     let mut rounds = 0;
     while logs.iter().any(client::LogBuffer::is_ready) {
         let failing = async {

@@ -84,8 +84,8 @@ async fn by_nodes(logs: &[PathBuf], bundle: Arc<Bundle>, nodes: &[(u64, &str)]) 
     let transport = cluster.transport(&Identity::operator("acme", "me").unwrap());
     // The second pass has nothing left to analyze.
     for _ in 0..2 {
-        let (nodes, timeout) = (vec!["1".to_owned()], Duration::from_secs(12));
-        let mut client = IngestClient::new(&transport, nodes, Durability::Local, timeout);
+        let nodes = vec!["1".to_owned()];
+        let mut client = IngestClient::new(&transport, nodes, Durability::Local, HANG_TIMEOUT);
         let open = |path: &PathBuf| {
             let source = path.display().to_string();
             let mut log = client::LogBuffer::new(source, &options(), SendProgress::default());
