@@ -515,7 +515,7 @@ fn ensemble_child(
         let actor = EnsembleActor {
             budget: deps.budget,
             progress_timeout: deps.stall_timeout,
-            breaker: breaker::BreakerConfig::default(),
+            breaker: breaker_config(deps.stall_timeout),
             detectors: shard.detectors.clone(),
             disabled: Arc::clone(&deps.disabled_models),
             findings: findings.clone(),
@@ -524,6 +524,17 @@ fn ensemble_child(
         };
         (actor, inbox.clone())
     })
+}
+
+/// Returns breaker settings that are as patient as `stall_timeout`. With a fixed limit for slow
+/// calls, the findings of a file would depend on how busy the machine is.
+fn breaker_config(stall_timeout: Duration) -> breaker::BreakerConfig {
+    let defaults = breaker::BreakerConfig::default();
+    breaker::BreakerConfig {
+        slow_call: stall_timeout * 5 / 6,
+        probe_timeout: defaults.probe_timeout.max(stall_timeout),
+        ..defaults
+    }
 }
 
 fn features_child(shard: &ShardInboxes, deps: &PipelineDeps) -> Child {

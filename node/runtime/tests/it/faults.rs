@@ -310,6 +310,37 @@ async fn faulty_detectors_are_bypassed_within_100_ms() {
     }
 }
 
+/// Injects no fault, but delays each batch of the forest, as a busy machine does.
+struct SlowForest;
+
+impl Buggify for SlowForest {
+    fn fires(&self, point: &'static str) -> bool {
+        if point == fault_points(DetectorKind::Forest)[ERROR.0] {
+            std::thread::sleep(LIVE_STALL_TIMEOUT);
+        }
+        false
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn slow_detector_keeps_its_vote_on_finite_input() {
+    // A breaker opens after ten slow batches at the earliest, and this log has about thirty.
+    let log = std::io::Cursor::new(FLOWS.log(8_000));
+    let request = RunRequest {
+        readers: vec![("flows".into(), Box::new(log))],
+        bundle: Some(bundle(FLOWS).await),
+        shards: 1,
+        buggify: Arc::new(SlowForest),
+        ..request(Vec::new())
+    };
+
+    let (_stop, stopped) = watch::channel(false);
+    let report = run(request, stopped, |_| {}).await.unwrap();
+
+    assert_eq!(report.verdicts.by_voters, 8_000);
+    assert_eq!(missing(&report, DetectorKind::Forest, &[Absence::BreakerOpen]), 0);
+}
+
 fn path_of(detector: DetectorKind) -> String {
     format!("node/detection/shard[0]/detectors/{}", detector.name())
 }
