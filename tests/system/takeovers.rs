@@ -9,7 +9,7 @@ use crate::support::logs::START;
 use crate::support::nodes::{Layout, NodeProcesses};
 use crate::support::ports::reserve_ports;
 use crate::support::queries::{leader, site_owner};
-use crate::support::wait::until;
+use crate::support::wait::{settle_all, until};
 use std::net::Ipv4Addr;
 use std::thread::sleep;
 use std::time::{Duration, Instant};
@@ -39,13 +39,13 @@ fn a_killed_leader_is_replaced_within_3500_ms_over_wan() {
 }
 
 #[test]
-#[ignore = "it measures: four minutes alone"]
+#[ignore = "it measures: six minutes alone"]
 fn all_workloads_fail_over_within_five_seconds() {
     measure_region_failover(LAN, Duration::from_secs(5));
 }
 
 #[test]
-#[ignore = "it measures: five minutes alone"]
+#[ignore = "it measures: six minutes alone"]
 fn all_workloads_fail_over_within_ten_seconds_over_wan() {
     measure_region_failover(WAN, Duration::from_secs(10));
 }
@@ -149,6 +149,9 @@ fn measure_region_failover(layout: Layout, limit: Duration) {
     let nodes = NodeProcesses::launch(dir, reserve_ports(), layout);
     let (mut owned, mut served) = (Vec::new(), Vec::new());
     for round in 0..REGION_KILLS {
+        // A node that has failed repeatedly needs longer to regain the trust of its peers. Until
+        // then, another kill would leave the cluster without a quorum of trusted voters.
+        settle_all(dir);
         let before = wait_until_home(dir);
         let leads = until("there is a leader", || leader(dir));
         let mut others = nodes.names().iter().filter(|n| **n != leads);
