@@ -156,6 +156,9 @@ impl Coordinator {
     pub fn on_heartbeat(&mut self, now: Duration, from: u64, beat: Heartbeat) -> bool {
         let mut changes = Vec::new();
         self.detector.heartbeat(now, from, &mut changes);
+        if self.detector.is_damped(from) && self.is_needed_for_failover(now, from) {
+            self.detector.end_damping(from, &mut changes);
+        }
         if changes.iter().any(|change| change.from == Liveness::Dead) {
             self.recovered_at.insert(from, now);
         }
@@ -174,6 +177,19 @@ impl Coordinator {
         let beat = Heartbeat { load: beat.load.bounded(), ..beat };
         self.heartbeats.insert(from, ReceivedHeartbeat { at: now, beat });
         changed || !changes.is_empty()
+    }
+
+    /// Returns whether `peer` is a voter, another node is falling silent, and too few voters trust
+    /// each other to agree on that failure. Flap damping must then yield: it protects against
+    /// needless moves, but here it would hold back a necessary one for up to half a minute.
+    ///
+    /// This holds before the silent node is declared dead, so the quorum never lapses.
+    fn is_needed_for_failover(&self, now: Duration, peer: u64) -> bool {
+        let overdue: BTreeSet<Subject> = self.detector.overdue().map(Subject::Node).collect();
+
+        self.agreement.voters().contains(&Subject::Node(peer))
+            && !overdue.is_empty()
+            && !self.agreement.has_healthy_quorum_without(now, &overdue)
     }
 
     fn log_changes(&self, changes: &[LivenessChange]) {
@@ -253,3 +269,6 @@ impl Coordinator {
         node == self.me || self.detector.state(node) == Some(Liveness::Alive)
     }
 }
+
+#[cfg(test)]
+mod tests;

@@ -55,6 +55,13 @@ pub struct FailureReport {
     pub dead: BTreeSet<Subject>,
 }
 
+impl FailureReport {
+    /// Counts the `subjects` that the voter hears, including itself.
+    fn count_heard<'a>(&self, subjects: impl Iterator<Item = &'a Subject>) -> usize {
+        subjects.filter(|subject| **subject == self.voter || !self.dead.contains(subject)).count()
+    }
+}
+
 /// The reason why a report or a voter set was rejected.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum Error {
@@ -159,8 +166,16 @@ impl FailureAgreement {
 
     /// Returns whether a majority of the voters is neither deaf nor silent.
     pub fn has_healthy_quorum(&self, now: Duration) -> bool {
-        let reports = self.voters.iter().filter_map(|voter| self.fresh_report(now, voter));
-        reports.filter(|report| !self.is_deaf(report)).count() >= self.majority()
+        self.has_healthy_quorum_without(now, &BTreeSet::new())
+    }
+
+    /// Returns whether the quorum would be healthy if the `lost` subjects were dead.
+    pub fn has_healthy_quorum_without(&self, now: Duration, lost: &BTreeSet<Subject>) -> bool {
+        let remaining = || self.voters.difference(lost);
+        let healthy = remaining()
+            .filter_map(|voter| self.fresh_report(now, voter))
+            .filter(|report| report.count_heard(remaining()) >= self.majority());
+        healthy.count() >= self.majority()
     }
 
     fn majority(&self) -> usize {
@@ -186,8 +201,7 @@ impl FailureAgreement {
 
     /// Returns whether the voter hears fewer than a majority, counting itself.
     fn is_deaf(&self, report: &FailureReport) -> bool {
-        let hears = |v: &&Subject| **v == report.voter || !report.dead.contains(*v);
-        self.voters.iter().filter(hears).count() < self.majority()
+        report.count_heard(self.voters.iter()) < self.majority()
     }
 }
 

@@ -153,6 +153,31 @@ impl FailureDetector {
         }
     }
 
+    /// Returns whether only flap damping keeps the peer dead: its heartbeats arrive steadily.
+    pub fn is_damped(&self, peer: u64) -> bool {
+        self.peers.get(&peer).is_some_and(Peer::is_damped)
+    }
+
+    /// Declares a [damped](Self::is_damped) peer alive. Other peers are not affected.
+    pub fn end_damping(&mut self, peer: u64, changes: &mut Vec<LivenessChange>) {
+        let Some(entry) = self.peers.get_mut(&peer).filter(|entry| entry.is_damped()) else {
+            return;
+        };
+        entry.end_damping(self.uptime);
+
+        let phi = entry.phi(self.uptime, &self.config);
+        changes.push(LivenessChange { peer, from: Liveness::Dead, to: Liveness::Alive, phi });
+    }
+
+    /// Returns the peers whose heartbeats are overdue. With the default configuration, a peer is
+    /// overdue for more than one heartbeat interval before it is declared dead.
+    pub fn overdue(&self) -> impl Iterator<Item = u64> + '_ {
+        self.peers
+            .iter()
+            .filter(|(_, peer)| !peer.is_on_time(self.uptime, &self.config))
+            .map(|(id, _)| *id)
+    }
+
     /// Returns `-log10` of the probability that the peer's heartbeat is at least this late.
     pub fn phi(&self, now: Duration, peer: u64) -> Option<f64> {
         self.peers.get(&peer).map(|p| p.phi(self.uptime_at(now), &self.config))

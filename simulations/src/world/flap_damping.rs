@@ -1,8 +1,8 @@
 //! The harness's own model of the failure detector's flap damping, used to extend liveness bounds.
 //!
 //! A node that repeatedly fell silent must send more heartbeats before it is trusted again, so that
-//! flapping links do not move workloads back and forth. If no voter can be spared, no failure can
-//! be committed during that time.
+//! flapping links do not move workloads back and forth. The model gives an upper bound on that
+//! time: the coordinator trusts a voter sooner if a failover depends on it.
 
 use super::VirtualWorld;
 use crate::plan::Micros;

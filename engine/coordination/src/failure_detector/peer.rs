@@ -80,6 +80,19 @@ impl Peer {
         self.state = self.state.max(now);
     }
 
+    /// Returns whether the peer would be alive again had it not failed repeatedly.
+    pub(super) fn is_damped(&self) -> bool {
+        self.state == Liveness::Dead && self.streak >= DEAD_RECOVERY_BEATS
+    }
+
+    /// Trusts the peer early. Its next failure repeats the penalty instead of doubling it, as it
+    /// would if the peer had stayed dead.
+    pub(super) const fn end_damping(&mut self, uptime: Duration) {
+        self.state = Liveness::Alive;
+        self.recovered_at = uptime;
+        self.falls = self.falls.saturating_sub(1);
+    }
+
     /// Restarts the grace period after an observer pause, during which silence meant nothing.
     pub(super) fn grant_grace(&mut self, uptime: Duration) {
         (self.silent_from, self.beating) = (uptime + GRACE_PERIOD, false);
