@@ -2,31 +2,37 @@
 
 use super::*;
 use crate::client::{self, IngestClient};
+use crate::message::SiteChoice;
 
 const SOURCES: [&str; 3] = ["a", "b", "c"];
 
+/// Returns a finished log with this text for each source.
+fn buffers(text: &[u8]) -> [client::LogBuffer; 3] {
+    let options =
+        parsers::DecoderOptions { reference_year: 2026, ..parsers::DecoderOptions::default() };
+    SOURCES.map(|source| {
+        let mut log = client::LogBuffer::new(source.into(), &options, SendProgress::default());
+        log.push(text);
+        log.end(true);
+        log
+    })
+}
+
 /// Sends logs that interleave every few seconds, killing node 2 after `dies_after` rounds. Returns
 /// the number of rounds.
-async fn count_rounds(dies_after: Option<usize>) -> usize {
+async fn count_rounds(dies_after: usize) -> usize {
     let cluster = TestCluster::new(&[(1, "eu"), (2, "eu"), (3, "eu")]);
     let (one, mut two) = (cluster.start(1).await, Some(cluster.start(2).await));
     let three = cluster.start(3).await;
-    let options =
-        parsers::DecoderOptions { reference_year: 2026, ..parsers::DecoderOptions::default() };
     let text = log(6_000);
-    let mut logs = SOURCES.map(|source| {
-        let mut log = client::LogBuffer::new(source.into(), &options, SendProgress::default());
-        log.push(&text);
-        log.end(true);
-        log
-    });
+    let mut logs = buffers(&text);
     let transport = cluster.transport(&Identity::operator("acme", "me").unwrap());
     let mut client =
         IngestClient::new(&transport, vec!["1".into()], Durability::Region, HANG_TIMEOUT);
     let mut rounds = 0;
     while logs.iter().any(client::LogBuffer::is_ready) {
         let failing = async {
-            let Some(two) = two.take_if(|_| dies_after == Some(rounds)) else { return };
+            let Some(two) = two.take_if(|_| dies_after == rounds) else { return };
             two.kill().await;
             tokio::time::sleep(Duration::from_millis(300)).await;
             let mut state = cluster.log.0.lock().unwrap();
@@ -54,12 +60,37 @@ async fn count_rounds(dies_after: Option<usize>) -> usize {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn interleaved_logs_fill_requests() {
-    assert_eq!(count_rounds(None).await, 5);
+    let cluster = TestCluster::new(&[(1, "eu"), (2, "eu")]);
+    cluster.log.0.lock().unwrap().sites.insert("eu", 1);
+    let nodes = [cluster.start(1).await, cluster.start(2).await];
+
+    let transport = cluster.transport(&Identity::operator("acme", "me").unwrap());
+    let mut client = IngestClient::new(&transport, Vec::new(), Durability::Region, HANG_TIMEOUT);
+    let site = SiteChoice { site: "eu".into(), is_replay: false, sorted_until: BTreeMap::new() };
+    client.set_destination(vec!["1".into()], Some(site));
+
+    // A request for a site is repeated unchanged after a timeout, so the number of accepted
+    // requests does not depend on speed.
+    let mut logs = buffers(&log(6_000));
+    let mut accepted = 0;
+    while logs.iter().any(client::LogBuffer::is_ready) {
+        let round = client.send_round(&mut logs.each_mut()).await.unwrap();
+        assert_eq!(round.refused, []);
+        accepted += usize::from(!round.advanced.is_empty());
+    }
+
+    assert_eq!(accepted, 5);
+    for log in &logs {
+        assert_eq!(log.sent.analyzed_by.values().sum::<u64>(), 6_000);
+    }
+    for node in nodes {
+        node.kill().await;
+    }
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn partially_failed_request_counts_once() {
     for after in [0, 2] {
-        assert!(count_rounds(Some(after)).await > 5, "the logs were sent separately");
+        assert!(count_rounds(after).await > 5, "the logs were sent separately");
     }
 }

@@ -6,6 +6,7 @@ mod nodes;
 use admin::actor_admin::fetch_actors;
 use admin::actor_admin::message::{ActorAdminRequest, NodeActors};
 use cluster::replication::TriageUpdate;
+use cluster::transport::Transport;
 use coordination::findings::TriageStatus;
 use domain::{Classification, Timestamp};
 use nodes::{LONG_TIMEOUT, TestCluster, TestNode, send};
@@ -170,6 +171,27 @@ async fn listing_nine_nodes_takes_under_100_ms() {
     assert!(median < Duration::from_millis(100), "{median:?}");
 }
 
+/// Lists actors until all nodes but the `stopped` ones have answered. A listing waits only briefly
+/// for each node, and reports one that is slower as unreachable.
+async fn complete_listing(
+    operator: &Transport,
+    address: &str,
+    request: &ActorAdminRequest,
+    stopped: &[&str],
+) -> Vec<NodeActors> {
+    let start = Instant::now();
+    loop {
+        let listing = fetch_actors(operator, address, request, LONG_TIMEOUT).await.unwrap();
+        let unreachable: Vec<&str> =
+            listing.iter().filter(|node| node.actors.is_err()).map(|node| &*node.node).collect();
+        if unreachable == stopped {
+            return listing;
+        }
+        assert!(start.elapsed() < LONG_TIMEOUT, "unreachable: {unreachable:?}");
+        tokio::time::sleep(Duration::from_millis(100)).await;
+    }
+}
+
 /// Checks the actor listings of a nine-node cluster. Returns the median time of a full listing.
 async fn list_actors_of_nine_nodes() -> Duration {
     let cluster = TestCluster::new();
@@ -182,7 +204,7 @@ async fn list_actors_of_nine_nodes() -> Duration {
     let (mut times, mut listing_by_node) = (Vec::new(), Vec::new());
     for node in &nodes {
         let start = Instant::now();
-        listing_by_node = fetch_actors(&operator, &node.address, &all, LONG_TIMEOUT).await.unwrap();
+        listing_by_node = complete_listing(&operator, &node.address, &all, &[]).await;
         times.push(start.elapsed());
         assert_eq!(listing_by_node.len(), 9);
     }
@@ -199,14 +221,10 @@ async fn list_actors_of_nine_nodes() -> Duration {
     }
     // A stopped node is listed with an error. Querying one node by name returns its states.
     nodes.pop().unwrap().shutdown().await;
-    let listing_by_node =
-        fetch_actors(&operator, &nodes[3].address, &all, LONG_TIMEOUT).await.unwrap();
-    let gone: Vec<&str> =
-        listing_by_node.iter().filter(|n| n.actors.is_err()).map(|n| &*n.node).collect();
-    assert_eq!(gone, ["ap-3"]);
+    let listing_by_node = complete_listing(&operator, &nodes[3].address, &all, &["ap-3"]).await;
+    assert_eq!(listing_by_node.len(), 9);
     let one = ActorAdminRequest::ListCluster { node: Some("us-2".into()), states: true };
-    let listing_by_node =
-        fetch_actors(&operator, &nodes[0].address, &one, LONG_TIMEOUT).await.unwrap();
+    let listing_by_node = complete_listing(&operator, &nodes[0].address, &one, &[]).await;
     let actors = listing_by_node[0].actors.as_ref().unwrap();
     let state = |path: &str| actors.iter().find(|a| a.path == path).unwrap().state.clone().unwrap();
     assert!(state("node/cluster/coordinator").contains("\"workloads\""));
