@@ -15,8 +15,8 @@ use node::bootstrap::{
 };
 use std::collections::BTreeSet;
 use std::path::Path;
-use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
+use std::sync::{Arc, Mutex};
 use std::thread::sleep;
 use std::time::{Duration, Instant};
 
@@ -44,6 +44,8 @@ fn two_hundred_kills_lose_nothing_acknowledged() {
 #[derive(Default)]
 struct WriteProgress {
     acknowledged: [AtomicU64; CLIENTS],
+    /// The latest time at which a request was sent that has since been acknowledged.
+    latest_sent: Mutex<Option<Instant>>,
     stop: AtomicBool,
 }
 
@@ -69,6 +71,11 @@ impl WriteLoad {
     /// Returns each client's number of acknowledged writes.
     pub fn acknowledged(&self) -> [u64; CLIENTS] {
         self.progress.all()
+    }
+
+    /// Returns whether a request that was sent after `time` has been acknowledged.
+    pub fn has_written_since(&self, time: Instant) -> bool {
+        *self.progress.latest_sent.lock().unwrap() > Some(time)
     }
 
     pub fn assert_running(&self) {
@@ -174,8 +181,13 @@ async fn write(
         let request = CommandRequest { client: id, sequence, command };
         let proposal = ControlRequest::Propose(Box::new(request));
         for turn in n.. {
+            let sent = Instant::now();
             match call(links, &nodes[turn % nodes.len()], &proposal, REQUEST_TIMEOUT).await {
-                Ok(ControlResponse::Reply(CommandReply::Done)) => break,
+                Ok(ControlResponse::Reply(CommandReply::Done)) => {
+                    let mut latest_sent = progress.latest_sent.lock().unwrap();
+                    *latest_sent = latest_sent.max(Some(sent));
+                    break;
+                }
                 Ok(ControlResponse::Reply(other)) => panic!("{name}: {other:?}"),
                 _ => tokio::time::sleep(Duration::from_millis(20)).await,
             }

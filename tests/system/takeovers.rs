@@ -9,7 +9,7 @@ use crate::support::logs::START;
 use crate::support::nodes::{Layout, NodeProcesses};
 use crate::support::ports::reserve_ports;
 use crate::support::queries::{leader, site_owner};
-use crate::support::wait::{settle_all, until};
+use crate::support::wait::until;
 use std::net::Ipv4Addr;
 use std::thread::sleep;
 use std::time::{Duration, Instant};
@@ -125,10 +125,8 @@ fn measure_leader_failover(layout: Layout, limit: Duration) {
         sleep(Duration::from_secs(3));
         let killed = until("there is a leader", || leader(dir));
         nodes.kill(&killed);
-        let (since, before) = (Instant::now(), load.acknowledged());
-        // A client's next acknowledgement may have been sent before the kill, but the one after it
-        // was requested later.
-        while !before.iter().zip(load.acknowledged()).any(|(before, now)| now >= before + 2) {
+        let since = Instant::now();
+        while !load.has_written_since(since) {
             load.assert_running();
             sleep(Duration::from_millis(1));
         }
@@ -149,9 +147,6 @@ fn measure_region_failover(layout: Layout, limit: Duration) {
     let nodes = NodeProcesses::launch(dir, reserve_ports(), layout);
     let (mut owned, mut served) = (Vec::new(), Vec::new());
     for round in 0..REGION_KILLS {
-        // A node that has failed repeatedly needs longer to regain the trust of its peers. Until
-        // then, another kill would leave the cluster without a quorum of trusted voters.
-        settle_all(dir);
         let before = wait_until_home(dir);
         let leads = until("there is a leader", || leader(dir));
         let mut others = nodes.names().iter().filter(|n| **n != leads);
