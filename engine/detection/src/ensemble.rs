@@ -260,7 +260,10 @@ pub fn tails(votes: &[Vote; 3], labelled: Option<f32>) -> Tails {
 /// Sets the verdict's severity, and flags it if a rule reaches `min_severity` (see
 /// [`min_rule_severity`]). Called again when a correlation adds a hit.
 pub fn finalize_verdict(verdict: &mut Verdict, threshold: f32, min_severity: Severity) {
-    let by_voters = verdict.source == VerdictSource::Ml && verdict.flagged;
+    // After the first call, the flag may be a rule's. The score holds the models' own decision,
+    // because it is always on the same side of the threshold as their vote.
+    let by_voters =
+        verdict.source == VerdictSource::Ml && verdict.flagged && verdict.score >= threshold;
     let ml = match verdict.score - threshold {
         _ if !by_voters => Severity::Informational,
         over if over < LOW_MARGIN => Severity::Low,
@@ -396,6 +399,10 @@ mod tests {
                 inputs: 0,
             };
             finalize_verdict(&mut v, 5.0, min_severity);
+
+            let once = v.clone();
+            finalize_verdict(&mut v, 5.0, min_severity);
+            assert_eq!(v, once, "a second call changed the verdict");
             (v.flagged, v.severity)
         };
         use Severity::{Critical, High, Informational, Low, Medium};
@@ -407,6 +414,7 @@ mod tests {
         assert_eq!(finalize(vec![hit(Low)], VerdictSource::Rules, false, 0.0), (false, Low));
         assert_eq!(finalize(vec![hit(Medium)], VerdictSource::Rules, false, 0.0), (true, Medium));
         assert_eq!(finalize(vec![], VerdictSource::Ml, false, 2.0), (false, Informational));
+        assert_eq!(finalize(vec![hit(Medium)], VerdictSource::Ml, false, 2.0), (true, Medium));
         assert_eq!(finalize(vec![], VerdictSource::Ml, true, 5.5), (true, Low));
         assert_eq!(finalize(vec![], VerdictSource::Ml, true, 9.0), (true, High));
         assert_eq!(finalize(vec![hit(High)], VerdictSource::Ml, true, 5.5), (true, Critical));
