@@ -9,8 +9,9 @@ use super::sketch::{DistinctSketch, RotatingWindow};
 use super::source_state::{HOUR, TEN_MINUTES};
 use crate::window_fields::{WindowField as W, WindowValues};
 use domain::event::{AuthActivity, AuthOutcome, Authentication};
-use domain::{Event, Timestamp};
+use domain::{Event, Host, Timestamp};
 use serde::{Deserialize, Serialize};
+use std::net::IpAddr;
 
 /// Minimum observation time before an account's hours count: nearly a day.
 const MIN_OBSERVED_SECONDS: f64 = 20.0 * 3_600.0;
@@ -148,6 +149,20 @@ fn decay(risk: f32, elapsed_secs: f64) -> f32 {
     risk * (-elapsed_secs.max(0.0) / RISK_HALF_LIFE).exp2() as f32
 }
 
+/// Returns whether a logon says nothing about a person's habits: it has a loopback or link-local
+/// source, or belongs to a Windows machine account.
+fn is_local_or_automatic(event: &Event) -> bool {
+    let is_local = event.src.as_ref().is_some_and(|source| match source.host {
+        Host::Ip(IpAddr::V4(address)) => address.is_loopback() || address.is_link_local(),
+        Host::Ip(IpAddr::V6(address)) => address.is_loopback() || address.is_unicast_link_local(),
+        Host::Name(_) => false,
+    });
+    let is_machine = event.origin.product == "windows"
+        && event.user.as_ref().is_some_and(|name| name.ends_with('$'));
+
+    is_local || is_machine
+}
+
 /// Returns the hour of the day in UTC.
 pub fn hour_of_day(time: Timestamp) -> usize {
     time.secs().div_euclid(3_600).rem_euclid(24) as usize
@@ -231,7 +246,7 @@ impl AccountState {
         site: &mut SiteNovelty,
         window: &mut WindowValues,
     ) {
-        if auth.is_scheduled() {
+        if auth.is_scheduled() || is_local_or_automatic(event) {
             return;
         }
         let success = auth.outcome == AuthOutcome::Success;
@@ -362,7 +377,7 @@ mod tests {
     use super::*;
     use domain::event::Origin;
     use domain::event::Value;
-    use domain::{Body, Endpoint, Host};
+    use domain::{Body, Endpoint};
 
     fn logon(secs: f64, src: &str, dst: &str) -> Event {
         let time = Timestamp::from_secs_f64(secs).unwrap();
@@ -388,6 +403,25 @@ mod tests {
         let Body::Authentication(auth) = &event.body else { panic!("not a logon") };
         account.observe(event, auth, false, site, &mut window);
         window
+    }
+
+    #[test]
+    fn local_and_machine_logons_add_no_risk() {
+        let mut settled = AccountState::default();
+        for visit in 0..40 {
+            observe(&mut settled, &logon(f64::from(visit) * 600.0, "10.0.0.5", "10.0.1.1"));
+        }
+        let risk = |event: &Event| observe(&mut { settled }, event).get(W::AuthAccountRisk);
+
+        let mut remote = logon(30_000.0, "10.0.0.6", "10.0.1.2");
+        assert!(risk(&remote) > 0.0);
+        for source in ["127.0.0.1", "::1", "169.254.3.4", "fe80::1"] {
+            assert_eq!(risk(&logon(30_000.0, source, "10.0.1.2")), 0.0, "{source}");
+        }
+
+        remote.origin = Origin::new("windows", "security");
+        remote.user = Some("DC1$".into());
+        assert_eq!(risk(&remote), 0.0);
     }
 
     #[test]
