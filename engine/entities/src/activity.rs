@@ -11,6 +11,7 @@ use domain::entropy::mix64;
 use domain::event::{AuthActivity, Authentication, Dns, Flow};
 use domain::{Endpoint, Event};
 use serde::{Deserialize, Serialize};
+use std::net::Ipv4Addr;
 
 /// SSH, Windows RPC, SMB, RDP, VNC and WinRM.
 const ADMIN_PORTS: [u16; 7] = [22, 135, 445, 3_389, 5_900, 5_985, 5_986];
@@ -49,6 +50,18 @@ fn service(endpoint: &Endpoint) -> u64 {
 
 fn text_hash(text: Option<&str>) -> u64 {
     mix64(hash_bytes(text.unwrap_or_default().as_bytes()))
+}
+
+/// Returns whether `name` asks for the name of an address, as a server does for each new client.
+/// Other names under the reverse zones do not count, because their labels can carry data.
+fn is_reverse_lookup(name: &str) -> bool {
+    let name = name.trim_end_matches('.');
+    if let Some(octets) = name.strip_suffix(".in-addr.arpa") {
+        return octets.parse::<Ipv4Addr>().is_ok();
+    }
+    let Some(nibbles) = name.strip_suffix(".ip6.arpa") else { return false };
+    let is_nibble = |label: &str| matches!(label.as_bytes(), [digit] if digit.is_ascii_hexdigit());
+    nibbles.split('.').count() == 32 && nibbles.split('.').all(is_nibble)
 }
 
 fn megabytes(bytes: Option<u64>) -> f32 {
@@ -276,6 +289,9 @@ impl Update<'_> {
 
     /// Counts a DNS query of the host.
     pub(crate) fn query(&mut self, dns: &Dns, name: &str) {
+        if is_reverse_lookup(name) {
+            return;
+        }
         let domain = hash_bytes(zone(name).as_bytes());
         if dns.rcode.as_deref() == Some("NXDOMAIN") {
             self.count_new(host::NEW_MISSING_DOMAINS, Key::MissingDomain, domain);

@@ -271,6 +271,26 @@ fn outbound_ssh_creates_no_profile_for_its_server() {
 }
 
 #[test]
+fn reverse_lookups_are_no_tunnel_unless_they_carry_data() {
+    let alerts = |name: fn(i64) -> String| {
+        let query = |n| {
+            let query = Some(name(n).into());
+            let dns = Dns { query, rcode: Some("NOERROR".into()), ..Dns::default() };
+            event(34, n / 10, HOST, ("10.0.1.2", 53), Body::Dns(Box::new(dns)))
+        };
+        let mut monitor = Monitor::default();
+        run(&mut monitor, 0..35);
+        subjects(&feed(&mut monitor, (0..500).map(query).collect()))
+    };
+
+    assert_eq!(alerts(|n| format!("{}.{}.51.198.in-addr.arpa", n % 250, n / 250)), []);
+    assert_eq!(
+        alerts(|n| format!("a{n}b7c9d1e3f5g7h9.100.51.198.in-addr.arpa")),
+        [(HOST.into(), FindingClass::DnsTunnel)]
+    );
+}
+
+#[test]
 fn host_that_answers_netbios_is_no_resolver() {
     let query = |hour, n: i64, src, dst| {
         let query = Some(format!("a{n}b7c9d1e3f5g7h9.tunnel.test").into());
