@@ -155,6 +155,8 @@ fn requests_through_a_proxy_are_a_beacon_if_the_name_is_external() {
         ("app.example.com", "/", header("X-FORWARDED-FOR"), 0),
         ("app.corp.local", "http://app.corp.local/", Value::Null, 0),
         ("nas.home.arpa", "http://nas.home.arpa/", Value::Null, 0),
+        ("ctldl.windowsupdate.com", "http://ctldl.windowsupdate.com/", Value::Null, 0),
+        ("windowsupdate.com.example.com", "http://windowsupdate.com.example.com/", Value::Null, 1),
         ("captive.apple.com", "http://captive.apple.com/", Value::Null, 0),
     ] {
         assert_eq!(detect(&requests(host, uri, &fields), &[]).len(), incidents, "{host} {uri}");

@@ -339,6 +339,8 @@ detection:
       - ping.archlinux.org
       - www.msftconnecttest.com
       - www.msftncsi.com
+  filter_vendor: # a forged name does not hide the connections from the rules for flows
+    window.dst.vendor_service: 1
   filter_relay: # proxies relay for their clients, and monitoring systems poll external services
     window.src.role:
       - 3
@@ -379,6 +381,8 @@ detection:
     window.pair.interval|lte: 1800
   filter_popular: # widely installed software that contacts its vendor
     window.dst.followers|gte: 0.1
+  filter_vendor: # a forged name does not hide the connections from the rules for flows
+    window.dst.vendor_service: 1
   filter_relay: # proxies relay for their clients, and monitoring systems poll external services
     window.src.role:
       - 3

@@ -190,6 +190,8 @@ window_fields! {
     AuthNewCountryForUser "auth.new_country_for_user"
         "1 if the account has not logged on from this country in 30 days, but from another one on \
          an earlier day",
+    DstVendorService "dst.vendor_service"
+        "1 if the server name belongs to a well-known vendor's update or telemetry service",
 }
 
 impl WindowField {

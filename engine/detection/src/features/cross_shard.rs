@@ -336,7 +336,7 @@ impl CrossShardState {
 
     /// Sets the prevalence of a server name, and whether the request leaves the organization.
     fn update_name(&mut self, event: &Event, from: u64, owner: u64, window: &mut WindowValues) {
-        use super::server_names::{is_internal, owner_zone};
+        use super::server_names::{is_internal, is_vendor_service, owner_zone};
         let Some(name) = event.server_name() else { return };
         if event.is_dst_internal() && (!event.is_proxied() || is_internal(name)) {
             return;
@@ -348,6 +348,7 @@ impl CrossShardState {
         prevalence.add(from, event.time);
         window.set(W::DstFollowers, prevalence.share(&site));
         window.set(W::DstExternalName, 1.0);
+        window.set(W::DstVendorService, f32::from(is_vendor_service(name)));
     }
 
     fn update_dns(

@@ -31,6 +31,45 @@ const SHARED_DOMAINS: [&str; 20] = [
     "workers.dev",
 ];
 
+/// Domains that operating systems and browsers poll for updates, telemetry and certificate status.
+/// No domain under which customers can host content belongs here.
+const VENDOR_DOMAINS: &[&str] = &[
+    "addons.mozilla.org",
+    "api.snapcraft.io",
+    "appstream.ubuntu.com",
+    "archive.ubuntu.com",
+    "aus5.mozilla.org",
+    "cdn.mozilla.net",
+    "changelogs.ubuntu.com",
+    "clientservices.googleapis.com",
+    "daisy.ubuntu.com",
+    "data.microsoft.com",
+    "dl.fedoraproject.org",
+    "esm.ubuntu.com",
+    "gvt1.com",
+    "gvt2.com",
+    "lencr.org",
+    "metaservices.microsoft.com",
+    "mp.microsoft.com",
+    "ocsp.digicert.com",
+    "ocsp.globalsign.com",
+    "ocsp.godaddy.com",
+    "ocsp.sectigo.com",
+    "odrs.gnome.org",
+    "officecdn.microsoft.com",
+    "packages.microsoft.com",
+    "safebrowsing.googleapis.com",
+    "security.debian.org",
+    "security.ubuntu.com",
+    "services.mozilla.com",
+    "telemetry.microsoft.com",
+    "telemetry.mozilla.org",
+    "update.googleapis.com",
+    "update.microsoft.com",
+    "weather.microsoft.com",
+    "windowsupdate.com",
+];
+
 fn is_listed(list: &[&str], domain: &str) -> bool {
     list.iter().any(|it| it.eq_ignore_ascii_case(domain))
 }
@@ -45,4 +84,12 @@ pub(super) fn is_internal(name: &str) -> bool {
 /// nothing about one of its customers.
 pub(super) fn owner_zone(name: &str) -> &str {
     if is_listed(&SHARED_DOMAINS, rows::registered_domain(name)) { name } else { rows::zone(name) }
+}
+
+/// Returns whether a name belongs to a vendor's update or telemetry service. A large network learns
+/// that from the name's popularity, but a small one has too few hosts.
+pub(super) fn is_vendor_service(name: &str) -> bool {
+    let name = name.trim_end_matches('.');
+    std::iter::successors(Some(name), |domain| Some(domain.split_once('.')?.1))
+        .any(|domain| is_listed(VENDOR_DOMAINS, domain))
 }
