@@ -3,8 +3,8 @@ title: Root password logon from the internet
 id: 2baafc73-f892-4ec0-a4b7-ebf299d5cca3
 status: test
 description: >
-  Root logged on with a password from a public address. Exposed root passwords are under constant
-  brute force attack.
+  Root logged on with a password from a public address. This is a weak configuration, because
+  exposed root passwords are guessed at constantly. Other rules report a logon after guessing.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -24,7 +24,7 @@ detection:
   condition: selection
 falsepositives:
   - Hosted servers that do not use SSH keys yet
-level: medium
+level: low
 ---
 title: SSH authentication timeout
 id: 6cd378af-d632-4262-9320-e329b7e78cf1
