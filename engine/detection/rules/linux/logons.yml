@@ -74,3 +74,85 @@ custom_attributes:
 falsepositives:
   - Scanners that leave connections open
 level: medium
+---
+title: Suspicious Linux logon
+id: 949a5115-fabd-4798-a942-e13eea8c159f
+name: suspicious_linux_logon
+status: test
+description: >
+  A logon followed password guessing, or deviated from the account's baseline. This is a building
+  block for the correlation of sudo commands, and other rules report the logon itself.
+author: Watchfire
+date: 2026-12-31
+tags:
+  - attack.initial-access
+  - attack.t1078
+logsource:
+  product: linux
+detection:
+  logon:
+    activity: logon
+    auth_success: true
+  guessed_outside:
+    - src_internal: false
+      window.auth.successes_after_failures|gte: 10
+    - src_internal: false
+      window.auth.failures_before_logon|gte: 20
+  guessed_anywhere:
+    - window.auth.successes_after_failures|gte: 20
+    - window.auth.failed_users_before_logon|gte: 8
+  unusual:
+    window.auth.account_risk|gte: 6
+  filter_role: # monitoring, backup and jump hosts, and vulnerability scanners
+    window.src.role: [6, 7, 9, 10]
+  condition: logon and (1 of guessed_* or unusual) and not filter_role
+falsepositives:
+  - A change of role or workplace
+level: informational
+---
+title: Command requested through sudo
+id: 1fdd76a2-b0b0-40be-ac92-ecd806b232d6
+name: sudo_command
+status: test
+description: >
+  An account ran a command with sudo, or tried to. This is a building block for the correlation of
+  sudo commands and harmless by itself.
+author: Watchfire
+date: 2026-12-31
+tags:
+  - attack.privilege-escalation
+  - attack.t1548.003
+logsource:
+  product: linux
+  service: sudo
+detection:
+  selection:
+    message|contains: COMMAND=
+  condition: selection
+falsepositives:
+  - Ordinary administration
+level: informational
+---
+title: Sudo command after a suspicious logon
+id: 03d69877-bed1-4158-b679-ea3e05ab4e4c
+status: test
+description: >
+  An account used sudo within an hour of a suspicious logon to the same host. The commands show
+  what a possible intruder did.
+author: Watchfire
+date: 2026-12-31
+tags:
+  - attack.privilege-escalation
+  - attack.t1078
+correlation:
+  type: temporal_ordered
+  rules:
+    - suspicious_linux_logon
+    - sudo_command
+  group-by:
+    - dst_ip
+    - user
+  timespan: 1h
+falsepositives:
+  - An administrator who works from a new place
+level: medium
