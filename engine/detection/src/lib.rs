@@ -16,6 +16,7 @@ pub mod block;
 pub mod bundle;
 pub mod calibration;
 pub mod counterfactual;
+mod default_accounts;
 pub mod descriptions;
 pub mod detector;
 pub mod detectors;

@@ -192,6 +192,9 @@ window_fields! {
          an earlier day",
     DstVendorService "dst.vendor_service"
         "1 if the server name belongs to a well-known vendor's update or telemetry service",
+    AuthRealAccount "auth.real_account"
+        "for a failed logon, 2 if the account has logged on before, and 1 if the log shows that it \
+         exists; 0 for unknown names and for defaults such as root",
 }
 
 impl WindowField {

@@ -7,6 +7,7 @@
 use super::geo::{self, GeoPoint};
 use super::sketch::{DistinctSketch, RotatingWindow};
 use super::source_state::{HOUR, TEN_MINUTES};
+use crate::default_accounts::is_default_account;
 use crate::window_fields::{WindowField as W, WindowValues};
 use domain::event::{AuthActivity, AuthOutcome, Authentication};
 use domain::{Event, Host, Timestamp};
@@ -253,12 +254,32 @@ impl AccountState {
         if success {
             window.set(W::AuthHourRarity, self.hour_rarity(event.time));
         }
+        if auth.outcome == AuthOutcome::Failure {
+            window.set(W::AuthRealAccount, self.existence(event, auth).into());
+        }
         if self.logons == 0 {
             self.first = event.time;
         }
         if success && !late {
             self.record_success(event, auth, site, window);
         }
+    }
+
+    /// Returns the value of [`W::AuthRealAccount`] for a failed logon.
+    fn existence(&self, event: &Event, auth: &Authentication) -> u8 {
+        if auth.invalid_user || event.user.as_deref().is_none_or(is_default_account) {
+            return 0;
+        }
+        if self.visits > 0 {
+            return 2;
+        }
+
+        // Most services reject an unknown name just as they reject a wrong password.
+        let marks_unknown_names = match auth.service.as_deref() {
+            Some("sshd") => matches!(auth.method.as_deref(), Some("password" | "publickey")),
+            service => service == Some("windows"),
+        };
+        marks_unknown_names.into()
     }
 
     /// Records a successful authentication, and updates the risk if it starts a session.

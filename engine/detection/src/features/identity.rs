@@ -42,7 +42,8 @@ const SOURCE_COUNTS: [W; 12] = [
     W::AuthSuccessRatioSrc10m,
     W::AuthSuccessesAfterFailures,
 ];
-const ACCOUNT_COUNTS: [W; 6] = [
+const ACCOUNT_COUNTS: [W; 7] = [
+    W::AuthRealAccount,
     W::AuthFailuresUser10m,
     W::AuthFailuresUser1d,
     W::AuthFailedSourcesUser1d,

@@ -80,7 +80,11 @@ fn custom_filter_refers_to_rule_by_previous_title() {
 fn every_stateless_rule_fires_on_its_attack() {
     let (set, _) = RuleSet::load(true, &[]);
     let attacks = attacks();
-    let base = ["Failed connection attempt", "SSH logon attempt with an unknown result"];
+    let base = [
+        "Failed connection attempt",
+        "SSH logon attempt with an unknown result",
+        "Failed external logon to a real account",
+    ];
     // Rules in subdirectories have their own case files.
     let is_top_level = |r: &RuleInfo<'_>| !r.correlation && !r.file.contains('/');
     for rule in set.rules().filter(|r| is_top_level(r) && !base.contains(&r.title)) {

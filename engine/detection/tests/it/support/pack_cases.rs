@@ -143,6 +143,11 @@ fn distributed_and_domain_attacks() -> BTreeMap<&'static str, Case> {
     };
     BTreeMap::from([
         (
+            "Password guessing aimed at a real account",
+            failure([(W::AuthRealAccount, 2.0), (W::AuthFailuresPair1d, 10.0)]),
+        ),
+        ("Logon from a source that was guessing passwords", logon(W::AuthFailuresSrc1d, 10.0)),
+        (
             "First logon from a source where other accounts failed",
             logon(W::AuthFailedUsersBeforeLogon, 2.0),
         ),
