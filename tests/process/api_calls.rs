@@ -52,8 +52,8 @@ fn bursts_of_new_or_denied_operations_are_discovery() {
         let log = ordinary_days(400) + &(0..count).map(one).collect::<String>();
         let report = detect(temp.path(), &log, "--no-state");
         let [title] = titles(&report["incidents"])[..] else { panic!("{}", report["incidents"]) };
-        assert!(title.starts_with("Account user3: Discovery") && title.contains(rule), "{title}");
-        assert!(title.ends_with(" and other operations from 192.0.2.10"), "{title}");
+        assert!(title.starts_with("Account user3: ") && title.contains(rule), "{title}");
+        assert_eq!(report["incidents"][0]["class"], "discovery");
     }
 }
 

@@ -162,7 +162,7 @@ fn logon_after_an_attack_is_critical_and_names_the_account() {
     for log in simple.into_iter().chain([other, early, botnet, mail, domain]) {
         let incident = incidents(&log).remove(0);
         let title = incident["title"].as_str().unwrap();
-        assert!(title.starts_with("Attacker logged on as kim: "), "{title}");
+        assert_eq!(title, format!("Attacker logged on as kim from {OUTSIDE}"));
         assert!(items(&incident["actors"]).any(|it| it["name"] == OUTSIDE), "{incident}");
         assert_eq!(incident["severity_id"], 5, "{title}");
     }

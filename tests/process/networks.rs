@@ -188,9 +188,11 @@ fn beacon_is_recognized_by_its_server_name() {
             })
         })
     };
-    let title = ["Host 10.0.0.66 is likely compromised: Command and Control"];
-    assert_eq!(detect(&proxied_beacon(), &[]), title);
-    assert_eq!(detect(&session("203.0.113"), &[]), title);
+    let title = |protocol| {
+        [format!("Host 10.0.0.66: Possible C2 beaconing to one server name over {protocol}")]
+    };
+    assert_eq!(detect(&proxied_beacon(), &[]), title("HTTP"));
+    assert_eq!(detect(&session("203.0.113"), &[]), title("TLS"));
     assert_eq!(detect(&session("10.0.2"), &[]), [""; 0]);
 }
 

@@ -43,8 +43,7 @@ detection: {selection: {api.operation: StopAudit}, condition: selection}
 level: high
 ";
 
-pub const STOLEN: &str = "Account user3: Unfamiliar API activity from a new network and client, \
-                      calling CreateKey from 198.51.100.7";
+pub const STOLEN: &str = "Account user3: Unfamiliar API activity from a new network and client";
 
 /// Returns an ordinary call of `user3` at `secs`. `fields` replace the defaults.
 pub fn call(secs: i64, fields: &Value) -> String {

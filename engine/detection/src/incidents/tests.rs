@@ -65,9 +65,7 @@ fn many_scanners_of_one_host_are_one_incident() {
     assert_eq!(incidents.len(), 1);
     assert_eq!(incidents[0].actor_count, 1_600);
     assert_eq!(incidents[0].actors[0], ("203.0.7.9".into(), 105));
-    assert!(
-        incidents[0].title.starts_with("1,600 hosts scan 192.168.1.194 (most active: 203.0.7.9,")
-    );
+    assert_eq!(incidents[0].title, "1,600 hosts scan 192.168.1.194");
 }
 
 #[test]
@@ -83,10 +81,7 @@ fn infected_host_is_one_incident_with_raised_severity() {
     let incidents = group(&findings, &Filings::new());
     assert_eq!(incidents.len(), 1);
     let i = &incidents[0];
-    assert_eq!(
-        i.title,
-        "Host 192.168.1.116 is likely compromised: Command and Control, Domain Generation"
-    );
+    assert_eq!(i.title, "Host 192.168.1.116 is likely compromised: Domain Generation");
     assert_eq!(i.severity, Severity::High);
     assert_eq!((i.count, i.findings.len()), (973, 4));
     assert!(i.advice.starts_with("Isolate the host"));
@@ -109,7 +104,7 @@ fn host_and_network_findings_join_by_name() {
     let mut names = Filings::new();
     let separate = group(&findings, &names);
     assert_eq!(separate.len(), 2);
-    assert_eq!(separate[0].title, format!("Host {host}: Credential Access, Discovery"));
+    assert_eq!(separate[0].title, format!("Host {host}: Credential Access"));
     assert_eq!(separate[0].severity, Severity::High, "one clear tactic, and a faint one");
     let host_name = Some((findings[2].first_seen, "ws1".into()));
     names.insert(findings[2].id, domain::Filing { host_name, ..Default::default() });
@@ -139,7 +134,7 @@ fn external_finding_alone_does_not_imply_infection() {
     let only = [finding("198.51.100.7", class, &["192.168.1.116:4000/tcp"], 30)];
     let incidents = group(&only, &Filings::new());
     assert_eq!(incidents.len(), 1);
-    assert_eq!(incidents[0].title, "Command and Control involving 198.51.100.7 and 192.168.1.116");
+    assert_eq!(incidents[0].title, "Command and Control from 198.51.100.7 against 192.168.1.116");
 }
 
 #[test]
@@ -149,7 +144,7 @@ fn infected_host_with_public_address_is_one_incident() {
     let findings = far.map(|end| finding("198.51.100.7", class, &[end], 30));
     let incidents = group(&findings, &Filings::new());
     assert_eq!(incidents.len(), 1);
-    assert_eq!(incidents[0].title, "Host 198.51.100.7 is likely compromised: Command and Control");
+    assert_eq!(incidents[0].title, "Host 198.51.100.7: Command and Control");
 }
 
 #[test]
@@ -202,10 +197,10 @@ fn brute_force_sweeps_and_insiders_are_separate() {
     let titles: Vec<_> = group(&findings, &Filings::new()).into_iter().map(|i| i.title).collect();
     let has = |t: &str| assert!(titles.iter().any(|x| x.starts_with(t)), "{t}: {titles:?}");
     assert_eq!(titles.len(), 4);
-    has("SSH brute force from 240 hosts against 192.168.1.5 (most active: 203.0.113.0, ");
+    has("SSH brute force from 240 hosts against 192.168.1.5");
     has("198.51.100.1 targets 4 internal hosts: Network Scan");
     has("Host 192.168.1.77 scans 2 hosts");
-    has("Account eve deviates from its baseline");
+    has("Account eve: Insider Misuse");
 }
 
 #[test]
@@ -239,6 +234,23 @@ fn flood_joins_named_attackers_of_its_target() {
     let found: Vec<_> =
         incidents.iter().map(|i| (i.title.as_str(), i.entity.to_string())).collect();
     assert_eq!(found, [("Many sources scan 10.0.0.80", "10.0.0.80".to_owned())]);
+}
+
+#[test]
+fn title_names_the_most_severe_rule_and_fits_a_line() {
+    let mut misuse = finding("user:eve", FindingClass::InsiderMisuse, &[], 30);
+    misuse.rules.add("First logon from a country", 29);
+    misuse.rules.add("Impossible travel", 1);
+    let title =
+        |finding: &Finding| group(std::slice::from_ref(finding), &Filings::new()).remove(0).title;
+    assert_eq!(title(&misuse), "Account eve: Impossible travel");
+
+    misuse.entity = entity(&format!("user:{}/eve", "ü".repeat(200)));
+    assert!(title(&misuse).ends_with("ü/eve: Impossible travel"), "{}", title(&misuse));
+
+    misuse.severity = Severity::Critical;
+    misuse.rules.add(&"A custom rule ".repeat(20), 1);
+    assert_eq!(title(&misuse).chars().count(), 80);
 }
 
 fn any_findings() -> impl Strategy<Value = Vec<Finding>> {

@@ -1,16 +1,19 @@
-//! Incident titles and sort order.
+//! Incident titles and sort order. A title names the entity and the worst thing that happened.
 
-use super::{ClassFamily, FindingGroup, IncidentKey, target_account, target_call, target_host};
-use crate::rules::pack::is_low_level;
+use super::{ClassFamily, FindingGroup, IncidentKey, target_account, target_host};
+use crate::rules::pack;
 use domain::entity::Entity;
 use domain::terms::{TermKind, Terms};
-use domain::{Filings, Finding, FindingClass, Incident, Severity, Text};
+use domain::{Filings, Finding, FindingClass, Host, Incident, Severity, Text};
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
-use text::number;
+use text::{number, truncate};
 
-/// Maximum number of actors named in a title. More would obscure the activity.
-const MAX_TITLE_ACTORS: usize = 3;
+/// The longest title, in characters. It fits a line of a terminal and the subject of a mail.
+const MAX_TITLE_CHARS: usize = 80;
+
+/// The longest name in a title, which leaves room for what happened. Every IP address fits.
+const MAX_NAME_CHARS: usize = 40;
 
 /// Returns the primary finding: classified before anomalous, then by severity and score.
 pub(super) fn primary_finding<'a>(findings: &[&'a Finding]) -> &'a Finding {
@@ -34,27 +37,6 @@ pub(super) fn rank(i: &Incident) -> (Reverse<Severity>, Reverse<i64>, Reverse<u6
 
 fn plural(n: u64, one: &str) -> String {
     if n == 1 { format!("1 {one}") } else { format!("{} {one}s", number(n)) }
-}
-
-/// Returns the findings' classes in catalogue order, omitting `Anomaly` if there are others.
-fn classes(findings: &[&Finding]) -> Vec<FindingClass> {
-    let all: BTreeSet<FindingClass> = findings.iter().map(|t| t.class).collect();
-    let named: Vec<_> = all.iter().copied().filter(|&c| c != FindingClass::Anomaly).collect();
-    if named.is_empty() { all.into_iter().collect() } else { named }
-}
-
-fn class_list(findings: &[&Finding]) -> String {
-    classes(findings).into_iter().map(FindingClass::title).collect::<Vec<_>>().join(", ")
-}
-
-/// Like [`class_list`], with the signatures in place of their class.
-fn activity_list(findings: &[&Finding], filings: &Filings) -> String {
-    let name = |class: FindingClass| {
-        let own: Vec<&Finding> = findings.iter().copied().filter(|it| it.class == class).collect();
-        let named = (class == FindingClass::Signature).then(|| signatures(&own, filings));
-        named.flatten().unwrap_or_else(|| class.title().to_owned())
-    };
-    classes(findings).into_iter().map(name).collect::<Vec<_>>().join(", ")
 }
 
 /// Returns the well-known service on the port that the majority of the targets use, if any.
@@ -90,27 +72,69 @@ fn dominant_service(findings: &[&Finding]) -> Option<&'static str> {
     })
 }
 
-/// Formats the entity with its kind, to start a sentence.
-fn subject(e: &Entity) -> String {
-    match e {
-        Entity::Host(h) => format!("Host {h}"),
-        Entity::User(u) => format!("Account {u}"),
-        Entity::Source(s) => format!("Source {s}"),
+/// Shortens a long name to its end, which distinguishes an ARN or a path from others.
+fn shorten(name: &impl ToString) -> String {
+    let name = name.to_string();
+    match name.chars().count().saturating_sub(MAX_NAME_CHARS) {
+        0 => name,
+        excess => std::iter::once('…').chain(name.chars().skip(excess + 1)).collect(),
     }
 }
 
-/// Returns the most frequent rule of the most severe findings, to match the displayed severity.
-fn top_rule(findings: &[&Finding]) -> Option<Text> {
-    let mut seen: BTreeMap<&Text, u64> = BTreeMap::new();
-    let worst = findings.iter().map(|t| t.severity).max();
-    let most_severe = findings.iter().filter(|t| Some(t.severity) == worst);
-    for (rule, &n) in most_severe.flat_map(|t| &t.rules.counts) {
-        *seen.entry(rule).or_default() += n;
+/// Formats the entity with its kind, to start a sentence.
+fn subject(entity: &Entity) -> String {
+    match entity {
+        Entity::Host(host) => format!("Host {host}"),
+        Entity::User(name) => format!("Account {}", shorten(name)),
+        Entity::Source(name) => format!("Source {}", shorten(name)),
     }
-    // A finding does not store the levels of its rules, and routine API calls outnumber the rest.
-    let has_calls = findings.iter().any(|finding| calls(finding).next().is_some());
-    let is_minor = |rule: &str| has_calls && worst > Some(Severity::Low) && is_low_level(rule);
-    seen.into_iter().max_by_key(|&(r, n)| (!is_minor(r), n, Reverse(r))).map(|(r, _)| r.clone())
+}
+
+fn fits(title: &str) -> bool {
+    title.chars().count() <= MAX_TITLE_CHARS
+}
+
+/// Appends `detail` if the title has room for it.
+fn with_detail(title: String, detail: &str) -> String {
+    let detailed = format!("{title}{detail}");
+    if fits(&detailed) { detailed } else { title }
+}
+
+/// Starts a title with the entity. A host loses its domain if the title needs the room.
+fn about(entity: &Entity, predicate: &str) -> String {
+    let title = subject(entity) + predicate;
+    match entity {
+        Entity::Host(Host::Name(name)) if !fits(&title) => {
+            format!("Host {}{predicate}", shorten(&name.split('.').next().unwrap_or(name)))
+        }
+        _ => title,
+    }
+}
+
+/// Returns a finding's most severe rule. A custom rule is assumed to have set its severity.
+fn worst_rule(finding: &Finding) -> Option<&Text> {
+    finding.rules.counts.keys().max_by_key(|title| {
+        let rank = match pack::summary(title) {
+            Some(rule) => (rule.level, rule.class == Some(finding.class)),
+            None => (finding.severity, true),
+        };
+        (rank, Reverse(*title))
+    })
+}
+
+/// Names the worst thing that the findings show.
+fn worst_activity(findings: &[&Finding], filings: &Filings) -> String {
+    let primary = primary_finding(findings);
+    if primary.class == FindingClass::Signature
+        && let Some(signatures) = signatures(&same_class(findings, primary), filings)
+    {
+        return signatures;
+    }
+    worst_rule(primary).map_or(primary.name(), Text::as_str).to_owned()
+}
+
+fn same_class<'a>(findings: &[&'a Finding], example: &Finding) -> Vec<&'a Finding> {
+    findings.iter().copied().filter(|finding| finding.class == example.class).collect()
 }
 
 /// Names the alert of another product that is most common among the most severe findings, and
@@ -136,70 +160,50 @@ fn signatures(findings: &[&Finding], filings: &Filings) -> Option<String> {
 fn flood_peak(findings: &[&Finding], filings: &Filings) -> Option<String> {
     let mut terms = Terms::default();
     findings.iter().filter_map(|it| filings.get(&it.id)).for_each(|it| _ = terms.join(&it.terms));
-    terms.of(TermKind::Flood).next().map(str::to_owned)
+    let peak = terms.of(TermKind::Flood).next()?;
+
+    // The usual rate, in parentheses, is the first detail to go.
+    let shortened = || {
+        let (start, rest) = peak.rsplit_once(" (")?;
+        Some(with_detail(start.to_owned(), rest.split_once(')')?.1))
+    };
+    Some(shortened().filter(|_| !fits(peak)).unwrap_or_else(|| peak.to_owned()))
+}
+
+/// Returns whether a sign of compromise, such as a beacon, agrees with a second kind of evidence.
+fn is_likely_compromised(findings: &[&Finding]) -> bool {
+    let classes: BTreeSet<FindingClass> = findings
+        .iter()
+        .filter(|finding| finding.severity >= Severity::Medium && !finding.is_hypothesis())
+        .map(|finding| finding.class)
+        .filter(|class| *class != FindingClass::Anomaly)
+        .collect();
+    let has_sign =
+        classes.iter().any(|class| ClassFamily::from_class(*class) == ClassFamily::Compromise);
+
+    has_sign && classes.len() > 1
 }
 
 /// Returns the title for an internal entity's incident.
 fn internal_title(entity: &Entity, findings: &[&Finding], filings: &Filings) -> String {
-    let (name, list) = (subject(entity), class_list(findings));
-    let is_compromise = |t: &&Finding| {
-        t.severity >= Severity::Medium
-            && !t.is_hypothesis()
-            && ClassFamily::from_class(t.class) == ClassFamily::Compromise
-    };
-    if findings.iter().any(is_compromise) {
-        return format!("{name} is likely compromised: {list}");
+    let activity = worst_activity(findings, filings);
+    if is_likely_compromised(findings) {
+        let title = about(entity, &format!(" is likely compromised: {activity}"));
+        return if fits(&title) { title } else { about(entity, &format!(": {activity}")) };
     }
-    let with_rule = || {
-        let rule = top_rule(findings).map_or(String::new(), |rule| format!(" ({rule})"));
-        format!("{name}: {list}{rule}")
-    };
-    let has_calls = findings.iter().any(|finding| calls(finding).next().is_some());
-    match (classes(findings).as_slice(), describe_targets(findings)) {
-        ([FindingClass::InsiderMisuse], _) if has_calls => {
-            format!("{name}: {}", top_rule(findings).map_or(list, String::from))
-        }
-        ([FindingClass::Scan], _) if has_calls => with_rule(),
-        ([FindingClass::Scan], None) => format!("{name} scans the network"),
-        ([FindingClass::Scan], Some(targets)) => format!("{name} scans {targets}"),
-        ([FindingClass::BruteForce], targets) => {
-            let against = targets.map_or(String::new(), |targets| format!(" against {targets}"));
-            format!("{name}: {}{against}", brute_force(findings))
-        }
-        ([FindingClass::InsiderMisuse], _) => format!("{name} deviates from its baseline"),
-        ([FindingClass::Signature], _) => {
-            let rule = || top_rule(findings).map(String::from);
-            format!("{name}: {}", signatures(findings, filings).or_else(rule).unwrap_or(list))
-        }
-        ([class], _) if class.is_on_host() => with_rule(),
-        _ => format!("{name}: {}", activity_list(findings, filings)),
-    }
-}
 
-/// Returns the operation and the source of the API calls in a finding's replicated record.
-fn calls(finding: &Finding) -> impl Iterator<Item = (&str, Option<&str>)> {
-    super::replicated_targets(finding).filter_map(|target| target_call(target))
-}
-
-/// Names an API call of the primary finding, such as `, calling StopLogging from 203.0.113.9`.
-/// Returns an empty string if there are no calls.
-fn describe_calls(findings: &[&Finding]) -> String {
-    let mut findings = findings.to_vec();
-    findings.retain(|finding| calls(finding).next().is_some());
-    let primary = (!findings.is_empty()).then(|| primary_finding(&findings));
-    let Some((operation, source)) = primary.and_then(|it| calls(it).min()) else {
-        return String::new();
+    let primary = primary_finding(findings);
+    let similar = same_class(findings, primary);
+    let predicate = match (primary.class, describe_targets(&similar)) {
+        (FindingClass::Scan, Some(targets)) => format!(" scans {targets}"),
+        (FindingClass::BruteForce, Some(targets)) => {
+            format!(": {} against {targets}", brute_force(&similar))
+        }
+        // Much ordinary software also calls home at regular intervals.
+        _ if activity.starts_with("C2 beaconing") => format!(": Possible {activity}"),
+        _ => format!(": {activity}"),
     };
-    // The records hold a sample of the calls, so the others cannot be counted.
-    let all = || findings.iter().flat_map(|finding| calls(finding));
-    let others = if all().any(|it| it.0 != operation) { " and other operations" } else { "" };
-    // The title of anonymous calls already names their source.
-    let is_account = primary.is_some_and(|it| matches!(it.entity, Entity::User(_)));
-    let from = source.filter(|_| is_account).map_or(String::new(), |source| {
-        let has_more = all().any(|it| it.1.is_some_and(|other| other != source));
-        format!(" from {source}{}", if has_more { " and elsewhere" } else { "" })
-    });
-    format!(", calling {operation}{others}{from}")
+    about(entity, &predicate)
 }
 
 /// Names the only target host, or counts the hosts.
@@ -221,37 +225,12 @@ fn brute_force(findings: &[&Finding]) -> String {
     dominant_service(findings).map_or("Brute force".into(), |name| format!("{name} brute force"))
 }
 
-/// Returns the title for an attack by external `sources`, and the text that precedes its target.
-fn attack_title(
-    family: ClassFamily,
-    (sources, many): (&str, bool),
-    findings: &[&Finding],
-    filings: &Filings,
-) -> (String, &'static str) {
-    let activity = match family {
-        ClassFamily::Reconnaissance => {
-            return (format!("{sources} {}", if many { "scan" } else { "scans" }), " ");
-        }
-        ClassFamily::Compromise => {
-            return (format!("{} involving {sources}", class_list(findings)), " and ");
-        }
-        ClassFamily::Credentials => brute_force(findings),
-        ClassFamily::Signature => signatures(findings, filings)
-            .or_else(|| top_rule(findings).map(|rule| format!("\"{rule}\"")))
-            .unwrap_or_else(|| class_list(findings)),
-        ClassFamily::Intrusion if findings.iter().all(|it| it.is_denial_of_service()) => {
-            top_rule(findings).map_or_else(|| class_list(findings), String::from)
-        }
-        ClassFamily::Misuse | ClassFamily::Unusual | ClassFamily::Intrusion => class_list(findings),
-    };
-    (format!("{activity} from {sources}"), " against ")
-}
-
 /// Formats the actors as a count such as `240 hosts`, or by name if there is only one.
 fn describe_actors(actors: &[(&Entity, u64)]) -> String {
     let count = actors.len() as u64;
     match actors {
-        [(one, _)] => one.to_string(),
+        _ if actors.iter().any(|(actor, _)| actor.is_crowd()) => "many sources".to_owned(),
+        [(one, _)] => shorten(one),
         [(first, _), ..] if actors.iter().all(|a| a.0.kind() == first.kind()) => match first {
             Entity::Host(_) => plural(count, "host"),
             Entity::User(_) => plural(count, "account"),
@@ -261,105 +240,114 @@ fn describe_actors(actors: &[(&Entity, u64)]) -> String {
     }
 }
 
-fn most_active(actors: &[(&Entity, u64)]) -> String {
-    if actors.len() < 2 {
-        return String::new();
+/// Returns the title for an attack by external sources.
+fn attack_title(
+    victim: Option<&Host>,
+    findings: &[&Finding],
+    actors: &[(&Entity, u64)],
+    filings: &Filings,
+) -> String {
+    let sources = describe_actors(actors);
+    let victim = victim.map(shorten);
+    let target = |word| victim.as_ref().map_or(String::new(), |name| format!(" {word} {name}"));
+    let has_crowd = actors.iter().any(|(actor, _)| actor.is_crowd());
+    // A log without addresses names only the accounts that were guessed at.
+    let are_accounts = actors.iter().all(|(actor, _)| matches!(actor, Entity::User(_)));
+
+    let activity = match (primary_finding(findings).class, &victim, actors) {
+        (FindingClass::Scan, Some(victim), _) if has_crowd => {
+            return format!("Many sources scan {victim}");
+        }
+        (FindingClass::Scan, Some(victim), [_]) => return format!("{sources} scans {victim}"),
+        (FindingClass::Scan, Some(victim), _) => return format!("{sources} scan {victim}"),
+        (FindingClass::BruteForce, _, [_]) if are_accounts => {
+            return with_detail(format!("Brute force against account {sources}"), &target("on"));
+        }
+        (FindingClass::BruteForce, ..) if are_accounts => {
+            return with_detail(format!("Brute force against {sources}"), &target("on"));
+        }
+        (FindingClass::BruteForce, ..) => brute_force(findings),
+        _ => worst_activity(findings, filings),
+    };
+
+    let full = format!("{activity} from {sources}{}", target("against"));
+    if fits(&full) {
+        return full;
     }
-    let names: Vec<_> = actors.iter().take(MAX_TITLE_ACTORS).map(|a| a.0.to_string()).collect();
-    format!(" (most active: {})", names.join(", "))
+    format!("{}: {activity}", victim.unwrap_or(sources))
 }
 
-/// Returns a one-line title. `actors` are the group's entities, most active first.
+/// Returns the title for password guessing that succeeded, if the findings show any.
+fn break_in_title(findings: &[&Finding]) -> Option<String> {
+    // A logon early in a spray is only suspicious until the spray is recognized.
+    let guessing = || findings.iter().filter(|finding| finding.class == FindingClass::BruteForce);
+    let attackers: BTreeSet<&Entity> = guessing()
+        .filter(|finding| finding.severity == Severity::Critical)
+        .map(|finding| &finding.entity)
+        .collect();
+    let attacks = || guessing().filter(|finding| attackers.contains(&finding.entity));
+    let accounts: BTreeSet<&str> = attacks()
+        .flat_map(|finding| finding.targets.counts.keys())
+        .filter_map(|target| target_account(target))
+        .collect();
+
+    let mut title = format!("Attacker logged on as {}", shorten(accounts.first()?));
+    if accounts.len() > 1 {
+        title += &format!(" and {}", plural(accounts.len() as u64 - 1, "other account"));
+    }
+    let source = attackers.iter().find(|attacker| matches!(attacker, Entity::Host(_)));
+    Some(with_detail(title, &source.map_or(String::new(), |source| format!(" from {source}"))))
+}
+
+/// Returns a title of at most [`MAX_TITLE_CHARS`]. `actors` are the group's entities.
 pub(super) fn title(
     group: &FindingGroup<'_>,
     actors: &[(&Entity, u64)],
     filings: &Filings,
 ) -> String {
-    // A logon early in a spray is only suspicious until the spray is recognized.
-    let guessing = || group.findings.iter().filter(|it| it.class == FindingClass::BruteForce);
-    let critical = guessing().filter(|it| it.severity == Severity::Critical);
-    let attackers: BTreeSet<&Entity> = critical.map(|it| &it.entity).collect();
-    let targets = guessing().filter(|it| attackers.contains(&it.entity));
-    let targets = targets.flat_map(|it| it.targets.counts.keys());
-    let accounts: BTreeSet<&str> = targets.filter_map(|it| target_account(it)).collect();
-    let activity = activity(group, actors, filings);
-    match (accounts.first(), accounts.len() as u64) {
-        (None, _) => activity,
-        (Some(name), 1) => format!("Attacker logged on as {name}: {activity}"),
-        (Some(name), count) => {
-            let others = plural(count - 1, "other account");
-            format!("Attacker logged on as {name} and {others}: {activity}")
-        }
-    }
+    let title = break_in_title(&group.findings).unwrap_or_else(|| activity(group, actors, filings));
+    truncate(&title, MAX_TITLE_CHARS)
 }
 
+/// Describes what the rules found, unless a hypothesis of the window models is the best evidence.
 fn activity(group: &FindingGroup<'_>, actors: &[(&Entity, u64)], filings: &Filings) -> String {
-    let (suggested, known): (Vec<&Finding>, Vec<&Finding>) =
-        group.findings.iter().partition(|finding| finding.is_hypothesis());
     if super::is_corroborated(&group.findings) {
-        let is_known = |actor: &&(&Entity, u64)| known.iter().any(|it| it.entity == *actor.0);
-        let actors: Vec<_> = actors.iter().filter(is_known).copied().collect();
-        let activity = describe(&group.key, &known, &actors, filings);
-        return format!("{activity} (rules and models agree)");
+        let mut known = group.findings.clone();
+        known.retain(|finding| !finding.is_hypothesis());
+        let entities: BTreeSet<&Entity> = known.iter().map(|finding| &finding.entity).collect();
+        let mut actors = actors.to_vec();
+        actors.retain(|(actor, _)| entities.contains(actor));
+
+        let title = describe(&group.key, &known, &actors, filings);
+        return with_detail(title, " (rules and models agree)");
     }
-    let classified = known.iter().filter(|it| it.class != FindingClass::Anomaly);
-    let worst = suggested.iter().map(|it| it.severity).max();
-    if worst.is_none() || worst < classified.map(|it| it.severity).max() {
-        return describe(&group.key, &group.findings, actors, filings);
-    }
-    let activity = primary_finding(&suggested).name();
+
+    let primary = primary_finding(&group.findings);
     match &group.key {
-        IncidentKey::Internal(entity) | IncidentKey::Sweep(entity) => {
-            format!("{}: {activity}", subject(entity))
+        IncidentKey::Internal(entity) | IncidentKey::Sweep(entity) if primary.is_hypothesis() => {
+            about(entity, &format!(": {}", primary.name()))
         }
-        IncidentKey::Attack(_, Some(victim)) | IncidentKey::Flood(victim) => {
-            format!("{activity} against {victim}")
+        IncidentKey::Attack(_, Some(victim)) if primary.is_hypothesis() => {
+            format!("{} against {victim}", primary.name())
         }
-        IncidentKey::Attack(_, None) => activity.to_owned(),
+        key => describe(key, &group.findings, actors, filings),
     }
 }
 
 fn describe(
     key: &IncidentKey,
-    ts: &[&Finding],
+    findings: &[&Finding],
     actors: &[(&Entity, u64)],
     filings: &Filings,
 ) -> String {
-    let many = actors.len() > 1;
-    let title = match key {
-        IncidentKey::Internal(e) => internal_title(e, ts, filings),
-        IncidentKey::Flood(target) => {
-            flood_peak(ts, filings).unwrap_or_else(|| format!("Denial of service against {target}"))
+    match key {
+        IncidentKey::Internal(entity) => internal_title(entity, findings, filings),
+        IncidentKey::Flood(target) => flood_peak(findings, filings)
+            .unwrap_or_else(|| format!("Denial of service against {target}")),
+        IncidentKey::Sweep(source) => {
+            let hosts = plural(super::internal_targets(findings) as u64, "internal host");
+            format!("{} targets {hosts}: {}", shorten(source), worst_activity(findings, filings))
         }
-        IncidentKey::Sweep(e) => {
-            let hosts = plural(super::internal_targets(ts) as u64, "internal host");
-            format!("{e} targets {hosts}: {}", activity_list(ts, filings))
-        }
-        IncidentKey::Attack(ClassFamily::Credentials, victim)
-            if actors.iter().all(|a| matches!(a.0, Entity::User(_))) =>
-        {
-            let accounts =
-                if many { describe_actors(actors) } else { format!("account {}", actors[0].0) };
-            let on = victim.as_ref().map_or(String::new(), |v| format!(" on {v}"));
-            format!("Brute force against {accounts}{on}{}", most_active(actors))
-        }
-        IncidentKey::Attack(family, victim) => {
-            let named: Vec<_> = actors.iter().filter(|a| !a.0.is_crowd()).copied().collect();
-            let has_crowd = named.len() < actors.len();
-            let sources = match family {
-                _ if !has_crowd => describe_actors(actors),
-                ClassFamily::Reconnaissance => "Many sources".to_owned(),
-                _ => "many sources".to_owned(),
-            };
-            // A web server's log may not name the server.
-            let is_aimless = *family == ClassFamily::Reconnaissance && victim.is_none();
-            let family = if is_aimless && !has_crowd { ClassFamily::Unusual } else { *family };
-            let (title, to) = attack_title(family, (&sources, many || has_crowd), ts, filings);
-            let target = victim.as_ref().map_or(String::new(), |v| format!("{to}{v}"));
-            format!("{title}{target}{}", most_active(&named))
-        }
-    };
-    // The calls of one attacker among many do not describe the attack.
-    let is_shared = many && !matches!(key, IncidentKey::Internal(_));
-    if is_shared { title } else { title + &describe_calls(ts) }
+        IncidentKey::Attack(_, victim) => attack_title(victim.as_ref(), findings, actors, filings),
+    }
 }

@@ -1,7 +1,8 @@
 //! The built-in rules and their test cases. They live in the crate's `rules/` directory, one file
 //! per topic, and `build.rs` generates the list.
 
-use std::collections::BTreeSet;
+use domain::{FindingClass, Severity};
+use std::collections::BTreeMap;
 use std::sync::LazyLock;
 
 /// File name suffix of the test cases for the adjacent rule file.
@@ -29,14 +30,50 @@ pub fn current_title(name: &str) -> &str {
     renamed.map_or(name, |(_, current)| current)
 }
 
-/// Returns whether `title` is that of a built-in rule below the medium level.
-pub fn is_low_level(title: &str) -> bool {
-    static TITLES: LazyLock<BTreeSet<&str>> = LazyLock::new(|| {
-        let is_low = |line| matches!(line, "level: low" | "level: informational");
-        let rules = PACK.iter().flat_map(|(_, text)| text.split("\n---\n"));
-        let low = rules.filter(|rule| rule.lines().any(is_low));
-        let titles = low.filter_map(|rule| rule.lines().find_map(|it| it.strip_prefix("title: ")));
-        titles.map(|title| title.trim_matches(['\'', '"'])).collect()
+/// What grouping knows about a built-in rule. A finding stores only the titles of its rules.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct RuleSummary {
+    pub level: Severity,
+    /// The class of its first technique.
+    pub class: Option<FindingClass>,
+    /// Whether it is tagged with the technique Valid Accounts (T1078).
+    pub involves_valid_account: bool,
+}
+
+/// Looks up a built-in rule by its current or a previous title.
+pub fn summary(title: &str) -> Option<RuleSummary> {
+    static SUMMARIES: LazyLock<BTreeMap<String, RuleSummary>> = LazyLock::new(|| {
+        let documents = PACK.iter().flat_map(|(_, text)| text.split("\n---\n"));
+        let mut summaries: BTreeMap<_, _> = documents.filter_map(summarize).collect();
+        for (previous, current) in RENAMED.iter() {
+            if let Some(summary) = summaries.get(*current).copied() {
+                summaries.insert((*previous).to_owned(), summary);
+            }
+        }
+        summaries
     });
-    TITLES.contains(title)
+    SUMMARIES.get(title).copied()
+}
+
+/// Reads a rule's title and summary from its lines, because parsing the YAML of all rules would
+/// delay every command that lists incidents. A test compares the result with the loaded rules.
+fn summarize(document: &str) -> Option<(String, RuleSummary)> {
+    let title = document.lines().find_map(|line| line.strip_prefix("title: "))?;
+    let title = match title.strip_prefix('\'') {
+        Some(quoted) => quoted.strip_suffix('\'')?.replace("''", "'"),
+        None => title.trim_matches('"').to_owned(),
+    };
+
+    let level = document.lines().rev().find_map(|line| line.strip_prefix("level: "))?;
+    let level = Severity::ALL.into_iter().find(|known| known.name().eq_ignore_ascii_case(level))?;
+
+    let tags = document.lines().skip_while(|line| *line != "tags:").skip(1);
+    let techniques: Vec<String> = tags
+        .map_while(|line| line.strip_prefix("  - "))
+        .filter_map(|tag| Some(format!("T{}", tag.strip_prefix("attack.t")?)))
+        .collect();
+    let class = techniques.first().and_then(|first| FindingClass::from_technique(first));
+    let involves_valid_account = techniques.iter().any(|id| id.starts_with("T1078"));
+
+    Some((title, RuleSummary { level, class, involves_valid_account }))
 }

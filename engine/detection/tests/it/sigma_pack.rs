@@ -3,7 +3,7 @@
 
 use crate::support::flow;
 use crate::support::pack_cases::{Case, attacks, auth_case, benign_cases, tcp};
-use detection::rules::pack::{PACK, RENAMED, current_title};
+use detection::rules::pack::{PACK, RENAMED, current_title, summary};
 use detection::rules::{Correlator, EventView, RuleInfo, RuleSet, WindowField, WindowValues};
 use domain::Event;
 use domain::event::{AuthOutcome, ConnState};
@@ -50,6 +50,9 @@ fn every_rule_is_complete() {
     for rule in set.rules() {
         let class = rule.technique.map(domain::FindingClass::from_technique);
         assert_ne!(class, Some(None), "{}: the technique maps to no class", rule.title);
+
+        let summarized = summary(rule.title).map(|summary| (summary.level, summary.class));
+        assert_eq!(summarized, Some((rule.severity, class.flatten())), "{}", rule.title);
     }
 }
 
