@@ -86,6 +86,11 @@ pub trait ClusterView: Send + Sync {
         false
     }
 
+    /// Returns the value of a cluster-wide flag.
+    fn flag(&self, _name: &str) -> Option<Text> {
+        None
+    }
+
     /// Returns the site for logs that name none.
     fn default_site(&self) -> Text {
         default_site(&self.region()).into()
@@ -201,6 +206,10 @@ impl ClusterView for MemberClusterView {
 
     fn lacks(&self, feature: Feature) -> bool {
         !self.view.supports(feature)
+    }
+
+    fn flag(&self, name: &str) -> Option<Text> {
+        self.view.read(|log| log.settings().flags().get(name).cloned()).flatten()
     }
 
     fn default_site(&self) -> Text {

@@ -13,6 +13,7 @@ use clap::Args;
 use console::Console;
 use detect::{RunHandles, RunRequest};
 use detection::calibration::Budget;
+use detection::incidents::BackgroundSeverity;
 use domain::Severity;
 use entities::IncidentBudget;
 use host::UdpReceiver;
@@ -83,6 +84,10 @@ pub struct Arguments {
     /// Acceptable false incidents from the models of hosts and accounts, per 100 hosts per day
     #[arg(long, default_value_t, value_name = "N")]
     incident_budget: IncidentBudget,
+    /// Severity of incidents of failed guessing and scanning from outside: `low`, or that of their
+    /// `findings`
+    #[arg(long, default_value = "low", value_name = "CHOICE")]
+    background_severity: BackgroundSeverity,
     #[command(flatten)]
     networks: NetworkArgs,
     /// Write findings as OCSF 1.8 Detection Findings, one JSON object per line; `-` is standard
@@ -172,6 +177,7 @@ pub fn run(arguments: Arguments, verbose: bool) -> Result<ExitCode> {
         shards: arguments.shards,
         seed: arguments.seed,
         incident_budget: arguments.incident_budget,
+        background_severity: arguments.background_severity,
         internal_networks: arguments.networks.internal(),
         command: std::env::args().collect(),
         ..RunRequest::new(inputs, rules, arguments.budget)

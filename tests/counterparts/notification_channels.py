@@ -79,7 +79,7 @@ def check_jira(cluster):
     jira = Service(respond)
     cluster.run("notify", "add", "jira", "jira", jira.url, "--project", "SOC", "--token", "pat", "--data-center",
                 "--field", 'customfield_1={"value":"x"}', "--transition", "done", "--internal")
-    cluster.call("POST", "/api/v1/logs", "\n".join(failures("198.51.100.7")).encode())
+    cluster.call("POST", "/api/v1/logs", "\n".join(failures("10.0.0.66")).encode())
     _, headers, body = until("an issue", lambda: [it for it in jira.requests if it[0] == "/rest/api/2/issue"])[0]
     assert headers["authorization"] == "Bearer pat" and json.loads(body)["fields"]["customfield_1"] == {"value": "x"}
     # A replay must not make the channel forget that the issue is still open.

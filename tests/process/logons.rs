@@ -22,12 +22,12 @@ fn typo(secs: i64, user: &str, from: &str) -> String {
         + &line(secs + 5, &format!("sshd-session[{secs}]"), &format!("{closed} [preauth]"))
 }
 
-/// Returns the incidents of at least medium severity.
+/// Returns the incidents of at least medium severity, including those of the background.
 fn incidents(log: &str) -> Vec<Value> {
     let temp = tempfile::tempdir().unwrap();
     std::fs::write(temp.path().join("auth.log"), log).unwrap();
-    let report =
-        json(temp.path(), &["detect", "auth.log", "--no-state", "--json", "--year", "2026"]);
+    let arguments = "detect auth.log --no-state --json --year 2026 --background-severity findings";
+    let report = json(temp.path(), &arguments.split(' ').collect::<Vec<_>>());
     items(&report["incidents"]).filter(|it| it["severity_id"].as_u64() > Some(2)).cloned().collect()
 }
 

@@ -24,6 +24,7 @@ mod floods;
 mod forecast;
 mod incident_pages;
 mod incidents;
+mod intrusions;
 mod invitations;
 mod label;
 mod learning;

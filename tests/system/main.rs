@@ -36,6 +36,7 @@ mod idle;
 mod incident_pages;
 mod incidents;
 mod ingest;
+mod intrusions;
 mod invitations;
 mod kills;
 mod learning;

@@ -12,11 +12,13 @@ use std::fs;
 use std::path::Path;
 
 /// Returns the class, entity, severity and event count of each incident of at least medium
-/// severity.
+/// severity, and of the guessing in the background.
 fn notable(incidents: &Value) -> BTreeSet<String> {
     let describe =
         |it: &Value| ["class", "entity", "severity", "count"].map(|key| it[key].to_string());
-    let notable = items(incidents).filter(|it| it["severity_id"].as_u64() >= Some(3));
+    let notable = items(incidents).filter(|incident| {
+        incident["severity_id"].as_u64() >= Some(3) || incident["class"] == "brute_force"
+    });
     notable.map(|it| describe(it).join(" ")).collect()
 }
 

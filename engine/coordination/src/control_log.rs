@@ -43,8 +43,9 @@ pub use reply::{CommandReply, ObjectKind, Rejection};
 pub use runs::{RESPONSES_STOPPED_FLAG, RunRecord, Runs};
 pub use scopes::RegionScopes;
 pub use settings::{
-    CHANNEL_FLAG_PREFIX, ClusterSettings, GcFloor, INTERNAL_NETWORKS_FLAG, PACKS_DOCUMENT,
-    PARSERS_DOCUMENT, REGION_FLAG_PREFIX, is_key_flag, signature_flag,
+    BACKGROUND_SEVERITY_FLAG, CHANNEL_FLAG_PREFIX, ClusterSettings, GcFloor,
+    INTERNAL_NETWORKS_FLAG, PACKS_DOCUMENT, PARSERS_DOCUMENT, REGION_FLAG_PREFIX, is_key_flag,
+    signature_flag,
 };
 pub use sites::Sites;
 pub use snapshot::Error;

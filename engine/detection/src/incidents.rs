@@ -1,42 +1,50 @@
 //! Groups related findings into incidents, so that analysts are not flooded.
 //!
 //! The rules, in order:
-//! 1. All findings about an internal host or account form one incident.
-//! 2. An external C2 server, tunnel endpoint or exfiltration target joins the incident of the
+//! 1. The floods of one target are one incident, with the scans and anomalies that began with them.
+//! 2. A source that has logged on has its own incident, with what the intruder did next.
+//! 3. Failed guessing and scanning from outside is one background incident per target and week.
+//! 4. The findings about an internal host or account form one incident.
+//! 5. An external C2 server, tunnel endpoint or exfiltration target joins the incident of the
 //!    internal host involved, if that host was flagged too. If neither end is internal, the
 //!    incident belongs to the flagged end and includes all of its peers.
-//! 3. The few most active external entities that reach many internal hosts each get their own
+//! 6. The few most active external entities that reach many internal hosts each get their own
 //!    incident.
-//! 4. Other external entities are grouped by activity and target, so 1,600 scanners of one host are
-//!    one incident with 1,600 actors. An anomaly joins its entity's classified findings.
-//! 5. The floods of one target are one incident, with the scans and anomalies that began with them.
-//! 6. The steps of an attack chain join the incident of its last step; see [`Escalations`].
+//! 7. Other external entities are grouped by activity and target. An anomaly joins its entity's
+//!    classified findings.
+//! 8. The steps of an attack chain join the incident of its last step, or of the intrusion that it
+//!    began with; see [`Escalations`].
+//! 9. A week without findings ends an incident.
 //!
 //! The number of incidents is not limited: unrelated hosts are never merged to shorten a list.
 //!
 //! Grouping is pure and independent of input order. It reads only what a cluster replicates: a
 //! sample of each finding's targets, without counts, and the finding's filing.
 
+mod background;
 mod calls;
 mod cascade;
 mod escalation;
+mod intrusions;
 mod recommendations;
 pub mod subjects;
 mod targets;
 mod text;
 mod weak_signals;
 
+pub use background::BackgroundSeverity;
 pub(crate) use calls::call_target;
 pub use calls::target_call;
-pub use escalation::{Benign, Escalation, Escalations};
+pub use escalation::{Benign, Escalation, Escalations, Precedence};
 pub(crate) use targets::{ACCOUNT_PREFIX, short_name};
 pub use targets::{target_account, target_host};
 
 use crate::ensemble::raise;
+use crate::features::server_names;
 use crate::floods;
 use crate::rules::Chains;
 use domain::entity::Entity;
-use domain::limits::MAX_FINDING_INDICATORS;
+use domain::limits::{MAX_FINDING_INDICATORS, REPLICATED_INDICATORS};
 use domain::{Filings, Finding, FindingClass, Host, Incident, Severity, Text, Timestamp};
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
@@ -60,6 +68,10 @@ pub const MAX_REASONS: usize = 5;
 
 /// Seconds before and after a flood in which a scan or anomaly at its target is part of it.
 const FLOOD_MARGIN: f64 = 300.0;
+
+/// The longest pause within an incident, in seconds. It equals the time in which weak signals add
+/// up to a slow intrusion.
+const MAX_PAUSE_SECS: f64 = weak_signals::WINDOW_SECS;
 
 /// A set of finding classes that call for the same response.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -122,6 +134,10 @@ enum IncidentKey {
     Attack(ClassFamily, Option<Host>),
     /// The floods of one address or network.
     Flood(Host),
+    /// An external source that has logged on.
+    Intrusion(Entity),
+    /// The failed attempts from outside against one host, if the log names it.
+    Background { target: Option<Host>, week: i64 },
 }
 
 impl IncidentKey {
@@ -133,6 +149,9 @@ impl IncidentKey {
             Self::Attack(f, Some(v)) => format!("attack/{}/{v}", f.name()),
             Self::Attack(f, None) => format!("attack/{}", f.name()),
             Self::Flood(target) => format!("flood/{target}"),
+            Self::Intrusion(source) => format!("intrusion/{source}"),
+            Self::Background { target: Some(host), week } => format!("background/{week}/{host}"),
+            Self::Background { target: None, week } => format!("background/{week}"),
         }
     }
 }
@@ -141,6 +160,29 @@ impl IncidentKey {
 struct FindingGroup<'a> {
     key: IncidentKey,
     findings: Vec<&'a Finding>,
+    /// The number of earlier groups with this key.
+    episode: usize,
+}
+
+impl FindingGroup<'_> {
+    fn id(&self) -> Text {
+        let text = match self.episode {
+            0 => self.key.text(),
+            episode => format!("{episode}/{}", self.key.text()),
+        };
+        // Twelve hex digits are enough to avoid collisions within a run.
+        format!("inc-{}", &blake3::hash(text.as_bytes()).to_hex()[..12]).into()
+    }
+
+    /// Splits the group wherever it pauses for more than [`MAX_PAUSE_SECS`].
+    fn into_episodes(mut self) -> Vec<Self> {
+        self.findings.sort_unstable_by_key(|finding| (finding.first_seen, finding.id));
+        self.findings
+            .chunk_by(|earlier, later| later.first_seen.since(earlier.last_seen) <= MAX_PAUSE_SECS)
+            .enumerate()
+            .map(|(episode, part)| Self { key: self.key.clone(), findings: part.to_vec(), episode })
+            .collect()
+    }
 }
 
 /// Returns `true` for an internal host, an account, or a log that names no entity.
@@ -158,6 +200,34 @@ fn is_self_reported(finding: &Finding) -> bool {
         Entity::Host(Host::Name(name)) => replicated_targets(finding).any(|it| it == name),
         _ => false,
     }
+}
+
+/// Returns `true` if the finding is about a host outside the organization.
+fn is_external_source(finding: &Finding, filings: &Filings) -> bool {
+    let looks_external = match &finding.entity {
+        Entity::Host(Host::Name(name)) => {
+            !server_names::is_internal(name) && !is_self_reported(finding)
+        }
+        entity => !is_internal(entity),
+    };
+    looks_external && !filings.get(&finding.id).is_some_and(|filing| filing.is_internal)
+}
+
+/// Returns `true` if the finding's replicated record may lack some of its targets.
+fn has_many_targets(finding: &Finding) -> bool {
+    finding.targets.counts.len() >= REPLICATED_INDICATORS
+}
+
+/// Returns the target of an attack that a host's own log reports, and so names without a port.
+fn named_victim(finding: &Finding) -> Option<Host> {
+    // In the other classes, a bare name is a domain or a service.
+    let names_hosts = matches!(
+        finding.class,
+        FindingClass::BruteForce | FindingClass::Scan | FindingClass::InitialAccess
+    );
+    let is_name = |text: &&Text| target_account(text).is_none() && target_call(text).is_none();
+    let name = replicated_targets(finding).filter(is_name).min().filter(|_| names_hosts)?;
+    Some(Host::parse(name))
 }
 
 /// Returns the number of events per target host.
@@ -225,6 +295,7 @@ struct GroupingContext<'a> {
     /// The first and last times of the floods of each target.
     floods: BTreeMap<Host, Vec<(Timestamp, Timestamp)>>,
     filings: &'a Filings,
+    escalations: &'a Escalations,
 }
 
 impl GroupingContext<'_> {
@@ -247,7 +318,27 @@ impl GroupingContext<'_> {
 
     fn victim(&self, finding: &Finding) -> Option<Host> {
         let filed = self.filings.get(&finding.id).and_then(|filing| filing.victim.as_ref());
-        filed.map(|(_, host)| host.clone()).or_else(|| replicated_victim(finding))
+        filed
+            .map(|(_, host)| host.clone())
+            .or_else(|| replicated_victim(finding))
+            .or_else(|| named_victim(finding))
+    }
+
+    /// Returns the key of the intrusion that `finding` belongs to.
+    fn intrusion_key(&self, finding: &Finding) -> Option<IncidentKey> {
+        // A logon can be newer than the escalations.
+        let is_logon = || {
+            is_external_source(finding, self.filings)
+                && !intrusions::logged_on_accounts(finding, self.filings).is_empty()
+        };
+        let known = self.escalations.intrusions.intruder(finding.id);
+        let source = known.or_else(|| is_logon().then_some(&finding.entity))?.clone();
+
+        if is_internal(&source) || self.internal.contains(&source) {
+            Some(IncidentKey::Internal(source))
+        } else {
+            Some(IncidentKey::Intrusion(source))
+        }
     }
 }
 
@@ -271,10 +362,18 @@ fn incident_key(
     if let Some(target) = context.flood_target(finding) {
         return IncidentKey::Flood(target);
     }
+    if let Some(key) = context.intrusion_key(finding) {
+        return key;
+    }
     let primary = match finding.class {
         FindingClass::Anomaly => classified.unwrap_or(finding),
         _ => finding,
     };
+    if context.escalations.background.contains(finding) {
+        let week = background::week(finding.first_seen);
+        return IncidentKey::Background { target: context.victim(primary), week };
+    }
+
     let family = ClassFamily::from_class(primary.class);
     if finding.entity.is_crowd() {
         // A crowd joins the named attackers of its target. An overflow finding has no one target.
@@ -302,7 +401,11 @@ fn incident_key(
     IncidentKey::Attack(family, victim)
 }
 
-fn assign<'a>(findings: &'a [Finding], filings: &Filings) -> Vec<FindingGroup<'a>> {
+fn assign<'a>(
+    findings: &'a [Finding],
+    filings: &Filings,
+    escalations: &Escalations,
+) -> Vec<FindingGroup<'a>> {
     let mut by_entity: BTreeMap<&Entity, Vec<&Finding>> = BTreeMap::new();
     for t in findings {
         by_entity.entry(&t.entity).or_default().push(t);
@@ -313,7 +416,7 @@ fn assign<'a>(findings: &'a [Finding], filings: &Filings) -> Vec<FindingGroup<'a
     };
     let internal = by_entity.iter().filter(has_internal_entity).map(|(e, _)| *e).collect();
     let (sweepers, floods) = (sweepers(&by_entity, &internal), BTreeMap::new());
-    let mut context = GroupingContext { internal, sweepers, floods, filings };
+    let mut context = GroupingContext { internal, sweepers, floods, filings, escalations };
     for finding in findings {
         let Some(target) = floods::finding_target(finding) else { continue };
         context.floods.entry(target).or_default().push((finding.first_seen, finding.last_seen));
@@ -328,7 +431,7 @@ fn assign<'a>(findings: &'a [Finding], filings: &Filings) -> Vec<FindingGroup<'a
             groups.entry(incident_key(t, classified.copied(), &context)).or_default().push(t);
         }
     }
-    groups.into_iter().map(|(key, findings)| FindingGroup { key, findings }).collect()
+    groups.into_iter().map(|(key, findings)| FindingGroup { key, findings, episode: 0 }).collect()
 }
 
 /// Returns `true` if the window detectors and a rule of at least medium severity both report an
@@ -348,7 +451,7 @@ fn severity(key: &IncidentKey, findings: &[&Finding]) -> Severity {
     if is_corroborated(findings) {
         return raise(max);
     }
-    if !matches!(key, IncidentKey::Internal(_)) {
+    if !matches!(key, IncidentKey::Internal(_) | IncidentKey::Intrusion(_)) {
         return max;
     }
     let mut significant = BTreeSet::new();
@@ -392,17 +495,29 @@ fn join_hosts<'a>(mut groups: Vec<FindingGroup<'a>>, filings: &Filings) -> Vec<F
     groups
 }
 
-/// Moves the steps of each attack chain to the group of its last step.
+/// Moves the steps of each attack chain to the intrusion that one of them belongs to, or else to
+/// the group of its last step. No step leaves its intrusion.
 fn join_chains<'a>(mut groups: Vec<FindingGroup<'a>>, all: &Escalations) -> Vec<FindingGroup<'a>> {
-    let is_chained = |finding: &&&Finding| all.chain_end(finding.id).is_some();
-    let ends = groups.iter().enumerate().flat_map(|(index, group)| {
-        group.findings.iter().filter(is_chained).map(move |finding| (finding.id, index))
-    });
-    let ends: BTreeMap<_, usize> = ends.collect();
-    for index in ends.values().copied().collect::<BTreeSet<_>>() {
+    let mut homes = BTreeMap::new();
+    let mut donors = BTreeSet::new();
+    for (index, group) in groups.iter().enumerate() {
+        for finding in &group.findings {
+            let Some(end) = all.chain_end(finding.id) else { continue };
+            if matches!(group.key, IncidentKey::Intrusion(_)) {
+                homes.insert(end, index);
+                continue;
+            }
+            donors.insert(index);
+            if end == finding.id {
+                homes.entry(end).or_insert(index);
+            }
+        }
+    }
+
+    for index in donors {
         for finding in std::mem::take(&mut groups[index].findings) {
-            let to = all.chain_end(finding.id).and_then(|end| ends.get(&end)).unwrap_or(&index);
-            groups[*to].findings.push(finding);
+            let home = all.chain_end(finding.id).and_then(|end| homes.get(&end)).unwrap_or(&index);
+            groups[*home].findings.push(finding);
         }
     }
     groups.retain(|group| !group.findings.is_empty());
@@ -422,20 +537,35 @@ fn build_incident(group: &FindingGroup<'_>, filings: &Filings, all: &Escalations
     escalations.sort_by_key(|it| (Reverse(it.severity), &it.reason));
     escalations.dedup_by_key(|it| &it.reason);
     let escalated = escalations.first().map(|it| it.severity).unwrap_or_default();
-    let severity = severity(&group.key, ts).max(escalated);
+    let mut severity = severity(&group.key, ts).max(escalated);
+    if matches!(group.key, IncidentKey::Background { .. })
+        && all.background_severity == BackgroundSeverity::Low
+    {
+        severity = severity.min(Severity::Low);
+    }
+
     let techniques: BTreeSet<&Text> = ts.iter().filter_map(|t| t.technique.as_ref()).collect();
     let mut ids: Vec<_> = ts.iter().map(|t| (Reverse(t.severity), t.id)).collect();
     ids.sort_unstable();
-    let hash = blake3::hash(group.key.text().as_bytes()).to_hex();
     let top_actors = actors.iter().take(MAX_FINDING_INDICATORS);
-    let is_internal = matches!(group.key, IncidentKey::Internal(_));
+    let advice = match &group.key {
+        IncidentKey::Background { .. } if main.class == FindingClass::BruteForce => {
+            recommendations::background_guessing_steps()
+        }
+        IncidentKey::Intrusion(source) => recommendations::steps(main, main.entity != *source),
+        key => recommendations::steps(main, matches!(key, IncidentKey::Internal(_))),
+    };
+
     Incident {
-        // Twelve hex digits are enough to avoid collisions within a run.
-        id: format!("inc-{}", &hash[..12]).into(),
+        id: group.id(),
         title: text::title(group, &actors, filings),
         entity: match &group.key {
-            IncidentKey::Internal(e) | IncidentKey::Sweep(e) => e.clone(),
-            IncidentKey::Attack(_, Some(v)) | IncidentKey::Flood(v) => Entity::Host(v.clone()),
+            IncidentKey::Internal(e) | IncidentKey::Sweep(e) | IncidentKey::Intrusion(e) => {
+                e.clone()
+            }
+            IncidentKey::Attack(_, Some(v))
+            | IncidentKey::Flood(v)
+            | IncidentKey::Background { target: Some(v), .. } => Entity::Host(v.clone()),
             _ => main.entity.clone(),
         },
         class: main.class,
@@ -447,13 +577,13 @@ fn build_incident(group: &FindingGroup<'_>, filings: &Filings, all: &Escalations
         count: ts.iter().map(|t| t.count).sum(),
         findings: ids.into_iter().map(|(_, id)| id).collect(),
         actor_count: actors.len() as u64,
-        advice: recommendations::steps(main, is_internal).join(" "),
+        advice: advice.join(" "),
         escalations: escalations.iter().take(MAX_REASONS).map(|it| it.reason.clone()).collect(),
         actors: top_actors.map(|(entity, count)| (entity.to_string().into(), *count)).collect(),
     }
 }
 
-/// Groups findings into incidents, ordered by descending severity, score and count, then by ID.
+/// Groups findings into incidents, ordered by descending severity, precedence, score and count.
 /// Each finding is in exactly one incident.
 pub fn group(findings: &[Finding], filings: &Filings) -> Vec<Incident> {
     let all: Vec<&Finding> = findings.iter().collect();
@@ -466,10 +596,17 @@ pub fn group(findings: &[Finding], filings: &Filings) -> Vec<Incident> {
 
 /// Like [`group`], with escalations that may stem from other findings than these.
 pub fn group_with(findings: &[Finding], filings: &Filings, all: &Escalations) -> Vec<Incident> {
-    let groups = join_chains(join_hosts(assign(findings, filings), filings), all);
-    let mut out: Vec<_> = groups.iter().map(|it| build_incident(it, filings, all)).collect();
-    out.sort_by_cached_key(text::rank);
-    out
+    let groups = join_chains(join_hosts(assign(findings, filings, all), filings), all);
+
+    let mut ranked = Vec::new();
+    for group in groups.into_iter().flat_map(FindingGroup::into_episodes) {
+        let precedence = all.precedence(group.findings.iter().copied());
+        ranked.push((precedence, build_incident(&group, filings, all)));
+    }
+    ranked.sort_by_cached_key(|(precedence, incident)| {
+        (Reverse((incident.severity, *precedence)), text::rank(incident))
+    });
+    ranked.into_iter().map(|(_, incident)| incident).collect()
 }
 
 #[cfg(test)]

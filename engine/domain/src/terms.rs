@@ -98,6 +98,14 @@ impl Terms {
         self.0.iter().map(|(kind, _, text)| (*kind, text.as_str()))
     }
 
+    /// Returns the accounts of successful logons and of Critical events, which share the top rank.
+    pub fn top_users(&self) -> impl Iterator<Item = &str> {
+        self.0
+            .iter()
+            .filter(|(kind, rank, _)| *kind == TermKind::User && rank.0.0 == Severity::Critical)
+            .map(|(_, _, name)| name.as_str())
+    }
+
     /// Returns the terms of one kind, those of the most severe events first.
     pub fn of(&self, kind: TermKind) -> impl Iterator<Item = &str> {
         self.iter().filter(move |it| it.0 == kind).map(|it| it.1)

@@ -4,10 +4,11 @@
 //! 1. A finding without an incident joins that of its group, or opens one.
 //! 2. The incidents of one group are merged, unless a person has separated them.
 //! 3. If an incident spans several groups, the findings outside its own are moved, and both
-//!    histories say so. This stops once a person has acted on it.
+//!    histories say so. This stops once a person has acted on it, except that nothing stays
+//!    hidden in a background incident.
 //! 4. An incident without findings becomes an alias of the one that has its anchor.
 
-use crate::journal::{Journal, pair};
+use crate::journal::{Journal, Log, pair};
 use crate::record::{Change, Marker, Record, after};
 use crate::{IncidentId, Records};
 use coordination::clock::Stamp;
@@ -51,7 +52,12 @@ impl<'a> Filer<'a> {
     }
 
     /// Files the findings of `groups`. `triaged` are those that a person has changed.
-    pub(crate) fn file(&mut self, groups: &[Incident], triaged: impl Iterator<Item = FindingId>) {
+    pub(crate) fn file(
+        &mut self,
+        groups: &[Incident],
+        triaged: impl Iterator<Item = FindingId>,
+        is_background: impl Fn(&Incident) -> bool,
+    ) {
         let leader = |finding| Some(self.journal.leader(self.filed(finding)?));
         let handled: BTreeSet<IncidentId> = triaged.filter_map(leader).collect();
         let mut spans = BTreeMap::<IncidentId, BTreeMap<usize, usize>>::new();
@@ -69,7 +75,13 @@ impl<'a> Filer<'a> {
             let rank = |(index, count): &(usize, usize)| {
                 (key(&groups[*index]) == own, *count, Reverse(*index))
             };
-            (id, counts.into_iter().max_by_key(rank).map(|it| it.0).filter(|_| !is_handled))
+            let home = counts.into_iter().max_by_key(rank).map(|(index, _)| index);
+            let can_split = |index: &usize| {
+                let group = &groups[*index];
+                let is_merged = log.is_some_and(Log::is_merged_by_person);
+                !is_handled || (key(group) == own && is_background(group) && !is_merged)
+            };
+            (id, home.filter(can_split))
         };
         let homes: BTreeMap<IncidentId, Option<usize>> = spans.into_iter().map(home).collect();
         for (index, group) in groups.iter().enumerate() {
@@ -108,7 +120,9 @@ impl<'a> Filer<'a> {
         for finding in arriving {
             let previous = self.records.membership(finding);
             let stamp = previous.map_or(self.stamp, |it| after(self.stamp, it.marker.stamp));
-            let marker = Marker { is_pinned: false, stamp };
+            // Only a pinned write can replace a pinned one.
+            let is_pinned = previous.is_some_and(|filed| filed.marker.is_pinned);
+            let marker = Marker { is_pinned, stamp };
             self.changes.push(Record::Membership(finding, LWWReg { val: target, marker }));
             previous.into_iter().for_each(|it| *moved.entry(it.val).or_default() += 1);
         }

@@ -21,6 +21,11 @@ impl Log {
         !self.comments.is_empty() || self.entries.iter().any(|entry| entry.author.is_some())
     }
 
+    pub(crate) fn is_merged_by_person(&self) -> bool {
+        let mut by_people = self.entries.iter().filter(|entry| entry.author.is_some());
+        by_people.any(|entry| matches!(entry.change, Change::Merged { .. }))
+    }
+
     /// Returns the grouping keys with which the incident and its aliases were opened.
     pub(crate) fn keys(&self) -> impl Iterator<Item = IncidentId> {
         self.entries.iter().filter_map(|entry| match entry.change {

@@ -7,7 +7,7 @@ use crate::record::{Change, ClosingReason, Entry, Record};
 use crate::{Activity, HistoryItem, IncidentId, IncidentList, IncidentRecord, RecordKey, Records};
 use coordination::clock::Stamp;
 use coordination::findings::{ReplicatedFinding, TriageState, TriageStatus};
-use detection::incidents::{MAX_REASONS, group_with};
+use detection::incidents::{BackgroundSeverity, MAX_REASONS, Precedence, group_with};
 use detection::rules::Chains;
 use domain::limits::MAX_FINDING_INDICATORS;
 use domain::{Classification, Filings, Finding, FindingId, Incident, Text};
@@ -52,13 +52,23 @@ impl Snapshot {
         records: Records,
         stamp: Stamp,
     ) -> Self {
-        Self::with_chains(all, (filings, &Chains::default()), records, stamp)
+        Self::with_settings(
+            all,
+            filings,
+            &Chains::default(),
+            BackgroundSeverity::Low,
+            records,
+            stamp,
+        )
     }
 
-    /// Like [`Self::new`], with attack chains in addition to the built-in ones.
-    pub fn with_chains(
+    /// Like [`Self::new`], with attack chains in addition to the built-in ones, and with
+    /// the chosen severity of background incidents.
+    pub fn with_settings(
         all: &[ReplicatedFinding],
-        (filings, chains): (&Filings, &Chains),
+        filings: &Filings,
+        chains: &Chains,
+        background_severity: BackgroundSeverity,
         records: Records,
         stamp: Stamp,
     ) -> Self {
@@ -70,13 +80,17 @@ impl Snapshot {
         let listed: Vec<&Finding> = findings.values().copied().collect();
         this.assessment =
             Assessment::new(&listed, (filings, chains), (&this.triage, &this.records), stamp.wall);
+        this.assessment.escalations.background_severity = background_severity;
+
         let groups = this.group(&open, filings);
         let unfiled = closed.iter().filter(|it| this.records.membership(it.id).is_none());
         let unfiled = this.group(&unfiled.cloned().collect::<Vec<_>>(), filings);
 
         let mut filer = Filer::new(&this.records, &this.journal, &findings, stamp);
         filer.file_closed(&unfiled);
-        filer.file(&groups, this.triage.keys().copied());
+        let is_background =
+            |group: &Incident| this.precedence(group, &findings) == Precedence::Background;
+        filer.file(&groups, this.triage.keys().copied(), is_background);
         this.apply(filer.changes);
         let mut filer = Filer::new(&this.records, &this.journal, &findings, stamp);
         filer.adopt_empty();
@@ -95,6 +109,10 @@ impl Snapshot {
         }
         let (noise, rest): (Vec<_>, Vec<_>) = findings.iter().cloned().partition(is_noise);
         [group(&rest), group(&noise)].concat()
+    }
+
+    fn precedence(&self, incident: &Incident, findings: &Findings<'_>) -> Precedence {
+        self.assessment.escalations.precedence(incident.findings.iter().map(|id| findings[id]))
     }
 
     fn apply(&mut self, changes: Vec<Record>) {
@@ -170,7 +188,8 @@ impl Snapshot {
         let mut all: Vec<IncidentRecord> = members.into_iter().filter_map(describe).collect();
         link_previous(&mut all);
         all.sort_by_cached_key(|it| {
-            let priority = Reverse((it.summary.severity, it.priority().to_bits()));
+            let precedence = self.precedence(&it.summary, findings);
+            let priority = Reverse((it.summary.severity, precedence, it.priority().to_bits()));
             (it.is_closed(), it.is_folded(), priority, rank(&it.summary))
         });
         all

@@ -26,6 +26,8 @@ fn finding(host: &str, hour: i64, targets: &[&str]) -> ReplicatedFinding {
         missing: BTreeMap::new(),
         labels: Indicators::default(),
     };
+    // A custom rule keeps the scans of external hosts out of the background.
+    finding.rules.add("Custom scan rule", 1);
     targets.iter().for_each(|target| finding.targets.add(target, 1));
     let count = SourceCount { source: 0, segment: 0, offset: 0, verdicts: finding.count };
     ReplicatedFinding::from_finding(&finding, count)

@@ -66,7 +66,7 @@ impl IncidentRecord {
 }
 
 /// All incidents: the queue, the folded ones and the closed ones. Each part is ordered by severity,
-/// and then by risk times relevance.
+/// with intrusions first and the background last, and then by risk times relevance.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct IncidentList {
     /// Differs between lists with different incidents, histories or comments.

@@ -3,7 +3,8 @@
 use super::client::unexpected;
 use super::{ClusterClient, CommitOutcome, Error};
 use cluster::control::{ControlRequest, ControlResponse};
-use coordination::control_log::{Command, INTERNAL_NETWORKS_FLAG};
+use coordination::control_log::{BACKGROUND_SEVERITY_FLAG, Command, INTERNAL_NETWORKS_FLAG};
+use detection::incidents::BackgroundSeverity;
 use detection::networks::InternalNetworks;
 use std::collections::BTreeMap;
 
@@ -21,6 +22,9 @@ impl ClusterClient {
     pub async fn set_flag(&self, name: &str, value: Option<&str>) -> Result<CommitOutcome, Error> {
         if let (INTERNAL_NETWORKS_FLAG, Some(list)) = (name, value) {
             list.parse::<InternalNetworks>().map_err(Error::Declined)?;
+        }
+        if let (BACKGROUND_SEVERITY_FLAG, Some(severity)) = (name, value) {
+            severity.parse::<BackgroundSeverity>().map_err(Error::Declined)?;
         }
         self.propose(Command::SetFlag { name: name.into(), value: value.map(Into::into) }).await
     }

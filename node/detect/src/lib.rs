@@ -20,6 +20,7 @@ use detection::bundle::Bundle;
 use detection::calibration::Budget;
 use detection::exceptions::Exceptions;
 use detection::features::state::StateEntry;
+use detection::incidents::BackgroundSeverity;
 use detection::networks::InternalNetworks;
 use detection::rules::{MAX_PENDING_BATCHES, RuleSet};
 use domain::limits::{FINITE_JOIN_FACTOR, MAX_JOINED_BATCHES, SHARD_CREDITS};
@@ -89,6 +90,7 @@ pub struct RunRequest {
     pub rules: Arc<RuleSet>,
     pub budget: Budget,
     pub incident_budget: IncidentBudget,
+    pub background_severity: BackgroundSeverity,
     pub internal_networks: Arc<InternalNetworks>,
     /// The detectors that must not vote.
     pub disabled_models: BTreeSet<DetectorKind>,
@@ -131,6 +133,7 @@ impl RunRequest {
             rules,
             budget,
             incident_budget: IncidentBudget::default(),
+            background_severity: BackgroundSeverity::default(),
             internal_networks: Arc::default(),
             disabled_models: BTreeSet::new(),
             exceptions: Arc::default(),

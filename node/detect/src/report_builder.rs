@@ -7,7 +7,6 @@ use detection::calibration::Budget;
 use detection::ensemble::{thresholds, voters};
 use detection::exceptions::Exceptions;
 use detection::incidents::{Escalations, group_with};
-use detection::rules::Chains;
 use detection::tally::{BIN_WIDTH, Tally};
 use domain::{CounterKind, Finding, FindingId, HourCounts, Incident, Timestamp};
 use forecast::forecasters::ForecastersSnapshot;
@@ -55,12 +54,8 @@ pub fn build_report(inputs: ReportInputs<'_>) -> RunReport {
     let ReportInputs { request, sources, totals, recorded, bundle, .. } = inputs;
     let (mut tally, findings) = (totals.tally, totals.findings);
     let filed = inputs.filed.unwrap_or_default();
-    let incidents = group_incidents(
-        &findings,
-        (&recorded.filings, &request.rules.chains),
-        &recorded.examples,
-        &filed,
-    );
+    let incidents =
+        group_incidents(&findings, &recorded.filings, request, &recorded.examples, &filed);
     let seconds = inputs.elapsed.as_secs_f64();
     let mut shed = BTreeMap::new();
     for (reason, datagrams) in sources.iter().flat_map(|d| d.received.lost()) {
@@ -118,7 +113,8 @@ pub fn build_report(inputs: ReportInputs<'_>) -> RunReport {
 /// the `filed` incidents of the store, which an analyst may have merged or separated.
 fn group_incidents(
     findings: &[Finding],
-    (filings, chains): (&domain::Filings, &Chains),
+    filings: &domain::Filings,
+    request: &RunRequest,
     examples: &ExampleStore,
     filed: &IncidentList,
 ) -> Vec<Incident> {
@@ -126,12 +122,14 @@ fn group_incidents(
     let stored: BTreeMap<FindingId, IncidentId> = stored.collect();
     let by_id: BTreeMap<FindingId, &Finding> = findings.iter().map(|it| (it.id, it)).collect();
     let mut members = BTreeMap::<Option<IncidentId>, (usize, Vec<Incident>)>::new();
-    let escalations = Escalations::new(
+    let mut escalations = Escalations::new(
         &findings.iter().collect::<Vec<_>>(),
         filings,
-        chains,
+        &request.rules.chains,
         &Default::default(),
     );
+    escalations.background_severity = request.background_severity;
+
     let group = |findings: &[Finding]| group_with(findings, filings, &escalations);
     for (rank, whole) in group(findings).into_iter().enumerate() {
         let own = || whole.findings.iter().filter_map(|id| by_id.get(id).copied());

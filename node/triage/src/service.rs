@@ -23,7 +23,9 @@ use cluster::replication::Replication;
 use cluster::topology::ClusterView;
 use cluster::transport::{Caller, Permission, Principal, Resource, Transport};
 use cluster::{BoxFuture, rpc};
+use coordination::control_log::BACKGROUND_SEVERITY_FLAG;
 use coordination::control_log::features::Feature;
+use detection::incidents::BackgroundSeverity;
 use detection::rules::{Chains, RuleSet};
 use domain::entropy::mix64;
 use domain::{Text, codec, lock};
@@ -168,11 +170,17 @@ impl IncidentService {
         inputs ^ self.replica.read().digest()
     }
 
-    /// Returns a digest of the findings, their filings and the attack chains.
+    fn background_severity(&self) -> BackgroundSeverity {
+        let flag = self.deps.view.flag(BACKGROUND_SEVERITY_FLAG);
+        flag.and_then(|value| value.parse().ok()).unwrap_or_default()
+    }
+
+    /// Returns a digest of the findings, their filings and the settings that grouping depends on.
     fn findings_digest(&self, chains: &Chains) -> u64 {
         let findings = &self.deps.findings;
         let filings = findings.filings().digests().iter().fold(0, |all, it| all ^ it);
-        mix64(mix64(findings.digest()) ^ filings ^ chains.digest())
+        let settings = chains.digest() ^ self.background_severity() as u64;
+        mix64(mix64(findings.digest()) ^ filings ^ settings)
     }
 
     async fn refresh(&self, latest: &mut Latest) -> Result<Arc<Snapshot>, rpc::Error> {
@@ -192,7 +200,9 @@ impl IncidentService {
         let filings = findings.filings().all().clone();
         let (records, stamp) = (self.replica.read().clone(), findings.stamp());
         let version = inputs ^ records.digest();
-        let build = move || Snapshot::with_chains(&all, (&filings, &chains), records, stamp);
+        let background = self.background_severity();
+        let build =
+            move || Snapshot::with_settings(&all, &filings, &chains, background, records, stamp);
         let mut snapshot = threads.run_blocking(build).await.map_err(rpc::Error::rejected)?;
         snapshot.list.version = version;
         if is_filer {

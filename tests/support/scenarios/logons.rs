@@ -30,3 +30,13 @@ pub fn spray_with_success() -> String {
     repeat(30, |n| failed(n * 900, &format!("user{n}"), OUTSIDE))
         + &accepted(30_000, "kim", OUTSIDE)
 }
+
+/// Returns failed logons, one a second from `start`, that are enough for a High finding.
+pub fn guesses(start: i64, user: &str, from: &str) -> String {
+    repeat(70, |n| failed(start + n, user, from))
+}
+
+/// Returns guesses that end in a logon.
+pub fn break_in(start: i64, user: &str, from: &str) -> String {
+    guesses(start, user, from) + &accepted(start + 70, user, from)
+}

@@ -23,7 +23,7 @@ mod featurizer;
 mod order_tests;
 mod packed;
 mod processes;
-mod server_names;
+pub(crate) mod server_names;
 mod source_windows;
 pub(crate) mod timelines;
 

@@ -75,7 +75,7 @@ fn is_listed(list: &[&str], domain: &str) -> bool {
 }
 
 /// Returns whether a name or address can only refer to a server inside the organization.
-pub(super) fn is_internal(name: &str) -> bool {
+pub(crate) fn is_internal(name: &str) -> bool {
     let top = name.trim_end_matches('.').rsplit('.').next().unwrap_or_default();
     is_listed(&PRIVATE_DOMAINS, top) || Host::parse(name).is_internal()
 }

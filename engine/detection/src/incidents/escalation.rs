@@ -1,8 +1,11 @@
-//! Escalates findings that are part of an attack chain, a cascade or a slow intrusion.
+//! Escalates findings that are part of an attack chain, a cascade or a slow intrusion, and
+//! records which belong to an intruder and which to the background.
 //!
 //! Escalations are derived and never stored. Leaving out a finding, as a false positive label does,
 //! therefore takes back everything that it caused, and all nodes agree without coordination.
 
+use super::background::{Background, BackgroundSeverity};
+use super::intrusions::Intrusions;
 use super::subjects::Subjects;
 use super::{cascade, weak_signals};
 use crate::rules::{Chains, EventValue, Step};
@@ -39,12 +42,24 @@ impl Benign {
     }
 }
 
-/// The escalations and attack chains among some findings.
+/// The place of an incident among those of the same severity. The greatest comes first.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Precedence {
+    Background,
+    Ordinary,
+    /// An attacker has logged on.
+    Intrusion,
+}
+
+/// What some findings mean in the light of each other.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Escalations {
     by_finding: BTreeMap<FindingId, Escalation>,
     /// The last step of the chain that each finding is part of.
     chain_ends: BTreeMap<FindingId, FindingId>,
+    pub(super) intrusions: Intrusions,
+    pub(super) background: Background,
+    pub background_severity: BackgroundSeverity,
 }
 
 impl Escalations {
@@ -63,7 +78,30 @@ impl Escalations {
         for (finding, severity, reason) in cascades.into_iter().chain(weak) {
             this.raise(finding, severity, reason);
         }
+
+        this.intrusions = Intrusions::new(&findings, &subjects, filings);
+        let is_involved = |id| this.involves(id) || this.intrusions.intruder(id).is_some();
+        this.background = Background::new(&findings, filings, is_involved);
         this
+    }
+
+    /// Returns whether a finding is background, and therefore counts as at most Low for people.
+    pub fn is_demoted(&self, finding: &Finding) -> bool {
+        self.background_severity == BackgroundSeverity::Low && self.background.contains(finding)
+    }
+
+    /// Returns the precedence of an incident with these findings.
+    pub fn precedence<'a>(&self, findings: impl Iterator<Item = &'a Finding>) -> Precedence {
+        let of_finding = |finding: &Finding| {
+            if self.intrusions.is_logon(finding.id) {
+                Precedence::Intrusion
+            } else if self.is_demoted(finding) {
+                Precedence::Background
+            } else {
+                Precedence::Ordinary
+            }
+        };
+        findings.map(of_finding).max().unwrap_or(Precedence::Ordinary)
     }
 
     pub fn get(&self, finding: FindingId) -> Option<&Escalation> {
@@ -75,14 +113,15 @@ impl Escalations {
         self.by_finding.contains_key(&finding) || self.chain_ends.contains_key(&finding)
     }
 
-    /// Takes back a finding's escalation, because an analyst has chosen its severity.
+    /// Takes back a finding's escalation or demotion, because an analyst has chosen its severity.
     pub fn remove(&mut self, finding: FindingId) {
         self.by_finding.remove(&finding);
+        self.background.remove(finding);
     }
 
-    /// Returns the chains without their effect on severities.
+    /// Returns the relations between the findings, without their escalated severities.
     pub fn chains_only(&self) -> Self {
-        Self { chain_ends: self.chain_ends.clone(), ..Self::default() }
+        Self { by_finding: BTreeMap::new(), ..self.clone() }
     }
 
     /// Returns the finding whose incident a step of a chain belongs to.

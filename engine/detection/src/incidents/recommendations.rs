@@ -25,6 +25,11 @@ pub(super) fn steps(main: &Finding, is_internal: bool) -> Vec<&'static str> {
     keys.into_iter().flatten().find_map(block).unwrap_or_default()
 }
 
+/// Returns the steps for password guessing from outside that has only failed.
+pub(super) fn background_guessing_steps() -> Vec<&'static str> {
+    block("background_guessing").unwrap_or_default()
+}
+
 /// Returns the steps for a finding that involves none of the organization's hosts: one about API
 /// calls, sign-ins to a service, or requests to an unnamed server.
 fn steps_without_host(main: &Finding, is_internal: bool) -> Option<Vec<&'static str>> {
@@ -65,7 +70,13 @@ mod tests {
 
     #[test]
     fn every_class_has_steps() {
-        let special = ["flood", "external_scan", "external_anomaly", "external_requests"];
+        let special = [
+            "background_guessing",
+            "flood",
+            "external_scan",
+            "external_anomaly",
+            "external_requests",
+        ];
         let special =
             special.into_iter().chain(["account", "anonymous_calls", "service_brute_force"]);
         for key in FindingClass::ALL.map(FindingClass::name).into_iter().chain(special) {

@@ -194,6 +194,10 @@ fn brute_force_sweeps_and_insiders_are_separate() {
         50,
     ));
     findings.push(finding("user:eve", FindingClass::InsiderMisuse, &[], 30));
+    for finding in &mut findings {
+        // A custom rule keeps the finding out of the background.
+        finding.rules.add(finding.class.title(), 1);
+    }
     let titles: Vec<_> = group(&findings, &Filings::new()).into_iter().map(|i| i.title).collect();
     let has = |t: &str| assert!(titles.iter().any(|x| x.starts_with(t)), "{t}: {titles:?}");
     assert_eq!(titles.len(), 4);

@@ -1,6 +1,7 @@
 //! Incident titles and sort order. A title names the entity and the worst thing that happened.
 
-use super::{ClassFamily, FindingGroup, IncidentKey, target_account, target_host};
+use super::intrusions::logged_on_accounts;
+use super::{ClassFamily, FindingGroup, IncidentKey, target_host};
 use crate::rules::pack;
 use domain::entity::Entity;
 use domain::terms::{TermKind, Terms};
@@ -277,8 +278,44 @@ fn attack_title(
     format!("{}: {activity}", victim.unwrap_or(sources))
 }
 
+/// Returns the title for the failed attempts against one target.
+fn background_title(
+    target: Option<&Host>,
+    findings: &[&Finding],
+    actors: &[(&Entity, u64)],
+    filings: &Filings,
+) -> String {
+    let has = |class| findings.iter().any(|finding| finding.class == class);
+    let activity = match (has(FindingClass::BruteForce), has(FindingClass::Scan)) {
+        (true, true) => "Scans and failed logons",
+        (true, false) => "Failed logons",
+        (false, _) => return attack_title(target, findings, actors, filings),
+    };
+    let at_target = target.map_or(String::new(), |host| format!(" at {}", shorten(host)));
+    with_detail(format!("{activity}{at_target}"), &format!(" from {}", describe_actors(actors)))
+}
+
+/// Returns the title for a source that has logged on, although no rule shows a guessed password.
+fn intrusion_title(source: &Entity, findings: &[&Finding], filings: &Filings) -> String {
+    let account = findings
+        .iter()
+        .filter(|finding| finding.entity == *source)
+        .flat_map(|finding| logged_on_accounts(finding, filings))
+        .min();
+    // The logon's own finding may have been closed.
+    let Some(account) = account else {
+        return internal_title(&primary_finding(findings).entity, findings, filings);
+    };
+
+    // What the intruder did matters more than the attempts that led there.
+    let mut deeds = findings.to_vec();
+    deeds.retain(|finding| !matches!(finding.class, FindingClass::Scan | FindingClass::BruteForce));
+    let activity = worst_activity(if deeds.is_empty() { findings } else { &deeds }, filings);
+    format!("{} logged on as {}: {activity}", shorten(source), shorten(&account))
+}
+
 /// Returns the title for password guessing that succeeded, if the findings show any.
-fn break_in_title(findings: &[&Finding]) -> Option<String> {
+fn break_in_title(findings: &[&Finding], filings: &Filings) -> Option<String> {
     // A logon early in a spray is only suspicious until the spray is recognized.
     let guessing = || findings.iter().filter(|finding| finding.class == FindingClass::BruteForce);
     let attackers: BTreeSet<&Entity> = guessing()
@@ -286,10 +323,8 @@ fn break_in_title(findings: &[&Finding]) -> Option<String> {
         .map(|finding| &finding.entity)
         .collect();
     let attacks = || guessing().filter(|finding| attackers.contains(&finding.entity));
-    let accounts: BTreeSet<&str> = attacks()
-        .flat_map(|finding| finding.targets.counts.keys())
-        .filter_map(|target| target_account(target))
-        .collect();
+    let accounts: BTreeSet<&str> =
+        attacks().flat_map(|finding| logged_on_accounts(finding, filings)).collect();
 
     let mut title = format!("Attacker logged on as {}", shorten(accounts.first()?));
     if accounts.len() > 1 {
@@ -305,7 +340,8 @@ pub(super) fn title(
     actors: &[(&Entity, u64)],
     filings: &Filings,
 ) -> String {
-    let title = break_in_title(&group.findings).unwrap_or_else(|| activity(group, actors, filings));
+    let title = break_in_title(&group.findings, filings)
+        .unwrap_or_else(|| activity(group, actors, filings));
     truncate(&title, MAX_TITLE_CHARS)
 }
 
@@ -349,5 +385,9 @@ fn describe(
             format!("{} targets {hosts}: {}", shorten(source), worst_activity(findings, filings))
         }
         IncidentKey::Attack(_, victim) => attack_title(victim.as_ref(), findings, actors, filings),
+        IncidentKey::Intrusion(source) => intrusion_title(source, findings, filings),
+        IncidentKey::Background { target, .. } => {
+            background_title(target.as_ref(), findings, actors, filings)
+        }
     }
 }

@@ -12,7 +12,7 @@ const MIN_TACTICS: usize = 4;
 /// The tactics that need a finding. One unusual activity can give model scores of several classes.
 const MIN_FINDING_TACTICS: usize = 2;
 
-const WINDOW_SECS: f64 = 7.0 * 86_400.0;
+pub(super) const WINDOW_SECS: f64 = 7.0 * 86_400.0;
 
 /// The time after the first finding before which routines and administrators cannot be recognized.
 const WARM_UP_SECS: f64 = 2.0 * 86_400.0;

@@ -11,7 +11,7 @@ use crate::notices::{self, IncidentNotice, TrackedFinding, group, rate_limit};
 use crate::protocol::{HumanChannel, SendOutcome};
 use actors::losses::Loss;
 use cluster::replication::{FindingRank, ReplicatedFinding};
-use domain::FindingId;
+use domain::{FindingClass, FindingId, Severity};
 use incidents::{Assessment, Snapshot, TriageStatus};
 use std::borrow::Cow;
 use std::collections::BTreeMap;
@@ -28,10 +28,22 @@ fn as_notified<'a>(
     let at_closing = delivered.filter(|_| record.status() == TriageStatus::Closed);
     let severity = escalated.max(at_closing.map(|it| it.state.severity()));
     let mut record = Cow::Borrowed(record);
+    if is_demoted(&record, assessment) {
+        record.to_mut().severity = Severity::Low;
+    }
     if let Some(severity) = severity.filter(|it| *it > record.severity) {
         record.to_mut().severity = severity;
     }
     record
+}
+
+fn is_demoted(record: &ReplicatedFinding, assessment: &Assessment) -> bool {
+    use FindingClass::{Anomaly, BruteForce, Scan};
+
+    // Every round visits every record, so convert only those that can be background.
+    record.severity > Severity::Low
+        && matches!(record.class, Anomaly | BruteForce | Scan)
+        && assessment.escalations.is_demoted(&record.to_finding())
 }
 
 impl DeliveryLoop {

@@ -1,0 +1,167 @@
+//! Follows an intruder: the attempts before a hostile logon, and what its account and its host do
+//! next, belong to the incident of the logon's source.
+
+use super::subjects::{Subjects, normalize};
+use super::targets::{replicated_targets, target_account};
+use crate::default_accounts::is_default_account;
+use domain::entity::Entity;
+use domain::{Filings, Finding, FindingClass, FindingId, Severity, Timestamp};
+use std::collections::{BTreeMap, BTreeSet};
+
+/// The time before and after a logon in which the other findings of its source belong to it.
+pub(super) const SOURCE_SECS: f64 = 86_400.0;
+
+/// The time after a logon in which activity on its host is attributed to the intruder. Later
+/// activity is as likely to be the owner's.
+const SESSION_SECS: f64 = 6.0 * 3_600.0;
+
+/// The time by which other logs' records of the same break-in may precede the logon's finding.
+const LEAD_SECS: f64 = 300.0;
+
+/// Returns the accounts that logged on in a finding about guessing or about remote access.
+pub(super) fn logged_on_accounts<'a>(finding: &'a Finding, filings: &'a Filings) -> Vec<&'a str> {
+    let mut accounts: Vec<&str> =
+        replicated_targets(finding).filter_map(|target| target_account(target)).collect();
+
+    let may_hold_logon = match finding.class {
+        // The sample of a wide attack's targets may have lost the account.
+        FindingClass::BruteForce => accounts.is_empty() && super::has_many_targets(finding),
+        FindingClass::InitialAccess | FindingClass::LateralMovement => true,
+        _ => false,
+    };
+    if may_hold_logon && let Some(filing) = filings.get(&finding.id) {
+        accounts.extend(filing.terms.top_users());
+    }
+    accounts
+}
+
+/// A finding in which a source logged on.
+struct Logon<'a> {
+    finding: &'a Finding,
+    is_external: bool,
+    accounts: Vec<Entity>,
+    /// The hosts that the source tried. The finding does not say which of them let it in.
+    hosts: Vec<Entity>,
+}
+
+impl<'a> Logon<'a> {
+    fn new(finding: &'a Finding, subjects: &Subjects<'_>, filings: &Filings) -> Option<Self> {
+        let is_external = super::is_external_source(finding, filings);
+        // Inside, administrators set off the rules for remote access every day.
+        let is_guessed = finding.class == FindingClass::BruteForce
+            && finding.severity == Severity::Critical
+            && matches!(finding.entity, Entity::Host(_))
+            && !super::is_self_reported(finding);
+        if !is_external && !is_guessed {
+            return None;
+        }
+
+        let accounts: Vec<Entity> = logged_on_accounts(finding, filings)
+            .into_iter()
+            .map(|name| normalize(&Entity::User(name.into())))
+            .collect();
+        if accounts.is_empty() {
+            return None;
+        }
+        Some(Self { finding, is_external, accounts, hosts: subjects.targets(finding) })
+    }
+
+    /// Returns whether activity of `accounts` on `hosts` may be this logon's session.
+    fn explains(&self, accounts: &[Entity], hosts: &[Entity]) -> bool {
+        let is_on_host = hosts.iter().any(|host| self.hosts.contains(host));
+        match accounts.iter().find(|account| self.accounts.contains(account)) {
+            // Every host has its own root.
+            Some(account) => is_on_host || !account.with_text(is_default_account),
+            None => accounts.is_empty() && is_on_host && self.hosts.len() == 1,
+        }
+    }
+}
+
+/// The logons of each source, account or host, in time order.
+type LogonIndex<'a> = BTreeMap<&'a Entity, Vec<&'a Logon<'a>>>;
+
+/// Returns the last logon of `entity` that had begun by `time`.
+fn latest<'a>(index: &LogonIndex<'a>, entity: &Entity, time: Timestamp) -> Option<&'a Logon<'a>> {
+    let logons = index.get(entity)?;
+    let begun = logons.partition_point(|logon| logon.finding.first_seen <= time);
+    logons[..begun].last().copied()
+}
+
+/// Returns the latest logon whose session may have caused `finding`.
+fn session_of<'a>(
+    finding: &Finding,
+    sessions: &LogonIndex<'a>,
+    subjects: &Subjects<'_>,
+) -> Option<&'a Logon<'a>> {
+    let subject = subjects.of_finding(finding);
+    let (accounts, hosts) = match subject {
+        Entity::User(_) => (vec![subject], subjects.targets(finding)),
+        _ => (subjects.acting_accounts(finding).collect(), vec![subject]),
+    };
+
+    let until = finding.last_seen.plus_secs(LEAD_SECS);
+    accounts
+        .iter()
+        .chain(&hosts)
+        .filter_map(|entity| latest(sessions, entity, until))
+        .filter(|logon| finding.first_seen.since(logon.finding.last_seen) <= SESSION_SECS)
+        .filter(|logon| logon.explains(&accounts, &hosts))
+        .max_by_key(|logon| (logon.finding.first_seen, logon.finding.id))
+}
+
+/// The findings that belong to intrusions.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+pub(super) struct Intrusions {
+    /// The source of the logon that each finding belongs with.
+    intruders: BTreeMap<FindingId, Entity>,
+    /// The findings of those logons.
+    logons: BTreeSet<FindingId>,
+}
+
+impl Intrusions {
+    /// Finds the intrusions among `findings`, which are in time order.
+    pub(super) fn new(findings: &[&Finding], subjects: &Subjects<'_>, filings: &Filings) -> Self {
+        let logons: Vec<Logon<'_>> =
+            findings.iter().filter_map(|finding| Logon::new(finding, subjects, filings)).collect();
+        if logons.is_empty() {
+            return Self::default();
+        }
+
+        let mut intruders = BTreeMap::new();
+        let mut sources = LogonIndex::new();
+        let mut sessions = LogonIndex::new();
+        for logon in &logons {
+            intruders.insert(logon.finding.id, logon.finding.entity.clone());
+            if logon.is_external {
+                sources.entry(&logon.finding.entity).or_default().push(logon);
+            }
+            if logon.finding.severity >= Severity::Medium {
+                for entity in logon.accounts.iter().chain(&logon.hosts) {
+                    sessions.entry(entity).or_default().push(logon);
+                }
+            }
+        }
+
+        for finding in findings {
+            let logon = if super::is_external_source(finding, filings) {
+                latest(&sources, &finding.entity, finding.last_seen.plus_secs(SOURCE_SECS)).filter(
+                    |logon| finding.first_seen.since(logon.finding.last_seen) <= SOURCE_SECS,
+                )
+            } else {
+                session_of(finding, &sessions, subjects)
+            };
+            if let Some(logon) = logon {
+                intruders.entry(finding.id).or_insert_with(|| logon.finding.entity.clone());
+            }
+        }
+        Self { intruders, logons: logons.iter().map(|logon| logon.finding.id).collect() }
+    }
+
+    pub(super) fn intruder(&self, finding: FindingId) -> Option<&Entity> {
+        self.intruders.get(&finding)
+    }
+
+    pub(super) fn is_logon(&self, finding: FindingId) -> bool {
+        self.logons.contains(&finding)
+    }
+}

@@ -1,0 +1,133 @@
+//! Tests that `detect` tells break-ins from the internet's background, and from each other.
+
+use crate::support::command::{json, run};
+use crate::support::queries::items;
+use crate::support::scenarios::logons::{
+    OUTSIDE, accepted, break_in, failed, guesses, line, repeat,
+};
+use serde_json::Value;
+
+const HOUR: i64 = 3_600;
+const DAY: i64 = 24 * HOUR;
+
+const DETECT: [&str; 6] = ["detect", "auth.log", "--no-state", "--json", "--year", "2026"];
+
+fn incidents(log: &str) -> Value {
+    let temp = tempfile::tempdir().unwrap();
+    std::fs::write(temp.path().join("auth.log"), log).unwrap();
+    json(temp.path(), &DETECT)["incidents"].take()
+}
+
+/// Returns each incident's severity and title.
+fn headlines(incidents: &Value) -> Vec<String> {
+    let headline = |incident: &Value| {
+        ["severity", "title"].map(|key| incident[key].as_str().unwrap()).join(": ")
+    };
+    items(incidents).map(headline).collect()
+}
+
+fn new_account(secs: i64) -> String {
+    line(secs, "useradd[5]", "new user: name=eve, UID=1001, GID=1001, home=/srv/eve, shell=/bin/sh")
+}
+
+#[test]
+fn failed_guessing_is_one_low_incident_per_target_and_week_and_comes_last() {
+    let log = guesses(0, "root", "203.0.113.1")
+        + &guesses(DAY, "invalid user kim", "203.0.113.2")
+        + &guesses(2 * DAY, "root", "203.0.113.3").replace("web1", "web2")
+        + &new_account(3 * DAY)
+        + &guesses(8 * DAY, "root", "203.0.113.1");
+
+    let mut found = headlines(&incidents(&log));
+
+    found[1..].sort();
+    let expected = [
+        "Low: Host web1: Linux user account created",
+        "Low: Failed logons at web1 from 2 hosts",
+        "Low: Failed logons at web1 from 203.0.113.1",
+        "Low: Failed logons at web2 from 203.0.113.3",
+    ];
+    assert_eq!(found, expected);
+}
+
+#[test]
+fn background_fails_a_run_only_with_the_severity_of_its_findings() {
+    let temp = tempfile::tempdir().unwrap();
+    std::fs::write(temp.path().join("auth.log"), guesses(0, "root", OUTSIDE)).unwrap();
+
+    for (choice, exit_code) in [("low", 0), ("findings", 3), ("loud", 2)] {
+        let options = ["--fail-on", "high", "--background-severity", choice];
+        let output = run(temp.path(), &[&DETECT[..], &options].concat());
+        assert_eq!(output.status.code(), Some(exit_code), "{choice}");
+    }
+}
+
+#[test]
+fn targeted_or_successful_guessing_is_not_background() {
+    let dictionary = || guesses(0, "root", OUTSIDE);
+    for (case, log) in [
+        ("from inside", guesses(0, "root", "10.0.0.66")),
+        ("a real account", guesses(0, "kim", OUTSIDE)),
+        ("a real account later", dictionary() + &guesses(5 * HOUR, "kim", OUTSIDE)),
+        ("a list of users", repeat(20, |n| failed(n, &format!("user{n}"), OUTSIDE))),
+        ("a later logon", dictionary() + &accepted(5 * HOUR, "kim", OUTSIDE)),
+    ] {
+        let found = headlines(&incidents(&log));
+        assert!(matches!(&found[..], [only] if only.starts_with("High")), "{case}: {found:?}");
+    }
+}
+
+#[test]
+fn outside_device_with_an_old_password_is_background() {
+    let log = accepted(0, "kim", OUTSIDE) + &repeat(200, |n| failed(HOUR + n * 60, "kim", OUTSIDE));
+
+    assert_eq!(headlines(&incidents(&log)), [format!("Low: Failed logons at web1 from {OUTSIDE}")]);
+}
+
+#[test]
+fn break_in_among_many_targets_is_not_lost() {
+    let attack = |host| guesses(host, "root", OUTSIDE).replace("web1", &format!("web{host}"));
+    let log = repeat(40, attack) + &accepted(200, "root", OUTSIDE);
+
+    let expected = format!("Critical: Attacker logged on as root from {OUTSIDE}");
+    assert_eq!(headlines(&incidents(&log)), [expected]);
+}
+
+#[test]
+fn each_break_in_has_its_own_incident() {
+    let log = break_in(0, "kim", "203.0.113.1")
+        + &break_in(600, "bob", "203.0.113.2")
+        + &guesses(1_200, "root", "203.0.113.3")
+        + &break_in(18 * DAY, "ann", "203.0.113.1");
+
+    let mut found = headlines(&incidents(&log));
+
+    found.sort();
+    let expected = [
+        "Critical: Attacker logged on as ann from 203.0.113.1",
+        "Critical: Attacker logged on as bob from 203.0.113.2",
+        "Critical: Attacker logged on as kim from 203.0.113.1",
+        "Low: Failed logons at web1 from 203.0.113.3",
+    ];
+    assert_eq!(found, expected);
+}
+
+#[test]
+fn incident_follows_the_intruder_and_nobody_else() {
+    let command = "TTY=pts/0 ; PWD=/home ; USER=root ; COMMAND=/usr/bin/make";
+    let log = new_account(0)
+        + &break_in(DAY, "kim", OUTSIDE)
+        + &line(DAY + 100, "sudo", &format!("kim : {command}"))
+        + &new_account(DAY + 200)
+        + &line(DAY + 300, "sudo", &format!("bob : user NOT in sudoers ; {command}"));
+
+    let incidents = incidents(&log);
+
+    let mut actors: Vec<&str> =
+        items(&incidents[0]["actors"]).map(|actor| actor["name"].as_str().unwrap()).collect();
+    actors.sort_unstable();
+    assert_eq!(actors, [OUTSIDE, "kim", "web1"]);
+    let sizes: Vec<usize> =
+        items(&incidents).map(|incident| items(&incident["findings"]).count()).collect();
+    assert_eq!(sizes, [3, 1, 1], "{:?}", headlines(&incidents));
+}
