@@ -15,6 +15,7 @@ use domain::{
 };
 use serde::{Deserialize, Serialize};
 use std::borrow::Cow;
+use std::cmp::Ordering;
 use std::collections::BTreeMap;
 
 const FORMAT: u8 = 1;
@@ -283,7 +284,17 @@ impl ReplicatedFinding {
         if self.id != other.id {
             return Err(Error::IdMismatch { id: other.id });
         }
-        let mut changed = merge_max(&mut self.technique, &other.technique);
+
+        // A closing covers only the severity that its replica knew.
+        let outdated = match self.severity.cmp(&other.severity) {
+            Ordering::Less => self.triage(),
+            Ordering::Equal => None,
+            Ordering::Greater => other.triage(),
+        };
+        let reopening = outdated.map(TriageState::reopening);
+        let mut changed = reopening.is_some_and(|writes| self.merge_triage(&writes));
+
+        changed |= merge_max(&mut self.technique, &other.technique);
         changed |= merge_max(&mut self.severity, &other.severity);
         changed |= merge_max(&mut self.last_seen, &other.last_seen);
         if other.first_seen < self.first_seen {

@@ -106,6 +106,19 @@ fn state(records: impl IntoIterator<Item = ReplicatedFinding>) -> FindingReplica
 
 proptest! {
     #[test]
+    fn finding_is_closed_only_if_its_last_closing_knew_its_severity(all in records(30)) {
+        let decided_at = |record: &ReplicatedFinding| record.triage()?.status.stamp();
+
+        for merged in state(all.clone()).iter() {
+            let copies = all.iter().filter(|record| record.id == merged.id);
+            let last = copies.max_by_key(|record| decided_at(record)).unwrap();
+            let is_covered =
+                last.status() == TriageStatus::Closed && last.severity == merged.severity;
+            prop_assert_eq!(merged.status() == TriageStatus::Closed, is_covered);
+        }
+    }
+
+    #[test]
     fn join_is_commutative_associative_and_idempotent(all in records(3)) {
         let [a, b, c] = [0, 1, 2].map(|i| {
             let mut record = all[i % all.len()].clone();

@@ -8,6 +8,10 @@ use domain::{Classification, Severity, Text, Timestamp};
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
+/// The incarnation in the stamp of an automatic reopening. No node has it, so the stamp is unique
+/// and directly follows that of the closing.
+const REOPENING_INCARNATION: u32 = u32::MAX;
+
 /// The triage status of a finding.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
@@ -119,6 +123,32 @@ impl TriageState {
             | (!is_live(Mutant::FieldNotJoined) && self.assignee.join(&other.assignee))
             | self.classification.join(&other.classification)
             | self.severity.join(&other.severity)
+    }
+
+    /// Returns the writes that take back this state's closing and its false positive label. They
+    /// are the same on all nodes, and any later decision of an analyst replaces them.
+    pub(super) fn reopening(&self) -> Self {
+        let successor = |mut stamp: Stamp| {
+            stamp.replica.incarnation = REOPENING_INCARNATION;
+            stamp
+        };
+
+        let mut writes = Self::default();
+        if let Some(LWWReg { val: TriageStatus::Closed, marker }) = self.status.0 {
+            writes.status.set(TriageStatus::Open, successor(marker));
+        }
+        if let Some(LWWReg { val: Some(Classification::FalsePositive), marker }) =
+            self.classification.0
+        {
+            writes.classification.set(None, successor(marker));
+        }
+        writes
+    }
+
+    /// Returns the stamp of the automatic reopening that is in effect, if any.
+    pub fn reopened_at(&self) -> Option<Stamp> {
+        let stamps = self.status.stamp().into_iter().chain(self.classification.stamp());
+        stamps.max().filter(|stamp| stamp.replica.incarnation == REOPENING_INCARNATION)
     }
 
     /// Restamps an older status to just after `floor`. The result is the same on all nodes, and its
