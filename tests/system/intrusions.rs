@@ -75,3 +75,43 @@ fn break_in_never_joins_a_contained_incident_of_others() {
         set(&cluster, new, "--assignee operator --contained");
     }
 }
+
+#[test]
+fn logon_reopens_closed_guessing() {
+    let (cluster, chat) = start();
+    let guessing = send(&cluster, "guesses.log", &guesses(0, "kim", OUTSIDE)).remove(0);
+    set(&cluster, &guessing, "--contained");
+    set(&cluster, &guessing, "--status closed --reason false-positive");
+
+    let incidents = send(&cluster, "logon.log", &accepted(80, "kim", OUTSIDE));
+
+    let [reopened] = &incidents[..] else { panic!("{incidents:?}") };
+    assert_eq!(reopened["severity_id"], 5);
+    assert!(reopened["contained_at"].is_null(), "{reopened}");
+    assert_eq!(chat.count("Attacker logged on as kim"), 1);
+    let shown = cluster.run(&format!("incidents show {}", string(&guessing["id"])));
+    assert!(shown.contains("reopened 1 finding"), "{shown}");
+}
+
+#[test]
+fn new_victim_ends_a_containment_but_repetition_does_not() {
+    let (cluster, chat) = start();
+    let incident = send(&cluster, "first.log", &break_in(0, "kim", OUTSIDE)).remove(0);
+    set(&cluster, &incident, "--contained");
+    let notices = chat.count(OUTSIDE);
+
+    let repeated = send(&cluster, "guesses.log", &guesses(3_600, "root", OUTSIDE)).remove(0);
+    assert!(repeated["contained_at"].is_object(), "{repeated}");
+    assert_eq!(chat.count(OUTSIDE), notices);
+
+    let log = guesses(7_200, "bob", OUTSIDE) + &accepted(10_800, "bob", OUTSIDE);
+    let grown = send(&cluster, "second.log", &log).remove(0);
+    assert_eq!(grown["id"], incident["id"]);
+    assert!(grown["contained_at"].is_null(), "{grown}");
+    assert_eq!(chat.count(OUTSIDE), notices + 1);
+    let shown = cluster.run(&format!("incidents show {}", string(&incident["id"])));
+    assert!(shown.contains("marked it as not contained"), "{shown}");
+
+    set(&cluster, &incident, "--contained");
+    assert!(open_incidents(&cluster)[0]["contained_at"].is_object());
+}

@@ -25,6 +25,7 @@ mod background;
 mod calls;
 mod cascade;
 mod escalation;
+mod extent;
 mod intrusions;
 mod recommendations;
 pub mod subjects;
@@ -36,6 +37,7 @@ pub use background::BackgroundSeverity;
 pub(crate) use calls::call_target;
 pub use calls::target_call;
 pub use escalation::{Benign, Escalation, Escalations, Precedence};
+pub use extent::Extent;
 pub(crate) use targets::{ACCOUNT_PREFIX, short_name};
 pub use targets::{target_account, target_host};
 

@@ -26,6 +26,13 @@ impl Log {
         by_people.any(|entry| matches!(entry.change, Change::Merged { .. }))
     }
 
+    /// Returns when the incident was marked as contained, if it still is.
+    pub(crate) fn contained_at(&self) -> Option<Stamp> {
+        let last =
+            self.entries.iter().rfind(|entry| matches!(entry.change, Change::Contained(_)))?;
+        (last.change == Change::Contained(true)).then_some(last.stamp)
+    }
+
     /// Returns the grouping keys with which the incident and its aliases were opened.
     pub(crate) fn keys(&self) -> impl Iterator<Item = IncidentId> {
         self.entries.iter().filter_map(|entry| match entry.change {

@@ -14,6 +14,7 @@ mod id;
 mod journal;
 mod record;
 mod records;
+mod reopening;
 mod snapshot;
 pub mod targets;
 mod view;

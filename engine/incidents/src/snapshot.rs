@@ -95,6 +95,7 @@ impl Snapshot {
         let mut filer = Filer::new(&this.records, &this.journal, &findings, stamp);
         filer.adopt_empty();
         this.apply(filer.changes);
+        this.apply(this.reopenings().chain(this.failed_containments(&findings)).collect());
 
         this.list.incidents = this.incidents(&findings, groups, filings);
         this
@@ -124,7 +125,7 @@ impl Snapshot {
         }
     }
 
-    fn is_open(&self, finding: FindingId) -> bool {
+    pub(crate) fn is_open(&self, finding: FindingId) -> bool {
         status(self.triage.get(&finding)) != TriageStatus::Closed
     }
 
@@ -139,7 +140,7 @@ impl Snapshot {
         self.records.digest_without(&self.obsolete())
     }
 
-    fn incident_of(&self, finding: FindingId) -> IncidentId {
+    pub(crate) fn incident_of(&self, finding: FindingId) -> IncidentId {
         match self.records.membership(finding) {
             Some(incident) => self.journal.leader(incident.val),
             // The replica is full, but the finding must still be shown.
@@ -223,7 +224,6 @@ impl Snapshot {
             states().flatten().filter_map(|it| Some(it.status.stamp().or(it.last_stamp())?.wall))
         };
         let acted = times(|it| matches!(it, Change::Status { .. } | Change::Assigned { .. }));
-        let contained = log.entries.iter().rfind(|it| matches!(it.change, Change::Contained(_)));
         let reason = closing_reason(&log.entries, states().find_map(label));
         let noise = summary.findings.iter().copied().filter(|id| self.assessment.is_noise(*id));
         Some(IncidentRecord {
@@ -241,9 +241,7 @@ impl Snapshot {
                 .next()
                 .unwrap_or(summary.first_seen),
             acknowledged_at: acted.chain(triaged()).min(),
-            contained_at: contained
-                .filter(|it| it.change == Change::Contained(true))
-                .map(|it| it.stamp.wall),
+            contained_at: log.contained_at().map(|stamp| stamp.wall),
             closed_at: triaged().max().filter(|_| is_closed),
             comments: log.comments.iter().filter(|it| it.text.val.is_some()).count() as u64,
             summary,

@@ -5,7 +5,7 @@ use super::delivery_state::{DeliveryEntry, FindingState};
 use super::limits::MAX_MESSAGES;
 use cluster::replication::ReplicatedFinding;
 use coordination::findings::TriageStatus;
-use detection::incidents::{Escalations, group_with};
+use detection::incidents::{Escalations, Extent, group_with};
 use domain::Filings;
 use domain::entity::hash_bytes;
 use domain::{Finding, FindingId, Incident, Severity};
@@ -17,7 +17,7 @@ const REMINDER_INTERVAL_MS: i64 = 24 * 3_600 * 1_000;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum NoticeReason {
-    /// The incident is new, or still active after a day.
+    /// The incident is new, has a new tactic or victim, or is still active after a day.
     New,
     /// The incident has escalated from this severity.
     Escalated(Severity),
@@ -210,7 +210,16 @@ fn notice_reason(
     let before = group_with(&delivered, filings, chains);
     match before.iter().map(|incident| incident.severity).chain(severities).max() {
         None => members.iter().any(|tracked| is_undelivered(tracked)).then_some(NoticeReason::New),
-        Some(before) => (incident.severity > before).then_some(NoticeReason::Escalated(before)),
+        Some(before) if incident.severity > before => Some(NoticeReason::Escalated(before)),
+        Some(_) => {
+            let known = Extent::of(&delivered);
+            let has_grown = members
+                .iter()
+                .filter(|tracked| is_undelivered(tracked))
+                .filter(|(record, _)| record.status() == TriageStatus::Open)
+                .any(|(record, _)| known.is_exceeded_by(&unescalated(record, escalations)));
+            has_grown.then_some(NoticeReason::New)
+        }
     }
 }
 
@@ -286,6 +295,9 @@ mod tests {
         );
         assert_eq!(deliver(&mut tracked, DAY + 3), [NoticeReason::Escalated(Severity::Medium)]);
         assert_eq!(deliver(&mut tracked, DAY + 4), []);
+        // A new tactic is news even if the severity cannot rise further.
+        add(&mut tracked, record_with_class("10.0.0.5", FindingClass::Impact, Severity::High));
+        assert_eq!(deliver(&mut tracked, DAY + 4), [NoticeReason::New]);
         // Another host is another incident.
         add(&mut tracked, record("10.0.0.6", Severity::High));
         assert_eq!(deliver(&mut tracked, DAY + 5), [NoticeReason::New]);

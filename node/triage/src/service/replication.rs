@@ -55,8 +55,14 @@ async fn call(
 }
 
 async fn send(service: &IncidentService, peer: &Peer, records: &[Record]) -> Option<()> {
-    for batch in records.chunks(MAX_RECORDS_PER_MESSAGE) {
-        call(service, peer, IncidentRequest::Store(batch.to_vec())).await?;
+    // Memberships go first. A peer that had a containment without the pins of its findings would
+    // take those findings for new evidence.
+    let mut ordered: Vec<&Record> = records.iter().collect();
+    ordered.sort_by_key(|record| !matches!(record, Record::Membership(..)));
+
+    for batch in ordered.chunks(MAX_RECORDS_PER_MESSAGE) {
+        let batch = batch.iter().copied().cloned().collect();
+        call(service, peer, IncidentRequest::Store(batch)).await?;
     }
     Some(())
 }

@@ -1,0 +1,65 @@
+//! Records in an incident's history that new evidence has overtaken an analyst's decision.
+//!
+//! The stamps derive from replicated ones, so all nodes write the same entries.
+
+use crate::filing::Findings;
+use crate::record::{Change, Record, after};
+use crate::{IncidentId, Snapshot};
+use coordination::clock::Stamp;
+use coordination::findings::{TriageState, TriageStatus};
+use detection::incidents::Extent;
+use domain::Finding;
+use std::collections::BTreeMap;
+
+impl Snapshot {
+    /// Returns the entries for findings that a rise in severity has reopened.
+    pub(crate) fn reopenings(&self) -> impl Iterator<Item = Record> {
+        self.triage.iter().filter_map(|(finding, triage)| {
+            let stamp = triage.reopened_at()?;
+            let incident = self.records.membership(*finding)?.val;
+            let change = Change::Status { status: TriageStatus::Open, reason: None, findings: 1 };
+            Some(Record::entry(incident, stamp, None, change))
+        })
+    }
+
+    /// Returns the entries that clear "contained" on the incidents that have grown since.
+    pub(crate) fn failed_containments(&self, findings: &Findings<'_>) -> Vec<Record> {
+        let mut contained: BTreeMap<IncidentId, (Stamp, Vec<&Finding>)> = self
+            .journal
+            .logs
+            .iter()
+            .filter_map(|(id, log)| Some((*id, (log.contained_at()?, Vec::new()))))
+            .collect();
+        if contained.is_empty() {
+            return Vec::new();
+        }
+        for finding in findings.values() {
+            if let Some((_, members)) = contained.get_mut(&self.incident_of(finding.id)) {
+                members.push(finding);
+            }
+        }
+
+        let entry = |(id, (contained_at, members)): (IncidentId, (Stamp, Vec<&Finding>))| {
+            let stamp = after(self.grown_at(&members, contained_at)?, contained_at);
+            Some(Record::entry(id, stamp, None, Change::Contained(false)))
+        };
+        contained.into_iter().filter_map(entry).collect()
+    }
+
+    /// Returns when an incident with these findings first exceeded what was contained.
+    fn grown_at(&self, findings: &[&Finding], contained_at: Stamp) -> Option<Stamp> {
+        // An analyst's action pins the findings that the incident has at that time.
+        let marker = |finding: &Finding| Some(self.records.membership(finding.id)?.marker);
+        let is_known = |finding: &&Finding| marker(finding).is_some_and(|marker| marker.is_pinned);
+        let known = Extent::of(findings.iter().copied().filter(is_known));
+
+        let grown_at = |finding: &&Finding| {
+            if known.is_exceeded_by(finding) && !self.assessment.escalations.is_demoted(finding) {
+                return Some(marker(finding)?.stamp);
+            }
+            let reopened_at = self.triage.get(&finding.id).and_then(TriageState::reopened_at);
+            reopened_at.filter(|stamp| *stamp >= contained_at)
+        };
+        findings.iter().filter(|finding| self.is_open(finding.id)).filter_map(grown_at).min()
+    }
+}
