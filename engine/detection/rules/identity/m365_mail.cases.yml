@@ -118,12 +118,19 @@
   - {Workload: Exchange, Operation: New-MailboxExportRequest, UserId: ann@example.com}
   - {Workload: SecurityComplianceCenter, Operation: New-ComplianceSearchAction,
      UserId: ann@example.com, Parameters: -SearchName "a" -Export}
+  - {Workload: SecurityComplianceCenter, Operation: PurviewSearchExportJobSubmitted,
+     UserId: ann@example.com}
+  - {Workload: SecurityComplianceCenter, Operation: ReviewSetExportJobSubmitted,
+     UserId: ann@example.com}
   quiet:
   - {Workload: SecurityComplianceCenter, Operation: Get-ComplianceSearch, UserId: ann@example.com}
 
 - rule: 'Microsoft 365: eDiscovery search started'
   fires:
   - {Workload: SecurityComplianceCenter, Operation: New-ComplianceSearch, UserId: ann@example.com}
+  - {Workload: SecurityComplianceCenter, Operation: PurviewSearchAdded, UserId: ann@example.com}
+  - {Workload: SecurityComplianceCenter, Operation: PurviewSearchStatisticsJobSubmitted,
+     UserId: ann@example.com}
   quiet:
   - {Workload: SecurityComplianceCenter, Operation: New-ComplianceSearch, UserId: ann@example.com,
      ResultStatus: Failed}

@@ -490,6 +490,8 @@ detection:
       - SearchExported
       - SearchExportDownloaded
       - SearchResultDownloaded
+      - PurviewSearchExportJobSubmitted
+      - ReviewSetExportJobSubmitted
   selection_action:
     Operation: New-ComplianceSearchAction
     Parameters|contains: Export
@@ -523,6 +525,8 @@ detection:
       - New-ComplianceSearch
       - Start-ComplianceSearch
       - SearchStarted
+      - PurviewSearchAdded
+      - PurviewSearchStatisticsJobSubmitted
       - New-MailboxSearch
   filter_failed:
     api.status: failure
