@@ -40,6 +40,7 @@
   fires:
   - {activityDisplayName: Authentication Methods Policy Update, result: success,
      initiatedBy: {user: {userPrincipalName: ann@example.com}}}
+  - {Workload: AzureActiveDirectory, Operation: Update Sign-In Risk Policy, UserId: ann@example.com}
   quiet:
   - {activityDisplayName: Authentication Methods Policy Update, result: failure,
      initiatedBy: {user: {userPrincipalName: ann@example.com}}}

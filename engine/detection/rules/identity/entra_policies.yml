@@ -149,6 +149,7 @@ detection:
       - Set device registration policies
       - Update User Risk and MFA Registration Policy
       - Update SignIn Risk Policy
+      - Update Sign-In Risk Policy
   condition: selection
 falsepositives:
   - Rollout of a new method

@@ -61,6 +61,8 @@
   fires:
   - {id: {applicationName: admin}, actor: {email: ann@example.com},
      events: [{name: TURN_OFF_2_STEP_VERIFICATION}]}
+  - {id: {applicationName: admin}, actor: {email: ann@example.com},
+     events: [{name: UNBLOCK_USER_SESSION}]}
   quiet:
   - {id: {applicationName: admin}, actor: {email: ann@example.com},
      events: [{name: CHANGE_LAST_NAME}]}
