@@ -108,6 +108,15 @@
   - {Workload: AzureActiveDirectory, Operation: Update user., UserId: ann@example.com,
      ModifiedProperties: [{Name: AssignedLicense,
      NewValue: '[SkuName=SPE_E5, DisabledPlans=[M365_ADVANCED_AUDITING]]'}]}
+  - {Workload: AzureActiveDirectory, Operation: Update user., UserId: ann@example.com,
+     ModifiedProperties: [], ExtendedProperties: [{Name: additionalDetails,
+     Value: '{"seq":"1","b":"{\"OldValue\":[\"[DisabledPlans=[]]\"],\"NewValue\":[\"[DisabledPlans=[M365_ADVANCED_AUDITING]]"}'}]}
   quiet:
+  - {Workload: AzureActiveDirectory, Operation: Update user., UserId: ann@example.com,
+     ModifiedProperties: [], ExtendedProperties: [{Name: additionalDetails,
+     Value: '{"seq":"1","b":"{\"OldValue\":[\"[DisabledPlans=[M365_ADVANCED_AUDITING]]\"],\"NewValue\":[\"[DisabledPlans=[]]"}'}]}
+  - {Workload: AzureActiveDirectory, Operation: Update user., UserId: ann@example.com,
+     ModifiedProperties: [], ExtendedProperties: [{Name: additionalDetails,
+     Value: '{"seq":"1","b":"{\"OldValue\":[\"[DisabledPlans=[M365_ADVANCED_AUDITING]]\"],\"NewValue\":[\"[DisabledPlans=[M365_ADVANCED_AUDITING]]"}'}]}
   - {Workload: AzureActiveDirectory, Operation: Update user., UserId: ann@example.com,
      ModifiedProperties: [{Name: AssignedLicense, NewValue: '[SkuName=SPE_E5, DisabledPlans=[]]'}]}

@@ -345,14 +345,18 @@ detection:
   scope:
     api.service: entra
     api.status: success
-  selection:
     api.operation:
       - Update user
       - Change user license
+  selection_whole:
     entra.new|re: DisabledPlans=\[[^\]]*M365_ADVANCED_AUDITING
+  selection_fragment: # a long change is split over several records, as escaped JSON
+    ExtendedProperties.Value|re: 'NewValue[^:]*:[^:]*DisabledPlans=\[[^\]]*M365_ADVANCED_AUDITING'
+  filter_unchanged_fragment:
+    ExtendedProperties.Value|re: 'OldValue[^:]*:[^:]*DisabledPlans=\[[^\]]*M365_ADVANCED_AUDITING'
   filter_unchanged:
     entra.old|re: DisabledPlans=\[[^\]]*M365_ADVANCED_AUDITING
-  condition: scope and selection and not filter_unchanged
+  condition: scope and 1 of selection_* and not 1 of filter_*
 falsepositives:
   - Changes to license assignments
 level: medium
