@@ -88,6 +88,18 @@ events:
     logsource: {product: m365, service: threat_management}
     map: *alert
     add: {eventName: Name}
+  # Defender for Cloud Apps has its own form of alert.
+  - when: {Operation: 'MCAS_ALERT_*', AlertDisplayName: '*'}
+    class: finding
+    logsource: {product: m365, service: threat_management}
+    map:
+      signature: AlertDisplayName
+      signature_id: ObjectId
+      classification: AlertCategory
+      severity:
+        from: AlertSeverity
+        values: {High: high, Medium: medium, Low: low, '*': informational}
+    add: {eventName: AlertDisplayName}
   - when:
       - {Workload: SecurityComplianceCenter}
       - {OfficeWorkload: SecurityComplianceCenter}
@@ -179,3 +191,8 @@ tests:
       Status: Active
       Data: '{"f3u":"ann@example.com"}'
     expect: {class: finding, log: threat_management, user: ann@example.com, status: success}
+  - record:
+      {CreationTime: '2026-01-05T08:00:00', Workload: MCAS,
+       Operation: MCAS_ALERT_ANUBIS_DETECTION_VELOCITY, UserId: ann@example.com,
+       AlertDisplayName: Impossible travel activity, AlertSeverity: Medium}
+    expect: {class: finding, signature: Impossible travel activity, user: ann@example.com}

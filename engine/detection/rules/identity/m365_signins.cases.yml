@@ -126,6 +126,8 @@
   fires:
   - {Workload: SecurityComplianceCenter, Operation: AlertTriggered, UserId: ann@example.com,
      Name: User restricted from sending email, Severity: Medium, Category: ThreatManagement}
+  - {Workload: MCAS, Operation: MCAS_ALERT_ANUBIS_DETECTION_VELOCITY, UserId: ann@example.com,
+     AlertDisplayName: Impossible travel activity, AlertSeverity: Medium}
   quiet:
   - {Workload: SecurityComplianceCenter, Operation: AlertTriggered, UserId: ann@example.com,
      Name: Messages have been delayed, Severity: High, Category: MailFlow}
