@@ -52,7 +52,21 @@
   - {id: {applicationName: admin}, actor: {email: ann@example.com},
      events: [{name: ENFORCE_STRONG_AUTHENTICATION, parameters: [{name: NEW_VALUE,
      value: 'false'}]}]}
+  - {id: {applicationName: admin}, actor: {email: ann@example.com},
+     events: [{name: CHANGE_APPLICATION_SETTING, parameters: [{name: NEW_VALUE, value: 'true'}]},
+     {name: ENFORCE_STRONG_AUTHENTICATION, parameters: [{name: NEW_VALUE, value: 'false'}]}]}
+  - {protoPayload: {serviceName: admin.googleapis.com,
+     metadata: {event: [{parameter: [{value: 'true', name: NEW_VALUE}],
+     eventName: CHANGE_APPLICATION_SETTING}, {parameter: [{value: 'false', name: NEW_VALUE}],
+     eventName: ENFORCE_STRONG_AUTHENTICATION}]}}}
   quiet:
+  - {id: {applicationName: admin}, actor: {email: ann@example.com},
+     events: [{name: ENFORCE_STRONG_AUTHENTICATION, parameters: [{name: NEW_VALUE, value: 'true'}]},
+     {name: CHANGE_APPLICATION_SETTING, parameters: [{name: NEW_VALUE, value: 'false'}]}]}
+  - {protoPayload: {serviceName: admin.googleapis.com,
+     metadata: {event: [{parameter: [{value: 'false', name: NEW_VALUE}],
+     eventName: CHANGE_APPLICATION_SETTING}, {parameter: [{value: 'true', name: NEW_VALUE}],
+     eventName: ENFORCE_STRONG_AUTHENTICATION}]}}}
   - {id: {applicationName: admin}, actor: {email: ann@example.com},
      events: [{name: ENFORCE_STRONG_AUTHENTICATION, parameters: [{name: NEW_VALUE,
      value: 'true'}]}]}

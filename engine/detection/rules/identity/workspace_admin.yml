@@ -163,7 +163,14 @@ detection:
       - ENFORCE_STRONG_AUTHENTICATION
       - ALLOW_STRONG_AUTHENTICATION
     new_value: 'false'
-  condition: selection
+  same_event: # one record can hold several events, whose members come in any order
+    - events|re|i: &turned_off
+        - '"(ENFORCE|ALLOW)_STRONG_AUTHENTICATION"[^{}]*\[[^\]]*"NEW_VALUE"[^{}]*"false"'
+        - '"(ENFORCE|ALLOW)_STRONG_AUTHENTICATION"[^{}]*\[[^\]]*"false"[^{}]*"NEW_VALUE"'
+        - '"NEW_VALUE"[^{}]*"false"[^\]]*\][^{}]*"(ENFORCE|ALLOW)_STRONG_AUTHENTICATION"'
+        - '"false"[^{}]*"NEW_VALUE"[^\]]*\][^{}]*"(ENFORCE|ALLOW)_STRONG_AUTHENTICATION"'
+    - protoPayload.metadata.event|re|i: *turned_off
+  condition: selection and same_event
 falsepositives:
   - An exception for a group of users
 level: high
