@@ -186,3 +186,19 @@
   quiet:
   - {eventSource: iam.amazonaws.com, eventName: AttachUserPolicy, userIdentity: {userName: ann},
      requestParameters: {policyArn: 'arn:aws:iam::aws:policy/ReadOnlyAccess'}}
+
+- rule: AWS root user signed in from a new address
+  fires:
+  - - {times: 20, record: {eventSource: signin.amazonaws.com, eventName: ConsoleLogin,
+       userIdentity: {type: Root, arn: 'arn:aws:iam::111122223333:root'},
+       sourceIPAddress: 203.0.113.9, responseElements: {ConsoleLogin: Success}}}
+    - {eventSource: signin.amazonaws.com, eventName: ConsoleLogin, userIdentity: {type: Root,
+       arn: 'arn:aws:iam::111122223333:root'}, sourceIPAddress: 198.51.100.7,
+       responseElements: {ConsoleLogin: Success}}
+  quiet:
+  - - {times: 20, record: {eventSource: signin.amazonaws.com, eventName: ConsoleLogin,
+       userIdentity: {type: Root, arn: 'arn:aws:iam::111122223333:root'},
+       sourceIPAddress: 203.0.113.9, responseElements: {ConsoleLogin: Success}}}
+    - {eventSource: signin.amazonaws.com, eventName: ConsoleLogin, userIdentity: {type: Root,
+       arn: 'arn:aws:iam::111122223333:root'}, sourceIPAddress: 203.0.113.9,
+       responseElements: {ConsoleLogin: Success}}

@@ -21,7 +21,7 @@ detection:
   condition: selection
 falsepositives:
   - Billing and account recovery tasks
-level: medium
+level: low
 ---
 title: AWS root user changed resources
 id: 22a243e2-a9d6-5937-bddd-68e01477e5a5
@@ -578,3 +578,28 @@ detection:
 falsepositives:
   - Incident response exercises
 level: high
+---
+title: AWS root user signed in from a new address
+id: 55e15ee0-cd6c-57dd-b259-29c0c10c79aa
+status: test
+description: >
+  The root user signed in to the console from an address that none of its earlier sign-ins came
+  from. Its password may be stolen.
+author: Watchfire
+date: 2026-12-31
+tags:
+  - attack.initial-access
+  - attack.t1078.004
+logsource:
+  product: aws
+  service: cloudtrail
+detection:
+  selection:
+    eventName: ConsoleLogin
+    userIdentity.type: Root
+    responseElements.ConsoleLogin: Success
+    window.auth.new_source_for_user: 1
+  condition: selection
+falsepositives:
+  - An owner who travels, or whose address changed
+level: medium
