@@ -21,7 +21,9 @@ detection:
     window.api.new_network: 1
     window.api.new_user_agent: 1
     window.api.new_operation: 1
-  condition: selection
+  filter_provider:
+    provider_call: true
+  condition: selection and not filter_provider
 falsepositives:
   - A new device used while traveling
 level: low
@@ -51,7 +53,9 @@ detection:
     window.api.new_region: 1
   unfamiliar_operations:
     window.api.new_operations_10m|gte: 8
-  condition: selection and 1 of unfamiliar_*
+  filter_provider:
+    provider_call: true
+  condition: selection and 1 of unfamiliar_* and not filter_provider
 falsepositives:
   - A job that moved to another platform and gained new tasks
 level: medium
@@ -122,6 +126,8 @@ detection:
     user_agent|endswith:
       - .amazonaws.com
       - AWS Internal
+  filter_provider:
+    provider_call: true
   condition: selection and not 1 of filter_*
 falsepositives:
   - The first run of an audit or inventory tool
@@ -163,6 +169,8 @@ detection:
     user_agent|endswith:
       - .amazonaws.com
       - AWS Internal
+  filter_provider:
+    provider_call: true
   condition: selection and 1 of wide_* and not 1 of filter_*
 falsepositives:
   - Audit, inventory and infrastructure tools when their log is first analyzed
@@ -200,6 +208,8 @@ detection:
     user_agent|endswith:
       - .amazonaws.com
       - AWS Internal
+  filter_provider:
+    provider_call: true
   condition: selection and not 1 of filter_*
 falsepositives:
   - The first run of an audit or inventory tool
@@ -237,6 +247,8 @@ detection:
     user_agent|endswith:
       - .amazonaws.com
       - AWS Internal
+  filter_provider:
+    provider_call: true
   condition: selection and 1 of recent_* and not 1 of filter_*
 falsepositives:
   - An audit tool or a deployment with too few permissions
@@ -277,6 +289,8 @@ detection:
     user_agent|endswith:
       - .amazonaws.com
       - AWS Internal
+  filter_provider:
+    provider_call: true
   condition: selection and 1 of recent_* and not 1 of filter_*
 falsepositives:
   - A new job that lacks a permission and retries

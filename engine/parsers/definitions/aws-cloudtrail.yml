@@ -83,6 +83,12 @@ events:
         - from: userAgent
           values: {'*Terraform*': automation, '*OpenTofu*': automation, '*Pulumi*': automation}
         - {value: user}
+      # AWS made the call, for itself or for a user. The console's calls are the user's own.
+      provider_call:
+        - from: userIdentity.invokedBy
+          values: {signin.amazonaws.com: null, '*.amazonaws.com': true, AWS Internal: true}
+        - from: userIdentity.sessionContext.sessionIssuer.userName
+          values: {'AWSServiceRoleFor*': true}
 tests:
   - record:
       eventTime: '2026-01-05T08:00:00Z'
@@ -154,3 +160,11 @@ tests:
     expect: {class: authentication, status: failure, invalid_user: true}
   - record: {eventTime: '2026-01-05T08:00:00Z', eventSource: checkout, eventName: CartOpened}
     recognized: false
+  - record:
+      {eventTime: '2026-01-05T08:00:00Z', eventSource: kms.amazonaws.com, eventName: Decrypt,
+       userIdentity: {userName: ann, invokedBy: AWS Internal}}
+    expect: {provider_call: true}
+  - record:
+      {eventTime: '2026-01-05T08:00:00Z', eventSource: kms.amazonaws.com, eventName: Decrypt,
+       userIdentity: {userName: ann, invokedBy: signin.amazonaws.com}}
+    expect: {provider_call: null}

@@ -40,6 +40,11 @@ add:
     from: [OperationNameValue, operationName.value, operationName]
     extract: '^([^/]+)/'
   ResourceId: [resourceId, _ResourceId]
+  # Azure made the call. Anyone can copy an application's name, but not its ID.
+  provider_call:
+    from: [identity.claims.appid, claims.appid]
+    values:
+      262044b1-e2ce-469f-a196-69ab7ada62d3: true # Backup Management Service
 events:
   - class: api
     map:

@@ -61,6 +61,8 @@ add:
         'service-*@gcp-sa-*.iam.gserviceaccount.com': service
         'service-*@container-engine-robot.iam.gserviceaccount.com': service
         'service-*@compute-system.iam.gserviceaccount.com': service
+        'service-*@gcf-admin-robot.iam.gserviceaccount.com': service
+        'service-*@serverless-robot-prod.iam.gserviceaccount.com': service
         'system:anonymous': user
         'system:serviceaccount:kube-system:*': service
         'system:serviceaccount:*': automation
@@ -68,6 +70,17 @@ add:
     - from: protoPayload.requestMetadata.callerSuppliedUserAgent
       values: {'*Terraform*': automation, '*OpenTofu*': automation, '*Pulumi*': automation}
     - {value: user}
+  # Google made the call. GKE's components do not count, because their tokens can be stolen.
+  provider_call:
+    from: protoPayload.authenticationInfo.principalEmail
+    values:
+      '*@system.gserviceaccount.com': true
+      '*@cloudservices.gserviceaccount.com': true
+      'service-*@gcp-sa-*.iam.gserviceaccount.com': true
+      'service-*@container-engine-robot.iam.gserviceaccount.com': true
+      'service-*@compute-system.iam.gserviceaccount.com': true
+      'service-*@gcf-admin-robot.iam.gserviceaccount.com': true
+      'service-*@serverless-robot-prod.iam.gserviceaccount.com': true
 events:
   - class: api
     map:
@@ -128,3 +141,8 @@ tests:
     expect: {api.service: k8s.io, api.status: failure, caller_type: service}
   - record: {timestamp: '2026-01-05T08:00:00Z', protoPayload: {method: GET, resource: /index.html}}
     recognized: false
+  - record:
+      {timestamp: '2026-01-05T08:00:00Z', protoPayload: {serviceName: iamcredentials.googleapis.com,
+       methodName: GenerateAccessToken,
+       authenticationInfo: {principalEmail: service-1@gcf-admin-robot.iam.gserviceaccount.com}}}
+    expect: {caller_type: service, provider_call: true}

@@ -31,6 +31,10 @@ map:
   uid: [Id, OfficeId]
 add:
   Workload: [Workload, OfficeWorkload]
+  # Microsoft made the call. app@sharepoint does not count, because other applications share it.
+  provider_call:
+    from: UserId
+    values: {'NT AUTHORITY\*': true, 'NT SERVICE\*': true, 'SHAREPOINT\system': true}
   # The names of SigmaHQ's rules.
   eventSource: [Workload, OfficeWorkload]
   eventName: Operation
@@ -196,3 +200,7 @@ tests:
        Operation: MCAS_ALERT_ANUBIS_DETECTION_VELOCITY, UserId: ann@example.com,
        AlertDisplayName: Impossible travel activity, AlertSeverity: Medium}
     expect: {class: finding, signature: Impossible travel activity, user: ann@example.com}
+  - record:
+      {CreationTime: '2026-01-05T08:00:00', Workload: Exchange, Operation: Remove-DlpPolicy,
+       UserId: NT AUTHORITY\SYSTEM (Microsoft.Exchange.ServiceHost)}
+    expect: {provider_call: true}

@@ -142,7 +142,13 @@
      ipRanges: {items: [{cidrIp: '203.0.113.9/0'}]}}]}}}
   - {eventSource: ec2.amazonaws.com, eventName: AuthorizeSecurityGroupIngress, userIdentity: {userName: ann},
      requestParameters: {cidrIp: '0.0.0.0/0', fromPort: 3389, toPort: 3389}}
+  - {eventSource: ec2.amazonaws.com, eventName: AuthorizeSecurityGroupIngress,
+     userIdentity: {userName: ann, invokedBy: cloudformation.amazonaws.com},
+     requestParameters: {cidrIp: 0.0.0.0/0, fromPort: 22, toPort: 22}}
   quiet:
+  - {eventSource: ec2.amazonaws.com, eventName: AuthorizeSecurityGroupIngress,
+     userIdentity: {sessionContext: {sessionIssuer: {userName: AWSServiceRoleForAmazonEKS}}},
+     requestParameters: {cidrIp: 0.0.0.0/0, fromPort: 22, toPort: 22}}
   - {eventSource: ec2.amazonaws.com, eventName: AuthorizeSecurityGroupIngress, userIdentity: {userName: ann},
      requestParameters: {ipPermissions: {items: [{ipProtocol: tcp, fromPort: 443, toPort: 443,
      ipRanges: {items: [{cidrIp: '0.0.0.0/0'}]}}]}}}

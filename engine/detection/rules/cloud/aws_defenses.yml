@@ -447,7 +447,9 @@ detection:
     api.status: success
   filter_packer:
     userAgent|contains: Packer
-  condition: selection and port and succeeded and not filter_packer
+  filter_service:
+    caller_type: service
+  condition: selection and port and succeeded and not 1 of filter_*
 falsepositives:
   - Bastion hosts
   - Temporary groups of image builders

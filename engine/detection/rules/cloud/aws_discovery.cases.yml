@@ -14,6 +14,8 @@
   - {eventSource: sts.amazonaws.com, eventName: AssumeRole, userIdentity: {userName: ann},
      errorCode: AccessDenied, errorMessage: 'Not authorized to assume role/r0'}
   quiet:
+  - {eventSource: sts.amazonaws.com, eventName: AssumeRole, userIdentity: {userName: ann,
+     invokedBy: codepipeline.amazonaws.com}, errorCode: AccessDenied}
   - {eventSource: sts.amazonaws.com, eventName: AssumeRole, userIdentity: {userName: ann}}
 
 - rule: AWS role guessing

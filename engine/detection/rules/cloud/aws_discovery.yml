@@ -43,7 +43,9 @@ detection:
     api.status: denied
   filter_service:
     caller_type: service
-  condition: selection and not filter_service
+  filter_provider:
+    provider_call: true
+  condition: selection and not 1 of filter_*
 falsepositives:
   - Ordinary use
 level: informational

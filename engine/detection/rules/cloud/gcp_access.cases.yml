@@ -91,6 +91,8 @@
      authenticationInfo: {principalEmail: ann@example.com}, request: {name: sa0}}}
   quiet:
   - {protoPayload: {serviceName: iamcredentials.googleapis.com, methodName: GenerateAccessToken,
+     authenticationInfo: {principalEmail: service-1@gcf-admin-robot.iam.gserviceaccount.com}}}
+  - {protoPayload: {serviceName: iamcredentials.googleapis.com, methodName: GenerateAccessToken,
      authenticationInfo: {principalEmail: ann@example.com},
      requestMetadata: {callerSuppliedUserAgent: Terraform/1.9.0}}}
 

@@ -124,6 +124,8 @@
   - {OperationNameValue: Microsoft.Compute/disks/beginGetAccess/action,
      ActivityStatusValue: Success, Caller: ann@example.com}
   quiet:
+  - {operationName: Microsoft.Compute/snapshots/beginGetAccess/action, category: Administrative,
+     resultType: Success, identity: {claims: {appid: 262044b1-e2ce-469f-a196-69ab7ada62d3}}}
   - {OperationNameValue: Microsoft.Compute/disks/beginGetAccess/action,
      ActivityStatusValue: Failure, Caller: ann@example.com}
 

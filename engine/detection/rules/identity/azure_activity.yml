@@ -386,7 +386,9 @@ detection:
       - Microsoft.Compute/disks/beginGetAccess/action
       - Microsoft.Compute/snapshots/beginGetAccess/action
     api.status: success
-  condition: selection
+  filter_provider:
+    provider_call: true
+  condition: selection and not filter_provider
 falsepositives:
   - Migration
   - Backup products

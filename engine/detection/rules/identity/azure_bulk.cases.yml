@@ -4,6 +4,8 @@
   - {OperationNameValue: Microsoft.Compute/virtualMachines/delete, ActivityStatusValue: Success,
      Caller: ann@example.com}
   quiet:
+  - {operationName: Microsoft.Compute/snapshots/delete, category: Administrative,
+     resultType: Success, identity: {claims: {appid: 262044b1-e2ce-469f-a196-69ab7ada62d3}}}
   - {OperationNameValue: Microsoft.Compute/virtualMachines/delete, ActivityStatusValue: Failure,
      Caller: ann@example.com}
 

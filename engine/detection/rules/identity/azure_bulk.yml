@@ -25,7 +25,9 @@ detection:
       - Microsoft.KeyVault/vaults/delete
       - Microsoft.Resources/subscriptions/resourceGroups/delete
     api.status: success
-  condition: selection
+  filter_provider:
+    provider_call: true
+  condition: selection and not filter_provider
 falsepositives:
   - Ordinary use
 level: informational

@@ -48,6 +48,8 @@
   - {Workload: SecurityComplianceCenter, Operation: Remove-DlpCompliancePolicy,
      UserId: ann@example.com}
   quiet:
+  - {Workload: Exchange, Operation: Remove-DlpPolicy,
+     UserId: NT AUTHORITY\SYSTEM (Microsoft.Exchange.ServiceHost)}
   - {Workload: SecurityComplianceCenter, Operation: Remove-DlpCompliancePolicy,
      UserId: ann@example.com, ResultStatus: Failed}
 

@@ -209,7 +209,9 @@ detection:
       - Remove-ActivityAlert
   filter_failed:
     api.status: failure
-  condition: selection and not filter_failed
+  filter_provider:
+    provider_call: true
+  condition: selection and not 1 of filter_*
 falsepositives:
   - Consolidation of policies
 level: medium

@@ -2,7 +2,7 @@
 
 use super::event;
 use super::pack_cases::Case;
-use detection::rules::{WindowField as W, WindowValues};
+use detection::rules::{EventView, RuleSet, WindowField as W, WindowValues};
 use domain::Body;
 use domain::event::Value;
 
@@ -39,4 +39,16 @@ pub(super) fn attacks() -> [(&'static str, Case); 8] {
         ),
         ("Many denied API calls", denied(W::ApiDenied10m, 25.0)),
     ]
+}
+
+#[test]
+fn provider_call_is_reported_only_if_it_starts_compute() {
+    let (set, _) = RuleSet::load(true, &[]);
+    for (title, (mut call, window)) in attacks() {
+        let mark = ("provider_call".into(), Value::Text("true".into()));
+        call.extra = call.extra.into_iter().chain([mark]).collect();
+
+        let hits = set.matches(&EventView::new(&call, &window, &[]));
+        assert_eq!(hits.is_empty(), !title.starts_with("Compute"), "{title}");
+    }
 }
