@@ -145,7 +145,15 @@
   - {eventSource: ec2.amazonaws.com, eventName: AuthorizeSecurityGroupIngress,
      userIdentity: {userName: ann, invokedBy: cloudformation.amazonaws.com},
      requestParameters: {cidrIp: 0.0.0.0/0, fromPort: 22, toPort: 22}}
+  - {eventSource: ec2.amazonaws.com, eventName: AuthorizeSecurityGroupIngress,
+     userIdentity: {userName: ann, sessionContext: {attributes: {mfaAuthenticated: 'false'}}},
+     requestParameters: {cidrIp: 0.0.0.0/0, fromPort: 22, toPort: 22},
+     sessionCredentialFromConsole: 'true'}
   quiet:
+  - {eventSource: ec2.amazonaws.com, eventName: AuthorizeSecurityGroupIngress,
+     userIdentity: {userName: ann, sessionContext: {attributes: {mfaAuthenticated: 'true'}}},
+     requestParameters: {cidrIp: 0.0.0.0/0, fromPort: 22, toPort: 22},
+     sessionCredentialFromConsole: 'true'}
   - {eventSource: ec2.amazonaws.com, eventName: AuthorizeSecurityGroupIngress,
      userIdentity: {sessionContext: {sessionIssuer: {userName: AWSServiceRoleForAmazonEKS}}},
      requestParameters: {cidrIp: 0.0.0.0/0, fromPort: 22, toPort: 22}}

@@ -449,6 +449,11 @@ detection:
     userAgent|contains: Packer
   filter_service:
     caller_type: service
+  filter_administrator: # reported by its own rule
+    api.status: success
+    sessionCredentialFromConsole: 'true'
+    userIdentity.sessionContext.attributes.mfaAuthenticated: 'true'
+    window.api.new_network: 0
   condition: selection and port and succeeded and not 1 of filter_*
 falsepositives:
   - Bastion hosts

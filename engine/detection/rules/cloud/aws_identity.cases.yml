@@ -84,7 +84,15 @@
   fires:
   - {eventSource: iam.amazonaws.com, eventName: AttachUserPolicy, userIdentity: {userName: ann},
      requestParameters: {policyArn: 'arn:aws:iam::aws:policy/AdministratorAccess'}}
+  - {eventSource: iam.amazonaws.com, eventName: AttachUserPolicy, userIdentity: {userName: ann,
+     sessionContext: {attributes: {mfaAuthenticated: 'false'}}}, requestParameters: {userName: bob,
+     policyArn: 'arn:aws:iam::aws:policy/AdministratorAccess'},
+     sessionCredentialFromConsole: 'true'}
   quiet:
+  - {eventSource: iam.amazonaws.com, eventName: AttachUserPolicy, userIdentity: {userName: ann,
+     sessionContext: {attributes: {mfaAuthenticated: 'true'}}}, requestParameters: {userName: bob,
+     policyArn: 'arn:aws:iam::aws:policy/AdministratorAccess'},
+     sessionCredentialFromConsole: 'true'}
   - {eventSource: iam.amazonaws.com, eventName: AttachRolePolicy, userIdentity: {userName: ann},
      requestParameters: {policyArn: 'arn:aws:iam::aws:policy/ReadOnlyAccess'}}
 
@@ -92,7 +100,15 @@
   fires:
   - {eventSource: iam.amazonaws.com, eventName: PutUserPolicy, userIdentity: {userName: ann},
      requestParameters: {policyDocument: '{"Statement":[{"Effect":"Allow","Action":"*","Resource":"*"}]}'}}
+  - {eventSource: iam.amazonaws.com, eventName: CreatePolicy, userIdentity: {userName: ann,
+     sessionContext: {attributes: {mfaAuthenticated: 'false'}}},
+     requestParameters: {policyDocument: '{"Statement":[{"Effect":"Allow","Action":"*","Resource":"*"}]}'},
+     sessionCredentialFromConsole: 'true'}
   quiet:
+  - {eventSource: iam.amazonaws.com, eventName: CreatePolicy, userIdentity: {userName: ann,
+     sessionContext: {attributes: {mfaAuthenticated: 'true'}}},
+     requestParameters: {policyDocument: '{"Statement":[{"Effect":"Allow","Action":"*","Resource":"*"}]}'},
+     sessionCredentialFromConsole: 'true'}
   - {eventSource: iam.amazonaws.com, eventName: PutUserPolicy, userIdentity: {userName: ann},
      requestParameters: {policyDocument: '{"Statement":[{"Effect":"Allow","Action":"s3:GetObject","Resource":"*"}]}'}}
   - {eventSource: iam.amazonaws.com, eventName: PutUserPolicy, userIdentity: {userName: ann},

@@ -248,7 +248,12 @@ detection:
     api.status: [success, denied]
   filter_service:
     caller_type: service
-  condition: selection and attempted and not filter_service
+  filter_administrator: # reported by its own rule
+    api.status: success
+    sessionCredentialFromConsole: 'true'
+    userIdentity.sessionContext.attributes.mfaAuthenticated: 'true'
+    window.api.new_network: 0
+  condition: selection and attempted and not 1 of filter_*
 falsepositives:
   - Setup of an administrator or a deployment role
 level: medium
@@ -278,7 +283,12 @@ detection:
     api.status: success
   filter_service:
     caller_type: service
-  condition: selection and succeeded and not filter_service
+  filter_administrator: # reported by its own rule
+    api.status: success
+    sessionCredentialFromConsole: 'true'
+    userIdentity.sessionContext.attributes.mfaAuthenticated: 'true'
+    window.api.new_network: 0
+  condition: selection and succeeded and not 1 of filter_*
 falsepositives:
   - Permissions boundaries that allow everything and then deny some actions
 level: medium
