@@ -7,6 +7,8 @@
        TargetUserName: scanner, HomeDirectory: '-'}
     - {Channel: Security, EventID: 4720, Computer: dc1.example, SubjectUserName: WS1$,
        TargetUserName: scanner, HomeDirectory: '%%1793'}
+    - {Channel: Security, EventID: 4720, Computer: dc1.example, SubjectUserSid: S-1-5-7,
+       TargetUserName: krbtgt, TargetSid: S-1-5-21-1-2-3-502, HomeDirectory: '%%1793'}
 - rule: Domain account created
   fires:
     - {Channel: Security, EventID: 4720, Computer: dc1.example, SubjectUserName: kim,
@@ -23,6 +25,8 @@
   quiet:
     - {Channel: Security, EventID: 4720, Computer: dc1.example, SubjectUserName: kim,
        TargetUserName: lee}
+    - {Channel: Security, EventID: 4720, Computer: dc1.example, SubjectUserSid: S-1-5-7,
+       TargetUserName: krbtgt, TargetSid: S-1-5-21-1-2-3-502, HomeDirectory: '%%1793'}
 - rule: User account disguised as a computer account
   fires:
     - {Channel: Security, EventID: 4720, Computer: dc1.example, SubjectUserName: kim,
@@ -37,6 +41,8 @@
   quiet:
     - {Channel: Security, EventID: 4741, Computer: dc1.example, SubjectUserName: DC1$,
        TargetUserName: WS9$}
+    - {Channel: Security, EventID: 4741, Computer: dc1.example, SubjectUserSid: S-1-5-7,
+       PrimaryGroupId: '516'}
 - rule: Right to add domain computers used (SeMachineAccountPrivilege)
   fires:
     - {Channel: Security, EventID: 4673, Computer: dc1.example, SubjectUserName: kim,
@@ -198,11 +204,15 @@
        TargetUserName: WEB1$, UserAccountControl: '%%2093'}
     - {Channel: Security, EventID: 4741, Computer: ws1.example, SubjectUserName: kim,
        UserAccountControl: '%%2087 %%2093'}
+    - {Channel: Security, EventID: 4742, Computer: dc1.example, SubjectUserSid: S-1-5-21-1-2-3-1105,
+       NewUacValue: '0x2100', UserAccountControl: '%%2093'}
   quiet:
     - {Channel: Security, EventID: 4742, Computer: dc1.example, SubjectUserName: kim,
        TargetUserName: DC2$, UserAccountControl: '%%2088 %%2093'}
     - {Channel: Security, EventID: 4741, Computer: ws1.example, SubjectUserName: kim,
        UserAccountControl: '%%2088 %%2093'}
+    - {Channel: Security, EventID: 4742, Computer: dc1.example, SubjectUserSid: S-1-5-7,
+       NewUacValue: '0x2100', UserAccountControl: '%%2093'}
 - rule: Constrained delegation configured
   fires:
     - {Channel: Security, EventID: 4742, Computer: dc1.example, SubjectUserName: kim,
@@ -226,12 +236,23 @@
     - {Channel: Security, EventID: 5136, Computer: ws1.example, SubjectUserName: kim,
        ObjectClass: computer, AttributeLDAPDisplayName: servicePrincipalName,
        OperationType: '%%14674', AttributeValue: 'GC/ws1.corp.example'}
+    - {Channel: Security, EventID: 4742, Computer: dc1.example, SubjectUserName: kim,
+       ServicePrincipalNames: 'GC/dc1.example/example RPC/1._msdcs.example
+         Dfsr-12F9A27C-BF97-4787-9364-D31B6C55EB04/dc2.example'}
+    - {Channel: Security, EventID: 4742, Computer: dc1.example, SubjectUserName: kim,
+       ServicePrincipalNames: GC/ws1.example/example, SamAccountName: DC2$}
   quiet:
     - {Channel: Security, EventID: 4742, Computer: dc1.example, SubjectUserName: DC1$,
        TargetUserName: DC1$, ServicePrincipalNames: GC/dc1.example/example}
     - {Channel: Security, EventID: 5136, Computer: ws1.example, SubjectUserName: kim,
        ObjectClass: computer, AttributeLDAPDisplayName: servicePrincipalName,
        OperationType: '%%14674', AttributeValue: 'HTTP/ws1'}
+    - {Channel: Security, EventID: 4742, Computer: dc1.example, SubjectUserName: kim,
+       ServicePrincipalNames: 'GC/dc1.example/example RPC/1._msdcs.example
+         Dfsr-12F9A27C-BF97-4787-9364-D31B6C55EB04/dc2.example', SamAccountName: DC2$}
+    - {Channel: Security, EventID: 4742, Computer: dc1.example, SubjectUserName: kim,
+       ServicePrincipalNames: 'GC/dc1.example/example RPC/1._msdcs.example
+         Dfsr-12F9A27C-BF97-4787-9364-D31B6C55EB04/dc2.example', DnsHostName: dc2.example}
 - rule: Zerologon exploitation (CVE-2020-1472)
   fires:
     - {Channel: Security, EventID: 4742, Computer: dc1.example, SubjectUserSid: S-1-5-7,

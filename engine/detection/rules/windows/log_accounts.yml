@@ -20,6 +20,10 @@ detection:
     SubjectUserName|endswith: '$'
   filter_hidden:
     TargetUserName|endswith: '$'
+  # Windows sets up a new domain as ANONYMOUS LOGON.
+  filter_promotion:
+    SubjectUserSid: S-1-5-7
+    TargetSid|endswith: '-502'
   condition: selection and not 1 of filter_*
 falsepositives:
   - Installers that create a service account
@@ -83,7 +87,11 @@ detection:
       - root
   filter_machine:
     SubjectUserName|endswith: '$'
-  condition: selection and not filter_machine
+  # Windows sets up a new domain as ANONYMOUS LOGON.
+  filter_promotion:
+    SubjectUserSid: S-1-5-7
+    TargetSid|endswith: '-502'
+  condition: selection and not 1 of filter_*
 falsepositives:
   - A second account for a new administrator
 level: medium
@@ -130,7 +138,11 @@ detection:
     EventID: 4741
   filter_machine:
     SubjectUserName|endswith: '$'
-  condition: selection and not filter_machine
+  # Windows sets up a new domain as ANONYMOUS LOGON.
+  filter_promotion:
+    SubjectUserSid: S-1-5-7
+    PrimaryGroupId: 516
+  condition: selection and not 1 of filter_*
 falsepositives:
   - Computers that join the domain
 level: low
@@ -640,7 +652,11 @@ detection:
     UserAccountControl|contains: '%%2093'
   filter_controller:
     UserAccountControl|contains: '%%2088'
-  condition: selection and not filter_controller
+  # Windows sets up a new domain as ANONYMOUS LOGON.
+  filter_promotion:
+    SubjectUserSid: S-1-5-7
+    NewUacValue: '0x2100'
+  condition: selection and not 1 of filter_*
 falsepositives:
   - Legacy web servers that impersonate users
 level: high
@@ -734,7 +750,15 @@ detection:
       - 'GC/'
   filter_machine:
     SubjectUserName|endswith: '$'
-  condition: 1 of selection* and not filter_machine
+  # A rename lists all SPNs again. Those of a real controller include SYSVOL replication.
+  controller:
+    ServicePrincipalNames|contains|all:
+      - ._msdcs.
+      - Dfsr-12F9A27C-BF97-4787-9364-D31B6C55EB04/
+  renamed:
+    - SamAccountName|endswith: $
+    - DnsHostName|contains: .
+  condition: 1 of selection* and not filter_machine and not (controller and renamed)
 falsepositives:
   - Promotion of a domain controller
 level: high

@@ -4,9 +4,13 @@
        TargetUserName: Domain Admins, TargetSid: S-1-5-21-1-2-3-512}
     - {Channel: Security, EventID: 4728, Computer: ws1.example, SubjectUserName: kim,
        TargetUserName: 'Контроллеры домена', TargetSid: S-1-5-21-1-2-3-516}
+    - {Channel: Security, EventID: 4728, Computer: dc1.example, SubjectUserSid: S-1-5-7,
+       MemberSid: S-1-5-21-1-2-3-1105, TargetSid: S-1-5-21-1-2-3-512}
   quiet:
     - {Channel: Security, EventID: 4728, Computer: dc1.example, SubjectUserName: kim,
        TargetUserName: Domain Users, TargetSid: S-1-5-21-1-2-3-513}
+    - {Channel: Security, EventID: 4728, Computer: dc1.example, SubjectUserSid: S-1-5-7,
+       MemberSid: S-1-5-21-1-2-3-500, TargetSid: S-1-5-21-1-2-3-512}
 - rule: Member added to a built-in operators group
   fires:
     - {Channel: Security, EventID: 4732, Computer: dc1.example, SubjectUserName: kim,
@@ -25,6 +29,8 @@
   quiet:
     - {Channel: Security, EventID: 4732, Computer: dc1.example, SubjectUserName: WS1$,
        TargetUserName: Administrators, TargetSid: S-1-5-32-544}
+    - {Channel: Security, EventID: 4732, Computer: dc1.example, SubjectUserSid: S-1-5-7,
+       MemberSid: S-1-5-21-1-2-3-512, TargetSid: S-1-5-32-544}
 - rule: Member added to a remote access group
   fires:
     - {Channel: Security, EventID: 4732, Computer: dc1.example, SubjectUserName: kim,

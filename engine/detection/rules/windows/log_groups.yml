@@ -28,7 +28,11 @@ detection:
       - '-527'
       - '-516'
       - '-498'
-  condition: selection
+  # Windows sets up a new domain as ANONYMOUS LOGON.
+  filter_promotion:
+    SubjectUserSid: S-1-5-7
+    MemberSid|endswith: '-500'
+  condition: selection and not filter_promotion
 falsepositives:
   - A new administrator
 level: medium
@@ -86,7 +90,11 @@ detection:
     TargetSid: S-1-5-32-544
   filter_machine:
     SubjectUserName|endswith: '$'
-  condition: selection and not filter_machine
+  # Windows sets up a new domain as ANONYMOUS LOGON.
+  filter_promotion:
+    SubjectUserSid: S-1-5-7
+    MemberSid|endswith: '-512'
+  condition: selection and not 1 of filter_*
 falsepositives:
   - Computer provisioning
   - Help desk granting additional rights
