@@ -260,6 +260,19 @@
   quiet:
     - {Channel: Security, EventID: 4742, Computer: dc1.example, SubjectUserSid: S-1-5-7,
        TargetUserName: DC1$, PasswordLastSet: '-'}
+- rule: 'Zerologon: Netlogon failure and anonymous password change'
+  fires:
+    - - {Channel: System, EventID: 5805, Computer: dc1.example, Provider_Name: NETLOGON}
+      - {Channel: Security, EventID: 4742, Computer: dc1.example, SubjectUserSid: S-1-5-7,
+         TargetUserName: DC1$, PasswordLastSet: '12/22/2026 1:00:00 AM'}
+  quiet:
+    - - {Channel: Security, EventID: 4742, Computer: dc1.example, SubjectUserSid: S-1-5-7,
+         TargetUserName: DC1$, PasswordLastSet: '12/22/2026 1:00:00 AM'}
+      - {Channel: Security, EventID: 4742, Computer: dc1.example, SubjectUserSid: S-1-5-7,
+         TargetUserName: DC1$, PasswordLastSet: '12/22/2026 1:00:00 AM'}
+    - - {Channel: System, EventID: 5805, Computer: dc2.example, Provider_Name: NETLOGON}
+      - {Channel: Security, EventID: 4742, Computer: dc1.example, SubjectUserSid: S-1-5-7,
+         TargetUserName: DC1$, PasswordLastSet: '12/22/2026 1:00:00 AM'}
 - rule: SID history added to an account
   fires:
     - {Channel: Security, EventID: 4765, Computer: dc1.example, SubjectUserName: kim,

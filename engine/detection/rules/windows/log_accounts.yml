@@ -765,10 +765,11 @@ level: high
 ---
 title: Zerologon exploitation (CVE-2020-1472)
 id: e7fc2c3b-8e5b-4d71-b2b5-a71d8d09585b
+name: windows_anonymous_password
 status: test
 description: >
-  An anonymous caller changed a computer account. The Zerologon exploit resets a domain controller's
-  password in this way.
+  A computer account's password was set anonymously. Zerologon does this, but so does Windows, so
+  the event is high only together with a Netlogon failure.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -785,7 +786,32 @@ detection:
     PasswordLastSet: '-'
   condition: selection and not filter_password
 falsepositives:
+  - Promotion of a domain controller
   - Unlikely
+level: low
+---
+title: 'Zerologon: Netlogon failure and anonymous password change'
+id: 49a390be-68ce-4d8c-aa07-e142a8e54674
+status: test
+description: >
+  A domain controller refused a Netlogon authentication and set a computer's password anonymously
+  within two minutes. Zerologon fails many times before it succeeds.
+author: Watchfire
+date: 2026-12-31
+tags:
+  - attack.privilege-escalation
+  - attack.t1068
+correlation:
+  type: temporal
+  rules:
+    - windows_channel_refused
+    - windows_anonymous_password
+  group-by:
+    - Computer
+  timespan: 2m
+  generate: true
+falsepositives:
+  - Repair of a computer that lost its trust relationship
 level: high
 ---
 title: SID history added to an account
