@@ -54,6 +54,7 @@
   fires:
     - - {Channel: Security, EventID: 4720, Computer: dc1.example, TargetUserName: tmp1,
          TargetSid: S-1-5-21-1-2-3-1190}
+      - {Channel: Security, EventID: 4722, Computer: dc1.example, TargetSid: S-1-5-21-1-2-3-1190}
       - {Channel: Security, EventID: 4726, Computer: dc1.example, TargetUserName: tmp1,
          TargetSid: S-1-5-21-1-2-3-1190}
   quiet:
@@ -61,11 +62,20 @@
          TargetSid: S-1-5-21-1-2-3-1190}
       - {Channel: Security, EventID: 4726, Computer: dc1.example, TargetUserName: old,
          TargetSid: S-1-5-21-1-2-3-1100}
+    - - {Channel: Security, EventID: 4720, Computer: dc1.example, TargetUserName: tmp1,
+         TargetSid: S-1-5-21-1-2-3-1190}
+      - {Channel: Security, EventID: 4726, Computer: dc1.example, TargetUserName: tmp1,
+         TargetSid: S-1-5-21-1-2-3-1190}
 - rule: User or computer account created
   fires:
     - {Channel: Security, EventID: 4720, Computer: dc1.example, TargetUserName: tmp1}
   quiet:
     - {Channel: Security, EventID: 4722, Computer: dc1.example, TargetUserName: tmp1}
+- rule: User or computer account enabled
+  fires:
+    - {Channel: Security, EventID: 4722, Computer: dc1.example}
+  quiet:
+    - {Channel: Security, EventID: 4725, Computer: dc1.example}
 - rule: User or computer account deleted
   fires:
     - {Channel: Security, EventID: 4726, Computer: dc1.example, SubjectUserName: kim,

@@ -94,7 +94,7 @@ detection:
   condition: selection and not 1 of filter_*
 falsepositives:
   - A second account for a new administrator
-level: medium
+level: low
 ---
 title: User account disguised as a computer account
 id: 62231da4-d759-475b-9a3f-e0113f6cd9fb
@@ -174,8 +174,8 @@ title: Account created and deleted within an hour
 id: 91e53ffd-ee9a-47c8-813f-13d912b98215
 status: test
 description: >
-  A new account was deleted soon after its creation. Attackers remove temporary accounts to cover
-  their tracks.
+  A new account was enabled, and deleted soon after its creation. Attackers remove temporary
+  accounts to cover their tracks.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -185,6 +185,7 @@ correlation:
   type: temporal_ordered
   rules:
     - windows_account_created
+    - windows_account_enabled
     - windows_account_deleted
   group-by:
     - TargetSid
@@ -216,6 +217,29 @@ detection:
   condition: selection
 falsepositives:
   - Every new account
+level: informational
+---
+title: User or computer account enabled
+id: f843cda7-51f1-49c9-aa44-7dc7c5b927f4
+name: windows_account_enabled
+status: test
+description: >
+  An account was enabled. This is a building block for the short-lived account correlation and
+  harmless by itself.
+author: Watchfire
+date: 2026-12-31
+tags:
+  - attack.persistence
+  - attack.t1136
+logsource:
+  product: windows
+  service: security
+detection:
+  selection:
+    EventID: 4722
+  condition: selection
+falsepositives:
+  - Any new account
 level: informational
 ---
 title: User or computer account deleted
