@@ -122,6 +122,8 @@
   quiet:
     - {Channel: Security, EventID: 4781, Computer: dc1.example, SubjectUserName: kim,
        OldTargetUserName: WS1$, NewTargetUserName: WS2$}
+    - {Channel: Security, EventID: 4781, Computer: dc1.example, OldTargetUserName: Users,
+       NewTargetUserName: Users}
 - rule: Account renamed to an administrator-like name
   fires:
     - {Channel: Security, EventID: 4781, Computer: dc1.example, SubjectUserName: kim,

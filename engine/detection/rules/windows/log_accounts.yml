@@ -339,7 +339,10 @@ detection:
     EventID: 4781
   filter_machine:
     OldTargetUserName|endswith: '$'
-  condition: selection and not filter_machine
+  # Setup renames the built-in accounts and groups to the names that they already have.
+  filter_unchanged:
+    NewTargetUserName|fieldref: OldTargetUserName
+  condition: selection and not 1 of filter_*
 falsepositives:
   - Name changes
   - A new naming convention

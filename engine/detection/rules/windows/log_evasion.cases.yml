@@ -136,10 +136,36 @@
     - {Channel: Microsoft-Windows-Windows Defender/Operational, EventID: 5007,
        Computer: fs1.example,
        NewValue: HKLM\SOFTWARE\Microsoft\Windows Defender\Real-Time Protection\DisableRealtimeMonitoring = 0x1}
+    - {Channel: 'Microsoft-Windows-Windows Defender/Operational', EventID: 5007,
+       Computer: dc1.example,
+       Old Value: 'HKLM\SOFTWARE\Microsoft\Windows Defender\Features\TamperProtection = 0x5',
+       New Value: 'HKLM\SOFTWARE\Microsoft\Windows Defender\Features\TamperProtection = 0x0'}
+    - {Channel: 'Microsoft-Windows-Windows Defender/Operational', EventID: 5007,
+       Computer: dc1.example,
+       Old Value: 'HKLM\SOFTWARE\Microsoft\Windows Defender\Features\TamperProtection = 0x5',
+       New Value: 'HKLM\SOFTWARE\Microsoft\Windows Defender\Features\TamperProtection = 0x4'}
   quiet:
     - {Channel: Microsoft-Windows-Windows Defender/Operational, EventID: 5007,
        Computer: fs1.example,
        NewValue: HKLM\SOFTWARE\Microsoft\Windows Defender\Real-Time Protection\DisableRealtimeMonitoring = 0x0}
+    - {Channel: 'Microsoft-Windows-Windows Defender/Operational', EventID: 5007,
+       Computer: dc1.example,
+       Old Value: 'HKLM\SOFTWARE\Microsoft\Windows Defender\Features\TamperProtection = 0x1',
+       New Value: 'HKLM\SOFTWARE\Microsoft\Windows Defender\Features\TamperProtection = 0x0'}
+    - {Channel: 'Microsoft-Windows-Windows Defender/Operational', EventID: 5007,
+       Computer: dc1.example, Old Value: 'Default\PUAProtection = 0x0',
+       New Value: 'HKLM\SOFTWARE\Microsoft\Windows Defender\PUAProtection = 0x0'}
+- rule: Defender tamper protection reset
+  fires:
+    - {Channel: 'Microsoft-Windows-Windows Defender/Operational', EventID: 5007,
+       Computer: dc1.example,
+       Old Value: 'HKLM\SOFTWARE\Microsoft\Windows Defender\Features\TamperProtection = 0x1',
+       New Value: 'HKLM\SOFTWARE\Microsoft\Windows Defender\Features\TamperProtection = 0x0'}
+  quiet:
+    - {Channel: 'Microsoft-Windows-Windows Defender/Operational', EventID: 5007,
+       Computer: dc1.example,
+       Old Value: 'HKLM\SOFTWARE\Microsoft\Windows Defender\Features\TamperProtection = 0x0',
+       New Value: 'HKLM\SOFTWARE\Microsoft\Windows Defender\Features\TamperProtection = 0x1'}
 - rule: Defender tamper protection blocked a change
   fires:
     - {Channel: Microsoft-Windows-Windows Defender/Operational, EventID: 5013,

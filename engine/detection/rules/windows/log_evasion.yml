@@ -570,13 +570,45 @@ detection:
       - \EnableNetworkProtection = 0x0
       - \EnableControlledFolderAccess = 0x0
       - \PUAProtection = 0x0
-      - \TamperProtection = 0x0
       - \TamperProtection = 0x4
-  condition: selection
+  # Setup resets tamper protection from 0x1 or 0x2 to 0x0.
+  selection_tamper:
+    EventID: 5007
+    OldValue|endswith: \TamperProtection = 0x5
+    NewValue|endswith: \TamperProtection = 0x0
+  # Defender logs a change when it first stores a default.
+  filter_unchanged:
+    OldValue|endswith: ' = 0x0'
+    NewValue|endswith: ' = 0x0'
+  condition: 1 of selection* and not filter_unchanged
 falsepositives:
   - Installation of another antivirus product
   - Hosts that may not send telemetry
 level: medium
+---
+title: Defender tamper protection reset
+id: 2b5554ee-e5bc-44bd-b024-efed7772ae65
+status: test
+description: >
+  Tamper protection went from its initial state to off, which leaves Defender's settings open to
+  changes.
+author: Watchfire
+date: 2026-12-31
+tags:
+  - attack.defense-evasion
+  - attack.t1562.001
+logsource:
+  product: windows
+  service: windefend
+detection:
+  selection:
+    EventID: 5007
+    OldValue|endswith: \TamperProtection = 0x1
+    NewValue|endswith: \TamperProtection = 0x0
+  condition: selection
+falsepositives:
+  - Windows setup
+level: low
 ---
 title: Defender tamper protection blocked a change
 id: ea11d99b-1d0e-4951-a512-08ea6f1df494
