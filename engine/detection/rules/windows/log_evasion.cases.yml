@@ -78,10 +78,18 @@
     - {Channel: Microsoft-Windows-Windows Firewall With Advanced Security/Firewall, EventID: 2004,
        Computer: fs1.example, RuleName: x, Action: 3, Direction: 1, Protocol: 256,
        RemoteAddresses: '*', ApplicationPath: '', LocalPorts: ''}
+    - {Channel: 'Microsoft-Windows-Windows Firewall With Advanced Security/Firewall', EventID: 2004,
+       Computer: fs1.example, RuleName: x, Action: 3, Direction: 1, Protocol: 256,
+       RemoteAddresses: '*', ApplicationPath: '', LocalPorts: '', EmbeddedContext: '@x',
+       ModifyingUser: S-1-5-21-1-2-3-1105}
   quiet:
     - {Channel: Microsoft-Windows-Windows Firewall With Advanced Security/Firewall, EventID: 2004,
        Computer: fs1.example, RuleName: x, Action: 3, Direction: 1, Protocol: 6,
        RemoteAddresses: '*', ApplicationPath: '', LocalPorts: '443'}
+    - {Channel: 'Microsoft-Windows-Windows Firewall With Advanced Security/Firewall', EventID: 2004,
+       Computer: fs1.example, RuleName: x, Action: 3, Direction: 1, Protocol: 256,
+       RemoteAddresses: '*', ApplicationPath: '', LocalPorts: '', EmbeddedContext: Notes,
+       ModifyingUser: S-1-5-80-3088073201-1464728630-1879813800-1107566885-823218052}
 - rule: Windows Firewall rule changed manually
   fires:
     - {Channel: Microsoft-Windows-Windows Firewall With Advanced Security/Firewall, EventID: 2004,
@@ -103,9 +111,18 @@
   fires:
     - {Channel: Microsoft-Windows-Windows Firewall With Advanced Security/Firewall, EventID: 2033,
        Computer: fs1.example, ModifyingApplication: 'C:\Windows\System32\netsh.exe'}
+    - {Channel: 'Microsoft-Windows-Windows Firewall With Advanced Security/Firewall', EventID: 2033,
+       Computer: fs1.example, ModifyingApplication: 'C:\Users\Public\MsMpEng.exe',
+       ModifyingUser: S-1-5-18}
   quiet:
     - {Channel: Microsoft-Windows-Windows Firewall With Advanced Security/Firewall, EventID: 2006,
        Computer: fs1.example, RuleName: x}
+    - {Channel: 'Microsoft-Windows-Windows Firewall With Advanced Security/Firewall', EventID: 2033,
+       Computer: fs1.example, ModifyingApplication: 'C:\Windows\System32\svchost.exe',
+       ModifyingUser: S-1-5-18}
+    - {Channel: 'Microsoft-Windows-Windows Firewall With Advanced Security/Firewall', EventID: 2033,
+       Computer: fs1.example, ModifyingApplication: 'C:\Program Files\Windows Defender\MsMpEng.exe',
+       ModifyingUser: S-1-5-18}
 - rule: Windows Firewall setting changed
   fires:
     - {Channel: Security, EventID: 4950, Computer: fs1.example, ProfileChanged: Domain,

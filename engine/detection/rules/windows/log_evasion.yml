@@ -337,8 +337,12 @@ detection:
       - 1
       - 2
       - 58
+  # The firewall service adds the rules of packaged apps under its own SID.
   filter_package:
-    EmbeddedContext|contains: '@'
+    ModifyingUser: S-1-5-80-3088073201-1464728630-1879813800-1107566885-823218052
+  filter_builtin:
+    EmbeddedContext|startswith: '@'
+    ModifyingUser: S-1-5-18
   condition: selection and not 1 of filter_*
 falsepositives:
   - Troubleshooting
@@ -435,7 +439,15 @@ detection:
       - 2033
       - 2059
       - 2060
-  condition: selection
+  filter_service:
+    ModifyingUser|startswith:
+      - S-1-5-18
+      - S-1-5-19
+      - S-1-5-80-
+    ModifyingApplication|re|i: >-
+      (?x) ^c:\\(windows\\system32\\svchost|program\ files\\windows\ defender\\msmpeng|
+      programdata\\microsoft\\windows\ defender\\platform\\[^\\]+\\msmpeng)\.exe$
+  condition: selection and not filter_service
 falsepositives:
   - Troubleshooting
 level: medium
