@@ -42,9 +42,17 @@
   fires:
     - {Channel: Security, EventID: 4624, Computer: fs1.example, TargetUserName: lee, LogonType: 10,
        IpAddress: 203.0.113.7}
+    - {Channel: Security, EventID: 4624, Computer: dc1.example, LogonType: 10,
+       IpAddress: '::ffff:203.0.113.7'}
   quiet:
     - {Channel: Security, EventID: 4624, Computer: fs1.example, TargetUserName: lee, LogonType: 10,
        IpAddress: 10.0.0.9}
+    - {Channel: Security, EventID: 4624, Computer: dc1.example, LogonType: 10, IpAddress: '0.0.0.0'}
+    - {Channel: Security, EventID: 4624, Computer: dc1.example, LogonType: 10, IpAddress: '::'}
+    - {Channel: Security, EventID: 4624, Computer: dc1.example, LogonType: 10,
+       IpAddress: 'fe80::1%12'}
+    - {Channel: Security, EventID: 4624, Computer: dc1.example, LogonType: 10,
+       IpAddress: '::ffff:10.0.0.7'}
 - rule: RDP authentication succeeded
   fires:
     - {Channel: Microsoft-Windows-TerminalServices-RemoteConnectionManager/Operational,

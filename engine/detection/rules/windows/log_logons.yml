@@ -204,7 +204,13 @@ detection:
       - ::1/128
       - fc00::/7
       - fe80::/10
-  condition: selection and not filter_inside
+  filter_unspecified:
+    IpAddress|re: '^((::ffff:)?0\.0\.0\.0|::|0(:0){7})$'
+  filter_scoped:
+    IpAddress|contains: '%'
+  filter_mapped:
+    IpAddress|re|i: '^::ffff:(10|127|169\.254|172\.(1[6-9]|2[0-9]|3[01])|192\.168)\.'
+  condition: selection and not 1 of filter_*
 falsepositives:
   - Hosted servers
 level: medium
