@@ -14,6 +14,10 @@
   quiet:
     - {Channel: Security, EventID: 4625, Computer: fs1.example, TargetUserName: lee,
        Status: '0xc000006e', SubStatus: '0x0', LogonType: 3}
+    - {Channel: Security, EventID: 4625, Computer: dc1.example, TargetUserName: kim, LogonType: 10,
+       Status: '0xc000006e', SubStatus: '0xc0000071'}
+    - {Channel: Security, EventID: 4625, Computer: dc1.example, TargetUserName: kim, LogonType: 10,
+       Status: '0xc0000193', SubStatus: '0x0'}
 - rule: Kerberos ticket denied by an account restriction
   fires:
     - {Channel: Security, EventID: 4768, Computer: fs1.example, TargetUserName: lee, Status: '0x12'}
@@ -122,6 +126,8 @@
   quiet:
     - {Channel: Security, EventID: 4625, Computer: fs1.example, TargetUserName: lee,
        SubStatus: '0xc000006a'}
+    - {Channel: Security, EventID: 4625, Computer: fs1.example, TargetUserName: WS9$,
+       SubStatus: '0xc0000064'}
 - rule: Repeated Windows logons with unknown user names
   fires:
     - - {times: 5, record: {Channel: Security, EventID: 4625, Computer: fs1.example,
@@ -136,6 +142,10 @@
   quiet:
     - {Channel: Security, EventID: 4625, Computer: fs1.example, TargetUserName: WS1$,
        IpAddress: 10.0.0.9}
+    - {Channel: Security, EventID: 4625, Computer: dc1.example, TargetUserName: kim, LogonType: 10,
+       Status: '0xc000006e', SubStatus: '0xc0000071'}
+    - {Channel: Security, EventID: 4625, Computer: dc1.example, TargetUserName: kim, LogonType: 10,
+       Status: '0xc0000133', SubStatus: '0x0'}
 - rule: Windows password spraying
   fires:
     - - {Channel: Security, EventID: 4625, Computer: fs1.example, IpAddress: 10.0.0.9,
@@ -175,6 +185,13 @@
   quiet:
     - {Channel: Security, EventID: 4776, Computer: fs1.example, TargetUserName: lee,
        Workstation: WS1, Status: '0x0'}
+- rule: NTLM authentication failure of a user account
+  fires:
+    - {Channel: Security, EventID: 4776, Computer: dc1.example, Status: '0xc000006a',
+       Workstation: WS9, TargetUserName: kim}
+  quiet:
+    - {Channel: Security, EventID: 4776, Computer: dc1.example, Status: '0xc000006a',
+       Workstation: WS9, TargetUserName: WS9$}
 - rule: NTLM password spraying
   fires:
     - - {Channel: Security, EventID: 4776, Computer: fs1.example, Workstation: X,
@@ -207,6 +224,9 @@
   quiet:
     - - {times: 9, record: {Channel: Security, EventID: 4776, Computer: fs1.example,
          TargetUserName: lee, Workstation: X, Status: '0xc000006a'}}
+    - - times: 30
+        record: {Channel: Security, EventID: 4776, Computer: dc1.example, Status: '0xc000006a',
+                 Workstation: WS9, TargetUserName: WS9$}
 - rule: NTLM authentication for an unknown account
   fires:
     - {Channel: Security, EventID: 4776, Computer: fs1.example, TargetUserName: nobody,
@@ -214,6 +234,8 @@
   quiet:
     - {Channel: Security, EventID: 4776, Computer: fs1.example, TargetUserName: lee,
        Workstation: WS1, Status: '0xc000006a'}
+    - {Channel: Security, EventID: 4776, Computer: fs1.example, TargetUserName: WS9$,
+       Workstation: WS1, Status: '0xc0000064'}
 - rule: NTLM user enumeration
   fires:
     - - {times: 10, record: {Channel: Security, EventID: 4776, Computer: fs1.example,

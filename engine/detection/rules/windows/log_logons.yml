@@ -44,8 +44,8 @@ title: RDP logon denied by an account restriction
 id: 3dd32709-500d-4fab-9352-e5f32e2755cd
 status: test
 description: >
-  A Remote Desktop logon failed because the account is disabled, expired or restricted. Its
-  credentials may have been stolen.
+  A Remote Desktop logon was refused because the account is disabled or restricted. The caller may
+  hold stolen credentials. Expired accounts and passwords, and logon hours, are left to a low rule.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -61,18 +61,20 @@ detection:
   selection_status:
     Status:
       - '0xc000006e'
-      - '0xc000006f'
       - '0xc0000070'
       - '0xc0000072'
-      - '0xc0000193'
   selection_substatus:
     SubStatus:
       - '0xc000006e'
-      - '0xc000006f'
       - '0xc0000070'
       - '0xc0000072'
-      - '0xc0000193'
-  condition: selection and 1 of selection_*
+  filter_everyday:
+    SubStatus:
+      - '0xc000006f'  # outside the logon hours
+      - '0xc0000071'  # password expired
+      - '0xc0000193'  # account expired
+      - '0xc0000224'  # password must be changed
+  condition: selection and 1 of selection_* and not filter_everyday
 falsepositives:
   - Users who connect to the wrong server
 level: medium
@@ -402,7 +404,9 @@ detection:
   selection:
     EventID: 4625
     SubStatus: '0xc0000064'
-  condition: selection
+  filter_machine:
+    TargetUserName|endswith: $
+  condition: selection and not filter_machine
 falsepositives:
   - Mistyped user names
 level: informational
@@ -453,7 +457,28 @@ detection:
     EventID: 4625
   filter_machine:
     TargetUserName|endswith: '$'
-  condition: selection and not filter_machine
+  filter_everyday:
+    - Status:
+        - '0xc000005e'  # no logon server
+        - '0xc000006f'  # outside the logon hours
+        - '0xc0000071'  # password expired
+        - '0xc00000dc'  # SAM server not ready
+        - '0xc0000133'  # clock skew
+        - '0xc000018c'  # domain trust failed
+        - '0xc0000192'  # Netlogon not started
+        - '0xc0000193'  # account expired
+        - '0xc0000224'  # password must be changed
+    - SubStatus:
+        - '0xc000005e'
+        - '0xc000006f'
+        - '0xc0000071'
+        - '0xc00000dc'
+        - '0xc0000133'
+        - '0xc000018c'
+        - '0xc0000192'
+        - '0xc0000193'
+        - '0xc0000224'
+  condition: selection and not 1 of filter_*
 falsepositives:
   - Mistyped passwords
 level: informational
@@ -514,8 +539,8 @@ id: 8668b63c-cdf7-453c-ba91-2469ccdc6cc0
 name: windows_ntlm_failure
 status: test
 description: >
-  NTLM credential validation failed. This is a building block for the NTLM brute force correlations
-  and harmless by itself.
+  NTLM authentication failed because of a wrong name or password. This is a building block for the
+  NTLM password spraying correlation and harmless by itself.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -532,6 +557,35 @@ detection:
       - '0xc000006a'
       - '0xc000006d'
   condition: selection
+falsepositives:
+  - Mistyped passwords
+level: informational
+---
+title: NTLM authentication failure of a user account
+id: d77d2fff-d725-4bd2-a07b-787fd6315a7c
+name: windows_ntlm_user_failure
+status: test
+description: >
+  NTLM authentication failed for an account other than a computer's. This is a building block for
+  the NTLM brute force correlation and harmless by itself.
+author: Watchfire
+date: 2026-12-31
+tags:
+  - attack.credential-access
+  - attack.t1110
+logsource:
+  product: windows
+  service: security
+detection:
+  selection:
+    EventID: 4776
+    Status:
+      - '0xc0000064'
+      - '0xc000006a'
+      - '0xc000006d'
+  filter_machine:
+    TargetUserName|endswith: $
+  condition: selection and not filter_machine
 falsepositives:
   - Mistyped passwords
 level: informational
@@ -575,7 +629,7 @@ tags:
 correlation:
   type: event_count
   rules:
-    - windows_ntlm_failure
+    - windows_ntlm_user_failure
   group-by:
     - Workstation
     - TargetUserName
@@ -605,7 +659,9 @@ detection:
   selection:
     EventID: 4776
     Status: '0xc0000064'
-  condition: selection
+  filter_machine:
+    TargetUserName|endswith: $
+  condition: selection and not filter_machine
 falsepositives:
   - Mistyped user names
 level: informational
