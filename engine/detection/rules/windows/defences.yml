@@ -1244,7 +1244,8 @@ detection:
     CommandLine|re|i: >-
       (?x)
       symlinkevaluation|grouppolicyrefreshtime|write\ protection|pythonfunctionwarnings|
-      ieharden|depoff|disablefirstruncustomize|executionpolicy["']?\s.*(bypass|unrestricted)|
+      ieharden|depoff|disablefirstruncustomize|
+      [^-]executionpolicy["']?\s.*(bypass|unrestricted)|
       enablescripts|hidefileext|showsuperhidden|nocontrolpanel|zonemap\\(domains|
       protocoldefaults)|savezoneinformation|lowriskfiletypes|vbawarnings|accessvbom|
       protectedview\\disable|\\security\\trusted\ locations|disableregistrytools|
@@ -1268,7 +1269,17 @@ detection:
       - '\gpscript.exe'
       - '\msiexec.exe'
       - '\ccmexec.exe'
-  condition: selection_write and (selection_key or option_authentication) and not filter_gpo
+  option_policy:
+    CommandLine|contains: Set-ExecutionPolicy
+    CommandLine|re|i: 'set-executionpolicy\s[^;]*(bypass|unrestricted)'
+  # Install scripts relax the policy for their own process, which changes no setting.
+  process_scope:
+    CommandLine|re|i: 'set-executionpolicy(\s+-?[a-z]+)*\s+-scope\s+process'
+  second_policy:
+    CommandLine|re|i: '(?s)set-executionpolicy.*set-executionpolicy'
+  condition: >-
+    selection_write and not filter_gpo and (selection_key or option_authentication or (option_policy
+    and (second_policy or not process_scope)))
 falsepositives:
   - Computer setup scripts
 level: medium

@@ -384,12 +384,20 @@ detection:
     CommandLine|contains:
       - powershell
       - pwsh
-  filter_installers:
-    CommandLine|contains:
-      - 'chocolatey.org/install'
-      - get.scoop.sh
-      - community.chocolatey.org
-  condition: selection_download and selection_run and selection_shell and not filter_installers
+  # The official command of Chocolatey or Scoop is exempt if nothing else is executed with it.
+  installer:
+    CommandLine|re|i: >-
+      (?x) (\b(iex|invoke-expression)[\s(]+new-object\s+(system\.)?net\.webclient\)
+      \.downloadstring\(['"]https://((community\.)?chocolatey\.org/install\.ps1|get\.scoop\.sh)
+      ['"]\)+|
+      \b(irm|iwr|invoke-restmethod|invoke-webrequest)\s+(-(uri|useb[a-z]*)\s+)*['"]?(https://)?
+      ((community\.)?chocolatey\.org/install\.ps1|get\.scoop\.sh)['"]?(\s+-useb[a-z]*)?
+      \s*\|\s*(iex|invoke-expression))\s*([;"}\r\n]|$)
+  second_execution:
+    CommandLine|re|i: >-
+      (?xs) ((\biex\b|invoke-expression|invoke-command|\.invoke\(|scriptblock\]::create|
+      start-process|\bsaps\b|&\s*\().*){2}
+  condition: all of selection_* and (second_execution or not installer)
 falsepositives:
   - Developer tool installers that are piped to PowerShell
 level: medium

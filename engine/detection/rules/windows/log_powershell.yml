@@ -21,7 +21,6 @@ detection:
       - iex(
       - '|iex'
       - '| iex'
-      - Invoke-Expression
       - '| & '
       - '.Invoke('
   selection_fetch:
@@ -43,11 +42,28 @@ detection:
     ScriptBlockText|re:
       - '(?i)\b(iex|Invoke-Expression)\b[^\n]{0,80}\b(iwr|irm|curl|wget|Invoke-(Web|Rest))'
       - '(?i)\b(iwr|irm|curl|wget|Invoke-(Web|Rest)\w+)\b[^\n|]*\|\s*(iex|Invoke-Expression)\b'
-  filter_known:
-    ScriptBlockText|contains:
-      - 'https://community.chocolatey.org/install.ps1'
-      - 'https://get.scoop.sh'
-  condition: ((selection_run and selection_fetch) or selection_command) and not filter_known
+  # Module logging puts the cmdlet's name in parentheses and quotes before the script that it ran.
+  selection_cmdlet:
+    ScriptBlockText|contains: Invoke-Expression
+    ScriptBlockText|re|i: '(^|[^("])Invoke-Expression|Invoke-Expression[^)"]|[&.]\s*\(?"Invoke-Ex'
+  # The official command of Chocolatey or Scoop is exempt if nothing else is executed with it.
+  installer:
+    ScriptBlockText|re|i: >-
+      (?x) (\b(iex|invoke-expression)[\s(]+new-object\s+(system\.)?net\.webclient\)
+      \.downloadstring\(['"]https://((community\.)?chocolatey\.org/install\.ps1|get\.scoop\.sh)
+      ['"]\)+|
+      \b(irm|iwr|invoke-restmethod|invoke-webrequest)\s+(-(uri|useb[a-z]*)\s+)*['"]?(https://)?
+      ((community\.)?chocolatey\.org/install\.ps1|get\.scoop\.sh)['"]?(\s+-useb[a-z]*)?
+      \s*\|\s*(iex|invoke-expression))\s*([;"}\r\n]|$)
+  second_execution:
+    ScriptBlockText|re|i: >-
+      (?xs) ((\biex\b|invoke-expression|\|\ &\ |\.invoke\().*){2}
+  # Pipeline details repeat the command.
+  repeated:
+    EventID: 800
+  condition: >-
+    (((selection_run or selection_cmdlet) and selection_fetch) or selection_command) and
+    ((second_execution and not repeated) or not installer)
 falsepositives:
   - Installers of package managers
 level: high
@@ -498,11 +514,19 @@ detection:
       - 'iwr '
       - 'irm '
       - XMLHTTP
-  filter_known:
-    Data|contains:
-      - 'https://community.chocolatey.org/install.ps1'
-      - 'https://get.scoop.sh'
-  condition: all of selection_* and not filter_known
+  # The official command of Chocolatey or Scoop is exempt if nothing else is executed with it.
+  installer:
+    Data|re|i: >-
+      (?x) (\b(iex|invoke-expression)[\s(]+new-object\s+(system\.)?net\.webclient\)
+      \.downloadstring\(['"]https://((community\.)?chocolatey\.org/install\.ps1|get\.scoop\.sh)
+      ['"]\)+|
+      \b(irm|iwr|invoke-restmethod|invoke-webrequest)\s+(-(uri|useb[a-z]*)\s+)*['"]?(https://)?
+      ((community\.)?chocolatey\.org/install\.ps1|get\.scoop\.sh)['"]?(\s+-useb[a-z]*)?
+      \s*\|\s*(iex|invoke-expression))\s*([;"}\r\n]|$)
+  second_execution:
+    Data|re|i: >-
+      (?xs) ((\biex\b|invoke-expression).*){2}
+  condition: all of selection_* and (second_execution or not installer)
 falsepositives:
   - Installation one-liners
 level: medium
