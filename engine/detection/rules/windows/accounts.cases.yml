@@ -34,6 +34,18 @@
        Image: 'C:\Windows\system32\lsass.exe',
        TargetObject: 'HKLM\SAM\SAM\Domains\Account\Users\Names\bob$\(Default)',
        Details: Binary Data}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'C:\Windows\System32\svchost.exe',
+       TargetObject: 'HKLM\SAM\SAM\Domains\Account\Users\Names\bob$\(Default)',
+       Details: 'Binary Data', User: 'NT AUTHORITY\LOCAL SERVICE'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'C:\Program Files\PowerShell\7\pwsh.exe',
+       TargetObject: 'HKLM\SAM\SAM\Domains\Account\Users\Names\bob$\(Default)',
+       Details: 'Binary Data'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'C:\Users\Public\svchost.exe',
+       TargetObject: 'HKLM\SAM\SAM\Domains\Account\Users\Names\bob$\(Default)',
+       Details: 'Binary Data'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
        Image: 'C:\Windows\system32\lsass.exe',

@@ -81,13 +81,21 @@ detection:
   option_list:
     TargetObject|contains: '\Winlogon\SpecialAccounts\UserList\'
     Details: 'DWORD (0x00000000)'
-  filter_setup:
+  trusted_setup:
     Image|endswith:
-      - '\msiexec.exe'
-      - '\svchost.exe'
-  filter_folder:
-    Image|startswith: 'C:\Program Files'
-  condition: 1 of option_* and not 1 of filter_*
+      - ':\Windows\System32\msiexec.exe'
+      - ':\Windows\SysWOW64\msiexec.exe'
+      - ':\Windows\System32\svchost.exe'
+  trusted_folder:
+    Image|startswith:
+      - 'C:\Program Files\'
+      - 'C:\Program Files (x86)\'
+  remote_registry:
+    Image|endswith: '\svchost.exe'
+    User|contains: ['\LOCAL SERVICE', '\LOKALER DIENST', '\SERVICE LOCAL', '\SERVICIO LOCAL']
+  script_host:
+    Image|re|i: '\\(pwsh|pythonw?|node|javaw?|winword|excel|powerpnt|sqlservr)\.exe$'
+  condition: 1 of option_* and (remote_registry or script_host or not 1 of trusted_*)
 falsepositives:
   - Backup and virtualization software that creates its own accounts
 level: high

@@ -28,6 +28,18 @@
        Image: 'C:\Windows\System32\reg.exe',
        TargetObject: 'HKLM\SOFTWARE\Policies\Microsoft\Windows Defender\DisableAntiSpyware',
        Details: 'DWORD (0x00000001)'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'C:\Windows\System32\svchost.exe',
+       TargetObject: 'HKLM\SOFTWARE\Policies\Microsoft\Windows Defender\DisableAntiSpyware',
+       Details: 'DWORD (0x00000001)', User: 'NT AUTHORITY\LOCAL SERVICE'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'C:\Program Files\PowerShell\7\pwsh.exe',
+       TargetObject: 'HKLM\SOFTWARE\Policies\Microsoft\Windows Defender\DisableAntiSpyware',
+       Details: 'DWORD (0x00000001)'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'C:\Users\Public\svchost.exe',
+       TargetObject: 'HKLM\SOFTWARE\Policies\Microsoft\Windows Defender\DisableAntiSpyware',
+       Details: 'DWORD (0x00000001)'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
        Image: 'C:\Windows\System32\svchost.exe',
@@ -49,6 +61,14 @@
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
        Image: 'C:\Windows\system32\services.exe',
+       TargetObject: 'HKLM\System\CurrentControlSet\Services\WdNisDrv\Start',
+       Details: 'DWORD (0x00000003)'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'C:\Windows\System32\svchost.exe',
+       TargetObject: 'HKLM\System\CurrentControlSet\Services\WdNisDrv\Start',
+       Details: 'DWORD (0x00000003)', User: 'NT AUTHORITY\LOCAL SERVICE'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'C:\Users\Public\svchost.exe',
        TargetObject: 'HKLM\System\CurrentControlSet\Services\WdNisDrv\Start',
        Details: 'DWORD (0x00000003)'}
   quiet:
@@ -105,6 +125,19 @@
        TargetObject:
          'HKLM\SOFTWARE\Microsoft\AMSI\Providers\{00000000-DEAD-DEAD-DEAD-B2B2E0859059}\(Default)',
        Details: a}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'C:\Windows\System32\svchost.exe',
+       TargetObject: 'HKU\S-1-5-21-1-2-3-1001\Software\Microsoft\Windows
+         Script\Settings\AmsiEnable', Details: 'DWORD (0x00000000)',
+       User: 'NT AUTHORITY\LOCAL SERVICE'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'C:\Program Files\PowerShell\7\pwsh.exe',
+       TargetObject: 'HKU\S-1-5-21-1-2-3-1001\Software\Microsoft\Windows
+         Script\Settings\AmsiEnable', Details: 'DWORD (0x00000000)'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'C:\Users\Public\svchost.exe',
+       TargetObject: 'HKU\S-1-5-21-1-2-3-1001\Software\Microsoft\Windows
+         Script\Settings\AmsiEnable', Details: 'DWORD (0x00000000)'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
        Image: 'C:\Windows\system32\msiexec.exe',
@@ -145,6 +178,16 @@
        TargetObject:
          'HKLM\System\CurrentControlSet\Control\SecurityProviders\WDigest\UseLogonCredential',
        Details: 'DWORD (0x00000001)'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'C:\Windows\System32\svchost.exe',
+       TargetObject:
+         'HKLM\System\CurrentControlSet\Control\DeviceGuard\Scenarios\HypervisorEnforcedCodeIntegrity\Enabled',
+       Details: 'DWORD (0x00000000)', User: 'NT AUTHORITY\LOCAL SERVICE'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'C:\Users\Public\svchost.exe',
+       TargetObject:
+         'HKLM\System\CurrentControlSet\Control\DeviceGuard\Scenarios\HypervisorEnforcedCodeIntegrity\Enabled',
+       Details: 'DWORD (0x00000000)'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
        Image: 'C:\Windows\system32\reg.exe',
@@ -154,6 +197,19 @@
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 12, Computer: ws1.example,
        EventType: DeleteValue, Image: 'C:\WINDOWS\system32\reg.exe',
+       TargetObject:
+         'HKLM\SOFTWARE\Policies\Microsoft\Windows\DeviceGuard\RequirePlatformSecurityFeatures'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 12, Computer: ws1.example,
+       EventType: DeleteValue, Image: 'C:\Windows\System32\svchost.exe',
+       TargetObject:
+         'HKLM\SOFTWARE\Policies\Microsoft\Windows\DeviceGuard\RequirePlatformSecurityFeatures',
+       User: 'NT AUTHORITY\LOCAL SERVICE'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 12, Computer: ws1.example,
+       EventType: DeleteValue, Image: 'C:\Program Files\PowerShell\7\pwsh.exe',
+       TargetObject:
+         'HKLM\SOFTWARE\Policies\Microsoft\Windows\DeviceGuard\RequirePlatformSecurityFeatures'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 12, Computer: ws1.example,
+       EventType: DeleteValue, Image: 'C:\Users\Public\svchost.exe',
        TargetObject:
          'HKLM\SOFTWARE\Policies\Microsoft\Windows\DeviceGuard\RequirePlatformSecurityFeatures'}
   quiet:
@@ -279,6 +335,14 @@
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
        Image: 'C:\Windows\system32\reg.exe',
+       TargetObject: 'HKLM\System\CurrentControlSet\Control\SafeBoot\Minimal\a\(Default)',
+       Details: Service}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'C:\Program Files\PowerShell\7\pwsh.exe',
+       TargetObject: 'HKLM\System\CurrentControlSet\Control\SafeBoot\Minimal\a\(Default)',
+       Details: Service}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'C:\Users\Public\msiexec.exe',
        TargetObject: 'HKLM\System\CurrentControlSet\Control\SafeBoot\Minimal\a\(Default)',
        Details: Service}
   quiet:

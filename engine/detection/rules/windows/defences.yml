@@ -120,21 +120,29 @@ detection:
     Details|contains:
       - '6'
       - '9'
-  filter_policy:
+  trusted_policy:
     Image|endswith:
-      - '\svchost.exe'
-      - '\msiexec.exe'
+      - ':\Windows\System32\svchost.exe'
+      - ':\Windows\System32\msiexec.exe'
+      - ':\Windows\SysWOW64\msiexec.exe'
       - '\MsMpEng.exe'
-      - '\TiWorker.exe'
-      - '\omadmclient.exe'
+      - ':\Windows\WinSxS\\*\TiWorker.exe'
+      - ':\Windows\System32\omadmclient.exe'
       - '\deviceenroller.exe'
       - '\ccmexec.exe'
       - '\MsSense.exe'
       - '\MpCmdRun.exe'
-      - '\setuphost.exe'
-  filter_folder:
-    Image|startswith: 'C:\Program Files'
-  condition: 1 of option_* and not 1 of filter_*
+      - ':\$WINDOWS.~BT\Sources\SetupHost.exe'
+  trusted_folder:
+    Image|startswith:
+      - 'C:\Program Files\'
+      - 'C:\Program Files (x86)\'
+  remote_registry:
+    Image|endswith: '\svchost.exe'
+    User|contains: ['\LOCAL SERVICE', '\LOKALER DIENST', '\SERVICE LOCAL', '\SERVICIO LOCAL']
+  script_host:
+    Image|re|i: '\\(pwsh|pythonw?|node|javaw?|winword|excel|powerpnt|sqlservr)\.exe$'
+  condition: 1 of option_* and (remote_registry or script_host or not 1 of trusted_*)
 falsepositives:
   - Setup scripts for servers that use another product
 level: high
@@ -187,11 +195,12 @@ detection:
     Details:
       - 'DWORD (0x00000003)'
       - 'DWORD (0x00000004)'
-  filter_setup:
+  trusted_setup:
     Image|endswith:
-      - '\svchost.exe'
-      - '\msiexec.exe'
-      - '\TiWorker.exe'
+      - ':\Windows\System32\svchost.exe'
+      - ':\Windows\System32\msiexec.exe'
+      - ':\Windows\SysWOW64\msiexec.exe'
+      - ':\Windows\WinSxS\\*\TiWorker.exe'
       - '\MsMpEng.exe'
   filter_updates:
     TargetObject|endswith:
@@ -201,7 +210,10 @@ detection:
       - '\sense\Start'
       - '\webthreatdefsvc\Start'
     Details: 'DWORD (0x00000003)'
-  condition: selection and not 1 of filter_*
+  remote_registry:
+    Image|endswith: '\svchost.exe'
+    User|contains: ['\LOCAL SERVICE', '\LOKALER DIENST', '\SERVICE LOCAL', '\SERVICIO LOCAL']
+  condition: selection and not 1 of filter_* and (remote_registry or not 1 of trusted_*)
 falsepositives:
   - Migration to another product
 level: medium
@@ -350,20 +362,28 @@ detection:
     TargetObject|contains: '\Microsoft\AMSI\Providers\'
   option_detour:
     TargetObject|contains: '{fdb00e52-a214-4aa1-8fba-4357bb0072ec}\InProcServer32'
-  filter_setup:
+  trusted_setup:
     Image|endswith:
-      - '\msiexec.exe'
-      - '\TiWorker.exe'
-      - '\svchost.exe'
+      - ':\Windows\System32\msiexec.exe'
+      - ':\Windows\SysWOW64\msiexec.exe'
+      - ':\Windows\WinSxS\\*\TiWorker.exe'
+      - ':\Windows\System32\svchost.exe'
       - '\MsMpEng.exe'
       - '\MpCmdRun.exe'
-      - '\setuphost.exe'
-      - '\poqexec.exe'
-  filter_folder:
+      - ':\$WINDOWS.~BT\Sources\SetupHost.exe'
+      - ':\Windows\System32\poqexec.exe'
+      - ':\Windows\SysWOW64\poqexec.exe'
+  trusted_folder:
     Image|startswith:
-      - 'C:\Program Files'
+      - 'C:\Program Files\'
+      - 'C:\Program Files (x86)\'
       - 'C:\ProgramData\Microsoft\Windows Defender\'
-  condition: 1 of option_* and not 1 of filter_*
+  remote_registry:
+    Image|endswith: '\svchost.exe'
+    User|contains: ['\LOCAL SERVICE', '\LOKALER DIENST', '\SERVICE LOCAL', '\SERVICIO LOCAL']
+  script_host:
+    Image|re|i: '\\(pwsh|pythonw?|node|javaw?|winword|excel|powerpnt|sqlservr)\.exe$'
+  condition: 1 of option_* and (remote_registry or script_host or not 1 of trusted_*)
 falsepositives:
   - Antivirus installers
 level: high
@@ -456,17 +476,21 @@ detection:
       \\(wdigest\\uselogoncredential|lsa\\disabledomaincreds0|bootmgrflags|
       ci\\protected\\unlock)$
     Details: 'DWORD (0x00000001)'
-  filter_policy:
+  trusted_policy:
     Image|endswith:
-      - '\svchost.exe'
-      - '\TiWorker.exe'
-      - '\setuphost.exe'
-      - '\omadmclient.exe'
+      - ':\Windows\System32\svchost.exe'
+      - ':\Windows\WinSxS\\*\TiWorker.exe'
+      - ':\$WINDOWS.~BT\Sources\SetupHost.exe'
+      - ':\Windows\System32\omadmclient.exe'
       - '\SecurityHealthService.exe'
-      - '\poqexec.exe'
-      - '\services.exe'
-      - '\lsass.exe'
-  condition: 1 of option_* and not filter_policy
+      - ':\Windows\System32\poqexec.exe'
+      - ':\Windows\SysWOW64\poqexec.exe'
+      - ':\Windows\System32\services.exe'
+      - ':\Windows\System32\lsass.exe'
+  remote_registry:
+    Image|endswith: '\svchost.exe'
+    User|contains: ['\LOCAL SERVICE', '\LOKALER DIENST', '\SERVICE LOCAL', '\SERVICIO LOCAL']
+  condition: 1 of option_* and (remote_registry or not 1 of trusted_*)
 falsepositives:
   - Tests of legacy drivers
 level: high
@@ -500,21 +524,29 @@ detection:
       requireplatformsecurityfeatures)|lsa\\(runasppl|lsacfgflags)|
       microsoft\\amsi\\providers\\\{[^}]+\}|services\\(sysmon(64|drv)?|windefend|wdfilter|
       sense)|currentversion\\winevt\\channels\\.*)$
-  filter_policy:
+  trusted_policy:
     Image|endswith:
-      - '\svchost.exe'
-      - '\TiWorker.exe'
-      - '\setuphost.exe'
-      - '\omadmclient.exe'
-      - '\poqexec.exe'
-      - '\services.exe'
-      - '\msiexec.exe'
+      - ':\Windows\System32\svchost.exe'
+      - ':\Windows\WinSxS\\*\TiWorker.exe'
+      - ':\$WINDOWS.~BT\Sources\SetupHost.exe'
+      - ':\Windows\System32\omadmclient.exe'
+      - ':\Windows\System32\poqexec.exe'
+      - ':\Windows\SysWOW64\poqexec.exe'
+      - ':\Windows\System32\services.exe'
+      - ':\Windows\System32\msiexec.exe'
+      - ':\Windows\SysWOW64\msiexec.exe'
       - '\wevtutil.exe'
-  filter_folder:
+  trusted_folder:
     Image|startswith:
-      - 'C:\Program Files'
+      - 'C:\Program Files\'
+      - 'C:\Program Files (x86)\'
       - 'C:\ProgramData\Microsoft\Windows Defender\'
-  condition: selection and not 1 of filter_*
+  remote_registry:
+    Image|endswith: '\svchost.exe'
+    User|contains: ['\LOCAL SERVICE', '\LOKALER DIENST', '\SERVICE LOCAL', '\SERVICIO LOCAL']
+  script_host:
+    Image|re|i: '\\(pwsh|pythonw?|node|javaw?|winword|excel|powerpnt|sqlservr)\.exe$'
+  condition: selection and (remote_registry or script_host or not 1 of trusted_*)
 falsepositives:
   - Removal of security software
 level: high
@@ -931,17 +963,23 @@ detection:
       - '\Control\SafeBoot\Network\'
     TargetObject|endswith: '\(Default)'
     Details: Service
-  filter_setup:
+  trusted_setup:
     Image|endswith:
-      - '\msiexec.exe'
-      - '\TiWorker.exe'
-      - '\poqexec.exe'
-      - '\setuphost.exe'
+      - ':\Windows\System32\msiexec.exe'
+      - ':\Windows\SysWOW64\msiexec.exe'
+      - ':\Windows\WinSxS\\*\TiWorker.exe'
+      - ':\Windows\System32\poqexec.exe'
+      - ':\Windows\SysWOW64\poqexec.exe'
+      - ':\$WINDOWS.~BT\Sources\SetupHost.exe'
       - '\MsMpEng.exe'
-      - '\drvinst.exe'
-  filter_folder:
-    Image|startswith: 'C:\Program Files'
-  condition: selection and not 1 of filter_*
+      - ':\Windows\System32\drvinst.exe'
+  trusted_folder:
+    Image|startswith:
+      - 'C:\Program Files\'
+      - 'C:\Program Files (x86)\'
+  script_host:
+    Image|re|i: '\\(pwsh|pythonw?|node|javaw?|winword|excel|powerpnt|sqlservr)\.exe$'
+  condition: selection and (script_host or not 1 of trusted_*)
 falsepositives:
   - Remote support tools that work in Safe Mode
 level: medium

@@ -41,6 +41,14 @@
        Image: 'C:\Windows\system32\reg.exe',
        TargetObject: 'HKLM\SOFTWARE\Policies\Microsoft\Windows NT\SystemRestore\DisableSR',
        Details: 'DWORD (0x00000001)'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'C:\Windows\System32\svchost.exe',
+       TargetObject: 'HKLM\SOFTWARE\Policies\Microsoft\Windows NT\SystemRestore\DisableSR',
+       Details: 'DWORD (0x00000001)', User: 'NT AUTHORITY\LOCAL SERVICE'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'C:\Users\Public\svchost.exe',
+       TargetObject: 'HKLM\SOFTWARE\Policies\Microsoft\Windows NT\SystemRestore\DisableSR',
+       Details: 'DWORD (0x00000001)'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
        Image: 'C:\Windows\system32\reg.exe',

@@ -142,12 +142,15 @@ detection:
       - '\Backup\Client\DisableSystemBackupUI'
       - '\Backup\Client\DisableBackupLauncher'
     Details: 'DWORD (0x00000001)'
-  filter_policy:
+  trusted_policy:
     Image|endswith:
-      - '\svchost.exe'
-      - '\omadmclient.exe'
-      - '\setuphost.exe'
-  condition: selection and not filter_policy
+      - ':\Windows\System32\svchost.exe'
+      - ':\Windows\System32\omadmclient.exe'
+      - ':\$WINDOWS.~BT\Sources\SetupHost.exe'
+  remote_registry:
+    Image|endswith: '\svchost.exe'
+    User|contains: ['\LOCAL SERVICE', '\LOKALER DIENST', '\SERVICE LOCAL', '\SERVICIO LOCAL']
+  condition: selection and (remote_registry or not 1 of trusted_*)
 falsepositives:
   - Slimmed-down system images
 level: medium

@@ -210,14 +210,19 @@ detection:
       (?x)
       ^"?(explorer\.exe|(c:\\windows\\system32\\|%systemroot%\\system32\\)?userinit\.exe,?|
       systempropertiesperformance\.exe.*|\(empty\))"?$
-  filter_setup:
+  trusted_setup:
     Image|endswith:
-      - '\TiWorker.exe'
-      - '\svchost.exe'
-      - '\msiexec.exe'
-      - '\poqexec.exe'
+      - ':\Windows\WinSxS\\*\TiWorker.exe'
+      - ':\Windows\System32\svchost.exe'
+      - ':\Windows\System32\msiexec.exe'
+      - ':\Windows\SysWOW64\msiexec.exe'
+      - ':\Windows\System32\poqexec.exe'
+      - ':\Windows\SysWOW64\poqexec.exe'
       - '\usrlogon.exe'
-  condition: selection and not 1 of filter_*
+  remote_registry:
+    Image|endswith: '\svchost.exe'
+    User|contains: ['\LOCAL SERVICE', '\LOKALER DIENST', '\SERVICE LOCAL', '\SERVICIO LOCAL']
+  condition: selection and not 1 of filter_* and (remote_registry or not 1 of trusted_*)
 falsepositives:
   - Kiosks that start a single program
 level: high
@@ -491,12 +496,16 @@ detection:
       - '(Empty)'
       - 'DWORD (0x00000000)'
       - ''
-  filter_setup:
+  trusted_setup:
     Image|endswith:
-      - '\msiexec.exe'
-      - '\TiWorker.exe'
-      - '\svchost.exe'
-  condition: selection and not 1 of filter_*
+      - ':\Windows\System32\msiexec.exe'
+      - ':\Windows\SysWOW64\msiexec.exe'
+      - ':\Windows\WinSxS\\*\TiWorker.exe'
+      - ':\Windows\System32\svchost.exe'
+  remote_registry:
+    Image|endswith: '\svchost.exe'
+    User|contains: ['\LOCAL SERVICE', '\LOKALER DIENST', '\SERVICE LOCAL', '\SERVICIO LOCAL']
+  condition: selection and not 1 of filter_* and (remote_registry or not 1 of trusted_*)
 falsepositives:
   - Legacy security or graphics software
 level: high
@@ -570,17 +579,26 @@ detection:
       (?x)
       \\control\\print\\(monitors\\[^\\]+\\driver|
       environments\\.*\\print\ processors\\[^\\]+\\driver|providers\\[^\\]+\\name)$
-  filter_setup:
+  trusted_setup:
     Image|endswith:
-      - '\spoolsv.exe'
-      - '\msiexec.exe'
-      - '\TiWorker.exe'
-      - '\drvinst.exe'
-      - '\poqexec.exe'
-      - '\svchost.exe'
-  filter_folder:
-    Image|startswith: 'C:\Program Files'
-  condition: selection and not 1 of filter_*
+      - ':\Windows\System32\spoolsv.exe'
+      - ':\Windows\System32\msiexec.exe'
+      - ':\Windows\SysWOW64\msiexec.exe'
+      - ':\Windows\WinSxS\\*\TiWorker.exe'
+      - ':\Windows\System32\drvinst.exe'
+      - ':\Windows\System32\poqexec.exe'
+      - ':\Windows\SysWOW64\poqexec.exe'
+      - ':\Windows\System32\svchost.exe'
+  trusted_folder:
+    Image|startswith:
+      - 'C:\Program Files\'
+      - 'C:\Program Files (x86)\'
+  remote_registry:
+    Image|endswith: '\svchost.exe'
+    User|contains: ['\LOCAL SERVICE', '\LOKALER DIENST', '\SERVICE LOCAL', '\SERVICIO LOCAL']
+  script_host:
+    Image|re|i: '\\(pwsh|pythonw?|node|javaw?|winword|excel|powerpnt|sqlservr)\.exe$'
+  condition: selection and (remote_registry or script_host or not 1 of trusted_*)
 falsepositives:
   - Printer installers
 level: medium
@@ -605,19 +623,28 @@ detection:
       - '\Control\Lsa\OSConfig\Security Packages'
       - '\Control\SecurityProviders\SecurityProviders'
       - '\Control\NetworkProvider\Order\ProviderOrder'
-  filter_setup:
+  trusted_setup:
     Image|endswith:
-      - '\msiexec.exe'
-      - '\TiWorker.exe'
-      - '\poqexec.exe'
-      - '\svchost.exe'
-      - '\lsass.exe'
-      - '\services.exe'
-      - '\setuphost.exe'
-      - '\drvinst.exe'
-  filter_folder:
-    Image|startswith: 'C:\Program Files'
-  condition: selection and not 1 of filter_*
+      - ':\Windows\System32\msiexec.exe'
+      - ':\Windows\SysWOW64\msiexec.exe'
+      - ':\Windows\WinSxS\\*\TiWorker.exe'
+      - ':\Windows\System32\poqexec.exe'
+      - ':\Windows\SysWOW64\poqexec.exe'
+      - ':\Windows\System32\svchost.exe'
+      - ':\Windows\System32\lsass.exe'
+      - ':\Windows\System32\services.exe'
+      - ':\$WINDOWS.~BT\Sources\SetupHost.exe'
+      - ':\Windows\System32\drvinst.exe'
+  trusted_folder:
+    Image|startswith:
+      - 'C:\Program Files\'
+      - 'C:\Program Files (x86)\'
+  remote_registry:
+    Image|endswith: '\svchost.exe'
+    User|contains: ['\LOCAL SERVICE', '\LOKALER DIENST', '\SERVICE LOCAL', '\SERVICIO LOCAL']
+  script_host:
+    Image|re|i: '\\(pwsh|pythonw?|node|javaw?|winword|excel|powerpnt|sqlservr)\.exe$'
+  condition: selection and (remote_registry or script_host or not 1 of trusted_*)
 falsepositives:
   - Installers of password filters or network drive clients
 level: high
@@ -1005,9 +1032,13 @@ detection:
   option_open:
     TargetObject|re|i: '\\excel\\options\\open[0-9]*$'
     Details|re|i: '\\temp\\|\\public\\|\.(dll|xll)'
-  filter_policy:
+  trusted_policy:
+    Image|endswith:
+      - ':\Windows\System32\svchost.exe'
+  remote_registry:
     Image|endswith: '\svchost.exe'
-  condition: 1 of option_* and not filter_policy
+    User|contains: ['\LOCAL SERVICE', '\LOKALER DIENST', '\SERVICE LOCAL', '\SERVICIO LOCAL']
+  condition: 1 of option_* and (remote_registry or not 1 of trusted_*)
 falsepositives:
   - Scripted deployment of Office settings
 level: medium
@@ -1067,20 +1098,25 @@ detection:
       (?x)
       \\cryptography\\(oid\\encodingtype\ [0-9]+\\cryptsipdll[a-z0-9_]+|
       providers\\trust\\[a-z0-9_]+)\\.*\\(dll|\$dll|\$function|funcname)$
-  filter_setup:
+  trusted_setup:
     Image|endswith:
-      - '\TiWorker.exe'
-      - '\poqexec.exe'
-      - '\msiexec.exe'
-      - '\setuphost.exe'
-      - '\svchost.exe'
+      - ':\Windows\WinSxS\\*\TiWorker.exe'
+      - ':\Windows\System32\poqexec.exe'
+      - ':\Windows\SysWOW64\poqexec.exe'
+      - ':\Windows\System32\msiexec.exe'
+      - ':\Windows\SysWOW64\msiexec.exe'
+      - ':\$WINDOWS.~BT\Sources\SetupHost.exe'
+      - ':\Windows\System32\svchost.exe'
   filter_own:
     Details|contains:
       - 'C:\Windows\System32\'
       - WINTRUST.DLL
       - mso.dll
       - PowerShell
-  condition: selection and not 1 of filter_*
+  remote_registry:
+    Image|endswith: '\svchost.exe'
+    User|contains: ['\LOCAL SERVICE', '\LOKALER DIENST', '\SERVICE LOCAL', '\SERVICIO LOCAL']
+  condition: selection and not 1 of filter_* and (remote_registry or not 1 of trusted_*)
 falsepositives:
   - Installers of software with its own file format
 level: high
@@ -1294,12 +1330,16 @@ detection:
       - '\COR_ENABLE_PROFILING'
   filter_known:
     Details|contains: '\Program Files'
-  filter_setup:
+  trusted_setup:
     Image|endswith:
-      - '\msiexec.exe'
-      - '\svchost.exe'
-      - '\services.exe'
-  condition: selection and not 1 of filter_*
+      - ':\Windows\System32\msiexec.exe'
+      - ':\Windows\SysWOW64\msiexec.exe'
+      - ':\Windows\System32\svchost.exe'
+      - ':\Windows\System32\services.exe'
+  remote_registry:
+    Image|endswith: '\svchost.exe'
+    User|contains: ['\LOCAL SERVICE', '\LOKALER DIENST', '\SERVICE LOCAL', '\SERVICIO LOCAL']
+  condition: selection and not 1 of filter_* and (remote_registry or not 1 of trusted_*)
 falsepositives:
   - Application performance monitoring
 level: medium

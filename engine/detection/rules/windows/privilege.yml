@@ -37,12 +37,16 @@ detection:
     TargetObject|re|i:
       - 'hku\\.*\\app paths\\(control|cmd|mmc)\.exe'
       - 'hku\\.*\\environment\\(windir|systemroot)$'
-  filter_setup:
+  trusted_setup:
     Image|endswith:
-      - '\msiexec.exe'
-      - '\svchost.exe'
-      - '\TiWorker.exe'
-  condition: 1 of option_* and not filter_setup
+      - ':\Windows\System32\msiexec.exe'
+      - ':\Windows\SysWOW64\msiexec.exe'
+      - ':\Windows\System32\svchost.exe'
+      - ':\Windows\WinSxS\\*\TiWorker.exe'
+  remote_registry:
+    Image|endswith: '\svchost.exe'
+    User|contains: ['\LOCAL SERVICE', '\LOKALER DIENST', '\SERVICE LOCAL', '\SERVICIO LOCAL']
+  condition: 1 of option_* and (remote_registry or not 1 of trusted_*)
 falsepositives:
   - Unlikely
 level: high
@@ -204,11 +208,14 @@ detection:
   option_remote:
     TargetObject|endswith: '\Policies\System\LocalAccountTokenFilterPolicy'
     Details: 'DWORD (0x00000001)'
-  filter_policy:
+  trusted_policy:
     Image|endswith:
-      - '\svchost.exe'
-      - '\services.exe'
-  condition: 1 of option_* and not filter_policy
+      - ':\Windows\System32\svchost.exe'
+      - ':\Windows\System32\services.exe'
+  remote_registry:
+    Image|endswith: '\svchost.exe'
+    User|contains: ['\LOCAL SERVICE', '\LOKALER DIENST', '\SERVICE LOCAL', '\SERVICIO LOCAL']
+  condition: 1 of option_* and (remote_registry or not 1 of trusted_*)
 falsepositives:
   - Preparation of hosts for remote administration
 level: high

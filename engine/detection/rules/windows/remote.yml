@@ -592,14 +592,17 @@ detection:
       - '\mshta.exe'
       - '\rundll32.exe'
       - '\python.exe'
-  filter_policy:
+  trusted_policy:
     Image|endswith:
-      - '\svchost.exe'
-      - '\omadmclient.exe'
+      - ':\Windows\System32\svchost.exe'
+      - ':\Windows\System32\omadmclient.exe'
       - '\mmc.exe'
-      - '\setuphost.exe'
-      - '\TiWorker.exe'
-  condition: 1 of option_* and not filter_policy
+      - ':\$WINDOWS.~BT\Sources\SetupHost.exe'
+      - ':\Windows\WinSxS\\*\TiWorker.exe'
+  remote_registry:
+    Image|endswith: '\svchost.exe'
+    User|contains: ['\LOCAL SERVICE', '\LOKALER DIENST', '\SERVICE LOCAL', '\SERVICIO LOCAL']
+  condition: 1 of option_* and (remote_registry or not 1 of trusted_*)
 falsepositives:
   - Administrators who assist users by shadowing
 level: medium
@@ -638,15 +641,18 @@ detection:
       - '%%SystemRoot%%\System32\termsrv.dll'
       - '%SystemRoot%\System32\termsrv.dll'
       - '(Empty)'
-  filter_policy:
+  trusted_policy:
     Image|endswith:
-      - '\svchost.exe'
-      - '\omadmclient.exe'
-      - '\TiWorker.exe'
-      - '\setuphost.exe'
+      - ':\Windows\System32\svchost.exe'
+      - ':\Windows\System32\omadmclient.exe'
+      - ':\Windows\WinSxS\\*\TiWorker.exe'
+      - ':\$WINDOWS.~BT\Sources\SetupHost.exe'
       - '\SystemPropertiesRemote.exe'
       - '\SystemSettingsAdminFlows.exe'
-  condition: 1 of option_* and not 1 of filter_*
+  remote_registry:
+    Image|endswith: '\svchost.exe'
+    User|contains: ['\LOCAL SERVICE', '\LOKALER DIENST', '\SERVICE LOCAL', '\SERVICIO LOCAL']
+  condition: 1 of option_* and not 1 of filter_* and (remote_registry or not 1 of trusted_*)
 falsepositives:
   - Administrators enabling remote access
 level: medium

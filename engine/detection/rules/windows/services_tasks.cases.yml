@@ -127,6 +127,14 @@
        EventType: DeleteValue, Image: 'C:\Windows\system32\reg.exe',
        TargetObject: 'HKLM\SOFTWARE\Microsoft\Windows
          NT\CurrentVersion\Schedule\TaskCache\Tree\a\Index'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 12, Computer: ws1.example,
+       EventType: DeleteValue, Image: 'C:\Windows\System32\svchost.exe',
+       TargetObject: 'HKLM\SOFTWARE\Microsoft\Windows
+         NT\CurrentVersion\Schedule\TaskCache\Tree\a\Index', User: 'NT AUTHORITY\LOCAL SERVICE'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 12, Computer: ws1.example,
+       EventType: DeleteValue, Image: 'C:\Users\Public\svchost.exe',
+       TargetObject: 'HKLM\SOFTWARE\Microsoft\Windows
+         NT\CurrentVersion\Schedule\TaskCache\Tree\a\Index'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 12, Computer: ws1.example,
        EventType: DeleteValue, Image: 'C:\Windows\system32\svchost.exe',

@@ -456,13 +456,17 @@ detection:
       (?x)
       \\schedule\\taskcache\\tree\\.*\\(index|sd|id)$|
       \\schedule\\taskcache\\tasks\\\{.*\\actions$
-  filter_scheduler:
+  trusted_scheduler:
     Image|endswith:
-      - '\svchost.exe'
-      - '\TiWorker.exe'
-      - '\setuphost.exe'
-      - '\poqexec.exe'
-  condition: selection and not filter_scheduler
+      - ':\Windows\System32\svchost.exe'
+      - ':\Windows\WinSxS\\*\TiWorker.exe'
+      - ':\$WINDOWS.~BT\Sources\SetupHost.exe'
+      - ':\Windows\System32\poqexec.exe'
+      - ':\Windows\SysWOW64\poqexec.exe'
+  remote_registry:
+    Image|endswith: '\svchost.exe'
+    User|contains: ['\LOCAL SERVICE', '\LOKALER DIENST', '\SERVICE LOCAL', '\SERVICIO LOCAL']
+  condition: selection and (remote_registry or not 1 of trusted_*)
 falsepositives:
   - Repair of a broken task
 level: high

@@ -4,6 +4,18 @@
        Image: 'C:\Windows\System32\reg.exe',
        TargetObject: 'HKLM\System\CurrentControlSet\Services\W32Time\TimeProviders\a\DllName',
        Details: 'C:\Users\Public\a.dll'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'C:\Windows\System32\svchost.exe',
+       TargetObject: 'HKLM\System\CurrentControlSet\Services\W32Time\TimeProviders\a\DllName',
+       Details: 'C:\Users\Public\a.dll'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'C:\Program Files\PowerShell\7\pwsh.exe',
+       TargetObject: 'HKLM\System\CurrentControlSet\Services\W32Time\TimeProviders\a\DllName',
+       Details: 'C:\Users\Public\a.dll'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'C:\Users\Public\svchost.exe',
+       TargetObject: 'HKLM\System\CurrentControlSet\Services\W32Time\TimeProviders\a\DllName',
+       Details: 'C:\Users\Public\a.dll'}
   quiet:
     - {Channel: 'Microsoft-Windows-Sysmon/Operational', EventID: 13, Computer: ws1.example,
        Image: 'C:\Windows\System32\w32tm.exe',
@@ -18,6 +30,18 @@
   fires:
     - {Channel: 'Microsoft-Windows-Sysmon/Operational', EventID: 13, Computer: ws1.example,
        Image: 'C:\Windows\System32\reg.exe',
+       TargetObject: 'HKLM\SOFTWARE\Microsoft\Active Setup\Installed Components\{1}\StubPath',
+       Details: 'C:\Users\Public\a.exe'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'C:\Windows\System32\svchost.exe',
+       TargetObject: 'HKLM\SOFTWARE\Microsoft\Active Setup\Installed Components\{1}\StubPath',
+       Details: 'C:\Users\Public\a.exe', User: 'NT AUTHORITY\LOCAL SERVICE'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'C:\Program Files\PowerShell\7\pwsh.exe',
+       TargetObject: 'HKLM\SOFTWARE\Microsoft\Active Setup\Installed Components\{1}\StubPath',
+       Details: 'C:\Users\Public\a.exe'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'C:\Users\Public\svchost.exe',
        TargetObject: 'HKLM\SOFTWARE\Microsoft\Active Setup\Installed Components\{1}\StubPath',
        Details: 'C:\Users\Public\a.exe'}
   quiet:
@@ -35,6 +59,18 @@
        Image: 'C:\Windows\System32\reg.exe',
        TargetObject: 'HKLM\System\CurrentControlSet\Control\Lsa\Authentication Packages',
        Details: 'Binary Data'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'C:\Windows\System32\svchost.exe',
+       TargetObject: 'HKLM\System\CurrentControlSet\Control\Lsa\Authentication Packages',
+       Details: 'Binary Data'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'C:\Program Files\PowerShell\7\pwsh.exe',
+       TargetObject: 'HKLM\System\CurrentControlSet\Control\Lsa\Authentication Packages',
+       Details: 'Binary Data'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'C:\Users\Public\svchost.exe',
+       TargetObject: 'HKLM\System\CurrentControlSet\Control\Lsa\Authentication Packages',
+       Details: 'Binary Data'}
   quiet:
     - {Channel: 'Microsoft-Windows-Sysmon/Operational', EventID: 13, Computer: ws1.example,
        Image: 'C:\Windows\System32\msiexec.exe',
@@ -46,15 +82,43 @@
        Image: 'C:\Windows\System32\reg.exe',
        TargetObject: 'HKLM\System\CurrentControlSet\Services\NTDS\LsaDbExtPt',
        Details: 'C:\Users\Public\a.dll'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'C:\Windows\System32\svchost.exe',
+       TargetObject: 'HKLM\System\CurrentControlSet\Services\NTDS\LsaDbExtPt',
+       Details: 'C:\Users\Public\a.dll'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'C:\Program Files\PowerShell\7\pwsh.exe',
+       TargetObject: 'HKLM\System\CurrentControlSet\Services\NTDS\LsaDbExtPt',
+       Details: 'C:\Users\Public\a.dll'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'C:\Users\Public\svchost.exe',
+       TargetObject: 'HKLM\System\CurrentControlSet\Services\NTDS\LsaDbExtPt',
+       Details: 'C:\Users\Public\a.dll'}
   quiet:
     - {Channel: 'Microsoft-Windows-Sysmon/Operational', EventID: 13, Computer: ws1.example,
        Image: 'C:\Windows\System32\msiexec.exe',
+       TargetObject: 'HKLM\System\CurrentControlSet\Services\NTDS\LsaDbExtPt',
+       Details: 'C:\Users\Public\a.dll'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'C:\Windows\WinSxS\amd64_servicingstack\TiWorker.exe',
        TargetObject: 'HKLM\System\CurrentControlSet\Services\NTDS\LsaDbExtPt',
        Details: 'C:\Users\Public\a.dll'}
 - rule: Password filter DLL set in the registry
   fires:
     - {Channel: 'Microsoft-Windows-Sysmon/Operational', EventID: 13, Computer: ws1.example,
        Image: 'C:\Windows\System32\reg.exe',
+       TargetObject: 'HKLM\System\CurrentControlSet\Control\Lsa\Notification Packages',
+       Details: 'Binary Data'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'C:\Windows\System32\svchost.exe',
+       TargetObject: 'HKLM\System\CurrentControlSet\Control\Lsa\Notification Packages',
+       Details: 'Binary Data'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'C:\Program Files\PowerShell\7\pwsh.exe',
+       TargetObject: 'HKLM\System\CurrentControlSet\Control\Lsa\Notification Packages',
+       Details: 'Binary Data'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'C:\Users\Public\svchost.exe',
        TargetObject: 'HKLM\System\CurrentControlSet\Control\Lsa\Notification Packages',
        Details: 'Binary Data'}
   quiet:
@@ -66,6 +130,18 @@
   fires:
     - {Channel: 'Microsoft-Windows-Sysmon/Operational', EventID: 13, Computer: ws1.example,
        Image: 'C:\Windows\System32\reg.exe',
+       TargetObject: 'HKLM\System\CurrentControlSet\Services\a\NetworkProvider\ProviderPath',
+       Details: 'C:\Users\Public\a.dll'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'C:\Windows\System32\svchost.exe',
+       TargetObject: 'HKLM\System\CurrentControlSet\Services\a\NetworkProvider\ProviderPath',
+       Details: 'C:\Users\Public\a.dll', User: 'NT AUTHORITY\LOCAL SERVICE'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'C:\Program Files\PowerShell\7\pwsh.exe',
+       TargetObject: 'HKLM\System\CurrentControlSet\Services\a\NetworkProvider\ProviderPath',
+       Details: 'C:\Users\Public\a.dll'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'C:\Users\Public\svchost.exe',
        TargetObject: 'HKLM\System\CurrentControlSet\Services\a\NetworkProvider\ProviderPath',
        Details: 'C:\Users\Public\a.dll'}
   quiet:
@@ -113,6 +189,21 @@
        TargetObject: 'HKLM\SOFTWARE\Microsoft\Windows
          NT\CurrentVersion\AppCompatFlags\InstalledSDB\{1}\DatabasePath',
        Details: 'C:\Windows\AppPatch\Custom\{1}.sdb'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'C:\Windows\System32\svchost.exe',
+       TargetObject: 'HKLM\SOFTWARE\Microsoft\Windows
+         NT\CurrentVersion\AppCompatFlags\InstalledSDB\{1}\DatabasePath',
+       Details: 'C:\Windows\AppPatch\Custom\{1}.sdb', User: 'NT AUTHORITY\LOCAL SERVICE'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'C:\Program Files\PowerShell\7\pwsh.exe',
+       TargetObject: 'HKLM\SOFTWARE\Microsoft\Windows
+         NT\CurrentVersion\AppCompatFlags\InstalledSDB\{1}\DatabasePath',
+       Details: 'C:\Windows\AppPatch\Custom\{1}.sdb'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'C:\Users\Public\svchost.exe',
+       TargetObject: 'HKLM\SOFTWARE\Microsoft\Windows
+         NT\CurrentVersion\AppCompatFlags\InstalledSDB\{1}\DatabasePath',
+       Details: 'C:\Windows\AppPatch\Custom\{1}.sdb'}
   quiet:
     - {Channel: 'Microsoft-Windows-Sysmon/Operational', EventID: 13, Computer: ws1.example,
        Image: 'C:\Windows\System32\msiexec.exe',
@@ -129,6 +220,18 @@
        Image: 'C:\Windows\System32\reg.exe',
        TargetObject: 'HKLM\SOFTWARE\Microsoft\Windows
          NT\CurrentVersion\Accessibility\ATs\a\StartExe', Details: cmd.exe}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'C:\Windows\System32\svchost.exe',
+       TargetObject: 'HKLM\SOFTWARE\Microsoft\Windows NT\CurrentVersion\Image File Execution
+         Options\sethc.exe\Debugger', Details: cmd.exe}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'C:\Program Files\PowerShell\7\pwsh.exe',
+       TargetObject: 'HKLM\SOFTWARE\Microsoft\Windows NT\CurrentVersion\Image File Execution
+         Options\sethc.exe\Debugger', Details: cmd.exe}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'C:\Users\Public\svchost.exe',
+       TargetObject: 'HKLM\SOFTWARE\Microsoft\Windows NT\CurrentVersion\Image File Execution
+         Options\sethc.exe\Debugger', Details: cmd.exe}
   quiet:
     - {Channel: 'Microsoft-Windows-Sysmon/Operational', EventID: 13, Computer: ws1.example,
        Image: 'C:\Windows\System32\reg.exe',
@@ -144,6 +247,18 @@
        Image: 'C:\Windows\System32\reg.exe',
        TargetObject: 'HKCR\txtfile\shell\open\command\(Default)',
        Details: 'C:\Users\Public\a.exe %1'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'C:\Windows\System32\svchost.exe',
+       TargetObject: 'HKCR\txtfile\shell\open\command\(Default)',
+       Details: 'C:\Users\Public\a.exe %1', User: 'NT AUTHORITY\LOCAL SERVICE'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'C:\Program Files\PowerShell\7\pwsh.exe',
+       TargetObject: 'HKCR\txtfile\shell\open\command\(Default)',
+       Details: 'C:\Users\Public\a.exe %1'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'C:\Users\Public\svchost.exe',
+       TargetObject: 'HKCR\txtfile\shell\open\command\(Default)',
+       Details: 'C:\Users\Public\a.exe %1'}
   quiet:
     - {Channel: 'Microsoft-Windows-Sysmon/Operational', EventID: 13, Computer: ws1.example,
        Image: 'C:\Windows\System32\reg.exe',
@@ -157,6 +272,18 @@
   fires:
     - {Channel: 'Microsoft-Windows-Sysmon/Operational', EventID: 13, Computer: ws1.example,
        Image: 'C:\Windows\System32\reg.exe',
+       TargetObject: 'HKU\S-1-5-21-1-2-3-1104\Software\Microsoft\Windows\CurrentVersion\Control
+         Panel\Cpls\a', Details: 'C:\Users\Public\a.dll'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'C:\Windows\System32\svchost.exe',
+       TargetObject: 'HKU\S-1-5-21-1-2-3-1104\Software\Microsoft\Windows\CurrentVersion\Control
+         Panel\Cpls\a', Details: 'C:\Users\Public\a.dll', User: 'NT AUTHORITY\LOCAL SERVICE'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'C:\Program Files\PowerShell\7\pwsh.exe',
+       TargetObject: 'HKU\S-1-5-21-1-2-3-1104\Software\Microsoft\Windows\CurrentVersion\Control
+         Panel\Cpls\a', Details: 'C:\Users\Public\a.dll'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'C:\Users\Public\svchost.exe',
        TargetObject: 'HKU\S-1-5-21-1-2-3-1104\Software\Microsoft\Windows\CurrentVersion\Control
          Panel\Cpls\a', Details: 'C:\Users\Public\a.dll'}
   quiet:

@@ -20,19 +20,24 @@ detection:
     Details|endswith:
       - '\System32\w32time.dll'
       - '\System32\vmictimeprovider.dll'
-  filter_setup:
+  trusted_setup:
     Image|endswith:
-      - '\svchost.exe'
-      - '\services.exe'
-      - '\lsass.exe'
-      - '\TiWorker.exe'
-      - '\poqexec.exe'
-      - '\setuphost.exe'
-      - '\drvinst.exe'
-      - '\msiexec.exe'
-  filter_folder:
-    Image|startswith: 'C:\Program Files'
-  condition: selection and not 1 of filter_*
+      - ':\Windows\System32\services.exe'
+      - ':\Windows\System32\lsass.exe'
+      - ':\Windows\WinSxS\\*\TiWorker.exe'
+      - ':\Windows\System32\poqexec.exe'
+      - ':\Windows\SysWOW64\poqexec.exe'
+      - ':\$WINDOWS.~BT\Sources\SetupHost.exe'
+      - ':\Windows\System32\drvinst.exe'
+      - ':\Windows\System32\msiexec.exe'
+      - ':\Windows\SysWOW64\msiexec.exe'
+  trusted_folder:
+    Image|startswith:
+      - 'C:\Program Files\'
+      - 'C:\Program Files (x86)\'
+  script_host:
+    Image|re|i: '\\(pwsh|pythonw?|node|javaw?|winword|excel|powerpnt|sqlservr)\.exe$'
+  condition: selection and not 1 of filter_* and (script_host or not 1 of trusted_*)
 falsepositives:
   - Time synchronization software
 level: medium
@@ -59,19 +64,29 @@ detection:
       - '\Program Files'
       - msiexec
       - '(Empty)'
-  filter_setup:
+  trusted_setup:
     Image|endswith:
-      - '\svchost.exe'
-      - '\services.exe'
-      - '\lsass.exe'
-      - '\TiWorker.exe'
-      - '\poqexec.exe'
-      - '\setuphost.exe'
-      - '\drvinst.exe'
-      - '\msiexec.exe'
-  filter_folder:
-    Image|startswith: 'C:\Program Files'
-  condition: selection and not 1 of filter_*
+      - ':\Windows\System32\svchost.exe'
+      - ':\Windows\System32\services.exe'
+      - ':\Windows\System32\lsass.exe'
+      - ':\Windows\WinSxS\\*\TiWorker.exe'
+      - ':\Windows\System32\poqexec.exe'
+      - ':\Windows\SysWOW64\poqexec.exe'
+      - ':\$WINDOWS.~BT\Sources\SetupHost.exe'
+      - ':\Windows\System32\drvinst.exe'
+      - ':\Windows\System32\msiexec.exe'
+      - ':\Windows\SysWOW64\msiexec.exe'
+  trusted_folder:
+    Image|startswith:
+      - 'C:\Program Files\'
+      - 'C:\Program Files (x86)\'
+  remote_registry:
+    Image|endswith: '\svchost.exe'
+    User|contains: ['\LOCAL SERVICE', '\LOKALER DIENST', '\SERVICE LOCAL', '\SERVICIO LOCAL']
+  script_host:
+    Image|re|i: '\\(pwsh|pythonw?|node|javaw?|winword|excel|powerpnt|sqlservr)\.exe$'
+  condition: >-
+    selection and not 1 of filter_* and (remote_registry or script_host or not 1 of trusted_*)
 falsepositives:
   - Software packaging scripts
 level: low
@@ -92,19 +107,24 @@ logsource:
 detection:
   selection:
     TargetObject|endswith: '\Control\Lsa\Authentication Packages'
-  filter_setup:
+  trusted_setup:
     Image|endswith:
-      - '\svchost.exe'
-      - '\services.exe'
-      - '\lsass.exe'
-      - '\TiWorker.exe'
-      - '\poqexec.exe'
-      - '\setuphost.exe'
-      - '\drvinst.exe'
-      - '\msiexec.exe'
-  filter_folder:
-    Image|startswith: 'C:\Program Files'
-  condition: selection and not 1 of filter_*
+      - ':\Windows\System32\services.exe'
+      - ':\Windows\System32\lsass.exe'
+      - ':\Windows\WinSxS\\*\TiWorker.exe'
+      - ':\Windows\System32\poqexec.exe'
+      - ':\Windows\SysWOW64\poqexec.exe'
+      - ':\$WINDOWS.~BT\Sources\SetupHost.exe'
+      - ':\Windows\System32\drvinst.exe'
+      - ':\Windows\System32\msiexec.exe'
+      - ':\Windows\SysWOW64\msiexec.exe'
+  trusted_folder:
+    Image|startswith:
+      - 'C:\Program Files\'
+      - 'C:\Program Files (x86)\'
+  script_host:
+    Image|re|i: '\\(pwsh|pythonw?|node|javaw?|winword|excel|powerpnt|sqlservr)\.exe$'
+  condition: selection and (script_host or not 1 of trusted_*)
 falsepositives:
   - Setup of authentication software
 level: high
@@ -129,19 +149,24 @@ detection:
       - '\Services\NTDS\LsaDbExtPt'
       - '\Services\NTDS\DirectoryServiceExtPt'
       - '\Control\LsaExtensionConfig\LsaSrv\Extensions'
-  filter_setup:
+  trusted_setup:
     Image|endswith:
-      - '\svchost.exe'
-      - '\services.exe'
-      - '\lsass.exe'
-      - '\TiWorker.exe'
-      - '\poqexec.exe'
-      - '\setuphost.exe'
-      - '\drvinst.exe'
-      - '\msiexec.exe'
-  filter_folder:
-    Image|startswith: 'C:\Program Files'
-  condition: selection and not 1 of filter_*
+      - ':\Windows\System32\services.exe'
+      - ':\Windows\System32\lsass.exe'
+      - ':\Windows\WinSxS\\*\TiWorker.exe'
+      - ':\Windows\System32\poqexec.exe'
+      - ':\Windows\SysWOW64\poqexec.exe'
+      - ':\$WINDOWS.~BT\Sources\SetupHost.exe'
+      - ':\Windows\System32\drvinst.exe'
+      - ':\Windows\System32\msiexec.exe'
+      - ':\Windows\SysWOW64\msiexec.exe'
+  trusted_folder:
+    Image|startswith:
+      - 'C:\Program Files\'
+      - 'C:\Program Files (x86)\'
+  script_host:
+    Image|re|i: '\\(pwsh|pythonw?|node|javaw?|winword|excel|powerpnt|sqlservr)\.exe$'
+  condition: selection and (script_host or not 1 of trusted_*)
 falsepositives:
   - Unlikely
 level: high
@@ -163,19 +188,24 @@ logsource:
 detection:
   selection:
     TargetObject|endswith: '\Control\Lsa\Notification Packages'
-  filter_setup:
+  trusted_setup:
     Image|endswith:
-      - '\svchost.exe'
-      - '\services.exe'
-      - '\lsass.exe'
-      - '\TiWorker.exe'
-      - '\poqexec.exe'
-      - '\setuphost.exe'
-      - '\drvinst.exe'
-      - '\msiexec.exe'
-  filter_folder:
-    Image|startswith: 'C:\Program Files'
-  condition: selection and not 1 of filter_*
+      - ':\Windows\System32\services.exe'
+      - ':\Windows\System32\lsass.exe'
+      - ':\Windows\WinSxS\\*\TiWorker.exe'
+      - ':\Windows\System32\poqexec.exe'
+      - ':\Windows\SysWOW64\poqexec.exe'
+      - ':\$WINDOWS.~BT\Sources\SetupHost.exe'
+      - ':\Windows\System32\drvinst.exe'
+      - ':\Windows\System32\msiexec.exe'
+      - ':\Windows\SysWOW64\msiexec.exe'
+  trusted_folder:
+    Image|startswith:
+      - 'C:\Program Files\'
+      - 'C:\Program Files (x86)\'
+  script_host:
+    Image|re|i: '\\(pwsh|pythonw?|node|javaw?|winword|excel|powerpnt|sqlservr)\.exe$'
+  condition: selection and (script_host or not 1 of trusted_*)
 falsepositives:
   - Setup of password policy products
 level: high
@@ -197,19 +227,28 @@ logsource:
 detection:
   selection:
     TargetObject|endswith: '\NetworkProvider\ProviderPath'
-  filter_setup:
+  trusted_setup:
     Image|endswith:
-      - '\svchost.exe'
-      - '\services.exe'
-      - '\lsass.exe'
-      - '\TiWorker.exe'
-      - '\poqexec.exe'
-      - '\setuphost.exe'
-      - '\drvinst.exe'
-      - '\msiexec.exe'
-  filter_folder:
-    Image|startswith: 'C:\Program Files'
-  condition: selection and not 1 of filter_*
+      - ':\Windows\System32\svchost.exe'
+      - ':\Windows\System32\services.exe'
+      - ':\Windows\System32\lsass.exe'
+      - ':\Windows\WinSxS\\*\TiWorker.exe'
+      - ':\Windows\System32\poqexec.exe'
+      - ':\Windows\SysWOW64\poqexec.exe'
+      - ':\$WINDOWS.~BT\Sources\SetupHost.exe'
+      - ':\Windows\System32\drvinst.exe'
+      - ':\Windows\System32\msiexec.exe'
+      - ':\Windows\SysWOW64\msiexec.exe'
+  trusted_folder:
+    Image|startswith:
+      - 'C:\Program Files\'
+      - 'C:\Program Files (x86)\'
+  remote_registry:
+    Image|endswith: '\svchost.exe'
+    User|contains: ['\LOCAL SERVICE', '\LOKALER DIENST', '\SERVICE LOCAL', '\SERVICIO LOCAL']
+  script_host:
+    Image|re|i: '\\(pwsh|pythonw?|node|javaw?|winword|excel|powerpnt|sqlservr)\.exe$'
+  condition: selection and (remote_registry or script_host or not 1 of trusted_*)
 falsepositives:
   - VPN and file sharing clients
 level: medium
@@ -304,19 +343,28 @@ detection:
     TargetObject|contains:
       - '\AppCompatFlags\InstalledSDB\'
       - '\AppCompatFlags\Custom\'
-  filter_setup:
+  trusted_setup:
     Image|endswith:
-      - '\svchost.exe'
-      - '\services.exe'
-      - '\lsass.exe'
-      - '\TiWorker.exe'
-      - '\poqexec.exe'
-      - '\setuphost.exe'
-      - '\drvinst.exe'
-      - '\msiexec.exe'
-  filter_folder:
-    Image|startswith: 'C:\Program Files'
-  condition: selection and not 1 of filter_*
+      - ':\Windows\System32\svchost.exe'
+      - ':\Windows\System32\services.exe'
+      - ':\Windows\System32\lsass.exe'
+      - ':\Windows\WinSxS\\*\TiWorker.exe'
+      - ':\Windows\System32\poqexec.exe'
+      - ':\Windows\SysWOW64\poqexec.exe'
+      - ':\$WINDOWS.~BT\Sources\SetupHost.exe'
+      - ':\Windows\System32\drvinst.exe'
+      - ':\Windows\System32\msiexec.exe'
+      - ':\Windows\SysWOW64\msiexec.exe'
+  trusted_folder:
+    Image|startswith:
+      - 'C:\Program Files\'
+      - 'C:\Program Files (x86)\'
+  remote_registry:
+    Image|endswith: '\svchost.exe'
+    User|contains: ['\LOCAL SERVICE', '\LOKALER DIENST', '\SERVICE LOCAL', '\SERVICIO LOCAL']
+  script_host:
+    Image|re|i: '\\(pwsh|pythonw?|node|javaw?|winword|excel|powerpnt|sqlservr)\.exe$'
+  condition: selection and (remote_registry or script_host or not 1 of trusted_*)
 falsepositives:
   - Compatibility fixes for old applications
 level: low
@@ -350,19 +398,24 @@ detection:
     TargetObject|endswith: '\StartExe'
   filter_installed:
     Details|contains: '\Program Files'
-  filter_setup:
+  trusted_setup:
     Image|endswith:
-      - '\svchost.exe'
-      - '\services.exe'
-      - '\lsass.exe'
-      - '\TiWorker.exe'
-      - '\poqexec.exe'
-      - '\setuphost.exe'
-      - '\drvinst.exe'
-      - '\msiexec.exe'
-  filter_folder:
-    Image|startswith: 'C:\Program Files'
-  condition: 1 of selection* and not 1 of filter_*
+      - ':\Windows\System32\services.exe'
+      - ':\Windows\System32\lsass.exe'
+      - ':\Windows\WinSxS\\*\TiWorker.exe'
+      - ':\Windows\System32\poqexec.exe'
+      - ':\Windows\SysWOW64\poqexec.exe'
+      - ':\$WINDOWS.~BT\Sources\SetupHost.exe'
+      - ':\Windows\System32\drvinst.exe'
+      - ':\Windows\System32\msiexec.exe'
+      - ':\Windows\SysWOW64\msiexec.exe'
+  trusted_folder:
+    Image|startswith:
+      - 'C:\Program Files\'
+      - 'C:\Program Files (x86)\'
+  script_host:
+    Image|re|i: '\\(pwsh|pythonw?|node|javaw?|winword|excel|powerpnt|sqlservr)\.exe$'
+  condition: 1 of selection* and not 1 of filter_* and (script_host or not 1 of trusted_*)
 falsepositives:
   - Screen reader setup
 level: high
@@ -400,19 +453,29 @@ detection:
     Details|startswith:
       - '"%1"'
       - '"%%1"'
-  filter_setup:
+  trusted_setup:
     Image|endswith:
-      - '\svchost.exe'
-      - '\services.exe'
-      - '\lsass.exe'
-      - '\TiWorker.exe'
-      - '\poqexec.exe'
-      - '\setuphost.exe'
-      - '\drvinst.exe'
-      - '\msiexec.exe'
-  filter_folder:
-    Image|startswith: 'C:\Program Files'
-  condition: selection and not 1 of filter_*
+      - ':\Windows\System32\svchost.exe'
+      - ':\Windows\System32\services.exe'
+      - ':\Windows\System32\lsass.exe'
+      - ':\Windows\WinSxS\\*\TiWorker.exe'
+      - ':\Windows\System32\poqexec.exe'
+      - ':\Windows\SysWOW64\poqexec.exe'
+      - ':\$WINDOWS.~BT\Sources\SetupHost.exe'
+      - ':\Windows\System32\drvinst.exe'
+      - ':\Windows\System32\msiexec.exe'
+      - ':\Windows\SysWOW64\msiexec.exe'
+  trusted_folder:
+    Image|startswith:
+      - 'C:\Program Files\'
+      - 'C:\Program Files (x86)\'
+  remote_registry:
+    Image|endswith: '\svchost.exe'
+    User|contains: ['\LOCAL SERVICE', '\LOKALER DIENST', '\SERVICE LOCAL', '\SERVICIO LOCAL']
+  script_host:
+    Image|re|i: '\\(pwsh|pythonw?|node|javaw?|winword|excel|powerpnt|sqlservr)\.exe$'
+  condition: >-
+    selection and not 1 of filter_* and (remote_registry or script_host or not 1 of trusted_*)
 falsepositives:
   - Portable editors
 level: medium
@@ -440,19 +503,29 @@ detection:
       - '\PROGRA~'
       - '\System32\'
       - '\SysWOW64\'
-  filter_setup:
+  trusted_setup:
     Image|endswith:
-      - '\svchost.exe'
-      - '\services.exe'
-      - '\lsass.exe'
-      - '\TiWorker.exe'
-      - '\poqexec.exe'
-      - '\setuphost.exe'
-      - '\drvinst.exe'
-      - '\msiexec.exe'
-  filter_folder:
-    Image|startswith: 'C:\Program Files'
-  condition: selection and not 1 of filter_*
+      - ':\Windows\System32\svchost.exe'
+      - ':\Windows\System32\services.exe'
+      - ':\Windows\System32\lsass.exe'
+      - ':\Windows\WinSxS\\*\TiWorker.exe'
+      - ':\Windows\System32\poqexec.exe'
+      - ':\Windows\SysWOW64\poqexec.exe'
+      - ':\$WINDOWS.~BT\Sources\SetupHost.exe'
+      - ':\Windows\System32\drvinst.exe'
+      - ':\Windows\System32\msiexec.exe'
+      - ':\Windows\SysWOW64\msiexec.exe'
+  trusted_folder:
+    Image|startswith:
+      - 'C:\Program Files\'
+      - 'C:\Program Files (x86)\'
+  remote_registry:
+    Image|endswith: '\svchost.exe'
+    User|contains: ['\LOCAL SERVICE', '\LOKALER DIENST', '\SERVICE LOCAL', '\SERVICIO LOCAL']
+  script_host:
+    Image|re|i: '\\(pwsh|pythonw?|node|javaw?|winword|excel|powerpnt|sqlservr)\.exe$'
+  condition: >-
+    selection and not 1 of filter_* and (remote_registry or script_host or not 1 of trusted_*)
 falsepositives:
   - Driver and software setup
 level: medium

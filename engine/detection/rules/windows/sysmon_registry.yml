@@ -51,17 +51,22 @@ detection:
     TargetObject|endswith:
       - '\LanmanServer\Parameters\NullSessionPipes'
       - '\LanmanServer\Parameters\NullSessionShares'
-  filter_policy:
+  trusted_policy:
     Image|endswith:
-      - '\svchost.exe'
-      - '\services.exe'
-      - '\lsass.exe'
-      - '\TiWorker.exe'
-      - '\poqexec.exe'
-      - '\setuphost.exe'
-      - '\omadmclient.exe'
-      - '\msiexec.exe'
-  condition: 1 of selection* and not 1 of filter_*
+      - ':\Windows\System32\svchost.exe'
+      - ':\Windows\System32\services.exe'
+      - ':\Windows\System32\lsass.exe'
+      - ':\Windows\WinSxS\\*\TiWorker.exe'
+      - ':\Windows\System32\poqexec.exe'
+      - ':\Windows\SysWOW64\poqexec.exe'
+      - ':\$WINDOWS.~BT\Sources\SetupHost.exe'
+      - ':\Windows\System32\omadmclient.exe'
+      - ':\Windows\System32\msiexec.exe'
+      - ':\Windows\SysWOW64\msiexec.exe'
+  remote_registry:
+    Image|endswith: '\svchost.exe'
+    User|contains: ['\LOCAL SERVICE', '\LOKALER DIENST', '\SERVICE LOCAL', '\SERVICIO LOCAL']
+  condition: 1 of selection* and (remote_registry or not 1 of trusted_*)
 falsepositives:
   - Compatibility fixes for old applications
 level: medium
@@ -89,17 +94,22 @@ detection:
   selection_plaintext:
     TargetObject|endswith: '\WDigest\UseLogonCredential'
     Details: 'DWORD (0x00000001)'
-  filter_policy:
+  trusted_policy:
     Image|endswith:
-      - '\svchost.exe'
-      - '\services.exe'
-      - '\lsass.exe'
-      - '\TiWorker.exe'
-      - '\poqexec.exe'
-      - '\setuphost.exe'
-      - '\omadmclient.exe'
-      - '\msiexec.exe'
-  condition: 1 of selection* and not 1 of filter_*
+      - ':\Windows\System32\svchost.exe'
+      - ':\Windows\System32\services.exe'
+      - ':\Windows\System32\lsass.exe'
+      - ':\Windows\WinSxS\\*\TiWorker.exe'
+      - ':\Windows\System32\poqexec.exe'
+      - ':\Windows\SysWOW64\poqexec.exe'
+      - ':\$WINDOWS.~BT\Sources\SetupHost.exe'
+      - ':\Windows\System32\omadmclient.exe'
+      - ':\Windows\System32\msiexec.exe'
+      - ':\Windows\SysWOW64\msiexec.exe'
+  remote_registry:
+    Image|endswith: '\svchost.exe'
+    User|contains: ['\LOCAL SERVICE', '\LOKALER DIENST', '\SERVICE LOCAL', '\SERVICIO LOCAL']
+  condition: 1 of selection* and (remote_registry or not 1 of trusted_*)
 falsepositives:
   - Support staff debugging an LSASS crash
 level: high
@@ -180,17 +190,18 @@ detection:
     TargetObject|endswith:
       - '\F'
       - '\V'
-  filter_policy:
+  trusted_policy:
     Image|endswith:
-      - '\svchost.exe'
-      - '\services.exe'
-      - '\lsass.exe'
-      - '\TiWorker.exe'
-      - '\poqexec.exe'
-      - '\setuphost.exe'
-      - '\omadmclient.exe'
-      - '\msiexec.exe'
-  condition: 1 of selection* and not 1 of filter_*
+      - ':\Windows\System32\services.exe'
+      - ':\Windows\System32\lsass.exe'
+      - ':\Windows\WinSxS\\*\TiWorker.exe'
+      - ':\Windows\System32\poqexec.exe'
+      - ':\Windows\SysWOW64\poqexec.exe'
+      - ':\$WINDOWS.~BT\Sources\SetupHost.exe'
+      - ':\Windows\System32\omadmclient.exe'
+      - ':\Windows\System32\msiexec.exe'
+      - ':\Windows\SysWOW64\msiexec.exe'
+  condition: 1 of selection* and not 1 of trusted_*
 falsepositives:
   - Password recovery tools
 level: high
@@ -226,21 +237,26 @@ detection:
       - rdpclip
   filter_installed:
     Details|contains: '\Program Files'
-  filter_policy:
+  trusted_policy:
     Image|endswith:
-      - '\svchost.exe'
-      - '\services.exe'
-      - '\lsass.exe'
-      - '\TiWorker.exe'
-      - '\poqexec.exe'
-      - '\setuphost.exe'
-      - '\omadmclient.exe'
-      - '\msiexec.exe'
-      - '\smss.exe'
-      - '\autochk.exe'
-      - '\chkdsk.exe'
-      - '\chkntfs.exe'
-  condition: selection and not 1 of filter_*
+      - ':\Windows\System32\svchost.exe'
+      - ':\Windows\System32\services.exe'
+      - ':\Windows\System32\lsass.exe'
+      - ':\Windows\WinSxS\\*\TiWorker.exe'
+      - ':\Windows\System32\poqexec.exe'
+      - ':\Windows\SysWOW64\poqexec.exe'
+      - ':\$WINDOWS.~BT\Sources\SetupHost.exe'
+      - ':\Windows\System32\omadmclient.exe'
+      - ':\Windows\System32\msiexec.exe'
+      - ':\Windows\SysWOW64\msiexec.exe'
+      - ':\Windows\System32\smss.exe'
+      - ':\Windows\System32\autochk.exe'
+      - ':\Windows\System32\chkdsk.exe'
+      - ':\Windows\System32\chkntfs.exe'
+  remote_registry:
+    Image|endswith: '\svchost.exe'
+    User|contains: ['\LOCAL SERVICE', '\LOKALER DIENST', '\SERVICE LOCAL', '\SERVICIO LOCAL']
+  condition: selection and not 1 of filter_* and (remote_registry or not 1 of trusted_*)
 falsepositives:
   - Software setup
 level: medium

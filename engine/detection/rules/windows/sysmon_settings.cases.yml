@@ -8,6 +8,18 @@
        Image: 'C:\Windows\System32\reg.exe',
        TargetObject: 'HKLM\System\CurrentControlSet\Services\LanmanServer\Parameters\SMB1',
        Details: 'DWORD (0x00000001)'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'C:\Windows\System32\svchost.exe',
+       TargetObject: 'HKLM\System\CurrentControlSet\Control\Lsa\LmCompatibilityLevel',
+       Details: 'DWORD (0x00000002)', User: 'NT AUTHORITY\LOCAL SERVICE'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'C:\Program Files\PowerShell\7\pwsh.exe',
+       TargetObject: 'HKLM\System\CurrentControlSet\Control\Lsa\LmCompatibilityLevel',
+       Details: 'DWORD (0x00000002)'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'C:\Users\Public\svchost.exe',
+       TargetObject: 'HKLM\System\CurrentControlSet\Control\Lsa\LmCompatibilityLevel',
+       Details: 'DWORD (0x00000002)'}
   quiet:
     - {Channel: 'Microsoft-Windows-Sysmon/Operational', EventID: 13, Computer: ws1.example,
        Image: 'C:\Windows\System32\reg.exe',
@@ -32,6 +44,18 @@
   fires:
     - {Channel: 'Microsoft-Windows-Sysmon/Operational', EventID: 13, Computer: ws1.example,
        Image: 'C:\Windows\System32\bcdedit.exe',
+       TargetObject: 'HKLM\BCD00000000\Objects\{1}\Elements\16000049\Element',
+       Details: 'Binary Data'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'C:\Windows\System32\svchost.exe',
+       TargetObject: 'HKLM\BCD00000000\Objects\{1}\Elements\16000049\Element',
+       Details: 'Binary Data', User: 'NT AUTHORITY\LOCAL SERVICE'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'C:\Program Files\PowerShell\7\pwsh.exe',
+       TargetObject: 'HKLM\BCD00000000\Objects\{1}\Elements\16000049\Element',
+       Details: 'Binary Data'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'C:\Users\Public\svchost.exe',
        TargetObject: 'HKLM\BCD00000000\Objects\{1}\Elements\16000049\Element',
        Details: 'Binary Data'}
   quiet:

@@ -23,19 +23,28 @@ detection:
   selection_smb:
     TargetObject|endswith: '\LanmanServer\Parameters\SMB1'
     Details: 'DWORD (0x00000001)'
-  filter_setup:
+  trusted_setup:
     Image|endswith:
-      - '\svchost.exe'
-      - '\services.exe'
-      - '\lsass.exe'
-      - '\TiWorker.exe'
-      - '\poqexec.exe'
-      - '\setuphost.exe'
-      - '\drvinst.exe'
-      - '\msiexec.exe'
-  filter_folder:
-    Image|startswith: 'C:\Program Files'
-  condition: 1 of selection* and not 1 of filter_*
+      - ':\Windows\System32\svchost.exe'
+      - ':\Windows\System32\services.exe'
+      - ':\Windows\System32\lsass.exe'
+      - ':\Windows\WinSxS\\*\TiWorker.exe'
+      - ':\Windows\System32\poqexec.exe'
+      - ':\Windows\SysWOW64\poqexec.exe'
+      - ':\$WINDOWS.~BT\Sources\SetupHost.exe'
+      - ':\Windows\System32\drvinst.exe'
+      - ':\Windows\System32\msiexec.exe'
+      - ':\Windows\SysWOW64\msiexec.exe'
+  trusted_folder:
+    Image|startswith:
+      - 'C:\Program Files\'
+      - 'C:\Program Files (x86)\'
+  remote_registry:
+    Image|endswith: '\svchost.exe'
+    User|contains: ['\LOCAL SERVICE', '\LOKALER DIENST', '\SERVICE LOCAL', '\SERVICIO LOCAL']
+  script_host:
+    Image|re|i: '\\(pwsh|pythonw?|node|javaw?|winword|excel|powerpnt|sqlservr)\.exe$'
+  condition: 1 of selection* and (remote_registry or script_host or not 1 of trusted_*)
 falsepositives:
   - Compatibility fixes for old devices
 level: medium
@@ -98,19 +107,28 @@ detection:
   selection_policy:
     TargetObject|endswith: '\Driver Signing\BehaviorOnFailedVerify'
     Details: 'DWORD (0x00000000)'
-  filter_setup:
+  trusted_setup:
     Image|endswith:
-      - '\svchost.exe'
-      - '\services.exe'
-      - '\lsass.exe'
-      - '\TiWorker.exe'
-      - '\poqexec.exe'
-      - '\setuphost.exe'
-      - '\drvinst.exe'
-      - '\msiexec.exe'
-  filter_folder:
-    Image|startswith: 'C:\Program Files'
-  condition: 1 of selection* and not 1 of filter_*
+      - ':\Windows\System32\svchost.exe'
+      - ':\Windows\System32\services.exe'
+      - ':\Windows\System32\lsass.exe'
+      - ':\Windows\WinSxS\\*\TiWorker.exe'
+      - ':\Windows\System32\poqexec.exe'
+      - ':\Windows\SysWOW64\poqexec.exe'
+      - ':\$WINDOWS.~BT\Sources\SetupHost.exe'
+      - ':\Windows\System32\drvinst.exe'
+      - ':\Windows\System32\msiexec.exe'
+      - ':\Windows\SysWOW64\msiexec.exe'
+  trusted_folder:
+    Image|startswith:
+      - 'C:\Program Files\'
+      - 'C:\Program Files (x86)\'
+  remote_registry:
+    Image|endswith: '\svchost.exe'
+    User|contains: ['\LOCAL SERVICE', '\LOKALER DIENST', '\SERVICE LOCAL', '\SERVICIO LOCAL']
+  script_host:
+    Image|re|i: '\\(pwsh|pythonw?|node|javaw?|winword|excel|powerpnt|sqlservr)\.exe$'
+  condition: 1 of selection* and (remote_registry or script_host or not 1 of trusted_*)
 falsepositives:
   - Driver developers
 level: low
