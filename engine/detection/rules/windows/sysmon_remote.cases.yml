@@ -78,10 +78,10 @@
 - rule: Service Control Manager pipe opened over SMB
   fires:
     - {Channel: 'Microsoft-Windows-Sysmon/Operational', EventID: 18, Computer: ws1.example,
-       Image: System, PipeName: '\svcctl'}
+       Image: System, PipeName: '\ntsvcs'}
   quiet:
     - {Channel: 'Microsoft-Windows-Sysmon/Operational', EventID: 18, Computer: ws1.example,
-       Image: 'C:\Windows\System32\svchost.exe', PipeName: '\svcctl'}
+       Image: 'C:\Windows\System32\svchost.exe', PipeName: '\ntsvcs'}
 - rule: Task Scheduler pipe opened over SMB
   fires:
     - {Channel: 'Microsoft-Windows-Sysmon/Operational', EventID: 18, Computer: ws1.example,

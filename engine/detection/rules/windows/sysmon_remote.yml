@@ -349,7 +349,7 @@ detection:
   selection:
     EventID: 18
     Image: System
-    PipeName: '\svcctl'
+    PipeName: '\ntsvcs'  # svcctl is an alias, which Sysmon does not log
   condition: selection
 falsepositives:
   - Administrators
