@@ -309,6 +309,12 @@
   quiet:
     - - {times: 9, record: {Channel: Microsoft-Windows-TerminalServices-RDPClient/Operational,
          EventID: 1024, Computer: ws1.example, Name: Server Name, Value: fs1}}
+- rule: Outbound RDP session established
+  fires:
+    - {Channel: Microsoft-Windows-TerminalServices-RDPClient/Operational, EventID: 1102,
+       Computer: dc1.example, Name: ServerAddress, Value: '10.0.0.8'}
+  quiet:
+    - {Channel: Security, EventID: 1102, Computer: dc1.example}
 - rule: RDP logon through a tunnel
   fires:
     - {Channel: Security, EventID: 4624, Computer: fs1.example, TargetUserName: lee, LogonType: 10,
@@ -453,6 +459,81 @@
        Computer: ws1.example, Address: '10.0.0.7'}
     - {Channel: 'Microsoft-Windows-TerminalServices-LocalSessionManager/Operational', EventID: 21,
        Computer: ws1.example, Address: LOCAL}
+- rule: RDP logon or session from a public address
+  fires:
+    - {Channel: Microsoft-Windows-TerminalServices-LocalSessionManager/Operational, EventID: 21,
+       Computer: dc1.example, Address: '203.0.113.7'}
+    - {Channel: Security, EventID: 4624, Computer: dc1.example, LogonType: 10, TargetUserName: kim,
+       IpAddress: '203.0.113.7'}
+  quiet:
+    - {Channel: Microsoft-Windows-TerminalServices-LocalSessionManager/Operational, EventID: 21,
+       Computer: dc1.example, Address: '10.0.0.7'}
+    - {Channel: Security, EventID: 4624, Computer: dc1.example, LogonType: 10, TargetUserName: kim,
+       IpAddress: '0.0.0.0'}
+- rule: Outbound RDP after an RDP session from the internet
+  fires:
+    - - {Channel: Microsoft-Windows-TerminalServices-LocalSessionManager/Operational, EventID: 21,
+         Computer: dc1.example, Address: '203.0.113.7'}
+      - {Channel: Microsoft-Windows-TerminalServices-RDPClient/Operational, EventID: 1102,
+         Computer: dc1.example, Name: ServerAddress, Value: '10.0.0.8'}
+    - - {Channel: Security, EventID: 4624, Computer: dc1.example, LogonType: 10,
+         TargetUserName: kim, IpAddress: '203.0.113.7'}
+      - {Channel: Microsoft-Windows-TerminalServices-RDPClient/Operational, EventID: 1102,
+         Computer: dc1.example, Name: ServerAddress, Value: '10.0.0.8'}
+  quiet:
+    - - {Channel: Microsoft-Windows-TerminalServices-LocalSessionManager/Operational, EventID: 21,
+         Computer: dc1.example, Address: '10.0.0.7'}
+      - {Channel: Microsoft-Windows-TerminalServices-RDPClient/Operational, EventID: 1102,
+         Computer: dc1.example, Name: ServerAddress, Value: '10.0.0.8'}
+    - - {Channel: Microsoft-Windows-TerminalServices-RDPClient/Operational, EventID: 1102,
+         Computer: dc1.example, Name: ServerAddress, Value: '10.0.0.8'}
+      - {Channel: Microsoft-Windows-TerminalServices-LocalSessionManager/Operational, EventID: 21,
+         Computer: dc1.example, Address: '203.0.113.7'}
+    - - {Channel: Microsoft-Windows-TerminalServices-LocalSessionManager/Operational, EventID: 21,
+         Computer: dc1.example, Address: '203.0.113.7'}
+      - {Channel: Microsoft-Windows-TerminalServices-RDPClient/Operational, EventID: 1102,
+         Computer: ws2.example, Name: ServerAddress, Value: '10.0.0.8'}
+- rule: Service installed other than by Windows or an installer
+  fires:
+    - {Channel: System, EventID: 7045, Computer: dc1.example,
+       Provider_Name: 'Service Control Manager', Security_UserID: S-1-5-18,
+       ImagePath: 'C:\Windows\System32\helper.exe'}
+    - {Channel: Security, EventID: 4697, Computer: dc1.example, SubjectUserSid: S-1-5-21-1-2-3-500}
+  quiet:
+    - {Channel: System, EventID: 7045, Computer: dc1.example,
+       Provider_Name: 'Service Control Manager', Security_UserID: S-1-5-18,
+       ImagePath: '"C:\Program Files\Backup\agent.exe"'}
+    - {Channel: System, EventID: 7045, Computer: dc1.example,
+       Provider_Name: 'Service Control Manager', Security_UserID: S-1-5-18,
+       ImagePath: 'cmd.exe /c echo a > \\.\pipe\a'}
+- rule: Service installed after an RDP session from the internet
+  fires:
+    - - {Channel: Microsoft-Windows-TerminalServices-LocalSessionManager/Operational, EventID: 21,
+         Computer: dc1.example, Address: '203.0.113.7'}
+      - {Channel: System, EventID: 7045, Computer: dc1.example,
+         Provider_Name: 'Service Control Manager', Security_UserID: S-1-5-18,
+         ImagePath: 'C:\Windows\System32\helper.exe'}
+    - - {Channel: Security, EventID: 4624, Computer: dc1.example, LogonType: 10,
+         TargetUserName: kim, IpAddress: '203.0.113.7'}
+      - {Channel: System, EventID: 7045, Computer: dc1.example,
+         Provider_Name: 'Service Control Manager', Security_UserID: S-1-5-18,
+         ImagePath: 'C:\Windows\System32\helper.exe'}
+  quiet:
+    - - {Channel: Microsoft-Windows-TerminalServices-LocalSessionManager/Operational, EventID: 21,
+         Computer: dc1.example, Address: '10.0.0.7'}
+      - {Channel: System, EventID: 7045, Computer: dc1.example,
+         Provider_Name: 'Service Control Manager', Security_UserID: S-1-5-18,
+         ImagePath: 'C:\Windows\System32\helper.exe'}
+    - - {Channel: System, EventID: 7045, Computer: dc1.example,
+         Provider_Name: 'Service Control Manager', Security_UserID: S-1-5-18,
+         ImagePath: 'C:\Windows\System32\helper.exe'}
+      - {Channel: Microsoft-Windows-TerminalServices-LocalSessionManager/Operational, EventID: 21,
+         Computer: dc1.example, Address: '203.0.113.7'}
+    - - {Channel: Microsoft-Windows-TerminalServices-LocalSessionManager/Operational, EventID: 21,
+         Computer: dc1.example, Address: '203.0.113.7'}
+      - {Channel: System, EventID: 7045, Computer: ws2.example,
+         Provider_Name: 'Service Control Manager', Security_UserID: S-1-5-18,
+         ImagePath: 'C:\Windows\System32\helper.exe'}
 - rule: RDP logon with the built-in Administrator
   fires:
     - {Channel: Security, EventID: 4624, Computer: ws1.example, LogonType: 10,

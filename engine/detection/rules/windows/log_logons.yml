@@ -866,6 +866,30 @@ falsepositives:
   - Administrators whose client opens a group of sessions
 level: medium
 ---
+title: Outbound RDP session established
+id: 12069735-dd6b-47ad-bac0-c09691ef8b9c
+name: windows_rdp_onward
+status: test
+description: >
+  The Remote Desktop client opened a session on another host. Intruders use RDP to move on from
+  their first host.
+author: Watchfire
+date: 2026-12-31
+tags:
+  - attack.lateral-movement
+  - attack.t1021.001
+logsource:
+  product: windows
+detection:
+  selection:
+    Channel: Microsoft-Windows-TerminalServices-RDPClient/Operational
+    EventID: 1102
+    Value|contains: ['.', ':']
+  condition: selection
+falsepositives:
+  - Any use of Remote Desktop
+level: low
+---
 title: RDP logon through a tunnel
 id: a05cd0f6-6a81-4652-8a15-5acdd438e0d6
 status: test
@@ -1364,6 +1388,143 @@ falsepositives:
   - Hosts that are deliberately reachable
   - Networks that use public addresses internally
 level: medium
+---
+title: RDP logon or session from a public address
+id: 795d465f-e88c-4447-8151-0cdbffe9d266
+name: windows_rdp_public
+status: test
+description: >
+  The Security or Terminal Services log shows a Remote Desktop session from a public address. This
+  is a building block for the correlations that follow such a session.
+author: Watchfire
+date: 2026-12-31
+tags:
+  - attack.initial-access
+  - attack.t1133
+logsource:
+  product: windows
+detection:
+  selection_logon:
+    Channel: Security
+    EventID: 4624
+    LogonType: 10
+    IpAddress|cidr: ['0.0.0.0/0', '2000::/3']
+  selection_session:
+    Channel: Microsoft-Windows-TerminalServices-LocalSessionManager/Operational
+    EventID: [21, 25]
+    Address|cidr: ['0.0.0.0/0', '2000::/3']
+  filter_logon:
+    IpAddress|cidr:
+      - '10.0.0.0/8'
+      - '100.64.0.0/10'
+      - '127.0.0.0/8'
+      - '169.254.0.0/16'
+      - '172.16.0.0/12'
+      - '192.168.0.0/16'
+      - '::1/128'
+      - 'fc00::/7'
+      - 'fe80::/10'
+      - '0.0.0.0/8'
+  filter_session:
+    Address|cidr:
+      - '10.0.0.0/8'
+      - '100.64.0.0/10'
+      - '127.0.0.0/8'
+      - '169.254.0.0/16'
+      - '172.16.0.0/12'
+      - '192.168.0.0/16'
+      - '::1/128'
+      - 'fc00::/7'
+      - 'fe80::/10'
+      - '0.0.0.0/8'
+  condition: 1 of selection_* and not 1 of filter_*
+falsepositives:
+  - Hosts that are administered over the internet
+level: informational
+---
+title: Outbound RDP after an RDP session from the internet
+id: f38c3cbf-8033-4be7-bbcc-fd25968377c5
+status: test
+description: >
+  A host opened a Remote Desktop session within two hours of accepting one from a public address. An
+  intruder may be moving further into the network.
+author: Watchfire
+date: 2026-12-31
+tags:
+  - attack.lateral-movement
+  - attack.t1021.001
+correlation:
+  type: temporal_ordered
+  rules:
+    - windows_rdp_public
+    - windows_rdp_onward
+  group-by:
+    - Computer
+  timespan: 2h
+  generate: true
+falsepositives:
+  - Jump hosts that are reachable from the internet
+level: medium
+---
+title: Service installed other than by Windows or an installer
+id: 109d8812-c01f-47e1-865e-87717a733bf3
+name: windows_service_added
+status: test
+description: >
+  A service was installed by a user, or by SYSTEM outside the usual places. This is a building block
+  for the correlation with RDP from the internet and harmless by itself.
+author: Watchfire
+date: 2026-12-31
+tags:
+  - attack.persistence
+  - attack.t1543.003
+logsource:
+  product: windows
+detection:
+  selection_system:
+    Provider_Name: Service Control Manager
+    EventID: 7045
+  selection_security:
+    Channel: Security
+    EventID: 4697
+    SubjectUserSid|startswith: S-1-5-21-
+  filter_installer:
+    Security_UserID: S-1-5-18
+    ImagePath|re|i: >-
+      (?x) ^("|\\\?\?\\)?(c:\\program\ files(\ \(x86\))?\\|
+      c:\\programdata\\microsoft\\windows\ defender\\|
+      ((c:\\windows|%systemroot%|\\systemroot)\\)?system32\\(driver(s|store)\\|svchost\.exe\ ))
+  # These are high by themselves, and would use up the correlation before a lasting service does.
+  filter_getsystem:
+    - ImagePath|contains: '\.\pipe\'
+    - ServiceFileName|contains: '\.\pipe\'
+  condition: 1 of selection_* and not 1 of filter_*
+falsepositives:
+  - Software installation
+level: informational
+---
+title: Service installed after an RDP session from the internet
+id: 9f9105b4-7f60-4ca1-8403-080a89b8ad89
+status: test
+description: >
+  A service was installed within 30 minutes of a Remote Desktop session from a public address.
+  Intruders install services to keep their access.
+author: Watchfire
+date: 2026-12-31
+tags:
+  - attack.persistence
+  - attack.t1543.003
+correlation:
+  type: temporal_ordered
+  rules:
+    - windows_rdp_public
+    - windows_service_added
+  group-by:
+    - Computer
+  timespan: 30m
+falsepositives:
+  - Administrators who install software over the internet
+level: high
 ---
 title: RDP logon with the built-in Administrator
 id: 64be3dc8-23b1-446b-bdac-ccafe6588558
