@@ -10,6 +10,15 @@
     - {Channel: Security, EventID: 4769, Computer: dc1.example, TargetUserName: 'kim@EXAMPLE',
        ServiceName: FS1$, ServiceSid: S-1-5-21-1-2-3-1121, TicketEncryptionType: '0x17',
        Status: '0x0'}
+- rule: 'Possible Kerberoasting: weak ticket that few accounts request'
+  fires:
+    - - {Channel: Security, EventID: 4769, Computer: dc1.example, TargetUserName: 'kim@EXAMPLE',
+         ServiceName: svc_sql, ServiceSid: S-1-5-21-1-2-3-1120, TicketEncryptionType: '0x17',
+         Status: '0x0'}
+  quiet:
+    - - {Channel: Security, EventID: 4769, Computer: dc1.example, TargetUserName: 'kim@EXAMPLE',
+         ServiceName: svc_sql, ServiceSid: S-1-5-21-1-2-3-1120, TicketEncryptionType: '0x12',
+         Status: '0x0'}
 - rule: 'Kerberoasting: weakly encrypted tickets for multiple services'
   fires:
     - - {Channel: Security, EventID: 4769, Computer: dc1.example, TargetUserName: 'kim@EXAMPLE',

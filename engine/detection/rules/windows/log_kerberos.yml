@@ -5,8 +5,8 @@ id: ad49b2c4-ffc8-474e-8169-af79b7f0f3b0
 name: windows_weak_ticket
 status: test
 description: >
-  An RC4 or DES service ticket was issued for a user account's service. The account's password can
-  be cracked from it offline.
+  A service ticket was issued with RC4 or DES, which makes it easier to crack. This is a building
+  block for the Kerberoasting correlations.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -33,6 +33,31 @@ detection:
   condition: selection and not 1 of filter_*
 falsepositives:
   - Services whose accounts support only legacy encryption
+level: informational
+---
+title: 'Possible Kerberoasting: weak ticket that few accounts request'
+id: 291db96b-faed-41fc-bbe4-6a28b2c75b62
+status: test
+description: >
+  An account got an RC4 or DES ticket for a service, as at most one other account did in a week.
+  Such tickets can be cracked offline. A legacy service issues them to all its users.
+author: Watchfire
+date: 2026-12-31
+tags:
+  - attack.credential-access
+  - attack.t1558.003
+correlation:
+  type: value_count
+  rules:
+    - windows_weak_ticket
+  group-by:
+    - ServiceName
+  timespan: 7d
+  condition:
+    field: TargetUserName
+    lte: 2
+falsepositives:
+  - The first users of a legacy service
 level: low
 ---
 title: 'Kerberoasting: weakly encrypted tickets for multiple services'
@@ -56,7 +81,6 @@ correlation:
   condition:
     field: ServiceName
     gte: 4
-  generate: true
 falsepositives:
   - Unlikely
 level: high
