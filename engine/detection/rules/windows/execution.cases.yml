@@ -169,11 +169,26 @@
        Image: 'C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe',
        ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: powershell.exe -WindowStyle Hidden -File a.ps1}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe',
+       ParentImage: 'C:\Program Files\Vendor\agent.exe',
+       CommandLine: 'powershell.exe -WindowStyle Hidden -File C:\ProgramData\Vendor\check.ps1',
+       IntegrityLevel: High}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe',
+       ParentImage: 'C:\Program Files\PowerShell\7\pwsh.exe',
+       CommandLine: 'powershell.exe -WindowStyle Hidden -File C:\ProgramData\Vendor\check.ps1',
+       IntegrityLevel: System}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe',
        ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: 'powershell.exe -WindowStyle Hidden -File "C:\Program Files\Agent\run.ps1"'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe',
+       ParentImage: 'C:\Program Files\Vendor\agent.exe',
+       CommandLine: 'powershell.exe -WindowStyle Hidden -File C:\ProgramData\Vendor\check.ps1',
+       IntegrityLevel: System}
 - rule: Script launched in a hidden window (start with both /min and /b)
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,

@@ -535,7 +535,20 @@ detection:
       - '\Program Files (x86)\'
       - '\netlogon\'
       - '\sysvol\'
-  condition: selection and not filter_agents
+  # SYSTEM has no desktop, so an installed agent that runs a script file hides nothing.
+  agent_script:
+    ParentImage|startswith:
+      - 'C:\Program Files\'
+      - 'C:\Program Files (x86)\'
+    IntegrityLevel:
+      - System
+      - S-1-16-16384
+    CommandLine|re|i: >-
+      (?x) ^\S+(\s+-(no[a-z]+|(executionpolicy|windowstyle)\s+[a-z]+))*
+      \s+-file\s+"?c:\\programdata\\[^\\"]+\\[^"]+\.ps1"?$
+  shell_parent:
+    ParentImage|endswith: '\pwsh.exe'
+  condition: selection and not filter_agents and (shell_parent or not agent_script)
 falsepositives:
   - Scheduled tasks and management agents
 level: low

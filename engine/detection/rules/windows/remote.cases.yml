@@ -6,10 +6,17 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\PSEXESVC.exe', ParentImage: 'C:\Windows\System32\services.exe',
        CommandLine: 'C:\Windows\PSEXESVC.exe'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\AdminArsenal\PDQDeployRunner\service-1\PDQDeployRunner-1.exe',
+       ParentImage: 'C:\Windows\System32\services.exe', CommandLine: PDQDeployRunner-1.exe,
+       OriginalFileName: PAExec.exe}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Tools\pslist.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: pslist}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\AdminArsenal\PDQDeployRunner\service-1\PDQDeployRunner-1.exe',
+       ParentImage: 'C:\Windows\System32\services.exe', CommandLine: PDQDeployRunner-1.exe}
 - rule: PsExec service spawned a shell
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,

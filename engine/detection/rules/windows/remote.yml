@@ -51,7 +51,13 @@ detection:
       - '\paexecsvc.exe'
       - '\csexecsvc.exe'
       - '\winexesvc.exe'
-  condition: 1 of option_*
+  # A deployment starts this service on every host. The console that sent it is still reported.
+  deployed:
+    ParentImage: 'C:\Windows\System32\services.exe'
+    Image|startswith: 'C:\Windows\AdminArsenal\'
+  condition: >-
+    option_tool or option_original or option_server or ((option_deploy or option_described) and not
+    deployed)
 falsepositives:
   - Administrators
 level: low

@@ -16,10 +16,22 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\mshta.exe', ParentImage: 'C:\Windows\explorer.exe',
        CommandLine: 'mshta.exe C:\Tools\menu.hta'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\mshta.exe', ParentImage: 'C:\Windows\explorer.exe',
+       CommandLine: 'mshta.exe "\\x.example\apps\menu.hta"'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\mshta.exe', ParentImage: 'C:\Windows\explorer.exe',
+       CommandLine: 'mshta.exe "\\localhost\Users\menu.hta"'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\mshta.exe', ParentImage: 'C:\Windows\explorer.exe',
+       CommandLine: 'mshta.exe "\\ws1\C$\menu.hta"'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\notepad.exe', ParentImage: 'C:\Windows\explorer.exe',
        CommandLine: 'notepad.exe C:\Tools\menu.hta'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\mshta.exe', ParentImage: 'C:\Windows\explorer.exe',
+       CommandLine: 'mshta.exe "\\fs1\apps\menu.hta"'}
 - rule: Regsvr32 loaded a scriptlet or disguised file (Squiblydoo)
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,

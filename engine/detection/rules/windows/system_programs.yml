@@ -61,7 +61,15 @@ detection:
   program:
     - Image|endswith: '\mshta.exe'
     - OriginalFileName: mshta.exe
-  condition: program
+  # A user opens an application on a file server. A name without dots is not on the internet.
+  intranet:
+    ParentImage: 'C:\Windows\explorer.exe'
+    CommandLine|re|i: '^\S+\s+"?\\\\[a-z][a-z0-9-]*\\[^$"]+\.hta"?(\s*\{[0-9a-f-]+\})*\s*$'
+  no_server:
+    CommandLine|contains:
+      - '\localhost\'
+      - '\tsclient\'
+  condition: program and (no_server or not intranet)
 falsepositives:
   - Legacy administration tools
 level: low
