@@ -308,7 +308,7 @@ correlation:
 falsepositives:
   - Corrected mistakes
   - Just-in-time access
-level: medium
+level: low
 ---
 title: Account added to many groups in a short time
 id: 3882753c-7faf-4938-b250-c29e80932fb5
