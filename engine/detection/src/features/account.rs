@@ -150,18 +150,20 @@ fn decay(risk: f32, elapsed_secs: f64) -> f32 {
     risk * (-elapsed_secs.max(0.0) / RISK_HALF_LIFE).exp2() as f32
 }
 
-/// Returns whether a logon says nothing about a person's habits: it has a loopback or link-local
-/// source, or belongs to a Windows machine account.
-fn is_local_or_automatic(event: &Event) -> bool {
-    let is_local = event.src.as_ref().is_some_and(|source| match source.host {
+/// Returns whether a logon has a loopback or link-local source, which identifies no place.
+fn is_local(event: &Event) -> bool {
+    event.src.as_ref().is_some_and(|source| match source.host {
         Host::Ip(IpAddr::V4(address)) => address.is_loopback() || address.is_link_local(),
         Host::Ip(IpAddr::V6(address)) => address.is_loopback() || address.is_unicast_link_local(),
         Host::Name(_) => false,
-    });
-    let is_machine = event.origin.product == "windows"
-        && event.user.as_ref().is_some_and(|name| name.ends_with('$'));
+    })
+}
 
-    is_local || is_machine
+/// Returns whether Windows logged on to itself or as a machine. It does so all day, and a profile
+/// that learned from it would make a person's first remote logon look very unusual.
+fn is_windows_routine(event: &Event) -> bool {
+    event.origin.product == "windows"
+        && (is_local(event) || event.user.as_ref().is_some_and(|name| name.ends_with('$')))
 }
 
 /// Returns the hour of the day in UTC.
@@ -247,7 +249,7 @@ impl AccountState {
         site: &mut SiteNovelty,
         window: &mut WindowValues,
     ) {
-        if auth.is_scheduled() || is_local_or_automatic(event) {
+        if auth.is_scheduled() || is_windows_routine(event) {
             return;
         }
         let success = auth.outcome == AuthOutcome::Success;
@@ -291,7 +293,13 @@ impl AccountState {
         window: &mut WindowValues,
     ) {
         if auth.activity == AuthActivity::Logon {
-            let evidence = self.logon_evidence(event, site, window);
+            let evidence = if is_local(event) {
+                // The host must become known, because PAM logs this logon again without a source.
+                self.logon_evidence(event, site, &mut WindowValues::default());
+                0.0
+            } else {
+                self.logon_evidence(event, site, window)
+            };
             self.risk = (self.risk(event.time) + evidence).max(0.0);
             self.risk_at = event.time;
             if evidence > 0.0 {
@@ -437,7 +445,11 @@ mod tests {
         let mut remote = logon(30_000.0, "10.0.0.6", "10.0.1.2");
         assert!(risk(&remote) > 0.0);
         for source in ["127.0.0.1", "::1", "169.254.3.4", "fe80::1"] {
-            assert_eq!(risk(&logon(30_000.0, source, "10.0.1.2")), 0.0, "{source}");
+            let mut account = settled;
+            let local = logon(30_000.0, source, "10.0.1.2");
+            for record in [local.clone(), Event { src: None, ..local }] {
+                assert_eq!(observe(&mut account, &record).get(W::AuthAccountRisk), 0.0, "{source}");
+            }
         }
 
         remote.origin = Origin::new("windows", "security");
