@@ -1,6 +1,7 @@
 //! Tests that `detect` tells break-ins from the internet's background, and from each other.
 
 use crate::support::command::{json, run};
+use crate::support::logs::log_cleared;
 use crate::support::queries::items;
 use crate::support::scenarios::logons::{
     OUTSIDE, accepted, break_in, failed, guesses, line, repeat,
@@ -130,4 +131,19 @@ fn incident_follows_the_intruder_and_nobody_else() {
     let sizes: Vec<usize> =
         items(&incidents).map(|incident| items(&incident["findings"]).count()).collect();
     assert_eq!(sizes, [3, 1, 1], "{:?}", headlines(&incidents));
+}
+
+#[test]
+fn rdp_client_is_not_taken_for_its_server() {
+    let logon = serde_json::json!({
+        "TimeCreated": "2026-01-05T10:00:00Z", "Channel": "Security", "EventID": 4624,
+        "Computer": "srv1.example", "WorkstationName": "SRV1", "IpAddress": OUTSIDE,
+        "LogonType": 10, "TargetUserName": "Administrator",
+    });
+    let cleared = log_cleared("srv1.example", "2026-01-05T10:05:00Z");
+
+    let found = headlines(&incidents(&format!("{logon}\n{cleared}\n")));
+
+    let expected = format!("{OUTSIDE} logged on as Administrator");
+    assert!(matches!(&found[..], [only] if only.contains(&expected)), "{found:?}");
 }

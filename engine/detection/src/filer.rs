@@ -46,7 +46,13 @@ fn name_and_address(event: &Event) -> Option<(&str, &Host)> {
             };
             Some((text("Computer")?, if is_inbound { dst()? } else { src()? }))
         }
-        ("windows", "security") => Some((text("WorkstationName")?, src()?)),
+        ("windows", "security") => {
+            // For an RDP logon, Windows writes the server's own name beside the client's address.
+            let name = text("WorkstationName")?;
+            let server = text("Computer").and_then(|computer| computer.split('.').next());
+            let is_server = server.is_some_and(|server| server.eq_ignore_ascii_case(name));
+            (!is_server).then_some((name, src()?))
+        }
         _ => None,
     }
 }
