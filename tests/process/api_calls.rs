@@ -66,9 +66,8 @@ fn sign_ins_join_the_calls_of_their_account() {
     let report = detect(temp.path(), &log, "--no-state --rules rules.yml");
     let mut found = titles(&report["incidents"]);
     found.sort_unstable();
-    let account = "Account user3: Defense Evasion, Credential Access, calling StopAudit from \
-                   192.0.2.10";
-    assert_eq!(found, [account, "Defense Evasion from 203.0.113.9, calling StopAudit"]);
+    assert_eq!(found, ["Account user3: Audit log stopped", "Audit log stopped from 203.0.113.9"]);
+    assert_eq!(report["incidents"][0]["findings"].as_array().unwrap().len(), 2);
 }
 
 #[test]

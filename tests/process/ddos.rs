@@ -53,7 +53,9 @@ fn each_vector_is_named_with_its_rate() {
         ("ICMP flood", &|_| ping.clone()),
     ];
     for (vector, fields) in cases {
-        let title = format!("{vector} against {VICTIM}: 1,000 packets/s (usually none), 8 Mbit/s");
+        // A long title has no room for the bandwidth.
+        let bandwidth = if vector.ends_with("flood") { ", 8 Mbit/s" } else { "" };
+        let title = format!("{vector} against {VICTIM}: 1,000 packets/s (usually none){bandwidth}");
         assert_eq!(Log::default().with(0..10, 200, fields).detect(), (1, vec![title]));
     }
 }
@@ -61,7 +63,7 @@ fn each_vector_is_named_with_its_rate() {
 #[test]
 fn flood_is_measured_against_the_usual_rate() {
     assert_eq!(busy_server().with(180..210, 5, |_| datagrams(4_000, 1_000)).detect(), (0, vec![]));
-    let title = "UDP flood against 10.0.0.80: 50,000 packets/s (usually at most 1,000), 400 Mbit/s";
+    let title = "UDP flood against 10.0.0.80: 50,000 packets/s (usually at most 1,000)";
     let flooded = busy_server().with(180..210, 50, |_| datagrams(4_000, 1_000));
     assert_eq!(flooded.detect(), (1, vec![title.into()]));
 }
@@ -85,8 +87,7 @@ fn carpet_bombing_is_one_finding_about_the_network() {
         let target = json!({ "id.resp_h": format!("10.0.0.{}", 1 + n % 250) });
         merged(datagrams(123, 50), target)
     };
-    let title = "NTP amplification attack against 10.0.0.0/24: 10,000 packets/s (usually none), \
-                 80 Mbit/s";
+    let title = "NTP amplification attack against 10.0.0.0/24: 10,000 packets/s (usually none)";
     assert_eq!(Log::default().with(0..10, 200, spread).detect(), (1, vec![title.into()]));
 }
 

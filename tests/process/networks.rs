@@ -16,11 +16,11 @@ fn detect(log: &str, options: &[&str]) -> Vec<String> {
 
 #[test]
 fn public_addresses_are_internal_if_listed_or_marked() {
-    let title = ["Host 192.0.2.200 is likely compromised: Lateral Movement"];
+    let title = ["Host 192.0.2.200: Lateral movement: remote administration of 30 or more hosts"];
     assert_eq!(detect(&spread("192.0.2", None), &[]), [""; 0]);
     assert_eq!(detect(&spread("192.0.2", None), &["--internal-networks", "192.0.2.0/24"]), title);
     assert_eq!(detect(&spread("192.0.2", Some(true)), &[]), title);
-    assert!(detect(&spread("100.64.0", None), &[])[0].contains("Lateral Movement"));
+    assert!(detect(&spread("100.64.0", None), &[])[0].contains("Lateral movement"));
     let temp = tempfile::tempdir().unwrap();
     let refused = run(temp.path(), &["detect", "x", "--internal-networks", "192.0.2/24"]);
     assert!(text(&refused.stderr).contains("is not a network such as"));

@@ -56,10 +56,8 @@ fn agreement_of_a_rule_and_the_models_ranks_higher() {
     fs::write(dir.join("conn.log"), HEADER.to_owned() + &office(0..36, 2_000)).unwrap();
     fs::write(dir.join("short.log"), HEADER.to_owned() + &office(30..36, 2_000)).unwrap();
     let [both, rules] = ["conn.log", "short.log"].map(|log| detect(dir, &[log]).remove(0));
-    assert_eq!(
-        both["title"],
-        format!("{} (rules and models agree)", rules["title"].as_str().unwrap())
-    );
+    assert_eq!(both["title"], rules["title"]);
+    assert_eq!(both["escalations"][0], "Rules and models agree.");
     assert!(both["severity_id"].as_u64() > rules["severity_id"].as_u64());
 }
 

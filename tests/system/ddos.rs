@@ -19,7 +19,7 @@ fn three_nodes_report_the_floods_that_detect_reports() {
     log.with(200..210, 5, other).with(210..220, 200, other).write(dir);
     let expected = [
         "SYN flood against 10.0.7.1: 200 packets/s (usually none)",
-        "UDP flood against 10.0.0.80: 20,000 packets/s (usually at most 1,000), 160 Mbit/s",
+        "UDP flood against 10.0.0.80: 20,000 packets/s (usually at most 1,000)",
     ];
     assert_eq!(titles(&json(dir, &["detect", "conn.log", "--json"])["incidents"]), expected);
     let counts = |source: &[&str]| {

@@ -73,7 +73,7 @@ fn every_node_finds_the_names_in_flagged_events() {
     page("/threats?view=mine&", "", "<h1>No findings assigned to you</h1>");
 
     // The global search also finds incidents, and the IDs that pages display.
-    let title = "ET EXPLOIT D-Link HNAP (SID 2020899) and 1 other signature from 2 hosts";
+    let title = "ET EXPLOIT D-Link HNAP (SID 2020899) and 1 other signature";
     let html = page("/search?", "CINS", title);
     let incident = &html[html.find("/incidents/inc-").unwrap() + "/incidents/".len()..][..16];
     page("/search?", incident, title);

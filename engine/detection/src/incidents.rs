@@ -540,11 +540,16 @@ fn build_incident(group: &FindingGroup<'_>, filings: &Filings, all: &Escalations
     escalations.dedup_by_key(|it| &it.reason);
     let escalated = escalations.first().map(|it| it.severity).unwrap_or_default();
     let mut severity = severity(&group.key, ts).max(escalated);
+    let mut reasons: Vec<String> =
+        escalations.iter().map(|escalation| escalation.reason.clone()).collect();
     if matches!(group.key, IncidentKey::Background { .. })
         && all.background_severity == BackgroundSeverity::Low
     {
         severity = severity.min(Severity::Low);
+    } else if is_corroborated(ts) {
+        reasons.push("Rules and models agree.".to_owned());
     }
+    reasons.truncate(MAX_REASONS);
 
     let techniques: BTreeSet<&Text> = ts.iter().filter_map(|t| t.technique.as_ref()).collect();
     let mut ids: Vec<_> = ts.iter().map(|t| (Reverse(t.severity), t.id)).collect();
@@ -580,7 +585,7 @@ fn build_incident(group: &FindingGroup<'_>, filings: &Filings, all: &Escalations
         findings: ids.into_iter().map(|(_, id)| id).collect(),
         actor_count: actors.len() as u64,
         advice: advice.join(" "),
-        escalations: escalations.iter().take(MAX_REASONS).map(|it| it.reason.clone()).collect(),
+        escalations: reasons,
         actors: top_actors.map(|(entity, count)| (entity.to_string().into(), *count)).collect(),
     }
 }

@@ -163,12 +163,9 @@ fn flood_peak(findings: &[&Finding], filings: &Filings) -> Option<String> {
     findings.iter().filter_map(|it| filings.get(&it.id)).for_each(|it| _ = terms.join(&it.terms));
     let peak = terms.of(TermKind::Flood).next()?;
 
-    // The usual rate, in parentheses, is the first detail to go.
-    let shortened = || {
-        let (start, rest) = peak.rsplit_once(" (")?;
-        Some(with_detail(start.to_owned(), rest.split_once(')')?.1))
-    };
-    Some(shortened().filter(|_| !fits(peak)).unwrap_or_else(|| peak.to_owned()))
+    // The bandwidth comes last, and is the first detail to go.
+    let without_bandwidth = peak.rsplit_once(", ").map_or(peak, |(start, _)| start);
+    Some(if fits(peak) { peak } else { without_bandwidth }.to_owned())
 }
 
 /// Returns whether a sign of compromise, such as a beacon, agrees with a second kind of evidence.
@@ -342,7 +339,14 @@ pub(super) fn title(
 ) -> String {
     let title = break_in_title(&group.findings, filings)
         .unwrap_or_else(|| activity(group, actors, filings));
-    truncate(&title, MAX_TITLE_CHARS)
+
+    // Many rules end with examples in parentheses, which a title can do without.
+    match title.rsplit_once(" (") {
+        Some((start, _)) if !fits(&title) && title.ends_with(')') => {
+            truncate(start, MAX_TITLE_CHARS)
+        }
+        _ => truncate(&title, MAX_TITLE_CHARS),
+    }
 }
 
 /// Describes what the rules found, unless a hypothesis of the window models is the best evidence.
@@ -354,8 +358,7 @@ fn activity(group: &FindingGroup<'_>, actors: &[(&Entity, u64)], filings: &Filin
         let mut actors = actors.to_vec();
         actors.retain(|(actor, _)| entities.contains(actor));
 
-        let title = describe(&group.key, &known, &actors, filings);
-        return with_detail(title, " (rules and models agree)");
+        return describe(&group.key, &known, &actors, filings);
     }
 
     let primary = primary_finding(&group.findings);
