@@ -11,6 +11,7 @@ date: 2026-12-31
 tags:
   - attack.credential-access
   - attack.t1110.003
+  - attack.t1078.004
 logsource:
   product: watchfire
   category: authentication
@@ -94,6 +95,7 @@ date: 2026-12-31
 tags:
   - attack.credential-access
   - attack.t1110.003
+  - attack.t1078.004
 correlation:
   type: temporal
   rules:
