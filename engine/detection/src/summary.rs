@@ -5,7 +5,7 @@ use domain::event::{ApiCall, Http, Process, Value, file_name};
 use domain::{Body, Event, Text};
 
 /// Descriptive fields of host logs, most informative first.
-const SUMMARY_FIELDS: [&str; 29] = [
+const SUMMARY_FIELDS: [&str; 30] = [
     "TargetObject",
     "Details",
     "TargetFilename",
@@ -34,6 +34,7 @@ const SUMMARY_FIELDS: [&str; 29] = [
     "Payload",
     "HostApplication",
     "NewValue",
+    "Value",
     "message",
 ];
 
