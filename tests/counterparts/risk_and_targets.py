@@ -71,10 +71,10 @@ def check_chain_across_sites(cluster, receiver, chat):
     send(cluster, guesses(at, gate, "ann", attacker) + [ssh(at + 41, gate, "Accepted", "ann", attacker)])
     send(cluster, [flow(at - 7200, gate, "10.9.0.1", 443)], node=1)
     send(cluster, [flow(at + 300 + 5 * n, gate, f"10.9.1.{n}", 22) for n in range(1, 21)], node=1)
+    cluster.settle()
     chain = incident(cluster, "class:lateral", is_escalated("Attack chain"))
     assert chain["severity"] == "Critical" and "203.0.113.9" in [it["name"] for it in chain["actors"]], chain
-    assert b"Attack chain" in until("the page", lambda: cluster.request("GET", f"/incidents/{chain['id']}")[2])
-    cluster.settle()
+    assert b"Attack chain" in cluster.call("GET", f"/incidents/{chain['id']}")
     assert risk(cluster, "ANN", 0) == risk(cluster, "ann", 1) == risk(cluster, "ann", 2)
     scored = risk(cluster, "ann")
     assert scored["level"] == "high" and scored["history"][-1] == scored["score"] and scored["history"][0] == 0
