@@ -147,3 +147,25 @@ fn rdp_client_is_not_taken_for_its_server() {
     let expected = format!("{OUTSIDE} logged on as Administrator");
     assert!(matches!(&found[..], [only] if only.contains(&expected)), "{found:?}");
 }
+
+#[test]
+fn guessing_without_a_target_host_is_background_unless_it_is_at_a_cloud_tenant() {
+    let router = repeat(30, |n| {
+        format!(
+            "Mon Jan  5 09:00:{n:02} 2026 authpriv.info sshd[{n}]: Failed password for root from \
+             {OUTSIDE} port 400{n:02} ssh2\n"
+        )
+    });
+    assert_eq!(incidents(&router)[0]["severity"], "Low");
+
+    let tenant = repeat(30, |n| {
+        let record = serde_json::json!({
+            "eventTime": format!("2026-01-05T09:00:{n:02}Z"), "eventName": "ConsoleLogin",
+            "eventSource": "signin.amazonaws.com", "sourceIPAddress": OUTSIDE,
+            "userIdentity": { "type": "IAMUser", "userName": "kim" },
+            "responseElements": { "ConsoleLogin": "Failure" },
+        });
+        format!("{record}\n")
+    });
+    assert_eq!(incidents(&tenant)[0]["severity"], "Medium");
+}

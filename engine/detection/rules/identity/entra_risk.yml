@@ -71,6 +71,7 @@ date: 2026-12-28
 tags:
   - attack.credential-access
   - attack.t1110.003
+  - attack.t1078.004
 logsource:
   product: azure
   service: riskdetection

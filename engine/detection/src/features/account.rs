@@ -281,7 +281,8 @@ impl AccountState {
             Some("sshd") => matches!(auth.method.as_deref(), Some("password" | "publickey")),
             service => service == Some("windows"),
         };
-        marks_unknown_names.into()
+        // A sign-in reaches a cloud tenant's log only if the attacker chose that tenant.
+        u8::from(marks_unknown_names || event.is_service_sign_in())
     }
 
     /// Records a successful authentication, and updates the risk if it starts a session.

@@ -67,15 +67,8 @@ fn is_attempt(finding: &Finding) -> bool {
     // A cluster replicates only a sample of a longer list.
     let are_rules_known = rules.len() < REPLICATED_INDICATORS;
     let has_logon = replicated_targets(finding).any(|target| target_account(target).is_some());
-    // Sign-ins to a cloud service have no target host. Nobody reaches a tenant by chance.
-    let is_aimed_at_tenant = finding.class == FindingClass::BruteForce
-        && finding.targets.counts.is_empty()
-        && finding.severity >= Severity::Medium;
 
-    are_rules_known
-        && rules.keys().all(|title| is_attempt_rule(title))
-        && !has_logon
-        && !is_aimed_at_tenant
+    are_rules_known && rules.keys().all(|title| is_attempt_rule(title)) && !has_logon
 }
 
 /// Returns whether a finding shows that its source is more than a passing scanner: it knows real
