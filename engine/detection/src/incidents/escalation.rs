@@ -51,7 +51,7 @@ pub enum Precedence {
     Intrusion,
 }
 
-/// What some findings mean in the light of each other.
+/// The escalations, attack chains, intrusions and background among some findings.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Escalations {
     by_finding: BTreeMap<FindingId, Escalation>,

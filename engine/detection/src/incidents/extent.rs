@@ -1,4 +1,4 @@
-//! Tells whether a finding shows that an incident has grown beyond what people know of it.
+//! Detects whether a finding adds a higher severity, a tactic or a victim to an incident.
 
 use super::targets::{replicated_targets, target_account};
 use domain::{Finding, FindingClass, Severity, Text};

@@ -305,9 +305,10 @@ fn intrusion_title(source: &Entity, findings: &[&Finding], filings: &Filings) ->
     };
 
     // What the intruder did matters more than the attempts that led there.
-    let mut deeds = findings.to_vec();
-    deeds.retain(|finding| !matches!(finding.class, FindingClass::Scan | FindingClass::BruteForce));
-    let activity = worst_activity(if deeds.is_empty() { findings } else { &deeds }, filings);
+    let mut actions = findings.to_vec();
+    actions
+        .retain(|finding| !matches!(finding.class, FindingClass::Scan | FindingClass::BruteForce));
+    let activity = worst_activity(if actions.is_empty() { findings } else { &actions }, filings);
     format!("{} logged on as {}: {activity}", shorten(source), shorten(&account))
 }
 

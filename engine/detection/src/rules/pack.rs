@@ -30,7 +30,7 @@ pub fn current_title(name: &str) -> &str {
     renamed.map_or(name, |(_, current)| current)
 }
 
-/// What grouping knows about a built-in rule. A finding stores only the titles of its rules.
+/// The metadata of a built-in rule, for grouping. A finding stores only the titles of its rules.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct RuleSummary {
     pub level: Severity,
