@@ -11,7 +11,7 @@ pub use progress::IncidentProgress;
 
 use crate::limits::{
     FILING_BUDGET_DIVISOR, LIST_CHUNK_BYTES, MAX_CONCURRENT_UPDATES, MAX_RECORDS_PER_MESSAGE,
-    NEGLIGIBLE_COST, READING_BUDGET_DIVISOR, TICK,
+    NEGLIGIBLE_COST, NEGLIGIBLE_FINDINGS, READING_BUDGET_DIVISOR, TICK,
 };
 use crate::replica::Replica;
 use crate::{IncidentRequest, IncidentResponse, Outcome};
@@ -57,6 +57,11 @@ struct Latest {
     snapshot: Option<Arc<Snapshot>>,
     finished: Duration,
     cost: Duration,
+}
+
+/// Returns the cost that paces the next grouping, after one of `findings` took `elapsed`.
+fn grouping_cost(findings: usize, elapsed: Duration) -> Duration {
+    if findings <= NEGLIGIBLE_FINDINGS { elapsed.min(NEGLIGIBLE_COST) } else { elapsed }
 }
 
 /// The incidents of one node.
@@ -148,14 +153,14 @@ impl IncidentService {
         self.snapshot_within(FILING_BUDGET_DIVISOR, Duration::ZERO).await
     }
 
-    /// Regroups if that costs less than `negligible`, or one part in `divisor` of the time.
+    /// Regroups if that costs at most `negligible`, or one part in `divisor` of the time.
     async fn snapshot_within(
         &self,
         divisor: u32,
         negligible: Duration,
     ) -> Result<Arc<Snapshot>, rpc::Error> {
         let mut latest = self.latest.lock().await;
-        let is_free = latest.cost < negligible;
+        let is_free = latest.cost <= negligible;
         let is_recent = self.deps.clock.now() < latest.finished + latest.cost * divisor;
         match &latest.snapshot {
             Some(snapshot) if is_recent && !is_free => Ok(Arc::clone(snapshot)),
@@ -197,6 +202,7 @@ impl IncidentService {
         }
         let mut all = Vec::new();
         findings.for_each(|finding| all.push(finding.clone())).await;
+        let count = all.len();
         let filings = findings.filings().all().clone();
         let (records, stamp) = (self.replica.read().clone(), findings.stamp());
         let version = inputs ^ records.digest();
@@ -210,7 +216,7 @@ impl IncidentService {
             snapshot.list.version = inputs ^ snapshot.digest();
         }
         let (snapshot, finished) = (Arc::new(snapshot), clock.now());
-        let cost = finished - started;
+        let cost = grouping_cost(count, finished - started);
         *latest = Latest { snapshot: Some(Arc::clone(&snapshot)), finished, cost };
         *lock(&self.published) = Some(Arc::clone(&snapshot));
         Ok(snapshot)
@@ -353,5 +359,18 @@ impl rpc::Service for IncidentService {
         request: IncidentRequest,
     ) -> BoxFuture<'_, Result<IncidentResponse, rpc::Error>> {
         Box::pin(async move { self.respond(caller, request).await })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn slow_grouping_delays_readers_only_with_many_findings() {
+        let stall = Duration::from_secs(2);
+
+        assert!(grouping_cost(3, stall) <= NEGLIGIBLE_COST);
+        assert_eq!(grouping_cost(100_000, stall), stall);
     }
 }
