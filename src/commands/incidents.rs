@@ -1,4 +1,4 @@
-//! `watchfire incidents`: triages, comments on and merges the incidents of a cluster or of
+//! `watchfire incidents`: triages, comments on, merges and splits the incidents of a cluster or of
 //! `detect`.
 
 use super::findings::{PAGE_SIZE, StatusArg, check_assignee, page_note, print_warning};
@@ -60,6 +60,14 @@ pub enum IncidentsCommand {
         incident: IncidentArgs,
         /// The alias that becomes an incident again
         alias: IncidentId,
+    },
+    /// Move findings to a new incident
+    Split {
+        #[command(flatten)]
+        incident: IncidentArgs,
+        /// IDs or ID prefixes of the findings, as `incidents show` lists them
+        #[arg(required = true, value_name = "FINDING")]
+        findings: Vec<String>,
     },
 }
 
@@ -181,29 +189,40 @@ pub async fn run(command: &IncidentsCommand) -> Result<()> {
         IncidentsCommand::Unmerge { incident, alias } => {
             act(incident, incident.common.open().await?, Action::Unmerge(*alias)).await
         }
+        IncidentsCommand::Split { incident, findings } => split(incident, findings).await,
     }
 }
 
-/// Carries out an action, and prints the state of the incident afterwards.
+/// Carries out an action, and prints the state of the incident that results.
 async fn act(
     args: &IncidentArgs,
     (source, backend): (FindingSource, Backend),
     action: Action,
 ) -> Result<()> {
     let mut done = visible(&action.describe(args.id));
+    let moved = match &action {
+        Action::Split(findings) => findings.first().copied(),
+        _ => None,
+    };
     let outcome = source.act_on_incident(args.id, action, &author(&source)).await?;
     match outcome.is_changed {
         true => backend.report_change(),
         false => done = "no change".into(),
     }
-    let incident = source.incident(args.id).await?;
+
+    let list = source.incident_list(None).await?;
+    let incident = match moved {
+        Some(finding) => list.of_finding(finding),
+        None => list.resolve(args.id),
+    };
+    let incident = incident.ok_or(incidents::Error::UnknownIncident(args.id))?;
     let value = json!({
         "done": done, "changed": outcome.is_changed, "comment": outcome.comment,
-        "incident": incident_record_json(&incident),
+        "incident": incident_record_json(incident),
     });
     emit(args.common.output, &value, || {
         let comment = outcome.comment.map(|id| format!(" (comment {id})")).unwrap_or_default();
-        format!("done: {done}{comment}\n{} is {}", incident.id, describe_state(&incident))
+        format!("done: {done}{comment}\n{} is {}", incident.id, describe_state(incident))
     })
 }
 
@@ -222,14 +241,7 @@ async fn set(args: &SetArgs) -> Result<()> {
         }
         None => args.unassign.then_some(None),
     };
-    let mut findings = Vec::new();
-    for id in &args.finding {
-        let (_, finding) = source.get(&parse_finding_id(id)?).await?;
-        if !incident.findings().any(|own| own == finding.id) {
-            bail!("finding {id} is not part of {}", incident.id);
-        }
-        findings.push(finding.id);
-    }
+    let findings = own_findings(&source, &incident, &args.finding).await?;
     let action = Action::Update(Update {
         status: args.status.map(Into::into),
         reason: args.reason,
@@ -242,6 +254,30 @@ async fn set(args: &SetArgs) -> Result<()> {
         return emit_field(args.incident.common.output, "plan", &plan);
     }
     act(&args.incident, (source, backend), action).await
+}
+
+/// Resolves IDs and ID prefixes to findings of `incident`.
+async fn own_findings(
+    source: &FindingSource,
+    incident: &IncidentRecord,
+    ids: &[String],
+) -> Result<Vec<FindingId>> {
+    let mut findings = Vec::new();
+    for id in ids {
+        let (_, finding) = source.get(&parse_finding_id(id)?).await?;
+        if !incident.findings().any(|own| own == finding.id) {
+            bail!("finding {id} is not part of {}", incident.id);
+        }
+        findings.push(finding.id);
+    }
+    Ok(findings)
+}
+
+async fn split(args: &IncidentArgs, ids: &[String]) -> Result<()> {
+    let (source, backend) = args.common.open().await?;
+    let incident = source.incident(args.id).await?;
+    let findings = own_findings(&source, &incident, ids).await?;
+    act(args, (source, backend), Action::Split(findings)).await
 }
 
 async fn comment(args: &CommentArgs) -> Result<()> {

@@ -145,6 +145,11 @@ fn standalone_triage_shows_at_once_and_can_be_undone() {
     page.undo();
     page.assert_shows("details", &[&alias]);
 
+    let finding = page.field("finding");
+    page.act("split", &[("finding", &finding)]);
+    page.assert_shows("history", &["moved 1 finding"]);
+    assert!(!page.field("findings").contains(&finding));
+
     // One exception for each finding, although they are on two hosts.
     let count = page.field("findings").split(' ').count();
     page.act("suppress", &[]);

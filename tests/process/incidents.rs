@@ -4,7 +4,7 @@ use crate::support::command::{run, text};
 use crate::support::logs::log_cleared;
 use crate::support::queries::items;
 use crate::support::scenarios::incidents::{
-    Cli, check_merging, check_triage, ids, string, write_attack,
+    Cli, check_merging, check_splitting, check_triage, ids, string, write_attack,
 };
 use serde_json::{Value, json};
 
@@ -22,6 +22,7 @@ fn cli_triages_and_merges_in_a_local_store() {
     };
     let id = check_triage(&cli, &attack);
     check_merging(&cli, &attack, &id);
+    check_splitting(&cli, &id);
 
     let finding = string(&cli.incident_on("ws2", 1)["findings"][0]);
     let set = ["findings", "set", &finding, "--status=in-progress", "--assignee=bo"];

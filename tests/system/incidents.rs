@@ -6,7 +6,7 @@ use crate::support::http::http_request;
 use crate::support::nodes::NODE_NAMES;
 use crate::support::queries::{items, key};
 use crate::support::scenarios::incidents::{
-    Cli, RELEASED_ID, check_merging, check_triage, ids, string, write_attack,
+    Cli, RELEASED_ID, check_merging, check_splitting, check_triage, ids, string, write_attack,
 };
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
@@ -25,6 +25,7 @@ fn cli_triages_and_merges_in_a_cluster() {
     };
     let id = check_triage(&cli, &attack);
     check_merging(&cli, &attack, &id);
+    check_splitting(&cli, &id);
 
     cli.assert_refused(&format!("set {id} --assignee nobody"), "\"nobody\" is not a user");
     let finding = string(&cli.incident_on("ws1", 3)["findings"][0]);
@@ -97,6 +98,14 @@ fn api_triages_only_the_findings_that_were_shown() {
     }
     let separated = cluster.request(2, &format!("DELETE {path}/aliases/{other}"), &Value::Null);
     assert_eq!((separated.0, &separated.1["aliases"]), (200, &json!([])));
+
+    let (_, whole) = cluster.request(2, &format!("POST {path}/aliases"), &json!({ "id": other }));
+    let selection = json!({ "findings": [whole["findings"][0]] });
+    let (status, new) = cluster.request(2, &format!("POST {path}/splits"), &selection);
+    assert_eq!((status, &new["findings"]), (201, &selection["findings"]), "{new}");
+    cluster.settle();
+    let elsewhere = cluster.get(0, &format!("/api/v1/incidents/{}", string(&new["id"])));
+    assert_eq!(elsewhere["findings"], selection["findings"]);
 }
 
 #[test]

@@ -42,6 +42,8 @@ pub enum Action {
     Merge(IncidentId),
     /// Separates an alias from the incidents that it was merged with.
     Unmerge(IncidentId),
+    /// Moves these findings to a new incident.
+    Split(Vec<FindingId>),
 }
 
 impl Action {
@@ -53,6 +55,10 @@ impl Action {
             Self::EditComment { text: None, .. } => return format!("erase a comment on {id}"),
             Self::Merge(other) => return format!("merge {id} and {other}"),
             Self::Unmerge(alias) => return format!("separate {alias} from {id}"),
+            Self::Split(findings) => {
+                let noun = if findings.len() == 1 { "finding" } else { "findings" };
+                return format!("split {} {noun} off {id}", findings.len());
+            }
             Self::Update(update) => update,
         };
         let reason = update.reason.map(|it| format!(" as {}", it.name().replace('_', " ")));
@@ -97,6 +103,12 @@ pub enum Error {
     NotMerged(IncidentId),
     #[error("the store of incidents is full; close old incidents, so that they expire")]
     Full,
+    #[error("finding {0} is not part of this incident; reload it")]
+    ForeignFinding(FindingId),
+    #[error("select at least one finding to split off, and leave at least one in the incident")]
+    NothingToSplit,
+    #[error("these findings were split off too often; undo their last merge instead")]
+    TooManySplits,
 }
 
 /// What must be stored to carry out an action.
@@ -112,6 +124,8 @@ struct Planner<'a> {
     author: &'a Text,
     stamp: Stamp,
     effects: Effects,
+    /// The findings that the action takes out of the incident.
+    moved: BTreeSet<FindingId>,
 }
 
 impl Snapshot {
@@ -136,8 +150,14 @@ impl Snapshot {
         let entries = log.and_then(|log| log.entries.last()).map(|it| it.stamp);
         let comments = log.and_then(|log| log.comments.last()).map(|it| it.stamp);
         let stamp = entries.max(comments).map_or(stamp, |latest| after(stamp, latest));
-        let mut planner =
-            Planner { snapshot: self, incident, author, stamp, effects: Effects::default() };
+        let mut planner = Planner {
+            snapshot: self,
+            incident,
+            author,
+            stamp,
+            effects: Effects::default(),
+            moved: BTreeSet::new(),
+        };
         match action {
             Action::Update(update) => planner.update(update)?,
             Action::Comment(text) => planner.comment(text)?,
@@ -146,6 +166,7 @@ impl Snapshot {
             }
             Action::Merge(other) => planner.merge(*other)?,
             Action::Unmerge(alias) => planner.unmerge(*alias)?,
+            Action::Split(findings) => planner.split(findings)?,
         }
         if !planner.effects.records.is_empty() {
             planner.pin(incident);
@@ -173,7 +194,7 @@ impl Planner<'_> {
 
     /// Keeps an incident's findings in it, even if another node moves them at the same time.
     fn pin(&mut self, incident: &IncidentRecord) {
-        for finding in incident.findings() {
+        for finding in incident.findings().filter(|finding| !self.moved.contains(finding)) {
             let filed = self.snapshot.records.membership(finding);
             if let Some(filed) = filed.filter(|it| !it.marker.is_pinned) {
                 let marker = Marker { is_pinned: true, stamp: self.stamp };
@@ -323,6 +344,47 @@ impl Planner<'_> {
         {
             self.assign(kept.id, Some(assignee.clone()), merged.id);
         }
+        Ok(())
+    }
+
+    fn split(&mut self, findings: &[FindingId]) -> Result<(), Error> {
+        let own: BTreeSet<FindingId> = self.incident.findings().collect();
+        let moved: BTreeSet<FindingId> = findings.iter().copied().collect();
+        if let Some(foreign) = moved.difference(&own).next() {
+            return Err(Error::ForeignFinding(*foreign));
+        }
+        if moved.is_empty() || moved == own {
+            return Err(Error::NothingToSplit);
+        }
+
+        let journal = &self.snapshot.journal;
+        let new = moved
+            .iter()
+            .flat_map(|finding| IncidentId::candidates(*finding))
+            .find(|id| *id != self.incident.id && !journal.logs.contains_key(&journal.leader(*id)))
+            .ok_or(Error::TooManySplits)?;
+
+        // An automatic entry, because all nodes that open this ID must write it under one key.
+        self.effects.records.push(Record::entry(
+            new,
+            self.stamp,
+            None,
+            Change::Opened { key: new },
+        ));
+        self.note(self.incident.id, Change::Moved { to: new, findings: moved.len() as u64 });
+        // Otherwise filing would merge it again with the incident, or with parts split off earlier.
+        let relatives = journal.separated_from(self.incident.id);
+        for other in std::iter::once(self.incident.id).chain(relatives) {
+            self.note(other, Change::Unmerged { other: new });
+        }
+
+        for finding in &moved {
+            let filed = self.snapshot.records.membership(*finding);
+            let stamp = filed.map_or(self.stamp, |filed| after(self.stamp, filed.marker.stamp));
+            let marker = Marker { is_pinned: true, stamp };
+            self.effects.records.push(Record::Membership(*finding, LWWReg { val: new, marker }));
+        }
+        self.moved = moved;
         Ok(())
     }
 

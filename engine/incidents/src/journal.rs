@@ -146,6 +146,15 @@ impl Journal {
         (opened.is_none(), opened, id)
     }
 
+    /// Returns the incidents that a person has separated from `id`.
+    pub(crate) fn separated_from(&self, id: IncidentId) -> impl Iterator<Item = IncidentId> {
+        self.separated.iter().filter_map(move |&(one, other)| match (one == id, other == id) {
+            (true, false) => Some(other),
+            (false, true) => Some(one),
+            _ => None,
+        })
+    }
+
     pub(crate) fn are_separated(&self, one: IncidentId, other: IncidentId) -> bool {
         self.separated.contains(&pair(one, other))
     }

@@ -182,6 +182,20 @@ fn unmerging_returns_later_findings_to_their_own_incident() {
 }
 
 #[test]
+fn split_parts_stay_apart_after_the_original_is_closed() {
+    let mut node = Node::new(1);
+    let findings = [1, 2, 3].map(|hour| finding("ws1", hour, &[]));
+    let [original, ..] = findings.clone().map(|finding| node.add(finding));
+
+    node.act(original, Action::Split(vec![findings[0].id]));
+    node.act(original, Action::Split(vec![findings[1].id]));
+    assert_eq!(node.add(finding("ws1", 4, &[])), original);
+    node.act(original, set(TriageStatus::Closed, None));
+
+    assert_eq!(node.snapshot().list.open().count(), 2);
+}
+
+#[test]
 fn findings_leave_only_an_unhandled_incident_and_both_histories_say_so() {
     for is_handled in [false, true] {
         let mut node = Node::new(1);
@@ -287,6 +301,10 @@ fn step(
             node.act(one.id, set([TriageStatus::Closed, TriageStatus::Open][b % 2], None))
         }
         (7, Some((one, other))) => _ = node.act_as("ann", one.id, &Action::Merge(other.id)),
+        (8, Some((one, _))) => {
+            let findings = one.findings().skip(b % 3).take(1).collect();
+            _ = node.act_as("ann", one.id, &Action::Split(findings));
+        }
         (_, Some((one, _))) => {
             one.aliases.first().into_iter().for_each(|it| node.act(one.id, Action::Unmerge(*it)))
         }
@@ -298,7 +316,7 @@ proptest! {
 
     #[test]
     fn partitions_lose_no_comment_and_no_id(
-        steps in prop::collection::vec((0..9_u8, 0..3_usize, 0..12_usize, 0..12_usize), 1..40),
+        steps in prop::collection::vec((0..10_u8, 0..3_usize, 0..12_usize, 0..12_usize), 1..40),
     ) {
         let mut nodes = [1, 2, 3].map(Node::new);
         let (mut shown, mut comments) = (BTreeSet::new(), Vec::new());

@@ -1,4 +1,4 @@
-//! Endpoints to read, triage, comment on and merge incidents.
+//! Endpoints to read, triage, comment on, merge and split incidents.
 
 use super::body::{Object, deserialize_ids};
 use super::findings::{RequestedStatus, deserialize_present};
@@ -31,6 +31,7 @@ pub fn routes() -> OpenApiRouter<Arc<ApiState>> {
         .routes(routes!(edit_comment, erase_comment))
         .routes(routes!(merge_incidents))
         .routes(routes!(unmerge_incidents))
+        .routes(routes!(split_incident))
 }
 
 /// An incident with its history.
@@ -338,4 +339,42 @@ async fn unmerge_incidents(
 ) -> Result<Json<IncidentDetails>, Problem> {
     api.act(id, Action::Unmerge(alias), &caller).await?;
     api.incident_details(id).await
+}
+
+/// The findings that form a new incident.
+#[derive(Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+struct SplitRequest {
+    /// Full finding IDs. At least one finding must remain in the incident.
+    #[schema(value_type = Vec<String>)]
+    findings: FindingIds,
+}
+
+/// Split an incident
+///
+/// Moves findings to a new incident. The original retains its ID, assignee and comments, and the
+/// two are not merged again automatically.
+#[utoipa::path(
+    post,
+    path = "/api/v1/incidents/{id}/splits",
+    tag = "findings",
+    params(("id" = String, Path, description = "The incident ID.")),
+    request_body = SplitRequest,
+    responses((status = 201, description = "The new incident.", body = IncidentDetails)),
+    extensions(("x-permission" = json!("threats:write"))),
+)]
+async fn split_incident(
+    api: SharedState,
+    caller: Caller,
+    Path(id): Path<IncidentId>,
+    Json(Object(request)): Json<Object<SplitRequest>>,
+) -> Result<(StatusCode, Json<IncidentDetails>), Problem> {
+    let FindingIds(findings) = request.findings;
+    let moved = findings.first().copied();
+    api.act(id, Action::Split(findings), &caller).await?;
+
+    let list = api.incident_list().await?;
+    let new = moved.and_then(|finding| list.of_finding(finding));
+    let new = new.ok_or(admin::Error::from(incidents::Error::FindingsMoved))?;
+    Ok((StatusCode::CREATED, api.incident_details(new.id).await?))
 }

@@ -50,6 +50,7 @@ pub async fn plan(api: &Console, caller: &AuthenticatedCaller, form: &Form) -> A
         "erase" => this.change_comment(None).await,
         "merge" => this.merge(),
         "separate" => this.separate(),
+        "split" => this.split(),
         _ => Err("select an action".into()),
     }
 }
@@ -194,6 +195,16 @@ impl Submission<'_> {
         let merge = self.call("POST", "/aliases", json!({ "id": other.id }));
         let undo = self.call("DELETE", &format!("/aliases/{alias}"), Value::Null);
         Ok((vec![merge], format!("Merged with {}", other.id), vec![undo]))
+    }
+
+    fn split(&self) -> ActionPlan {
+        let findings: Vec<&str> = self.form.all("finding").collect();
+        if findings.is_empty() {
+            return Err(Error::NothingToSplit.to_string());
+        }
+        let count = plural(findings.len() as u64, "finding", "findings");
+        let split = self.call("POST", "/splits", json!({ "findings": findings }));
+        Ok((vec![split], format!("{count} moved to a new incident"), Vec::new()))
     }
 
     fn separate(&self) -> ActionPlan {

@@ -142,3 +142,27 @@ pub fn check_merging(cli: &Cli<'_>, attack: &dyn Fn(&str, u32), id: &str) {
     assert_eq!(cli.json(&format!("show {other}"))["status"], "closed");
     cli.assert_refused("show inc-000000000000", "not found");
 }
+
+/// Splits one of the three findings off the incident `id`, and merges the two again.
+pub fn check_splitting(cli: &Cli<'_>, id: &str) {
+    let before = cli.incident_on("ws1", 3);
+    let findings: Vec<String> = items(&before["findings"]).map(string).collect();
+    cli.assert_refused(&format!("split {id} {}", findings.join(" ")), "leave at least one");
+
+    let new = cli.change(&format!("split {id} {}", &findings[0][..12]));
+    assert_eq!(new["findings"], json!([findings[0]]));
+    assert_eq!(new["comment_count"], 0);
+    assert_eq!(cli.incident_on("ws1", 1)["id"], new["id"]);
+    let rest = cli.incident_on("ws1", 2);
+    for key in ["id", "assignees", "comment_count"] {
+        assert_eq!(rest[key], before[key], "{key}");
+    }
+
+    let new = string(&new["id"]);
+    let shown = cli.try_run(&format!("show {new}")).unwrap();
+    assert!(shown.contains(&format!("moved 1 finding from {id} to {new}")), "{shown}");
+    cli.assert_refused(&format!("split {id} {}", findings[0]), "is not part of");
+
+    cli.json(&format!("merge {id} {new}"));
+    assert_eq!(cli.incident_on("ws1", 3)["id"], id);
+}

@@ -18,6 +18,9 @@ use text::{list, number, plural, visible};
 /// The number of proposed exceptions that are listed.
 const MAX_LISTED_EXCEPTIONS: usize = 8;
 
+/// The number of findings that the form for splitting lists.
+const MAX_SPLIT_CHOICES: usize = 30;
+
 /// Each closing reason with its label, shortcut key and effect.
 const REASONS: [(ClosingReason, &str, Option<&str>, &str); 5] = [
     (ClosingReason::TruePositive, "True positive", Some("t"), "An attack; it stays detected."),
@@ -88,9 +91,39 @@ pub(super) fn actions(api: &Console, case: &Case<'_>, related: &[Related<'_>]) -
         (form(case, "status", &status))
         details #merging { summary { span { "Merge with another incident" } }
             (form(case, "merge", &merge)) }
+        @if total > 1 { (splitting(case)) }
         @if !case.request.can_write(Resource::Threats) { (not_allowed(case.request)) }
     } };
     panel("next", "Triage", &status_label(incident), &body)
+}
+
+fn splitting(case: &Case<'_>) -> Markup {
+    // A finding's own page offers its row, so that every finding of a large incident is reachable.
+    let offered = if case.opened.is_some() { &case.selected } else { &case.findings };
+    let fields = html! {
+        fieldset.reasons {
+            legend.sr { "Findings to split off" }
+            @for finding in offered.iter().take(MAX_SPLIT_CHOICES) { label {
+                input type="checkbox" name="finding" value=(finding.id);
+                span {
+                    b { (finding.name()) } br;
+                    span.soft {
+                        (visible(&finding.entity.to_string())) ", "
+                        (time_tag(finding.first_seen, case.now))
+                    }
+                }
+            } }
+        }
+        p.note {
+            "They form a new incident. To undo that, merge the two."
+            @if offered.len() > MAX_SPLIT_CHOICES { " Open another finding to split it off." }
+        }
+        div.acts { button.btn name="act" value="split" { "Split off" } }
+    };
+    html! { details #splitting {
+        summary { span { "Split findings off" } }
+        (form(case, "split", &fields))
+    } }
 }
 
 fn assignment(api: &Console, case: &Case<'_>) -> Markup {
