@@ -115,3 +115,26 @@ fn new_victim_ends_a_containment_but_repetition_does_not() {
     set(&cluster, &incident, "--contained");
     assert!(open_incidents(&cluster)[0]["contained_at"].is_object());
 }
+
+#[test]
+fn new_evidence_within_one_finding_overtakes_each_decision() {
+    let (cluster, chat) = start();
+    let incident = send(&cluster, "guesses.log", &guesses(0, "kim", OUTSIDE)).remove(0);
+    cluster.run(&format!("findings set {} --severity low", string(&incident["findings"][0])));
+
+    for (decision, user, log) in [
+        ("--contained", "kim", accepted(80, "kim", OUTSIDE)),
+        ("--contained", "bob", break_in(100, "bob", OUTSIDE)),
+        ("--status closed", "eve", break_in(200, "eve", OUTSIDE)),
+    ] {
+        set(&cluster, &incident, decision);
+        let notices = chat.count(OUTSIDE);
+
+        let incidents = send(&cluster, &format!("{user}.log"), &log);
+
+        let [grown] = &incidents[..] else { panic!("{user}: {incidents:?}") };
+        assert_eq!(grown["severity_id"], 5, "{user}");
+        assert!(grown["contained_at"].is_null(), "{user}: {grown}");
+        assert_eq!(chat.count(OUTSIDE), notices + 1, "{user}");
+    }
+}

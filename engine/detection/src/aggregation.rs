@@ -6,10 +6,10 @@
 use crate::domain_logon::DomainLogon;
 use crate::ensemble::{MIN_RULE_SEVERITY, REPEAT_LIMIT};
 use crate::floods;
-use crate::incidents::{ACCOUNT_PREFIX, call_target};
+use crate::incidents::call_target;
 use domain::entity::Entity;
 use domain::event::AuthOutcome;
-use domain::findings::Indicators;
+use domain::findings::{ACCOUNT_PREFIX, Indicators};
 use domain::limits::MAX_FINDING_RULES;
 use domain::quota::{Quota, QuotaHolder};
 use domain::{

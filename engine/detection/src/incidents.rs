@@ -38,7 +38,7 @@ pub(crate) use calls::call_target;
 pub use calls::target_call;
 pub use escalation::{Benign, Escalation, Escalations, Precedence};
 pub use extent::Extent;
-pub(crate) use targets::{ACCOUNT_PREFIX, short_name};
+pub(crate) use targets::short_name;
 pub use targets::{target_account, target_host};
 
 use crate::ensemble::raise;

@@ -53,6 +53,9 @@ pub enum FindingClass {
     Impact,
 }
 
+/// The prefix of a target that is an account to which an attacker logged on.
+pub const ACCOUNT_PREFIX: &str = "account ";
+
 /// The ATT&CK techniques of each host tactic, without sub-techniques. A technique with several
 /// tactics is listed under its primary one. Reconnaissance counts as discovery, and resource
 /// development as initial access, because logs show it only when the resource is used.

@@ -6,7 +6,7 @@ use crate::snapshot::{assignee, label, status};
 use crate::{CommentId, IncidentId, IncidentRecord, Snapshot};
 use coordination::clock::Stamp;
 use coordination::findings::limits::MAX_ASSIGNEE_BYTES;
-use coordination::findings::{TriageStatus, TriageUpdate};
+use coordination::findings::{TriageState, TriageStatus, TriageUpdate};
 use crdts::{CmRDT, CvRDT, Dot, LWWReg, VClock};
 use domain::{Classification, FindingId, Text};
 use serde::{Deserialize, Serialize};
@@ -216,14 +216,27 @@ impl Planner<'_> {
             assignee.as_deref().map(check_name).transpose()?;
             self.assign(id, assignee.clone(), id);
         }
-        if let Some(contained) =
-            update.contained.filter(|it| *it != self.incident.contained_at.is_some())
-        {
+        let containment =
+            update.contained.filter(|wanted| *wanted != self.incident.contained_at.is_some());
+        if let Some(contained) = containment {
             self.note(id, Change::Contained(contained));
         }
         update.status.map_or(Ok(()), |status| self.set_status(status, update))?;
         handover.into_iter().for_each(|name| self.release_findings(name.as_ref()));
+        if containment == Some(true) {
+            self.confirm_severities();
+        }
         Ok(())
+    }
+
+    /// Records that the analyst has seen the findings as they are. New evidence in one of them then
+    /// shows as [`TriageState::overtaken_at`].
+    fn confirm_severities(&mut self) {
+        for finding in self.incident.findings() {
+            let chosen = self.snapshot.triage.get(&finding).and_then(TriageState::current_severity);
+            let update = TriageUpdate { severity: Some(chosen), ..TriageUpdate::default() };
+            self.effects.findings.push((finding, update));
+        }
     }
 
     /// Removes other users' assignments of single findings, which then follow the incident's.

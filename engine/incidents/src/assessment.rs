@@ -39,8 +39,7 @@ impl Assessment {
             .noise
             .extract_if(.., |id| escalations.involves(*id))
             .for_each(|id| relevance.unfold(id));
-        let overridden =
-            triage.iter().filter(|(_, it)| it.severity.get().is_some_and(Option::is_some));
+        let overridden = triage.iter().filter(|(_, state)| state.current_severity().is_some());
         overridden.for_each(|(id, _)| escalations.remove(*id));
         let triaged = |finding: &'a Finding| {
             let status = triage.get(&finding.id).map(|it| &it.status);

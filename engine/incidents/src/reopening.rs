@@ -8,11 +8,11 @@ use crate::{IncidentId, Snapshot};
 use coordination::clock::Stamp;
 use coordination::findings::{TriageState, TriageStatus};
 use detection::incidents::Extent;
-use domain::Finding;
+use domain::{Finding, Severity};
 use std::collections::BTreeMap;
 
 impl Snapshot {
-    /// Returns the entries for findings that a rise in severity has reopened.
+    /// Returns the entries for findings that new evidence has reopened.
     pub(crate) fn reopenings(&self) -> impl Iterator<Item = Record> {
         self.triage.iter().filter_map(|(finding, triage)| {
             let stamp = triage.reopened_at()?;
@@ -54,11 +54,16 @@ impl Snapshot {
         let known = Extent::of(findings.iter().copied().filter(is_known));
 
         let grown_at = |finding: &&Finding| {
-            if known.is_exceeded_by(finding) && !self.assessment.escalations.is_demoted(finding) {
+            if finding.severity < Severity::Medium
+                || self.assessment.escalations.is_demoted(finding)
+            {
+                return None;
+            }
+            if known.is_exceeded_by(finding) {
                 return Some(marker(finding)?.stamp);
             }
-            let reopened_at = self.triage.get(&finding.id).and_then(TriageState::reopened_at);
-            reopened_at.filter(|stamp| *stamp >= contained_at)
+            let overtaken_at = self.triage.get(&finding.id).and_then(TriageState::overtaken_at);
+            overtaken_at.filter(|stamp| *stamp >= contained_at)
         };
         findings.iter().filter(|finding| self.is_open(finding.id)).filter_map(grown_at).min()
     }

@@ -24,9 +24,10 @@ const LEAD: u8 = 1 << 7;
 impl FindingState {
     pub fn from_record(record: &ReplicatedFinding) -> Self {
         let status = match record.status() {
+            TriageStatus::Closed => 2,
+            _ if record.triage().is_some_and(|triage| triage.overtaken_at().is_some()) => 3,
             TriageStatus::Open => 0,
             TriageStatus::InProgress => 1,
-            TriageStatus::Closed => 2,
         };
         let classification =
             record.triage().and_then(|h| h.classification.get()).copied().flatten();
@@ -50,6 +51,11 @@ impl FindingState {
 
     pub const fn is_closed(self) -> bool {
         self.0 >> 3 & 3 == 2
+    }
+
+    /// Returns whether new evidence has overtaken an analyst's decision on the finding.
+    pub const fn is_overtaken(self) -> bool {
+        self.0 >> 3 & 3 == 3
     }
 
     pub const fn is_lead(self) -> bool {

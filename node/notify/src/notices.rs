@@ -218,9 +218,15 @@ fn notice_reason(
                 .filter(|tracked| is_undelivered(tracked))
                 .filter(|(record, _)| record.status() == TriageStatus::Open)
                 .any(|(record, _)| known.is_exceeded_by(&unescalated(record, escalations)));
-            has_grown.then_some(NoticeReason::New)
+            let is_overtaken = members.iter().any(|tracked| is_newly_overtaken(tracked));
+            (has_grown || is_overtaken).then_some(NoticeReason::New)
         }
     }
+}
+
+fn is_newly_overtaken((record, delivered): &TrackedFinding) -> bool {
+    FindingState::from_record(record).is_overtaken()
+        && !delivered.is_some_and(|entry| entry.state.is_overtaken())
 }
 
 fn is_lead(delivered: &Option<DeliveryEntry>) -> bool {

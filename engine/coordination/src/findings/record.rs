@@ -6,7 +6,7 @@ use super::sample::{TextSample, truncate};
 use super::triage::{TriageState, TriageStatus};
 use crate::clock::{Stamp, StampTooFarAhead};
 use domain::entity::Entity;
-use domain::findings::Indicators;
+use domain::findings::{ACCOUNT_PREFIX, Indicators};
 use domain::mutants::{Mutant, is_live};
 use domain::quota::QuotaHolder;
 use domain::{
@@ -15,7 +15,6 @@ use domain::{
 };
 use serde::{Deserialize, Serialize};
 use std::borrow::Cow;
-use std::cmp::Ordering;
 use std::collections::BTreeMap;
 
 const FORMAT: u8 = 1;
@@ -217,10 +216,34 @@ impl ReplicatedFinding {
             && closed.is_some_and(|at| self.last_seen.since(at.wall) > REOPEN_GRACE_SECS)
     }
 
-    /// Returns the analyst's severity override, or else the severity of the verdicts.
+    /// Returns the analyst's severity override, or else the severity of the verdicts. After new
+    /// evidence, an override can only raise the severity.
     pub fn effective_severity(&self) -> Severity {
-        let overridden = self.triage().and_then(|h| h.severity.get()).copied().flatten();
-        overridden.unwrap_or(self.severity)
+        let Some(triage) = self.triage() else { return self.severity };
+        let chosen = triage.severity.get().copied().flatten().unwrap_or(self.severity);
+        triage.current_severity().unwrap_or(chosen.max(self.severity))
+    }
+
+    /// Returns the accounts and hosts that the attacker has reached. A Low finding has none,
+    /// because administrators reach new hosts all day.
+    pub fn victims(&self) -> impl Iterator<Item = &Text> {
+        self.targets.iter().filter(|target| {
+            self.severity >= Severity::Medium
+                && (self.class == FindingClass::LateralMovement
+                    || target.starts_with(ACCOUNT_PREFIX))
+        })
+    }
+
+    /// Returns the writes that take back this record's triage, if `other` has evidence that its
+    /// analyst could not see: a higher severity or a new victim.
+    fn reopening_by(&self, other: &Self) -> Option<TriageState> {
+        let triage = self.triage()?;
+        // A victim that the full sample rejects would look new after every closing.
+        let is_new = |victim| self.targets.accepts(victim);
+        // With equal triage, the records differ only while an erasure has not reached both.
+        let has_new_victim = other.triage() != Some(triage) && other.victims().any(is_new);
+
+        (other.severity > self.severity || has_new_victim).then(|| triage.reopening())
     }
 
     /// Merges triage state and returns whether anything changed.
@@ -285,14 +308,10 @@ impl ReplicatedFinding {
             return Err(Error::IdMismatch { id: other.id });
         }
 
-        // A closing covers only the severity that its replica knew.
-        let outdated = match self.severity.cmp(&other.severity) {
-            Ordering::Less => self.triage(),
-            Ordering::Equal => None,
-            Ordering::Greater => other.triage(),
-        };
-        let reopening = outdated.map(TriageState::reopening);
-        let mut changed = reopening.is_some_and(|writes| self.merge_triage(&writes));
+        let mut changed = false;
+        for writes in [self.reopening_by(other), other.reopening_by(self)].iter().flatten() {
+            changed |= self.merge_triage(writes);
+        }
 
         changed |= merge_max(&mut self.technique, &other.technique);
         changed |= merge_max(&mut self.severity, &other.severity);

@@ -46,6 +46,13 @@ impl TextSample {
         true
     }
 
+    /// Returns whether adding `text` would change the sample.
+    pub(super) fn accepts(&self, text: &Text) -> bool {
+        self.kept
+            .binary_search_by(|kept| key(kept).cmp(&key(text)))
+            .is_err_and(|at| at < SAMPLE_SIZE)
+    }
+
     /// Merges another sample and returns whether this one changed.
     pub fn join(&mut self, other: &Self) -> bool {
         other.kept.iter().fold(false, |changed, text| self.add(text) | changed)

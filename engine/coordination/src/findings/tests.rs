@@ -119,6 +119,25 @@ proptest! {
     }
 
     #[test]
+    fn finding_is_closed_only_if_its_closing_knew_its_victims(
+        copies in prop::collection::vec(prop::collection::btree_set(0..3_u8, 0..3), 1..5),
+        closed in any::<prop::sample::Index>(),
+    ) {
+        let mut records = vec![fresh(0, 0); copies.len()];
+        for (record, victims) in records.iter_mut().zip(&copies) {
+            record.severity = Severity::Critical;
+            for victim in victims {
+                record.targets.add(&format!("account {victim}").into());
+            }
+        }
+        closed.get_mut(&mut records).close(stamp(1, 0));
+
+        let is_covered = copies.iter().all(|victims| victims.is_subset(closed.get(&copies)));
+        let is_closed = state(records).iter().all(|merged| merged.status() == TriageStatus::Closed);
+        prop_assert_eq!(is_closed, is_covered);
+    }
+
+    #[test]
     fn join_is_commutative_associative_and_idempotent(all in records(3)) {
         let [a, b, c] = [0, 1, 2].map(|i| {
             let mut record = all[i % all.len()].clone();

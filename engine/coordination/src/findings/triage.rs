@@ -12,6 +12,10 @@ use utoipa::ToSchema;
 /// and directly follows that of the closing.
 const REOPENING_INCARNATION: u32 = u32::MAX;
 
+const fn is_reopening(stamp: &Stamp) -> bool {
+    stamp.replica.incarnation == REOPENING_INCARNATION
+}
+
 /// The triage status of a finding.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
@@ -125,9 +129,11 @@ impl TriageState {
             | self.severity.join(&other.severity)
     }
 
-    /// Returns the writes that take back this state's closing and its false positive label. They
-    /// are the same on all nodes, and any later decision of an analyst replaces them.
-    pub(super) fn reopening(&self) -> Self {
+    /// Returns the writes that take back this state's closing and its false positive label, and
+    /// mark its severity as outdated. They are the same on all nodes, and any later decision of an
+    /// analyst replaces them.
+    #[must_use]
+    pub fn reopening(&self) -> Self {
         let successor = |mut stamp: Stamp| {
             stamp.replica.incarnation = REOPENING_INCARNATION;
             stamp
@@ -142,13 +148,28 @@ impl TriageState {
         {
             writes.classification.set(None, successor(marker));
         }
+        if let Some(LWWReg { val, marker }) = self.severity.0 {
+            writes.severity.set(val, successor(marker));
+        }
         writes
+    }
+
+    /// Returns the analyst's severity, unless new evidence has overtaken it.
+    pub fn current_severity(&self) -> Option<Severity> {
+        self.severity.0.as_ref().filter(|register| !is_reopening(&register.marker))?.val
+    }
+
+    /// Returns the stamp of the analyst's last decision, if new evidence has overtaken it.
+    pub fn overtaken_at(&self) -> Option<Stamp> {
+        let latest =
+            self.status.stamp().max(self.classification.stamp()).max(self.severity.stamp());
+        latest.filter(is_reopening)
     }
 
     /// Returns the stamp of the automatic reopening that is in effect, if any.
     pub fn reopened_at(&self) -> Option<Stamp> {
         let stamps = self.status.stamp().into_iter().chain(self.classification.stamp());
-        stamps.max().filter(|stamp| stamp.replica.incarnation == REOPENING_INCARNATION)
+        stamps.max().filter(is_reopening)
     }
 
     /// Restamps an older status to just after `floor`. The result is the same on all nodes, and its

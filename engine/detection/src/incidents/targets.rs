@@ -2,11 +2,9 @@
 
 use super::calls::target_call;
 use domain::entity::hash_bytes;
+use domain::findings::ACCOUNT_PREFIX;
 use domain::limits::REPLICATED_INDICATORS;
 use domain::{Finding, Host, Text};
-
-/// The prefix of a target that is an account to which an attacker logged on.
-pub(crate) const ACCOUNT_PREFIX: &str = "account ";
 
 /// Returns the account in a target indicator, if it names one.
 pub fn target_account(target: &str) -> Option<&str> {
