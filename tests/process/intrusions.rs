@@ -3,6 +3,7 @@
 use crate::support::command::{json, run};
 use crate::support::logs::log_cleared;
 use crate::support::queries::items;
+use crate::support::scenarios::incidents::{Cli, string};
 use crate::support::scenarios::logons::{
     OUTSIDE, accepted, break_in, failed, guesses, line, repeat,
 };
@@ -168,4 +169,27 @@ fn guessing_without_a_target_host_is_background_unless_it_is_at_a_cloud_tenant()
         format!("{record}\n")
     });
     assert_eq!(incidents(&tenant)[0]["severity"], "Medium");
+}
+
+#[test]
+fn new_evidence_overtakes_decisions_in_the_local_state() {
+    let temp = tempfile::tempdir().unwrap();
+    let cli = Cli { dir: temp.path(), place: ["--state", "state"] };
+    let mut log = String::new();
+    let mut detect = |more: String| {
+        log += &more;
+        std::fs::write(temp.path().join("auth.log"), &log).unwrap();
+        json(temp.path(), &["detect", "auth.log", "--state", "state", "--json", "--year", "2026"]);
+        cli.json("list")
+    };
+    let id = string(&detect(guesses(0, "kim", OUTSIDE))[0]["id"]);
+
+    cli.json(&format!("set {id} --status closed --reason false-positive"));
+    assert!(detect(failed(75, "kim", OUTSIDE))[0].is_null(), "repetition is not new evidence");
+    assert_eq!(detect(accepted(80, "kim", OUTSIDE))[0]["id"], id);
+
+    let contained = cli.change(&format!("set {id} --assignee ann --contained"));
+    assert!(contained["status"] == "open" && contained["contained_at"].is_object(), "{contained}");
+    let grown = detect(break_in(100, "bob", OUTSIDE));
+    assert!(grown[0]["id"] == id && grown[0]["contained_at"].is_null(), "{grown}");
 }

@@ -10,6 +10,7 @@ use domain::{FindingId, Label, lock};
 use erasure::Erasures;
 use redb::StorageBackend;
 use serde::Serialize;
+use std::collections::BTreeMap;
 use std::path::Path;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex};
@@ -162,13 +163,26 @@ impl Store {
         self.db.write(false, |txn| incidents::remove(txn, incidents::TABLE, keys.iter().copied()))
     }
 
-    /// Stores the triage state of findings durably.
-    pub fn put_triage_states<T: Serialize>(&self, states: &[(FindingId, T)]) -> Result<()> {
+    /// Stores the triage state of findings durably, with the evidence that it is based on.
+    pub fn put_triage_states(
+        &self,
+        states: &BTreeMap<FindingId, impl Serialize>,
+        evidence: &BTreeMap<FindingId, impl Serialize>,
+    ) -> Result<()> {
         if states.is_empty() {
             return Ok(());
         }
         self.db.write(true, |txn| {
-            incidents::write(txn, incidents::TRIAGE, states.iter().map(|(id, it)| (id.0, it)))
+            incidents::write(
+                txn,
+                incidents::TRIAGE,
+                states.iter().map(|(id, state)| (id.0, state)),
+            )?;
+            incidents::write(
+                txn,
+                incidents::REVIEWED,
+                evidence.iter().map(|(id, seen)| (id.0, seen)),
+            )
         })
     }
 

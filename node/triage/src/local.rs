@@ -7,34 +7,62 @@ use coordination::findings::{
 };
 use domain::entity::hash_bytes;
 use domain::entropy::mix64;
-use domain::{Finding, FindingId, Label, Text, Timestamp, codec};
+use domain::{Finding, FindingId, Label, Severity, Text, Timestamp, codec};
 use incidents::{Action, IncidentId, Record, Records, Snapshot};
-use std::collections::BTreeMap;
+use serde::{Deserialize, Serialize};
+use std::collections::{BTreeMap, BTreeSet};
 use store::{Result, Store, StoreView};
 
 fn stamp(wall: Timestamp) -> Stamp {
     Stamp { wall, ..Stamp::default() }
 }
 
+/// The evidence that a finding had when an analyst last decided on it.
+#[derive(Serialize, Deserialize)]
+struct ReviewedEvidence {
+    severity: Severity,
+    /// Hashes, so that an erased name does not survive here.
+    victims: BTreeSet<u64>,
+}
+
+impl ReviewedEvidence {
+    fn of(record: &ReplicatedFinding) -> Self {
+        let victims = record.victims().map(|victim| hash_bytes(victim.as_bytes())).collect();
+        Self { severity: record.severity, victims }
+    }
+
+    fn covers(&self, record: &ReplicatedFinding) -> bool {
+        record.severity <= self.severity && Self::of(record).victims.is_subset(&self.victims)
+    }
+}
+
 /// The labels and other triage state of a store's findings.
-pub struct LocalTriage(BTreeMap<FindingId, TriageState>);
+pub struct LocalTriage {
+    states: BTreeMap<FindingId, TriageState>,
+    reviewed: BTreeMap<FindingId, ReviewedEvidence>,
+}
 
 impl LocalTriage {
     pub fn read(view: &StoreView) -> Result<Self> {
-        let mut all: BTreeMap<FindingId, TriageState> = view.triage_states()?;
+        let mut states: BTreeMap<FindingId, TriageState> = view.triage_states()?;
         for label in view.labels()? {
-            let state = all.entry(label.finding).or_default();
+            let state = states.entry(label.finding).or_default();
             state.classification.set(Some(label.classification), stamp(label.given));
         }
-        Ok(Self(all))
+        Ok(Self { states, reviewed: view.reviewed_evidence()? })
     }
 
-    /// Converts a stored finding to the form that a cluster replicates. As in a cluster, events
-    /// after its closing reopen it.
+    /// Converts a stored finding to the form that a cluster replicates. As in a cluster, new
+    /// evidence and events after its closing reopen it.
     pub fn record(&self, finding: &Finding) -> ReplicatedFinding {
         let count = SourceCount { source: 0, segment: 0, offset: 0, verdicts: finding.count };
         let mut record = ReplicatedFinding::from_finding(finding, count);
-        self.0.get(&finding.id).into_iter().for_each(|state| _ = record.merge_triage(state));
+        let Some(state) = self.states.get(&finding.id) else { return record };
+
+        record.merge_triage(state);
+        if self.reviewed.get(&finding.id).is_some_and(|reviewed| !reviewed.covers(&record)) {
+            record.merge_triage(&state.reopening());
+        }
         if record.needs_reopening() {
             let mut reopened = TriageState::default();
             reopened.status.set(TriageStatus::Open, stamp(record.last_seen));
@@ -83,7 +111,12 @@ pub fn act(
         Ok(effects) => effects,
         Err(error) => return Ok(Err(error)),
     };
-    update_findings(store, &effects.findings, now)?;
+    // As in a cluster, the findings' updates are dated after the action's history entries.
+    let entry_times = effects.records.iter().filter_map(|record| match record {
+        Record::Entry(entry) => Some(entry.stamp.wall),
+        _ => None,
+    });
+    update_findings(store, &effects.findings, entry_times.fold(now, Timestamp::max))?;
     save(store, &effects.records)?;
     Ok(Ok(Outcome::of(&effects)))
 }
@@ -95,31 +128,44 @@ pub fn update_findings(
     now: Timestamp,
 ) -> Result<()> {
     let view = store.view()?;
-    let mut states: BTreeMap<FindingId, TriageState> = view.triage_states()?;
-    let mut changed = Vec::new();
+    let triage = LocalTriage::read(&view)?;
+    let mut changed = BTreeMap::<FindingId, TriageState>::new();
+    let mut reviewed = BTreeMap::new();
+
     for (id, update) in updates {
-        let finding = view.finding(*id)?;
-        // A closing must follow the finding's events, even if their clock is ahead.
-        let at = stamp(finding.as_ref().map_or(now, |it| it.last_seen.max(now)));
-        match (update.classification, finding) {
-            (Some(None), _) => drop(store.remove_label(*id)?),
-            (Some(Some(classification)), Some(finding)) => store.put_label(&Label {
+        if update.classification == Some(None) {
+            store.remove_label(*id)?;
+        }
+        let Some(finding) = view.finding(*id)? else { continue };
+        let record = triage.record(&finding);
+        reviewed.insert(*id, ReviewedEvidence::of(&record));
+
+        // The record's state includes any reopening, which must outlast this review.
+        let state =
+            changed.entry(*id).or_insert_with(|| record.triage().cloned().unwrap_or_default());
+        // Classifications are stored as labels only.
+        let was_label_withdrawn = std::mem::take(&mut state.classification).get() == Some(&None);
+        if was_label_withdrawn {
+            store.remove_label(*id)?;
+        }
+        if let Some(Some(classification)) = update.classification {
+            let examples = view.examples(*id)?;
+            let class = finding.class;
+            store.put_label(&Label {
                 finding: *id,
-                class: finding.class,
+                class,
                 classification,
                 given: now,
-                examples: view.examples(*id)?,
-            })?,
-            _ => {}
+                examples,
+            })?;
         }
+
+        // A change must follow the finding's events and the last change, whatever the clock says.
+        let after_events = stamp(finding.last_seen.max(now));
+        let last = state.last_stamp().unwrap_or_default();
+        let after_last = Stamp { counter: last.counter + 1, ..stamp(last.wall) };
         let rest = TriageUpdate { classification: None, ..update.clone() };
-        if rest != TriageUpdate::default() {
-            let mut state = states.remove(id).unwrap_or_default();
-            // The clock may have been set back since the last change.
-            let last = state.last_stamp().map(|it| Stamp { counter: it.counter + 1, ..it });
-            state.apply(&rest, last.unwrap_or_default().max(at));
-            changed.push((*id, state));
-        }
+        state.apply(&rest, after_events.max(after_last));
     }
-    store.put_triage_states(&changed)
+    store.put_triage_states(&changed, &reviewed)
 }

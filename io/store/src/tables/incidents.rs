@@ -1,5 +1,5 @@
 //! `incidents`: key → a membership, history entry or comment. `triage`: finding → its status and
-//! assignee, in the store of `detect`.
+//! assignee, in the store of `detect`. `reviewed`: finding → its evidence at the last triage.
 //!
 //! Their types belong to crates above this one, so the functions are generic.
 
@@ -14,6 +14,7 @@ type Table = TableDefinition<'static, u128, &'static [u8]>;
 
 pub(crate) const TABLE: Table = TableDefinition::new("incidents");
 pub(crate) const TRIAGE: Table = TableDefinition::new("triage");
+pub(crate) const REVIEWED: Table = TableDefinition::new("reviewed");
 pub const VERSION: u8 = 1;
 
 pub(crate) fn write<'a, T: Serialize + 'a>(
@@ -30,6 +31,7 @@ pub(crate) fn write<'a, T: Serialize + 'a>(
 
 /// Removes the triage state of deleted findings.
 pub(crate) fn remove_triage(txn: &WriteTransaction, findings: &[FindingId]) -> Result<()> {
+    remove(txn, REVIEWED, findings.iter().map(|id| id.0))?;
     remove(txn, TRIAGE, findings.iter().map(|id| id.0))
 }
 
@@ -51,6 +53,13 @@ impl StoreView {
             record::open("incidents", VERSION, &key.to_le_bytes(), stored)
         };
         super::collect(&self.txn.open_table(TABLE)?, decode)
+    }
+
+    pub fn reviewed_evidence<T: DeserializeOwned>(&self) -> Result<BTreeMap<FindingId, T>> {
+        let decode = |id: u128, stored: &[u8]| {
+            Ok((FindingId(id), record::open("reviewed", VERSION, &id.to_le_bytes(), stored)?))
+        };
+        super::collect(&self.txn.open_table(REVIEWED)?, decode)
     }
 
     pub fn triage_states<T: DeserializeOwned>(&self) -> Result<BTreeMap<FindingId, T>> {

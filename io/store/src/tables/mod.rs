@@ -53,6 +53,7 @@ pub(crate) const ALL: &[&dyn AnyTable] = &[
     &hours::TABLE,
     &incidents::TABLE,
     &incidents::TRIAGE,
+    &incidents::REVIEWED,
     &labels::TABLE,
     &blobs::TABLE,
     &bundles::TABLE,
