@@ -1,10 +1,13 @@
 //! The `incidents` workload of the in-process and process worlds. An analyst lists a node's
-//! incidents and comments on one, and sometimes merges two.
+//! incidents and comments on one. Sometimes the analyst also merges two, or closes a finding.
 
 use crate::journal::{Journal, JournalEvent, Operation, OperationResult};
 use crate::operations::{OPERATION_STREAM, REQUEST_TIMEOUT, RETRY_DELAY, operation_id};
 use crate::plan::Plan;
+use cluster::control::{self, ControlRequest, ControlResponse};
 use cluster::transport::Transport;
+use coordination::findings::{ReplicatedFinding, TriageStatus, TriageUpdate};
+use domain::FindingId;
 use domain::entropy::mix64;
 use incidents::{Action, Activity, HistoryItem, IncidentId, IncidentList};
 use std::collections::BTreeSet;
@@ -13,6 +16,9 @@ use triage::client::IncidentClient;
 
 /// One in this many comments is followed by a merge.
 const MERGE_INTERVAL: u64 = 32;
+
+/// One in this many is followed by the review of a finding.
+const REVIEW_INTERVAL: u32 = 2;
 
 /// A client of the `incidents` workload.
 pub struct Analyst {
@@ -50,6 +56,11 @@ impl Analyst {
                 record(JournalEvent::IncidentShown { id, node, findings });
             }
             result = comment((client, node), &list, op, mix64(drawn)).await;
+            if number.is_multiple_of(REVIEW_INTERVAL)
+                && let Some(shown) = review(client, &list, mix64(!drawn)).await
+            {
+                record(shown);
+            }
             break;
         }
         record(JournalEvent::Completed { op, result });
@@ -80,6 +91,41 @@ async fn comment(
         let _ = act(Action::Merge(other)).await;
     }
     result
+}
+
+/// Closes a finding unless it is closed already, and returns how the node then shows it.
+async fn review(
+    client: IncidentClient<'_>,
+    list: &IncidentList,
+    drawn: u64,
+) -> Option<JournalEvent> {
+    // The attack with the most events is the one most likely to grow.
+    let busiest = list.incidents.iter().max_by_key(|incident| incident.summary.count)?;
+    let findings: Vec<_> = busiest.findings().collect();
+    let id = *findings.get(drawn as usize % findings.len().max(1))?;
+
+    let mut record = set_status(client, id, None).await?;
+    if record.status() != TriageStatus::Closed {
+        record = set_status(client, id, Some(TriageStatus::Closed)).await?;
+    }
+
+    let stamp = record.triage()?.status.stamp()?;
+    let shown = JournalEvent::ShownClosed { finding: id, stamp, severity: record.severity };
+    (record.status() == TriageStatus::Closed).then_some(shown)
+}
+
+/// Returns a finding after setting its status, if one is given.
+async fn set_status(
+    client: IncidentClient<'_>,
+    id: FindingId,
+    status: Option<TriageStatus>,
+) -> Option<ReplicatedFinding> {
+    let update = Box::new(TriageUpdate { status, ..TriageUpdate::default() });
+    let request = ControlRequest::Handle { id, update };
+    match control::call(client.transport, client.address, &request, REQUEST_TIMEOUT).await {
+        Ok(ControlResponse::Threat(record)) => Some(*record),
+        _ => None,
+    }
 }
 
 /// Returns the IDs that any node has shown.

@@ -19,6 +19,7 @@ mod durable_verdicts;
 mod effects_in_order;
 mod events_in_order;
 mod every_event_scored;
+mod informed_closings;
 mod model_rollback;
 mod monotonic_epochs;
 mod no_crashes;
@@ -228,6 +229,7 @@ catalogue![
     counts_once,
     durable_comments,
     stable_incident_ids,
+    informed_closings,
     every_event_scored,
     scored_once,
     durable_verdicts,
@@ -253,8 +255,8 @@ catalogue![
 
 /// Invariants that can be checked by observing real processes from outside.
 const PROCESS_INVARIANTS: &[&str] = &[
-    "R1", "R2", "R3", "R6", "R7", "C3", "C4", "I1", "I2", "E4", "O2", "M1", "M3", "A1", "A2", "X1",
-    "X2",
+    "R1", "R2", "R3", "R6", "R7", "C3", "C4", "I1", "I2", "I3", "E4", "O2", "M1", "M3", "A1", "A2",
+    "X1", "X2",
 ];
 
 /// Invariants about disk contents, which the virtual world does not model.
@@ -262,13 +264,14 @@ const DISK_INVARIANTS: &[&str] = &["E4", "R4"];
 
 /// Invariants about other features that the virtual world lacks: listeners, log bytes, models,
 /// playbooks and incidents.
-const REAL_COMPONENT_INVARIANTS: &[&str] = &["R7", "M3", "A1", "A2", "P1", "P2", "P3", "I1", "I2"];
+const REAL_COMPONENT_INVARIANTS: &[&str] =
+    &["R7", "M3", "A1", "A2", "P1", "P2", "P3", "I1", "I2", "I3"];
 
 /// Invariants checked in the in-process world. Those about active bundles are excluded, because all
 /// nodes there use one fixed bundle regardless of the control log.
 const IN_PROCESS_INVARIANTS: &[&str] = &[
     "R1", "R2", "R3", "R4", "R6", "C3", "C4", "C5", "E1", "E2", "E3", "E4", "D1", "D2", "D3", "T1",
-    "O1", "O2", "M3", "A1", "A2", "P1", "P2", "P3", "X1", "X2", "I1", "I2",
+    "O1", "O2", "M3", "A1", "A2", "P1", "P2", "P3", "X1", "X2", "I1", "I2", "I3",
 ];
 
 const IN_PROCESS_GOALS: &[&str] = &[

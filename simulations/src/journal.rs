@@ -261,6 +261,12 @@ pub enum JournalEvent {
         node: usize,
         findings: Vec<FindingId>,
     },
+    /// A node showed a finding as closed, with the stamp of the closing.
+    ShownClosed {
+        finding: FindingId,
+        stamp: Stamp,
+        severity: domain::Severity,
+    },
     /// Final state: a node resolves an ID that was shown. Comments are named by their operation.
     IncidentResolved {
         id: IncidentId,

@@ -106,6 +106,7 @@ mutants! {
     AppliedBeforeStored Loud InProcess "a leader applies entries before persisting them",
     NoCertificateAccepted Loud InProcess "a peer without a certificate is accepted",
     OtherClusterAccepted Loud InProcess "a peer with another cluster's certificate is accepted",
+    ClosingHidesRise Medium InProcess "a closed finding stays closed when its severity rises",
     FailedSyncForgotten Rare InProcess "a failed sync is treated as successful",
 }
 

@@ -204,11 +204,22 @@ fn detached_node_that_responds_violates_o1() {
 }
 
 #[test]
+fn closing_that_hides_a_rise_violates_i3() {
+    let experiment = Experiment::parse(crate::library::find("split-triage").unwrap()).unwrap();
+    let mutant = Some("ClosingHidesRise".into());
+    let plan = Plan { mutant, heal: 0, ..expand(&experiment, 1) };
+
+    let run = Run::evaluate(&plan, &experiment, run(&plan).unwrap());
+
+    assert_eq!(run.first_violation().map(|(id, _)| id), Some("I3"));
+}
+
+#[test]
 fn comments_and_incident_ids_survive_a_partition() {
     let text = crate::library::find("split-triage").unwrap();
     let run = run_experiment(text, 1);
     assert!(run.first_violation().is_none(), "{:?}", run.first_violation());
-    for (invariant, min) in [("I1", 100), ("I2", 10)] {
+    for (invariant, min) in [("I1", 100), ("I2", 10), ("I3", 10)] {
         let found = run.results.iter().find(|(id, _)| *id == invariant);
         assert!(matches!(found, Some((_, CheckResult::Held(n))) if *n >= min), "{found:?}");
     }

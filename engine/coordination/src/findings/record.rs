@@ -237,7 +237,7 @@ impl ReplicatedFinding {
     /// Returns the writes that take back this record's triage, if `other` has evidence that its
     /// analyst could not see: a higher severity or a new victim.
     fn reopening_by(&self, other: &Self) -> Option<TriageState> {
-        let triage = self.triage()?;
+        let triage = self.triage().filter(|_| !is_live(Mutant::ClosingHidesRise))?;
         // A victim that the full sample rejects would look new after every closing.
         let is_new = |victim| self.targets.accepts(victim);
         // With equal triage, the records differ only while an erasure has not reached both.
