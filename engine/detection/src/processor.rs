@@ -12,6 +12,7 @@ use crate::exceptions::{Exceptions, SuppressedVerdict};
 use crate::explain::{example, truncate};
 use crate::features::FeatureBatch;
 use crate::filer::Filer;
+use crate::first_seen::facts::VisitFacts;
 use crate::lineage::Lineage;
 use crate::rules::{CorrelationInput, Correlator, Provenance, ReleasedBatch, Resequencer, RuleSet};
 use crate::summary::summarize;
@@ -72,6 +73,24 @@ pub struct FinalizedBatch {
 }
 
 impl FinalizedBatch {
+    fn new(sequence: u64, span: BatchSpan, events: Option<Arc<EventBatch>>) -> Self {
+        Self {
+            sequence,
+            span,
+            events,
+            latest: None,
+            flagged: Vec::new(),
+            surging: Vec::new(),
+            aggregated: Vec::new(),
+            verdicts: 0,
+            new: Vec::new(),
+            examples: Vec::new(),
+            training_rows: Vec::new(),
+            hours: BTreeMap::new(),
+            hidden: BTreeMap::new(),
+        }
+    }
+
     fn count(&mut self, hour: i64, counted: CounterKind) {
         *self.hours.entry((hour, counted)).or_default() += 1;
     }
@@ -111,6 +130,7 @@ pub struct VerdictProcessor {
     suspects: BTreeSet<(EntityId, SiteId)>,
     pub filer: Filer,
     lineage: Lineage,
+    visits: VisitFacts,
     sources: SourceNames,
     batches: BTreeMap<u64, BatchSpan>,
     /// Complete batches, in order, waiting to be finalized.
@@ -135,6 +155,7 @@ impl VerdictProcessor {
             suspects: BTreeSet::new(),
             filer: Filer::default(),
             lineage: Lineage::default(),
+            visits: VisitFacts::default(),
             sources,
             batches: BTreeMap::new(),
             released: VecDeque::new(),
@@ -202,21 +223,8 @@ impl VerdictProcessor {
         mut batch: ReleasedBatch<ShardVerdict>,
         span: BatchSpan,
     ) -> FinalizedBatch {
-        let mut finalized = FinalizedBatch {
-            sequence: batch.sequence,
-            span,
-            events: batch.items.first().map(|(_, it)| Arc::clone(&it.features.batch)),
-            latest: None,
-            flagged: Vec::new(),
-            surging: Vec::new(),
-            aggregated: Vec::new(),
-            verdicts: 0,
-            new: Vec::new(),
-            examples: Vec::new(),
-            training_rows: Vec::new(),
-            hours: BTreeMap::new(),
-            hidden: BTreeMap::new(),
-        };
+        let events = batch.items.first().map(|(_, scored)| Arc::clone(&scored.features.batch));
+        let mut finalized = FinalizedBatch::new(batch.sequence, span, events);
         let first_row = finalized.span.rows.start;
         for &mut (row, ref mut scored) in &mut batch.items {
             let event = &scored.features.batch.events[row as usize];
@@ -262,9 +270,16 @@ impl VerdictProcessor {
             if is_trainable && !verdict.flagged && self.selects_training_rows {
                 finalized.training_rows.push((Arc::clone(&scored.features), scored.position));
             }
+            let adds_facts = self.visits.observe(site, event, window);
             if reported.flagged {
                 finalized.flagged.push(row - first_row);
-                self.aggregate(&scored.features, scored.position, reported, &mut finalized);
+                self.aggregate(
+                    &scored.features,
+                    scored.position,
+                    reported,
+                    adds_facts,
+                    &mut finalized,
+                );
             }
         }
         finalized
@@ -337,6 +352,7 @@ impl VerdictProcessor {
         features: &FeatureBatch,
         position: u32,
         verdict: &Verdict,
+        adds_facts: bool,
         finalized: &mut FinalizedBatch,
     ) {
         let event = &features.batch.events[verdict.event as usize];
@@ -358,13 +374,17 @@ impl VerdictProcessor {
         // Use the row in the original batch: stored data must not depend on how batches joined.
         let row = verdict.event - finalized.span.rows.start;
         finalized.aggregated.push((id, row));
-        let selection = self.examples.entry(id).or_default().select(verdict);
+        let coverage = self.examples.entry(id).or_default();
+        let selection =
+            if adds_facts { coverage.select_notable(verdict) } else { coverage.select(verdict) };
         self.losses.examples += u64::from(selection == Selection::LimitReached);
         if selection == Selection::Keep {
             let source = self.sources.get(finalized.span.source);
             let source = source.as_deref().unwrap_or("?");
             let mut example = example(features, position as usize, verdict, source, &self.lineage);
             example.verdict.event = row;
+            let window = &features.windows[position as usize];
+            example.context.extend(self.visits.context(features.batch.site, event, window));
             self.provenance.annotate(&mut example.verdict.rules);
             finalized.examples.push((id, example));
         }

@@ -195,6 +195,30 @@ window_fields! {
     AuthRealAccount "auth.real_account"
         "for a failed logon, 2 if the account has logged on before, and 1 if the log shows that it \
          exists; 0 for unknown names and for defaults such as root",
+    FirstSeenNetwork "first_seen.network"
+        "for the source network of a logon or API call: 2 if the site first saw it within the last \
+         hour, 1 if only this host or cloud account did, else 0",
+    FirstSeenAccount "first_seen.account"
+        "like `first_seen.network`, for the account and type of a logon to a host",
+    FirstSeenClient "first_seen.client"
+        "like `first_seen.network`, for the client software of a cloud account",
+    FirstSeenProgram "first_seen.program"
+        "like `first_seen.network`, for a program that was started, also through sudo",
+    FirstSeenParent "first_seen.parent"
+        "like `first_seen.network`, for a program together with its parent",
+    FirstSeenChange "first_seen.change"
+        "like `first_seen.network`, for a new service, task, account or group, or a writing API call",
+    FirstSeenDriver "first_seen.driver"
+        "like `first_seen.network`, for an installed kernel driver",
+    FirstSeenRead "first_seen.read"
+        "like `first_seen.network`, for an API call that only reads",
+    FirstSeenDenied "first_seen.denied"
+        "like `first_seen.network`, for a denied API call or a refused sudo command",
+    FirstSeenTarget "first_seen.target"
+        "like `first_seen.network`, for the target of outgoing RDP or of a failed internal logon",
+    FirstSeenVisitKinds "first_seen.visit_kinds"
+        "how many of network, program, change, denied and target were new to the site during a \
+         visit from a new network; 0 unless this event adds a value that is new to the site",
 }
 
 impl WindowField {

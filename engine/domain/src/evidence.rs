@@ -5,6 +5,9 @@ use crate::{Example, RuleHit, Severity, Text, Verdict};
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
+/// The examples up to which a notable event is kept. The others are for rules and severities.
+const MAX_NOTABLE_EXAMPLES: usize = 32;
+
 /// The rules and severities that the examples of one finding cover so far.
 #[derive(Clone, Debug, Default)]
 pub struct ExampleCoverage {
@@ -51,6 +54,15 @@ impl ExampleCoverage {
         let limit = MAX_FINDING_EXAMPLES - if has_new_rule { 0 } else { MAX_FINDING_RULES };
         if self.examples >= limit {
             return Selection::LimitReached;
+        }
+        self.add(verdict);
+        Selection::Keep
+    }
+
+    /// Like [`Self::select`], for an event that is worth keeping even if its rules are covered.
+    pub fn select_notable(&mut self, verdict: &Verdict) -> Selection {
+        if self.examples >= MAX_NOTABLE_EXAMPLES {
+            return self.select(verdict);
         }
         self.add(verdict);
         Selection::Keep

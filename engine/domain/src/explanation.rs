@@ -84,7 +84,7 @@ pub struct Example {
     /// Feature contributions, largest first.
     pub contributions: Vec<Contribution>,
     pub replay: Replay,
-    /// The fields that context tables added to the event.
+    /// The fields that context tables added to the event, and its first-seen facts.
     #[serde(skip)]
     pub context: BTreeMap<Text, Text>,
 }

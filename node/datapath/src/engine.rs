@@ -30,6 +30,7 @@ use cluster::replication::Replication;
 use cluster::topology::ClusterView;
 use cluster::trace::TraceContext;
 use cluster::transport::Transport;
+use coordination::features::Feature;
 use domain::{EventBatch, SiteId, SourceId, SourceNames, Text};
 use entity_state::LoadedState;
 use load::LoadMeter;
@@ -295,6 +296,8 @@ impl DispatchLoop {
             self.live_until = now + LIVE_PRIORITY;
         }
         self.dispatcher.wait_for_models = now >= self.live_until;
+        self.dispatcher.cross_shard.tracks_known_values =
+            !self.deps.view.lacks(Feature::KnownValues);
         for (batch, global) in merge_by_time(queues, |(batch, _)| batch.merge_time()) {
             self.load.record(site, batch.events.len());
             let batch = self.without_unknown_classes(batch);

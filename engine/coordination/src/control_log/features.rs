@@ -31,7 +31,7 @@ impl FeatureLevel {
     /// The last release that does not advertise its level.
     pub const LEGACY: Self = Self(2);
     /// This build. Raise it with the first new feature after a release.
-    pub const CURRENT: Self = Self(3);
+    pub const CURRENT: Self = Self(4);
 }
 
 impl fmt::Display for FeatureLevel {
@@ -69,6 +69,7 @@ pub enum Feature {
     Tenants,
     EdgeNodes,
     FederatedTraining,
+    KnownValues,
 }
 
 impl Feature {
@@ -97,6 +98,7 @@ impl Feature {
             | Self::FederatedTraining
             | Self::Parsers
             | Self::Incidents => 3,
+            Self::KnownValues => 4,
         })
     }
 
@@ -133,6 +135,7 @@ impl fmt::Display for Feature {
             Self::Tenants => "tenants",
             Self::EdgeNodes => "edge nodes",
             Self::FederatedTraining => "federated training",
+            Self::KnownValues => "first-seen facts",
             Self::ManyUsers => "more than 256 users",
         })
     }

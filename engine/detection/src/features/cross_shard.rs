@@ -7,11 +7,12 @@
 mod attempts;
 mod checkpoint;
 pub(super) mod floods;
+mod known_values;
 mod lateness;
 mod logon_history;
 mod logon_windows;
 mod logons;
-pub(super) mod principals;
+pub(crate) mod principals;
 
 use super::account::{AccountState, SiteNovelty};
 use super::habits::Habits;
@@ -23,6 +24,7 @@ use super::table::{StateTable, Table, TableLosses};
 use super::timelines::{TIMELINES, Timelines, WINDOW_SKEW};
 use super::{processes, rows};
 use crate::domain_logon::DomainLogon;
+use crate::first_seen::Owner;
 use crate::networks::InternalNetworks;
 use crate::window_fields::{WindowField as W, WindowValues};
 pub(super) use attempts::{Attempts, REPORT_FIELDS};
@@ -31,6 +33,7 @@ use domain::entropy::mix64;
 use domain::event::{AuthOutcome, Dns, Flow, Process};
 use domain::{Body, Endpoint, Event, EventBatch, MemoryBudget, SiteId, SourceId};
 use floods::{FloodMeter, WatchedNetwork};
+use known_values::{EntityValues, KnownValues, MAX_LISTS};
 pub(super) use lateness::HOST_FIELDS;
 use lateness::LatenessTracker;
 pub(super) use logon_history::LogonHistory;
@@ -98,6 +101,10 @@ pub struct CrossShardState {
     /// Keyed by vector and target.
     flood_meters: StateTable<FloodMeter>,
     watched_networks: StateTable<WatchedNetwork>,
+    entity_values: StateTable<EntityValues>,
+    site_values: StateTable<KnownValues>,
+    /// Whether to fill those two tables, which older members of a cluster cannot restore.
+    pub tracks_known_values: bool,
     lateness: LatenessTracker,
     /// The tenant that the tables charge new entries to.
     tenant: u8,
@@ -128,6 +135,9 @@ impl CrossShardState {
             host_profiles: StateTable::new(capacity),
             flood_meters: StateTable::new(capacity),
             watched_networks: StateTable::new(capacity),
+            entity_values: StateTable::new(memory.scale(MAX_LISTS)),
+            site_values: StateTable::new(memory.scale(MAX_LISTS)),
+            tracks_known_values: true,
             lateness: LatenessTracker::default(),
             tenant: 0,
         }
@@ -212,12 +222,17 @@ impl CrossShardState {
         }
         self.update_destination(event, is_failed_logon, owner, window);
         self.update_population(event, owner, window);
-        if let Some(process) = event.process() {
-            self.update_process(event, &process, owner, window);
+
+        let process = event.process();
+        if let Some(process) = &process {
+            self.update_process(event, process, owner, window);
+        }
+        if let Some(entity) = Owner::of(event).filter(|_| self.tracks_known_values) {
+            self.update_known_values(event, process.as_ref(), entity, owner, window);
         }
     }
 
-    fn tables(&mut self) -> [&mut dyn Table; 13] {
+    fn tables(&mut self) -> [&mut dyn Table; 15] {
         [
             &mut self.destinations,
             &mut self.accounts,
@@ -232,6 +247,8 @@ impl CrossShardState {
             &mut self.host_profiles,
             &mut self.flood_meters,
             &mut self.watched_networks,
+            &mut self.entity_values,
+            &mut self.site_values,
         ]
     }
 

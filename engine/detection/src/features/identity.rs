@@ -127,8 +127,10 @@ impl Default for IdentityState {
 
 impl IdentityState {
     pub fn within(memory: domain::MemoryBudget) -> Self {
+        let mut windows = CrossShardState::within(memory);
+        windows.tracks_known_values = false;
         Self {
-            windows: CrossShardState::within(memory),
+            windows,
             presences: StateTable::new(memory.scale(MAX_PRESENCES)),
             positions: StateTable::new(MAX_LOGS),
             results: StateTable::new(MAX_RETAINED_RESULTS),

@@ -17,7 +17,7 @@ pub mod source_state;
 pub mod state;
 pub mod table;
 
-mod api_calls;
+pub(crate) mod api_calls;
 mod featurizer;
 #[cfg(test)]
 mod order_tests;

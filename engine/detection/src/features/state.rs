@@ -26,7 +26,7 @@ use serde::de::DeserializeOwned;
 /// another version are rejected, and their entities start cold.
 pub const VERSION: u8 = 1;
 
-/// Maximum size of an unpacked entry. The largest state is about 3,600 bytes.
+/// Maximum size of an unpacked entry. The largest state is about 3,900 bytes.
 const MAX_ENTRY_BYTES: usize = 4_096;
 
 /// Number of entity groups for state that belongs to a node instead of a shard. Groups use the high
@@ -101,11 +101,15 @@ pub enum StateKind {
     FloodMeter = 23,
     /// The period for which a network's flows have been logged.
     WatchedNetwork = 24,
+    /// The networks, programs and other values that a host or cloud account knows.
+    EntityValues = 25,
+    /// A page of the values that a site knows.
+    SiteValues = 26,
 }
 
 impl StateKind {
     /// All kinds, indexed by discriminant.
-    pub const ALL: [Self; 25] = [
+    pub const ALL: [Self; 27] = [
         Self::Source,
         Self::Compact,
         Self::Pair,
@@ -131,6 +135,8 @@ impl StateKind {
         Self::PrincipalWindows,
         Self::FloodMeter,
         Self::WatchedNetwork,
+        Self::EntityValues,
+        Self::SiteValues,
     ];
 
     pub fn from_u8(number: u8) -> Option<Self> {

@@ -14,6 +14,7 @@ use crate::features::state::{
     Checkpointed, Error, StateEntry, StateKind, decode_entry, encode_entry,
 };
 use crate::features::table::StateTable;
+use std::cmp::max_by_key;
 
 impl CrossShardState {
     /// Returns the entries that changed since the last call, each with the groups of the entities
@@ -36,6 +37,8 @@ impl CrossShardState {
         self.host_profiles.take_changed(|id, s| all.push(encode_entry(id, s)));
         self.flood_meters.take_changed(|id, s| all.push(encode_entry(id, s)));
         self.watched_networks.take_changed(|id, s| all.push(encode_entry(id, s)));
+        self.entity_values.take_changed(|id, s| all.push(encode_entry(id, s)));
+        self.site_values.take_changed(|id, s| all.push(encode_entry(id, s)));
         all
     }
 
@@ -85,6 +88,12 @@ impl CrossShardState {
                     *local = remote;
                 }
             }
+            StateKind::EntityValues => merge(&mut self.entity_values, entry, |local, remote| {
+                max_by_key(local, remote, |entity| entity.values.insertions).clone()
+            })?,
+            StateKind::SiteValues => merge(&mut self.site_values, entry, |local, remote| {
+                max_by_key(local, remote, |page| page.insertions).clone()
+            })?,
             StateKind::Site => merge(&mut self.sites, entry, SiteHosts::merged)?,
             StateKind::Prevalence => merge(&mut self.prevalences, entry, Prevalence::merged)?,
             StateKind::HostProfile => merge(&mut self.host_profiles, entry, HostProfile::merged)?,
