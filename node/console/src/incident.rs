@@ -154,6 +154,7 @@ pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
     ];
     let mut right = vec![triage::actions(api, &case, &related), triage::next_steps(&case)];
     right.extend(respond);
+    right.extend(context::first_seen(&evidence));
     right.extend([
         context::involved(&case),
         context::techniques(&case, &evidence),

@@ -4,6 +4,7 @@ use super::{Owner, observations};
 use crate::features::table::{StateTable, Table as _};
 use crate::window_fields::{WindowField, WindowValues};
 use domain::{Event, Example, SiteId, Text, Timestamp};
+use serde::Serialize;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The prefixes of context fields. A number follows, which orders the facts of one example.
@@ -107,7 +108,7 @@ impl VisitFacts {
 }
 
 /// The first-seen facts of some examples, oldest first.
-#[derive(Debug, Default)]
+#[derive(Debug, Default, Serialize)]
 pub struct FirstSeen<'a> {
     pub at_site: Vec<&'a str>,
     /// The values that were known at the site, but not for their host or account.

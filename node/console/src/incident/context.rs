@@ -7,6 +7,7 @@ use crate::widgets::{
     url_encode,
 };
 use admin::query::quote;
+use detection::first_seen::facts::FirstSeen;
 use domain::context::Attribute;
 use domain::technique;
 use domain::terms::TermKind;
@@ -22,6 +23,9 @@ const MAX_NAMES: usize = 8;
 
 /// The findings whose names are listed, most severe first.
 const MAX_NAMED_FINDINGS: usize = 200;
+
+/// The first-seen facts that are listed per scope.
+const MAX_FACTS: usize = 30;
 
 const MAX_RELATED: usize = 8;
 
@@ -87,6 +91,13 @@ pub(super) fn involved(case: &Case<'_>) -> Markup {
         }
     } (context_facts(case)) } };
     panel("involved", "Involved", "", &body)
+}
+
+/// Renders the values that were new, if there were any.
+pub(super) fn first_seen(evidence: &[Evidence<'_>]) -> Option<Markup> {
+    let phrases = FirstSeen::of(evidence.iter().map(|event| event.example)).phrases(MAX_FACTS);
+    let body = html! { div.body { @for phrase in &phrases { p { "New " (visible(phrase)) } } } };
+    (!phrases.is_empty()).then(|| panel("first-seen", "First seen", "", &body))
 }
 
 /// Renders the values that context tables gave the hosts and accounts.

@@ -3,10 +3,14 @@
 use super::t;
 use crate::model::{RunReport, RunState, rank};
 use crate::timeline::{self, TimelineStep};
+use detection::first_seen::facts::FirstSeen;
 use domain::{Finding, FindingId, Incident, Severity, Text};
 use maud::{Markup, html};
 use std::collections::BTreeMap;
 use text::{duration, number, plural, severity_key, time};
+
+/// The first-seen facts that are listed per scope.
+const MAX_FACTS: usize = 30;
 
 /// Maximum attackers, and maximum targets, named on a card. The rest are counted.
 const MAX_NAMED: usize = 6;
@@ -133,6 +137,7 @@ fn card(r: &RunReport, i: &Incident, findings: &BTreeMap<FindingId, &Finding>) -
     let mut ranked: Vec<&Finding> =
         i.findings.iter().filter_map(|id| findings.get(id).copied()).collect();
     rank(&mut ranked);
+    let examples = r.examples.get_all(&i.findings);
     html! {
         article class=(format!("incident {}", severity_key(i.severity))) id=(t(&i.id)) {
             div.head {
@@ -140,6 +145,9 @@ fn card(r: &RunReport, i: &Incident, findings: &BTreeMap<FindingId, &Finding>) -
                 h3 { (t(&i.title)) }
             }
             @for reason in &i.escalations { p { (t(reason)) } }
+            @for phrase in FirstSeen::of(examples.iter()).phrases(MAX_FACTS) {
+                p { "First seen " (t(&phrase)) }
+            }
             p.advice { strong { "Recommended actions" } }
             ol.advice { @for step in i.steps() { li { (step) } } }
             div.cols {
@@ -166,7 +174,7 @@ fn card(r: &RunReport, i: &Incident, findings: &BTreeMap<FindingId, &Finding>) -
                     @else { p.soft { "decided by rules" } }
                 }
             }
-            (steps(&timeline::steps(r.examples.get_all(&i.findings).iter())))
+            (steps(&timeline::steps(examples.iter())))
             p.foot {
                 @for id in &i.techniques { (technique(id)) " " }
                 @for f in ranked.iter().take(MAX_LINKS) {

@@ -5,6 +5,7 @@ use super::{TerminalStyle, time_json};
 use crate::RunReport;
 use crate::evidence::{rule_name, rules_json};
 use crate::timeline::{TimelineStep, steps};
+use detection::first_seen::facts::FirstSeen;
 use domain::evidence::matched_rules;
 use domain::{Example, Incident, Severity};
 use serde_json::{Value, json};
@@ -16,6 +17,9 @@ const MAX_FINDING_IDS: usize = 5;
 
 /// Maximum timeline steps shown. The HTML report has all of them.
 const MAX_STEPS: usize = 8;
+
+/// Maximum first-seen facts shown per scope. JSON has all of them.
+const MAX_FACTS: usize = 12;
 
 const MAX_STEP_CHARS: usize = 160;
 
@@ -92,8 +96,12 @@ fn show_incident(page: &mut TextPage, i: &Incident) {
     }
 }
 
-/// Shows the most severe steps in order of time, then every other rule that matched.
+/// Shows what was new, the most severe steps in order of time, and every other rule that matched.
 fn show_timeline(page: &mut TextPage, examples: &[Example]) {
+    for phrase in FirstSeen::of(examples).phrases(MAX_FACTS) {
+        page.field("new", &visible(&phrase));
+    }
+
     let steps = steps(examples.iter());
     let mut most_severe: Vec<&TimelineStep<'_>> = steps.iter().collect();
     most_severe.sort_by_key(|step| (Reverse(step.severity), step.time));
@@ -139,6 +147,7 @@ pub fn with_timeline_json<'a>(
         json!({ "time": time, "severity": severity, "rule": s.rule, "what": s.summary })
     };
     value["story"] = steps(examples.iter().copied()).iter().map(step).collect();
+    value["first_seen_facts"] = json!(FirstSeen::of(examples.iter().copied()));
     value["matched_rules"] = rules_json(examples);
     value
 }
