@@ -193,3 +193,17 @@ fn new_evidence_overtakes_decisions_in_the_local_state() {
     let grown = detect(break_in(100, "bob", OUTSIDE));
     assert!(grown[0]["id"] == id && grown[0]["contained_at"].is_null(), "{grown}");
 }
+
+#[test]
+fn misuse_of_an_account_on_a_host_stays_in_the_incident_of_that_host() {
+    let cleared = log_cleared("ws1", "2026-01-05T05:00:00Z");
+    let guest_enabled = serde_json::json!({
+        "Channel": "Security", "EventID": 4722, "Computer": "ws1",
+        "TimeCreated": "2026-01-05T05:01:00Z", "SubjectUserName": "kim",
+        "TargetUserName": "Guest", "TargetSid": "S-1-5-21-1-2-3-501",
+    });
+
+    let found = incidents(&format!("{cleared}\n{guest_enabled}\n"));
+
+    assert_eq!(items(&found[0]["findings"]).count(), 2, "{:?}", headlines(&found));
+}

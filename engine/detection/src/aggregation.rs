@@ -298,10 +298,12 @@ pub fn finding_entity(event: &Event, verdict: &Verdict) -> Entity {
 }
 
 /// Returns the account for insider misuse and for its sign-ins to a service, and otherwise the
-/// event's actor.
+/// event's actor. What happens on a host is about that host, whichever account did it.
 fn entity_for_class(event: &Event, class: FindingClass) -> Entity {
     match (&event.user, class) {
-        (Some(user), FindingClass::InsiderMisuse) => Entity::User(user.clone()),
+        (Some(user), FindingClass::InsiderMisuse) if !event.is_host_activity() => {
+            Entity::User(user.clone())
+        }
         (Some(user), _) if is_about_account(event, class) => Entity::User(user.clone()),
         _ => event.actor(),
     }
