@@ -20,6 +20,7 @@ mod evaluate;
 mod evidence;
 mod failover;
 mod finding_forecast;
+mod first_seen;
 mod floods;
 mod forecast;
 mod incident_pages;

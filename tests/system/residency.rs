@@ -6,6 +6,7 @@ use crate::support::http::http_request;
 use crate::support::logs::{log_cleared, sshd};
 use crate::support::nodes::NODE_NAMES;
 use crate::support::queries::items;
+use crate::support::scenarios::logons::{ODD_SESSION_FACTS, OUTSIDE, odd_session, usual_session};
 use crate::support::three_nodes::ThreeNodes;
 use crate::support::wait::until;
 use serde_json::Value;
@@ -30,6 +31,37 @@ fn counts(world: &ThreeNodes, node: &str) -> BTreeMap<String, u64> {
     counts
 }
 
+fn wait_for_checkpoint(world: &ThreeNodes, after: std::time::Instant) {
+    until("the checkpoint has reached the failover region", || {
+        let elapsed = after.elapsed();
+        let status = world.json("region status");
+        let age = status["regions"]["us"]["nodes"]["us-1"]["checkpoint_sent_ms"].as_u64()?;
+        (u128::from(age) < elapsed.as_millis()).then_some(())
+    });
+}
+
+#[test]
+fn known_values_follow_their_site_to_another_region() {
+    let mut world = ThreeNodes::start();
+    std::fs::write(world.dir().join("usual.log"), usual_session(0)).unwrap();
+    std::fs::write(world.dir().join("odd.log"), odd_session(86_400, OUTSIDE)).unwrap();
+    operator(&world, "send usual.log --site us --year 2026");
+    // The first checkpoint to arrive may have been captured before the events.
+    for _ in 0..2 {
+        wait_for_checkpoint(&world, std::time::Instant::now());
+    }
+
+    world.stop("us-1");
+    world.settle();
+    operator(&world, "send odd.log --site us --year 2026");
+    world.settle();
+
+    let incidents = world.json("incidents list");
+    let stranger = items(&incidents).find(|incident| incident["entity"] == "kim").unwrap();
+    let shown = world.json(&format!("incidents show {}", stranger["id"].as_str().unwrap()));
+    assert_eq!(shown["first_seen_facts"]["at_site"], serde_json::json!(ODD_SESSION_FACTS));
+}
+
 #[test]
 fn raw_events_stay_in_their_region() {
     let (world, tap) = ThreeNodes::start_tapped();
@@ -43,11 +75,7 @@ fn raw_events_stay_in_their_region() {
     let sent_at = std::time::Instant::now();
     world.settle();
     assert!(NODE_NAMES.iter().all(|node| counts(&world, node).contains_key("10.0.9.66")));
-    until("the checkpoint has reached the failover region", || {
-        let status = world.json("region status");
-        let age = status["regions"]["us"]["nodes"]["us-1"]["checkpoint_sent_ms"].as_u64()?;
-        (u128::from(age) < sent_at.elapsed().as_millis()).then_some(())
-    });
+    wait_for_checkpoint(&world, sent_at);
 
     assert!(tap.count("flowmark", |_, to| to == "us-1") >= 2_900, "the tap sees the events");
     assert_eq!(tap.count("flowmark", |_, to| to != "us-1" && to != "me"), 0);

@@ -276,8 +276,13 @@ pub fn is_expired(finding: &Finding, now: Timestamp) -> bool {
 /// rule hit, the class is insider misuse or anomaly, depending on the voters.
 pub fn classify(verdict: &Verdict) -> (FindingClass, Option<Text>) {
     let class_of = |hit: &RuleHit| hit.technique.as_deref().and_then(FindingClass::from_technique);
-    let rank =
-        |hit: &&RuleHit| (hit.severity >= Severity::Medium, class_of(hit).is_some(), hit.severity);
+    let rank = |hit: &&RuleHit| {
+        let class = class_of(hit);
+        let is_decisive = hit.severity >= Severity::Medium;
+        // Among Low rules, what was done says more than that a valid account did it.
+        let is_specific = is_decisive || class != Some(FindingClass::InsiderMisuse);
+        (is_decisive, class.is_some(), hit.severity, is_specific)
+    };
     let hit = floods::hit(verdict).or_else(|| verdict.rules.iter().max_by_key(rank));
     let by_users = |vote: &Vote| vote.detector == DetectorKind::Users && vote.ballot.is_flagged();
     let class = match hit {

@@ -40,3 +40,25 @@ pub fn guesses(start: i64, user: &str, from: &str) -> String {
 pub fn break_in(start: i64, user: &str, from: &str) -> String {
     guesses(start, user, from) + &accepted(start + 70, user, from)
 }
+
+/// Returns a command that kim ran with sudo.
+pub fn sudo(secs: i64, command: &str) -> String {
+    line(secs, "sudo", &format!("kim : TTY=pts/0 ; PWD=/srv ; USER=root ; COMMAND={command}"))
+}
+
+/// Returns a session in which kim works as on any day.
+pub fn usual_session(start: i64) -> String {
+    accepted(start, "kim", "203.0.113.5") + &sudo(start + 10, "/usr/bin/uptime")
+}
+
+/// Returns a session with a refused command, a usual one and an unknown one.
+pub fn odd_session(start: i64, from: &str) -> String {
+    accepted(start, "kim", from)
+        + &sudo(start + 10, "/usr/bin/stat").replace("TTY=", "command not allowed ; TTY=")
+        + &sudo(start + 20, "/usr/bin/uptime")
+        + &sudo(start + 30, "/opt/tool --password hunter2")
+}
+
+/// The first-seen facts of an [`odd_session`] from [`OUTSIDE`].
+pub const ODD_SESSION_FACTS: [&str; 3] =
+    ["network 198.51.0.0/16", "refused sudo /usr/bin/stat", "program /opt/tool"];

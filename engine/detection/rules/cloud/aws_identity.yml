@@ -608,8 +608,10 @@ detection:
     eventName: ConsoleLogin
     userIdentity.type: Root
     responseElements.ConsoleLogin: Success
-    window.auth.new_source_for_user: 1
-  condition: selection
+  unfamiliar:
+    - window.auth.new_source_for_user: 1
+    - window.first_seen.network: 2 # root rarely signs in often enough to have a baseline
+  condition: selection and unfamiliar
 falsepositives:
   - An owner who travels, or whose address changed
 level: medium

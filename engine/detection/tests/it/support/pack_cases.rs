@@ -42,6 +42,14 @@ fn discovery_response(values: &[(W, f32)]) -> Case {
     (e, window(values))
 }
 
+fn stranger(product: &str) -> Case {
+    let mut step = event(product, "", 0, Body::Generic);
+    if product == "aws" {
+        step.extra.push(("api.operation".into(), "CreateQueue".into()));
+    }
+    (step, window(&[(W::FirstSeenVisitKinds, 3.0)]))
+}
+
 fn upload(bytes: u64, values: &[(W, f32)]) -> Case {
     let big = Flow { orig_bytes: Some(bytes), ..tcp(ConnState::SF) };
     (flow(0, "192.168.1.9", "198.51.100.7", 443, big), window(values))
@@ -388,6 +396,9 @@ fn accounts() -> BTreeMap<&'static str, Case> {
         ("Lateral movement: account logs on to many new hosts", auth_case(Success, &many)),
         ("Repeated logons that deviate from the account's baseline", auth_case(Success, &[risk])),
         ("First logon from a country", auth_case(Success, &[(W::AuthNewCountryForUser, 1.0)])),
+        ("First-time Linux activity from a new network", stranger("linux")),
+        ("First-time Windows activity from a new network", stranger("windows")),
+        ("First-time API activity from a new network", stranger("aws")),
         ("Impossible travel", auth_case(Success, &[journey])),
         ("Logon to a new host at an unusual hour", auth_case(Success, &odd)),
         (
