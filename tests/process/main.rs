@@ -33,6 +33,7 @@ mod limits;
 mod logons;
 mod memory;
 mod networks;
+mod ordinary_activity;
 mod ordinary_days;
 mod packets;
 mod parallel_decoding;

@@ -60,6 +60,10 @@ const RECOVERED: u64 = 0x7265_636f;
 /// The key of the site, which has one entry per timeline.
 const SITE: u64 = 0;
 
+/// The key of the site's hosts as logons show them. They have names there and addresses in network
+/// logs, so one set would count each host twice.
+const LOGON_SITE: u64 = 0x6c6f_676f_6e73;
+
 const DESTINATIONS: Timelines<DestinationState> =
     Timelines { time: |it| it.sources.started_at(), skew: WINDOW_SKEW };
 
@@ -130,7 +134,7 @@ impl CrossShardState {
             logon_histories: StateTable::new(capacity),
             principals: StateTable::new(principals),
             principal_windows: StateTable::new(principals),
-            sites: StateTable::new(MAX_SITES * TIMELINES),
+            sites: StateTable::new(2 * MAX_SITES * TIMELINES),
             prevalences: StateTable::new(capacity),
             host_profiles: StateTable::new(capacity),
             flood_meters: StateTable::new(capacity),
@@ -273,12 +277,21 @@ impl CrossShardState {
     /// Returns the site at the time of `event`, after adding `host` to it.
     fn site(&mut self, host: Option<u64>, owner: u64, event: &Event) -> SiteHosts {
         let Some(host) = host else {
-            let site = SiteHosts::TIMELINES.get(&mut self.sites, SITE, event);
-            return site.copied().unwrap_or_default();
+            let mut get = |key| SiteHosts::TIMELINES.get(&mut self.sites, key, event).copied();
+            return get(SITE).or_else(|| get(LOGON_SITE)).unwrap_or_default();
         };
         let site = SiteHosts::TIMELINES.touch(&mut self.sites, (SITE, owner), event);
         site.add(host, event.time);
         *site
+    }
+
+    /// Adds the destination of a logon, and returns the larger of the two views of the site.
+    fn logon_site(&mut self, host: Option<u64>, owner: u64, event: &Event) -> SiteHosts {
+        let by_network = self.site(None, owner, event);
+        let Some(host) = host else { return by_network };
+        let by_logons = SiteHosts::TIMELINES.touch(&mut self.sites, (LOGON_SITE, owner), event);
+        by_logons.add(host, event.time);
+        if by_network.size() > by_logons.size() { by_network } else { *by_logons }
     }
 
     /// Updates the population statistics and sets the fields that compare a host with its baseline.

@@ -152,7 +152,7 @@ impl CrossShardState {
         if event.is_src_internal() || self.host_profiles.contains(from) {
             let to = event.dst.as_ref().map(|dst| dst.host.hash64());
             // Without a network sensor, hosts are discovered through logons.
-            let site = self.site(to, owner, event);
+            let site = self.logon_site(to, owner, event);
             self.host_profile(from, owner, event).record_logon(account, to, event.time, &site);
         }
     }

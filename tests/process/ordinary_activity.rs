@@ -1,0 +1,54 @@
+//! Tests that ordinary activity stays below medium severity, while attacks that resemble it do not.
+
+use crate::support::command::json;
+use crate::support::conn::HEADER;
+use crate::support::queries::items;
+use crate::support::scenarios::logons::{accepted, repeat};
+
+const HOUR: i64 = 3_600;
+
+/// The start of 5 January 2026, from which the syslog lines count.
+const START: i64 = 1_767_571_200;
+
+/// Returns the titles of the incidents with at least this severity ID.
+fn titles(logs: &[&str], min_severity: u64) -> Vec<String> {
+    let temp = tempfile::tempdir().unwrap();
+    for (number, log) in logs.iter().enumerate() {
+        std::fs::write(temp.path().join(format!("{number}.log")), log).unwrap();
+    }
+    let summary = json(temp.path(), &["detect", ".", "--no-state", "--json", "--year", "2026"]);
+    items(&summary["incidents"])
+        .filter(|incident| incident["severity_id"].as_u64() >= Some(min_severity))
+        .map(|incident| incident["title"].as_str().unwrap().to_owned())
+        .collect()
+}
+
+fn alarms(logs: &[&str]) -> Vec<String> {
+    titles(logs, 3)
+}
+
+const NONE: [&str; 0] = [];
+
+#[test]
+fn software_stays_popular_when_logons_name_the_same_hosts() {
+    let flow = |secs: i64, host: i64, to: &str| {
+        format!(
+            "{}.0\tC{secs}\t10.0.1.{host}\t50000\t{to}\t443\ttcp\tssl\t\
+             1.0\t900\t9000\tSF\t8\t1220\t12\t9480\n",
+            START + secs
+        )
+    };
+    let flows = |installations: i64| {
+        let check_ins = |round: i64| {
+            repeat(installations, |host| flow(HOUR + round * 600 + host, host + 1, "203.0.113.80"))
+        };
+        HEADER.to_owned() + &repeat(50, |n| flow(n, n + 1, "10.0.0.2")) + &repeat(30, check_ins)
+    };
+    let logons = repeat(50, |n| {
+        accepted(n, &format!("user{n}"), &format!("10.0.1.{}", n + 1))
+            .replace("web1", &format!("ws{n}"))
+    });
+
+    assert_eq!(alarms(&[&flows(7), &logons]), NONE);
+    assert_eq!(alarms(&[&flows(1), &logons]).len(), 1);
+}
