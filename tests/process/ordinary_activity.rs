@@ -52,3 +52,15 @@ fn software_stays_popular_when_logons_name_the_same_hosts() {
     assert_eq!(alarms(&[&flows(7), &logons]), NONE);
     assert_eq!(alarms(&[&flows(1), &logons]).len(), 1);
 }
+
+#[test]
+fn night_work_is_reported_only_on_a_host_that_is_unusual_too() {
+    let by_day = |n: i64| accepted((n / 20 * 24 + 12) * HOUR + n % 20 * 300, "kim", "10.0.1.5");
+    let by_night = |n: i64| accepted((19 * 24 + 18 + 3 * n) * HOUR, "kim", "10.0.1.5");
+    let elsewhere = by_night(0).replace("web1", "db1");
+    let help_desk = repeat(100, |n| by_day(4 * n).replace("web1", &format!("ws{n}")));
+
+    assert_eq!(alarms(&[&(repeat(400, by_day) + &repeat(4, by_night))]), NONE);
+    assert_eq!(alarms(&[&(help_desk + &elsewhere)]), NONE);
+    assert_eq!(alarms(&[&(repeat(400, by_day) + &elsewhere)]).len(), 1);
+}

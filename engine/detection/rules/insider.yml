@@ -21,6 +21,7 @@ detection:
     status: success
     window.auth.hour_rarity|gte: 5
     window.auth.new_host_for_user|gte: 1
+    window.auth.account_risk|gte: 4 # for a help desk, a new host adds almost nothing
   condition: selection
 falsepositives:
   - On-call work and travel

@@ -93,7 +93,7 @@ window_fields! {
          source, destination and port",
     AuthAccountRisk "auth.account_risk"
         "the risk accumulated from the account's logons, including this one, with a half-life of \
-         one day. It is 0 if this logon adds no risk",
+         one day. It is 0 if this logon adds no risk, and at most 3 if only its hour is unusual",
     AuthTravelSpeed "auth.travel_speed"
         "travel speed in km/h needed to get here from the account's previous logon, or 0 if a \
          location is unknown",

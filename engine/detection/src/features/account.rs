@@ -27,8 +27,8 @@ const RISK_HALF_LIFE: f64 = 86_400.0;
 /// eighth of a day (three bits), so accounts that are always active stay well below this.
 pub const HOUR_BITS: f32 = 4.0;
 
-/// The most risk that one unusual hour adds. However regular an account is, one night logon from
-/// its usual address is not misuse.
+/// The most risk that one unusual hour adds, and that a logon reports if nothing else is unusual
+/// about it. However regular an account is, working at night from its usual address is not misuse.
 const MAX_HOUR_RISK: f32 = 3.0;
 
 /// Speed in km/h above which travel is impossible, even by airliner.
@@ -294,6 +294,7 @@ impl AccountState {
         window: &mut WindowValues,
     ) {
         if auth.activity == AuthActivity::Logon {
+            let places = self.place_counts();
             let evidence = if is_local(event) {
                 // The host must become known, because PAM logs this logon again without a source.
                 self.logon_evidence(event, site, &mut WindowValues::default());
@@ -304,13 +305,21 @@ impl AccountState {
             self.risk = (self.risk(event.time) + evidence).max(0.0);
             self.risk_at = event.time;
             if evidence > 0.0 {
-                window.set(W::AuthAccountRisk, self.risk);
+                let is_usual_place = places == self.place_counts()
+                    && window.get(W::AuthTravelSpeed) <= MAX_TRAVEL_SPEED;
+                let risk = if is_usual_place { self.risk.min(MAX_HOUR_RISK) } else { self.risk };
+                window.set(W::AuthAccountRisk, risk);
             }
             self.record_visit(event, site);
         }
         self.logons = self.logons.saturating_add(1);
         let hour = hour_of_day(event.time);
         self.by_hour[hour] = self.by_hour[hour].saturating_add(1);
+    }
+
+    /// Returns the numbers of known hosts and of known sources.
+    const fn place_counts(&self) -> (u32, u32) {
+        (self.known_hosts.count, self.known_sources.count)
     }
 
     /// Returns a logon's evidence against the account, in nats beyond ln 2.
@@ -320,7 +329,8 @@ impl AccountState {
         site: &mut SiteNovelty,
         window: &mut WindowValues,
     ) -> f32 {
-        let (mut evidence, known) = (0.0, (self.known_hosts.count, self.known_sources.count));
+        let mut evidence = 0.0;
+        let places = self.place_counts();
         let has_baseline = self.logons >= MIN_BASELINE_LOGONS;
         if let Some(host) = &event.dst {
             let (new, added) = self.known_hosts.add(host.host.hash64(), self.visits, site);
@@ -333,7 +343,7 @@ impl AccountState {
             evidence += added;
         }
         let is_left_open = event.origin.product == "windows"
-            && known == (self.known_hosts.count, self.known_sources.count)
+            && places == self.place_counts()
             && event.time.since(self.last_visit.1) <= POLICY_REFRESH_SECONDS;
         // Count each hour once, so that a burst of sessions is one visit.
         if event.time.hour() != self.last_hour && !is_left_open {

@@ -400,7 +400,10 @@ fn accounts() -> BTreeMap<&'static str, Case> {
         ("First-time Windows activity from a new network", stranger("windows")),
         ("First-time API activity from a new network", stranger("aws")),
         ("Impossible travel", auth_case(Success, &[journey])),
-        ("Logon to a new host at an unusual hour", auth_case(Success, &odd)),
+        (
+            "Logon to a new host at an unusual hour",
+            auth_case(Success, &[odd[0], odd[1], (W::AuthAccountRisk, 5.0)]),
+        ),
         (
             "Logon to a new host at an unusual hour with a large data transfer",
             auth_case(Success, &[odd[0], odd[1], (W::SrcBytesOut1h, 3e8)]),
