@@ -3,7 +3,7 @@
 use crate::support::command::json;
 use crate::support::conn::HEADER;
 use crate::support::queries::items;
-use crate::support::scenarios::logons::{accepted, repeat};
+use crate::support::scenarios::logons::{OUTSIDE, accepted, failed, repeat};
 
 const HOUR: i64 = 3_600;
 
@@ -63,4 +63,27 @@ fn night_work_is_reported_only_on_a_host_that_is_unusual_too() {
     assert_eq!(alarms(&[&(repeat(400, by_day) + &repeat(4, by_night))]), NONE);
     assert_eq!(alarms(&[&(help_desk + &elsewhere)]), NONE);
     assert_eq!(alarms(&[&(repeat(400, by_day) + &elsewhere)]).len(), 1);
+}
+
+#[test]
+fn old_password_is_low_only_for_the_user_of_the_device_and_at_a_slow_pace() {
+    let retries = |user: &str, pause: i64| {
+        accepted(0, "kim", "10.0.1.5")
+            + &repeat(150, |n| failed(HOUR + n * pause, user, "10.0.1.5"))
+            + &accepted(HOUR + 150 * pause, user, "10.0.1.5")
+    };
+
+    assert_eq!(alarms(&[&retries("kim", 30)]), NONE);
+    assert_eq!(titles(&[&retries("kim", 30)], 2).len(), 1);
+    assert_eq!(alarms(&[&retries("bob", 30)]), ["Attacker logged on as bob from 10.0.1.5"]);
+    assert_eq!(alarms(&[&retries("kim", 1)]), ["Attacker logged on as kim from 10.0.1.5"]);
+}
+
+#[test]
+fn forgotten_password_is_no_break_in_where_the_account_was_in_use() {
+    let attempts = repeat(12, |n| failed(HOUR + n * 20, "kim", OUTSIDE))
+        + &accepted(HOUR + 300, "kim", OUTSIDE);
+
+    assert_eq!(alarms(&[&(accepted(0, "kim", OUTSIDE) + &attempts)]), NONE);
+    assert_eq!(alarms(&[&attempts]).len(), 1);
 }

@@ -28,6 +28,11 @@ detection:
     window.auth.success_ratio_src_10m|gte: 0.4
   filter_scanner: # reported by its own rule
     window.src.role: 10
+  filter_old_password: # reported by its own rule
+    user|exists: true
+    src_internal: true
+    window.auth.recovered_ratio_src_1d|gte: 1
+    window.auth.logged_on_users_src_1d|lte: 3
   condition: 1 of selection_* and not 1 of filter_*
 falsepositives:
   - A service with an expired password
@@ -113,7 +118,12 @@ detection:
     window.auth.failures_user_10m|gte: 15
   filter_scanner: # reported by its own rule
     window.src.role: 10
-  condition: selection and not filter_scanner
+  filter_old_password: # reported by its own rule
+    user|exists: true
+    src_internal: true
+    window.auth.recovered_ratio_src_1d|gte: 1
+    window.auth.logged_on_users_src_1d|lte: 3
+  condition: selection and not 1 of filter_*
 falsepositives:
   - Devices that still use the account's previous password
 level: medium
@@ -138,7 +148,9 @@ detection:
   selection:
     status: failure
     window.auth.failed_sources_dst_10m|gte: 8
-  condition: selection
+  filter_owner: # a user who mistypes during the attack
+    window.auth.recovered_ratio_src_1d|gte: 1
+  condition: selection and not filter_owner
 falsepositives:
   - A directory outage behind a busy service
 level: medium
@@ -209,7 +221,12 @@ detection:
     window.auth.recovered_ratio_src_1d|lt: 0.4
   filter_people: # several users behind one host who mistype passwords
     window.auth.success_ratio_src_10m|gte: 0.4
-  condition: (1 of selection_* or other_account) and not filter_people
+  filter_own_device: # the account was already in use there, and the pace is not that of a tool
+    window.auth.recovered_ratio_src_1d|gte: 1
+    window.auth.failures_before_logon: 0
+    window.auth.logged_on_users_src_1d|lte: 3
+    window.auth.failures_src_10m|lt: 60
+  condition: (1 of selection_* or other_account) and not 1 of filter_*
 falsepositives:
   - A user who eventually remembered the password
 level: critical

@@ -34,7 +34,14 @@ detection:
   account_inside:
     status: failure
     window.auth.failures_pair_1d|gte: 100
-  condition: (1 of selection_* and not filter_people or 1 of account_*) and not filter_scanner
+  filter_old_password: # reported by its own rule
+    user|exists: true
+    src_internal: true
+    window.auth.recovered_ratio_src_1d|gte: 1
+    window.auth.logged_on_users_src_1d|lte: 3
+  condition: >-
+    (1 of selection_* and not filter_people or 1 of account_*)
+    and not filter_scanner and not filter_old_password
 falsepositives:
   - A device or job that retries an expired password
 level: medium
@@ -386,3 +393,31 @@ detection:
 falsepositives:
   - A device whose expired password was finally updated
 level: critical
+---
+title: Device keeps failing with its own user's account
+id: 5e2a9d74-81c3-4f60-b7a5-3c9d0e6f1b28
+status: test
+description: >
+  An internal device failed at least 15 times for an account that has logged on from it before. This
+  is usually a mail client or a job with an old password. Fast guessing is still reported as High.
+references:
+  - T1110.001
+author: Watchfire
+date: 2026-12-31
+tags:
+  - attack.credential-access
+  - attack.t1110.001
+logsource:
+  product: watchfire
+  category: authentication
+detection:
+  selection:
+    status: failure
+    src_internal: true
+    window.auth.failures_pair_1d|gte: 15
+    window.auth.recovered_ratio_src_1d|gte: 1
+    window.auth.logged_on_users_src_1d|lte: 3
+  condition: selection
+falsepositives:
+  - A stored password that was not updated
+level: low

@@ -219,6 +219,8 @@ window_fields! {
     FirstSeenVisitKinds "first_seen.visit_kinds"
         "how many of network, program, change, denied and target were new to the site during a \
          visit from a new network; 0 unless this event adds a value that is new to the site",
+    AuthLoggedOnUsersSrc1d "auth.logged_on_users_src_1d"
+        "distinct accounts that logged on from the source in a day, before this event",
 }
 
 impl WindowField {

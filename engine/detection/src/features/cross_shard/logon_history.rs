@@ -129,7 +129,7 @@ impl LogonHistory {
         [&self.days.now, &self.days.before].iter().any(|day| day.succeeded.may_contain(member))
     }
 
-    fn succeeded(&self) -> f32 {
+    pub(super) fn succeeded(&self) -> f32 {
         self.days.now.succeeded.union_estimate(&self.days.before.succeeded).round()
     }
 

@@ -79,6 +79,12 @@ impl CrossShardState {
         window: &mut WindowValues,
     ) {
         let Some(user) = &event.user else { return };
+        if let Some(src) = &event.src {
+            let network = mix64(network_hash(event, src));
+            let history = LogonHistory::TIMELINES.get(&mut self.logon_histories, network, event);
+            window.set(W::AuthLoggedOnUsersSrc1d, history.map_or(0.0, |known| known.succeeded()));
+        }
+
         let key = hash_bytes(user.as_bytes());
         ACCOUNTS
             .touch(&mut self.accounts, (key, owner), event)

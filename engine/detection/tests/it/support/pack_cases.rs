@@ -64,6 +64,13 @@ pub fn auth_case(outcome: AuthOutcome, values: &[(W, f32)]) -> Case {
     (e, window(values))
 }
 
+fn old_password() -> Case {
+    let values = [(W::AuthFailuresPair1d, 40.0), (W::AuthRecoveredRatioSrc1d, 1.0)];
+    let (mut event, window) = auth_case(AuthOutcome::Failure, &values);
+    event.src = endpoint("192.168.1.9", 50_000);
+    (event, window)
+}
+
 fn dns_case(query: &str, qtype: &str, rcode: &str, values: &[(W, f32)]) -> Case {
     let dns = Dns {
         query: Some(query.into()),
@@ -399,6 +406,7 @@ fn accounts() -> BTreeMap<&'static str, Case> {
         ("First-time Linux activity from a new network", stranger("linux")),
         ("First-time Windows activity from a new network", stranger("windows")),
         ("First-time API activity from a new network", stranger("aws")),
+        ("Device keeps failing with its own user's account", old_password()),
         ("Impossible travel", auth_case(Success, &[journey])),
         (
             "Logon to a new host at an unusual hour",
