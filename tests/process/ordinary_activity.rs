@@ -87,3 +87,23 @@ fn forgotten_password_is_no_break_in_where_the_account_was_in_use() {
     assert_eq!(alarms(&[&(accepted(0, "kim", OUTSIDE) + &attempts)]), NONE);
     assert_eq!(alarms(&[&attempts]).len(), 1);
 }
+
+#[test]
+fn bits_transfer_is_quiet_only_within_the_domain_of_its_host() {
+    for (urls, is_reported) in [
+        ("http://files.corp.example/a", false),
+        ("http://files.corp.example.evil.example/a", true),
+        ("http://evil.example#.corp.example/a", true),
+        ("http://evilcorp.example/a", true),
+        ("http://files.corp.example/a b http://evil.example/a", true),
+    ] {
+        let record = serde_json::json!({
+            "Channel": "Microsoft-Windows-Sysmon/Operational", "EventID": 1,
+            "Computer": "ws1.corp.example", "TimeCreated": "2026-01-05T05:00:00Z",
+            "Image": r"C:\Windows\System32\bitsadmin.exe",
+            "CommandLine": format!("bitsadmin /transfer job {urls} logo.png"),
+        });
+
+        assert_eq!(!titles(&[&format!("{record}\n")], 2).is_empty(), is_reported, "{urls}");
+    }
+}

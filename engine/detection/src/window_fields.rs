@@ -221,6 +221,8 @@ window_fields! {
          visit from a new network; 0 unless this event adds a value that is new to the site",
     AuthLoggedOnUsersSrc1d "auth.logged_on_users_src_1d"
         "distinct accounts that logged on from the source in a day, before this event",
+    ProcessInternalUrls "process.internal_urls"
+        "1 if the command line has URLs, and all name servers in the host's own DNS domain",
 }
 
 impl WindowField {

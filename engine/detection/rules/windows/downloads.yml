@@ -142,7 +142,9 @@ detection:
     CommandLine|contains|all:
       - Start-BitsTransfer
       - http
-  condition: 1 of option_*
+  filter_intranet:
+    window.process.internal_urls: 1
+  condition: 1 of option_* and not filter_intranet
 falsepositives:
   - Deployment scripts
 level: low

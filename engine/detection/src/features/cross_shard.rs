@@ -342,6 +342,11 @@ impl CrossShardState {
         let prevalence = self.prevalence_mut(mix64(program ^ ANY_PROGRAM), owner, event);
         prevalence.add(host, event.time);
         window.set(W::ProcessFollowers, prevalence.share_of(all));
+
+        if let Some(Endpoint { host: domain::Host::Name(name), .. }) = &event.dst {
+            let is_internal = processes::has_only_internal_urls(process.command_line, name);
+            window.set(W::ProcessInternalUrls, is_internal.into());
+        }
     }
 
     fn update_flow(

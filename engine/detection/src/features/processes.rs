@@ -38,6 +38,25 @@ pub(super) fn program_hash(process: &Process<'_>) -> u64 {
     hash_bytes(file_name(process.program).to_ascii_lowercase().as_bytes())
 }
 
+/// Returns whether `command` has URLs, all of which name servers in the DNS domain of `host`.
+pub(super) fn has_only_internal_urls(command: &str, host: &str) -> bool {
+    if !command.contains("://") {
+        return false;
+    }
+    let Some(domain) = host.find('.').map(|dot| host[dot..].to_ascii_lowercase()) else {
+        return false;
+    };
+    // Anything but a plain name, such as credentials or a shell's quoting, may hide another server.
+    let is_plain = |byte: u8| byte.is_ascii_alphanumeric() || matches!(byte, b'.' | b'-');
+    let is_internal = |url: &str| {
+        let server = url.split_once('/').map_or("", |(server, _)| server);
+        server.bytes().all(is_plain) && server.to_ascii_lowercase().ends_with(&domain)
+    };
+
+    let is_top_level = !domain[1..].contains('.');
+    !is_top_level && command.split("://").skip(1).all(is_internal)
+}
+
 /// Returns a program's directory, with user names and numeric or generated components masked.
 fn normalized_dir(path: &str) -> String {
     let lower = path.to_ascii_lowercase().replace('\\', "/");
