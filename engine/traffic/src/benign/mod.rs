@@ -173,6 +173,9 @@ impl Planner<'_> {
             let from = external_address(&mut own);
             check(Client::new(own, from, true), website, 180.0);
         }
+        let lookups = servers::ReverseLookups { client: client_on(Role::Web, "visitors") };
+        let night = crate::calendar::at(crate::calendar::day(scenario.start) + 1, 2.5);
+        self.planned.push((night, Box::new(lookups)));
         if scenario.scanner {
             let client = client_on(Role::Scanner, "holes");
             self.add(&mut rng, 600.0, servers::VulnerabilityScanner { client, probe: 0 });

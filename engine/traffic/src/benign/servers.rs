@@ -225,3 +225,27 @@ impl Behaviour for VulnerabilityScanner {
         Some(now.plus_secs(self.client.rng.exponential(0.2)))
     }
 }
+
+/// A nightly report that looks up the names of a web server's visitors. Many have none.
+pub(super) struct ReverseLookups {
+    pub client: Client,
+}
+
+impl Behaviour for ReverseLookups {
+    fn wake(&mut self, now: Timestamp, net: &mut Network) -> Option<Timestamp> {
+        let client = &mut self.client;
+        let mut at = now;
+        for _ in 0..between(&mut client.rng, 100, 400) {
+            let [host, network] = [254, 256].map(|bound| client.rng.below(bound));
+            let name = format!("{host}.{network}.18.198.in-addr.arpa");
+            let answer = if client.rng.chance(0.6) {
+                (RCode::NoError, vec![format!("host-{network}-{host}.isp.example").into()], 3_600.0)
+            } else {
+                (RCode::NxDomain, Vec::new(), 0.0)
+            };
+            let rtt = client.resolver_rtt(net) + lognormal(&mut client.rng, 0.08, 0.6);
+            at = client.dns(net, at, (name.into(), QType::Ptr), answer, rtt);
+        }
+        Some(now.plus_secs(86_400.0))
+    }
+}

@@ -229,8 +229,20 @@ pub(super) fn raw_event(
     };
     for pair in words.next().unwrap_or_default().split("; ") {
         if let Some((name, value)) = pair.split_once('=') {
-            data.push((name, runner.expand(value)));
+            let value = runner.expand(value);
+            match data.iter_mut().find(|(known, _)| *known == name && name.starts_with("Subject")) {
+                Some((_, default)) => *default = value,
+                None => data.push((name, value)),
+            }
         }
+    }
+
+    // Windows names the client of a remote logon and of every access to a share.
+    let has_client = data.iter().any(|(name, _)| *name == "IpAddress");
+    if let Some(client) =
+        runner.from.as_ref().filter(|_| matches!(id, 4625 | 5140 | 5145) && !has_client)
+    {
+        data.push(("IpAddress", client.addr.to_string()));
     }
     if channel == "sysmon" { runner.sysmon(id, data) } else { runner.log(channel, id, data) }
 }
