@@ -74,10 +74,11 @@ pub fn summarize(event: &Event, lineage: &Lineage) -> String {
         Body::Dns(d) => format!("query {} {}: {}", text(&d.qtype), text(&d.query), text(&d.rcode)),
         Body::Tls(t) => format!("TLS to {}", text(&t.server_name)),
         Body::Authentication(a) => format!(
-            "{}logon {} as {}",
+            "{}logon {} as {}{}",
             a.service.as_ref().map_or_else(String::new, |service| format!("{service} ")),
             a.outcome.name(),
-            event.user.as_deref().unwrap_or("?")
+            event.user.as_deref().unwrap_or("?"),
+            sudo_command(event).unwrap_or_default()
         ),
         Body::Finding(f) => format!("alert: {}", f.name),
         Body::File(f) => format!("file {} ({})", text(&f.name), text(&f.mime)),
@@ -94,6 +95,12 @@ pub fn summarize(event: &Event, lineage: &Lineage) -> String {
         (Some(_), None) => format!("{}: {action}", side(&event.src)),
         _ => format!("{} -> {} {action}", side(&event.src), side(&event.dst)),
     }
+}
+
+/// Returns the command that sudo was asked to run, as the end of a summary.
+fn sudo_command(event: &Event) -> Option<String> {
+    let command = event.extra("COMMAND")?.as_str()?;
+    Some(format!(": {}", abbreviate(command, MAX_COMMAND_CHARS)))
 }
 
 /// Summarizes an API call: `ann called DeleteBucket from 203.0.113.9 on logs (aws s3, eu-west-1)`.
