@@ -308,8 +308,15 @@ fn intrusion_title(source: &Entity, findings: &[&Finding], filings: &Filings) ->
     let mut actions = findings.to_vec();
     actions
         .retain(|finding| !matches!(finding.class, FindingClass::Scan | FindingClass::BruteForce));
-    let activity = worst_activity(if actions.is_empty() { findings } else { &actions }, filings);
-    format!("{} logged on as {}: {activity}", shorten(source), shorten(&account))
+    let actions = if actions.is_empty() { findings } else { &actions };
+
+    let logon = format!("{} logged on as {}", shorten(source), shorten(&account));
+    let title = format!("{logon}: {}", worst_activity(actions, filings));
+    if fits(&title) {
+        title
+    } else {
+        with_detail(logon, &format!(": {}", primary_finding(actions).name()))
+    }
 }
 
 /// Returns the title for password guessing that succeeded, if the findings show any.
