@@ -29,10 +29,8 @@ detection:
   filter_scanner: # reported by its own rule
     window.src.role: 10
   filter_old_password: # reported by its own rule
-    user|exists: true
     src_internal: true
-    window.auth.recovered_ratio_src_1d|gte: 1
-    window.auth.logged_on_users_src_1d|lte: 3
+    window.auth.own_device: 1
   condition: 1 of selection_* and not 1 of filter_*
 falsepositives:
   - A service with an expired password
@@ -119,10 +117,8 @@ detection:
   filter_scanner: # reported by its own rule
     window.src.role: 10
   filter_old_password: # reported by its own rule
-    user|exists: true
     src_internal: true
-    window.auth.recovered_ratio_src_1d|gte: 1
-    window.auth.logged_on_users_src_1d|lte: 3
+    window.auth.own_device: 1
   condition: selection and not 1 of filter_*
 falsepositives:
   - Devices that still use the account's previous password
@@ -222,9 +218,7 @@ detection:
   filter_people: # several users behind one host who mistype passwords
     window.auth.success_ratio_src_10m|gte: 0.4
   filter_own_device: # the account was already in use there, and the pace is not that of a tool
-    window.auth.recovered_ratio_src_1d|gte: 1
-    window.auth.failures_before_logon: 0
-    window.auth.logged_on_users_src_1d|lte: 3
+    window.auth.own_device: 1
     window.auth.failures_src_10m|lt: 60
   condition: (1 of selection_* or other_account) and not 1 of filter_*
 falsepositives:

@@ -35,10 +35,8 @@ detection:
     status: failure
     window.auth.failures_pair_1d|gte: 100
   filter_old_password: # reported by its own rule
-    user|exists: true
     src_internal: true
-    window.auth.recovered_ratio_src_1d|gte: 1
-    window.auth.logged_on_users_src_1d|lte: 3
+    window.auth.own_device: 1
   condition: >-
     (1 of selection_* and not filter_people or 1 of account_*)
     and not filter_scanner and not filter_old_password
@@ -415,8 +413,7 @@ detection:
     status: failure
     src_internal: true
     window.auth.failures_pair_1d|gte: 15
-    window.auth.recovered_ratio_src_1d|gte: 1
-    window.auth.logged_on_users_src_1d|lte: 3
+    window.auth.own_device: 1
   condition: selection
 falsepositives:
   - A stored password that was not updated

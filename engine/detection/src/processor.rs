@@ -54,8 +54,9 @@ pub struct FinalizedBatch {
     pub latest: Option<Timestamp>,
     /// Batch indices of the flagged events.
     pub flagged: Vec<u32>,
-    /// Batch indices of the events that are part of a flood or of its onset.
-    surging: Vec<u32>,
+    /// Batch indices of the events that need no alert from the window models: those of a flood or
+    /// its onset, and the retries of an old password.
+    explained: Vec<u32>,
     /// `(finding, batch index)` for each event that was added to a finding.
     pub aggregated: Vec<(FindingId, u32)>,
     /// Hash of all verdicts, in event order.
@@ -80,7 +81,7 @@ impl FinalizedBatch {
             events,
             latest: None,
             flagged: Vec::new(),
-            surging: Vec::new(),
+            explained: Vec::new(),
             aggregated: Vec::new(),
             verdicts: 0,
             new: Vec::new(),
@@ -234,7 +235,8 @@ impl VerdictProcessor {
             self.lineage.site = site;
             let verdict = &mut scored.verdict;
             let window = &scored.features.windows[scored.position as usize];
-            finalized.surging.extend(window.is_flood_surge().then_some(row - first_row));
+            let is_explained = window.is_flood_surge() || window.is_old_password();
+            finalized.explained.extend(is_explained.then_some(row - first_row));
             let min_severity = || min_rule_severity(event, window);
             if let Some(input) = &scored.correlation {
                 let hits = self.correlator.feed(input);

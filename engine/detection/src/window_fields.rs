@@ -219,8 +219,8 @@ window_fields! {
     FirstSeenVisitKinds "first_seen.visit_kinds"
         "how many of network, program, change, denied and target were new to the site during a \
          visit from a new network; 0 unless this event adds a value that is new to the site",
-    AuthLoggedOnUsersSrc1d "auth.logged_on_users_src_1d"
-        "distinct accounts that logged on from the source in a day, before this event",
+    AuthOwnDevice "auth.own_device"
+        "1 if the account has logged on from the source within a day, and at most five others have",
     ProcessInternalUrls "process.internal_urls"
         "1 if the command line has URLs, and all name servers in the host's own DNS domain",
 }
@@ -278,6 +278,16 @@ impl WindowValues {
     /// Returns whether the event is part of a flood, or of a burst that may become one.
     pub const fn is_flood_surge(&self) -> bool {
         self.get(WindowField::FloodSurge) > 0.0
+    }
+
+    /// Returns whether the event is part of slow retries by an account's own device.
+    pub const fn is_old_password(&self) -> bool {
+        // The built-in rules take this many failures in ten minutes for a tool.
+        const TOOL_FAILURES: f32 = 60.0;
+
+        self.get(WindowField::AuthOwnDevice) > 0.0
+            && self.get(WindowField::AuthFailuresPair1d) > 3.0
+            && self.get(WindowField::AuthFailuresSrc10m) < TOOL_FAILURES
     }
 
     pub const fn set(&mut self, field: WindowField, value: f32) {

@@ -27,7 +27,7 @@ impl VerdictProcessor {
         finalized: &FinalizedBatch,
     ) {
         let event = &batch.events[index as usize];
-        if !finalized.surging.contains(&(index - finalized.span.rows.start))
+        if !finalized.explained.contains(&(index - finalized.span.rows.start))
             && self.exceptions.covering_models(event, &signal.entity).is_none()
         {
             self.filer.add_signal(batch.site, signal);
@@ -35,7 +35,7 @@ impl VerdictProcessor {
     }
 
     /// Reports an alert on an event of `batch`, unless an exception covers the models there or the
-    /// event is part of a flood, which has its own finding.
+    /// event is part of a flood or an old password, which have their own findings.
     pub fn add_window_alert(
         &mut self,
         batch: &EventBatch,
@@ -44,7 +44,7 @@ impl VerdictProcessor {
     ) {
         let event = &batch.events[example.verdict.event as usize];
         let (hour, row) = (event.time.hour(), example.verdict.event - finalized.span.rows.start);
-        if finalized.surging.contains(&row) {
+        if finalized.explained.contains(&row) {
             return;
         }
         if let Some(id) = self.exceptions.covering_models(event, &entity) {

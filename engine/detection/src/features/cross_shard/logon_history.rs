@@ -21,6 +21,10 @@ const MAX_TYPOS: u32 = 9;
 /// The share of members that log on, from which the others are taken for mistyped names.
 const MIN_LEGITIMATE_SHARE: f32 = 0.8;
 
+/// The accounts behind the address of a personal device: its user's, its own, an administrator's,
+/// and those of the device that had the address before.
+const MAX_DEVICE_MEMBERS: f32 = 6.0;
+
 /// The unexplained members after which a first logon may be an early hit of a spray.
 const MIN_EARLY_FAILURES: f32 = 2.0;
 
@@ -72,6 +76,8 @@ pub(super) struct Summary {
     pub early_logons: f32,
     /// The failures of the record's member since its last logon.
     pub own_failures: f32,
+    /// Whether the record's member is one of a few that have logged on.
+    pub is_own_device: bool,
     pub first_logon: Option<FirstLogon>,
     /// The failures that this logon explains as typos.
     pub typos: i64,
@@ -129,7 +135,7 @@ impl LogonHistory {
         [&self.days.now, &self.days.before].iter().any(|day| day.succeeded.may_contain(member))
     }
 
-    pub(super) fn succeeded(&self) -> f32 {
+    fn succeeded(&self) -> f32 {
         self.days.now.succeeded.union_estimate(&self.days.before.succeeded).round()
     }
 
@@ -160,6 +166,8 @@ impl LogonHistory {
             },
             successes: self.successes.total(),
             early_logons: f32::from(now.early_logons) + f32::from(before.early_logons),
+            is_own_device: succeeded <= MAX_DEVICE_MEMBERS
+                && member.is_some_and(|member| self.has_succeeded(member)),
             own_failures: self.failures_of(member) as f32,
             ..Summary::default()
         }

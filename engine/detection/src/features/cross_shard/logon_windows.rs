@@ -40,6 +40,7 @@ fn set_daily_fields(history: &Summary, window: &mut WindowValues) {
     window.set(W::AuthRecoveredRatioSrc1d, history.recovered_ratio);
     window.set(W::AuthFailuresPair1d, history.own_failures);
     window.set(W::AuthEarlyLogonsSrc1d, history.early_logons);
+    window.set(W::AuthOwnDevice, history.is_own_device.into());
     if let Some(first) = history.first_logon {
         // A sensor and a server may both report the attempts, so the counts are not added.
         window.set(W::AuthFailuresBeforeLogon, history.own_failures.max(first.unnamed_failures));
@@ -79,12 +80,6 @@ impl CrossShardState {
         window: &mut WindowValues,
     ) {
         let Some(user) = &event.user else { return };
-        if let Some(src) = &event.src {
-            let network = mix64(network_hash(event, src));
-            let history = LogonHistory::TIMELINES.get(&mut self.logon_histories, network, event);
-            window.set(W::AuthLoggedOnUsersSrc1d, history.map_or(0.0, |known| known.succeeded()));
-        }
-
         let key = hash_bytes(user.as_bytes());
         ACCOUNTS
             .touch(&mut self.accounts, (key, owner), event)

@@ -65,7 +65,7 @@ pub fn auth_case(outcome: AuthOutcome, values: &[(W, f32)]) -> Case {
 }
 
 fn old_password() -> Case {
-    let values = [(W::AuthFailuresPair1d, 40.0), (W::AuthRecoveredRatioSrc1d, 1.0)];
+    let values = [(W::AuthFailuresPair1d, 40.0), (W::AuthOwnDevice, 1.0)];
     let (mut event, window) = auth_case(AuthOutcome::Failure, &values);
     event.src = endpoint("192.168.1.9", 50_000);
     (event, window)
