@@ -21,8 +21,10 @@ detection:
     status: success
     window.auth.hour_rarity|gte: 5
     window.auth.new_host_for_user|gte: 1
-    window.auth.account_risk|gte: 4 # for a help desk, a new host adds almost nothing
-  condition: selection
+    window.auth.account_risk|gte: 4
+  filter_roaming: # administrators and help desks reach new hosts every day
+    window.auth.known_hosts_user|gte: 10
+  condition: selection and not filter_roaming
 falsepositives:
   - On-call work and travel
 level: medium

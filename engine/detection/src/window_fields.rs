@@ -223,6 +223,8 @@ window_fields! {
         "1 if the account has logged on from the source within a day, and at most five others have",
     ProcessInternalUrls "process.internal_urls"
         "1 if the command line has URLs, and all name servers in the host's own DNS domain",
+    AuthKnownHostsUser "auth.known_hosts_user"
+        "for a successful logon, the distinct hosts that the account has logged on to before",
 }
 
 impl WindowField {

@@ -332,6 +332,7 @@ impl AccountState {
         let mut evidence = 0.0;
         let places = self.place_counts();
         let has_baseline = self.logons >= MIN_BASELINE_LOGONS;
+        window.set(W::AuthKnownHostsUser, self.known_hosts.count as f32);
         if let Some(host) = &event.dst {
             let (new, added) = self.known_hosts.add(host.host.hash64(), self.visits, site);
             window.set(W::AuthNewHostForUser, f32::from(u8::from(new && has_baseline)));
