@@ -107,3 +107,30 @@ fn bits_transfer_is_quiet_only_within_the_domain_of_its_host() {
         assert_eq!(!titles(&[&format!("{record}\n")], 2).is_empty(), is_reported, "{urls}");
     }
 }
+
+#[test]
+fn api_request_is_quiet_only_if_other_hosts_use_its_server() {
+    let sysmon = |host: i64, id: u32, mut record: serde_json::Value| {
+        record["Channel"] = "Microsoft-Windows-Sysmon/Operational".into();
+        record["EventID"] = id.into();
+        record["Computer"] = format!("ws{host}").into();
+        record["TimeCreated"] = "2026-01-05T05:00:00Z".into();
+        format!("{record}\n")
+    };
+    let lookups =
+        repeat(8, |host| sysmon(host, 22, serde_json::json!({ "QueryName": "api.shop.example" })));
+
+    for (server, file, is_reported) in [
+        ("api.shop.example", "items.json", false),
+        ("api.shop.example", "tool.exe", true),
+        ("evil.shop.example", "items.json", true),
+    ] {
+        let request = serde_json::json!({
+            "Image": r"C:\Windows\System32\curl.exe",
+            "CommandLine": format!("curl -s https://{server}/items -o {file}"),
+        });
+        let log = lookups.clone() + &sysmon(1, 1, request);
+
+        assert_eq!(!titles(&[&log], 2).is_empty(), is_reported, "{server}, {file}");
+    }
+}

@@ -225,6 +225,9 @@ window_fields! {
         "1 if the command line has URLs, and all name servers in the host's own DNS domain",
     AuthKnownHostsUser "auth.known_hosts_user"
         "for a successful logon, the distinct hosts that the account has logged on to before",
+    ProcessPopularUrls "process.popular_urls"
+        "1 if the command line has URLs, and Sysmon saw at least four hosts look up the server of \
+         each within a day",
 }
 
 impl WindowField {

@@ -250,6 +250,9 @@ detection:
       - '\bash.exe'
       - '\sh.exe'
       - '\node.exe'
+  filter_api_client: # one request for data, to a server that other hosts use too
+    window.process.popular_urls: 1
+    CommandLine|re: '^\S*curl\S*( -[fsSL]+)* https://\S+( -H "[^"]+")* -o [\w-]+\.json$'
   condition: 1 of option_* and not 1 of filter_*
 falsepositives:
   - Developers and deployment scripts

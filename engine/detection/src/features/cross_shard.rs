@@ -30,7 +30,7 @@ use crate::window_fields::{WindowField as W, WindowValues};
 pub(super) use attempts::{Attempts, REPORT_FIELDS};
 use domain::entity::hash_bytes;
 use domain::entropy::mix64;
-use domain::event::{AuthOutcome, Dns, Flow, Process};
+use domain::event::{AuthOutcome, Dns, Flow, Process, Value};
 use domain::{Body, Endpoint, Event, EventBatch, MemoryBudget, SiteId, SourceId};
 use floods::{FloodMeter, WatchedNetwork};
 use known_values::{EntityValues, KnownValues, MAX_LISTS};
@@ -148,6 +148,11 @@ impl CrossShardState {
     }
 }
 
+/// Returns the prevalence key of a whole name that hosts look up.
+fn lookup_key(name: &str) -> u64 {
+    mix64(hash_bytes(name.as_bytes()) ^ SERVER_NAME ^ ANY_PROGRAM)
+}
+
 /// Returns the tenant of an event: a hash of its source, its class, and whether it comes from
 /// inside. Forged external addresses then compete with each other, not with the site's hosts.
 fn tenant(source: SourceId, event: &Event) -> u8 {
@@ -230,6 +235,11 @@ impl CrossShardState {
         let process = event.process();
         if let Some(process) = &process {
             self.update_process(event, process, owner, window);
+        } else if event.origin.service == "sysmon"
+            && let Some(name) = event.extra("QueryName").and_then(Value::as_str)
+            && let Some(dst) = &event.dst
+        {
+            self.prevalence_mut(lookup_key(name), owner, event).add(dst.host.hash64(), event.time);
         }
         if let Some(entity) = Owner::of(event).filter(|_| self.tracks_known_values) {
             self.update_known_values(event, process.as_ref(), entity, owner, window);
@@ -343,10 +353,17 @@ impl CrossShardState {
         prevalence.add(host, event.time);
         window.set(W::ProcessFollowers, prevalence.share_of(all));
 
-        if let Some(Endpoint { host: domain::Host::Name(name), .. }) = &event.dst {
-            let is_internal = processes::has_only_internal_urls(process.command_line, name);
-            window.set(W::ProcessInternalUrls, is_internal.into());
-        }
+        let Some(servers) = processes::url_servers(process.command_line) else { return };
+        let is_internal = processes::own_domain(event)
+            .is_some_and(|domain| servers.iter().all(|server| server.ends_with(&domain)));
+        window.set(W::ProcessInternalUrls, is_internal.into());
+
+        let is_popular = servers.iter().all(|server| {
+            let lookups =
+                Prevalence::TIMELINES.get(&mut self.prevalences, lookup_key(server), event);
+            lookups.is_some_and(|lookups| lookups.share_of(all) > 0.0)
+        });
+        window.set(W::ProcessPopularUrls, is_popular.into());
     }
 
     fn update_flow(

@@ -38,23 +38,26 @@ pub(super) fn program_hash(process: &Process<'_>) -> u64 {
     hash_bytes(file_name(process.program).to_ascii_lowercase().as_bytes())
 }
 
-/// Returns whether `command` has URLs, all of which name servers in the DNS domain of `host`.
-pub(super) fn has_only_internal_urls(command: &str, host: &str) -> bool {
+/// Returns the lowercase server names of the URLs in `command`, if it has any and all are plain.
+/// Anything else, such as credentials or a shell's quoting, may hide another server.
+pub(super) fn url_servers(command: &str) -> Option<Vec<String>> {
     if !command.contains("://") {
-        return false;
+        return None;
     }
-    let Some(domain) = host.find('.').map(|dot| host[dot..].to_ascii_lowercase()) else {
-        return false;
-    };
-    // Anything but a plain name, such as credentials or a shell's quoting, may hide another server.
     let is_plain = |byte: u8| byte.is_ascii_alphanumeric() || matches!(byte, b'.' | b'-');
-    let is_internal = |url: &str| {
-        let server = url.split_once('/').map_or("", |(server, _)| server);
-        server.bytes().all(is_plain) && server.to_ascii_lowercase().ends_with(&domain)
+    let server = |url: &str| {
+        let (server, _) = url.split_once('/')?;
+        server.bytes().all(is_plain).then(|| server.to_ascii_lowercase())
     };
+    command.split("://").skip(1).map(server).collect()
+}
 
-    let is_top_level = !domain[1..].contains('.');
-    !is_top_level && command.split("://").skip(1).all(is_internal)
+/// Returns the lowercase DNS domain of the logging host with its leading dot, unless that is a
+/// top-level domain.
+pub(super) fn own_domain(event: &Event) -> Option<String> {
+    let domain::Host::Name(name) = &event.dst.as_ref()?.host else { return None };
+    let suffix = &name[name.find('.')?..];
+    suffix[1..].contains('.').then(|| suffix.to_ascii_lowercase())
 }
 
 /// Returns a program's directory, with user names and numeric or generated components masked.
