@@ -9,7 +9,7 @@ use anyhow::{Result, bail};
 use clap::builder::{NonEmptyStringValueParser, PossibleValuesParser, TypedValueParser as _};
 use clap::{ArgGroup, Args, Subcommand};
 use cluster::transport::{Permission, Resource};
-use detection::first_seen::facts::FirstSeen;
+use detection::features::first_seen::facts::FirstSeen;
 use domain::{FindingId, Text};
 use incidents::{
     Action, Activity, ClosingReason, CommentId, HistoryItem, IncidentId, IncidentRecord, Update,

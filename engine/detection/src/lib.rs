@@ -30,7 +30,6 @@ pub mod exceptions;
 pub mod explain;
 pub mod features;
 pub mod filer;
-pub mod first_seen;
 mod floods;
 pub mod incidents;
 pub mod labels;

@@ -11,8 +11,8 @@ use crate::ensemble::{REPEAT_LIMIT, finalize_verdict, min_rule_severity, thresho
 use crate::exceptions::{Exceptions, SuppressedVerdict};
 use crate::explain::{example, truncate};
 use crate::features::FeatureBatch;
+use crate::features::first_seen::facts::VisitFacts;
 use crate::filer::Filer;
-use crate::first_seen::facts::VisitFacts;
 use crate::lineage::Lineage;
 use crate::rules::{CorrelationInput, Correlator, Provenance, ReleasedBatch, Resequencer, RuleSet};
 use crate::summary::summarize;

@@ -207,7 +207,7 @@ window_fields! {
     FirstSeenParent "first_seen.parent"
         "like `first_seen.network`, for a program together with its parent",
     FirstSeenChange "first_seen.change"
-        "like `first_seen.network`, for a new service, task, account or group, or a writing API call",
+        "like `first_seen.network`, for a new service, task, account or group, or an API write",
     FirstSeenDriver "first_seen.driver"
         "like `first_seen.network`, for an installed kernel driver",
     FirstSeenRead "first_seen.read"

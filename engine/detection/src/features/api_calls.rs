@@ -34,7 +34,7 @@ pub(super) fn fill(event: &Event, window: &WindowValues, row: &mut FeatureRow) {
 }
 
 /// Returns a hash that identifies the operation. Services reuse names such as `ListTags`.
-pub(crate) fn operation_hash(call: &ApiCall<'_>) -> u64 {
+pub(super) fn operation_hash(call: &ApiCall<'_>) -> u64 {
     let service = hash_bytes(call.service.unwrap_or_default().as_bytes());
     mix64(service) ^ hash_bytes(call.operation.as_bytes())
 }
@@ -51,7 +51,7 @@ pub(super) fn repeat_hash(event: &Event) -> u64 {
 
 /// Returns the client software in a user agent, without versions and IDs. That is the first
 /// product, except for browsers, which all start with the same one.
-pub(crate) fn client_name(agent: &str) -> String {
+pub(super) fn client_name(agent: &str) -> String {
     let mut agent = &agent[..agent.floor_char_boundary(MAX_AGENT_BYTES)];
     if !agent.contains("Mozilla/") {
         agent = agent.split(['/', ' ']).find(|part| !part.is_empty()).unwrap_or(agent);

@@ -12,7 +12,7 @@ mod lateness;
 mod logon_history;
 mod logon_windows;
 mod logons;
-pub(crate) mod principals;
+pub(super) mod principals;
 
 use super::account::{AccountState, SiteNovelty};
 use super::habits::Habits;
@@ -24,7 +24,7 @@ use super::table::{StateTable, Table, TableLosses};
 use super::timelines::{TIMELINES, Timelines, WINDOW_SKEW};
 use super::{processes, rows};
 use crate::domain_logon::DomainLogon;
-use crate::first_seen::Owner;
+use crate::features::first_seen::Owner;
 use crate::networks::InternalNetworks;
 use crate::window_fields::{WindowField as W, WindowValues};
 pub(super) use attempts::{Attempts, REPORT_FIELDS};

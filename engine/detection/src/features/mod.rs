@@ -6,6 +6,7 @@
 
 pub mod account;
 pub mod cross_shard;
+pub mod first_seen;
 pub mod geo;
 pub mod habits;
 pub mod identity;
@@ -17,7 +18,7 @@ pub mod source_state;
 pub mod state;
 pub mod table;
 
-pub(crate) mod api_calls;
+mod api_calls;
 mod featurizer;
 #[cfg(test)]
 mod order_tests;

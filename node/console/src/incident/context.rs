@@ -7,7 +7,7 @@ use crate::widgets::{
     url_encode,
 };
 use admin::query::quote;
-use detection::first_seen::facts::FirstSeen;
+use detection::features::first_seen::facts::FirstSeen;
 use domain::context::Attribute;
 use domain::technique;
 use domain::terms::TermKind;

@@ -3,7 +3,7 @@
 use super::t;
 use crate::model::{RunReport, RunState, rank};
 use crate::timeline::{self, TimelineStep};
-use detection::first_seen::facts::FirstSeen;
+use detection::features::first_seen::facts::FirstSeen;
 use domain::{Finding, FindingId, Incident, Severity, Text};
 use maud::{Markup, html};
 use std::collections::BTreeMap;

@@ -5,7 +5,7 @@ use super::{TerminalStyle, time_json};
 use crate::RunReport;
 use crate::evidence::{rule_name, rules_json};
 use crate::timeline::{TimelineStep, steps};
-use detection::first_seen::facts::FirstSeen;
+use detection::features::first_seen::facts::FirstSeen;
 use domain::evidence::matched_rules;
 use domain::{Example, Incident, Severity};
 use serde_json::{Value, json};

@@ -5,9 +5,9 @@
 //! pages of its own, because its logs may begin at any time. Times are minutes since the epoch.
 
 use super::CrossShardState;
+use crate::features::first_seen::facts::MAX_VISIT_MINUTES;
+use crate::features::first_seen::{Attribute, Owner, observations};
 use crate::features::state::{Checkpointed, StateKind};
-use crate::first_seen::facts::MAX_VISIT_MINUTES;
-use crate::first_seen::{Attribute, Owner, observations};
 use crate::window_fields::{WindowField, WindowValues};
 use domain::Event;
 use domain::entity::hash_bytes;

@@ -145,7 +145,7 @@ impl Checkpointed for PrincipalWindows {
     const KIND: StateKind = StateKind::PrincipalWindows;
 }
 
-pub(crate) fn principal_key(actor: domain::EntityId, product: &str) -> u64 {
+pub(in crate::features) fn principal_key(actor: domain::EntityId, product: &str) -> u64 {
     mix64(actor.0 ^ text_hash(product))
 }
 

@@ -1,9 +1,10 @@
 //! First-seen facts: the networks, programs, changes and other values that are new to a host, to a
 //! cloud account or to their whole site.
 //!
-//! This module extracts an event's values. The feature stage compares them with the known ones, and
-//! sets the `first_seen.*` fields of rules. [`facts`] attaches the new ones to examples. Novelty is
-//! not scored, because installations and administrators bring more of it than intruders do.
+//! This module extracts an event's values. The cross-shard state compares them with the known ones,
+//! and sets the `first_seen.*` fields of rules. [`facts`] attaches the new ones to examples.
+//! Novelty is not scored, because installations and administrators bring more of it than intruders
+//! do.
 
 pub mod facts;
 
