@@ -9,7 +9,6 @@ use anyhow::{Result, bail};
 use clap::builder::{NonEmptyStringValueParser, PossibleValuesParser, TypedValueParser as _};
 use clap::{ArgGroup, Args, Subcommand};
 use cluster::transport::{Permission, Resource};
-use detection::features::first_seen::facts::FirstSeen;
 use domain::{FindingId, Text};
 use incidents::{
     Action, Activity, ClosingReason, CommentId, HistoryItem, IncidentId, IncidentRecord, Update,
@@ -361,8 +360,6 @@ async fn show(args: &IncidentArgs) -> Result<()> {
     if args.common.output == Output::Json {
         let mut value = incident_record_json(&incident);
         value["history"] = incident_history_json(&history);
-        let examples = source.add_evidence(&mut incident.summary).await?;
-        value["first_seen_facts"] = json!(FirstSeen::of(&examples));
         return print_json(&value);
     }
     let examples = source.add_evidence(&mut incident.summary).await?;

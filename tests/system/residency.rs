@@ -58,8 +58,12 @@ fn known_values_follow_their_site_to_another_region() {
 
     let incidents = world.json("incidents list");
     let stranger = items(&incidents).find(|incident| incident["entity"] == "kim").unwrap();
-    let shown = world.json(&format!("incidents show {}", stranger["id"].as_str().unwrap()));
-    assert_eq!(shown["first_seen_facts"]["at_site"], serde_json::json!(ODD_SESSION_FACTS));
+    let shown = operator(&world, &format!("incidents show {}", stranger["id"].as_str().unwrap()));
+    let unwrapped = shown.split_whitespace().collect::<Vec<_>>().join(" ");
+    assert!(
+        unwrapped.contains(&format!("at this site: {}", ODD_SESSION_FACTS.join(" · "))),
+        "{shown}"
+    );
 }
 
 #[test]
