@@ -134,3 +134,21 @@ fn api_request_is_quiet_only_if_other_hosts_use_its_server() {
         assert_eq!(!titles(&[&log], 2).is_empty(), is_reported, "{server}, {file}");
     }
 }
+
+#[test]
+fn trained_models_report_failures_unless_they_are_an_old_password() {
+    let three_days = |account: &str| {
+        repeat(3 * 24 * 60, |minute| {
+            let desk = minute % 30;
+            let mut lines =
+                accepted(minute * 60, &format!("user{desk}"), &format!("10.0.1.{desk}"));
+            if minute >= 70 * 60 {
+                lines += &failed(minute * 60 + 30, account, "10.0.1.5");
+            }
+            lines
+        })
+    };
+
+    assert_eq!(alarms(&[&three_days("user5")]), NONE);
+    assert_ne!(alarms(&[&three_days("bob")]), NONE);
+}

@@ -235,7 +235,7 @@ impl VerdictProcessor {
             self.lineage.site = site;
             let verdict = &mut scored.verdict;
             let window = &scored.features.windows[scored.position as usize];
-            let is_explained = window.is_flood_surge() || window.is_old_password();
+            let is_explained = window.is_flood_surge() || window.is_old_password(event);
             finalized.explained.extend(is_explained.then_some(row - first_row));
             let min_severity = || min_rule_severity(event, window);
             if let Some(input) = &scored.correlation {

@@ -3,6 +3,9 @@
 //! The feature stage fills one [`WindowValues`] per event, indexed by [`WindowField`], and rules
 //! read it by name. The field order is part of the contract.
 
+use domain::event::AuthOutcome;
+use domain::{Body, Event};
+
 /// Prefix of a window field's name in a rule.
 pub const WINDOW_PREFIX: &str = "window.";
 
@@ -285,13 +288,14 @@ impl WindowValues {
         self.get(WindowField::FloodSurge) > 0.0
     }
 
-    /// Returns whether the event is part of slow retries by an account's own device.
-    pub const fn is_old_password(&self) -> bool {
+    /// Returns whether `event` is a failure on the account's own device, too slow for a tool.
+    pub fn is_old_password(&self, event: &Event) -> bool {
         // The built-in rules take this many failures in ten minutes for a tool.
         const TOOL_FAILURES: f32 = 60.0;
 
-        self.get(WindowField::AuthOwnDevice) > 0.0
-            && self.get(WindowField::AuthFailuresPair1d) > 3.0
+        let Body::Authentication(auth) = &event.body else { return false };
+        auth.outcome == AuthOutcome::Failure
+            && self.get(WindowField::AuthOwnDevice) > 0.0
             && self.get(WindowField::AuthFailuresSrc10m) < TOOL_FAILURES
     }
 
