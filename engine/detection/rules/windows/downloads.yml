@@ -446,16 +446,19 @@ detection:
         - '.sct'
         - IEX
         - Invoke-Expression
-  filter_developer:
-    CommandLine|contains:
-      - git clone
-      - chocolatey
-      - nvm
-      - scoop
-      - winget
-      - python-build
-      - code-insiders
-  condition: selection and selection_tool and not filter_developer
+  official_installer:
+    CommandLine|re|i: >-
+      (?x)
+      https://(get\.scoop\.sh[/\s"')]|(community\.)?chocolatey\.org/install\.ps1|
+      repo\.anaconda\.com/|raw\.githubusercontent\.com/scoopinstaller/install/master/|
+      github\.com/(chocolatey/choco|coreybutler/nvm-windows|conda-forge/miniforge|
+      microsoft/(winget-cli|vcpkg-tool))/releases/)
+  other_source:
+    CommandLine|re|i: 'https?:.*https?:|\.\.|%2e|[\s"''=][\w.]*(github|gitlab|bitbucket)\w*\.'
+  only_clone:
+    CommandLine|re|i: '^\S+ (/c|-c\w*) "?git clone [\w :/.\\-]+"?$'
+  condition: >-
+    selection and selection_tool and (other_source or not official_installer) and not only_clone
 falsepositives:
   - Developer tools that install themselves
 level: medium
@@ -703,14 +706,16 @@ detection:
       \b(curl|certutil|bitsadmin|wget|iwr|invoke-webrequest|mpcmdrun|
       downloadfile)\b.*https?:.*(&|;|\|).*(start|\.exe|\.bat|\.ps1|\.vbs|\.msi|rundll32|
       regsvr32|powershell|cmd|iex)|cmd.*https?:.*%(appdata|temp|localappdata)%
-  filter_developer:
-    CommandLine|contains:
-      - choco
-      - nvm
-      - scoop
-      - vcpkg
-      - conda
-  condition: selection and not filter_developer
+  official_installer:
+    CommandLine|re|i: >-
+      (?x)
+      https://(get\.scoop\.sh[/\s"')]|(community\.)?chocolatey\.org/install\.ps1|
+      repo\.anaconda\.com/|raw\.githubusercontent\.com/scoopinstaller/install/master/|
+      github\.com/(chocolatey/choco|coreybutler/nvm-windows|conda-forge/miniforge|
+      microsoft/(winget-cli|vcpkg-tool))/releases/)
+  other_source:
+    CommandLine|re|i: 'https?:.*https?:|\.\.|%2e'
+  condition: selection and (other_source or not official_installer)
 falsepositives:
   - Installers of developer tools
 level: medium
