@@ -36,8 +36,9 @@ mod weak_signals;
 pub use background::BackgroundSeverity;
 pub(crate) use calls::call_target;
 pub use calls::target_call;
-pub use escalation::{Benign, Escalation, Escalations, Precedence};
+pub use escalation::{Benign, Escalation, Escalations};
 pub use extent::Extent;
+pub use intrusions::Precedence;
 pub(crate) use targets::short_name;
 pub use targets::{target_account, target_host};
 

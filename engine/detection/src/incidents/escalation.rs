@@ -5,7 +5,7 @@
 //! therefore takes back everything that it caused, and all nodes agree without coordination.
 
 use super::background::{Background, BackgroundSeverity};
-use super::intrusions::Intrusions;
+use super::intrusions::{Intrusions, Precedence};
 use super::subjects::Subjects;
 use super::{cascade, weak_signals};
 use crate::rules::{Chains, EventValue, Step};
@@ -40,15 +40,6 @@ impl Benign {
     pub fn contains(&self, finding: FindingId) -> bool {
         self.false_positives.contains(&finding) || self.noise.contains(&finding)
     }
-}
-
-/// The place of an incident among those of the same severity. The greatest comes first.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Precedence {
-    Background,
-    Ordinary,
-    /// An attacker has logged on.
-    Intrusion,
 }
 
 /// The escalations, attack chains, intrusions and background among some findings.
@@ -93,8 +84,8 @@ impl Escalations {
     /// Returns the precedence of an incident with these findings.
     pub fn precedence<'a>(&self, findings: impl Iterator<Item = &'a Finding>) -> Precedence {
         let of_finding = |finding: &Finding| {
-            if self.intrusions.is_logon(finding.id) {
-                Precedence::Intrusion
+            if let Some(precedence) = self.intrusions.precedence(finding.id) {
+                precedence
             } else if self.is_demoted(finding) {
                 Precedence::Background
             } else {

@@ -6,7 +6,7 @@ use super::targets::{replicated_targets, target_account};
 use crate::default_accounts::is_default_account;
 use domain::entity::Entity;
 use domain::{Filings, Finding, FindingClass, FindingId, Severity, Timestamp};
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 /// The time before and after a logon in which the other findings of its source belong to it.
 pub(super) const SOURCE_SECS: f64 = 86_400.0;
@@ -33,6 +33,17 @@ pub(super) fn logged_on_accounts<'a>(finding: &'a Finding, filings: &'a Filings)
         accounts.extend(filing.terms.top_users());
     }
     accounts
+}
+
+/// The place of an incident among those of the same severity. The greatest comes first.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub enum Precedence {
+    Background,
+    Ordinary,
+    /// An attacker has logged on.
+    Intrusion,
+    /// An attacker has logged on from an internal host, and so already controls that one too.
+    InternalIntrusion,
 }
 
 /// A finding in which a source logged on.
@@ -64,6 +75,10 @@ impl<'a> Logon<'a> {
             return None;
         }
         Some(Self { finding, is_external, accounts, hosts: subjects.targets(finding) })
+    }
+
+    const fn precedence(&self) -> Precedence {
+        if self.is_external { Precedence::Intrusion } else { Precedence::InternalIntrusion }
     }
 
     /// Returns whether activity of `accounts` on `hosts` may be this logon's session.
@@ -115,7 +130,7 @@ pub(super) struct Intrusions {
     /// The source of the logon that each finding belongs with.
     intruders: BTreeMap<FindingId, Entity>,
     /// The findings of those logons.
-    logons: BTreeSet<FindingId>,
+    logons: BTreeMap<FindingId, Precedence>,
 }
 
 impl Intrusions {
@@ -154,14 +169,16 @@ impl Intrusions {
                 intruders.entry(finding.id).or_insert_with(|| logon.finding.entity.clone());
             }
         }
-        Self { intruders, logons: logons.iter().map(|logon| logon.finding.id).collect() }
+        let logons = logons.iter().map(|logon| (logon.finding.id, logon.precedence())).collect();
+        Self { intruders, logons }
     }
 
     pub(super) fn intruder(&self, finding: FindingId) -> Option<&Entity> {
         self.intruders.get(&finding)
     }
 
-    pub(super) fn is_logon(&self, finding: FindingId) -> bool {
-        self.logons.contains(&finding)
+    /// Returns the precedence of a logon's finding, and `None` for other findings.
+    pub(super) fn precedence(&self, finding: FindingId) -> Option<Precedence> {
+        self.logons.get(&finding).copied()
     }
 }

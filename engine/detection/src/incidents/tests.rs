@@ -316,3 +316,15 @@ proptest! {
         prop_assert!(before.id() <= max.id() + 1);
     }
 }
+
+#[test]
+fn break_in_from_inside_precedes_a_larger_one_from_outside() {
+    let break_in = |source, account, count| Finding {
+        severity: Severity::Critical,
+        ..finding(source, FindingClass::BruteForce, &["10.0.0.9:22/tcp", account], count)
+    };
+    let findings =
+        [break_in("203.0.113.9", "account kim", 900), break_in("10.0.0.5", "account bob", 30)];
+
+    assert_eq!(group(&findings, &Filings::new())[0].entity, entity("10.0.0.5"));
+}
