@@ -11,7 +11,8 @@
 //! 6. The few most active external entities that reach many internal hosts each get their own
 //!    incident.
 //! 7. Other external entities are grouped by activity and target. An anomaly joins its entity's
-//!    classified findings.
+//!    classified findings. If the log names no target, attacks of at least medium severity are
+//!    grouped by the guessed account, or else by their source.
 //! 8. The steps of an attack chain join the incident of its last step, or of the intrusion that it
 //!    began with; see [`Escalations`].
 //! 9. A week without findings ends an incident.
@@ -48,6 +49,7 @@ use crate::floods;
 use crate::rules::Chains;
 use domain::entity::Entity;
 use domain::limits::{MAX_FINDING_INDICATORS, REPLICATED_INDICATORS};
+use domain::terms::TermKind;
 use domain::{Filings, Finding, FindingClass, Host, Incident, Severity, Text, Timestamp};
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
@@ -133,8 +135,11 @@ enum IncidentKey {
     Internal(Entity),
     /// An external entity that reaches many internal hosts.
     Sweep(Entity),
-    /// External entities with one kind of activity against one host, if the log names it.
+    /// External entities with one kind of activity against one host. Without a host, it holds the
+    /// Low findings about a server whose log does not name it, the crowds, and sprayed accounts.
     Attack(ClassFamily, Option<Host>),
+    /// One kind of attack on an account or by a source, where the log names no host.
+    Hostless(ClassFamily, Entity),
     /// The floods of one address or network.
     Flood(Host),
     /// An external source that has logged on.
@@ -151,6 +156,9 @@ impl IncidentKey {
             Self::Sweep(e) => format!("sweep/{}/{e}", e.kind()),
             Self::Attack(f, Some(v)) => format!("attack/{}/{v}", f.name()),
             Self::Attack(f, None) => format!("attack/{}", f.name()),
+            Self::Hostless(family, entity) => {
+                format!("hostless/{}/{}/{entity}", family.name(), entity.kind())
+            }
             Self::Flood(target) => format!("flood/{target}"),
             Self::Intrusion(source) => format!("intrusion/{source}"),
             Self::Background { target: Some(host), week } => format!("background/{week}/{host}"),
@@ -327,6 +335,14 @@ impl GroupingContext<'_> {
             .or_else(|| named_victim(finding))
     }
 
+    /// Returns the account whose password was guessed, if there is only one.
+    fn guessed_account(&self, finding: &Finding) -> Option<Entity> {
+        let mut accounts = self.filings.get(&finding.id)?.terms.of(TermKind::User);
+        let account = accounts.next()?;
+        (finding.class == FindingClass::BruteForce && accounts.next().is_none())
+            .then(|| Entity::User(account.into()))
+    }
+
     /// Returns the key of the intrusion that `finding` belongs to.
     fn intrusion_key(&self, finding: &Finding) -> Option<IncidentKey> {
         // A logon can be newer than the escalations.
@@ -400,6 +416,12 @@ fn incident_key(
     }
     if context.sweepers.contains(&finding.entity) {
         return IncidentKey::Sweep(finding.entity.clone());
+    }
+    let severity = classified.unwrap_or(finding).severity.max(finding.severity);
+    // Guessed accounts without a source are the victims of one spray, and not several attackers.
+    if victim.is_none() && !guessed && severity >= Severity::Medium {
+        let subject = context.guessed_account(primary).unwrap_or_else(|| finding.entity.clone());
+        return IncidentKey::Hostless(family, subject);
     }
     IncidentKey::Attack(family, victim)
 }

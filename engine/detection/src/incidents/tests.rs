@@ -328,3 +328,16 @@ fn break_in_from_inside_precedes_a_larger_one_from_outside() {
 
     assert_eq!(group(&findings, &Filings::new())[0].entity, entity("10.0.0.5"));
 }
+
+#[test]
+fn attacks_without_a_target_share_an_incident_only_through_an_entity() {
+    let findings = [
+        finding("203.0.113.1", FindingClass::InitialAccess, &[], 5),
+        finding("203.0.113.1", FindingClass::Execution, &[], 5),
+        finding("203.0.113.2", FindingClass::InitialAccess, &[], 5),
+    ];
+
+    let incidents = group(&findings, &Filings::new());
+
+    assert_eq!(incidents.iter().map(|incident| incident.actor_count).collect::<Vec<_>>(), [1, 1]);
+}

@@ -396,6 +396,7 @@ fn describe(
             format!("{} targets {hosts}: {}", shorten(source), worst_activity(findings, filings))
         }
         IncidentKey::Attack(_, victim) => attack_title(victim.as_ref(), findings, actors, filings),
+        IncidentKey::Hostless(..) => attack_title(None, findings, actors, filings),
         IncidentKey::Intrusion(source) => intrusion_title(source, findings, filings),
         IncidentKey::Background { target, .. } => {
             background_title(target.as_ref(), findings, actors, filings)
