@@ -138,3 +138,16 @@ fn new_evidence_within_one_finding_overtakes_each_decision() {
         assert_eq!(chat.count(OUTSIDE), notices + 1, "{user}");
     }
 }
+
+#[test]
+fn new_victim_of_an_open_finding_notifies_once() {
+    let (cluster, chat) = start();
+    send(&cluster, "kim.log", &break_in(0, "kim", OUTSIDE));
+    let notices = chat.count(OUTSIDE);
+
+    send(&cluster, "bob.log", &break_in(100, "bob", OUTSIDE));
+    assert_eq!(chat.count(OUTSIDE), notices + 1);
+
+    send(&cluster, "again.log", &break_in(200, "bob", OUTSIDE));
+    assert_eq!(chat.count(OUTSIDE), notices + 1);
+}

@@ -3,7 +3,7 @@
 
 use cluster::replication::ReplicatedFinding;
 use coordination::findings::TriageStatus;
-use domain::entity::Entity;
+use domain::entity::{Entity, hash_bytes};
 use domain::{Classification, FindingClass, FindingId, Severity};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -71,6 +71,11 @@ impl FindingState {
 /// Returns the key of a host's or account's risk level. No finding has that hour.
 pub fn risk_key(entity: &Entity) -> FindingId {
     FindingId::new(entity, FindingClass::Anomaly, i64::MAX)
+}
+
+/// Returns the key that records the notice about one victim of a finding.
+pub fn victim_key(finding: FindingId, victim: &str) -> FindingId {
+    FindingId(finding.0 ^ u128::from(hash_bytes(victim.as_bytes())))
 }
 
 /// The delivered state of one finding. Times are in milliseconds, and the later entry wins a merge.

@@ -1,15 +1,15 @@
 //! Groups findings into notices for people: one message per incident, and another if it escalates.
 
 use super::alerts::Alert;
-use super::delivery_state::{DeliveryEntry, FindingState};
+use super::delivery_state::{DeliveryEntry, DeliveryState, FindingState, victim_key};
 use super::limits::MAX_MESSAGES;
 use cluster::replication::ReplicatedFinding;
 use coordination::findings::TriageStatus;
 use detection::incidents::{Escalations, Extent, group_with};
 use domain::Filings;
 use domain::entity::hash_bytes;
-use domain::{Finding, FindingId, Incident, Severity};
-use std::collections::BTreeMap;
+use domain::{Finding, FindingId, Incident, Severity, Text};
+use std::collections::{BTreeMap, BTreeSet};
 use text::{number, span, visible};
 
 /// The time after which people are reminded of an ongoing incident.
@@ -136,6 +136,7 @@ pub type TrackedFinding = (ReplicatedFinding, Option<DeliveryEntry>);
 /// incident, with their severities after escalation.
 pub fn group(
     all: &BTreeMap<FindingId, TrackedFinding>,
+    state: &DeliveryState,
     (filings, escalations): (&Filings, &Escalations),
     now: i64,
 ) -> GroupedNotices {
@@ -149,18 +150,17 @@ pub fn group(
             members.iter().filter_map(|(_, delivered)| Some(delivered.as_ref()?.notified_at)).max();
         let since = since.unwrap_or_default();
         if let Some(reason) =
-            notice_reason(&members, &incident, filings, (escalations, &chains), now)
+            notice_reason(&members, state, &incident, filings, (escalations, &chains), now)
         {
             let lead = lead(&members);
-            let marks = members.iter().map(|tracked| mark(tracked, now, now)).collect();
+            let marks = members.iter().flat_map(|tracked| marks(tracked, now, now)).collect();
             let notice = IncidentNotice { reason, incident, lead, since, marks, alert: None };
             grouped.notices.push(notice);
             continue;
         }
         // Keep the time of the last notice, from which the reminder is measured.
         let new = members.iter().filter(|tracked| is_undelivered(tracked));
-        let marks = new.map(|tracked| mark(tracked, now, since));
-        grouped.silent.extend(marks);
+        grouped.silent.extend(new.flat_map(|tracked| marks(tracked, now, since)));
     }
     grouped.notices.sort_by_key(|notice| std::cmp::Reverse(notice.incident.severity));
     grouped
@@ -187,6 +187,7 @@ fn lead(members: &[&TrackedFinding]) -> FindingId {
 
 fn notice_reason(
     members: &[&TrackedFinding],
+    state: &DeliveryState,
     incident: &Incident,
     filings: &Filings,
     (escalations, chains): (&Escalations, &Escalations),
@@ -200,7 +201,8 @@ fn notice_reason(
     // Closed findings belong to an earlier incident.
     let delivered = members.iter().filter_map(|(record, delivered)| {
         let delivered = delivered.filter(|delivered| is_covered(delivered, now))?;
-        let (severity, own) = (delivered.state.severity(), unescalated(record, escalations));
+        let severity = delivered.state.severity();
+        let own = unescalated(record, escalations);
         let is_escalated = escalations.get(record.id).is_some();
         let own_severity = if is_escalated { severity.min(own.severity) } else { severity };
         Some((severity, Finding { severity: own_severity, ..own }))
@@ -219,9 +221,24 @@ fn notice_reason(
                 .filter(|(record, _)| record.status() == TriageStatus::Open)
                 .any(|(record, _)| known.is_exceeded_by(&unescalated(record, escalations)));
             let is_overtaken = members.iter().any(|tracked| is_newly_overtaken(tracked));
-            (has_grown || is_overtaken).then_some(NoticeReason::New)
+            (has_grown || is_overtaken || has_new_victim(members, state, now))
+                .then_some(NoticeReason::New)
         }
     }
+}
+
+/// Returns whether a notified finding has gained a victim that is new to the whole incident.
+fn has_new_victim(members: &[&TrackedFinding], state: &DeliveryState, now: i64) -> bool {
+    let mut known = BTreeSet::new();
+    let mut current = BTreeSet::new();
+    for (record, delivered) in members {
+        if delivered.is_some_and(|entry| is_covered(&entry, now)) {
+            let is_known = |victim: &&Text| state.get(victim_key(record.id, victim)).is_some();
+            known.extend(record.victims().filter(is_known));
+            current.extend(record.victims());
+        }
+    }
+    current != known
 }
 
 fn is_newly_overtaken((record, delivered): &TrackedFinding) -> bool {
@@ -233,11 +250,15 @@ fn is_lead(delivered: &Option<DeliveryEntry>) -> bool {
     delivered.is_some_and(|entry| entry.state.is_lead())
 }
 
-fn mark(tracked: &TrackedFinding, at: i64, notified_at: i64) -> (FindingId, DeliveryEntry) {
+/// Returns the entries for a finding and for each of its victims.
+fn marks(tracked: &TrackedFinding, at: i64, notified_at: i64) -> Vec<(FindingId, DeliveryEntry)> {
     let (record, delivered) = tracked;
-    let mut entry = DeliveryEntry::new(record, at, notified_at);
-    entry.state = entry.state.with_lead(is_lead(delivered));
-    (record.id, entry)
+    let entry = DeliveryEntry::new(record, at, notified_at);
+    let state = entry.state.with_lead(is_lead(delivered));
+
+    let mut marks = vec![(record.id, DeliveryEntry { state, ..entry })];
+    marks.extend(record.victims().map(|victim| (victim_key(record.id, victim), entry)));
+    marks
 }
 
 /// Fits notices into `capacity` messages, of which the last summarizes any overflow. Closures come
@@ -272,11 +293,16 @@ mod tests {
 
     /// Returns the reasons of the due notices and marks them as delivered.
     fn deliver(tracked: &mut BTreeMap<FindingId, TrackedFinding>, now: i64) -> Vec<NoticeReason> {
-        let grouped = group(tracked, (&Default::default(), &Default::default()), now);
+        let mut state = DeliveryState::default();
+        let delivered = tracked.values().filter(|(_, entry)| entry.is_some());
+        let findings = delivered.flat_map(|finding| marks(finding, now, now)).collect();
+        state.merge(&crate::delivery_state::DeliveryUpdate { findings, gone: None });
+
+        let grouped = group(tracked, &state, (&Default::default(), &Default::default()), now);
         for (id, mark) in
             grouped.notices.iter().flat_map(IncidentNotice::delivered_entries).chain(grouped.silent)
         {
-            tracked.get_mut(&id).unwrap().1 = Some(mark);
+            tracked.entry(id).and_modify(|finding| finding.1 = Some(mark));
         }
         grouped.notices.iter().map(|notice| notice.reason).collect()
     }
@@ -310,7 +336,10 @@ mod tests {
         // An ongoing incident gets a reminder after a day, and one notice on closure.
         add(&mut tracked, record_with_class("10.0.0.6", FindingClass::Impact, Severity::Low));
         assert_eq!(deliver(&mut tracked, 3 * DAY), [NoticeReason::New]);
-        let lead = group(&tracked, (&Default::default(), &Default::default()), 0).notices.len();
+        let lead =
+            group(&tracked, &Default::default(), (&Default::default(), &Default::default()), 0)
+                .notices
+                .len();
         assert_eq!(lead, 0);
         for record in tracked.values().map(|(record, _)| closed(record.clone())).collect::<Vec<_>>()
         {
@@ -328,7 +357,8 @@ mod tests {
         let one = |n: u8| record(&format!("10.0.0.{n}"), Severity::High);
         let mut tracked: BTreeMap<FindingId, TrackedFinding> =
             (0..50).map(one).map(|record| (record.id, (record, None))).collect();
-        let grouped = group(&tracked, (&Default::default(), &Default::default()), DAY);
+        let grouped =
+            group(&tracked, &Default::default(), (&Default::default(), &Default::default()), DAY);
         assert_eq!(grouped.notices.len(), 50);
         let selected = rate_limit(grouped.notices, 10);
         assert_eq!((selected.len(), selected[9].reason), (10, NoticeReason::Overflow(41)));
@@ -337,7 +367,14 @@ mod tests {
         }
         assert!(tracked.values().all(|(_, selected)| selected.is_some()));
         assert!(
-            group(&tracked, (&Default::default(), &Default::default()), DAY + 1).notices.is_empty()
+            group(
+                &tracked,
+                &Default::default(),
+                (&Default::default(), &Default::default()),
+                DAY + 1
+            )
+            .notices
+            .is_empty()
         );
 
         // Closures are sent only for incidents that were named, a few at a time and after new ones.
@@ -346,7 +383,12 @@ mod tests {
         }
         let late = record("10.0.1.1", Severity::Medium);
         tracked.insert(late.id, (late, None));
-        let grouped = group(&tracked, (&Default::default(), &Default::default()), DAY + 2);
+        let grouped = group(
+            &tracked,
+            &Default::default(),
+            (&Default::default(), &Default::default()),
+            DAY + 2,
+        );
         assert_eq!(grouped.notices.len(), 9 + 1);
         let reason = |capacity| -> Vec<NoticeReason> {
             rate_limit(grouped.notices.clone(), capacity)

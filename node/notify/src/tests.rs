@@ -105,9 +105,14 @@ fn build_record(
 pub fn hostile_notice() -> IncidentNotice {
     let record = hostile();
     let known = BTreeMap::from([(record.id, (record, None))]);
-    let mut notice = group(&known, (&Default::default(), &Default::default()), 1_000_000_000_000)
-        .notices
-        .remove(0);
+    let mut notice = group(
+        &known,
+        &Default::default(),
+        (&Default::default(), &Default::default()),
+        1_000_000_000_000,
+    )
+    .notices
+    .remove(0);
     // Grouping shortens a long name, but the channels must be tested with all of its characters.
     notice.incident.title = format!("Brute force against account {HOSTILE}");
     notice.incident.advice += HOSTILE;

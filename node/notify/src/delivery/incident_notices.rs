@@ -56,8 +56,12 @@ impl DeliveryLoop {
         let started = clock.now();
         let candidates = self.candidates(&snapshot.assessment).await;
         let filings = self.notifier.deps.findings.filings().select(candidates.keys().copied());
-        let grouped =
-            group(&candidates, (&filings, &snapshot.assessment.escalations), self.notifier.now());
+        let grouped = group(
+            &candidates,
+            &self.state,
+            (&filings, &snapshot.assessment.escalations),
+            self.notifier.now(),
+        );
         let pause = (clock.now() - started) * PAUSE_FACTOR;
         self.mark(grouped.silent);
         if clock.now() >= self.window.0 + RATE_WINDOW {
@@ -78,7 +82,12 @@ impl DeliveryLoop {
                 continue;
             }
             let (id, summary) = (notice.id(), notice.title());
-            let findings = notice.marks.iter().map(|(id, _)| *id).collect();
+            let findings = notice
+                .marks
+                .iter()
+                .map(|(id, _)| *id)
+                .filter(|id| candidates.contains_key(id))
+                .collect();
             match self.deliver(findings, |ctx| channel.step(&notice, ctx)).await {
                 SendOutcome::Accepted => self.record_notice(&notice, None),
                 SendOutcome::Partial(mut rejected) => {
