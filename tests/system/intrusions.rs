@@ -151,3 +151,17 @@ fn new_victim_of_an_open_finding_notifies_once() {
     send(&cluster, "again.log", &break_in(200, "bob", OUTSIDE));
     assert_eq!(chat.count(OUTSIDE), notices + 1);
 }
+
+#[test]
+fn history_records_each_escalation_once() {
+    let cluster = Cluster::start();
+    let incident = send(&cluster, "guesses.log", &guesses(0, "kim", OUTSIDE)).remove(0);
+
+    send(&cluster, "kim.log", &accepted(80, "kim", OUTSIDE));
+    send(&cluster, "bob.log", &break_in(100, "bob", OUTSIDE));
+    send(&cluster, "again.log", &break_in(200, "bob", OUTSIDE));
+
+    let shown = cluster.run(&format!("incidents show {}", string(&incident["id"])));
+    assert_eq!(shown.matches("escalation: severity now Critical").count(), 1, "{shown}");
+    assert_eq!(shown.matches("3 accounts and hosts affected").count(), 1, "{shown}");
+}

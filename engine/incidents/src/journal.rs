@@ -1,7 +1,7 @@
 //! An index of the entries and comments by incident, with merged incidents united.
 
 use crate::record::{Change, Comment, Entry, Record};
-use crate::{IncidentId, Records};
+use crate::{IncidentId, Reach, Records};
 use coordination::clock::{Replica, Stamp};
 use crdts::mvreg::Op;
 use crdts::{CmRDT, MVReg};
@@ -31,6 +31,30 @@ impl Log {
         let last =
             self.entries.iter().rfind(|entry| matches!(entry.change, Change::Contained(_)))?;
         (last.change == Change::Contained(true)).then_some(last.stamp)
+    }
+
+    /// Returns the greatest reach that the entries record.
+    pub(crate) fn reach(&self) -> Reach {
+        let mut known = Reach::default();
+        for entry in &self.entries {
+            if let Change::Reached(reach) = &entry.change {
+                known.extend(reach);
+            }
+        }
+        known
+    }
+
+    /// Returns the entries as people read them. Each reach is reduced to what it adds, and the one
+    /// with which an incident opened is left out.
+    pub(crate) fn visible_entries(&self) -> impl Iterator<Item = Entry> {
+        let mut known = Reach::default();
+        let mut opened = BTreeSet::new();
+        self.entries.iter().cloned().filter_map(move |entry| {
+            let Change::Reached(reach) = &entry.change else { return Some(entry) };
+            let is_initial = opened.insert(entry.incident);
+            let growth = known.extend(reach).filter(|_| !is_initial)?;
+            Some(Entry { change: Change::Reached(growth), ..entry })
+        })
     }
 
     /// Returns the grouping keys with which the incident and its aliases were opened.

@@ -12,6 +12,7 @@ mod assessment;
 mod filing;
 mod id;
 mod journal;
+mod reach;
 mod record;
 mod records;
 mod reopening;
@@ -23,9 +24,10 @@ pub use action::{Action, Effects, Error, MAX_COMMENTS, Update};
 pub use assessment::Assessment;
 pub use coordination::findings::TriageStatus;
 pub use id::{CommentId, IncidentId};
+pub use reach::Reach;
 pub use record::{Change, ClosingReason, MAX_COMMENT_BYTES, Record, RecordKey};
 pub use records::{BUCKETS, Records};
-pub use snapshot::{Snapshot, combine, status as finding_status};
+pub use snapshot::{Settings, Snapshot, combine, status as finding_status};
 pub use view::{Activity, HistoryItem, IncidentList, IncidentRecord};
 
 #[cfg(test)]

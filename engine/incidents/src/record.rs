@@ -1,6 +1,6 @@
 //! The replicated records and their joins. Their encoding is positional: only append variants.
 
-use crate::{CommentId, IncidentId};
+use crate::{CommentId, IncidentId, Reach};
 use coordination::clock::{Replica, Stamp};
 use coordination::findings::TriageStatus;
 use coordination::findings::limits::MAX_ASSIGNEE_BYTES;
@@ -91,6 +91,8 @@ pub enum Change {
     Absorbed {
         other: IncidentId,
     },
+    /// The incident's reach when it opened, or after it grew. Requires feature level 4.
+    Reached(Reach),
 }
 
 /// An immutable element of the grow-only set that is an incident's history.
@@ -174,6 +176,7 @@ impl Record {
                 (None, Change::Merged { other }) => {
                     hash(&("merged", entry.incident.min(*other), entry.incident.max(*other)))
                 }
+                (None, Change::Reached(reach)) => hash(&("reached", entry.incident, reach)),
                 _ => hash(entry),
             },
         }

@@ -13,8 +13,8 @@ pub const BUCKETS: usize = 1_024;
 
 const BUCKET_SHIFT: u32 = u128::BITS - BUCKETS.ilog2();
 
-/// Room for the membership of every finding, and for three times as many entries and comments.
-const CAPACITY: usize = 4 * MAX_RECORDS;
+/// Room for the membership of every finding, and for four times as many entries and comments.
+const CAPACITY: usize = 5 * MAX_RECORDS;
 
 /// All records of a node or a local store. Merges commute, associate and are idempotent.
 #[derive(Clone, Debug, PartialEq)]

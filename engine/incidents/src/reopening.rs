@@ -1,10 +1,9 @@
-//! Records in an incident's history that new evidence has overtaken an analyst's decision.
-//!
-//! The stamps derive from replicated ones, so all nodes write the same entries.
+//! Records in an incident's history that it has grown, or that new evidence has overtaken an
+//! analyst's decision. All nodes write such an entry under the same key.
 
 use crate::filing::Findings;
 use crate::record::{Change, Record, after};
-use crate::{IncidentId, Snapshot};
+use crate::{IncidentId, IncidentRecord, Reach, Snapshot};
 use coordination::clock::Stamp;
 use coordination::findings::{TriageState, TriageStatus};
 use detection::incidents::Extent;
@@ -12,6 +11,25 @@ use domain::{Finding, Severity};
 use std::collections::BTreeMap;
 
 impl Snapshot {
+    /// Returns the entries for the incidents that have a higher severity, a new tactic or a new
+    /// victim.
+    pub(crate) fn growths(&self, findings: &Findings<'_>, stamp: Stamp) -> Vec<Record> {
+        let entry = |incident: &IncidentRecord| {
+            let log = self.journal.logs.get(&incident.id)?;
+            let evidence = incident
+                .findings()
+                .map(|id| findings[&id])
+                .filter(|finding| !self.assessment.escalations.is_demoted(finding));
+            let reach = Reach::new(incident.summary.severity, evidence);
+            log.reach().extend(&reach)?;
+
+            let last = log.entries.iter().rfind(|entry| matches!(entry.change, Change::Reached(_)));
+            let stamp = last.map_or(stamp, |last| after(stamp, last.stamp));
+            Some(Record::entry(incident.id, stamp, None, Change::Reached(reach)))
+        };
+        self.list.open().filter_map(entry).collect()
+    }
+
     /// Returns the entries for findings that new evidence has reopened.
     pub(crate) fn reopenings(&self) -> impl Iterator<Item = Record> {
         self.triage.iter().filter_map(|(finding, triage)| {

@@ -28,6 +28,16 @@ pub struct Snapshot {
     pub(crate) triage: BTreeMap<FindingId, TriageState>,
 }
 
+/// The settings that incidents depend on.
+#[derive(Clone, Copy)]
+pub struct Settings<'a> {
+    /// Attack chains in addition to the built-in ones.
+    pub chains: &'a Chains,
+    pub background_severity: BackgroundSeverity,
+    /// Whether to write [`Change::Reached`], which older nodes cannot decode.
+    pub records_growth: bool,
+}
+
 pub(crate) fn label(triage: Option<&TriageState>) -> Option<Classification> {
     triage?.classification.get().copied().flatten()
 }
@@ -52,23 +62,19 @@ impl Snapshot {
         records: Records,
         stamp: Stamp,
     ) -> Self {
-        Self::with_settings(
-            all,
-            filings,
-            &Chains::default(),
-            BackgroundSeverity::Low,
-            records,
-            stamp,
-        )
+        let settings = Settings {
+            chains: &Chains::default(),
+            background_severity: BackgroundSeverity::Low,
+            records_growth: true,
+        };
+        Self::with_settings(all, filings, settings, records, stamp)
     }
 
-    /// Like [`Self::new`], with attack chains in addition to the built-in ones, and with
-    /// the chosen severity of background incidents.
+    /// Like [`Self::new`], with the settings of a cluster.
     pub fn with_settings(
         all: &[ReplicatedFinding],
         filings: &Filings,
-        chains: &Chains,
-        background_severity: BackgroundSeverity,
+        settings: Settings<'_>,
         records: Records,
         stamp: Stamp,
     ) -> Self {
@@ -78,9 +84,13 @@ impl Snapshot {
             all.iter().map(ReplicatedFinding::to_finding).partition(|it| this.is_open(it.id));
         let findings: Findings<'_> = open.iter().chain(&closed).map(|it| (it.id, it)).collect();
         let listed: Vec<&Finding> = findings.values().copied().collect();
-        this.assessment =
-            Assessment::new(&listed, (filings, chains), (&this.triage, &this.records), stamp.wall);
-        this.assessment.escalations.background_severity = background_severity;
+        this.assessment = Assessment::new(
+            &listed,
+            (filings, settings.chains),
+            (&this.triage, &this.records),
+            stamp.wall,
+        );
+        this.assessment.escalations.background_severity = settings.background_severity;
 
         let groups = this.group(&open, filings);
         let unfiled = closed.iter().filter(|it| this.records.membership(it.id).is_none());
@@ -98,6 +108,9 @@ impl Snapshot {
         this.apply(this.reopenings().chain(this.failed_containments(&findings)).collect());
 
         this.list.incidents = this.incidents(&findings, groups, filings);
+        if settings.records_growth {
+            this.apply(this.growths(&findings, stamp));
+        }
         this
     }
 
@@ -252,8 +265,8 @@ impl Snapshot {
     /// Returns the changes and comments of the incident whose leading ID is `id`, oldest first.
     pub fn history(&self, id: IncidentId) -> Vec<HistoryItem> {
         let Some(log) = self.journal.logs.get(&id) else { return Vec::new() };
-        let changes = log.entries.iter().map(|it| {
-            (it.stamp, it.incident, it.author.clone(), Activity::Change(it.change.clone()))
+        let changes = log.visible_entries().map(|entry| {
+            (entry.stamp, entry.incident, entry.author, Activity::Change(entry.change))
         });
         let comments = log.comments.iter().map(|it| {
             let (text, is_edited) = (it.text.val.clone(), it.text.marker != it.stamp);

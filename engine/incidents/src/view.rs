@@ -154,6 +154,7 @@ impl HistoryItem {
             Change::Contained(false) => "marked it as not contained".into(),
             Change::Merged { other } => format!("merged {own} and {other}"),
             Change::Absorbed { other } => format!("merged {other}, which has no findings"),
+            Change::Reached(growth) => format!("recorded an escalation: {}", growth.description()),
             Change::Unmerged { other } => format!("separated {own} and {other}"),
             Change::Moved { to, findings } => {
                 format!("moved {} from {own} to {to}", count(findings))

@@ -30,7 +30,7 @@ use detection::rules::{Chains, RuleSet};
 use domain::entropy::mix64;
 use domain::{Text, codec, lock};
 use futures_util::future::try_join_all;
-use incidents::{Action, IncidentId, Snapshot};
+use incidents::{Action, IncidentId, Settings, Snapshot};
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
@@ -127,6 +127,10 @@ impl IncidentService {
         !self.deps.view.lacks(Feature::Incidents)
     }
 
+    fn records_growth(&self) -> bool {
+        !self.deps.view.lacks(Feature::IncidentGrowth)
+    }
+
     fn is_filer(&self) -> bool {
         let view = &self.deps.view;
         self.is_enabled() && view.live_peers().iter().all(|peer| peer.node > view.node_id())
@@ -184,7 +188,9 @@ impl IncidentService {
     fn findings_digest(&self, chains: &Chains) -> u64 {
         let findings = &self.deps.findings;
         let filings = findings.filings().digests().iter().fold(0, |all, it| all ^ it);
-        let settings = chains.digest() ^ self.background_severity() as u64;
+        let settings = chains.digest()
+            ^ self.background_severity() as u64
+            ^ (u64::from(self.records_growth()) << 8);
         mix64(mix64(findings.digest()) ^ filings ^ settings)
     }
 
@@ -206,9 +212,12 @@ impl IncidentService {
         let filings = findings.filings().all().clone();
         let (records, stamp) = (self.replica.read().clone(), findings.stamp());
         let version = inputs ^ records.digest();
-        let background = self.background_severity();
-        let build =
-            move || Snapshot::with_settings(&all, &filings, &chains, background, records, stamp);
+        let background_severity = self.background_severity();
+        let records_growth = self.records_growth();
+        let build = move || {
+            let settings = Settings { chains: &chains, background_severity, records_growth };
+            Snapshot::with_settings(&all, &filings, settings, records, stamp)
+        };
         let mut snapshot = threads.run_blocking(build).await.map_err(rpc::Error::rejected)?;
         snapshot.list.version = version;
         if is_filer {

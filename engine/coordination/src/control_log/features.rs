@@ -70,6 +70,7 @@ pub enum Feature {
     EdgeNodes,
     FederatedTraining,
     KnownValues,
+    IncidentGrowth,
 }
 
 impl Feature {
@@ -98,7 +99,7 @@ impl Feature {
             | Self::FederatedTraining
             | Self::Parsers
             | Self::Incidents => 3,
-            Self::KnownValues => 4,
+            Self::KnownValues | Self::IncidentGrowth => 4,
         })
     }
 
@@ -136,6 +137,7 @@ impl fmt::Display for Feature {
             Self::EdgeNodes => "edge nodes",
             Self::FederatedTraining => "federated training",
             Self::KnownValues => "first-seen facts",
+            Self::IncidentGrowth => "escalations in the history of incidents",
             Self::ManyUsers => "more than 256 users",
         })
     }

@@ -7,9 +7,9 @@ use std::collections::BTreeSet;
 /// The severity, tactics and victims of some findings.
 #[derive(Default)]
 pub struct Extent<'a> {
-    severity: Severity,
-    classes: BTreeSet<FindingClass>,
-    victims: BTreeSet<&'a Text>,
+    pub severity: Severity,
+    pub classes: BTreeSet<FindingClass>,
+    pub victims: BTreeSet<&'a Text>,
 }
 
 /// Returns the accounts and hosts that the attacker reached. The targets of a scan or of failed
