@@ -73,3 +73,17 @@ fn cloud_visit_includes_only_the_calls_from_the_new_network() {
         assert_eq!(incidents(&log).to_string().contains(STRANGER), is_stranger, "{from}");
     }
 }
+
+#[test]
+fn forgotten_and_omitted_values_are_reported() {
+    // Numbers in a path do not make it new.
+    let program =
+        |n: i64| format!("/opt/{}-{}", "x".repeat(n as usize / 20), "y".repeat(n as usize % 20));
+    let commands: String = (0..400).map(|n| sudo(24 * HOUR + 40 + n, &program(n))).collect();
+    let log = usual_session(0) + &odd_session(24 * HOUR, OUTSIDE) + &commands;
+
+    let summary: Value = serde_json::from_str(&detect(&log, &["--json"])).unwrap();
+
+    assert!(summary["losses"]["known_value_evicted"].as_u64() > Some(0), "{}", summary["losses"]);
+    assert!(summary["incidents"].to_string().contains("further values, not listed"));
+}

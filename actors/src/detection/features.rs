@@ -121,6 +121,7 @@ impl FeaturesActor {
         for tables in [discarded, state.featurizer.take_losses()] {
             self.losses.record(Loss::EntityStateEvicted, tables.evicted);
             self.losses.record(Loss::WindowReset, tables.reset);
+            self.losses.record(Loss::KnownValueEvicted, tables.evicted_values);
         }
         let matching = AssertUnwindSafe(|| match_rules(&rules, &features));
         let matched = catch_unwind(matching).unwrap_or_else(|_| {

@@ -41,6 +41,9 @@ losses! {
     EntityStateEvicted, "entity_state_evicted",
         "history records of hosts, addresses and accounts dropped because their table is full",
         "expected during floods and scans; otherwise divide the site among more nodes";
+    KnownValueEvicted, "known_value_evicted",
+        "known programs, networks and other values forgotten because their list is full",
+        "expect them to be reported as first seen when they return";
     LogonNotShared, "logon_not_shared",
         "logons analyzed without those of other sites because the identity site did not respond",
         "expected while a region is cut off; otherwise see `watchfire site list`";

@@ -279,7 +279,7 @@ pub fn classify(verdict: &Verdict) -> (FindingClass, Option<Text>) {
     let rank = |hit: &&RuleHit| {
         let class = class_of(hit);
         let is_decisive = hit.severity >= Severity::Medium;
-        // Among Low rules, what was done says more than that a valid account did it.
+        // Among Low rules, any other technique is more specific than Valid Accounts.
         let is_specific = is_decisive || class != Some(FindingClass::InsiderMisuse);
         (is_decisive, class.is_some(), hit.severity, is_specific)
     };

@@ -109,6 +109,8 @@ pub struct CrossShardState {
     site_values: StateTable<KnownValues>,
     /// Whether to fill those two tables, which older members of a cluster cannot restore.
     pub tracks_known_values: bool,
+    /// The known values that full lists have evicted since the losses were last taken.
+    evicted_values: u64,
     lateness: LatenessTracker,
     /// The tenant that the tables charge new entries to.
     tenant: u8,
@@ -142,6 +144,7 @@ impl CrossShardState {
             entity_values: StateTable::new(memory.scale(MAX_LISTS)),
             site_values: StateTable::new(memory.scale(MAX_LISTS)),
             tracks_known_values: true,
+            evicted_values: 0,
             lateness: LatenessTracker::default(),
             tenant: 0,
         }
@@ -273,7 +276,8 @@ impl CrossShardState {
 
     /// Returns the state that the node-wide tables have discarded since the last call.
     pub fn take_losses(&mut self) -> TableLosses {
-        self.tables().into_iter().map(Table::take_losses).sum()
+        let tables = self.tables().into_iter().map(Table::take_losses).sum();
+        TableLosses { evicted_values: std::mem::take(&mut self.evicted_values), ..tables }
     }
 
     fn host_profile(&mut self, host: u64, owner: u64, event: &Event) -> &mut HostProfile {

@@ -57,6 +57,8 @@ pub struct TableLosses {
     pub evicted: u64,
     /// Entries cleared for an event that was older than all timelines of its entity.
     pub reset: u64,
+    /// Values evicted from a full list of known values.
+    pub evicted_values: u64,
 }
 
 impl std::iter::Sum for TableLosses {
@@ -64,6 +66,7 @@ impl std::iter::Sum for TableLosses {
         tables.fold(Self::default(), |sum, table| Self {
             evicted: sum.evicted + table.evicted,
             reset: sum.reset + table.reset,
+            evicted_values: sum.evicted_values + table.evicted_values,
         })
     }
 }

@@ -39,7 +39,7 @@ const NEW_TO_SITE: u8 = 2;
 struct FirstUse {
     minute: u32,
     attribute: u8,
-    /// How new the value was then.
+    /// The value of its `first_seen.*` field at the first use.
     level: u8,
 }
 
@@ -76,8 +76,10 @@ impl KnownValues {
         self.first_uses[position..].rotate_left(1);
     }
 
-    fn insert(&mut self, hash: u32, first_use: FirstUse) {
-        if self.hashes.len() == MAX_VALUES {
+    /// Adds a value, and returns whether it displaced another.
+    fn insert(&mut self, hash: u32, first_use: FirstUse) -> bool {
+        let is_full = self.hashes.len() == MAX_VALUES;
+        if is_full {
             self.evict();
         }
         self.hashes.reserve_exact(1);
@@ -85,6 +87,7 @@ impl KnownValues {
         self.first_uses.reserve_exact(1);
         self.first_uses.push(first_use);
         self.note_use(first_use);
+        is_full
     }
 
     fn note_use(&mut self, used: FirstUse) {
@@ -200,9 +203,8 @@ impl CrossShardState {
             if entity.values.has_history(attribute, minute) {
                 level = level.max(NEW_TO_ENTITY);
             }
-            entity
-                .values
-                .insert(short_hash, FirstUse { minute, attribute: attribute as u8, level });
+            let first_use = FirstUse { minute, attribute: attribute as u8, level };
+            self.evicted_values += u64::from(entity.values.insert(short_hash, first_use));
             window.set(attribute.field(), level.into());
             if level < NEW_TO_SITE {
                 continue;
@@ -253,7 +255,7 @@ impl CrossShardState {
 
         let page = self.site_values.touch_by(mix64(platform ^ ((hash >> 32) % PAGES)), group);
         let Some(position) = page.position(hash as u32) else {
-            page.insert(hash as u32, first_use);
+            self.evicted_values += u64::from(page.insert(hash as u32, first_use));
             return level;
         };
         let known = page.first_uses[position];

@@ -19,6 +19,9 @@ const MAX_VISITS: usize = 1_024;
 /// The facts of one kind that a visit remembers, so that enumeration does not displace a change.
 const MAX_FACTS_PER_KIND: usize = 4;
 
+/// Stands for the facts beyond [`MAX_FACTS_PER_KIND`].
+const OMISSION: &str = "further values, not listed";
+
 /// The longest visit, in minutes.
 pub(crate) const MAX_VISIT_MINUTES: u32 = 6 * 60;
 
@@ -64,10 +67,13 @@ impl VisitFacts {
         let known = facts.len();
         for new in new_values(event, window).into_iter().filter(|fact| fact.is_new_to_site) {
             let same_kind = || facts.iter().filter(|fact| fact.field == new.field);
-            if same_kind().count() < MAX_FACTS_PER_KIND
-                && same_kind().all(|fact| fact.text != new.text)
-            {
-                facts.push(new);
+            if same_kind().any(|fact| fact.text == new.text) {
+                continue;
+            }
+            match same_kind().count() {
+                ..MAX_FACTS_PER_KIND => facts.push(new),
+                MAX_FACTS_PER_KIND => facts.push(Fact { text: OMISSION.into(), ..new }),
+                _ => {}
             }
         }
         facts.len() > known
