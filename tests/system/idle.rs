@@ -18,14 +18,23 @@ const SETTLE_TIME: Duration = Duration::from_secs(20);
 
 const MEASUREMENT_TIME: Duration = Duration::from_secs(20);
 
+/// More unoptimized nodes than this starve each other, and are then no longer idle.
+const MAX_NODES_PER_CORE: usize = 8;
+
 /// CPU clock ticks per second.
 const TICKS_PER_SECOND: f64 = 100.0;
 
 #[test]
 #[ignore = "it measures: four minutes alone"]
 fn idle_nodes_cost_from_3_to_24_nodes() {
+    let cores = std::thread::available_parallelism().unwrap().get();
     for per_region in [1, 2, 4, 8] {
-        measure(per_region);
+        let nodes = per_region * REGIONS.len();
+        if nodes <= MAX_NODES_PER_CORE * cores {
+            measure(per_region);
+        } else {
+            println!("{nodes} nodes: not measured, because they would saturate {cores} cores");
+        }
     }
 }
 
