@@ -56,6 +56,7 @@ mod parsers;
 mod real_nodes;
 mod regions;
 mod residency;
+mod response_safety;
 mod restores;
 mod rule_pages;
 mod search;

@@ -108,6 +108,9 @@ pub struct SafetyPolicy {
     pub effects_per_hour: u32,
     /// Maximum effects per hour for each playbook.
     pub effects_per_playbook: u32,
+    /// A protected name whose addresses the caller does not know. Any address may be one of them.
+    #[serde(skip)]
+    pub unresolved: Option<Text>,
 }
 
 impl Default for SafetyPolicy {
@@ -127,6 +130,7 @@ impl Default for SafetyPolicy {
             // An operator can still review and undo this many within the hour.
             effects_per_hour: 100,
             effects_per_playbook: 40,
+            unresolved: None,
         }
     }
 }
@@ -148,6 +152,11 @@ pub enum PolicyViolation {
     TooLarge { network: IpNet, field: String, prefix: u8 },
     #[error("cannot check {0} against the safety policy: not a valid name or address")]
     Unclear(String),
+    #[error(
+        "cannot check {resource} against the safety policy: the protected name {name} does not \
+         resolve; correct DNS, or replace the name with its addresses"
+    )]
+    Unresolved { resource: String, name: Text },
     #[error("the safety policy's `{field}` limit is reached: {effects} actions in the last hour")]
     Spent { effects: u32, field: String },
 }
@@ -217,7 +226,14 @@ impl SafetyPolicy {
 
     /// Fails if `network`, whatever its size, contains a protected address.
     pub(crate) fn check_listed(&self, network: IpNet) -> Result<(), PolicyViolation> {
-        self.check_lists(&AffectedResource::Network(network), |entry| entry.overlaps(network))
+        let resource = AffectedResource::Network(network);
+        self.check_lists(&resource, |entry| entry.overlaps(network))?;
+        self.check_resolved(&resource)
+    }
+
+    fn check_resolved(&self, resource: &AffectedResource) -> Result<(), PolicyViolation> {
+        let Some(name) = self.unresolved.clone() else { return Ok(()) };
+        Err(PolicyViolation::Unresolved { resource: resource.to_string(), name })
     }
 
     fn check_network(
@@ -232,7 +248,7 @@ impl SafetyPolicy {
             }
             self.check_lists(resource, |entry| entry.overlaps(network))?;
         }
-        Ok(())
+        self.check_resolved(resource)
     }
 
     fn check_host(&self, resource: &AffectedResource, name: &str) -> Result<(), PolicyViolation> {

@@ -1,5 +1,6 @@
 //! Executes and undoes action requests by performing their actuators' I/O.
 
+use super::protection::Lookup;
 use super::{POLL_INTERVAL, ResponseService};
 use actors::losses::Loss;
 use cluster::trace::{self, TraceContext};
@@ -47,8 +48,19 @@ impl ResponseService {
         action: &ActionRequest,
         is_retry: bool,
     ) -> ActionResult {
-        let (site, now, key) = (self.site(), self.deps.clock.wall(), action.key.clone());
-        let site = site.unwrap_or_default();
+        self.resolve_protected(Lookup::New).await;
+        let key = action.key.clone();
+        let Some(site) = self.site() else {
+            let reason = "the current safety policy has not reached this node; retry".to_owned();
+            let input = if is_retry {
+                RunInput::Unknown { key, reason }
+            } else {
+                RunInput::Failed { key, reason }
+            };
+            return input.into();
+        };
+
+        let now = self.deps.clock.wall();
         let mode = if is_retry { ExecutionMode::Retry } else { ExecutionMode::First };
         let step = match ActionExecution::new(&context.playbook, action, mode, &site, now) {
             Ok(execution) => self.run_execution(execution, &site, context).await,

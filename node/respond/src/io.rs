@@ -17,6 +17,6 @@ pub trait ResponseIo: Send + Sync {
     /// Performs a request. It may take effect even if the future is dropped.
     fn perform(&self, request: IoRequest, tls: TlsOptions) -> BoxFuture<'_, IoReply>;
 
-    /// Resolves host names, skipping those that fail.
-    fn resolve(&self, names: Vec<String>) -> BoxFuture<'_, Vec<IpAddr>>;
+    /// Returns the addresses of a host name, or `None` if the lookup fails.
+    fn resolve(&self, name: String) -> BoxFuture<'_, Option<Vec<IpAddr>>>;
 }

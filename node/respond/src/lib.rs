@@ -27,6 +27,7 @@ mod optimizer;
 mod plan;
 mod progress;
 mod proposals;
+mod protection;
 mod questions;
 mod replay;
 mod requests;
@@ -56,8 +57,7 @@ use monitor::health::{DependencyKind, HealthDetails};
 use optimizer::{Optimizer, OptimizerMessage};
 use pipeline::adapters::documents::{DocumentOwner, RESPONSE_CONFIG};
 use progress::ResponseProgress;
-use response::actions::SiteConfig;
-use response::safety::ProtectedEntry;
+use protection::Resolutions;
 use runs::RunManager;
 use selector::{Selector, SelectorMessage};
 use std::collections::BTreeMap;
@@ -99,7 +99,7 @@ pub struct ResponseService {
     playbook_cache: PlaybookCache,
     /// The cached configuration and the hash of its document.
     config: Mutex<Option<(Hash, Arc<ResponseConfig>)>>,
-    protected_addresses: Mutex<Vec<ProtectedEntry>>,
+    resolutions: Mutex<Resolutions>,
     /// Serializes charges against the hourly effect budget.
     budget_lock: tokio::sync::Mutex<()>,
     selector: Inbox<SelectorMessage>,
@@ -111,13 +111,13 @@ pub struct ResponseService {
 
 impl ResponseService {
     pub fn new(deps: ResponseDeps) -> Arc<Self> {
-        let (playbook_cache, config, protected_addresses, budget_lock) = Default::default();
+        let (playbook_cache, config, budget_lock) = Default::default();
         let (selector, optimizer, actuators) = Default::default();
         Arc::new(Self {
             deps,
             playbook_cache,
             config,
-            protected_addresses,
+            resolutions: Mutex::default(),
             budget_lock,
             selector,
             optimizer,
@@ -173,30 +173,6 @@ impl ResponseService {
         Some(parsed)
     }
 
-    /// Returns the actuator configuration, with the cluster's nodes and the resolved addresses of
-    /// protected names added to the safety policy.
-    fn site(&self) -> Option<SiteConfig> {
-        let mut site = self.config()?.site.clone();
-        let nodes = |log: &ControlLog| {
-            let all = log.nodes().members().values().map(|node| node.address.clone());
-            all.collect::<Vec<_>>()
-        };
-        let nodes = self.deps.control_log.read(nodes).unwrap_or_default();
-        let hosts = nodes.iter().filter_map(|address| address.rsplit_once(':'));
-        let hosts = hosts.filter_map(|(host, _)| host.trim_matches(['[', ']']).parse().ok());
-        site.safety.nodes.extend(hosts);
-        site.safety.others.extend(lock(&self.protected_addresses).iter().cloned());
-        Some(site)
-    }
-
-    async fn resolve_protected(&self) {
-        let Some(site) = self.site() else { return };
-        let names: Vec<String> = site.policy().names().map(ToOwned::to_owned).collect();
-        let addresses = self.deps.io.resolve(names).await;
-        *lock(&self.protected_addresses) =
-            addresses.into_iter().map(ProtectedEntry::from).collect();
-    }
-
     fn is_halted(&self) -> bool {
         let flag = |log: &ControlLog| log.settings().flags().contains_key(RESPONSES_STOPPED_FLAG);
         self.deps.control_log.read(flag).unwrap_or(true)
@@ -208,6 +184,10 @@ impl ResponseService {
 }
 
 impl monitor::Reporter for ResponseService {
+    fn warnings(&self) -> Vec<String> {
+        self.protection_warnings()
+    }
+
     fn health(&self, out: &mut HealthDetails) {
         let Some(config) = self.config() else { return };
         let contacted = lock(&self.actuators);

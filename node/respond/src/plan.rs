@@ -2,6 +2,7 @@
 
 use super::ResponseService;
 use super::message::{PlaybookPlan, StartRunRequest};
+use super::protection::Lookup;
 use super::questions::command_text;
 use response::actions::tasks;
 use response::run::{Prompt, Run, RunEffect, RunInput, RunOutcome, UserAnswer};
@@ -12,6 +13,7 @@ const MAX_EFFECTS: usize = 500;
 
 impl ResponseService {
     pub(super) async fn plan(&self, request: StartRunRequest) -> Result<PlaybookPlan, String> {
+        self.resolve_protected(Lookup::New).await;
         Ok(self.simulate(self.prepare_run(&request, "plan").await?.1))
     }
 

@@ -1,6 +1,7 @@
 //! The actor that keeps one run actor for each unfinished run that this node owns.
 
 use super::driver::RunActor;
+use super::protection::Lookup;
 use super::{POLL_INTERVAL, ResponseService};
 use actors::behavior::{Behavior, Context, Handled};
 use actors::mailbox::Inbox;
@@ -48,8 +49,10 @@ impl Behavior for RunManager {
     async fn handle(&mut self, Reconcile: Reconcile, cx: &mut Context<Reconcile>) -> Handled {
         let now = self.service.deps.clock.now();
         if self.resolved_at.is_none_or(|at| now.saturating_sub(at) > RESOLVE_INTERVAL) {
-            self.service.resolve_protected().await;
+            self.service.resolve_protected(Lookup::All).await;
             self.resolved_at = Some(now);
+        } else {
+            self.service.resolve_protected(Lookup::New).await;
         }
         self.status.owned_runs = self.service.own_runs();
         let group = cx.sibling_group(GROUP);

@@ -102,7 +102,7 @@ impl ResponseIo for Actuators {
         })
     }
 
-    fn resolve(&self, _: Vec<String>) -> BoxFuture<'_, Vec<IpAddr>> {
-        Box::pin(async { Vec::new() })
+    fn resolve(&self, _: String) -> BoxFuture<'_, Option<Vec<IpAddr>>> {
+        Box::pin(async { Some(vec![IpAddr::from([127, 0, 0, 1])]) })
     }
 }

@@ -207,7 +207,8 @@ fn check_allowlists(reply: &IoReply) -> Result<(), String> {
         return Ok(());
     }
     let text = reply.output().map_err(|error| format!("cannot check the allowlists: {error}"))?;
-    let body: Value = serde_json::from_str(text).unwrap_or_default();
+    let body: Value = serde_json::from_str(text)
+        .map_err(|_| "cannot check the allowlists: the response is not JSON")?;
     if body["allowlisted"] != true {
         return Ok(());
     }

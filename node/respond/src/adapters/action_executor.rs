@@ -57,12 +57,12 @@ impl ResponseIo for HostExecutor {
         Box::pin(async { performed.await.unwrap_or_else(|error| IoReply::Lost(error.to_string())) })
     }
 
-    fn resolve(&self, names: Vec<String>) -> BoxFuture<'_, Vec<IpAddr>> {
-        let found = spawn_blocking(move || {
-            let found = names.iter().filter_map(|name| (name.as_str(), 0).to_socket_addrs().ok());
-            found.flatten().map(|address| address.ip()).collect()
-        });
-        Box::pin(async { found.await.unwrap_or_default() })
+    fn resolve(&self, name: String) -> BoxFuture<'_, Option<Vec<IpAddr>>> {
+        let lookup = spawn_blocking(move || (name, 0).to_socket_addrs());
+        Box::pin(async {
+            let addresses: Vec<IpAddr> = lookup.await.ok()?.ok()?.map(|found| found.ip()).collect();
+            (!addresses.is_empty()).then_some(addresses)
+        })
     }
 }
 

@@ -61,8 +61,9 @@ pub(super) fn check(described: &Value, policy: &SafetyPolicy) -> Result<(), Stri
     let tag = (described["Key"] == "Name").then_some("Value");
     for name in NAME_FIELDS.into_iter().chain(tag).filter_map(|field| described[field].as_str()) {
         // A tag can be arbitrary text, so ignore violations other than protection.
-        if let Err(violation @ PolicyViolation::Protected { .. }) =
-            policy.check(&AffectedResource::Host(name.into()))
+        if let Err(
+            violation @ (PolicyViolation::Protected { .. } | PolicyViolation::Unresolved { .. }),
+        ) = policy.check(&AffectedResource::Host(name.into()))
         {
             return Err(violation.to_string());
         }
