@@ -275,7 +275,8 @@ impl ControlLog {
             }
             Command::PutRun { id, expected, state, outcome, lasts } => {
                 let run = RunRecord { version: index, state: state.clone(), ended: None };
-                self.runs.put(id, *expected, run, outcome.as_ref().map(|one| (one, *lasts)))
+                let now = self.eviction_time(*lasts);
+                self.runs.put(id, *expected, run, outcome.as_ref().map(|one| (one, *lasts)), now)
             }
             Command::PutTenant { name, settings } => self.put_tenant(name, settings),
             Command::RemoveTenant { name } => self.remove_tenant(name),
@@ -293,6 +294,12 @@ impl ControlLog {
             | Command::RollbackBundle { .. }
             | Command::RetireBundle { .. } => self.on_bundle(index, command),
         }
+    }
+
+    /// Returns the time by which a run must have expired to make room for a new one. That has no
+    /// effects yet, so `lasts` is its proposer's time. Older nodes delete any ended run.
+    fn eviction_time(&self, lasts: Timestamp) -> Timestamp {
+        if self.supports(Feature::LastingRuns) { lasts } else { Timestamp::from_micros(i64::MAX) }
     }
 
     fn raise_level(&mut self, level: FeatureLevel) -> CommandReply {

@@ -3,11 +3,14 @@
 use super::Metrics;
 use coordination::control_log::ControlLog;
 use coordination::control_log::access::TokenKind;
-use coordination::control_log::limits::{MAX_API_KEYS, MAX_RUNS};
+use coordination::control_log::limits::{MAX_API_KEYS, MAX_RUNS, MAX_STORED_RUNS};
 use domain::Timestamp;
 
 /// With this many unfinished runs, automatic runs that need approval no longer start.
 pub const RUNS_HIGH_WATER: usize = MAX_RUNS / 2;
+
+/// With this many runs in effect, the remaining room is reserved for runs that people start.
+pub const IN_EFFECT_HIGH_WATER: usize = MAX_STORED_RUNS - MAX_RUNS;
 
 /// With this many API keys, there is still time to revoke some before creating one fails.
 const KEYS_HIGH_WATER: usize = MAX_API_KEYS * 9 / 10;
@@ -15,6 +18,7 @@ const KEYS_HIGH_WATER: usize = MAX_API_KEYS * 9 / 10;
 /// The usage of the control log's limited resources.
 pub struct ControlLogUsage {
     unfinished_runs: usize,
+    runs_in_effect: usize,
     keys: usize,
     level: u32,
 }
@@ -24,6 +28,7 @@ impl ControlLogUsage {
         let tokens = log.access().tokens().values();
         Self {
             unfinished_runs: log.runs().all().values().filter(|run| run.ended.is_none()).count(),
+            runs_in_effect: log.runs().in_effect(now),
             keys: tokens.filter(|token| token.kind == TokenKind::Key && now < token.until).count(),
             level: log.level().0,
         }
@@ -41,7 +46,14 @@ impl ControlLogUsage {
         });
         let keys = (keys >= KEYS_HIGH_WATER)
             .then(|| format!("{keys} API keys exist (limit {MAX_API_KEYS}); revoke unused ones"));
-        runs.into_iter().chain(keys).collect()
+        let in_effect = (self.runs_in_effect >= IN_EFFECT_HIGH_WATER).then(|| {
+            format!(
+                "{} playbook runs are in effect (limit {MAX_STORED_RUNS}), so automatic runs do \
+                 not start; undo some (`watchfire respond undo`)",
+                self.runs_in_effect
+            )
+        });
+        runs.into_iter().chain(in_effect).chain(keys).collect()
     }
 
     pub fn metrics(&self, out: &mut Metrics) {

@@ -13,7 +13,7 @@ use coordination::control_log::limits::MAX_RUNS;
 use domain::entity::Entity;
 use domain::{FindingId, Timestamp};
 use host::entropy::secret;
-use monitor::control_log::RUNS_HIGH_WATER;
+use monitor::control_log::{IN_EFFECT_HIGH_WATER, RUNS_HIGH_WATER};
 use response::document::Playbook;
 use response::run::{Run, RunParams};
 use std::collections::BTreeMap;
@@ -59,6 +59,13 @@ impl ResponseService {
     /// Refuses a new run if the remaining room is reserved for more urgent ones. The check is made
     /// before proposing, so that all releases keep applying the control log identically.
     fn check_room(&self, id: &str, is_automatic: bool, awaits_person: bool) -> Result<(), String> {
+        let now = self.deps.clock.wall();
+        let in_effect = self.deps.control_log.read(|log| log.runs().in_effect(now));
+        if is_automatic && in_effect.is_none_or(|count| count >= IN_EFFECT_HIGH_WATER) {
+            self.deps.losses.record(Loss::CommandOverLimit, 1);
+            return Err("too many playbook runs are in effect: undo some".into());
+        }
+
         let count = |log: &ControlLog| {
             let runs = log.runs().all();
             let unfinished = runs.values().filter(|run| run.ended.is_none()).count();

@@ -87,6 +87,11 @@ impl StoredRun {
 
     /// Returns the time at which the run's last reversible effect expires if it is not undone.
     fn effects_expire_at(&self, now: Timestamp) -> Timestamp {
+        let never = Timestamp::from_micros(i64::MAX);
+        if self.run.actions().iter().any(|issued| issued.awaits_undo_command()) {
+            return never;
+        }
+
         let is_in_force = |key: &ActionKey| {
             let mut actions = self.run.actions().iter().filter(|issued| issued.action.key == *key);
             actions.any(|issued| issued.status != ActionStatus::Undone)
@@ -94,7 +99,6 @@ impl StoredRun {
         let in_force = self.effects.iter().filter(|(key, _)| is_in_force(key));
         let in_force = in_force.flat_map(|(_, effects)| effects);
         let lasting = in_force.filter(|effect| effect.undo_token != UndoToken::Irreversible);
-        let never = Timestamp::from_micros(i64::MAX);
         lasting.map(|effect| effect.expires.unwrap_or(never)).max().unwrap_or(now)
     }
 

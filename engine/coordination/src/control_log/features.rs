@@ -70,6 +70,7 @@ pub enum Feature {
     EdgeNodes,
     FederatedTraining,
     KnownValues,
+    LastingRuns,
     IncidentGrowth,
 }
 
@@ -99,7 +100,7 @@ impl Feature {
             | Self::FederatedTraining
             | Self::Parsers
             | Self::Incidents => 3,
-            Self::KnownValues | Self::IncidentGrowth => 4,
+            Self::KnownValues | Self::LastingRuns | Self::IncidentGrowth => 4,
         })
     }
 
@@ -138,6 +139,7 @@ impl fmt::Display for Feature {
             Self::FederatedTraining => "federated training",
             Self::KnownValues => "first-seen facts",
             Self::IncidentGrowth => "escalations in the history of incidents",
+            Self::LastingRuns => "keeping playbook runs that are in effect",
             Self::ManyUsers => "more than 256 users",
         })
     }

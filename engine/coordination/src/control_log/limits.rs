@@ -1,4 +1,4 @@
-//! Control log limits. Together they keep the state under 40 MiB of the codec's 64 MiB, so a
+//! Control log limits. Together they keep the state under 46 MiB of the codec's 64 MiB, so a
 //! snapshot always fits. Each tenant has these limits, and a frame of its own in the snapshot.
 
 /// Number of shards, fixed for the cluster's lifetime. An entity's shard is its hash modulo this
@@ -66,6 +66,12 @@ pub const MAX_DOCUMENT_NAME_BYTES: usize = 2 * MAX_NAME_BYTES;
 
 /// Covers the runs in progress and the ended runs whose effects last longest.
 pub const MAX_RUNS: usize = 256;
+
+/// Maximum number of runs, including the ended ones whose actions are still in effect.
+pub const MAX_STORED_RUNS: usize = 1_024;
+
+/// Maximum size of the ended runs that are in effect, beyond which no run starts.
+pub const MAX_BYTES_IN_EFFECT: usize = 4 << 20;
 
 /// Maximum size of a run's packed state: a few dozen steps with their results.
 pub const MAX_RUN_BYTES: usize = 16 * 1_024;

@@ -352,9 +352,11 @@ fn largest_state_fits_in_snapshot() {
     let access = MAX_USERS * (MAX_NAME_BYTES + MAX_PASSWORD_HASH_BYTES + 32)
         + passes * (2 * MAX_NAME_BYTES + 72);
     let audit = MAX_AUDIT_ENTRIES * (MAX_AUDIT_ENTRY_BYTES + MAX_NAME_BYTES + 64);
-    let runs =
-        MAX_RUNS * (MAX_NAME_BYTES + MAX_RUN_BYTES + 32) + MAX_OUTCOMES * (MAX_OUTCOME_BYTES + 8);
+    let runs = MAX_STORED_RUNS * (MAX_NAME_BYTES + 32)
+        + MAX_RUNS * MAX_RUN_BYTES
+        + MAX_BYTES_IN_EFFECT
+        + MAX_OUTCOMES * (MAX_OUTCOME_BYTES + 8);
     let settings = playbooks + keys + flags + exceptions + documents + access + audit + runs;
     let all = replies + approvals + bundles + settings + small + nodes;
-    assert!(all < 40 << 20, "{all} bytes");
+    assert!(all < 46 << 20, "{all} bytes");
 }

@@ -2,7 +2,9 @@
 //! both believe that they own a run, only one can advance it, and that is decided before any
 //! external effect.
 
-use super::limits::{MAX_OUTCOME_BYTES, MAX_OUTCOMES, MAX_RUN_BYTES, MAX_RUNS};
+use super::limits::{
+    MAX_BYTES_IN_EFFECT, MAX_OUTCOME_BYTES, MAX_OUTCOMES, MAX_RUN_BYTES, MAX_RUNS, MAX_STORED_RUNS,
+};
 use super::reply::{
     ApplyResult, CommandReply, ObjectKind, Rejection, check_name, check_size, truncate_name,
 };
@@ -40,6 +42,35 @@ impl Runs {
         &self.outcomes
     }
 
+    /// Returns the number of ended runs that have an action in effect.
+    pub fn in_effect(&self, now: Timestamp) -> usize {
+        self.runs.values().filter(|run| run.ended > Some(now)).count()
+    }
+
+    /// Deletes the oldest runs that are neither unfinished nor in effect, until a new one fits.
+    fn make_room(&mut self, now: Timestamp) -> Result<(), Rejection> {
+        let in_effect = self.runs.values().filter(|run| run.ended > Some(now));
+        if in_effect.map(|run| run.state.len()).sum::<usize>() > MAX_BYTES_IN_EFFECT {
+            return Err(Rejection::Full(ObjectKind::Run, self.runs.len() as u64));
+        }
+
+        let limit = MAX_STORED_RUNS.min(MAX_RUNS + self.in_effect(now));
+        let excess = (self.runs.len() + 1).saturating_sub(limit);
+        let mut expired: Vec<_> = self
+            .runs
+            .iter()
+            .filter(|(_, run)| run.ended.is_some_and(|ended| ended <= now))
+            .map(|(id, run)| (run.ended, run.version, id.clone()))
+            .collect();
+        expired.sort_unstable();
+
+        let oldest = expired.get(..excess).ok_or(Rejection::Full(ObjectKind::Run, limit as u64))?;
+        for (.., id) in oldest {
+            self.runs.remove(id);
+        }
+        Ok(())
+    }
+
     /// Creates or updates a run if its version equals `expected`. An outcome ends the run; an empty
     /// outcome is not stored.
     pub(super) fn put(
@@ -48,6 +79,7 @@ impl Runs {
         expected: Option<u64>,
         run: RunRecord,
         outcome: Option<(&Text, Timestamp)>,
+        now: Timestamp,
     ) -> ApplyResult {
         check_name(ObjectKind::Run, id)?;
         check_size(ObjectKind::Run, run.state.len(), MAX_RUN_BYTES)?;
@@ -55,12 +87,8 @@ impl Runs {
         if self.runs.get(id).map(|current| current.version) != expected {
             return Err(Rejection::Overtaken(ObjectKind::Run, truncate_name(id)));
         }
-        if expected.is_none() && self.runs.len() >= MAX_RUNS {
-            let ended = self.runs.iter().filter(|(_, run)| run.ended.is_some());
-            let first = ended.min_by_key(|(_, run)| (run.ended, run.version));
-            let first = first.map(|(id, _)| id.clone());
-            let first = first.ok_or(Rejection::Full(ObjectKind::Run, MAX_RUNS as u64))?;
-            self.runs.remove(&first);
+        if expected.is_none() {
+            self.make_room(now)?;
         }
         let (version, ended) = (run.version, outcome.map(|(_, expires)| expires));
         self.runs.insert(id.clone(), RunRecord { ended, ..run });

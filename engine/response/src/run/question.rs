@@ -24,6 +24,14 @@ pub struct IssuedAction {
     pub(super) until: Option<Timestamp>,
 }
 
+impl IssuedAction {
+    /// Returns whether the action may last until its step's own undo command has run.
+    pub const fn awaits_undo_command(&self) -> bool {
+        self.undo.is_some()
+            && !matches!(self.status, ActionStatus::Undone | ActionStatus::Failed { .. })
+    }
+}
+
 /// The status of an issued action.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum ActionStatus {
