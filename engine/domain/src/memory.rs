@@ -28,6 +28,12 @@ impl MemoryBudget {
         let available = self.0.min(Self::DEFAULT_MIB) - FIXED_MIB;
         (limit as u64 * available).div_ceil(Self::DEFAULT_MIB - FIXED_MIB) as usize
     }
+
+    /// Like [`Self::scale`], but grows with a budget above the default.
+    pub fn scale_up(self, limit: usize) -> usize {
+        let grown = (limit as u64).saturating_mul(self.0) / Self::DEFAULT_MIB;
+        if self.0 > Self::DEFAULT_MIB { grown as usize } else { self.scale(limit) }
+    }
 }
 
 impl Default for MemoryBudget {

@@ -239,7 +239,12 @@ impl Monitor {
         } else {
             let profile: Profile = codec::decode(STATE_FORMAT, &entry.bytes)?;
             let (is_valid, now) = (profile.is_valid(), profile.now());
-            is_valid.then(|| site.profiles.insert(EntityId(entry.key), now, || profile)).is_some()
+            is_valid
+                .then(|| {
+                    site.profiles
+                        .insert(EntityId(entry.key), now, profile.is_established, || profile)
+                })
+                .is_some()
         };
         is_valid.then_some(()).ok_or(Error::Invalid("state"))
     }

@@ -86,10 +86,18 @@ impl Site {
 
     /// Returns the position of an entity's profile, which is created if necessary and possible.
     fn find(&mut self, pass: &Pass<'_>, subject: Subject) -> Option<usize> {
-        self.profiles.position(subject.id).or_else(|| {
-            let (now, group) = (step(pass.event.time), subject.new_group?);
-            self.profiles.insert(subject.id, now, || Profile::new(subject.kind, now, group))
-        })
+        let is_confirmed = !routing::is_unanswered(pass.event);
+        if let Some(position) = self.profiles.position(subject.id) {
+            if is_confirmed {
+                self.profiles.confirm(position);
+            }
+            return Some(position);
+        }
+
+        let now = step(pass.event.time);
+        let group = subject.new_group?;
+        self.profiles
+            .insert(subject.id, now, is_confirmed, || Profile::new(subject.kind, now, group))
     }
 
     /// Applies `count` to an entity's windows, and adds them to the pass if they stand out.

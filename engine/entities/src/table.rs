@@ -8,7 +8,8 @@ use domain::{EntityId, MemoryBudget};
 use std::collections::HashMap;
 use std::hash::BuildHasherDefault;
 
-/// The most hosts and accounts per site. At up to 4 kB each, they take 130 MB.
+/// The most hosts and accounts per site with the default memory budget. At up to 4 kB each, they
+/// take 130 MB.
 pub(crate) const MAX_ENTITIES: usize = 32_768;
 
 /// The slots that are inspected to make room for a new entity.
@@ -22,13 +23,15 @@ const IDLE_WHILE_NEW: Step = 2 * HOUR;
 struct Slot {
     id: EntityId,
     is_changed: bool,
+    /// Whether an event has shown that the entity exists. A forged address gets no answers.
+    is_confirmed: bool,
     /// The step until which the profile is known to be in use. It saves a cache miss per probe.
     used_until: Step,
     profile: Box<Profile>,
 }
 
-/// A full table evicts only idle entities, so a flood of forged addresses cannot
-/// erase the baselines of real hosts.
+/// A full table evicts only idle and unconfirmed entities, so a flood of forged addresses can
+/// neither erase the baselines of real hosts nor keep them out.
 #[derive(Debug, Default)]
 pub(crate) struct ProfileTable {
     index: HashMap<u64, u32, BuildHasherDefault<KeyHasher>>,
@@ -65,13 +68,15 @@ impl ProfileTable {
         &mut self,
         id: EntityId,
         now: Step,
+        is_confirmed: bool,
         make: impl FnOnce() -> Profile,
     ) -> Option<usize> {
         let position = match self.position(id) {
-            None if self.slots.len() < self.memory.scale(MAX_ENTITIES) => self.slots.len(),
-            known => known.or_else(|| self.evict(now))?,
+            None if self.slots.len() < self.memory.scale_up(MAX_ENTITIES) => self.slots.len(),
+            known => known.or_else(|| self.evict(now, is_confirmed))?,
         };
-        let slot = Slot { id, is_changed: false, used_until: 0, profile: Box::new(make()) };
+        let profile = Box::new(make());
+        let slot = Slot { id, is_changed: false, is_confirmed, used_until: 0, profile };
         self.hosts += usize::from(slot.profile.kind == Kind::Host);
         match self.slots.get_mut(position) {
             None => self.slots.push(slot),
@@ -84,12 +89,19 @@ impl ProfileTable {
         Some(position)
     }
 
-    fn evict(&mut self, now: Step) -> Option<usize> {
+    pub(crate) fn confirm(&mut self, position: usize) {
+        self.slots[position].is_confirmed = true;
+    }
+
+    fn evict(&mut self, now: Step, is_for_confirmed: bool) -> Option<usize> {
         self.dropped += 1;
         let count = self.slots.len();
         let mut probes = (self.hand..self.hand + PROBES).map(|position| position % count);
         let victim = probes.find(|position| {
-            let Slot { used_until, profile, .. } = &mut self.slots[*position];
+            let Slot { used_until, profile, is_confirmed, .. } = &mut self.slots[*position];
+            if is_for_confirmed && !*is_confirmed {
+                return true;
+            }
             if *used_until < now {
                 let idle = if profile.is_established { IDLE } else { IDLE_WHILE_NEW };
                 *used_until = profile.now() + idle;

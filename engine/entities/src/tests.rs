@@ -339,3 +339,21 @@ fn busiest_profile_fits_in_four_kilobytes() {
     // In memory, pointers, padding and the index add about 280 bytes to these fields.
     assert!((3_500..3_800).contains(&largest), "{largest}");
 }
+
+#[test]
+fn unanswered_addresses_give_way_to_real_hosts() {
+    let mut monitor = Monitor::default();
+    for hour in 0..35 {
+        if hour < 14 {
+            let unanswered = |n: u32| {
+                let forged = Ipv4Addr::from_bits((172 << 24 | 16 << 16) + n).to_string();
+                let flow = Flow { state: ConnState::S0, ..Flow::default() };
+                event(hour, 0, &forged, ("10.0.1.1", 80), Body::Flow(flow))
+            };
+            feed(&mut monitor, (0..MAX_ENTITIES as u32).map(unanswered).collect());
+        }
+        run(&mut monitor, hour..hour + 1);
+    }
+
+    assert_eq!(feed(&mut monitor, upload(34)).len(), 1);
+}

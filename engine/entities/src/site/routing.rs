@@ -6,7 +6,7 @@ use crate::peers::is_service_account;
 use crate::profile::{DEFAULT_GROUP, SERVICE_GROUP};
 use domain::entity::Entity;
 use domain::event::{AuthActivity, AuthOutcome, Authentication, Dns, Flow};
-use domain::{Body, Endpoint, EntityId, Host};
+use domain::{Body, Endpoint, EntityId, Event, Host};
 use std::net::IpAddr;
 
 /// The entity whose windows an event updates.
@@ -22,6 +22,15 @@ pub(super) struct Subject {
 fn host(endpoint: &Endpoint, exists: bool) -> Subject {
     let new_group = exists.then_some(DEFAULT_GROUP);
     Subject { id: EntityId(endpoint.host.hash64()), kind: Kind::Host, new_group }
+}
+
+/// Returns whether an event is a connection or query without an answer, whose source may be forged.
+pub(super) fn is_unanswered(event: &Event) -> bool {
+    match &event.body {
+        Body::Flow(flow) => flow.state.is_failed(),
+        Body::Dns(dns) => dns.rcode.is_none(),
+        _ => false,
+    }
 }
 
 fn is_unicast(endpoint: &Endpoint) -> bool {

@@ -142,7 +142,7 @@ impl Site {
                 profile.rebase(now);
                 let position = Some(profile)
                     .filter(Profile::is_valid)
-                    .and_then(|it| self.profiles.insert(*id, now, || it));
+                    .and_then(|it| self.profiles.insert(*id, now, true, || it));
                 position.into_iter().for_each(|position| _ = self.profiles.update(position));
             }
         }
