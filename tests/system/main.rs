@@ -43,6 +43,7 @@ mod learning;
 mod limits;
 mod logons;
 mod long_fields;
+mod membership;
 mod memory;
 mod monitoring;
 mod networks;

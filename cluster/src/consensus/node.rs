@@ -345,6 +345,21 @@ impl Consensus {
         }
     }
 
+    /// Waits until this node leads although its demotion is committed, or until it no longer does.
+    pub fn wait_for_demoted_leader(&self, wanted: bool) -> BoxFuture<'static, Result<(), Error>> {
+        let mut metrics = self.raft.metrics();
+        Box::pin(async move {
+            let reached = metrics.wait_for(|metrics| {
+                let membership = &metrics.membership_config;
+                let is_demoted_leader = metrics.state == openraft::ServerState::Leader
+                    && membership.voter_ids().all(|voter| voter != metrics.id)
+                    && metrics.last_applied >= *membership.log_id();
+                is_demoted_leader == wanted
+            });
+            reached.await.map(drop).map_err(|_| Error::Stopped)
+        })
+    }
+
     /// Waits until Raft has stopped, after a shutdown or an internal failure.
     pub fn stopped(&self) -> BoxFuture<'static, ()> {
         let mut metrics = self.raft.metrics();

@@ -67,6 +67,8 @@ pub(super) const RESERVED_INCARNATION: u64 = 0;
 pub(super) enum HandlerError {
     Refused(String),
     Consensus(consensus::Error),
+    /// Only the next leader can complete the request.
+    HandingOver,
 }
 
 impl From<consensus::Error> for HandlerError {
@@ -141,6 +143,7 @@ impl Inner {
                 ControlResponse::Refused(reason)
             }
             HandlerError::Consensus(consensus::Error::NotLeader { .. }) => self.redirect(),
+            HandlerError::HandingOver => self.redirect(),
             HandlerError::Consensus(error) => ControlResponse::Unknown(error.to_string()),
         });
         // A redirected request is audited when it reaches the leader.
@@ -514,12 +517,12 @@ impl Inner {
 
     async fn remove(&self, name: &str) -> Result<(), HandlerError> {
         let id = self.find_member(name)?;
-        if id == self.me.id {
-            let reason = format!("{name} is the leader; first use `watchfire cluster demote`");
-            return Err(HandlerError::Refused(reason));
-        }
         if self.consensus.status().voters.contains(&id) {
             self.set_voter(name, false).await?;
+        }
+        if id == self.me.id {
+            // The demotion makes this node hand over, and the client asks its successor.
+            return Err(HandlerError::HandingOver);
         }
         let _empty = self.drain(id).await;
         let _guard = self.membership_lock.lock().await;

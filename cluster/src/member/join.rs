@@ -19,9 +19,14 @@ pub(super) async fn run(inner: Arc<Inner>) {
         compare_profiles(&inner).await;
         std::future::pending().await
     };
+    let handing_over = async {
+        inner.links.hand_over_when_demoted(&inner).await;
+        std::future::pending().await
+    };
     tokio::select! {
         biased;
         () = inner.links.track_addresses(&inner) => {}
+        () = handing_over => {}
         () = negotiation::run(&inner) => {}
         () = joining => {}
     }

@@ -146,14 +146,15 @@ async fn members_are_promoted_demoted_and_removed_by_name() {
     ));
     until("two voters", || eu.status().voters.len() == 2).await;
     assert!(matches!(
-        world.call_leader(&["us-1"], ControlRequest::Remove("eu-1".into())).await,
-        ControlResponse::Refused(_)
-    ));
-    assert!(matches!(
         world.call_leader(&["us-1"], ControlRequest::Remove("us-1".into())).await,
         ControlResponse::Done
     ));
     until("one is left", || eu.status().members.len() == 1).await;
+    // The last voter cannot be removed.
+    assert!(matches!(
+        world.call_leader(&["eu-1"], ControlRequest::Remove("eu-1".into())).await,
+        ControlResponse::Refused(_)
+    ));
     assert_eq!(eu.propose(flag("alone")).await.unwrap(), CommandReply::Done);
     us.shutdown().await.unwrap();
     // After losing its files, the node joins under a new id.
