@@ -98,6 +98,8 @@ pub enum ControlRequest {
     Load(Box<LoadReport>),
     /// Returns the node's view of the sites.
     Sites,
+    /// Lists the revoked certificates. Leader only.
+    Revocations,
 }
 
 /// A response on the control lane.
@@ -146,6 +148,7 @@ pub enum ControlResponse {
     /// The condition of a [`ControlRequest::HandleIf`] failed.
     Conflict,
     Sites(Box<SitesView>),
+    Revocations(coordination::control_log::Revocations),
 }
 
 impl ControlResponse {

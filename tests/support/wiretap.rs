@@ -72,10 +72,10 @@ impl Shared {
         socket.set_nodelay(true).ok()?;
         let onward = TcpStream::connect(("127.0.0.1", port)).await.ok()?;
         onward.set_nodelay(true).ok()?;
-        let (client, peer) =
+        let (client, peer, _) =
             self.credentials[node].server_handshake(Box::new(socket)).await.ok()?;
         let (Principal::Node { name, .. } | Principal::Operator { name, .. }) = &peer.principal;
-        let (server, _) =
+        let (server, ..) =
             self.credentials[&**name].client_handshake(Box::new(onward)).await.ok()?;
         let ((from_client, to_client), (from_server, to_server)) = (split(client), split(server));
         tokio::select! {

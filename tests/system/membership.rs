@@ -1,8 +1,10 @@
 //! Tests of removing members and revoking credentials.
 
 use crate::support::cluster::Cluster;
+use crate::support::command::try_run;
 use crate::support::queries::{all_status, leader};
 use crate::support::wait::until;
+use std::fs;
 
 #[test]
 fn demoted_leader_hands_over_and_its_successor_can_be_removed() {
@@ -20,4 +22,40 @@ fn demoted_leader_hands_over_and_its_successor_can_be_removed() {
     cluster.nodes.kill(&second);
     cluster.settle();
     assert!(!cluster.run("cluster members").contains(&second));
+}
+
+#[test]
+fn unbarring_admits_only_newer_certificates() {
+    let cluster = Cluster::start();
+    let folder = cluster.dir().join("watchfire-cluster");
+    let issue = |file: &str| {
+        cluster.run("ca issue ann --operator --folder watchfire-cluster");
+        for extension in ["pem", "key"] {
+            let path = |name: &str| folder.join(name).with_extension(extension);
+            fs::rename(path("ann"), path(file)).unwrap();
+        }
+        let config = fs::read_to_string(folder.join("operator.toml")).unwrap();
+        let config = config.replace("operator.", &format!("{file}."));
+        fs::write(folder.join(file).with_extension("toml"), config).unwrap();
+    };
+    let list_members = |file: &str| {
+        let config = format!("watchfire-cluster/{file}.toml");
+        try_run(cluster.dir(), &["cluster", "members", "--cluster", &config])
+    };
+    issue("stolen");
+    list_members("stolen").unwrap();
+
+    cluster.run("cluster bar ann --operator");
+    // Certificates are dated to the second.
+    std::thread::sleep(std::time::Duration::from_secs(1));
+    issue("new");
+    cluster.run("cluster unbar ann --operator");
+    cluster.settle();
+    cluster.run("cluster snapshot eu-1");
+    cluster.nodes.restart("eu-1");
+    cluster.settle_all();
+
+    list_members("new").unwrap();
+    let refusal = list_members("stolen").unwrap_err();
+    assert!(refusal.contains("is revoked"), "{refusal}");
 }

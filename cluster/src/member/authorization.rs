@@ -30,7 +30,10 @@ pub(super) fn classify(log: &ControlLog, caller: &Caller) -> Result<PeerKind, St
     let (id, identity) = (caller.node, &caller.identity);
     let barred = |flag: &str, name: &str| {
         let command = format!("watchfire cluster unbar {name}{flag}");
-        Err(format!("{identity} is on the deny list; run `{command}` to restore access"))
+        Err(format!(
+            "{identity} is on the deny list; to restore access, run `{command}` and issue a new \
+             certificate"
+        ))
     };
     let tenant = caller.tenant.as_deref();
     let unknown = || format!("tenant {} not found", text::visible(tenant.unwrap_or_default()));
@@ -39,17 +42,28 @@ pub(super) fn classify(log: &ControlLog, caller: &Caller) -> Result<PeerKind, St
     let qualify = |name: &str| {
         identity.tenant.as_ref().map_or_else(|| name.to_owned(), |it| format!("{it}/{name}"))
     };
+    let is_revoked = match &identity.principal {
+        Principal::Operator { name, .. } => {
+            log.revocations().covers(&qualify(name), true, caller.issued)
+        }
+        Principal::Node { name, .. } => log.revocations().covers(name, false, caller.issued),
+    };
+
     match &identity.principal {
         Principal::Operator { name, .. } if log.barred().operators().contains(&*qualify(name)) => {
             barred(" --operator", &qualify(name))
         }
+        Principal::Node { name, .. } if log.barred().nodes().contains(&**name) => barred("", name),
+        _ if is_revoked => Err(format!(
+            "this certificate of {identity} is revoked; issue a new one with `{}`",
+            identity.issue_command()
+        )),
         Principal::Operator { role, .. } if own.privacy().pseudonymous_roles().contains(role) => {
             Err(format!(
                 "role {role} is limited to pseudonyms, which only the console and the API show"
             ))
         }
         Principal::Operator { .. } => Ok(PeerKind::Operator),
-        Principal::Node { name, .. } if log.barred().nodes().contains(&**name) => barred("", name),
         Principal::Node { name, region } => match log.nodes().members().get(&id) {
             Some(node) if *node.name == **name && *node.region == **region => Ok(PeerKind::Member),
             Some(node) => Err(format!(
@@ -160,7 +174,13 @@ mod tests {
     /// Returns the lanes on which a node is rejected.
     fn rejected_lanes(log: &ControlLog, region: &str, name: &str, node: u64) -> Vec<Lane> {
         let identity = Identity::node("acme", region, name).unwrap();
-        let caller = |lane| Caller { identity: identity.clone(), node, lane, tenant: None };
+        let caller = |lane| Caller {
+            identity: identity.clone(),
+            issued: Default::default(),
+            node,
+            lane,
+            tenant: None,
+        };
         LANES.into_iter().filter(|lane| check_peer(log, "me", &caller(*lane)).is_some()).collect()
     }
 

@@ -10,7 +10,7 @@ use crate::rpc::legacy;
 use crate::trace;
 use crate::transport::{BoxStream, Caller, Lane, Permission, Principal, RequestHandler, Resource};
 use coordination::control_log::{Command, CommandReply, CommandRequest, ControlLog, Rejection};
-use coordination::features::FeatureLevel;
+use coordination::features::{Feature, FeatureLevel};
 use domain::mutants::{Mutant, is_live};
 use domain::{FindingId, Text};
 use std::collections::{BTreeMap, BTreeSet};
@@ -257,11 +257,7 @@ impl Inner {
             ControlRequest::Regions => self.regions(),
             ControlRequest::Sites => ControlResponse::Sites(Box::new(self.sites_view())),
             _ if self.consensus.leader_term().is_none() => self.redirect(),
-            ControlRequest::Flags { .. } => {
-                let read = |log: &ControlLog| flags(self.own(log));
-                let read = self.consensus.read_linearizable(COMMIT_TIMEOUT, read).await?;
-                ControlResponse::Flags(read.0, read.1)
-            }
+            ControlRequest::Flags { .. } => self.committed_flags().await?,
             ControlRequest::Exceptions
             | ControlRequest::Access
             | ControlRequest::Reach
@@ -277,6 +273,7 @@ impl Inner {
             ControlRequest::Promote(name) => done(self.set_voter(&name, true).await?),
             ControlRequest::Demote(name) => done(self.set_voter(&name, false).await?),
             ControlRequest::Remove(name) => done(self.remove(&name).await?),
+            ControlRequest::Revocations => self.revocations(),
             ControlRequest::Barred => self.barred(),
             ControlRequest::LeaderRegions => self.regions(),
             ControlRequest::WouldMove { region, order } => {
@@ -285,6 +282,12 @@ impl Inner {
             ControlRequest::Release(released) => self.on_release(caller, released),
             ControlRequest::Renew(renewals) => self.on_renew(caller, renewals).await?,
         })
+    }
+
+    async fn committed_flags(&self) -> Result<ControlResponse, HandlerError> {
+        let read = |log: &ControlLog| flags(self.own(log));
+        let (applied, flags) = self.consensus.read_linearizable(COMMIT_TIMEOUT, read).await?;
+        Ok(ControlResponse::Flags(applied, flags))
     }
 
     fn regions(&self) -> ControlResponse {
@@ -358,7 +361,9 @@ impl Inner {
         if let Command::RaiseLevel(_) = request.command {
             return Err(HandlerError::Refused("only the leader can set the feature level".into()));
         }
-        if let Command::Bar { name, operator: false } = &request.command {
+        if let Command::Bar { name, operator: false }
+        | Command::Revoke { name, operator: false, is_barred: true, .. } = &request.command
+        {
             let voters = self.consensus.status().voters;
             let (_, (is_voter, left)) = self.consensus.read(|log| {
                 let (members, barred) = (log.nodes().members(), log.barred().nodes());
@@ -375,11 +380,29 @@ impl Inner {
                 )));
             }
         }
+        request.command = self.with_revocation(request.command);
         match self.propose(request).await? {
             // As text, which older nodes and command lines can decode.
             CommandReply::Refused(rejection @ Rejection::Unsupported(_)) => Err(rejection.into()),
             reply => Ok(reply),
         }
+    }
+
+    /// Adds the time to a change of the deny list, once all members can record it.
+    fn with_revocation(&self, command: Command) -> Command {
+        let is_barred = matches!(command, Command::Bar { .. });
+        match command {
+            Command::Bar { name, operator } | Command::Unbar { name, operator }
+                if self.supports(Feature::Revocation) =>
+            {
+                Command::Revoke { name, operator, is_barred, now: self.replication.time() }
+            }
+            other => other,
+        }
+    }
+
+    fn revocations(&self) -> ControlResponse {
+        ControlResponse::Revocations(self.read(|log| log.revocations().clone()).1)
     }
 
     fn barred(&self) -> ControlResponse {

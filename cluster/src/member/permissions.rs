@@ -36,7 +36,8 @@ fn resource(command: &Command) -> Resource {
         | Command::AdmitNode { .. }
         | Command::LeaveNode { .. }
         | Command::Bar { .. }
-        | Command::Unbar { .. } => Resource::Members,
+        | Command::Unbar { .. }
+        | Command::Revoke { .. } => Resource::Members,
         Command::RegisterBundle { .. }
         | Command::ShadowBundle { .. }
         | Command::ReadyBundle { .. }

@@ -120,6 +120,7 @@ pub(super) const fn is_open_to_tenants(request: &ControlRequest) -> bool {
         | Request::LeaderRegions
         | Request::Models(_)
         | Request::Barred
+        | Request::Revocations
         | Request::Labelled(_)
         | Request::Actors(_)
         | Request::Exceptions

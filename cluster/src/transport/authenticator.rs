@@ -4,11 +4,12 @@ use super::error::Error;
 use super::identity::Identity;
 use super::stream::BoxStream;
 use crate::BoxFuture;
+use domain::Timestamp;
 use std::ops::Range;
 use std::time::SystemTime;
 
-/// An authenticated stream and the peer's identity.
-pub type AuthenticatedStream = (BoxStream, Identity);
+/// An authenticated stream, the peer's identity, and the time at which its certificate was issued.
+pub type AuthenticatedStream = (BoxStream, Identity, Timestamp);
 
 /// A handshake that authenticates the peer and encrypts the stream.
 ///

@@ -2,6 +2,7 @@
 
 use super::error::Error;
 use super::identity::Identity;
+use super::validity::BACKDATE;
 use rcgen::{
     BasicConstraints, CertificateParams, DistinguishedName, DnType, ExtendedKeyUsagePurpose, IsCa,
     Issuer, KeyPair, KeyUsagePurpose, PKCS_ECDSA_P256_SHA256, PublicKeyData, SanType,
@@ -14,9 +15,6 @@ pub const AUTHORITY_LIFETIME: Duration = Duration::from_secs(10 * 365 * 24 * 360
 
 /// The default lifetime of a certificate.
 pub const CERTIFICATE_LIFETIME: Duration = Duration::from_secs(90 * 24 * 3600);
-
-/// Certificates are backdated by this much to tolerate clock skew.
-const BACKDATE: Duration = Duration::from_secs(3600);
 
 /// A certificate and its private key, as PEM.
 #[derive(Clone)]

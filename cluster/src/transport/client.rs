@@ -302,10 +302,13 @@ impl Link {
     async fn connect(&self) -> Result<(BoxStream, Caller), Error> {
         let credentials = self.shared.credentials();
         let stream = self.shared.connector.connect(&self.address).await?;
-        let (mut stream, identity) = credentials.client_handshake(stream).await?;
+        let (mut stream, identity, issued) = credentials.client_handshake(stream).await?;
         hello::send(&mut stream, self.lane, self.shared.node(), self.tenant.as_ref()).await?;
         let peer_hello = hello::receive(&mut stream).await?;
-        Ok((stream, Caller { identity, node: peer_hello.node, lane: self.lane, tenant: None }))
+        Ok((
+            stream,
+            Caller { identity, issued, node: peer_hello.node, lane: self.lane, tenant: None },
+        ))
     }
 
     /// Sends requests until the connection ends, then fails the pending ones.

@@ -41,6 +41,8 @@ pub(super) struct Hello {
 pub struct Caller {
     /// The identity from its certificate.
     pub identity: Identity,
+    /// The time at which its certificate was issued.
+    pub issued: domain::Timestamp,
     /// The node id that it claims, or 0 for none.
     pub node: u64,
     pub lane: Lane,

@@ -210,9 +210,9 @@ impl Inner {
 
     async fn handshake(&self, stream: BoxStream) -> Result<(BoxStream, Caller), Error> {
         let credentials = self.shared.credentials();
-        let (mut stream, identity) = credentials.server_handshake(stream).await?;
+        let (mut stream, identity, issued) = credentials.server_handshake(stream).await?;
         let Hello { node, lane, tenant, .. } = hello::receive(&mut stream).await?;
-        let caller = Caller { identity, node, lane, tenant };
+        let caller = Caller { identity, issued, node, lane, tenant };
         if caller.region().is_none() && !caller.lane.allows_operators() {
             return Err(Error::NotANode(caller.identity.to_string()));
         }

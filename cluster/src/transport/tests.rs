@@ -292,7 +292,7 @@ async fn server_closes_abandoned_connection() {
     let _b = node(&net, cluster.node("two"), 2, "b");
     let operator = cluster.operator();
     let stream = net.connect("b").await.unwrap();
-    let (mut stream, _) = operator.client_handshake(stream).await.unwrap();
+    let (mut stream, ..) = operator.client_handshake(stream).await.unwrap();
     hello::send(&mut stream, Lane::Control, 0, None).await.unwrap();
     hello::receive(&mut stream).await.unwrap();
     // The connection stays open but idle.

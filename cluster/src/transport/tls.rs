@@ -5,7 +5,7 @@ use super::authenticator::{AuthenticatedStream, Authenticator};
 use super::error::Error;
 use super::identity::Identity;
 use super::stream::BoxStream;
-use super::validity::validity;
+use super::validity::{issue_time, validity};
 use crate::BoxFuture;
 use domain::mutants::{Mutant, is_live};
 use rustls::CertificateError::{BadSignature, UnknownIssuer};
@@ -183,7 +183,8 @@ impl Authenticator for Credentials {
         Box::pin(async move {
             let stream = self.connector.connect(self.server_name.clone(), stream).await?;
             let identity = self.peer_identity(stream.get_ref().1.peer_certificates())?;
-            Ok((Box::new(stream) as BoxStream, identity))
+            let issued = issue_time(stream.get_ref().1.peer_certificates());
+            Ok((Box::new(stream) as BoxStream, identity, issued))
         })
     }
 
@@ -194,7 +195,8 @@ impl Authenticator for Credentials {
         Box::pin(async move {
             let stream = self.acceptor.accept(stream).await?;
             let identity = self.peer_identity(stream.get_ref().1.peer_certificates())?;
-            Ok((Box::new(stream) as BoxStream, identity))
+            let issued = issue_time(stream.get_ref().1.peer_certificates());
+            Ok((Box::new(stream) as BoxStream, identity, issued))
         })
     }
 }

@@ -1,10 +1,23 @@
 //! Extracts the validity period of a certificate.
 
 use super::error::Error;
+use domain::Timestamp;
 use rustls::pki_types::{CertificateDer, UnixTime};
 use std::ops::Range;
 use std::time::{Duration, SystemTime};
 use webpki::{EndEntityCert, Error as Refusal, KeyUsage};
+
+/// Certificates are backdated by this much to tolerate clock skew.
+pub(super) const BACKDATE: Duration = Duration::from_secs(3600);
+
+/// Returns when the leaf of a chain was issued, to the second. An unknown time counts as the
+/// earliest, so that every revocation covers it.
+pub(super) fn issue_time(chain: Option<&[CertificateDer<'_>]>) -> Timestamp {
+    let since_epoch = chain
+        .and_then(|chain| validity(chain.first()?).ok())
+        .and_then(|period| (period.start + BACKDATE).duration_since(SystemTime::UNIX_EPOCH).ok());
+    Timestamp::from_micros(since_epoch.map_or(0, |elapsed| elapsed.as_micros() as i64))
+}
 
 /// Returns a certificate's validity period. webpki exposes these times only in its errors, and
 /// checks them before the issuer, so this verifies the certificate at the earliest and latest

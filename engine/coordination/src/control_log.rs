@@ -31,7 +31,7 @@ mod workloads;
 pub use access::AccessControl;
 pub use approvals::{Approval, ApprovalId, ApprovalState, Approvals};
 pub use audit::AuditLog;
-pub use barred::BarredNames;
+pub use barred::{BarredNames, Revocations};
 pub use bundles::{BundleRecord, BundleStage, Bundles};
 pub use command::{Client, Command, CommandRequest, Hash};
 pub use documents::{Document, Documents};
@@ -93,6 +93,9 @@ pub struct ControlLog {
     /// Appended to the snapshot like `reach`.
     #[serde(skip)]
     privacy: Privacy,
+    /// Appended to the snapshot like `reach`.
+    #[serde(skip)]
+    revocations: Revocations,
     /// Appended to the snapshot in frames of their own.
     #[serde(skip)]
     tenants: Tenants,
@@ -160,6 +163,10 @@ impl ControlLog {
         &self.barred
     }
 
+    pub const fn revocations(&self) -> &Revocations {
+        &self.revocations
+    }
+
     pub const fn exceptions(&self) -> &Exceptions {
         &self.exceptions
     }
@@ -225,18 +232,14 @@ impl ControlLog {
 
     fn execute(&mut self, index: u64, command: &Command) -> ApplyResult {
         match command {
-            Command::AddRegion { region } => self.nodes.add_region(region),
-            Command::RemoveRegion { region } => self.remove_region(region),
-            Command::JoinNode { name, .. } if self.barred.nodes().contains(name) => {
-                Err(Rejection::Barred(name.clone()))
-            }
-            Command::JoinNode { node, name, region, address, incarnation } => {
-                let (name, region, address) = (name.clone(), region.clone(), address.clone());
-                let incarnation = *incarnation;
-                self.nodes.join(*node, Node { name, region, address, incarnation, admitted: false })
-            }
-            Command::AdmitNode { node } => self.nodes.admit(*node),
-            Command::LeaveNode { node } => self.leave(*node),
+            Command::AddRegion { .. }
+            | Command::RemoveRegion { .. }
+            | Command::JoinNode { .. }
+            | Command::AdmitNode { .. }
+            | Command::LeaveNode { .. }
+            | Command::Bar { .. }
+            | Command::Unbar { .. }
+            | Command::Revoke { .. } => self.on_membership(command),
             Command::DefineWorkload { .. }
             | Command::PlaceWorkload { .. }
             | Command::RehomeWorkload { .. }
@@ -257,8 +260,6 @@ impl ControlLog {
                 self.settings.wrap_key(key, *node, wrapped, &self.nodes)
             }
             Command::DropKey { key } => self.settings.drop_key(key),
-            Command::Bar { name, operator } => self.barred.bar(name, *operator),
-            Command::Unbar { name, operator } => self.barred.unbar(name, *operator),
             Command::AddException(exception) => self.exceptions.add(index, exception),
             Command::RemoveException(id) => self.exceptions.remove(index, *id),
             Command::PutPerson { .. }
@@ -308,6 +309,29 @@ impl ControlLog {
         }
         self.level = Some(level);
         CommandReply::Done
+    }
+
+    fn on_membership(&mut self, command: &Command) -> ApplyResult {
+        match command {
+            Command::AddRegion { region } => self.nodes.add_region(region),
+            Command::RemoveRegion { region } => self.remove_region(region),
+            Command::JoinNode { name, .. } if self.barred.nodes().contains(name) => {
+                Err(Rejection::Barred(name.clone()))
+            }
+            Command::JoinNode { node, name, region, address, incarnation } => {
+                let (name, region, address) = (name.clone(), region.clone(), address.clone());
+                let incarnation = *incarnation;
+                self.nodes.join(*node, Node { name, region, address, incarnation, admitted: false })
+            }
+            Command::AdmitNode { node } => self.nodes.admit(*node),
+            Command::LeaveNode { node } => self.leave(*node),
+            Command::Bar { name, operator } => self.barred.bar(name, *operator),
+            Command::Unbar { name, operator } => self.barred.unbar(name, *operator),
+            Command::Revoke { name, operator, is_barred, now } => {
+                self.revocations.apply(&mut self.barred, name, *operator, *is_barred, *now)
+            }
+            _ => Ok(CommandReply::Unchanged),
+        }
     }
 
     fn on_workload(&mut self, command: &Command) -> ApplyResult {

@@ -1,12 +1,12 @@
 //! Cluster membership operations: voters, removal and the certificate deny list.
 
-use super::client::{NODE_TIMEOUT, member, node_errors, unexpected};
+use super::client::{CHANGE_TIMEOUT, NODE_TIMEOUT, member, node_errors, unexpected};
 use super::{ClusterClient, CommitOutcome, Error, NodeResults};
 use cluster::control::Error::{NoLeader, Unreachable};
-use cluster::control::{ControlRequest, ControlResponse, NodeStatus};
+use cluster::control::{ControlRequest, ControlResponse, NodeStatus, call_leader};
 use cluster::coordinator::PeerLiveness;
 use cluster::transport::{Caller, Principal};
-use coordination::control_log::Command;
+use coordination::control_log::{Command, Revocations};
 use serde::Serialize;
 use std::collections::BTreeSet;
 use std::fmt;
@@ -171,9 +171,13 @@ impl ClusterClient {
         let statuses = self.statuses().await?;
         let newest = statuses.values().flatten().max_by_key(|status| status.applied);
         let member = newest.and_then(|status| status.members.get(&caller.node));
+        let revocations = self.revocations().await?;
         match &identity.principal {
             Principal::Node { name, .. } if deny_list.nodes.contains(name) => {
                 Err(Error::Declined(format!("{identity} is on the deny list")))
+            }
+            Principal::Node { name, .. } if revocations.covers(name, false, caller.issued) => {
+                Err(Error::Declined(format!("this certificate of {identity} is revoked")))
             }
             Principal::Node { name, region }
                 if member.is_some_and(|m| (&m.name, &m.region) == (name, region)) =>
@@ -181,6 +185,16 @@ impl ClusterClient {
                 Ok(())
             }
             _ => Err(Error::Declined(format!("{identity} is not a member of the cluster"))),
+        }
+    }
+
+    async fn revocations(&self) -> Result<Revocations, Error> {
+        let request = ControlRequest::Revocations;
+        match call_leader(&self.transport, &self.nodes, &request, CHANGE_TIMEOUT).await? {
+            ControlResponse::Revocations(revocations) => Ok(revocations),
+            // A cluster with an older leader has none.
+            response if response.is_undecodable() => Ok(Revocations::default()),
+            other => unexpected(&other),
         }
     }
 

@@ -124,7 +124,7 @@ impl Authenticator for PlaintextHandshake {
         Box::pin(async move {
             self.send_identity(&mut stream).await?;
             let other = read_identity(&mut stream).await?;
-            Ok((buffered(stream), other))
+            Ok((buffered(stream), other, domain::Timestamp::default()))
         })
     }
 
@@ -135,7 +135,7 @@ impl Authenticator for PlaintextHandshake {
         Box::pin(async move {
             let other = read_identity(&mut stream).await?;
             self.send_identity(&mut stream).await?;
-            Ok((buffered(stream), other))
+            Ok((buffered(stream), other, domain::Timestamp::default()))
         })
     }
 }

@@ -10,15 +10,15 @@ use serde_json::json;
 pub const AFTER_HELP: &str = "\
 Barring a name revokes its certificate before it expires. Nodes reject the name as soon as they
 receive the update, even on open connections, and no node can join under it. A barred node remains a
-member; `watchfire cluster remove NAME --bar` also removes it. To restore a node, issue a new
-certificate and key, unbar the name, delete the node's data directory and start it as a new node.
-Unbarring also readmits the old certificate, so give a stolen node's replacement a new name.
+member; `watchfire cluster remove NAME --bar` also removes it. Certificates from before the bar stay
+revoked. To restore a node, unbar the name, issue a new certificate and key, delete the node's data
+directory and start it as a new node.
 
 Examples:
   watchfire cluster remove us-2 --bar    remove a stolen machine
   watchfire cluster bar ann --operator   revoke an operator's certificate
   watchfire cluster bar                  list the barred names
-  watchfire cluster unbar us-2           restore access";
+  watchfire cluster unbar us-2           accept new certificates";
 
 #[derive(Args)]
 pub struct BarArgs {

@@ -255,3 +255,22 @@ async fn until_async<F: Future<Output = bool>>(mut condition: impl FnMut() -> F)
         sleep(Duration::from_millis(10)).await;
     }
 }
+
+/// In the other tests, the cluster's clock is far behind that of the CA, so every certificate is
+/// newer than a bar.
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn node_certificate_from_before_a_bar_stays_revoked() {
+    const YEAR_2200_MICROS: i64 = 7_258_118_400_000_000;
+
+    let world = World::new();
+    world.wall.store(YEAR_2200_MICROS, std::sync::atomic::Ordering::SeqCst);
+    let eu = world.node("eu-1", 1, 1, &[]).await;
+    let feature = coordination::features::Feature::Revocation;
+    until("the level is raised", || eu.read(|log| log.supports(feature)).1).await;
+
+    propose(&world, "eu-1", bar("us-1", false)).await;
+    propose(&world, "eu-1", unbar("us-1", false)).await;
+
+    let reasons = rejections_per_lane(&world, &node("us", "us-1"), 0, "eu-1").await;
+    assert!(reasons.iter().all(|reason| reason.contains("is revoked")), "{reasons:?}");
+}

@@ -1,10 +1,10 @@
-//! Certificate revocation by name.
+//! Certificate revocation by name and time of issue.
 
-use super::limits::MAX_BARRED_NAMES;
+use super::limits::{MAX_BARRED_NAMES, MAX_REVOKED_NAMES};
 use super::reply::{ApplyResult, CommandReply, ObjectKind, check_capacity, check_name};
-use domain::Text;
+use domain::{Text, Timestamp};
 use serde::{Deserialize, Serialize};
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The names whose certificates nodes reject, even if unexpired, until the bar is lifted.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -44,5 +44,42 @@ impl BarredNames {
         } else {
             (ObjectKind::Node, &mut self.nodes)
         }
+    }
+}
+
+/// The time up to which the certificates of each name are revoked, even after its bar is lifted.
+/// The key says whether the name is an operator's.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Revocations(BTreeMap<(bool, Text), Timestamp>);
+
+impl Revocations {
+    /// Returns whether a certificate that was issued at this time is revoked.
+    pub fn covers(&self, name: &str, operator: bool, issued: Timestamp) -> bool {
+        self.0.get(&(operator, name.into())).is_some_and(|until| issued <= *until)
+    }
+
+    /// Bars or unbars a name, and revokes its certificates from before the bar.
+    pub(super) fn apply(
+        &mut self,
+        barred: &mut BarredNames,
+        name: &Text,
+        operator: bool,
+        is_barred: bool,
+        now: Timestamp,
+    ) -> ApplyResult {
+        let key = (operator, name.clone());
+        let is_known = self.0.contains_key(&key);
+        if !is_known {
+            check_capacity(barred.names_mut(operator).0, self.0.len(), MAX_REVOKED_NAMES)?;
+        }
+
+        let reply =
+            if is_barred { barred.bar(name, operator)? } else { barred.unbar(name, operator)? };
+        // An older release did not record when it barred a name, so lifting that bar revokes all.
+        if reply == CommandReply::Done && (is_barred || !is_known) {
+            let until = self.0.entry(key).or_insert(now);
+            *until = now.max(*until);
+        }
+        Ok(reply)
     }
 }

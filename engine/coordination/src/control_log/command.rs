@@ -184,6 +184,9 @@ pub enum Command {
     RemoveTenant { name: Text },
     /// Applies a command to a tenant's own log; see [`Self::in_tenant`].
     InTenant { tenant: Text, command: NestedCommand },
+    /// Like `Bar` or `Unbar`, but the certificates from before the bar stay revoked. Nodes propose
+    /// it in place of those two.
+    Revoke { name: Text, operator: bool, is_barred: bool, now: Timestamp },
 }
 
 impl Command {

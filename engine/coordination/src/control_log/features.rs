@@ -70,6 +70,7 @@ pub enum Feature {
     EdgeNodes,
     FederatedTraining,
     KnownValues,
+    Revocation,
     LastingRuns,
     IncidentGrowth,
 }
@@ -100,7 +101,7 @@ impl Feature {
             | Self::FederatedTraining
             | Self::Parsers
             | Self::Incidents => 3,
-            Self::KnownValues | Self::LastingRuns | Self::IncidentGrowth => 4,
+            Self::KnownValues | Self::Revocation | Self::LastingRuns | Self::IncidentGrowth => 4,
         })
     }
 
@@ -140,6 +141,7 @@ impl fmt::Display for Feature {
             Self::KnownValues => "first-seen facts",
             Self::IncidentGrowth => "escalations in the history of incidents",
             Self::LastingRuns => "keeping playbook runs that are in effect",
+            Self::Revocation => "permanent revocation of certificates",
             Self::ManyUsers => "more than 256 users",
         })
     }
@@ -195,6 +197,7 @@ impl Command {
             | Self::UseLink { .. }
             | Self::Note(_) => Feature::Access,
             Self::PutDocument { .. } => Feature::Documents,
+            Self::Revoke { .. } => Feature::Revocation,
             Self::PutRun { .. } => Feature::Runs,
             Self::Privacy(_) => Feature::Privacy,
             Self::PutTenant { .. } | Self::RemoveTenant { .. } => Feature::Tenants,

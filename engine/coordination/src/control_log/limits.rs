@@ -33,6 +33,9 @@ pub const MAX_DEPARTED_NODES: usize = 4_096;
 /// almost three years, while certificates expire after 90 days.
 pub const MAX_BARRED_NAMES: usize = 1_024;
 
+/// Maximum number of names that were ever barred.
+pub const MAX_REVOKED_NAMES: usize = 16_384;
+
 /// Allows several workloads per node, so that load can move in small parts.
 pub const MAX_WORKLOADS: usize = 1_024;
 

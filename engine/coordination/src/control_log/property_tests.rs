@@ -347,6 +347,7 @@ fn largest_state_fits_in_snapshot() {
         + MAX_DEPARTED_NODES * 8;
     let nodes = MAX_NODES * (2 * MAX_NAME_BYTES + MAX_ADDRESS_BYTES + 64)
         + MAX_REGIONS * (MAX_NAME_BYTES + 8)
+        + MAX_REVOKED_NAMES * (MAX_NAME_BYTES + 24)
         + 2 * MAX_BARRED_NAMES * (MAX_NAME_BYTES + 8);
     let passes = MAX_USERS * MAX_SESSIONS_PER_USER + MAX_SIGN_IN_LINKS + MAX_API_KEYS;
     let access = MAX_USERS * (MAX_NAME_BYTES + MAX_PASSWORD_HASH_BYTES + 32)

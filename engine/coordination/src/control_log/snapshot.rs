@@ -4,7 +4,7 @@ use super::clients::ReplyCache;
 use super::tenants::{Tenant, TenantSettings};
 use super::{
     Approvals, Bundles, ClusterSettings, ControlLog, Exceptions, Nodes, Playbooks, Privacy,
-    RegionScopes, Runs, Sites, Tenants, Workloads,
+    RegionScopes, Revocations, Runs, Sites, Tenants, Workloads,
 };
 use domain::Text;
 use domain::codec;
@@ -19,6 +19,7 @@ pub(super) const FORMAT_WITH_RUNS: u8 = 6;
 pub(super) const FORMAT_WITH_LEVEL: u8 = 7;
 pub(super) const FORMAT_WITH_SITES: u8 = 8;
 pub(super) const FORMAT_WITH_PRIVACY: u8 = 9;
+pub(super) const FORMAT_WITH_REVOCATIONS: u8 = 11;
 
 /// A [`TenantIndex`], then the snapshots that it lists. The codec's limit applies to each of them.
 const FORMAT_WITH_TENANTS: u8 = 10;
@@ -70,7 +71,10 @@ impl ControlLog {
     }
 
     fn encode_own(&self) -> Result<Vec<u8>, Error> {
-        Ok(if self.privacy != Privacy::default() {
+        Ok(if self.revocations != Revocations::default() {
+            let parts = (self, &self.reach, &self.runs, self.level, &self.sites, &self.privacy);
+            codec::encode(FORMAT_WITH_REVOCATIONS, &(parts, &self.revocations))?
+        } else if self.privacy != Privacy::default() {
             let parts = (self, &self.reach, &self.runs, self.level, &self.sites, &self.privacy);
             codec::encode(FORMAT_WITH_PRIVACY, &parts)?
         } else if self.sites != Sites::default() {
@@ -123,10 +127,15 @@ impl ControlLog {
                 let (log, reach, runs, level, sites) = codec::decode(FORMAT_WITH_SITES, bytes)?;
                 Self { reach, runs, level, sites, ..log }
             }
-            _ => {
+            Some(FORMAT_WITH_PRIVACY) => {
                 let (log, reach, runs, level, sites, privacy) =
                     codec::decode(FORMAT_WITH_PRIVACY, bytes)?;
                 Self { reach, runs, level, sites, privacy, ..log }
+            }
+            _ => {
+                let (log, reach, runs, level, sites, privacy, revocations) =
+                    codec::decode(FORMAT_WITH_REVOCATIONS, bytes)?;
+                Self { reach, runs, level, sites, privacy, revocations, ..log }
             }
         })
     }

@@ -159,6 +159,7 @@ impl Command {
             | Self::DropKey { .. }
             | Self::Bar { .. }
             | Self::Unbar { .. }
+            | Self::Revoke { .. }
             | Self::RaiseLevel(_)
             | Self::AddSite { .. }
             | Self::UpdateSite { .. }

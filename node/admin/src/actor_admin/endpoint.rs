@@ -126,7 +126,8 @@ impl Actor for Endpoint {
 async fn serve(admin: &ActorAdmin, call: &[u8]) -> Result<ActorAdminResponse, Error> {
     let call: AdminCall = decode(call)?;
     let identity = call.caller.parse().map_err(Error::rejected)?;
-    let caller = Caller { identity, node: 0, lane: Lane::Control, tenant: None };
+    let caller =
+        Caller { identity, issued: Default::default(), node: 0, lane: Lane::Control, tenant: None };
     caller.authorize(call.request.permission())?;
     if let Some(reason) = admin.deps()?.transport.rejection_reason(&caller) {
         return Err(Error::Rejected(reason));
