@@ -2,8 +2,10 @@
 
 use crate::support::cluster::Cluster;
 use crate::support::command::try_run;
-use crate::support::queries::{all_status, leader};
+use crate::support::http::http_request;
+use crate::support::queries::{all_status, key, leader};
 use crate::support::wait::until;
+use serde_json::Value;
 use std::fs;
 
 #[test]
@@ -58,4 +60,24 @@ fn unbarring_admits_only_newer_certificates() {
     list_members("new").unwrap();
     let refusal = list_members("stolen").unwrap_err();
     assert!(refusal.contains("is revoked"), "{refusal}");
+}
+
+#[test]
+fn node_that_is_behind_does_not_call_a_key_invalid() {
+    let cluster = Cluster::start();
+    let status = |auth: &str| {
+        until("us-1 answers", || {
+            http_request(cluster.port + 1, "GET /api/v1/me", auth, &Value::Null)
+        })
+        .0
+    };
+    assert_eq!(status("Authorization: Bearer wfk_0"), 401);
+
+    cluster.nodes.kill("us-1");
+    let auth = key(cluster.dir(), "viewer");
+    cluster.nodes.kill("eu-1");
+    cluster.nodes.kill("ap-1");
+    cluster.nodes.start("us-1");
+
+    assert_eq!(status(&auth), 503);
 }

@@ -61,6 +61,11 @@ impl ControlLogReader {
         self.0.upgrade().map_or(0, |inner| inner.pending_moves())
     }
 
+    /// Returns whether this node has caught up with the control log since it started.
+    pub fn has_caught_up(&self) -> bool {
+        self.0.upgrade().is_some_and(|inner| inner.is_admitted())
+    }
+
     /// Returns whether this node's region is cut off from the quorum and continues on its own.
     pub fn is_detached(&self) -> bool {
         self.0.upgrade().is_some_and(|inner| inner.is_detached())

@@ -342,7 +342,7 @@ impl ApiState {
     /// Authenticates a request.
     ///
     /// # Errors
-    /// Returns 401 if the credentials are missing or invalid, and 503 if the node is shutting down.
+    /// Returns 401 if the credentials are missing or invalid, and 503 if the node cannot tell.
     pub fn authenticate(&self, headers: &HeaderMap) -> Result<AuthenticatedCaller, Problem> {
         let caller = self.identify(headers)?;
         let name = &caller.name;
@@ -370,6 +370,11 @@ impl ApiState {
         caller.ok_or_else(|| match secret {
             None => Problem::unauthorized(
                 "sign in, or send `Authorization: Bearer KEY` (see `watchfire access key`)",
+            ),
+            // Shippers drop a batch after a 401.
+            Some(_) if self.control.may_be_behind() => Problem::unavailable(
+                "this node does not know the session or API key, but may be behind the cluster; \
+                 retry later or on another node",
             ),
             Some(_) => Problem::unauthorized("the session or API key is invalid or has expired"),
         })

@@ -84,6 +84,11 @@ impl ControlLogHandle {
         !self.is_detached() && self.health().1
     }
 
+    /// Returns whether the cluster may have changes that have not reached this node.
+    pub fn may_be_behind(&self) -> bool {
+        self.reader().is_some_and(|reader| !reader.has_caught_up()) || !self.has_quorum()
+    }
+
     /// Returns the age in milliseconds of the oldest last heartbeat among the members, or `None` if
     /// some member has never been reached.
     pub fn staleness(&self) -> Option<u64> {
