@@ -52,6 +52,12 @@ impl PeerListener {
             }
         }
     }
+
+    /// Accepts a connection, and returns it with the peer's address.
+    pub async fn accept_from(&self) -> io::Result<(BoxStream, SocketAddr)> {
+        let (stream, peer) = self.0.accept().await?;
+        Ok((boxed(stream)?, peer))
+    }
 }
 
 impl Listener for PeerListener {

@@ -1,7 +1,9 @@
 //! Tests of role permissions and sessions.
 
+use crate::support::cluster::Cluster;
 use crate::support::command::{run, text};
 use crate::support::http::{API_PORT_OFFSET, http_request};
+use crate::support::nodes::Layout;
 use crate::support::ports::reserve_ports;
 use crate::support::queries::key;
 use crate::support::up::TestCluster;
@@ -87,4 +89,39 @@ fn password_change_requires_current_password_or_new_link() {
     );
 
     assert_eq!(set(&sign_in_by_link(dir, port), json!({ "password": first })), 204);
+}
+
+#[test]
+fn clients_behind_a_proxy_are_limited_and_audited_separately() {
+    const GUESSER: &str = "X-Forwarded-For: 192.0.2.1, 203.0.113.9";
+    const OWNER: &str = "X-Forwarded-For: 198.51.100.7\r\nX-Forwarded-Proto: https";
+
+    let cluster = Cluster::start_in(Layout::one_region(1), |nodes| {
+        nodes.configure_all("[api]\ntrusted_proxies = ['127.0.0.1']\n");
+    });
+    let send = |line, headers: &str, body: &Value| {
+        http_request(cluster.port, line, headers, body).unwrap()
+    };
+    let invitation = cluster.run("access invite ann --role admin");
+    let link = invitation.split('#').nth(1).unwrap().split_whitespace().next().unwrap();
+    let cookie = sign_in(cluster.port, &json!({ "link": link }));
+    let right = json!({ "name": "ann", "password": "a long password" });
+    assert_eq!(send("PUT /api/v1/me/password", &cookie, &right).0, 204);
+
+    let wrong = json!({ "name": "ann", "password": "a wrong password" });
+    assert!((0..100).any(|_| send("POST /api/v1/sessions", GUESSER, &wrong).0 == 429));
+    for _ in 0..300 {
+        send("GET /api/v1/health", GUESSER, &Value::Null);
+    }
+    let (status, head, _) = send("POST /api/v1/sessions", OWNER, &right);
+
+    assert_eq!(status, 201);
+    assert!(head.contains("; Secure"), "{head}");
+    let audit = cluster.run("audit");
+    for expected in [
+        "ann tried to sign in with password, but was refused (401 Unauthorized) (from 203.0.113.9)",
+        "ann signed in with password (from 198.51.100.7)",
+    ] {
+        assert!(audit.contains(expected), "{audit}");
+    }
 }

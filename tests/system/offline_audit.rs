@@ -214,7 +214,7 @@ fn each_request_reads_as_one_sentence_with_its_outcome() {
         "ann signed out".into(),
     ];
     assert!(sentences[0].starts_with("me used the CLI to invite ann with role admin"), "{printed}");
-    assert_eq!(sentences[1..], expected);
+    assert_eq!(sentences[1..], expected.clone().map(|sentence| sentence + " (from 127.0.0.1)"));
     let page = User::sign_in(&world, "cy", 1).browse("GET /audit", "");
     assert!(page.contains(&expected[2][4..]) && !page.contains("assigned inc-"), "{page}");
 }

@@ -141,6 +141,9 @@ losses! {
     AuditEntryNotCommitted, "audit_entry_not_committed",
         "operator commands that may be missing from the audit log",
         "the node's log has their audit entries";
+    SignInNotAudited, "sign_in_not_audited",
+        "failed sign-ins left out of the audit log because there were too many",
+        "the node's log has each with its address; look for password guessing";
     StreamEventMissed, "stream_event_missed",
         "events that a slow client of the event stream missed",
         "have the client read `/api/v1/findings` again after a `lagged` event";

@@ -4,6 +4,7 @@ use coordination::control_log::tenants::DEFAULT_TENANT;
 use coordination::roles::Role;
 use host::http::is_safe;
 use host::timezone::Timezone;
+use ipnet::IpNet;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};
@@ -38,6 +39,10 @@ pub struct ApiConfig {
     /// The origins of the web applications that may call the API with a key or token (CORS), such
     /// as `https://soc.example.com`. None by default.
     pub cors_origins: Vec<String>,
+    /// The addresses or networks of reverse proxies, whose `X-Forwarded-For` header names the
+    /// client for rate limits and the audit log. None by default.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub trusted_proxies: Vec<String>,
 }
 
 /// The `[api.openid]` section: an issuer trusted to authenticate users and API clients.
@@ -126,6 +131,16 @@ impl OidcConfig {
 }
 
 impl ApiConfig {
+    /// Parses `trusted_proxies`.
+    pub fn proxy_networks(&self) -> Result<Vec<IpNet>, String> {
+        let parse = |text: &String| {
+            text.parse()
+                .or_else(|_| text.parse::<IpAddr>().map(IpNet::from))
+                .map_err(|_| format!("{text:?} is neither an IP address nor a network"))
+        };
+        self.trusted_proxies.iter().map(parse).collect()
+    }
+
     /// Checks that each origin is written as browsers send it.
     pub fn check_origins(&self) -> Result<(), String> {
         let is_valid = |origin: &str| {

@@ -5,6 +5,18 @@ use coordination::control_log::audit::AuditEntry;
 use serde_json::Value;
 use std::collections::BTreeSet;
 
+/// Precedes the client's address and a closing parenthesis, at the end of a request's detail.
+pub const CLIENT_NOTE: &str = " (from ";
+
+/// Splits the note with the client's address, if any, off a request's detail.
+pub fn split_client(detail: &str) -> (&str, &str) {
+    let is_note = |start: &usize| {
+        let address = detail[start + CLIENT_NOTE.len()..].strip_suffix(')');
+        address.is_some_and(|address| address.parse::<std::net::IpAddr>().is_ok())
+    };
+    detail.split_at(detail.rfind(CLIENT_NOTE).filter(is_note).unwrap_or(detail.len()))
+}
+
 /// The parts of a request's detail: the node that spooled it, its failure, and the request's body.
 struct Detail<'a> {
     offline_on: Option<&'a str>,
@@ -57,7 +69,8 @@ pub fn describe(entry: &AuditEntry) -> String {
         return describe_command(&entry.action, &entry.detail);
     };
     let (path, query) = target.split_once('?').unwrap_or((target, ""));
-    let Detail { offline_on, failure, body } = Detail::parse(&entry.detail);
+    let (detail, client) = split_client(&entry.detail);
+    let Detail { offline_on, failure, body } = Detail::parse(detail);
     let fields = parse_fields(body);
     let mut clauses = describe_request((method, path), body, &fields);
     if fields["plan"] == true || query.contains("plan=true") {
@@ -73,7 +86,7 @@ pub fn describe(entry: &AuditEntry) -> String {
     let reason = fields["reason"].as_str().filter(|it| !it.is_empty() && !path.contains("/inc"));
     let reason = reason.map(|reason| format!(" (reason: {reason})")).unwrap_or_default();
     let offline = offline_on.map(|node| format!(" ({OFFLINE_NOTE}{node})")).unwrap_or_default();
-    format!("{sentence}{reason}{offline}")
+    format!("{sentence}{reason}{offline}{client}")
 }
 
 /// Parses the complete fields of a JSON object that may be truncated.

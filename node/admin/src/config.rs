@@ -312,6 +312,7 @@ impl NodeConfig {
             return Err(value("uplink.urls", "list at least one URL, and use HTTPS".into()));
         }
         config.proxy.check().map_err(|reason| value("proxy", reason))?;
+        config.api.proxy_networks().map_err(|reason| value("api.trusted_proxies", reason))?;
         config.api.check_origins().map_err(|reason| value("api.cors_origins", reason))?;
         if let Some(traces) = &config.traces {
             traces.check().map_err(|reason| value("traces", reason))?;

@@ -7,16 +7,19 @@ use actors::losses::Loss;
 use admin::FindingSource;
 use admin::adapters::audit::{AuditFile, AuditLine};
 use admin::audit_spool::{AuditSpool, SPOOL_CAPACITY};
+use admin::changes::{CLIENT_NOTE, split_client};
 use axum::Json;
 use axum::extract::Query;
 use axum::http::request::Parts;
 use coordination::control_log::Command;
 use coordination::control_log::access::AuthenticatedCaller;
 use coordination::control_log::audit::AuditEntry;
+use coordination::control_log::limits::MAX_AUDIT_ENTRY_BYTES;
 use domain::{Text, lock};
 use monitor::Reporter;
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
+use serving::client::Client;
 use std::convert::Infallible;
 use std::sync::{Arc, Mutex};
 use text::visible;
@@ -172,7 +175,13 @@ fn truncate(text: &str) -> Text {
 
 impl ApiState {
     pub(super) fn audit_entry(&self, actor: &Text, action: &str, detail: &str) -> AuditEntry {
-        let (action, detail) = (truncate(&visible(action)), truncate(detail));
+        let mut detail = truncate(detail);
+        if let Some(client) = Client::current() {
+            detail = format!("{detail}{CLIENT_NOTE}{})", client.address).into();
+        }
+        let action = truncate(&visible(action));
+        let action =
+            action[..action.floor_char_boundary(MAX_AUDIT_ENTRY_BYTES - detail.len())].into();
         AuditEntry { at: self.clock.wall(), actor: actor.clone(), action, detail }
     }
 
@@ -202,9 +211,10 @@ impl ApiState {
     pub(super) async fn audit_failure(&self, entry: AuditEntry, outcome: &str, is_triage: bool) {
         // A client that retries other changes must not use up the room for triage.
         if is_triage || self.spooled_audit() < SPOOL_CAPACITY / 2 {
-            let detail = truncate(&format!("{outcome}: {}", entry.detail));
+            let detail = format!("{outcome}: {}", split_client(&entry.detail).0);
+            let failure = self.audit_entry(&entry.actor, &entry.action, &detail);
             // Best effort: the first entry already records the attempt.
-            let _ = self.record_audit(AuditEntry { detail, ..entry }, true).await;
+            let _ = self.record_audit(AuditEntry { at: entry.at, ..failure }, true).await;
         }
     }
 

@@ -19,6 +19,7 @@ use axum::middleware::Next;
 use axum::response::{AppendHeaders, IntoResponse, Response};
 use coordination::control_log::access::{AuthenticatedCaller, TokenId};
 use coordination::roles::{Permission, Resource, Role};
+use serving::client::Client;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use tracing::Instrument as _;
@@ -97,7 +98,7 @@ pub async fn authorize(
     }
     let Requirement::Permission(permission) = *requirement else {
         if !path.as_deref().is_some_and(is_probe) {
-            guard.state.rate_limiter.acquire("")?;
+            guard.state.anonymous_requests.acquire(&Client::rate_limit_key())?;
         }
         let (parts, body) = request.into_parts();
         let body = read_body(body, MAX_UNAUTHENTICATED_BYTES).await?;
@@ -148,6 +149,7 @@ pub async fn authorize(
         guard.state.known_incidents.invalidate(guard.state.now());
         response
     };
+    let change = Client::scope(Client::current(), change);
     tokio::spawn(change.in_current_span()).await.unwrap_or_else(|_| {
         Err(Problem::internal("the request failed and may be partly applied; see the node log"))
     })
@@ -264,7 +266,11 @@ pub fn check_same_origin(headers: &HeaderMap) -> Result<(), Problem> {
 
 /// Builds a `Set-Cookie` value that scripts cannot read and cross-site requests do not carry.
 pub fn build_cookie(api: &ApiState, name: &str, secret: &str, seconds: f64) -> String {
-    let secure = if api.secure { "; Secure" } else { "" };
+    let public_url = api.issuer.as_ref().and_then(|issuer| issuer.settings.url.as_ref());
+    let uses_https = api.secure
+        || public_url.is_some_and(|url| url.starts_with("https:"))
+        || Client::current().is_some_and(|client| client.uses_https);
+    let secure = if uses_https { "; Secure" } else { "" };
     format!("{name}={secret}; Path=/; Max-Age={seconds}; HttpOnly; SameSite=Strict{secure}")
 }
 

@@ -89,14 +89,11 @@ use host::{entropy, files, web};
 use hub::EventHub;
 use idempotency::IdempotencyCache;
 use issuer::Issuer;
-use limits::{
-    LINK_TTL_SECS, MAX_FILE_BYTES, PASSWORD_ATTEMPT_BURST, PASSWORD_ATTEMPTS_PER_SECOND,
-    REQUEST_BURST, REQUESTS_PER_SECOND,
-};
+use limits::{LINK_TTL_SECS, MAX_FILE_BYTES, REQUEST_BURST, REQUESTS_PER_SECOND};
 use monitor::{Backlog, Monitor, Reporter};
 use passwords::PasswordService;
 use problem::Problem;
-use rate_limit::RateLimiter;
+use rate_limit::{RateLimiter, SignInLimits};
 use respond::FindingChanges;
 use routes::api_routes;
 use rustls::version::TLS13;
@@ -171,8 +168,9 @@ pub struct ApiState {
     rate_limiter: RateLimiter,
     /// The time of the last readiness check, and the reason if it failed.
     readiness: Mutex<Option<(Duration, Option<&'static str>)>>,
-    /// Per-user rate limit on password attempts.
-    password_attempts: RateLimiter,
+    /// Limits the requests without credentials, by client.
+    anonymous_requests: RateLimiter,
+    sign_in_limits: SignInLimits,
     passwords: PasswordService,
     idempotency: IdempotencyCache,
     /// The ingest state of a cluster node.
@@ -229,11 +227,12 @@ impl ApiState {
             secure,
             readiness: Default::default(),
             rate_limiter: RateLimiter::new(Arc::clone(&clock), REQUESTS_PER_SECOND, REQUEST_BURST),
-            password_attempts: RateLimiter::new(
+            anonymous_requests: RateLimiter::new(
                 Arc::clone(&clock),
-                PASSWORD_ATTEMPTS_PER_SECOND,
-                PASSWORD_ATTEMPT_BURST,
+                REQUESTS_PER_SECOND,
+                REQUEST_BURST,
             ),
+            sign_in_limits: SignInLimits::new(&clock),
             clock,
             passwords: PasswordService::default(),
             idempotency: IdempotencyCache::default(),
@@ -521,9 +520,11 @@ impl Api {
         self.bound.send_replace(listener.address().ok());
         let tls = tls.map(|tls| TlsAcceptor::from(Arc::new(tls)));
         let losses = self.state.monitor.losses();
+        // The configuration was validated, and trusting nobody is the safe fallback.
+        let proxies = self.settings.proxy_networks().unwrap_or_default().into();
         tokio::select! {
             () = server::serve(
-                Box::new(listener), tls, app, self.shutdown_requested.subscribe(), losses
+                listener, proxies, tls, app, self.shutdown_requested.subscribe(), losses
             ) => {}
             () = self.poll_changes() => {}
         }

@@ -4,7 +4,8 @@ use super::body::Object;
 use super::guard::{build_cookie, extract_secret};
 use super::limits::{OIDC_SESSION_TTL_SECS, SESSION_TTL_SECS};
 use super::problem::Problem;
-use super::{SharedState, openid, tokens};
+use super::{ApiState, SharedState, openid, tokens};
+use actors::losses::Loss;
 use admin::{IssuedToken, issue_token};
 use axum::http::StatusCode;
 use axum::http::header::{HeaderMap, SET_COOKIE};
@@ -114,22 +115,57 @@ pub async fn sign_in(
     headers: HeaderMap,
     Json(Object(credentials)): Json<Object<SignInRequest>>,
 ) -> Result<impl IntoResponse, Problem> {
+    let (method, name) = match &credentials {
+        SignInRequest::Link { .. } => ("link", None),
+        SignInRequest::Code { .. } => ("OpenID Connect", None),
+        SignInRequest::Password { name, .. } => ("password", Some(Text::from(&**name))),
+    };
+    let response = start_session(&api, &headers, credentials, method).await.into_response();
+
+    let status = response.status();
+    if status.is_client_error() && status != StatusCode::TOO_MANY_REQUESTS {
+        audit_refusal(&api, name, method, status).await;
+    }
+    Ok(response)
+}
+
+async fn audit_refusal(api: &ApiState, name: Option<Text>, method: &str, status: StatusCode) {
+    // Any other name may be a password in the wrong field.
+    let is_user = |name: &Text| {
+        api.control.read(|log| log.access().users().contains_key(name)).unwrap_or(false)
+    };
+    let user = name.filter(is_user).unwrap_or_else(|| "(unknown)".into());
+    let entry = api.audit_entry(&user, "POST /api/v1/sessions", &format!("sign in with {method}"));
+    tracing::warn!(target: "audit", %user, attempt = %entry.detail, "sign-in refused");
+
+    if api.sign_in_limits.may_audit_failure() {
+        api.audit_failure(entry, &format!("not done: {status}"), false).await;
+    } else {
+        api.monitor.losses().record(Loss::SignInNotAudited, 1);
+    }
+}
+
+async fn start_session(
+    api: &ApiState,
+    headers: &HeaderMap,
+    credentials: SignInRequest,
+    method: &str,
+) -> Result<impl IntoResponse, Problem> {
     let mut cookies = Vec::new();
-    let (method, seconds, issued) = match credentials {
+    let (seconds, issued) = match credentials {
         SignInRequest::Link { link } => {
             let session = issue_token(TokenKind::Session, "", Role::Viewer, "", SESSION_TTL_SECS);
             let (link, now) = (TokenId::from_secret(link.as_bytes()), api.clock.wall());
             let redeem = Command::UseLink { link, session: session.id, now, until: session.until };
-            ("link", SESSION_TTL_SECS, IssuedToken { command: redeem, ..session })
+            (SESSION_TTL_SECS, IssuedToken { command: redeem, ..session })
         }
         SignInRequest::Code { code, state } => {
-            let session = openid::complete_login(&api, &headers, code, &state).await?;
-            cookies.push((SET_COOKIE, build_cookie(&api, &api.login_cookie_name(), "", 0.0)));
-            ("OpenID Connect", OIDC_SESSION_TTL_SECS, session)
+            let session = openid::complete_login(api, headers, code, &state).await?;
+            cookies.push((SET_COOKIE, build_cookie(api, &api.login_cookie_name(), "", 0.0)));
+            (OIDC_SESSION_TTL_SECS, session)
         }
         SignInRequest::Password { name, password } => {
-            // Limit attempts per user, regardless of their source address.
-            api.password_attempts.acquire(&name)?;
+            api.sign_in_limits.acquire(&name)?;
             let hash = api.control.read(|log| {
                 let person = log.access().users().get(&*name)?;
                 person.password.clone().filter(|_| !person.locked)
@@ -139,7 +175,7 @@ pub async fn sign_in(
             }
             let session =
                 issue_token(TokenKind::Session, &name, Role::Viewer, BY_PASSWORD, SESSION_TTL_SECS);
-            ("password", SESSION_TTL_SECS, session)
+            (SESSION_TTL_SECS, session)
         }
     };
     let IssuedToken { secret, id, command, .. } = issued;
@@ -148,7 +184,7 @@ pub async fn sign_in(
     let caller = api.wait_for_applied(|log| log.authenticate(&id, api.clock.wall())).await?;
     // Audit before releasing the secret, so that no sign-in goes unrecorded.
     api.audit(&caller, "POST /api/v1/sessions", format!("signed in with {method}")).await?;
-    cookies.push((SET_COOKIE, build_cookie(&api, &api.cookie, &secret, seconds)));
+    cookies.push((SET_COOKIE, build_cookie(api, &api.cookie, &secret, seconds)));
     Ok((StatusCode::CREATED, AppendHeaders(cookies), Json(current_user(&caller))))
 }
 
@@ -223,7 +259,7 @@ pub async fn set_password(
         extract_secret(&headers, &api.cookie).map(|secret| TokenId::from_secret(secret.as_bytes()));
     let required = api.control.read(|log| required_password(log, &keep?, api.clock.wall()))?;
     if required.is_some() {
-        api.password_attempts.acquire(&caller.name)?;
+        api.sign_in_limits.acquire(&caller.name)?;
         if !api.passwords.verify(request.current_password.unwrap_or_default(), required).await? {
             let detail = "the current password is missing or incorrect; if you forgot it, ask an \
                           administrator for a new sign-in link";

@@ -5,6 +5,7 @@
 
 pub mod auth_schemes;
 pub mod body;
+pub mod client;
 pub mod control;
 pub mod cursor;
 pub mod hub;

@@ -36,7 +36,7 @@ pub const REQUEST_TIMEOUT: Duration = Duration::from_secs(45);
 /// The grace period for in-flight requests at shutdown.
 pub const SHUTDOWN_TIMEOUT: Duration = Duration::from_secs(3);
 
-/// The rate limit per user or API key, and for all unauthenticated clients together. It allows a
+/// The rate limit per user or API key, and per address without credentials. It allows a
 /// page to load ten resources five times a second.
 pub const REQUESTS_PER_SECOND: f64 = 50.0;
 
@@ -62,7 +62,7 @@ pub const KEY_DAYS: RangeInclusive<u16> = 1..=3_650;
 /// The permitted lifetimes of an exception, in days.
 pub const EXCEPTION_DAYS: RangeInclusive<u16> = 1..=3_650;
 
-/// The per-user rate limit on password attempts. One every five seconds defeats brute force.
+/// The rate limit on one client's attempts at one user's password.
 pub const PASSWORD_ATTEMPTS_PER_SECOND: f64 = 0.2;
 
 /// The burst size for password attempts, to allow for typos.

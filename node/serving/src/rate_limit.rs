@@ -1,6 +1,7 @@
-//! A token-bucket rate limiter.
+//! Token-bucket rate limits.
 
-use super::limits::MAX_CALLERS;
+use super::client::Client;
+use super::limits::{MAX_CALLERS, PASSWORD_ATTEMPT_BURST, PASSWORD_ATTEMPTS_PER_SECOND};
 use super::problem::Problem;
 use actors::ports::Clock;
 use axum::http::StatusCode;
@@ -9,7 +10,7 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
-/// Token buckets keyed by name. Unauthenticated clients share the bucket with the empty name.
+/// Token buckets keyed by name.
 pub struct RateLimiter {
     clock: Arc<dyn Clock>,
     per_second: f64,
@@ -44,5 +45,43 @@ impl RateLimiter {
         }
         buckets.insert(key.into(), (tokens - 1.0, now));
         Ok(())
+    }
+}
+
+/// The limits on password attempts. No single client can use up one that others share.
+pub struct SignInLimits {
+    by_client_and_user: RateLimiter,
+    /// Keeps one client from occupying the threads that hash passwords.
+    by_client: RateLimiter,
+    /// Slows down guessing from many addresses.
+    by_user: RateLimiter,
+    /// Keeps failures from flooding the audit log.
+    audited_failures: RateLimiter,
+}
+
+impl SignInLimits {
+    pub fn new(clock: &Arc<dyn Clock>) -> Self {
+        let limiter = |factor: f64| {
+            let per_second = factor * PASSWORD_ATTEMPTS_PER_SECOND;
+            RateLimiter::new(Arc::clone(clock), per_second, factor * PASSWORD_ATTEMPT_BURST)
+        };
+        Self {
+            by_client_and_user: limiter(1.0),
+            by_client: limiter(10.0),
+            by_user: limiter(5.0),
+            audited_failures: limiter(5.0),
+        }
+    }
+
+    /// Admits the current client's attempt at a user's password, or returns 429.
+    pub fn acquire(&self, user: &str) -> Result<(), Problem> {
+        let client = Client::rate_limit_key();
+        self.by_client.acquire(&client)?;
+        self.by_client_and_user.acquire(&format!("{client} {user}"))?;
+        self.by_user.acquire(user)
+    }
+
+    pub fn may_audit_failure(&self) -> bool {
+        self.audited_failures.acquire("").is_ok()
     }
 }

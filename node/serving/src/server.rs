@@ -1,5 +1,6 @@
 //! The HTTP server: connection limits, timeouts and graceful shutdown.
 
+use super::client::Client;
 use super::limits::{
     HANDSHAKE_TIMEOUT, HEADER_TIMEOUT, MAX_CONNECTIONS, MAX_HEADER_BYTES, SHUTDOWN_TIMEOUT,
 };
@@ -7,13 +8,16 @@ use actors::losses::{Loss, Losses};
 use axum::Router;
 use axum::body::Body;
 use axum::http::Request;
-use cluster::transport::{BoxStream, Listener};
+use cluster::tcp::PeerListener;
+use cluster::transport::BoxStream;
 use hyper::body::Incoming;
 use hyper::server::conn::http1;
 use hyper::service::{Service as _, service_fn};
 use hyper_util::rt::{TokioIo, TokioTimer};
 use hyper_util::service::TowerToHyperService;
+use ipnet::IpNet;
 use std::collections::VecDeque;
+use std::net::IpAddr;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
@@ -34,6 +38,13 @@ impl AuthenticatedFlag {
     pub fn set(&self) {
         self.0.store(true, Ordering::Relaxed);
     }
+}
+
+/// The other end of a connection.
+struct Peer {
+    address: IpAddr,
+    trusted_proxies: Arc<[IpNet]>,
+    authenticated: AuthenticatedFlag,
 }
 
 /// Open connections, oldest first. At the limit, the oldest unauthenticated connection is evicted,
@@ -62,7 +73,8 @@ impl ConnectionTable {
 
 /// Serves connections until `shutdown` is set, then gives in-flight requests a grace period.
 pub async fn serve(
-    mut listener: Box<dyn Listener>,
+    listener: PeerListener,
+    trusted_proxies: Arc<[IpNet]>,
     tls: Option<TlsAcceptor>,
     app: Router,
     mut shutdown: watch::Receiver<bool>,
@@ -73,13 +85,17 @@ pub async fn serve(
         tokio::select! {
             () = wait_for_shutdown(&mut shutdown) => break,
             Some(_) = tasks.join_next() => {}
-            accepted = listener.accept() => match accepted {
+            accepted = listener.accept_from() => match accepted {
                 // A connection that does not fit is dropped immediately.
-                Ok(stream) if connections.make_room(losses) => {
+                Ok((stream, address)) if connections.make_room(losses) => {
                     let authenticated = AuthenticatedFlag::default();
-                    let task = serve_connection(
-                        stream, tls.clone(), app.clone(), authenticated.clone(), shutdown.clone(),
-                    );
+                    let peer = Peer {
+                        address: address.ip(),
+                        trusted_proxies: Arc::clone(&trusted_proxies),
+                        authenticated: authenticated.clone(),
+                    };
+                    let task =
+                        serve_connection(stream, tls.clone(), app.clone(), peer, shutdown.clone());
                     connections.0.push_back((authenticated, tasks.spawn(task)));
                 }
                 Ok(_) => {}
@@ -101,15 +117,15 @@ async fn serve_connection(
     stream: BoxStream,
     tls: Option<TlsAcceptor>,
     app: Router,
-    authenticated: AuthenticatedFlag,
+    peer: Peer,
     shutdown: watch::Receiver<bool>,
 ) {
     match tls {
-        None => serve_http(TokioIo::new(stream), app, authenticated, shutdown).await,
+        None => serve_http(TokioIo::new(stream), app, peer, shutdown).await,
         Some(tls) => {
             // Drop clients whose TLS handshake fails or times out.
             if let Ok(Ok(stream)) = timeout(HANDSHAKE_TIMEOUT, tls.accept(stream)).await {
-                serve_http(TokioIo::new(stream), app, authenticated, shutdown).await;
+                serve_http(TokioIo::new(stream), app, peer, shutdown).await;
             }
         }
     }
@@ -118,14 +134,15 @@ async fn serve_connection(
 async fn serve_http(
     stream: impl hyper::rt::Read + hyper::rt::Write + Unpin + Send + 'static,
     app: Router,
-    authenticated: AuthenticatedFlag,
+    peer: Peer,
     mut shutdown: watch::Receiver<bool>,
 ) {
     let app = TowerToHyperService::new(app);
     let service = service_fn(move |request: Request<Incoming>| {
         let mut request = request.map(Body::new);
-        request.extensions_mut().insert(authenticated.clone());
-        app.call(request)
+        request.extensions_mut().insert(peer.authenticated.clone());
+        let client = Client::new(peer.address, request.headers(), &peer.trusted_proxies);
+        Client::scope(Some(client), app.call(request))
     });
     let mut http = http1::Builder::new();
     http.timer(TokioTimer::new())
