@@ -124,3 +124,6 @@ pub const FORECAST_HOURS: RangeInclusive<i64> = 1..=72;
 /// The time within which connected nodes converge. Anti-entropy runs at least every ten seconds,
 /// and clocks may be skewed.
 pub const CONVERGENCE_TIME: Duration = Duration::from_secs(15);
+
+/// The size limit for all cached responses together.
+pub const MAX_CACHE_BYTES: usize = 32 << 20;
