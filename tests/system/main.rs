@@ -14,6 +14,7 @@ mod api;
 mod api_calls;
 mod approvals;
 mod archive;
+mod budgets;
 mod bundle;
 mod changes;
 mod clocks;

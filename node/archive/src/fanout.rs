@@ -267,14 +267,14 @@ impl Archive {
         let queue = Mutex::new(tasks.iter());
         let work = || {
             host::usage::lower_thread_priority();
-            let (mut scanner, mut gaps) = (Scanner::new(&selector, &goal, &rules), Gaps::new());
+            let mut scanner = Scanner::new(&selector, &goal, &rules, check);
+            let mut gaps = Gaps::new();
             while let Some(task) = { lock(&queue).next() } {
                 if goal.is_counting || scanner.found.wants_range(&goal, task.times) {
                     let erased = self.catalog.row_filter(&task.id);
                     let file = check().and_then(|()| self.catalog.open(&task.id, task.rows));
-                    let result = file.and_then(|it| {
-                        scanner.scan(&*it, task.only.as_ref(), erased.as_ref(), check)
-                    });
+                    let result =
+                        file.and_then(|it| scanner.scan(&*it, task.only.as_ref(), erased.as_ref()));
                     gaps.extend(result.err().map(|reason| match &*reason {
                         DEADLINE => (reason, task.times),
                         _ => (format!("segment {} is unreadable: {reason}", task.id), task.times),

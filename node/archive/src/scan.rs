@@ -24,22 +24,35 @@ pub(crate) struct Scanner<'a> {
     goal: &'a Goal,
     /// Supplies the context tables.
     rules: &'a RuleSet,
+    /// Fails once the scan must stop. One row can take milliseconds, so it runs for each.
+    check: &'a dyn Fn() -> Result<()>,
     restorer: Restorer,
     pub found: Collector,
 }
 
 impl<'a> Scanner<'a> {
-    pub fn new(selector: &'a Selector, goal: &'a Goal, rules: &'a RuleSet) -> Self {
-        Self { selector, goal, rules, restorer: Restorer::default(), found: Collector::default() }
+    pub fn new(
+        selector: &'a Selector,
+        goal: &'a Goal,
+        rules: &'a RuleSet,
+        check: &'a dyn Fn() -> Result<()>,
+    ) -> Self {
+        Self {
+            selector,
+            goal,
+            rules,
+            check,
+            restorer: Restorer::default(),
+            found: Collector::default(),
+        }
     }
 
-    /// Scans the rows of `file`, or those in `only`. `check` can abort it between row groups.
+    /// Scans the rows of `file`, or those in `only`.
     pub fn scan(
         &mut self,
         file: &dyn FileReader,
         only: Option<&Coverage>,
         erased: Option<&RowFilter>,
-        check: impl Fn() -> Result<()>,
     ) -> Result<()> {
         let count = file.num_row_groups();
         for index in
@@ -50,10 +63,11 @@ impl<'a> Scanner<'a> {
             if !self.goal.is_counting && !self.found.wants_range(self.goal, span) {
                 continue;
             }
-            check()?;
+            (self.check)()?;
             let rows = self.rows_in_scope(&group, only)?;
-            self.found.searched += rows.len() as u64;
+            let searched = rows.len() as u64;
             let mut rows = self.select(&group, rows)?;
+            self.found.searched += searched;
             if let Some(erased) = erased {
                 rows = try_retain(rows, |row| Ok(!erased.covers(&group, row)?))?;
             }
@@ -96,6 +110,7 @@ impl<'a> Scanner<'a> {
         };
         let by_key = |predicate: &Predicate| match predicate.operand {
             Operand::Key(index) => {
+                (self.check)()?;
                 let column = group.key(index)?;
                 Ok(Some((&column.rows, results(predicate, column, KEYS[index].is_number))))
             }
@@ -110,6 +125,7 @@ impl<'a> Scanner<'a> {
             if let Some(is_match) = filter.evaluate(|index| known(index, row)) {
                 return Ok(is_match);
             }
+            (self.check)()?;
             let raw = group.column(RAW)?.get(row);
             let with_raw = |index: usize| match &filter.predicates[index] {
                 predicate if predicate.operand == Operand::Raw => Some(predicate.matches_text(raw)),
@@ -127,6 +143,7 @@ impl<'a> Scanner<'a> {
         row: usize,
         read: impl FnOnce(&EventView<'_>) -> T,
     ) -> Result<T> {
+        (self.check)()?;
         let cell = |position| group.column(position).map(|column| column.get(row));
         let raw = cell(RAW)?;
         let mut event = [self.restorer.restore(group.time(row)?, raw, cell(SCHEMA)?, cell(EVENT)?)];

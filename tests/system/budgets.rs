@@ -1,0 +1,19 @@
+//! Tests that small requests cannot take large resources from a node.
+
+use crate::support::scenarios::archive::{assert_records, search, start_region};
+use serde_json::json;
+
+#[test]
+fn expensive_search_stops_within_a_row_group() {
+    let cluster = start_region(1, "");
+    let record = json!({ "time": "2026-01-05T08:00:00Z", "note": "a".repeat(200) });
+    std::fs::write(cluster.dir().join("app.json"), format!("{record}\n").repeat(16_000)).unwrap();
+    cluster.run("send app.json");
+    assert_records(cluster.dir(), 16_000);
+    let terms: Vec<String> = (0..500).map(|number| format!("note:*a?a*a?{number}*b")).collect();
+
+    let found = search(cluster.dir(), &terms.join(" OR "), &["--timeout", "4"]);
+
+    assert!(found["missing"].to_string().contains("reached its deadline"), "{found}");
+    assert_records(cluster.dir(), 16_000);
+}
