@@ -132,7 +132,9 @@ pub async fn run(command: &ClusterCommand) -> Result<ExitCode> {
 
 async fn status(common: &ClusterArgs) -> Result<ExitCode> {
     let cluster = common.open()?;
-    let (statuses, health) = tokio::join!(cluster.member_statuses(), cluster.health());
+    let (statuses, health, uncopied) =
+        tokio::join!(cluster.member_statuses(), cluster.health(), cluster.records_without_copy());
+    let uncopied = |name: &String| uncopied.as_ref().ok()?.get(name)?.as_ref().ok().copied();
     let (statuses, health) = (statuses?, health.unwrap_or_default());
     let reachable = |(name, view): (String, Result<HealthView, _>)| Some((name, view.ok()?));
     let health: BTreeMap<String, HealthView> = health.into_iter().filter_map(reachable).collect();
@@ -147,6 +149,7 @@ async fn status(common: &ClusterArgs) -> Result<ExitCode> {
             let view = health.get(name);
             let remaining = view.and_then(|view| view.certificate_secs);
             value["certificate_days_left"] = json!(remaining.map(days));
+            value["archive_records_without_copy"] = json!(uncopied(name));
             value["warnings"] = json!(view.map(|view| &view.warnings));
             (name.clone(), value)
         };
@@ -158,6 +161,10 @@ async fn status(common: &ClusterArgs) -> Result<ExitCode> {
         let statuses: NodeResults<NodeStatus> = statuses.into_iter().map(node_status).collect();
         print(&statuses);
         println!("\n{releases}");
+        println!("\n{:12} archived records without a second copy", "node");
+        for name in statuses.keys() {
+            println!("{name:12} {}", uncopied(name).map_or("-".into(), text::number));
+        }
         print_health(statuses.keys(), &health);
     }
     Ok(exit::success_if(all_healthy))

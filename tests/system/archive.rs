@@ -2,6 +2,7 @@
 
 mod pages;
 mod queries;
+mod repair;
 mod replay;
 mod storage;
 

@@ -181,6 +181,9 @@ losses! {
     ArchiveFrameDamaged, "archive_frame_damaged",
         "damaged parts of the archive's journals",
         "check the archive's disk";
+    ArchiveRecordLost, "archive_record_lost",
+        "archived records that were lost with their last copy",
+        "`watchfire search '* | count'` names their times; restore their segments from a backup";
     ArchiveRecordEvicted, "archive_record_evicted",
         "archived records deleted before their retention ended or before their upload",
         "raise `archive.max_gb`, lower `archive.retention_days`, or check the bucket";

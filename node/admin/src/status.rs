@@ -29,6 +29,14 @@ pub struct MemberStatus {
 }
 
 impl ClusterClient {
+    /// Returns the archived records that only one member has, for each member with an archive.
+    pub async fn records_without_copy(&self) -> Result<NodeResults<u64>, Error> {
+        self.broadcast(|node| async move {
+            Ok(archive::client::records_without_copy(&node.transport, &node.address).await?)
+        })
+        .await
+    }
+
     /// Returns each member's status. A member that lags behind the leader and makes no progress is
     /// reported as not serving regardless of its own claim, because older releases always claim to
     /// serve.

@@ -5,6 +5,7 @@ mod journals;
 
 use crate::adapters::files::{CHECKED, Directory, JOURNAL, PENDING, SEGMENT, UNFINISHED, UPLOADED};
 use crate::frame;
+use crate::inventory::Inventory;
 use crate::segment::{self, SegmentInfo, read};
 use actors::losses::{Loss, Losses};
 use bytes::Bytes;
@@ -13,12 +14,15 @@ use erasure::Erasures;
 use parquet::file::reader::{FileReader, SerializedFileReader};
 use search::TimeRange;
 use serde::{Deserialize, Serialize};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
 use std::sync::{Arc, Mutex};
 
 /// The name of the file with the [`History`].
 const HISTORY: (&str, &str) = ("gaps", "json");
+
+/// The name of the file with the [`Inventory`]. Its extension is the version of its format.
+const INVENTORY: (&str, &str) = ("inventory", "v1");
 
 pub(crate) const SEALING: &str = "seal or delete segments";
 pub(crate) const NOT_ARCHIVED: &str = "some records could not be archived";
@@ -40,11 +44,20 @@ pub(crate) struct Entry {
     pub is_uploaded: bool,
     /// The digest of the erasures that were last applied to it.
     checked: u64,
+    /// The sites of its records, once they have been read.
+    sites: Option<BTreeSet<String>>,
 }
 
 impl Entry {
     const fn new(info: SegmentInfo) -> Self {
-        Self { info, is_open: false, is_pending: false, is_uploaded: false, checked: 0 }
+        Self {
+            info,
+            is_open: false,
+            is_pending: false,
+            is_uploaded: false,
+            checked: 0,
+            sites: None,
+        }
     }
 }
 
@@ -84,6 +97,7 @@ pub(crate) struct Totals {
 
 pub(crate) struct Catalog {
     pub dir: Directory,
+    pub inventory: Mutex<Inventory>,
     node: String,
     /// The size at which a journal is closed.
     journal_bytes: u64,
@@ -102,6 +116,7 @@ impl Catalog {
         let (state, journals, rewriting, snapshot) = Default::default();
         Self {
             dir: Directory(dir),
+            inventory: Mutex::default(),
             node,
             journal_bytes,
             losses,
@@ -146,6 +161,7 @@ impl Catalog {
                 Err(error) => unreadable.push(format!("{id}.{extension} is unreadable: {error}")),
             }
         }
+        self.load_inventory();
         let saved = self.dir.read(HISTORY.0, HISTORY.1).ok();
         let saved: History =
             saved.and_then(|it| serde_json::from_slice(&it).ok()).unwrap_or_default();
@@ -306,10 +322,50 @@ impl Catalog {
         Ok(Box::new(SerializedFileReader::new(bytes).map_err(reason)?))
     }
 
-    /// Returns whether a copy of this segment is missing and would not be deleted at once.
-    pub fn wants_copy(&self, info: &SegmentInfo) -> bool {
-        let state = lock(&self.state);
-        !state.entries.contains_key(&info.id) && Some(info.created) > state.history.deleted_until
+    /// Returns the creation time of the newest deleted segment.
+    pub fn deleted_until(&self) -> Option<Timestamp> {
+        lock(&self.state).history.deleted_until
+    }
+
+    /// Returns the sites whose records a sealed segment holds.
+    pub fn sites(&self, id: &str) -> Result<BTreeSet<String>> {
+        if let Some(sites) = lock(&self.state).entries.get(id).and_then(|entry| entry.sites.clone())
+        {
+            return Ok(sites);
+        }
+
+        let file = self.open(id, 0)?;
+        let mut sites = BTreeSet::new();
+        for index in 0..file.num_row_groups() {
+            let group = read::Group::open(&*file, index)?;
+            let column = group.column(segment::SITE)?;
+            let names: BTreeSet<&[u8]> = (0..group.len()).map(|row| column.get(row)).collect();
+            sites.extend(names.iter().map(|name| String::from_utf8_lossy(name).into_owned()));
+        }
+        self.update(id, |entry| entry.sites = Some(sites.clone()));
+        Ok(sites)
+    }
+
+    /// The other nodes have the same knowledge, so the next survey replaces an unreadable file.
+    fn load_inventory(&self) {
+        let Ok(saved) = self.dir.read(INVENTORY.0, INVENTORY.1) else { return };
+        match serde_json::from_slice(&saved) {
+            Ok(inventory) => *lock(&self.inventory) = inventory,
+            Err(error) => tracing::warn!(%error, "rebuilding the archive's unreadable inventory"),
+        }
+    }
+
+    pub fn save_inventory(&self) -> Result<()> {
+        let mut inventory = lock(&self.inventory);
+        if !std::mem::take(&mut inventory.has_unsaved_changes) {
+            return Ok(());
+        }
+        let json = serde_json::to_vec(&*inventory).map_err(reason)?;
+        drop(inventory);
+
+        let written = self.dir.write(INVENTORY.0, INVENTORY.1, &json);
+        lock(&self.inventory).has_unsaved_changes |= written.is_err();
+        written.map_err(reason)
     }
 
     /// Stores the segment of another node.
@@ -319,9 +375,14 @@ impl Catalog {
         if !id.bytes().all(|byte| byte.is_ascii_alphanumeric() || byte == b'-') {
             return Err(format!("{id:?} is not the ID of a segment"));
         }
+        // Erasures that were applied to a damaged predecessor say nothing about this copy.
+        self.dir.remove(id, CHECKED).map_err(reason)?;
         self.dir.write(id, SEGMENT, &content).map_err(reason)?;
         (info.id, info.bytes) = (id.to_owned(), content.len() as u64);
-        lock(&self.state).entries.insert(id.to_owned(), Entry::new(info));
+        let mut state = lock(&self.state);
+        state.entries.insert(id.to_owned(), Entry::new(info));
+        // The copy may have replaced a damaged file.
+        state.unreadable.retain(|problem| !problem.starts_with(&format!("{id}.{SEGMENT}")));
         Ok(())
     }
 

@@ -9,6 +9,9 @@ use std::time::Duration;
 
 pub(crate) const CALL_TIMEOUT: Duration = Duration::from_secs(4);
 
+/// The time that `cluster status` allows a node.
+const STATUS_TIMEOUT: Duration = Duration::from_secs(2);
+
 const WAIT: Duration = Duration::from_millis(250);
 const MAX_WAITS: u32 = 240;
 
@@ -76,6 +79,15 @@ pub async fn fetch(transport: &Transport, address: &str, id: &str) -> Result<Vec
         }
     }
     Ok(content)
+}
+
+/// Returns the number of a node's records that are neither on another node nor in a bucket.
+pub async fn records_without_copy(transport: &Transport, address: &str) -> Result<u64, Error> {
+    let request = ArchiveRequest::RecordsWithoutCopy;
+    match rpc::call::<Archive>(transport, address, &request, STATUS_TIMEOUT).await? {
+        ArchiveResponse::Records(count) => Ok(count),
+        _ => Err(Error::unexpected(&"to a count")),
+    }
 }
 
 /// Runs a job to its end, which its deadline ensures.

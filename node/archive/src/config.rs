@@ -24,8 +24,8 @@ pub struct ArchiveConfig {
     /// The size in MiB at which they are sealed earlier. Sealing needs about three times as much
     /// memory. Defaults to 32.
     pub seal_mb: u64,
-    /// Whether the node stores copies of the segments of another node in its region. Defaults to
-    /// true.
+    /// Whether the node stores copies of the segments of other nodes and, if it is alone in its
+    /// region, copies its own to the standby region. Defaults to true.
     pub copies: bool,
     /// Pushed sources whose analysis may be deferred under overload, such as `netflow:*`. None by
     /// default.

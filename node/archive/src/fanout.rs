@@ -142,16 +142,15 @@ impl Archive {
             .map_err(describe)
     }
 
-    pub(crate) async fn list(
+    async fn list(
         self: &Arc<Self>,
         member: &Member,
         range: TimeRange,
-        has_coverage: bool,
     ) -> Result<(Vec<SegmentInfo>, Gaps)> {
         let mut all: Vec<SegmentInfo> = Vec::new();
         loop {
             let after = all.last().map(|info| info.id.clone()).unwrap_or_default();
-            let request = ArchiveRequest::List { range, after, has_coverage };
+            let request = ArchiveRequest::List { range, after, has_coverage: true };
             let ArchiveResponse::Segments { segments, gaps, has_more } =
                 self.call(member, request).await?
             else {
@@ -166,7 +165,12 @@ impl Archive {
 
     async fn plan(self: &Arc<Self>, range: TimeRange) -> Plan {
         let (mut plan, members) = (Plan::default(), (self.deps.members)());
-        let results = join_all(members.iter().map(|it| self.list(it, range, true))).await;
+        let listings = join_all(members.iter().map(|member| self.list(member, range)));
+        let (results, losses) = tokio::join!(listings, self.losses(&members, range));
+        for (origin, gaps) in losses {
+            add_gaps(&mut plan.missing, &origin, gaps, range);
+        }
+
         let all = || results.iter().flatten().flat_map(|(segments, _)| segments);
         let is_member = |name: &str| members.iter().any(|member| member.name == name);
         for origin in BTreeSet::from_iter(all().map(|it| &it.origin).filter(|it| !is_member(it))) {

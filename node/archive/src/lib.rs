@@ -5,9 +5,10 @@
 //! search ─> fan-out ─> list segments ─> assign each byte range to one segment ─> scan ─> merge
 //! ```
 //!
-//! A journal and the segment that it becomes have the same ID, and both can be searched. The files
-//! are the only state: each segment describes itself in its footer. A failure of the archive is
-//! reported and counted, but never delays detection for long.
+//! A journal and the segment that it becomes have the same ID, and both can be searched. Each
+//! segment describes itself in its footer, and each node keeps an inventory of all nodes' segments,
+//! to repair copies and to name losses. A failure of the archive is reported and counted, but never
+//! delays detection for long.
 //!
 //! The query language and the results are in `search`. Start with [`Archive`] and `intake`.
 
@@ -18,14 +19,17 @@ mod config;
 mod fanout;
 mod frame;
 mod intake;
+mod inventory;
 mod load;
 mod maintenance;
 mod message;
 mod personal;
 mod quota;
+mod repair;
 mod scan;
 mod segment;
 mod service;
+mod survey;
 mod writer;
 
 pub use adapters::bucket::{Bucket, Download, MAX_OBJECT_BYTES, StoredObject};
@@ -58,8 +62,10 @@ const MAX_SCANS: usize = 2;
 pub type Members = Box<dyn Fn() -> Vec<Member> + Send + Sync>;
 
 /// A node of the cluster.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Member {
+    /// Changes when the node restarts.
+    pub incarnation: u64,
     pub name: String,
     pub region: String,
     pub address: String,
@@ -71,6 +77,8 @@ pub struct ArchiveDeps {
     /// The name of this node.
     pub name: String,
     pub members: Members,
+    /// Returns whether the member with this ID has been removed from the cluster.
+    pub has_left: Box<dyn Fn(u64) -> bool + Send + Sync>,
     pub transport: Arc<Transport>,
     pub view: Arc<dyn ClusterView>,
     pub rules: Arc<dyn ValueProvider<RuleSet>>,
@@ -152,6 +160,11 @@ impl Reporter for Archive {
             ("archive_records", "Records in the archive, including copies.", totals.rows),
             ("archive_segments", "Sealed segments, including copies.", totals.segments),
             ("archive_deferred_records", "Archived records that await analysis.", totals.pending),
+            (
+                "archive_records_without_copy",
+                "Archived records that only this node has.",
+                self.records_without_copy(),
+            ),
         ] {
             out.add((name, "gauge", help), [([], value as f64)]);
         }

@@ -1,27 +1,25 @@
 //! The actors that work on the stored files: sealing and retention, copies, and deferred analysis.
 
+use crate::Archive;
 use crate::adapters::bucket::Bucket;
 use crate::adapters::files::SEGMENT;
 use crate::catalog::{Catalog, Entry, SEALING};
+use crate::repair::Schedule;
 use crate::segment::SegmentInfo;
 use crate::segment::read::Group;
-use crate::{Archive, Member, client};
 use actors::behavior::{Behavior, Context, Handled};
 use actors::losses::Loss;
 use actors::mailbox::Inbox;
 use actors::service::Service;
 use cluster::BoxFuture;
 use domain::{EventBatch, Text};
-use search::{Restorer, StoredRow, TimeRange};
+use search::{Restorer, StoredRow};
 use serde::Serialize;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
 const INTERVAL: Duration = Duration::from_secs(1);
-
-/// The longest pause between the checks for segments to copy.
-const MAX_COPY_INTERVAL: Duration = Duration::from_secs(30);
 
 /// The number of batches in one deferred request, which bounds its delay of live requests.
 const CATCH_UP_BATCHES: usize = 4;
@@ -42,13 +40,16 @@ pub trait Analyzer: Send + Sync {
 #[derive(Clone)]
 enum Duty {
     Seal,
-    Copy,
+    Copy(Schedule),
     CatchUp(Arc<dyn Analyzer>),
 }
 
 pub(crate) fn services(archive: &Arc<Archive>, analyzer: Arc<dyn Analyzer>) -> [Service; 3] {
-    let duties =
-        [("sealer", Duty::Seal), ("copier", Duty::Copy), ("catch-up", Duty::CatchUp(analyzer))];
+    let duties = [
+        ("sealer", Duty::Seal),
+        ("copier", Duty::Copy(Schedule::default())),
+        ("catch-up", Duty::CatchUp(analyzer)),
+    ];
     duties.map(|(name, duty)| {
         let archive = Arc::clone(archive);
         Service::actor(name, &Inbox::new(), move |_| Maintainer {
@@ -87,22 +88,25 @@ impl Behavior for Maintainer {
 
     async fn handle(&mut self, _: Tick, cx: &mut Context<Tick>) -> Handled {
         let archive = &self.archive;
-        let seal_interval = Duration::from_secs(archive.deps.config.seal_secs);
-        let (activity, result, pause) = match &self.duty {
-            Duty::Seal => (SEALING, archive.seal().await, INTERVAL),
-            _ if !archive.catalog.is_loaded() => ("", Ok(false), INTERVAL),
-            Duty::Copy => {
-                ("copy segments", archive.copy().await, seal_interval.min(MAX_COPY_INTERVAL))
+        let (activity, result) = match &mut self.duty {
+            Duty::Seal => (SEALING, archive.seal().await),
+            _ if !archive.catalog.is_loaded() => ("", Ok(false)),
+            Duty::Copy(schedule) => {
+                if !schedule.is_due((archive.deps.members)(), archive.deps.clock.now()) {
+                    cx.schedule(INTERVAL, Tick);
+                    return Ok(());
+                }
+                ("copy segments", archive.copy(schedule).await)
             }
             Duty::CatchUp(analyzer) => {
-                ("analyze deferred records", archive.catch_up(&**analyzer).await, INTERVAL)
+                ("analyze deferred records", archive.catch_up(&**analyzer).await)
             }
         };
         archive.catalog.report(activity, &result);
         let has_worked = result == Ok(true);
         self.status.rounds += u64::from(has_worked);
         self.status.error = result.err();
-        cx.schedule(if has_worked { Duration::ZERO } else { pause }, Tick);
+        cx.schedule(if has_worked { Duration::ZERO } else { INTERVAL }, Tick);
         Ok(())
     }
 
@@ -144,32 +148,13 @@ impl Archive {
         .await
     }
 
-    async fn copy(self: &Arc<Self>) -> Result<bool> {
-        let (fetched, uploaded) = (self.fetch_copies().await, self.upload().await);
-        Ok(fetched? | uploaded?)
-    }
-
-    /// Returns the node whose segments this one copies. The nodes of a region form a ring.
-    fn partner(&self) -> Option<Member> {
-        let mut others = (self.deps.members)();
-        others.retain(|it| it.region == self.deps.view.region() && it.name != self.deps.name);
-        others.into_iter().min_by_key(|it| (it.name < self.deps.name, it.name.clone()))
-    }
-
-    async fn fetch_copies(self: &Arc<Self>) -> Result<bool> {
-        let Some(partner) = self.partner().filter(|_| self.deps.config.copies) else {
-            return Ok(false);
-        };
-        // Other warnings report a node that is down.
-        let Ok((mut segments, _)) = self.list(&partner, TimeRange::ALL, false).await else {
-            return Ok(false);
-        };
-        segments
-            .retain(|it| it.is_sealed && it.origin == partner.name && self.catalog.wants_copy(it));
-        let Some(SegmentInfo { id, .. }) = segments.pop() else { return Ok(false) };
-        let content = client::fetch(&self.deps.transport, &partner.address, &id).await;
-        let content = content.map_err(|error| format!("{}: {error}", partner.name))?;
-        self.with_catalog(move |catalog| catalog.add_copy(&id, content.into())).await.map(|()| true)
+    async fn copy(self: &Arc<Self>, schedule: &mut Schedule) -> Result<bool> {
+        let repaired = self.repair(schedule).await;
+        let uploaded = self.upload().await;
+        if repaired == Ok(true) || uploaded == Ok(true) {
+            schedule.repeat_now();
+        }
+        Ok(repaired? | uploaded?)
     }
 
     async fn upload(self: &Arc<Self>) -> Result<bool> {

@@ -1,6 +1,7 @@
 //! The requests of the archive's service.
 
 use crate::frame::Frame;
+use crate::inventory::{Day, Page};
 use crate::segment::SegmentInfo;
 use cluster::rpc::{Error, Message};
 use domain::codec;
@@ -9,13 +10,17 @@ use search::{
     SearchResponse, TimeRange,
 };
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
 
 const VERSION: u8 = 1;
 
 /// The records that a node lacks: the reason and their times.
 pub(crate) type Gaps = Vec<(String, TimeRange)>;
 
-/// A request. Only searches, backtests and exports are open to operators.
+/// The lost records, by the node that received them.
+pub(crate) type Losses = BTreeMap<String, Gaps>;
+
+/// A request. Only searches, backtests, exports and counts are open to operators.
 #[derive(Serialize, Deserialize)]
 pub enum ArchiveRequest {
     /// Starts a job under a random ID. A connection allows a request only a few seconds, so the
@@ -38,6 +43,13 @@ pub enum ArchiveRequest {
         range: TimeRange,
         after: String,
     },
+    /// Lists the days from `from` on whose segments do not have these digests.
+    Inventory {
+        digests: BTreeMap<Day, u64>,
+        from: Day,
+    },
+    Losses(TimeRange),
+    RecordsWithoutCopy,
 }
 
 /// Work that may take longer than one request.
@@ -46,6 +58,11 @@ pub enum Job {
     Search(SearchRequest),
     Backtest(BacktestRequest),
     Scan(Box<Scan>),
+    /// Fetches a segment from the node `holder`, and stores it.
+    Copy {
+        id: String,
+        holder: String,
+    },
 }
 
 /// One node's part of a search.
@@ -89,6 +106,9 @@ pub enum ArchiveResponse {
     },
     /// A part of a segment, and the size of all of it.
     Part(Vec<u8>, u64),
+    Inventory(Page),
+    Losses(Losses),
+    Records(u64),
 }
 
 macro_rules! binary_message {

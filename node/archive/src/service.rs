@@ -52,23 +52,7 @@ impl Archive {
         request: ArchiveRequest,
     ) -> Result<ArchiveResponse> {
         match request {
-            ArchiveRequest::Start(id, job) => {
-                self.jobs.cancel_abandoned(self.deps.clock.now());
-                if lock(&self.jobs.0).len() >= MAX_JOBS {
-                    return Err("too many searches are running on this node; retry later".into());
-                }
-                let is_scan = matches!(job, Job::Scan(_));
-                if !is_scan {
-                    let quota = self.deps.view.quotas().map(|it| it.searches_per_hour);
-                    lock(&self.searches).admit(quota, self.deps.clock.now())?;
-                }
-                let job = RunningJob(tokio::spawn(Arc::clone(self).run(job)));
-                if is_scan {
-                    return self.poll(id, job).await;
-                }
-                lock(&self.jobs.0).insert(id, (self.deps.clock.now(), job));
-                Ok(ArchiveResponse::Pending)
-            }
+            ArchiveRequest::Start(id, job) => self.start(id, job).await,
             ArchiveRequest::Poll(id) => {
                 let job = lock(&self.jobs.0).remove(&id);
                 self.poll(id, job.ok_or("the node has restarted; repeat the search")?.1).await
@@ -97,6 +81,13 @@ impl Archive {
                 };
                 self.with_catalog(close).await
             }
+            ArchiveRequest::Inventory { digests, from } => {
+                self.inventory_page(&digests, from).map(ArchiveResponse::Inventory)
+            }
+            ArchiveRequest::Losses(range) => Ok(ArchiveResponse::Losses(self.known_losses(range))),
+            ArchiveRequest::RecordsWithoutCopy => {
+                self.check_open().map(|()| ArchiveResponse::Records(self.records_without_copy()))
+            }
             ArchiveRequest::Append(frame) => {
                 // This node reports a failure, and the sender could not do better.
                 if self.is_enabled() {
@@ -107,11 +98,33 @@ impl Archive {
         }
     }
 
+    async fn start(self: &Arc<Self>, id: u64, job: Job) -> Result<ArchiveResponse> {
+        self.jobs.cancel_abandoned(self.deps.clock.now());
+        if lock(&self.jobs.0).len() >= MAX_JOBS {
+            return Err("too many searches are running on this node; retry later".into());
+        }
+        let is_internal = matches!(job, Job::Scan(_) | Job::Copy { .. });
+        if !is_internal {
+            let quota = self.deps.view.quotas().map(|it| it.searches_per_hour);
+            lock(&self.searches).admit(quota, self.deps.clock.now())?;
+        }
+        let job = RunningJob(tokio::spawn(Arc::clone(self).run(job)));
+        if is_internal {
+            return self.poll(id, job).await;
+        }
+        lock(&self.jobs.0).insert(id, (self.deps.clock.now(), job));
+        Ok(ArchiveResponse::Pending)
+    }
+
     fn run(self: Arc<Self>, job: Job) -> BoxFuture<'static, Result<ArchiveResponse>> {
         Box::pin(async move {
             Ok(match job {
                 Job::Search(it) => ArchiveResponse::Search(self.search(&it).await?.into()),
                 Job::Backtest(it) => ArchiveResponse::Backtest(self.backtest(it).await?.into()),
+                Job::Copy { id, holder } => {
+                    self.fetch_copy(id, &holder).await?;
+                    ArchiveResponse::Accepted
+                }
                 Job::Scan(scan) => {
                     let (found, gaps) = self.scan(*scan).await?;
                     ArchiveResponse::Scanned(found, gaps)
@@ -128,18 +141,23 @@ impl Archive {
         Ok(ArchiveResponse::Pending)
     }
 
-    fn list_page(
-        &self,
-        range: TimeRange,
-        after: &str,
-        has_coverage: bool,
-    ) -> Result<ArchiveResponse> {
+    pub(crate) fn check_open(&self) -> Result<()> {
         if !self.is_enabled() {
             return Err("its archive is disabled".into());
         }
         if !self.catalog.is_loaded() {
             return Err("its archive is not open yet".into());
         }
+        Ok(())
+    }
+
+    fn list_page(
+        &self,
+        range: TimeRange,
+        after: &str,
+        has_coverage: bool,
+    ) -> Result<ArchiveResponse> {
+        self.check_open()?;
         let mut items = 0;
         let segments = self.catalog.select(after, usize::MAX, |Entry { info, .. }| {
             info.times?.intersection(range).filter(|_| items < PAGE_ITEMS)?;
@@ -160,8 +178,11 @@ impl rpc::Service for Archive {
     type Request = ArchiveRequest;
     type Response = ArchiveResponse;
 
-    fn permission(_: &ArchiveRequest) -> Permission {
-        Permission::Search
+    fn permission(request: &ArchiveRequest) -> Permission {
+        match request {
+            ArchiveRequest::RecordsWithoutCopy => Permission::Read,
+            _ => Permission::Search,
+        }
     }
 
     fn audit(request: &ArchiveRequest) -> Option<String> {
@@ -182,7 +203,7 @@ impl rpc::Service for Archive {
                     (format!("Backtest list {list}"), &it.since, &it.until)
                 }
             },
-            Job::Scan(_) => return None,
+            Job::Scan(_) | Job::Copy { .. } => return None,
         };
         let bounds = [("since", since), ("until", until)].into_iter();
         let bounds = bounds.filter_map(|(name, it)| Some(format!(" {name} {}", it.as_ref()?)));
@@ -202,7 +223,9 @@ impl rpc::Service for Archive {
                 // Only an export reveals a segment's ID, which is partly random.
                 | ArchiveRequest::Fetch { .. }
         );
-        let is_allowed = is_audited || caller.operator().is_none();
+        let is_allowed = is_audited
+            || matches!(request, ArchiveRequest::RecordsWithoutCopy)
+            || caller.operator().is_none();
         Box::pin(async move {
             if !is_allowed {
                 return Err(Error::rejected("only nodes may list, scan or write segments"));

@@ -20,6 +20,10 @@ pub(super) fn open(
     pipeline: &PipelineDeps,
 ) -> Arc<Archive> {
     let log = running.member.reader();
+    let has_left = {
+        let log = log.clone();
+        move |id| log.read(|log| log.nodes().has_left(id)).unwrap_or(false)
+    };
     let mut settings = config.archive.clone();
     let max_seal_mb = config.memory_budget().scale(::archive::MAX_SEAL_MB as usize);
     if settings.seal_mb > max_seal_mb as u64 {
@@ -31,6 +35,7 @@ pub(super) fn open(
         dir: config.archive_dir(),
         name: config.name.clone(),
         members: Box::new(move || log.read(members).unwrap_or_default()),
+        has_left: Box::new(has_left),
         transport: Arc::clone(&running.transport),
         view: Arc::clone(view),
         rules: Arc::clone(&pipeline.rules),
@@ -44,6 +49,7 @@ pub(super) fn open(
 
 fn members(log: &ControlLog) -> Vec<Member> {
     let member = |node: &Node| Member {
+        incarnation: node.incarnation,
         name: node.name.to_string(),
         region: node.region.to_string(),
         address: node.address.to_string(),
