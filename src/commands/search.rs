@@ -2,6 +2,7 @@
 
 mod files;
 pub mod output;
+mod sorting;
 
 use crate::backend::LOCAL_CLUSTER;
 use crate::dates::DateArgs;
@@ -45,7 +46,7 @@ pub struct Arguments {
     /// Number of events to print
     #[arg(long, value_name = "N", default_value_t = 100)]
     limit: usize,
-    /// Print all matching events; those of files come in the order of the files
+    /// Print all matching events; without --oldest-first, those of files come in file order
     #[arg(long, conflicts_with = "limit")]
     all: bool,
     /// Start with the oldest event instead of the newest

@@ -1,6 +1,7 @@
 //! Tests of `search` over files.
 
 use crate::support::command::{json, output, run, text};
+use crate::support::logs::failure;
 use crate::support::scenarios::archive::search;
 use crate::support::scenarios::archive_queries::{LOGS, Queries, count, generate};
 
@@ -47,4 +48,20 @@ fn log_text_stays_text_and_mistakes_are_explained() {
     let failed = run(dir, &["search", "user:(ann", "app.json"]);
     assert_eq!(failed.status.code(), Some(1));
     assert!(text(&failed.stderr).contains("parenthesis is not closed"));
+}
+
+#[test]
+fn export_of_all_matches_is_sorted_across_files() {
+    let temp = tempfile::tempdir().unwrap();
+    let dir = temp.path();
+    for (name, first) in [("a.log", 0), ("b.log", 1)] {
+        let log: String = (0..700).map(|n| failure(first + 2 * n, "203.0.113.9")).collect();
+        std::fs::write(dir.join(name), log).unwrap();
+    }
+
+    let csv =
+        output(dir, &["search", "*", "a.log", "b.log", "--all", "--oldest-first", "--output=csv"]);
+
+    assert_eq!(csv.lines().count(), 1 + 1_400);
+    assert!(csv.lines().skip(1).is_sorted());
 }

@@ -2,6 +2,7 @@
 
 use super::Arguments;
 use super::output::Printer;
+use super::sorting::Sorter;
 use crate::backend::BackendArgs;
 use crate::paths;
 use crate::prompt::progress_bar;
@@ -58,6 +59,7 @@ pub(super) fn search(arguments: &Arguments, search: &Search, printer: &mut Print
     let gap = |(name, reason): (String, String)| Gap::new(&name, TimeRange::ALL, reason);
     let mut missing: Vec<Gap> = problems.into_iter().map(gap).collect();
     let pending = (arguments.all && search.goal.limit > 0).then(Vec::new);
+    let mut sorter = (pending.is_some() && arguments.oldest_first).then(Sorter::new).transpose()?;
     let (mut state, now) =
         (FileSearch { search, found: Collector::default(), pending }, host::clock::wall());
     let progress = progress_bar(None, "{spinner} {bytes} searched ({elapsed})");
@@ -86,11 +88,17 @@ pub(super) fn search(arguments: &Arguments, search: &Search, printer: &mut Print
                 }
             }
             if let Some(pending) = &mut state.pending {
-                progress.suspend(|| printer.rows(pending.drain(..)))?;
+                match &mut sorter {
+                    Some(sorter) => pending.drain(..).try_for_each(|row| sorter.add(&row))?,
+                    None => progress.suspend(|| printer.rows(pending.drain(..)))?,
+                }
             }
         }
         missing.extend(source.problems().into_iter().map(|reason| gap((name.clone(), reason))));
     }
     progress.finish_and_clear();
+    if let Some(sorter) = sorter {
+        sorter.finish(|rows| printer.rows(rows.into_iter()))?;
+    }
     printer.page(search.respond(state.found, missing))
 }
