@@ -116,7 +116,7 @@ pub const fn yes_no(healthy: bool) -> &'static str {
 /// Writes `text` to standard output in one call. `main` treats the resulting broken pipe error as
 /// success.
 pub fn print(text: &str) -> Result<()> {
-    Ok(std::io::stdout().lock().write_all(text.as_bytes())?)
+    Ok(std::io::stdout().lock().write_all(text::escape_c1_controls(text).as_bytes())?)
 }
 
 pub fn emit(output: Output, value: &Value, text: impl FnOnce() -> String) -> Result<()> {

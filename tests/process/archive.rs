@@ -32,7 +32,7 @@ fn log_text_stays_text_and_mistakes_are_explained() {
     let temp = tempfile::tempdir().unwrap();
     let dir = temp.path();
     let record = serde_json::json!({
-        "time": "2026-01-05T08:00:00Z", "user": "=cmd|\u{1b}[2J", "path": r"C:\Temp\a*b"
+        "time": "2026-01-05T08:00:00Z", "user": "=cmd|\u{1b}[2J\u{9b}2J", "path": r"C:\Temp\a*b"
     });
     std::fs::write(dir.join("app.json"), format!("{record}\n{{\"cut\n")).unwrap();
     for query in [r"C:\Temp\a", r"path:*\temp\a\*b", "product:unparsed"] {
@@ -42,7 +42,12 @@ fn log_text_stays_text_and_mistakes_are_explained() {
         output(dir, &["search", "user:* | top user", "app.json", "--output", "csv"])
             .contains("\n'=cmd")
     );
-    assert!(!output(dir, &["search", "* | top user", "app.json"]).contains('\u{1b}'));
+    for query in ["*", "* | top user"] {
+        for format in ["text", "csv", "json", "ndjson"] {
+            let printed = output(dir, &["search", query, "app.json", "--output", format]);
+            assert!(!printed.contains(['\u{1b}', '\u{9b}']), "{format}: {printed:?}");
+        }
+    }
     std::fs::write(dir.join("junk.log"), "x y\n".repeat(50_000)).unwrap();
     assert!((1_000..5_000).contains(&count(dir, "junk.log")), "rejected lines are not joined");
     let failed = run(dir, &["search", "user:(ann", "app.json"]);

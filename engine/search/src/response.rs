@@ -272,11 +272,11 @@ impl SearchResponse {
     }
 }
 
-/// Quotes a cell. An apostrophe keeps a spreadsheet from running log text as a formula.
 fn csv_cell(text: &str) -> String {
-    let guard = if text.starts_with(['=', '+', '-', '@', '\t', '\r']) { "'" } else { "" };
-    match text.contains([',', '"', '\n', '\r', ';']) {
-        true => format!("\"{guard}{}\"", text.replace('"', "\"\"")),
-        false => format!("{guard}{text}"),
+    let cell = text::spreadsheet_cell(text);
+    if cell.contains([',', '"', '\n', ';']) {
+        format!("\"{}\"", cell.replace('"', "\"\""))
+    } else {
+        cell
     }
 }

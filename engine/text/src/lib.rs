@@ -10,6 +10,7 @@ pub use numbers::{list, number, one_in, share, value};
 
 use domain::{Severity, Timestamp};
 use jiff::Timestamp as Instant;
+use std::borrow::Cow;
 
 /// Event times before 1971 come from captures whose clock starts at zero.
 const RELATIVE_BEFORE_SECS: i64 = 31_536_000;
@@ -117,6 +118,24 @@ pub fn visible_record(text: &str) -> String {
     text.split('\t').map(visible).collect::<Vec<_>>().join("\t")
 }
 
+/// Sanitizes a CSV cell for both terminals and spreadsheets. Tabs and line feeds remain, and an
+/// apostrophe keeps the text from running as a formula. Quoting is left to the caller.
+pub fn spreadsheet_cell(text: &str) -> String {
+    let guard = if text.starts_with(['=', '+', '-', '@', '\t', '\r']) { "'" } else { "" };
+    let lines: Vec<String> = text.split('\n').map(visible_record).collect();
+    format!("{guard}{}", lines.join("\n"))
+}
+
+/// Escapes the C1 control characters, which JSON allows but terminals execute, as JSON would.
+pub fn escape_c1_controls(text: &str) -> Cow<'_, str> {
+    let is_c1 = |c: char| ('\u{80}'..='\u{9f}').contains(&c);
+    if !text.contains(is_c1) {
+        return text.into();
+    }
+    let escape = |c: char| if is_c1(c) { format!("\\u{:04x}", u32::from(c)) } else { c.into() };
+    text.chars().map(escape).collect()
+}
+
 /// Truncates `text` to at most `max` characters, ending with an ellipsis if it was shortened.
 pub fn truncate(text: &str, max: usize) -> String {
     if text.chars().count() <= max {
@@ -146,6 +165,12 @@ pub const fn severity_key(s: Severity) -> &'static str {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn csv_formulas_are_escaped() {
+        assert_eq!(spreadsheet_cell("=cmd|' /C calc'!A0"), "'=cmd|' /C calc'!A0");
+        assert_eq!(spreadsheet_cell("10.0.0.1"), "10.0.0.1");
+    }
 
     #[test]
     fn times_are_rfc_3339_or_relative() {

@@ -40,7 +40,7 @@ impl Exporter for Csv {
                 it.classification().map_or("", |label| classification_name(Some(label))).to_owned(),
             ];
             // Writing to memory cannot fail.
-            let _ = table.write_record(row.map(escape_formula));
+            let _ = table.write_record(row.map(|cell| text::spreadsheet_cell(&cell)));
         }
         table.into_inner().unwrap_or_default()
     }
@@ -50,11 +50,6 @@ impl Exporter for Csv {
     }
 }
 
-/// Escapes a cell against CSV formula injection, since attackers control log content.
-fn escape_formula(cell: String) -> String {
-    if cell.starts_with(['=', '+', '-', '@', '\t', '\r']) { format!("'{cell}") } else { cell }
-}
-
 /// Returns audit evidence with one line per cell, so that all sections share the same columns.
 pub fn evidence_csv(evidence: &report::controls::ControlEvidence) -> Vec<u8> {
     let mut table =
@@ -62,7 +57,7 @@ pub fn evidence_csv(evidence: &report::controls::ControlEvidence) -> Vec<u8> {
     let mut write = |controls: &str, section: &str, row: usize, field: &str, value: &str| {
         let cells = [evidence.framework.title(), controls, section, &row.to_string(), field, value];
         // Writing to memory cannot fail.
-        let _ = table.write_record(cells.map(|cell| escape_formula(cell.to_owned())));
+        let _ = table.write_record(cells.map(text::spreadsheet_cell));
     };
     let head = [
         ("From", &*evidence.from),
@@ -124,16 +119,5 @@ impl Exporter for Lines {
 
     fn finish(&mut self) -> Vec<u8> {
         Vec::new()
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn csv_formulas_are_escaped() {
-        assert_eq!(escape_formula("=cmd|' /C calc'!A0".into()), "'=cmd|' /C calc'!A0");
-        assert_eq!(escape_formula("10.0.0.1".into()), "10.0.0.1");
     }
 }
