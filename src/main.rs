@@ -275,7 +275,9 @@ fn parse(arguments: Vec<OsString>) -> Result<Cli, clap::Error> {
         (command, matches) = (command.find_subcommand(name).cloned().unwrap_or(command), inner);
     }
     let has_cluster = command.get_arguments().any(|it| it.get_long() == Some("cluster"));
-    let is_local = matches.try_contains_id("state").unwrap_or(false);
+    // The state of `send` holds its positions, and does not stand in for a cluster.
+    let is_local =
+        matches.try_contains_id("state").unwrap_or(false) && command.get_name() != "send";
     let problem = match check_tenant_name(&tenant) {
         Err(error) => error.to_string(),
         Ok(()) if !has_cluster || is_local => "it applies only to commands on a cluster".into(),

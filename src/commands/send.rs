@@ -156,7 +156,8 @@ async fn send_all(
     stopped: watch::Receiver<bool>,
 ) -> Result<ExitCode> {
     let state = host::paths::state_dir(arguments.state.clone());
-    let positions = PositionStore::open(&state, &arguments.cluster)?;
+    let cluster = ClusterClient::open(&arguments.cluster)?;
+    let positions = PositionStore::open(&state, &arguments.cluster, cluster.transport.tenant())?;
     let bar = progress_bar(arguments, &inputs);
     let output = bar.clone();
     let settings = ShipperConfig {
@@ -171,7 +172,7 @@ async fn send_all(
         timeout: Duration::from_secs(arguments.patience.max(1)),
         warn: Box::new(move |message| output.suspend(|| eprintln!("watchfire: {message}"))),
     };
-    let shipper = LogShipper::new(ClusterClient::open(&arguments.cluster)?, positions, settings);
+    let shipper = LogShipper::new(cluster, positions, settings);
     let inputs = inputs.into_iter().map(|(input, _)| input).collect();
     let shipping = shipper.run(inputs, stopped, |view| {
         bar.set_position(view.bytes);

@@ -71,6 +71,7 @@ mod source_status;
 mod storage_faults;
 mod streams;
 mod takeovers;
+mod tenants;
 mod traces;
 mod up;
 mod upgrades;

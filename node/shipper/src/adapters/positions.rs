@@ -134,12 +134,13 @@ pub struct PositionStore {
 }
 
 impl PositionStore {
-    /// Loads the positions for an operator's cluster. They are keyed by its CA certificates, so a
-    /// recreated cluster with the same name and address starts afresh.
-    pub fn open(state: &Path, operator: &Path) -> Result<Self, Error> {
+    /// Loads the positions for a tenant of an operator's cluster. They are keyed by its CA
+    /// certificates, so a recreated cluster with the same name and address starts afresh.
+    pub fn open(state: &Path, operator: &Path, tenant: Option<&str>) -> Result<Self, Error> {
         let authorities = read(&operator_config(operator)?.tls.authorities)?;
         let hash = blake3::hash(authorities.as_bytes()).to_hex();
-        Ok(Self::load(state.join("sent").join(&hash[..16])))
+        let suffix = tenant.map(|name| format!("-{name}")).unwrap_or_default();
+        Ok(Self::load(state.join("sent").join(format!("{}{suffix}", &hash[..16]))))
     }
 
     pub fn load(dir: PathBuf) -> Self {

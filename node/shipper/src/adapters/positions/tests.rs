@@ -25,7 +25,7 @@ impl Sender {
     }
 
     fn positions(&self) -> PositionStore {
-        PositionStore::open(&self.path("state"), &self.path("operator.toml")).unwrap()
+        PositionStore::open(&self.path("state"), &self.path("operator.toml"), None).unwrap()
     }
 
     /// Returns the source name and offset at which a file would resume.

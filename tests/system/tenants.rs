@@ -1,0 +1,33 @@
+//! Tests that nothing of a tenant is lost without notice.
+
+use crate::support::cluster::Cluster;
+use crate::support::nodes::Layout;
+use crate::support::scenarios::logons::{OUTSIDE, failed, repeat};
+use std::fs;
+
+/// Starts a node with the tenant `acme`, and writes 60 records to `auth.log`.
+fn start() -> Cluster {
+    let cluster = Cluster::start_in(Layout::one_region(1), |_| {});
+    cluster.run("tenants add acme");
+    let log = repeat(60, |secs| failed(secs, "xanthe", OUTSIDE));
+    fs::write(cluster.dir().join("auth.log"), log).unwrap();
+    cluster
+}
+
+fn records(cluster: &Cluster, tenant: &str) -> Option<u64> {
+    cluster.json(&format!("--tenant {tenant} search xanthe --output json"))["matched"].as_u64()
+}
+
+#[test]
+fn each_tenant_has_its_own_positions() {
+    let cluster = start();
+    cluster.run("tenants add globex");
+
+    for tenant in ["acme", "globex", "default"] {
+        cluster.run(&format!("--tenant {tenant} send auth.log --year 2026"));
+        assert_eq!(records(&cluster, tenant), Some(60), "{tenant}");
+    }
+
+    cluster.run("--tenant acme send auth.log --year 2026 --state positions");
+    assert_eq!(records(&cluster, "acme"), Some(60));
+}
