@@ -267,7 +267,11 @@ fn main() -> ExitCode {
 fn parse(arguments: Vec<OsString>) -> Result<Cli, clap::Error> {
     let matches = Cli::command().try_get_matches_from(arguments)?;
     let cli = Cli::from_arg_matches(&matches)?;
-    let Some(tenant) = cli.tenant.clone().filter(|it| it != DEFAULT_TENANT) else { return Ok(cli) };
+    let Some(tenant) = cli.tenant.clone() else { return Ok(cli) };
+    if tenant == DEFAULT_TENANT {
+        admin::select_tenant(tenant);
+        return Ok(cli);
+    }
     let (mut command, mut matches) = (Cli::command(), &matches);
     // Propagates global options to the subcommands.
     command.build();

@@ -1,6 +1,7 @@
 //! Tests that nothing of a tenant is lost without notice.
 
 use crate::support::cluster::Cluster;
+use crate::support::command::try_run;
 use crate::support::nodes::Layout;
 use crate::support::scenarios::logons::{OUTSIDE, failed, repeat};
 use std::fs;
@@ -30,4 +31,16 @@ fn each_tenant_has_its_own_positions() {
 
     cluster.run("--tenant acme send auth.log --year 2026 --state positions");
     assert_eq!(records(&cluster, "acme"), Some(60));
+}
+
+#[test]
+fn tenants_certificate_is_refused_for_the_default_tenant() {
+    let cluster = start();
+    cluster.run("ca issue ann --operator --tenant acme --folder watchfire-cluster");
+    let config = cluster.dir().join("watchfire-cluster/operator.toml");
+    fs::write(&config, fs::read_to_string(&config).unwrap().replace("operator.", "ann.")).unwrap();
+
+    let refusal = try_run(cluster.dir(), &["--tenant", "default", "findings", "list"]).unwrap_err();
+
+    assert!(refusal.contains("is for tenant acme"), "{refusal}");
 }

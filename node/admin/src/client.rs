@@ -8,6 +8,7 @@ use cluster::control::{self, ControlRequest, ControlResponse, MemberView, NodeSt
 use cluster::tcp::TcpConnector;
 use cluster::transport::Transport;
 use cluster::{BoxFuture, rpc};
+use coordination::control_log::tenants::DEFAULT_TENANT;
 use coordination::control_log::{Client, Command, CommandReply, CommandRequest, Rejection};
 use host::entropy::random;
 use std::collections::BTreeMap;
@@ -291,6 +292,12 @@ pub fn operator(config: &Path) -> Result<(Transport, Vec<String>), cluster_files
     let OperatorConfig { nodes, tls } = cluster_files::operator_config(config)?;
     let credentials = cluster_files::credentials(&tls)?;
     let transport = Transport::new(credentials, Arc::new(TcpConnector), None, random());
+    if let Some(own) = transport.tenant()
+        && SELECTED_TENANT.get().is_some_and(|name| name == DEFAULT_TENANT)
+    {
+        let reason = format!("its certificate is for tenant {own}, not for the default tenant");
+        return Err(host::files::Error::Content { path: config.to_owned(), reason }.into());
+    }
     Ok((selected_tenant().map(|name| transport.for_tenant(name)).unwrap_or(transport), nodes))
 }
 
@@ -302,5 +309,5 @@ pub fn select_tenant(name: String) {
 }
 
 pub fn selected_tenant() -> Option<&'static str> {
-    SELECTED_TENANT.get().map(String::as_str)
+    SELECTED_TENANT.get().map(String::as_str).filter(|name| *name != DEFAULT_TENANT)
 }
