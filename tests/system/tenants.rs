@@ -2,8 +2,11 @@
 
 use crate::support::cluster::Cluster;
 use crate::support::command::try_run;
+use crate::support::http::{metrics, value};
 use crate::support::nodes::Layout;
+use crate::support::queries::warnings;
 use crate::support::scenarios::logons::{OUTSIDE, failed, repeat};
+use crate::support::wait::until;
 use std::fs;
 
 /// Starts a node with the tenant `acme`, and writes 60 records to `auth.log`.
@@ -43,4 +46,20 @@ fn tenants_certificate_is_refused_for_the_default_tenant() {
     let refusal = try_run(cluster.dir(), &["--tenant", "default", "findings", "list"]).unwrap_err();
 
     assert!(refusal.contains("is for tenant acme"), "{refusal}");
+}
+
+#[test]
+fn provider_sees_the_losses_of_a_tenant() {
+    let cluster = start();
+    let archive = cluster.dir().join("watchfire-cluster/eu-1/tenants/acme/archive");
+    until("a file is in the way of the archive", || {
+        fs::remove_dir_all(&archive).and_then(|()| fs::write(&archive, "")).ok()
+    });
+
+    cluster.run("--tenant acme send auth.log --year 2026");
+
+    let expected = "tenant acme: records that were analyzed but could not be archived: 60";
+    until("the provider is warned", || warnings(cluster.dir()).contains(expected).then_some(()));
+    let metrics = metrics(cluster.port, &cluster.auth);
+    assert!(value(&metrics, "watchfire_tenant_warnings{tenant=\"acme\"}") >= Some(1.0));
 }

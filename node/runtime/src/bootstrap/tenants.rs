@@ -16,7 +16,7 @@ use cluster::replication::ReplicaStorage;
 use domain::{Text, lock};
 use encryption::{NodeVault, TenantFiles};
 use host::{clock, files};
-use monitor::Reporter;
+use monitor::{Monitor, Reporter};
 use serde::Serialize;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, OnceLock, Weak};
@@ -59,6 +59,7 @@ pub struct TenantHost {
     /// The removed tenants whose files are known to be gone.
     deleted: Mutex<BTreeSet<Text>>,
     meters: Meters,
+    monitors: Mutex<BTreeMap<Text, Arc<Monitor>>>,
     failure: watch::Sender<Option<String>>,
 }
 
@@ -66,7 +67,15 @@ impl TenantHost {
     pub(super) fn new(deps: TenantHostDeps) -> Arc<Self> {
         let (rules, deleted, meters, failure) = Default::default();
         let running = Some(BTreeMap::new()).into();
-        Arc::new(Self { deps, rules, running, deleted, meters, failure })
+        Arc::new(Self {
+            deps,
+            rules,
+            running,
+            deleted,
+            meters,
+            monitors: Mutex::default(),
+            failure,
+        })
     }
 
     /// Supplies the loader of rules, without which no tenant starts.
@@ -157,6 +166,7 @@ impl TenantHost {
         let Prepared { actors, archive } = pipeline::prepare(&config, &node, Arc::new(rules))?;
         let meter =
             Arc::new(UsageMeter::open(&config.data, Arc::clone(node.data.stats()), archive)?);
+        lock(&self.monitors).insert(name.clone(), Arc::clone(&node.monitor));
         lock(&self.meters).insert(name.clone(), Arc::downgrade(&meter));
         node.registry.register(&self.rpc_service(node.member.reader()));
         api.add_tenant(name.clone(), Arc::clone(&node.api));
@@ -174,6 +184,7 @@ impl TenantHost {
         node.api.shutdown().await;
         actors.abort();
         let _aborted = actors.await;
+        lock(&self.monitors).remove(name);
         lock(&self.meters).remove(name);
         save_usage(vec![meter]).await;
         // Only the default tenant's shutdown can fail.
@@ -215,12 +226,28 @@ impl Reporter for TenantHost {
                 "the inputs under [tenants.{name}] are closed until `watchfire tenants add {name}`"
             )
         };
-        config.tenants.keys().filter(is_unknown).map(describe).collect()
+        let mut warnings: Vec<String> =
+            config.tenants.keys().filter(is_unknown).map(describe).collect();
+
+        // Other warnings can name a tenant's hosts, which not every role of the provider may see.
+        let monitors = lock(&self.monitors).clone();
+        for (tenant, monitor) in monitors {
+            monitor.poll();
+            let losses = monitor.losses().warnings();
+            warnings.extend(losses.iter().map(|loss| format!("tenant {tenant}: {loss}")));
+        }
+        warnings
     }
 
     fn metrics(&self, out: &mut monitor::Metrics) {
         let help = "Tenants that the node runs, other than the default one.";
         out.one(("tenants", "gauge", help), lock(&self.meters).len() as f64);
+
+        let monitors = lock(&self.monitors).clone();
+        let warnings = monitors.iter().map(|(tenant, monitor)| {
+            ([("tenant", tenant.as_str())], monitor.warnings().len() as f64)
+        });
+        out.add(("tenant_warnings", "gauge", "Active health warnings, by tenant."), warnings);
     }
 
     fn backlog(&self, out: &mut monitor::Backlog) {
