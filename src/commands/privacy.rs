@@ -9,8 +9,10 @@ use anyhow::{Context as _, Result, bail};
 use clap::{Args, Subcommand};
 use coordination::control_log::{PrivacyChange, Rejection};
 use coordination::roles::Role;
+use domain::Text;
 use erasure::{Erasure, Hold, MAX_LEAD_SECS, Subject};
 use privacy::{ErasureList, PrivacyStatus, RetentionRule};
+use serde::{Deserialize, Serialize};
 use serde_json::json;
 use std::collections::BTreeMap;
 use std::path::PathBuf;
@@ -185,13 +187,77 @@ async fn erase(
         .change_privacy(PrivacyChange::Erase(Erasure { subject: subject.clone(), at, until }))
         .await?;
     eprintln!("watchfire: the nodes {plan}");
-    wait(&cluster, common, &[Erasure { subject, at, until }]).await
+    report(common, &wait(&cluster, &[Erasure { subject, at, until }]).await?)
+}
+
+/// The output of `list`. The provider's covers all tenants, as a backup does.
+#[derive(Serialize, Deserialize)]
+struct SavedErasures {
+    #[serde(flatten)]
+    own: ErasureList,
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    tenants: BTreeMap<Text, ErasureList>,
+}
+
+/// Returns the names of the tenants, if the client is the provider's.
+async fn tenants(cluster: &ClusterClient) -> Result<Vec<Text>> {
+    if cluster.transport.tenant().is_some() {
+        return Ok(Vec::new());
+    }
+    Ok(tenancy::list(cluster).await?.0.into_keys().collect())
 }
 
 async fn apply(file: &std::path::Path, common: &ClusterArgs) -> Result<ExitCode> {
-    let list: ErasureList = serde_json::from_str(&host::files::read(file)?)
+    let mut saved: SavedErasures = serde_json::from_str(&host::files::read(file)?)
         .with_context(|| format!("{} is not the JSON output of `privacy list`", file.display()))?;
-    let (cluster, mut applied) = (common.open()?, Vec::new());
+    let cluster = common.open()?;
+    if cluster.transport.tenant().is_some() && !saved.tenants.is_empty() {
+        bail!("{} is the provider's list; apply it without --tenant", file.display());
+    }
+
+    let mut are_tenants_done = true;
+    for name in tenants(&cluster).await? {
+        let Some(list) = saved.tenants.remove(&name) else {
+            eprintln!(
+                "watchfire: the file does not cover tenant {name}; apply that tenant's own list"
+            );
+            continue;
+        };
+        if let Err(error) = apply_in_tenant(&cluster, &name, list).await {
+            eprintln!("watchfire: tenant {name}: {error:#}");
+            are_tenants_done = false;
+        }
+    }
+    for name in saved.tenants.keys() {
+        eprintln!("watchfire: skipped tenant {}, which does not exist", visible(name));
+    }
+
+    let code = report(common, &apply_list(&cluster, saved.own).await?)?;
+    Ok(if are_tenants_done { code } else { exit::FAILED.into() })
+}
+
+async fn apply_in_tenant(provider: &ClusterClient, name: &str, list: ErasureList) -> Result<()> {
+    if list.erasures.is_empty() && list.holds.is_empty() {
+        return Ok(());
+    }
+    // After a restore, tenants start a moment later than their node.
+    provider.wait_for_tenant(name, CATCH_UP_TIME).await;
+
+    let nodes = apply_list(&provider.for_tenant(name), list).await?;
+    let is_done = |status: &PrivacyStatus| {
+        status.complete && status.error.is_none() && status.version == newest(&nodes)
+    };
+    if !nodes.values().all(|status| status.as_ref().is_ok_and(is_done)) {
+        bail!("some nodes have not finished; see `watchfire --tenant {name} privacy status`");
+    }
+    Ok(())
+}
+
+async fn apply_list(
+    cluster: &ClusterClient,
+    list: ErasureList,
+) -> Result<NodeResults<PrivacyStatus>> {
+    let mut applied = Vec::new();
     // Holds come first, because they protect records that also mention an erased name.
     for hold in list.holds {
         cluster.change_privacy(PrivacyChange::Hold(hold)).await?;
@@ -204,16 +270,14 @@ async fn apply(file: &std::path::Path, common: &ClusterArgs) -> Result<ExitCode>
             result => applied.push(result.map(|_| erasure)?),
         }
     }
-    eprintln!("watchfire: applied {}", plural(applied.len() as u64, "erasure", "erasures"));
-    wait(&cluster, common, &applied).await
+    let place =
+        cluster.transport.tenant().map(|name| format!(" in tenant {name}")).unwrap_or_default();
+    eprintln!("watchfire: applied {}{place}", plural(applied.len() as u64, "erasure", "erasures"));
+    wait(cluster, &applied).await
 }
 
 /// Waits until each reachable node has applied `erasures`, or has failed.
-async fn wait(
-    cluster: &ClusterClient,
-    common: &ClusterArgs,
-    erasures: &[Erasure],
-) -> Result<ExitCode> {
+async fn wait(cluster: &ClusterClient, erasures: &[Erasure]) -> Result<NodeResults<PrivacyStatus>> {
     let bar = progress_bar(None, "{spinner} {msg}");
     // Followers learn of a commit a moment after the leader.
     loop {
@@ -236,7 +300,7 @@ async fn wait(
             format!("{} segments left", reachable().map(|it| it.pending_segments).sum::<usize>());
         if stall.is_stalled(&bar, progress) || reachable().all(is_settled) {
             bar.finish_and_clear();
-            return report(common, &nodes);
+            return Ok(nodes);
         }
         tokio::time::sleep(POLL_INTERVAL).await;
     }
@@ -272,9 +336,15 @@ fn report(common: &ClusterArgs, nodes: &NodeResults<PrivacyStatus>) -> Result<Ex
 }
 
 async fn list(common: &ClusterArgs) -> Result<()> {
-    let list = common.open()?.erasure_list().await?;
+    let cluster = common.open()?;
+    let list = cluster.erasure_list().await?;
     if common.output == Output::Json {
-        return print_json(&json!(list));
+        let mut saved = SavedErasures { own: list, tenants: BTreeMap::new() };
+        for name in tenants(&cluster).await? {
+            let list = cluster.for_tenant(&name).erasure_list().await;
+            saved.tenants.insert(name.clone(), list.with_context(|| format!("tenant {name}"))?);
+        }
+        return print_json(&json!(saved));
     }
     for Erasure { subject, at, until } in &list.erasures {
         println!("{}  erased {}, events until {}", subject.id, time(*at), time(*until));

@@ -63,3 +63,30 @@ fn provider_sees_the_losses_of_a_tenant() {
     let metrics = metrics(cluster.port, &cluster.auth);
     assert!(value(&metrics, "watchfire_tenant_warnings{tenant=\"acme\"}") >= Some(1.0));
 }
+
+#[test]
+fn saved_erasures_cover_the_tenants_after_a_restore() {
+    const CONFIG: &str = "--config watchfire-cluster/eu-1.toml";
+
+    let cluster = start();
+    let while_stopped = |work: &dyn Fn()| {
+        cluster.nodes.kill("eu-1");
+        work();
+        cluster.nodes.start("eu-1");
+        cluster.settle();
+        until("the records are back", || (records(&cluster, "acme")? == 60).then_some(()));
+    };
+    cluster.run("--tenant acme send auth.log --year 2026");
+    while_stopped(&|| drop(cluster.run(&format!("backup create {CONFIG} --to backup"))));
+    cluster.run("--tenant acme privacy erase xanthe --yes");
+    fs::write(cluster.dir().join("erasures.json"), cluster.run("privacy list --output json"))
+        .unwrap();
+    while_stopped(&|| {
+        fs::remove_dir_all(cluster.dir().join("watchfire-cluster/eu-1")).unwrap();
+        cluster.run(&format!("backup restore {CONFIG} --from backup"));
+    });
+
+    cluster.run("privacy apply erasures.json");
+
+    assert_eq!(records(&cluster, "acme"), Some(0));
+}

@@ -167,12 +167,18 @@ impl ClusterClient {
         Err(lost.map_or(Error::Unreachable(unreachable), Error::OutcomeUnknown))
     }
 
+    /// Returns a client for a tenant of the same cluster.
+    #[must_use]
+    pub fn for_tenant(&self, name: &str) -> Self {
+        Self::new(Arc::new(self.transport.for_tenant(name)), self.nodes.clone())
+    }
+
     /// Waits until every member serves a new tenant. Returns whether they did so in time.
     pub async fn wait_for_tenant(&self, name: &str, within: Duration) -> bool {
         let wait = async {
             loop {
                 // A new transport, because a refused link pauses before it connects again.
-                let own = Self::new(Arc::new(self.transport.for_tenant(name)), self.nodes.clone());
+                let own = self.for_tenant(name);
                 let results = own.broadcast(|node| async move { node.health().await }).await;
                 if results.is_ok_and(|all| all.values().all(Result::is_ok)) {
                     return;
