@@ -139,16 +139,23 @@ pub fn run(command: &IndicatorsCommand) -> Result<()> {
             emit(place.printed.output, &json!({ "removed": name }), || format!("removed {name}"))
         }
         IndicatorsCommand::List(place) => {
-            let all = place
-                .store
-                .read(LISTS, |state| Ok(IndicatorLists::new(&state_dir(state)).all()?))?;
+            let read = |state| Ok(IndicatorLists::new(&state_dir(state)).each()?);
+            let lists = place.store.read(LISTS, read)?;
+            let readable: Vec<&IndicatorListInfo> = lists.iter().flatten().collect();
             if place.printed.output == Output::Json {
-                print_json(&json!(all))
-            } else if all.is_empty() {
-                print("no lists; `watchfire indicators add NAME PATH` adds one\n")
+                print_json(&json!(readable))?;
+            } else if lists.is_empty() {
+                print("no lists; `watchfire indicators add NAME PATH` adds one\n")?;
             } else {
-                print(&all.iter().map(format_list).collect::<String>())
+                print(&readable.into_iter().map(format_list).collect::<String>())?;
             }
+
+            let errors: Vec<String> =
+                lists.iter().filter_map(|list| Some(list.as_ref().err()?.to_string())).collect();
+            if !errors.is_empty() {
+                bail!(errors.join("; "));
+            }
+            Ok(())
         }
     }
 }

@@ -25,6 +25,7 @@ mod floods;
 mod forecast;
 mod incident_pages;
 mod incidents;
+mod indicators;
 mod intrusions;
 mod invitations;
 mod label;

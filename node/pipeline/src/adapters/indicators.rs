@@ -141,6 +141,11 @@ impl IndicatorLists {
 
     /// Returns all lists, sorted by name.
     pub fn all(&self) -> Result<Vec<IndicatorListInfo>, Error> {
+        self.each()?.into_iter().collect()
+    }
+
+    /// Like [`Self::all`], with a result for each list.
+    pub fn each(&self) -> Result<Vec<Result<IndicatorListInfo, Error>>, Error> {
         let entries = match fs::read_dir(&self.0) {
             Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(Vec::new()),
             entries => entries.map_err(io_error(&self.0))?,
@@ -149,10 +154,10 @@ impl IndicatorLists {
         for entry in entries {
             let path = entry.map_err(io_error(&self.0))?.path();
             if path.extension().is_some_and(|extension| extension == EXTENSION) {
-                all.push(parse_header(&text(&path)?, &path)?.0);
+                all.push(text(&path).and_then(|text| Ok(parse_header(&text, &path)?.0)));
             }
         }
-        all.sort_by(|a, b| a.name.cmp(&b.name));
+        all.sort_by_cached_key(|list| list.as_ref().ok().map(|list| list.name.clone()));
         Ok(all)
     }
 
@@ -184,7 +189,8 @@ impl IndicatorLists {
     }
 
     fn unknown(&self, name: &str) -> Error {
-        let all: Vec<String> = self.all().unwrap_or_default().into_iter().map(|l| l.name).collect();
+        let all: Vec<String> =
+            self.each().into_iter().flatten().flatten().map(|list| list.name).collect();
         let hint =
             if all.is_empty() { String::new() } else { format!("; available: {}", all.join(", ")) };
         Error::Unknown(name.to_owned(), hint)
