@@ -81,3 +81,15 @@ fn node_that_is_behind_does_not_call_a_key_invalid() {
 
     assert_eq!(status(&auth), 503);
 }
+
+#[test]
+fn system_health_leads_with_a_dead_node() {
+    let cluster = Cluster::start();
+    cluster.nodes.kill("ap-1");
+
+    let page = until("the page notices", || {
+        Some(cluster.get_text(0, "/actors")?.1).filter(|page| page.contains("cannot be reached"))
+    });
+
+    assert!(page.contains("<h1>ap-1 cannot be reached</h1>") && !page.contains("No problems"));
+}

@@ -140,7 +140,7 @@ fn render(request: &PageRequest, cached: &CachedActors, now: Duration) -> PageCo
         title: "System health".into(),
         class: "actors",
         head: head(nodes, all.len(), &problems),
-        left: vec![problem_list(&problems, selected, &fresh), table],
+        left: vec![problem_list(nodes, &problems, selected, &fresh), table],
         right: selected.map(|at| inspect(request, at, &all, &fresh)).into_iter().collect(),
     }
 }
@@ -150,26 +150,27 @@ type CachedActors = super::cluster_cache::Cached<Vec<NodeActors>>;
 fn head(nodes: &[&NodeActors], all: usize, problems: &[(NodeActor<'_>, ActorProblem)]) -> Markup {
     let bad = problems.iter().filter(|(_, problem)| problem.rank < 5).count() as u64;
     let count = plural(all as u64, "component", "components");
+    let unreachable = nodes.iter().filter(|node| node.actors.is_err());
+    let unreachable: Vec<String> = unreachable.map(|node| node.node.clone()).collect();
     let headline = match bad {
+        _ if !unreachable.is_empty() => format!("{} cannot be reached", list(&unreachable)),
         0 => format!("All {count} healthy"),
         1 => format!("1 of {count} needs attention"),
         bad => format!("{} of {count} need attention", number(bad)),
     };
-    let unreachable = nodes.iter().filter(|node| node.actors.is_err());
-    let unreachable: Vec<String> = unreachable.map(|node| node.node.clone()).collect();
     html! {
         div.head #head { div {
             h1 { (headline) }
             p.lede {
                 (plural(nodes.len() as u64, "node runs", "nodes run"))
                 " the same components, shown here as a tree with one column per node."
-                @if !unreachable.is_empty() { " " b { (list(&unreachable)) } " cannot be reached." }
             }
         } }
     }
 }
 
 fn problem_list(
+    nodes: &[&NodeActors],
     problems: &[(NodeActor<'_>, ActorProblem)],
     selected: Option<NodeActor<'_>>,
     fresh: &Markup,
@@ -178,19 +179,30 @@ fn problem_list(
         section.panel #lints aria-labelledby="lints-title" {
             header { h2 #lints-title { "Problems" }
                 span.more { "most severe first" } (fresh) }
-            @if problems.is_empty() {
+            @if problems.is_empty() && nodes.iter().all(|node| node.actors.is_ok()) {
                 p.none { "No problems. Stuck, restarting and busy components appear here." }
             }
             @let listed = problems.iter().take(MAX_PROBLEMS);
-            ol.lints #problems data-hold { @for (at, problem) in listed {
-                @let is = selected.is_some_and(|selected| selected.key() == at.key());
-                li id={ "lint-" (at.key()) } tabindex="-1" data-row
-                    aria-current=[is.then_some("true")] {
-                    (icon(problem.icon, problem.class)) b { (problem.label) }
-                    a href=(at.url()) { (at.node) " / " (display_path(&at.actor.path)) }
-                    span { (problem.text) }
+            ol.lints #problems data-hold {
+                @for node in nodes {
+                    @if let Err(reason) = &node.actors {
+                        li id={ "lint-" (node.node) } tabindex="-1" data-row {
+                            (icon("bad", "bad")) b { "Unreachable" }
+                            a href="/cluster" { (node.node) }
+                            span { (visible(reason)) }
+                        }
+                    }
                 }
-            } }
+                @for (at, problem) in listed {
+                    @let is = selected.is_some_and(|selected| selected.key() == at.key());
+                    li id={ "lint-" (at.key()) } tabindex="-1" data-row
+                        aria-current=[is.then_some("true")] {
+                        (icon(problem.icon, problem.class)) b { (problem.label) }
+                        a href=(at.url()) { (at.node) " / " (display_path(&at.actor.path)) }
+                        span { (problem.text) }
+                    }
+                }
+            }
         }
     }
 }
