@@ -10,7 +10,7 @@ use std::process::Command;
 const LAYERS: &[&[&str]] = &[
     &["testkit"],
     &["packets", "netflow", "allocator"],
-    &["domain", "unpacking", "fitting"],
+    &["domain", "unpacking", "fitting", "budgets"],
     &["enrichment", "erasure"],
     &["text", "traffic", "flow", "indicators", "coordination", "forecast", "response"],
     &["parsers", "vault"],
@@ -46,7 +46,8 @@ const FORBIDDEN: &[(&str, &[&str])] = &[
 ];
 
 /// The engine crates, which contain the decision logic and perform no I/O.
-const ENGINE: [&str; 19] = [
+const ENGINE: [&str; 20] = [
+    "budgets",
     "erasure",
     "risk",
     "quality",
@@ -113,6 +114,7 @@ const ALLOWED: &[(&str, &[&str], &str)] = &[
     (
         "thiserror",
         &[
+            "budgets",
             "selection",
             "search",
             "domain",
@@ -190,7 +192,8 @@ const ALLOWED: &[(&str, &[&str], &str)] = &[
     ),
     ("strsim", &["response"], "properties that may be misspelt"),
     ("rsigma-parser", &["detection"], "Sigma's YAML"),
-    ("regex-syntax", &["detection"], "what a regular expression needs, to ask it less"),
+    ("libyaml-rs", &["budgets"], "measures YAML before it is loaded"),
+    ("regex-syntax", &["detection", "budgets"], "what a regular expression needs, to ask it less"),
     (
         "rsigma-eval",
         &["detection"],

@@ -9,6 +9,7 @@ mod support;
 mod api_calls;
 mod archive;
 mod bench;
+mod budgets;
 mod clocks;
 mod cluster;
 mod command;

@@ -7,9 +7,10 @@ use super::replay::{EventCallback, RuleReplay};
 use super::rule::{BUILT_IN, Rule};
 use super::store::{RuleSource, RuleStore};
 use detection::rules::pack::PACK;
+use detection::rules::parse_within_budget;
 use detection::rules::{RuleDiagnoser, RuleSet};
 use parsers::{DecoderOptions, Parsers};
-use rsigma_parser::{FilterRule, FilterRuleTarget, parse_sigma_yaml};
+use rsigma_parser::{FilterRule, FilterRuleTarget};
 use search::BacktestSubject;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
@@ -110,7 +111,7 @@ impl RuleCatalog {
 
     fn add_file(&mut self, yaml: &str, source: &str) {
         for document in split(yaml) {
-            let Ok(parsed) = parse_sigma_yaml(document) else { continue };
+            let Ok(parsed) = parse_within_budget(document) else { continue };
             self.rules.extend(Rule::from_document(&parsed, document, source));
             self.filters.extend(parsed.filters.into_iter().map(|it| (it, document.to_owned())));
         }
@@ -284,7 +285,7 @@ fn check_size(subject: &str, text: &str) -> Result<(), RuleError> {
 fn parse_rule(yaml: &str, source: &str) -> Result<Rule, RuleError> {
     check_size("the rule", yaml)?;
     let yaml = normalize(yaml);
-    let parsed = parse_sigma_yaml(&yaml).map_err(|error| RuleError::Invalid(error.to_string()))?;
+    let parsed = parse_within_budget(&yaml).map_err(RuleError::Invalid)?;
     if !parsed.errors.is_empty() {
         return Err(RuleError::Invalid(parsed.errors.join("; ")));
     }

@@ -79,6 +79,7 @@ struct CaseEntry {
 }
 
 fn parse_cases(file: &str, text: &str) -> Result<Vec<TestCase>> {
+    budgets::yaml::check(text)?;
     let entries: Vec<CaseEntry> = yaml_serde::from_str(text)?;
     let mut cases = Vec::new();
     for CaseEntry { rule, fires, quiet } in entries {
@@ -175,6 +176,7 @@ struct RegressionTest {
 }
 
 fn parse_regression_tests(file: &str, text: &str) -> Result<Vec<TestCase>> {
+    budgets::yaml::check(text)?;
     let info: RegressionInfo = yaml_serde::from_str(text)?;
     let dir = Path::new(file).parent().unwrap_or(Path::new("."));
     let mut cases = Vec::new();

@@ -2,6 +2,7 @@
 //!
 //! Each part is compiled as its own rule, so the diagnosis always agrees with the rule engine.
 
+use super::budget::{compiled_size, parse_within_budget};
 use super::event_view::EventView;
 use super::field::Field;
 use super::hit::truncate;
@@ -10,7 +11,6 @@ use super::semantics::normalize;
 use rsigma_eval::{CompiledRule, Event as _, EventValue, compile_rule, evaluate_rule};
 use rsigma_parser::{
     ConditionExpr, Detection, DetectionItem, Quantifier, SelectorPattern, SigmaRule, SigmaValue,
-    parse_sigma_yaml,
 };
 use serde::Serialize;
 use std::collections::BTreeMap;
@@ -82,7 +82,8 @@ impl RuleDiagnoser {
     /// Prepares the rule with this ID or title. Returns `None` if it is missing or fails to load.
     pub fn from_yaml(yaml: &str, rule: &str) -> Option<Self> {
         let named = |r: &SigmaRule| r.id.as_deref() == Some(rule) || r.title == rule;
-        let rule = parse_sigma_yaml(yaml).ok()?.rules.into_iter().find(named)?;
+        let rule = parse_within_budget(yaml).ok()?.rules.into_iter().find(named)?;
+        compiled_size(&rule.detection).ok()?;
         let part = |(name, detection): (&String, &Detection)| {
             Some((name.clone(), DetectionPart::from_detection(&rule, detection)?))
         };

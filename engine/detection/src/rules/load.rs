@@ -4,6 +4,7 @@
 //! others. Correlations are sorted topologically, and their references by ID, name or title are
 //! resolved to indices.
 
+use super::budget::{MAX_RULE_SET_BYTES, compiled_size, parse_within_budget};
 use super::chains::Chains;
 use super::hit::HitTemplate;
 use super::semantics::normalize;
@@ -11,7 +12,7 @@ use rsigma_eval::correlation::compile_correlation;
 use rsigma_eval::{CompiledCorrelation, CompiledRule, Engine, GroupByField, compile_rule};
 use rsigma_parser::{
     ConditionExpr, ConditionOperator, CorrelationCondition, CorrelationRule, CorrelationType,
-    FilterRule, FilterRuleTarget, SigmaRule, parse_sigma_yaml,
+    Detections, FilterRule, FilterRuleTarget, SigmaRule, parse_sigma_yaml,
 };
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::OnceLock;
@@ -103,9 +104,28 @@ struct ParsedRules {
     filters: Vec<(FilterRule, String)>,
     correlations: Vec<(CorrelationRule, String)>,
     problems: Vec<LoadProblem>,
+    /// The approximate memory of the added rules and filters.
+    compiled_bytes: usize,
 }
 
 impl ParsedRules {
+    /// Normalizes detections, and charges a user's to the budget.
+    fn prepare(&mut self, detections: &mut Detections, built_in: bool) -> Result<(), String> {
+        normalize(detections).map_err(|error| error.to_string())?;
+        if built_in {
+            return Ok(());
+        }
+
+        let total =
+            self.compiled_bytes + compiled_size(detections).map_err(|error| error.to_string())?;
+        if total > MAX_RULE_SET_BYTES {
+            let limit = MAX_RULE_SET_BYTES >> 20;
+            return Err(format!("the added rules would take over {limit} MiB; remove some"));
+        }
+        self.compiled_bytes = total;
+        Ok(())
+    }
+
     fn problem(&mut self, file: &str, reason: String) {
         self.problems.push(LoadProblem { file: file.to_owned(), reason, loaded: false });
     }
@@ -123,7 +143,12 @@ impl ParsedRules {
         }
         for document in documents(yaml) {
             let title = title(document).map_or_else(String::new, |title| format!("{title}: "));
-            let collection = match parse_sigma_yaml(document) {
+            let parsed = if built_in {
+                parse_sigma_yaml(document).map_err(|error| error.to_string())
+            } else {
+                parse_within_budget(document)
+            };
+            let collection = match parsed {
                 Ok(collection) => collection,
                 Err(e) => {
                     self.problem(file, format!("{title}{e}"));
@@ -150,7 +175,7 @@ impl ParsedRules {
                 self.correlations.push((correlation, file.to_owned()));
             }
             for mut filter in collection.filters {
-                match normalize(&mut filter.detection) {
+                match self.prepare(&mut filter.detection, built_in) {
                     Ok(()) => self.filters.push((filter, file.to_owned())),
                     Err(e) => self.problem(file, format!("{}: {e}", filter.title)),
                 }
@@ -166,7 +191,7 @@ impl ParsedRules {
         ids: &mut BTreeSet<String>,
     ) {
         let compile = |rule: &SigmaRule| compile_rule(rule).map_err(|e| e.to_string());
-        let normalized = normalize(&mut rule.detection).map_err(|e| e.to_string());
+        let normalized = self.prepare(&mut rule.detection, built_in);
         let compiled =
             match normalized.and_then(|()| (!built_in).then(|| compile(&rule)).transpose()) {
                 Ok(compiled) => compiled.map_or_else(OnceLock::new, |it| OnceLock::from(Some(it))),

@@ -145,15 +145,26 @@ impl Definition {
         self.validate_hidden_pairs()?;
         self.validate_reader()?;
         self.validate_mapping()?;
+        self.validate_patterns()
+    }
+
+    fn validate_patterns(&self) -> Result<(), String> {
         let maps =
             self.events.iter().flat_map(|it| [&it.map, &it.add]).chain([&self.map, &self.add]);
-        let patterns = maps.flat_map(ValueMap::values).flat_map(Expressions::patterns);
-        for pattern in patterns {
+        let extractions: Vec<&LazyRegex> =
+            maps.flat_map(ValueMap::values).flat_map(Expressions::patterns).collect();
+        let masks = self.events.iter().flat_map(|kind| &kind.mask).chain(&self.mask);
+        let others: Vec<&LazyRegex> =
+            self.patterns.iter().chain(masks.filter_map(Mask::pattern)).collect();
+
+        let sizes = extractions.iter().chain(&others).map(|pattern| pattern.compiled_size());
+        budgets::patterns::total(sizes).map_err(|error| error.to_string())?;
+
+        for pattern in extractions {
             let groups = pattern.get().map_err(ToString::to_string)?.captures_len();
             require(groups > 1, "`extract` needs a group in parentheses")?;
         }
-        let masks = self.events.iter().flat_map(|kind| &kind.mask).chain(&self.mask);
-        for pattern in self.patterns.iter().chain(masks.filter_map(Mask::pattern)) {
+        for pattern in others {
             pattern.get().map_err(ToString::to_string)?;
         }
         Ok(())

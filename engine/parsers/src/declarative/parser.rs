@@ -70,6 +70,7 @@ impl fmt::Display for Mismatch<'_> {
 impl Parser {
     /// Parses and validates a parser. The error gives the cause and its location.
     pub fn from_yaml(yaml: &str) -> Result<Self, String> {
+        budgets::yaml::check(yaml).map_err(|error| error.to_string())?;
         let definition = Definition::from_yaml(yaml)?;
         definition.validate()?;
         Ok(Self::new(definition))

@@ -79,6 +79,10 @@ impl From<String> for LazyRegex {
 }
 
 impl LazyRegex {
+    pub(super) fn compiled_size(&self) -> usize {
+        budgets::patterns::compiled_size(&self.source)
+    }
+
     pub(super) fn get(&self) -> Result<&Regex, &regex::Error> {
         self.compiled.get_or_init(|| Regex::new(&self.source)).as_ref()
     }

@@ -1,0 +1,69 @@
+//! Estimates the memory of a compiled regular expression without compiling it.
+
+use regex_syntax::hir::{Class, Hir, HirKind};
+
+/// The most memory for the values and patterns of one rule or parser.
+pub const MAX_COMPILED_BYTES: usize = 128 << 20;
+
+/// The memory of the engine for any pattern.
+const BASE_BYTES: usize = 4 << 10;
+
+/// The memory of one byte or range of characters, in the forward and the reverse automaton.
+const STATE_BYTES: usize = 64;
+
+/// The states that a class needs to decode UTF-8.
+const DECODING_STATES: usize = 12;
+
+/// The memory that parsing takes for a class such as `\w` or `\pL`.
+const PARSED_CLASS_BYTES: usize = 16 << 10;
+
+/// Content whose values and patterns exceed a limit, in bytes.
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+#[error(
+    "its values and patterns would take over {} MiB; use fewer of them, smaller repetitions, or \
+     classes such as [0-9A-Za-z_] in place of \\w",
+    .0 >> 20
+)]
+pub struct TooLarge(pub usize);
+
+/// Adds up sizes, and stops as soon as they exceed [`MAX_COMPILED_BYTES`].
+pub fn total(mut sizes: impl Iterator<Item = usize>) -> Result<usize, TooLarge> {
+    sizes.try_fold(0_usize, |total, size| {
+        let total = total.saturating_add(size);
+        if total <= MAX_COMPILED_BYTES { Ok(total) } else { Err(TooLarge(MAX_COMPILED_BYTES)) }
+    })
+}
+
+/// Returns the approximate bytes of a compiled pattern. Syntax errors are left to the compiler.
+pub fn compiled_size(pattern: &str) -> usize {
+    let large_classes = pattern
+        .as_bytes()
+        .windows(2)
+        .filter(|pair| matches!(pair, [b'\\', b'w' | b'W' | b'p' | b'P']));
+    let parsed_size = 4 * STATE_BYTES * pattern.len() + PARSED_CLASS_BYTES * large_classes.count();
+    if parsed_size > MAX_COMPILED_BYTES {
+        return parsed_size;
+    }
+
+    let states = regex_syntax::parse(pattern).map_or(0, |parsed| states(&parsed));
+    states.saturating_mul(STATE_BYTES).saturating_add(BASE_BYTES)
+}
+
+/// The parser limits nesting, and so this recursion.
+fn states(pattern: &Hir) -> usize {
+    match pattern.kind() {
+        HirKind::Empty | HirKind::Look(_) => 1,
+        HirKind::Literal(literal) => literal.0.len(),
+        HirKind::Class(Class::Bytes(class)) => class.ranges().len(),
+        HirKind::Class(Class::Unicode(class)) if class.is_ascii() => class.ranges().len(),
+        HirKind::Class(Class::Unicode(class)) => class.ranges().len() + DECODING_STATES,
+        HirKind::Repetition(repetition) => {
+            let copies = repetition.max.unwrap_or(repetition.min).max(1);
+            states(&repetition.sub).max(1).saturating_mul(copies as usize)
+        }
+        HirKind::Capture(group) => states(&group.sub).saturating_add(2),
+        HirKind::Concat(parts) | HirKind::Alternation(parts) => {
+            parts.iter().map(states).fold(0, usize::saturating_add)
+        }
+    }
+}

@@ -1,0 +1,110 @@
+//! Bounds the depth of YAML and the growth through its aliases.
+//!
+//! The loader scans a whole document before it checks the depth, in time that is quadratic in it,
+//! and it copies the target of every alias.
+
+mod events;
+
+use events::{Anchor, Event};
+use std::collections::BTreeMap;
+
+/// The loader's own limit.
+const MAX_DEPTH: usize = 128;
+
+/// What aliases may add: this much in any text, more in proportion to its length, and at most this.
+const BASE_EXPANSION_BYTES: usize = 64 << 10;
+const EXPANSION_FACTOR: usize = 32;
+const MAX_EXPANSION_BYTES: usize = 4 << 20;
+
+/// The size of a value apart from its text, so that empty values count too.
+const VALUE_BYTES: usize = 8;
+
+/// The limit that a text exceeds.
+#[derive(Debug, PartialEq, Eq, thiserror::Error)]
+pub enum Error {
+    #[error("the YAML is nested more than {MAX_DEPTH} levels deep")]
+    TooDeep,
+    #[error("the YAML's aliases expand to over {} KiB; use fewer of them", .0 >> 10)]
+    Expansion(usize),
+}
+
+/// Checks a text against the limits, and returns its size with all aliases expanded. Syntax errors
+/// are left to the loader, which stops at the same place.
+pub fn check(text: &str) -> Result<usize, Error> {
+    let limit = MAX_EXPANSION_BYTES.min(BASE_EXPANSION_BYTES + EXPANSION_FACTOR * text.len());
+    let mut size = 0;
+    let mut expansion = 0_usize;
+    // The size of each anchored value, and the open collections with the size at their start.
+    let mut anchors = BTreeMap::<Anchor, usize>::new();
+    let mut open = Vec::new();
+
+    events::try_for_each(text, |event| {
+        match event {
+            Event::Scalar { anchor, length } => {
+                size += VALUE_BYTES + length;
+                anchors.extend(anchor.map(|name| (name, VALUE_BYTES + length)));
+            }
+            Event::Start { .. } if open.len() == MAX_DEPTH => return Err(Error::TooDeep),
+            Event::Start { anchor, length } => {
+                // An alias within its own target expands without end.
+                anchors.extend(anchor.clone().map(|name| (name, usize::MAX)));
+                open.push((anchor, size));
+                size += VALUE_BYTES + length;
+            }
+            Event::End => {
+                if let Some((Some(name), start)) = open.pop() {
+                    anchors.insert(name, size - start);
+                }
+            }
+            Event::Alias { anchor } => {
+                let target = anchor.and_then(|name| anchors.get(&name).copied()).unwrap_or(0);
+                expansion = expansion.saturating_add(target);
+                if expansion > limit {
+                    return Err(Error::Expansion(limit));
+                }
+                size += target;
+            }
+        }
+        // A `%TAG` directive repeats its prefix in every tag.
+        if size > limit + 2 * VALUE_BYTES * text.len() {
+            Err(Error::Expansion(limit))
+        } else {
+            Ok(())
+        }
+    })?;
+    Ok(size)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn depth_counts_collections_and_not_brackets_in_text() {
+        assert_eq!(check(&"[".repeat(100_000)), Err(Error::TooDeep));
+        assert_eq!(check(&"[']', ".repeat(200)), Err(Error::TooDeep));
+        assert_eq!(check(&"- ".repeat(200)), Err(Error::TooDeep));
+        assert!(check(&format!("a: '{}'", "[".repeat(200))).is_ok());
+    }
+
+    #[test]
+    fn aliases_count_with_their_targets() {
+        assert_eq!(check("[&a [xy], *a, &b z, *b]"), check("[[xy], [xy], z, z]"));
+
+        let doubling: String =
+            (1..40).map(|n| format!("- &a{n} [*a{0}, *a{0}]\n", n - 1)).collect();
+        for text in [&format!("- &a0 x\n{doubling}"), "&a [*a]"] {
+            assert!(matches!(check(text), Err(Error::Expansion(_))), "{text}");
+        }
+    }
+
+    #[test]
+    fn text_that_ends_anywhere_is_left_to_the_loader() {
+        let text = "%YAML 1.1\n---\na: &é !t {b: &c \"\\u00e9\", ? *c : [*d]}\n---\n- &e |\n x\n\0";
+        for text in [text, &text.replace('é', "f")] {
+            for (end, _) in text.char_indices() {
+                assert!(check(&text[..end]).is_ok());
+            }
+        }
+    }
+}

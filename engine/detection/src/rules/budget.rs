@@ -1,0 +1,68 @@
+//! Bounds the memory of users' rules, before they are parsed and before they are compiled.
+
+use budgets::patterns::{self, TooLarge};
+use rsigma_eval::matcher::sigma_string_to_regex;
+use rsigma_parser::{
+    Detection, Detections, Modifier, SigmaCollection, SigmaValue, parse_sigma_yaml,
+};
+
+/// The most memory for the values and patterns of all added rules of one tenant.
+pub(super) const MAX_RULE_SET_BYTES: usize = 1 << 30;
+
+/// The most text that `action: global` and `action: repeat` may produce from one file.
+const MAX_REPEATED_BYTES: usize = 64 << 20;
+
+/// The memory of a plain value, and of each of its bytes, in the rule, its matcher and prefilter.
+const VALUE_BYTES: usize = 256;
+const BYTES_PER_BYTE: usize = 16;
+
+/// The spellings that `|windash` gives each dash.
+const DASH_VARIANTS: usize = 5;
+
+/// Parses a user's rules, unless their YAML exceeds a limit.
+pub fn parse_within_budget(yaml: &str) -> Result<SigmaCollection, String> {
+    let size = budgets::yaml::check(yaml).map_err(|error| error.to_string())?;
+    let shares_parts =
+        yaml.contains("action") && (yaml.contains("global") || yaml.contains("repeat"));
+    if shares_parts && size.saturating_mul(yaml.matches("\n---").count()) > MAX_REPEATED_BYTES {
+        return Err("too many rules share their parts through `action`; split the file".into());
+    }
+    parse_sigma_yaml(yaml).map_err(|error| error.to_string())
+}
+
+/// Returns the approximate memory of normalized detections once they are compiled.
+pub(super) fn compiled_size(detections: &Detections) -> Result<usize, TooLarge> {
+    let mut lists: Vec<(&[Modifier], &[SigmaValue])> = Vec::new();
+    let mut pending: Vec<&Detection> = detections.named.values().collect();
+    while let Some(detection) = pending.pop() {
+        match detection {
+            Detection::Keywords(values) => lists.push((&[], values)),
+            Detection::AllOf(items) => {
+                lists
+                    .extend(items.iter().map(|item| (&item.field.modifiers[..], &item.values[..])));
+            }
+            Detection::AnyOf(parts) | Detection::And(parts) => pending.extend(parts),
+            Detection::ArrayMatch { body, .. } => pending.push(body),
+            Detection::Conditional { named, .. } => pending.extend(named.values()),
+        }
+    }
+
+    patterns::total(lists.into_iter().flat_map(|(modifiers, values)| {
+        values.iter().map(move |value| value_size(modifiers, value))
+    }))
+}
+
+fn value_size(modifiers: &[Modifier], value: &SigmaValue) -> usize {
+    let SigmaValue::String(text) = value else { return VALUE_BYTES };
+    if modifiers.contains(&Modifier::Re) {
+        return patterns::compiled_size(&text.original);
+    }
+    if text.contains_wildcards() {
+        return patterns::compiled_size(&sigma_string_to_regex(&text.parts, false));
+    }
+
+    let dashes =
+        if modifiers.contains(&Modifier::WindAsh) { text.original.matches('-').count() } else { 0 };
+    let size = VALUE_BYTES + BYTES_PER_BYTE * text.original.len();
+    size.saturating_mul(DASH_VARIANTS.saturating_pow(dashes as u32))
+}
