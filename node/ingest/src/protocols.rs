@@ -17,8 +17,34 @@ const MAX_CONVERTED_BYTES: usize = 128 << 20;
 
 /// A request that holds more records than a node converts at once.
 #[derive(Debug, PartialEq, Eq, thiserror::Error)]
-#[error("the request holds too many records: send smaller batches")]
+#[error("the request holds too many records or values: send smaller batches")]
 pub struct TooManyRecords;
+
+/// The arrays, objects and separators in one JSON document.
+const MAX_JSON_PARTS: usize = 4_000_000;
+
+/// Refuses a JSON document with so many values that its tree would take many times its size.
+pub(crate) fn check_json(document: &[u8]) -> Result<(), TooManyRecords> {
+    if document.len() <= MAX_JSON_PARTS {
+        return Ok(());
+    }
+
+    let mut parts = 0;
+    let mut is_in_string = false;
+    let mut bytes = document.iter();
+    while let Some(byte) = bytes.next() {
+        match byte {
+            b'\\' => _ = bytes.next(),
+            b'"' => is_in_string = !is_in_string,
+            b'[' | b'{' | b',' if !is_in_string => parts += 1,
+            _ => {}
+        }
+        if parts > MAX_JSON_PARTS {
+            return Err(TooManyRecords);
+        }
+    }
+    Ok(())
+}
 
 /// Joins converted records to lines.
 pub fn join_lines(records: impl Iterator<Item = String>) -> Result<Vec<u8>, TooManyRecords> {

@@ -1,6 +1,8 @@
 //! The bodies of OpenTelemetry's log export over HTTP (OTLP), in Protobuf or JSON.
 
-use super::{TooManyRecords, join_lines};
+mod budget;
+
+use super::{TooManyRecords, check_json, join_lines};
 use opentelemetry_proto::tonic::collector::logs::v1::{
     ExportLogsPartialSuccess, ExportLogsServiceRequest, ExportLogsServiceResponse,
 };
@@ -86,6 +88,10 @@ where
 
 /// Converts an export request to JSON lines, one envelope for each log record.
 pub fn to_lines(body: &[u8], encoding: Encoding) -> Result<Vec<u8>, Error> {
+    match encoding {
+        Encoding::Protobuf => budget::check(body)?,
+        Encoding::Json => check_json(body)?,
+    }
     if decode::<RequestOutline>(body, encoding)?.len() > MAX_RECORDS {
         return Err(TooManyRecords.into());
     }
@@ -184,6 +190,20 @@ mod tests {
         ];
         assert_eq!(lines.collect::<Vec<Value>>(), expected);
         assert!(to_lines(b"\xff", Encoding::Protobuf).is_err());
+    }
+
+    #[test]
+    fn record_with_millions_of_empty_attributes_is_refused() {
+        let mut protobuf = b"\x32\x00".repeat(2_100_000);
+        for tag in [2, 2, 1] {
+            let content = std::mem::take(&mut protobuf);
+            prost::encoding::bytes::encode(tag, &content, &mut protobuf);
+        }
+        let json = r#"{"resourceLogs":[{"scopeLogs":[{"logRecords":[{"attributes":[…{}]}]}]}]}"#
+            .replace('…', &"{},".repeat(2_100_000));
+
+        assert!(matches!(to_lines(&protobuf, Encoding::Protobuf), Err(Error::TooLarge(_))));
+        assert!(matches!(to_lines(json.as_bytes(), Encoding::Json), Err(Error::TooLarge(_))));
     }
 
     #[test]
