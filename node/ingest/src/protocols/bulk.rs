@@ -1,5 +1,7 @@
 //! The bodies and response items of Elasticsearch's bulk API.
 
+use super::check_json;
+use serde::de::IgnoredAny;
 use serde::ser::SerializeMap as _;
 use serde::{Serialize, Serializer};
 use serde_json::{Map, Value};
@@ -65,6 +67,7 @@ fn read_actions(body: &str, records: &mut Vec<u8>) -> Result<BulkActions, String
         if items.len() == MAX_DOCUMENTS {
             return Err(format!("more than {MAX_DOCUMENTS} documents: send smaller batches"));
         }
+        check_json(line.as_bytes()).map_err(|error| error.to_string())?;
         let object: Map<String, Value> = serde_json::from_str(line).unwrap_or_default();
         let action = ["index", "create", "update", "delete"].into_iter();
         let Some((action, metadata)) = action.filter_map(|it| Some((it, object.get(it)?))).next()
@@ -78,7 +81,9 @@ fn read_actions(body: &str, records: &mut Vec<u8>) -> Result<BulkActions, String
         let document = if action == "delete" { "" } else { lines.next().unwrap_or_default() };
         let error = if matches!(action, "update" | "delete") {
             Some(format!("{action} is not supported: use index or create"))
-        } else if serde_json::from_str::<Map<String, Value>>(document).is_err() {
+        } else if !document.starts_with('{')
+            || serde_json::from_str::<IgnoredAny>(document).is_err()
+        {
             Some("the document is not a JSON object".to_owned())
         } else {
             records.extend_from_slice(document.as_bytes());

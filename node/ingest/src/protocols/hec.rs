@@ -1,7 +1,8 @@
 //! The bodies and acknowledgement IDs of Splunk's HTTP Event Collector.
 
-use super::{TooManyRecords, join_lines};
+use super::{TooManyRecords, check_json, join_lines};
 use domain::entity::hash_bytes;
+use serde::de::{Error as _, IgnoredAny};
 use serde_json::{Map, Value, json};
 
 /// An error code of the collector, with its text.
@@ -28,13 +29,19 @@ pub fn to_lines(body: &[u8]) -> (Vec<u8>, Option<InvalidEnvelopes>) {
     let (mut lines, mut invalid) = (Vec::with_capacity(body.len()), None);
     for number in 0.. {
         rest = rest.trim_start();
-        let mut events = serde_json::Deserializer::from_str(rest).into_iter::<Map<String, Value>>();
-        let Some(event) = events.next() else { break };
+        let mut events = serde_json::Deserializer::from_str(rest).into_iter::<IgnoredAny>();
+        let Some(syntax) = events.next() else { break };
         // Invalid JSON has no end of its own, so reading resumes with the next line.
-        rest = match event {
-            Ok(_) => &rest[events.byte_offset()..],
-            Err(_) => rest.split_once('\n').map_or("", |(_, next)| next),
+        let (text, following) = match syntax {
+            Ok(_) if rest.starts_with('{') => rest.split_at(events.byte_offset()),
+            _ => rest.split_once('\n').unwrap_or((rest, "")),
         };
+        rest = following;
+
+        let event = syntax.and_then(|_| {
+            check_json(text.as_bytes()).map_err(serde_json::Error::custom)?;
+            serde_json::from_str::<Map<String, Value>>(text)
+        });
         let (code, reason) = match event {
             Ok(mut event) if event.contains_key("event") => {
                 // The decoder recognizes the envelope by this member.
@@ -108,5 +115,15 @@ mod tests {
         let invalid = invalid.unwrap();
         assert_eq!(String::from_utf8(lines).unwrap().lines().count(), 2);
         assert_eq!((invalid.count, invalid.number, invalid.code), (2, 1, EVENT_REQUIRED));
+    }
+
+    #[test]
+    fn event_with_millions_of_values_is_refused_alone() {
+        let body = format!(r#"{{"event":[{}0]}}{{"event":"next"}}"#, "0,".repeat(4_000_000));
+
+        let (lines, invalid) = to_lines(body.as_bytes());
+
+        assert!(lines.starts_with(br#"{"event":"next""#));
+        assert!(invalid.unwrap().reason.contains("too many"));
     }
 }
