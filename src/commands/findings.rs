@@ -315,7 +315,7 @@ pub(super) fn page_note(offset: usize, shown: usize, total: usize) -> String {
     format!("\n{shown} of {} incidents{next}\n", number(total as u64))
 }
 
-/// Returns the full name of an assignee, or fails if the cluster has no such user. A `current`
+/// Returns the full name of an assignee, and warns if the cluster has no such user. A `current`
 /// assignee is always valid, and a local store accepts any name because it has no users.
 ///
 /// Triage must work without a quorum, so a name that cannot be checked is accepted with a warning.
@@ -332,7 +332,7 @@ pub async fn check_assignee(
         return Ok(operator);
     }
     if let Ok(Ok(access)) = timeout(USERS_TIMEOUT, cluster.access()).await {
-        return Ok(resolve_assignee(&access, name, &operator, admin::now())?);
+        return Ok(resolve_assignee(&access, name, &operator, admin::now(), warn)?);
     }
     warn(&format!("cannot check that {name} is a user: the leader did not respond"));
     Ok(name.into())

@@ -27,10 +27,12 @@ fn cli_triages_and_merges_in_a_cluster() {
     check_merging(&cli, &attack, &id);
     check_splitting(&cli, &id);
 
-    cli.assert_refused(&format!("set {id} --assignee nobody"), "\"nobody\" is not a user");
     let finding = string(&cli.incident_on("ws1", 3)["findings"][0]);
-    let refused = run(dir, &["findings", "set", &finding, "--assignee", "nobody"]);
-    assert!(text(&refused.stderr).contains("is not a user"), "{refused:?}");
+    for (command, id) in [("incidents", &id), ("findings", &finding)] {
+        let assigned = run(dir, &[command, "set", id, "--assignee", "night shift"]);
+        assert!(assigned.status.success(), "{assigned:?}");
+        assert!(text(&assigned.stderr).contains("is not a user"), "{assigned:?}");
+    }
     assert_eq!(cli.change(&format!("set {id} --assignee operator"))["assignees"][0], "operator");
 
     cluster.settle();
@@ -109,7 +111,7 @@ fn api_triages_only_the_findings_that_were_shown() {
 }
 
 #[test]
-fn api_assigns_only_to_users() {
+fn api_refuses_only_disabled_assignees() {
     let (cluster, path) = cluster_with_incident();
     let finding = string(&cluster.get(0, &path)["findings"][0]);
     let invite = |name: &str| {
@@ -134,7 +136,7 @@ fn api_assigns_only_to_users() {
             cluster.request(0, "POST /api/v1/findings/changes", &many).0,
         ]
     };
-    for (name, status) in [("nobody", 422), ("gone", 422), ("invited", 200), ("ann", 200)] {
+    for (name, status) in [("nobody", 200), ("gone", 422), ("invited", 200), ("ann", 200)] {
         assert_eq!(assign(name), [status; 3], "{name}");
     }
     assert_eq!(cluster.get(0, "/api/v1/incidents?assignee=ann")[0]["assignees"][0], "ann");

@@ -187,7 +187,7 @@ fn each_request_reads_as_one_sentence_with_its_outcome() {
     let (id, other) = (ann.attack("first", 1), ann.attack("second", 1));
     let (path, none) = (format!("incidents/{id}"), Value::Null);
     ann.call("POST", "links", &json!({ "name": "ben", "role": "analyst" }), 201);
-    ann.call("PATCH", &path, &json!({ "assignee": "nobody-such" }), 422);
+    ann.call("PATCH", &path, &json!({ "assignee": "nobody-such", "contained": "maybe" }), 422);
     ann.comment(&id, "secret");
     // The list of findings is too long for the entry.
     let findings = vec![ann.get(&path).unwrap()["findings"][0].clone(); 20];

@@ -13,21 +13,20 @@ const MAX_SUGGESTIONS: usize = 10;
 /// A name that nothing can be assigned to.
 #[derive(Debug, thiserror::Error)]
 pub enum AssigneeError {
-    #[error("{0} is not a user; invite them with `watchfire access invite`, or choose {1}")]
-    Unknown(String, String),
     #[error("user {0} is disabled; choose another assignee")]
     Disabled(String),
     #[error("several users are called {0}; choose {1}")]
     Ambiguous(String, String),
 }
 
-/// Returns the full name of an enabled or invited user, or of the caller. Operators, API keys and
-/// OIDC access tokens have no account, so they can be assigned only by themselves.
+/// Returns the full name of an enabled or invited user, or of the caller. Any other name, such as a
+/// team's, is accepted with a warning.
 pub fn resolve_assignee(
     access: &AccessControl,
     name: &str,
     caller: &str,
     now: Timestamp,
+    warn: impl FnOnce(&str),
 ) -> Result<Text, AssigneeError> {
     if name == caller {
         return Ok(name.into());
@@ -47,7 +46,10 @@ pub fn resolve_assignee(
     };
     let matching: Vec<&str> = all.iter().copied().filter(|user| is_name_of(name, user)).collect();
     match matching[..] {
-        [] => Err(AssigneeError::Unknown(format!("{name:?}"), list(&all))),
+        [] => {
+            warn(&format!("{name:?} is not a user; you may have meant {}", list(&all)));
+            Ok(name.into())
+        }
         [user] => Ok(user.into()),
         _ if matching.contains(&name) => Ok(name.into()),
         _ => Err(AssigneeError::Ambiguous(visible(name), list(&matching))),
@@ -77,7 +79,7 @@ mod tests {
                 Command::PutPerson { name: name.into(), role: Role::Analyst, locked: false, now };
             log.apply(sequence, &CommandRequest { client: Client::default(), sequence, command });
         }
-        let resolve = |name| resolve_assignee(log.access(), name, "operator", now);
+        let resolve = |name| resolve_assignee(log.access(), name, "operator", now, |_| ());
         for (name, user) in [("ann", "ann"), ("bo", "bo~02"), ("cy~04", "cy~04")] {
             assert_eq!(resolve(name).unwrap(), user);
         }

@@ -4,6 +4,7 @@ use super::SharedState;
 use super::body::{Object, deserialize_ids};
 use super::findings::{BulkTriageRequest, BulkTriageResponse, TriageRequest, triage_many};
 use super::problem::Problem;
+use axum::http::HeaderMap;
 use axum::{Extension, Json};
 use coordination::control_log::access::AuthenticatedCaller;
 use domain::FindingId;
@@ -49,7 +50,7 @@ pub async fn bulk(
     api: SharedState,
     caller: Extension<AuthenticatedCaller>,
     Json(Object(request)): Json<Object<BulkOperationRequest>>,
-) -> Result<Json<BulkTriageResponse>, Problem> {
+) -> Result<(HeaderMap, Json<BulkTriageResponse>), Problem> {
     let BulkOperationRequest { operation, threat_ids: ids, parameters: change } = request;
     let field = match operation {
         BulkOperation::UpdateStatus => "status",

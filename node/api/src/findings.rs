@@ -297,17 +297,23 @@ impl TriageRequest {
 }
 
 impl ApiState {
-    /// Returns the full name of an assignee, or 422. The store of `detect` accepts any name.
+    /// Returns the full name of an assignee, or 422. A name that is no user adds a header to
+    /// `warnings`. The store of `detect` has no users.
     pub(super) fn resolve_assignee(
         &self,
         name: &str,
         caller: &AuthenticatedCaller,
+        warnings: &mut HeaderMap,
     ) -> Result<Text, Problem> {
         if self.findings.cluster().is_none() {
             return Ok(name.into());
         }
         let now = self.wall();
-        let user = self.control.read(|log| resolve_assignee(log.access(), name, &caller.name, now));
+        let warn = |_: &str| {
+            warnings.insert("x-warning", HeaderValue::from_static("the assignee is not a user"));
+        };
+        let user =
+            self.control.read(|log| resolve_assignee(log.access(), name, &caller.name, now, warn));
         user?.map_err(Problem::invalid)
     }
 }
@@ -341,10 +347,11 @@ pub async fn triage(
     // Makes the read and the update atomic on this node.
     let _guard = api.triage_lock.lock().await;
     let (_, record) = api.findings.get(&parse_id(&id)?).await?;
+    let mut warnings = HeaderMap::new();
     if let Some(Some(name)) = &mut update.assignee
         && assignee(&record) != Some(&*name)
     {
-        *name = api.resolve_assignee(name, &caller)?;
+        *name = api.resolve_assignee(name, &caller, &mut warnings)?;
     }
     let view = FindingView::from(&record);
     let detail = "the finding has changed since you read it; fetch it and retry";
@@ -360,7 +367,7 @@ pub async fn triage(
         }
         findings => findings.triage(record, &update).await?.record,
     };
-    Ok(with_etag(FindingView::from(&changed)))
+    Ok((warnings, with_etag(FindingView::from(&changed))))
 }
 
 /// A triage update for many findings.
@@ -409,7 +416,7 @@ pub async fn triage_many(
     api: SharedState,
     Extension(caller): Extension<AuthenticatedCaller>,
     Json(Object(request)): Json<Object<BulkTriageRequest>>,
-) -> Result<Json<BulkTriageResponse>, Problem> {
+) -> Result<(HeaderMap, Json<BulkTriageResponse>), Problem> {
     let BulkTriageRequest { mut ids, change: Object(change) } = request;
     ids.sort_unstable();
     ids.dedup();
@@ -419,10 +426,11 @@ pub async fn triage_many(
         return Err(Problem::invalid(detail));
     }
     let (count, mut update) = (ids.len(), change.into_update()?);
+    let mut warnings = HeaderMap::new();
     if let Some(Some(name)) = &mut update.assignee {
-        match api.resolve_assignee(name, &caller) {
+        match api.resolve_assignee(name, &caller, &mut warnings) {
             Ok(user) => *name = user,
-            // An undo restates the current assignee, who may not be a user.
+            // An undo restates the current assignee, who may have been disabled since.
             Err(_) if are_assigned_to(&api, &ids, name).await => {}
             Err(problem) => return Err(problem),
         }
@@ -433,7 +441,7 @@ pub async fn triage_many(
         detail: error.to_string(),
     };
     let failed: Vec<TriageFailure> = failed.iter().map(to_failure).collect();
-    Ok(Json(BulkTriageResponse { changed: count - failed.len(), failed }))
+    Ok((warnings, Json(BulkTriageResponse { changed: count - failed.len(), failed })))
 }
 
 async fn are_assigned_to(api: &ApiState, ids: &[FindingId], name: &Text) -> bool {

@@ -6,6 +6,7 @@ use super::problem::Problem;
 use super::{ApiState, SharedState};
 use admin::{HistoryEntry, IncidentSelection, IncidentView};
 use axum::extract::{Path, Query};
+use axum::http::HeaderMap;
 use axum::http::StatusCode;
 use axum::response::{AppendHeaders, IntoResponse};
 use axum::{Extension, Json};
@@ -195,7 +196,7 @@ async fn update_incident(
     caller: Caller,
     Path(id): Path<IncidentId>,
     Json(Object(request)): Json<Object<IncidentUpdateRequest>>,
-) -> Result<Json<IncidentDetails>, Problem> {
+) -> Result<(HeaderMap, Json<IncidentDetails>), Problem> {
     let IncidentUpdateRequest { status, reason, assignee, contained, findings } = request;
     let (status, assignee) = (status.map(Into::into), assignee.map(|name| name.map(Into::into)));
     let mut update = Update { status, reason, assignee, contained, findings: None };
@@ -203,13 +204,14 @@ async fn update_incident(
         return Err(Problem::invalid("specify at least one of status, assignee or contained"));
     }
     update.findings = findings.map(|ids| ids.0);
+    let mut warnings = HeaderMap::new();
     if let Some(Some(name)) = &mut update.assignee
         && !api.incident(id).await?.assignees.contains(name)
     {
-        *name = api.resolve_assignee(name, &caller)?;
+        *name = api.resolve_assignee(name, &caller, &mut warnings)?;
     }
     api.act(id, Action::Update(update), &caller).await?;
-    api.incident_details(id).await
+    Ok((warnings, api.incident_details(id).await?))
 }
 
 /// A comment on an incident.
