@@ -93,6 +93,22 @@ pub struct Observation {
     pub value: Arc<dyn erased_serde::Serialize + Send + Sync>,
 }
 
+impl Observation {
+    fn with(self, summary: Option<&dyn ErasedObserved>) -> Self {
+        #[derive(Serialize)]
+        struct Merged {
+            #[serde(flatten, serialize_with = "serialize_erased")]
+            own: Arc<dyn erased_serde::Serialize + Send + Sync>,
+            #[serde(flatten, serialize_with = "serialize_erased")]
+            summary: Arc<dyn erased_serde::Serialize + Send + Sync>,
+        }
+
+        let Some(summary) = summary else { return self };
+        let merged = Merged { own: self.value, summary: summary.observe().value };
+        Self { age: self.age, value: Arc::new(merged) }
+    }
+}
+
 fn serialize_erased<S: serde::Serializer>(
     value: &Arc<dyn erased_serde::Serialize + Send + Sync>,
     serializer: S,
@@ -138,6 +154,8 @@ struct Entry {
     failures: VecDeque<ActorFailure>,
     cell: Option<ActorCell>,
     observed: Option<Arc<dyn ErasedObserved>>,
+    /// Further keys for the state of a supervisor, about its children.
+    summary: Option<Arc<dyn ErasedObserved>>,
     mailbox: Option<Arc<dyn Fn() -> MailboxMetrics + Send + Sync>>,
     /// Suspends or resumes message delivery.
     suspender: Option<Arc<dyn Fn(bool) + Send + Sync>>,
@@ -214,6 +232,7 @@ impl Directory {
                     failures: VecDeque::new(),
                     cell: None,
                     observed: None,
+                    summary: None,
                     mailbox: None,
                     suspender: None,
                     gate,
@@ -313,6 +332,15 @@ impl Directory {
         self.update(path, |entry| entry.observed = Some(Arc::new(LazyObservation(Arc::new(read)))));
     }
 
+    /// Attaches a reader of a map, whose keys are added to the state of a supervisor.
+    pub fn attach_summary<T: Serialize>(
+        &self,
+        path: &str,
+        read: impl Fn() -> T + Send + Sync + 'static,
+    ) {
+        self.update(path, |entry| entry.summary = Some(Arc::new(LazyObservation(Arc::new(read)))));
+    }
+
     /// Attaches a reader of the metrics of an actor's mailbox or work queue. It must be fast.
     pub fn attach_mailbox(
         &self,
@@ -393,7 +421,10 @@ impl Directory {
             restarts: entry.starts.saturating_sub(1),
             failures: entry.failures.iter().cloned().collect(),
             mailbox: entry.mailbox.as_ref().map(|read| read()),
-            observation: entry.observed.as_ref().map(|o| o.observe()),
+            observation: entry
+                .observed
+                .as_ref()
+                .map(|state| state.observe().with(entry.summary.as_deref())),
         };
         let position = |listing: &ActorListing| {
             let path = &listing.path;

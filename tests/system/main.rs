@@ -57,6 +57,7 @@ mod parsers;
 #[cfg(feature = "simulate")]
 mod real_nodes;
 mod regions;
+mod released;
 mod residency;
 mod response_safety;
 mod restores;

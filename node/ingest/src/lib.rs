@@ -14,3 +14,4 @@ pub mod protocols;
 pub mod s3;
 mod senders;
 pub mod syslog;
+mod totals;

@@ -8,9 +8,11 @@ mod reader;
 pub use crate::adapters::nats::NatsConfig;
 
 use crate::gateway::Gateway;
+use crate::totals::with_totals;
 use actors::mailbox::Inbox;
 use actors::service::Service;
 use actors::supervise::member_names;
+use pipeline::supervision_tree::group;
 use reader::Reader;
 use serde::Serialize;
 use std::sync::Arc;
@@ -31,16 +33,19 @@ pub struct NatsIngest {
 }
 
 impl NatsIngest {
-    /// Returns one actor per stream.
-    pub fn services(self) -> Vec<Service> {
+    /// Returns the supervisor of one actor per stream.
+    pub fn service(self) -> Service {
+        let mut counters = Vec::new();
         let names = member_names("source", self.streams.iter().map(|it| it.stream.clone()));
         let service = |(name, settings): (String, NatsConfig)| {
             let (gateway, counts) = (Arc::clone(&self.gateway), Arc::<NatsCounters>::default());
+            counters.push(Arc::clone(&counts));
             Service::actor(name, &Inbox::new(), move |_| {
                 Reader::new(settings.clone(), Arc::clone(&gateway), Arc::clone(&counts))
             })
         };
-        names.into_iter().zip(self.streams.clone()).map(service).collect()
+        let sources = names.into_iter().zip(self.streams.clone()).map(service).collect();
+        with_totals(group("nats", sources), counters)
     }
 }
 

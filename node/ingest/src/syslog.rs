@@ -8,6 +8,7 @@ mod framing;
 
 use crate::gateway::{Gateway, IngestPosition, PushRequest, QueuedRecords};
 use crate::senders::check_senders;
+use crate::totals::with_totals;
 use actors::behavior::{Behavior, Context, Handled};
 use actors::mailbox::{CreditedRef, Inbox};
 use actors::service::Service;
@@ -19,6 +20,7 @@ use datapath::message::Durability;
 use framing::SyslogFramer;
 use host::timezone::Timezone;
 use host::{files, web};
+use pipeline::supervision_tree::group;
 use serde::{Deserialize, Serialize};
 use std::io::ErrorKind;
 use std::path::PathBuf;
@@ -135,8 +137,9 @@ pub struct SyslogIngest {
 }
 
 impl SyslogIngest {
-    /// Returns one actor per listener.
-    pub fn services(self) -> Vec<Service> {
+    /// Returns the supervisor of one actor per listener.
+    pub fn service(self) -> Service {
+        let mut counters = Vec::new();
         let names = member_names("source", self.listeners.iter().map(SyslogConfig::name));
         let service = |(name, settings): (String, SyslogConfig)| {
             let (inbox, (queue, chunks)) = (Inbox::new(), mpsc::channel(MAX_QUEUED_CHUNKS));
@@ -153,9 +156,11 @@ impl SyslogIngest {
                 permits: Arc::new(Semaphore::new(MAX_CONNECTIONS)),
             });
             let source = SyslogSource { listener, connections: Arc::default() };
+            counters.push(Arc::clone(&source.listener.counts));
             Service::actor(name, &inbox, move |_| source.clone())
         };
-        names.into_iter().zip(self.listeners.clone()).map(service).collect()
+        let sources = names.into_iter().zip(self.listeners.clone()).map(service).collect();
+        with_totals(group("syslog", sources), counters)
     }
 }
 
