@@ -85,6 +85,9 @@ pub enum Error {
     Transport(#[from] control::Error),
     #[error("{UNDECODABLE}: {0}")]
     Malformed(String),
+    /// The node at this address could not decode the request, and so changed nothing.
+    #[error("the node at {0} does not support this request; upgrade it first")]
+    Unsupported(String),
     /// The service changed nothing.
     #[error("{0}")]
     Rejected(String),
@@ -162,6 +165,7 @@ fn call_raw<'a>(
         }
         match response {
             ControlResponse::Return(body) => Ok(body),
+            older if older.is_undecodable() => Err(Error::Unsupported(address.to_owned())),
             ControlResponse::Refused(reason) => Err(Error::from_reason(reason)),
             ControlResponse::Unknown(cause) => Err(Error::OutcomeUnknown(cause)),
             other => legacy::unwrap_response(other),

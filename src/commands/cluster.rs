@@ -210,7 +210,9 @@ fn release_table(statuses: &NodeResults<MemberStatus>) -> String {
             (true, false) => "",
             (true, true) => "  upgrade required for newer features",
             (false, true) => "  not applying the control log: upgrade this node",
-            (false, false) => "  not applying the control log: check this node's log",
+            (false, false) => {
+                "  not applying the control log: check its link to the leader, and its log"
+            }
         };
         lines.push(format!("{name:12} {release:8} {level}{advice}"));
     }

@@ -82,7 +82,7 @@ impl EgressPolicy {
             )),
             AddressClass::Internal if !self.internal => Err(format!(
                 "{address} is a loopback or private address: add the channel with --internal to \
-                 allow it"
+                 allow it, for which a tenant needs host access from its provider"
             )),
             _ => Ok(()),
         }

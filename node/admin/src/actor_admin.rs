@@ -156,7 +156,7 @@ impl ActorAdmin {
         response.await.map_err(|error| match error {
             Error::Transport(cause) if cause.may_have_arrived() => Error::outcome_unknown(cause),
             Error::Transport(cause) => Error::Rejected(format!("{}: {cause}", target.name)),
-            other if other.to_string().starts_with("not a message") => {
+            Error::Unsupported(_) => {
                 Error::Rejected(format!("{} must be upgraded first", target.name))
             }
             other => other,

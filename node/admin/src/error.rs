@@ -71,6 +71,7 @@ impl Error {
 impl From<rpc::Error> for Error {
     fn from(error: rpc::Error) -> Self {
         match error {
+            rpc::Error::Unsupported(_) => Self::Declined(error.to_string()),
             rpc::Error::Transport(error) => Self::Control(error),
             rpc::Error::Malformed(_) => Self::Unexpected(error.to_string()),
             rpc::Error::Rejected(reason) => Self::Declined(reason),
