@@ -30,16 +30,12 @@ pub trait Service: Send + Sync + 'static {
     type Response: Message;
 
     /// Returns the permission that an operator needs for `request`.
-    fn permission(_request: &Self::Request) -> Permission {
-        Permission::Read
-    }
+    fn permission(request: &Self::Request) -> Permission;
 
     /// Returns the audit log's text for a request that changes something. Only an operator's
     /// requests are audited here: those of a node came through its API, which has audited them.
     /// If the text begins with `Export`, the response is withheld unless the entry is committed.
-    fn audit(_request: &Self::Request) -> Option<String> {
-        None
-    }
+    fn audit(request: &Self::Request) -> Option<String>;
 
     /// Handles a request whose caller has the required permission.
     fn handle(
@@ -99,13 +95,6 @@ pub enum Error {
 /// The prefix of an unknown outcome. Older releases have a single variant for all failures, so
 /// the prefix carries the distinction through their formats.
 const OUTCOME_UNKNOWN: &str = "outcome unknown; it may have been applied: ";
-
-/// A validation message means that the request was rejected.
-impl From<String> for Error {
-    fn from(reason: String) -> Self {
-        Self::Rejected(reason)
-    }
-}
 
 impl Error {
     pub fn malformed(error: impl Display) -> Self {

@@ -16,6 +16,10 @@ impl Service for Echo {
         if request == b"write" { Permission::Write(Resource::Members) } else { Permission::Read }
     }
 
+    fn audit(_: &Self::Request) -> Option<String> {
+        None
+    }
+
     fn handle(
         self: Arc<Self>,
         _: &Caller,

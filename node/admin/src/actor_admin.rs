@@ -204,7 +204,9 @@ impl rpc::Service for ActorAdmin {
         match request {
             ActorAdminRequest::Command { .. } => Permission::Write(Resource::Members),
             ActorAdminRequest::Forward { request, .. } => request.permission(),
-            _ => Permission::Read,
+            ActorAdminRequest::ListLocal { .. }
+            | ActorAdminRequest::ListCluster { .. }
+            | ActorAdminRequest::Health => Permission::Read,
         }
     }
 

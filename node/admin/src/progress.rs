@@ -5,7 +5,7 @@ use crate::{Error, NodeClient};
 use cluster::BoxFuture;
 use cluster::member::ControlLogReader;
 use cluster::rpc::{self, JsonMessage};
-use cluster::transport::Caller;
+use cluster::transport::{Caller, Permission};
 use coordination::failure_detector::Liveness;
 use datapath::feedback::FeedbackService;
 use monitor::{Backlog, Monitor};
@@ -109,6 +109,14 @@ impl rpc::Service for ProgressService {
     const NAME: &'static str = "progress";
     type Request = ProgressRequest;
     type Response = NodeProgress;
+
+    fn permission(_: &Self::Request) -> Permission {
+        Permission::Read
+    }
+
+    fn audit(_: &Self::Request) -> Option<String> {
+        None
+    }
 
     fn handle(
         self: Arc<Self>,

@@ -15,7 +15,7 @@ use actors::ports::Clock;
 use cluster::BoxFuture;
 use cluster::rpc::{self, JsonMessage};
 use cluster::topology::ClusterView;
-use cluster::transport::{Caller, Principal};
+use cluster::transport::{Caller, Permission, Principal, Resource};
 use datapath::accounting::{ActivityReport, IngestStats, LogType};
 use domain::{Timestamp, lock};
 use host::files;
@@ -243,6 +243,20 @@ impl rpc::Service for SourceMonitor {
     const NAME: &'static str = "sources";
     type Request = SourceRequest;
     type Response = SourceResponse;
+
+    fn permission(request: &SourceRequest) -> Permission {
+        match request {
+            SourceRequest::List | SourceRequest::LogTypes => Permission::Read,
+            SourceRequest::Dismiss(_)
+            | SourceRequest::Activity
+            | SourceRequest::GetTable
+            | SourceRequest::PutTable(_) => Permission::Write(Resource::Members),
+        }
+    }
+
+    fn audit(_: &Self::Request) -> Option<String> {
+        None
+    }
 
     fn handle(
         self: Arc<Self>,

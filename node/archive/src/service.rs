@@ -230,7 +230,7 @@ impl rpc::Service for Archive {
             if !is_allowed {
                 return Err(Error::rejected("only nodes may list, scan or write segments"));
             }
-            Ok(self.serve(request).await?)
+            self.serve(request).await.map_err(Error::Rejected)
         })
     }
 }

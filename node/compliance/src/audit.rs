@@ -5,7 +5,7 @@ use crate::{Period, reachable};
 use admin::adapters::audit::{AuditFile, AuditLine, ChainError, verify_chain};
 use admin::{ClusterClient, Error, NodeClient, changes};
 use cluster::member::ControlLogReader;
-use cluster::transport::Caller;
+use cluster::transport::{Caller, Permission};
 use cluster::{BoxFuture, rpc};
 use domain::Timestamp;
 use incidents::targets::ResponseTargets;
@@ -120,6 +120,10 @@ impl rpc::Service for AuditService {
     fn audit(AuditRequest { from, to, after }: &AuditRequest) -> Option<String> {
         let period = text::span(*from, *to);
         (*after == 0).then(|| format!("ExportEvidence export a node's audit evidence for {period}"))
+    }
+
+    fn permission(_: &Self::Request) -> Permission {
+        Permission::Read
     }
 
     fn handle(

@@ -11,7 +11,7 @@ use super::DataPath;
 use actors::detection::models::ModelHost;
 use actors::detection::observer::VerdictObserver;
 use actors::ports::Clock;
-use cluster::transport::Caller;
+use cluster::transport::{Caller, Permission};
 use cluster::{BoxFuture, rpc};
 use detection::features::FeatureBatch;
 use detection::features::account::AccountProfile;
@@ -170,6 +170,18 @@ impl rpc::Service for Inspector {
     type Request = InspectionRequest;
     type Response = InspectionResponse;
 
+    fn permission(request: &InspectionRequest) -> Permission {
+        match request {
+            InspectionRequest::Scores { .. }
+            | InspectionRequest::Profile(_)
+            | InspectionRequest::Performance => Permission::Read,
+        }
+    }
+
+    fn audit(_: &Self::Request) -> Option<String> {
+        None
+    }
+
     fn handle(
         self: Arc<Self>,
         _: &Caller,
@@ -180,9 +192,9 @@ impl rpc::Service for Inspector {
                 InspectionRequest::Scores { stream, start, end } => {
                     InspectionResponse::Scores(self.scores(&stream, start, end))
                 }
-                InspectionRequest::Profile(account) => {
-                    InspectionResponse::Profile(self.profile(&account).await?)
-                }
+                InspectionRequest::Profile(account) => InspectionResponse::Profile(
+                    self.profile(&account).await.map_err(rpc::Error::Rejected)?,
+                ),
                 InspectionRequest::Performance => {
                     InspectionResponse::Performance(self.performance())
                 }

@@ -170,6 +170,10 @@ impl rpc::Service for VaultService {
         }
     }
 
+    fn audit(_: &Self::Request) -> Option<String> {
+        None
+    }
+
     fn handle(
         self: Arc<Self>,
         caller: &Caller,

@@ -278,7 +278,12 @@ impl rpc::Service for Rollout {
             ModelRequest::Publish { .. } | ModelRequest::PutDocument { .. } => {
                 Permission::Write(Resource::Playbooks)
             }
-            _ => Permission::Read,
+            ModelRequest::Has(_)
+            | ModelRequest::Chunk { .. }
+            | ModelRequest::Upload { .. }
+            | ModelRequest::Status
+            | ModelRequest::Report(_)
+            | ModelRequest::Documents => Permission::Read,
         }
     }
 
@@ -314,7 +319,9 @@ impl rpc::Service for Rollout {
                 }
                 // An upload displaces others, and may become a bundle or a playbook.
                 ModelRequest::Upload { .. } => {
-                    can_write(Resource::Playbooks).or_else(|_| can_write(Resource::Bundles))?;
+                    can_write(Resource::Playbooks)
+                        .or_else(|_| can_write(Resource::Bundles))
+                        .map_err(rpc::Error::Rejected)?;
                 }
                 _ => {}
             }

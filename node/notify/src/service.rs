@@ -146,7 +146,20 @@ impl rpc::Service for Notifier {
     fn permission(request: &NotifyRequest) -> Permission {
         match request {
             NotifyRequest::Test(_) => Permission::Write(Resource::Playbooks),
-            _ => Permission::Read,
+            NotifyRequest::List
+            | NotifyRequest::Log
+            | NotifyRequest::GetState(..)
+            | NotifyRequest::UpdateState(..) => Permission::Read,
+        }
+    }
+
+    fn audit(request: &NotifyRequest) -> Option<String> {
+        match request {
+            NotifyRequest::Test(_)
+            | NotifyRequest::List
+            | NotifyRequest::Log
+            | NotifyRequest::GetState(..)
+            | NotifyRequest::UpdateState(..) => None,
         }
     }
 

@@ -291,7 +291,10 @@ impl rpc::Service for PrivacyService {
     fn permission(request: &PrivacyRequest) -> Permission {
         match request {
             PrivacyRequest::Status => Permission::Read,
-            _ => Permission::Write(Resource::People),
+            PrivacyRequest::List { .. }
+            | PrivacyRequest::Preview(_)
+            | PrivacyRequest::Export(_)
+            | PrivacyRequest::Read(_) => Permission::Write(Resource::People),
         }
     }
 

@@ -25,17 +25,23 @@ impl ResponseService {
         let name = |forwarded: String| caller.operator().map_or(forwarded, str::to_owned);
         Ok(match request {
             PlaybookRequest::List => PlaybookResponse::Runs(self.list()),
-            PlaybookRequest::Show(id) => PlaybookResponse::Run(Box::new(self.show(&id)?)),
-            PlaybookRequest::Propose(finding) => {
-                PlaybookResponse::Proposals(self.propose(&finding).await?)
+            PlaybookRequest::Show(id) => {
+                PlaybookResponse::Run(Box::new(self.show(&id).map_err(rpc::Error::Rejected)?))
             }
-            PlaybookRequest::Plan(start) => PlaybookResponse::Plan(self.plan(start).await?),
-            PlaybookRequest::Compare(names) => {
-                PlaybookResponse::Compared(self.compare(&names).await?)
+            PlaybookRequest::Propose(finding) => PlaybookResponse::Proposals(
+                self.propose(&finding).await.map_err(rpc::Error::Rejected)?,
+            ),
+            PlaybookRequest::Plan(start) => {
+                PlaybookResponse::Plan(self.plan(start).await.map_err(rpc::Error::Rejected)?)
             }
-            PlaybookRequest::Queue(hours) => PlaybookResponse::Queue(self.queue(hours).await?),
+            PlaybookRequest::Compare(names) => PlaybookResponse::Compared(
+                self.compare(&names).await.map_err(rpc::Error::Rejected)?,
+            ),
+            PlaybookRequest::Queue(hours) => {
+                PlaybookResponse::Queue(self.queue(hours).await.map_err(rpc::Error::Rejected)?)
+            }
             PlaybookRequest::Replay(replay) => {
-                PlaybookResponse::Replayed(self.replay(replay).await?)
+                PlaybookResponse::Replayed(self.replay(replay).await.map_err(rpc::Error::Rejected)?)
             }
             PlaybookRequest::Start(start, by) => {
                 PlaybookResponse::Started(self.start_run(start, &name(by)).await?)
@@ -236,7 +242,12 @@ impl rpc::Service for ResponseService {
             | PlaybookRequest::Answer { .. }
             | PlaybookRequest::Stop { .. } => Permission::Write(Resource::Approvals),
             PlaybookRequest::Replay(_) => Permission::Write(Resource::Playbooks),
-            _ => Permission::Read,
+            PlaybookRequest::List
+            | PlaybookRequest::Show(_)
+            | PlaybookRequest::Propose(_)
+            | PlaybookRequest::Plan(_)
+            | PlaybookRequest::Compare(_)
+            | PlaybookRequest::Queue(_) => Permission::Read,
         }
     }
 

@@ -43,11 +43,12 @@ impl ResponseService {
         request: StartRunRequest,
         by: &str,
     ) -> Result<String, rpc::Error> {
-        let (metadata, run) = self.prepare_run(&request, by).await?;
+        let (metadata, run) = self.prepare_run(&request, by).await.map_err(rpc::Error::Rejected)?;
         let id = run.id().to_owned();
         let stored = StoredRun::new(metadata, run);
         let awaits_person = request.approval || !self.questions(&stored).is_empty();
-        self.check_room(&id, by == AUTOMATIC_INITIATOR, awaits_person)?;
+        self.check_room(&id, by == AUTOMATIC_INITIATOR, awaits_person)
+            .map_err(rpc::Error::Rejected)?;
         match self.save(None, &stored).await {
             // A conflict means that the same run was just started elsewhere.
             Ok(_) | Err(Error::Conflict) => Ok(id),

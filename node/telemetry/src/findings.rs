@@ -7,7 +7,7 @@
 use cluster::replication::{ReplicatedFinding, Replication};
 use cluster::topology::ClusterView;
 use cluster::trace::{self, TraceContext};
-use cluster::transport::{Caller, Transport};
+use cluster::transport::{Caller, Permission, Transport};
 use cluster::{BoxFuture, rpc};
 use domain::{FindingId, lock};
 use serde::{Deserialize, Serialize};
@@ -129,6 +129,14 @@ impl rpc::Service for FindingTraces {
     const NAME: &'static str = "traces";
     type Request = Announcement;
     type Response = Vec<u8>;
+
+    fn permission(_: &Self::Request) -> Permission {
+        Permission::Read
+    }
+
+    fn audit(_: &Self::Request) -> Option<String> {
+        None
+    }
 
     fn handle(
         self: Arc<Self>,

@@ -3,7 +3,7 @@
 use crate::meter::{DailyUsage, UsageMeter};
 use admin::{ClusterClient, NodeClient};
 use cluster::member::ControlLogReader;
-use cluster::transport::Caller;
+use cluster::transport::{Caller, Permission};
 use cluster::{BoxFuture, rpc};
 use coordination::control_log::ControlLog;
 use coordination::control_log::tenants::{GUEST_SUFFIX, TenantSettings};
@@ -94,13 +94,24 @@ impl rpc::Service for TenantService {
     type Request = TenantsAfter;
     type Response = TenantPage;
 
+    fn permission(_: &Self::Request) -> Permission {
+        Permission::Read
+    }
+
+    fn audit(_: &Self::Request) -> Option<String> {
+        None
+    }
+
     fn handle(
         self: Arc<Self>,
         _: &Caller,
         TenantsAfter(after): TenantsAfter,
     ) -> BoxFuture<'_, Result<TenantPage, rpc::Error>> {
         Box::pin(async move {
-            let mut page = self.page(&after).ok_or("the node is shutting down".to_owned())?;
+            let mut page = self
+                .page(&after)
+                .ok_or("the node is shutting down".to_owned())
+                .map_err(rpc::Error::Rejected)?;
             for (name, status) in &mut page {
                 let meter = lock(&self.meters).get(name).and_then(Weak::upgrade);
                 let Some(meter) = meter else { continue };

@@ -353,7 +353,12 @@ impl rpc::Service for IncidentService {
                 Permission::Write(Resource::People)
             }
             IncidentRequest::Act { .. } => Permission::Write(Resource::Threats),
-            _ => Permission::Read,
+            IncidentRequest::List { .. }
+            | IncidentRequest::Chunk { .. }
+            | IncidentRequest::History { .. }
+            | IncidentRequest::Compare(_)
+            | IncidentRequest::Store(_)
+            | IncidentRequest::Risk(_) => Permission::Read,
         }
     }
 

@@ -71,7 +71,10 @@ impl ActorAdmin {
             }]),
             NodeRequest::Command { path, command } => {
                 tracing::warn!(path, ?command, caller, user, "actor command received");
-                actors?.command(&path, command)?;
+                actors
+                    .map_err(Error::Rejected)?
+                    .command(&path, command)
+                    .map_err(Error::Rejected)?;
                 ActorAdminResponse::Done
             }
             NodeRequest::Query(target) => {

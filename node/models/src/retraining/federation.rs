@@ -4,7 +4,7 @@
 use super::Retraining;
 use super::cluster_state::LearningState;
 use cluster::topology::Peer;
-use cluster::transport::{Caller, Principal};
+use cluster::transport::{Caller, Permission, Principal};
 use cluster::{BoxFuture, rpc};
 use domain::{EventClass, Text, codec, lock};
 use learning::federation::{self, Request, Response};
@@ -57,6 +57,14 @@ impl rpc::Service for RegionalTrainer {
     const NAME: &'static str = "federation";
     type Request = RegionRequest;
     type Response = RegionResponse;
+
+    fn permission(_: &Self::Request) -> Permission {
+        Permission::Read
+    }
+
+    fn audit(_: &Self::Request) -> Option<String> {
+        None
+    }
 
     fn handle(
         self: Arc<Self>,

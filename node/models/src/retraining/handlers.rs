@@ -5,7 +5,7 @@ use super::message::{LearningRequest, LearningStatus, ModelInsights, ScoreReques
 use super::trainer::TrainerMessage;
 use super::{Retraining, scoring};
 use cluster::topology::Peer;
-use cluster::transport::{Caller, Principal};
+use cluster::transport::{Caller, Permission, Principal};
 use cluster::{BoxFuture, rpc};
 use detection::bundle::Bundle;
 use domain::Classification::{FalsePositive, TruePositive};
@@ -179,6 +179,23 @@ impl rpc::Service for Retraining {
     type Request = LearningRequest;
     /// JSON of the type that the request names, or encoded training rows.
     type Response = Vec<u8>;
+
+    fn permission(request: &LearningRequest) -> Permission {
+        match request {
+            LearningRequest::Status
+            | LearningRequest::Insights
+            | LearningRequest::Local(_)
+            | LearningRequest::Score(_)
+            | LearningRequest::Shelves
+            | LearningRequest::Rows(_)
+            | LearningRequest::NewDevices
+            | LearningRequest::NodeInsights => Permission::Read,
+        }
+    }
+
+    fn audit(_: &Self::Request) -> Option<String> {
+        None
+    }
 
     fn handle(
         self: Arc<Self>,

@@ -209,7 +209,7 @@ impl RolloutCore {
         let unpack = move || (decompress_within(&bytes, limit), bytes);
         let (text, bytes) =
             tokio::task::spawn_blocking(unpack).await.map_err(rpc::Error::rejected)?;
-        let text = text.map_err(|error| format!("{name}: {error}"))?;
+        let text = text.map_err(|error| rpc::Error::Rejected(format!("{name}: {error}")))?;
         let checked = match self.deps.document_owners.iter().find(|owner| owner.owns(&name)) {
             Some(owner) => Arc::clone(owner).prepare(&name, &text).await,
             None if is_valid_name(&name) => {
@@ -221,7 +221,7 @@ impl RolloutCore {
             }
             None => Err(format!("this release does not support the cluster-wide file {name}")),
         };
-        checked?;
+        checked.map_err(rpc::Error::Rejected)?;
         self.put_document_blob(&name, bytes).await.map_err(rpc::Error::rejected)?;
         let (is_secret, name, by) = (is_private(&name), name.into(), by.into());
         let put = Command::PutDocument { name, expected, hash: Some(hash), by };

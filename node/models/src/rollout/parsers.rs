@@ -20,6 +20,10 @@ impl rpc::Service for ParserService {
         Permission::Write(Resource::Events)
     }
 
+    fn audit(_: &Self::Request) -> Option<String> {
+        None
+    }
+
     fn handle(self: Arc<Self>, _: &Caller, _: Vec<u8>) -> BoxFuture<'_, Result<Vec<u8>, Error>> {
         Box::pin(async move {
             let core = self.0.core()?;

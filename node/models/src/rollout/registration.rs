@@ -23,8 +23,9 @@ impl RolloutCore {
     ) -> Result<ModelResponse, rpc::Error> {
         self.admit(&hash, provenance)?;
         let bundle = self.test_and_store(Arc::new(bytes)).await.map_err(rpc::Error::rejected)?;
-        let bundle =
-            bundle.map_err(|reason| format!("the bundle failed its self-test: {reason}"))?;
+        let bundle = bundle.map_err(|reason| {
+            rpc::Error::Rejected(format!("the bundle failed its self-test: {reason}"))
+        })?;
         for (is_used, feature, models) in [
             (bundle.classes.contains_key(&EventClass::Api), Feature::ApiCalls, "API call models"),
             (bundle.windows.is_some(), Feature::WindowModels, "window models"),
@@ -62,7 +63,7 @@ impl RolloutCore {
         hash: Hash,
         bytes: Vec<u8>,
     ) -> Result<ModelResponse, rpc::Error> {
-        let name = playbook_name(&bytes)?;
+        let name = playbook_name(&bytes).map_err(rpc::Error::Rejected)?;
         let known = self.deps.view.read(|log| {
             let known = log.playbooks().all().get(&*name);
             let newest = known.and_then(|p| p.versions.last_key_value());
