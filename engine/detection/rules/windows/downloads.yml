@@ -30,7 +30,7 @@ detection:
       - 'ftp:'
       - '\\\\'
   filter_removal:
-    CommandLine|contains: ' delete'
+    CommandLine|re|i: '^[^ ]+ +[-/]urlcache +[^ ]+ +delete$'
   condition: program and selection_switch and selection_address and not filter_removal
 falsepositives:
   - Administrators testing certificate revocation lists
@@ -241,15 +241,9 @@ detection:
       - WinHttp.WinHttpRequest
     CommandLine|re|i: 'https?:'
   filter_here:
-    CommandLine|contains:
-      - '//localhost'
-      - '//127.0.0.1'
-  filter_git:
-    ParentImage|endswith:
-      - '\git.exe'
-      - '\bash.exe'
-      - '\sh.exe'
-      - '\node.exe'
+    CommandLine|re|i: >-
+      (?x) ^("[a-z0-9:\\\ ]*curl\.exe"|[a-z0-9:\\]*curl(\.exe)?)(\s+(-[fsilv]+|(?-i:-X)\s[a-z]+))*
+      \s+"?https?://(localhost|127\.0\.0\.1)(:[0-9]+)?(/[a-z0-9_./?=-]*)?"?$
   filter_api_client: # one request for data, to a server that other hosts use too
     window.process.popular_urls: 1
     CommandLine|re: '^\S*curl\S*( -[fsSL]+)* https://\S+( -H "[^"]+")* -o [\w-]+\.json$'
@@ -297,11 +291,12 @@ detection:
         - wget.exe
         - CertUtil.exe
         - bitsadmin.exe
-  filter_inside:
+  benign_inside:
     CommandLine|re|i: >-
-      (?x)
-      ://(10\.|127\.|192\.168\.|172\.(1[6-9]|2[0-9]|3[01])\.|169\.254\.|\[::1|\[f[cde])
-  condition: selection and selection_tool and not filter_inside
+      (?x) ://(10\.|127\.|192\.168\.|172\.(1[6-9]|2[0-9]|3[01])\.|169\.254\.|\[::1|\[f[cde])
+  second_url:
+    CommandLine|re: '://.*://|://[^/ ]*@'
+  condition: selection and selection_tool and (second_url or not benign_inside)
 falsepositives:
   - Monitoring by IP address
 level: medium
@@ -606,6 +601,8 @@ detection:
       - officeapps
       - 'ofv|u|'
       - 'ofe|u|'
+    Image|endswith: ['\winword.exe', '\excel.exe', '\powerpnt.exe', '\protocolhandler.exe',
+      '\msohtmed.exe', '\mspub.exe', '\msaccess.exe', '\visio.exe', '\winproj.exe']
   condition: selection and not filter_office
 falsepositives:
   - Unlikely

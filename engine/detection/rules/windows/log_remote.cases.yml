@@ -249,6 +249,8 @@
   fires:
     - {Channel: Microsoft-Windows-WinRM/Operational, EventID: 6, Computer: fs1.example,
        connection: 'fs2.example/wsman?PSVersion=5.1'}
+    - {Channel: Microsoft-Windows-WinRM/Operational, EventID: 6, Computer: fs1.example,
+       connection: 'srv1/wsman?localhost'}
   quiet:
     - {Channel: Microsoft-Windows-WinRM/Operational, EventID: 6, Computer: fs1.example,
        connection: 'localhost/wsman?PSVersion=5.1'}

@@ -865,9 +865,7 @@ detection:
     Channel: Microsoft-Windows-WinRM/Operational
     EventID: 6
   filter_own:
-    connection|contains:
-      - localhost
-      - 127.0.0.1
+    connection|re|i: '^(https?://)?(localhost|127\.0\.0\.1)(:[0-9]+)?(/|$)'
   condition: selection and not filter_own
 falsepositives:
   - Administrators

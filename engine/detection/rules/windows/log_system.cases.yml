@@ -32,6 +32,8 @@
   fires:
     - {Channel: Microsoft-Windows-Bits-Client/Operational, EventID: 59, Computer: fs1.example,
        name: x, url: 'http://203.0.113.7/a.exe'}
+    - {Channel: Microsoft-Windows-Bits-Client/Operational, EventID: 59, Computer: fs1.example,
+       name: x, url: 'http://203.0.113.9/SMS_DP/a.exe'}
   quiet:
     - {Channel: Microsoft-Windows-Bits-Client/Operational, EventID: 59, Computer: fs1.example,
        name: x, url: 'https://download.windowsupdate.com/a.cab'}

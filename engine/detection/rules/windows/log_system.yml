@@ -135,7 +135,7 @@ detection:
       - temp.sh
       - catbox.moe
   filter_inside:
-    url|contains: /SMS_DP
+    url|re: '^https?://(10|192\.168|172\.(1[6-9]|2[0-9]|3[01]))\.[0-9.:]+/[A-Z_]*SMS_DP'
   filter_delivery:
     url|contains: /filestreamingservice/
   condition: selection and 1 of selection_* and not 1 of filter_*

@@ -80,6 +80,11 @@
        ParentImage: 'C:\Program Files (x86)\Microsoft\Edge\Application\msedge.exe',
        CommandLine: '"SnippingTool.exe"
          ms-screensketch:edit?&filePath=%%5C%%5C203.0.113.9%%5Cshare'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Program Files\WindowsApps\Microsoft.ScreenSketch\SnippingTool.exe',
+       ParentImage: 'C:\Program Files (x86)\Microsoft\Edge\Application\msedge.exe',
+       CommandLine: '"SnippingTool.exe"
+         ms-screensketch:edit?&filePath=%%5C%%5C203.0.113.9%%5Cshare#onedrive'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Program Files\WindowsApps\Microsoft.ScreenSketch\SnippingTool.exe',

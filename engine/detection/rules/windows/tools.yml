@@ -526,12 +526,9 @@ detection:
       search|stickynotes):\S*((filepath|source|location|crumb|url|sharedaccesstoken|u)(=|:|
       %3a|%3d)\S*)(%+5c%+5c|\\\\|https?(:|%3a))
   filter_office:
-    CommandLine|contains:
-      - sharepoint.com
-      - office.com
-      - officeapps
-      - '.microsoft.com'
-      - onedrive
+    CommandLine|re|i: >-
+      (?x) ^[^:]*(:\\[^:]*)?(ms-[a-z]+:of[ev](\||%7c)u(\||%7c))?
+      https://[a-z0-9.-]+\.(sharepoint|office|officeapps\.live)\.com/[^:\\]*$
   condition: option_app and not filter_office
 falsepositives:
   - Links to the organization's own files
