@@ -137,6 +137,9 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\ntdsutil.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: 'ntdsutil "ac i ntds" "ifm" "create full c:\temp" q q'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\ntdsutil.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
+       CommandLine: 'ntdsutil "ac i ntds" "ifm" "create full c:\temp" q q "files info"'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\ntdsutil.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -225,6 +228,10 @@
        Image: 'C:\Windows\System32\esentutl.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: 'esentutl.exe /y /vss
          C:\Users\ann\AppData\Local\Microsoft\Windows\WebCache\WebCacheV01.dat /d C:\a'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\cmd.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
+       CommandLine: 'cmd /c copy "C:\Users\ann\AppData\Local\Google\Chrome\User Data\Default\Login
+         Data" C:\Temp\a # usmt'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Program Files\Google\Chrome\Application\chrome.exe',
@@ -258,6 +265,9 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\t\trufflehog.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: 'trufflehog.exe  filesystem . --json'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\findstr.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
+       CommandLine: 'findstr /si password *.txt *.ini # gitlab-runner'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\findstr.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -291,6 +301,9 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\cmd.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: 'cmd /c dir /s /b *.ppk *.pem *.pfx'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\certutil.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
+       CommandLine: 'certutil  -p secret -exportPFX root 1c61 c:\cert.pfx # importpfx'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\certutil.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -334,6 +347,9 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\rpcping.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: rpcping -s 203.0.113.9 -e 9997 -a privacy -u NTLM}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\rpcping.exe', ParentImage: 'C:\Windows\System32\svchost.exe',
+       CommandLine: 'rpcping -s 203.0.113.9 -e 9997 -a privacy -u NTLM davclnt.dll'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\rundll32.exe', ParentImage: 'C:\Windows\System32\svchost.exe',

@@ -507,7 +507,7 @@ detection:
       - Get-ADReplAccount
       - ADDBSidHistory
   filter_check:
-    CommandLine|re|i: 'esentutl.*\s/(g|k|ml|mh)\s|files\s+info'
+    CommandLine|re|i: '^"?[a-z0-9:\\]*esentutl(\.exe)?"? +/(g|k|ml|mh) +"?[a-z0-9:\\._ ]+"?$'
   condition: 1 of option_* and not filter_check
 falsepositives:
   - Preparing installation media for a domain controller
@@ -860,11 +860,6 @@ detection:
       - '\msedgewebview2.exe'
       - '\OneDrive.exe'
       - '\thunderbird.exe'
-  filter_moves:
-    CommandLine|contains:
-      - MigBackup
-      - usmt
-      - scanstate
   condition: 1 of option_* and not 1 of filter_*
 falsepositives:
   - Profile migration to a new computer
@@ -1029,11 +1024,7 @@ detection:
       - Invoke-PassFinder
       - Find-InterestingFile
       - net-credentials
-  filter_servers:
-    CommandLine|contains:
-      - '\_work\'
-      - gitlab-runner
-  condition: 1 of option_* and not filter_servers
+  condition: 1 of option_*
 falsepositives:
   - Administrators looking for a setting
   - Source code scans
@@ -1151,11 +1142,7 @@ detection:
       - 'crypto::certificates'
       - Export-Certificate -Type PFX
       - 'X509ContentType]::Pfx'
-  filter_install:
-    CommandLine|contains:
-      - Import-PfxCertificate
-      - importpfx
-  condition: 1 of option_* and not filter_install
+  condition: 1 of option_*
 falsepositives:
   - Administrators migrating certificates
 level: medium
@@ -1325,8 +1312,11 @@ detection:
       - smbrelayx
       - ADCSPwn
   filter_webdav:
-    ParentImage|endswith: '\svchost.exe'
-    CommandLine|contains: davclnt.dll
+    ParentImage: 'C:\Windows\System32\svchost.exe'
+    Image|endswith: '\rundll32.exe'
+    CommandLine|re|i: >-
+      (?x) ^"?[a-z0-9:\\]*rundll32(\.exe)?"?\s+"?(c:\\windows\\system32\\)?
+      davclnt\.dll,davsetcookie\s
   condition: 1 of option_* and not filter_webdav
 falsepositives:
   - RPC connectivity tests

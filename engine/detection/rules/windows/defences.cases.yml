@@ -14,6 +14,11 @@
        Image: 'C:\Windows\System32\Dism.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: 'Dism  /online /Disable-Feature /FeatureName:Windows-Defender /Remove
          /NoRestart /quiet'}
+    - {Channel: Security, EventID: 4688, Computer: ws1.example,
+       NewProcessName: 'C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe',
+       ParentProcessName: 'C:\Windows\System32\cmd.exe',
+       CommandLine: 'powershell.exe  -command "Set-MpPreference -EnableControlledFolderAccess
+         Disabled" # reg query'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe',
@@ -93,6 +98,9 @@
        Image: 'C:\Windows\System32\wbem\WMIC.exe',
        ParentImage: 'C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe',
        CommandLine: '"WMIC.exe" service where "caption like ''%%Sophos%%''" call stopservice'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\sc.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
+       CommandLine: 'sc  stop mpssvc & rem start=auto'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\sc.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -161,6 +169,11 @@
        Image: 'C:\Windows\System32\reg.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: 'reg add HKLM\SYSTEM\CurrentControlSet\Control\SecurityProviders\WDigest /v
          UseLogonCredential /t REG_DWORD /d 1'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\reg.exe',
+       ParentImage: 'C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe',
+       CommandLine: '"reg.exe" add "HKCU\Software\Microsoft\Windows Script\Settings" /v AmsiEnable
+         /t REG_DWORD /d 0 /f & rem RunAsPPL /d 1'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\reg.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -272,6 +285,11 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\a\EDRFreeze-gnu.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: 'EDRFreeze-gnu.exe  3472 10000'}
+    - {Channel: Security, EventID: 4688, Computer: ws1.example,
+       NewProcessName: 'C:\Windows\System32\auditpol.exe',
+       ParentProcessName: 'C:\Windows\System32\cmd.exe',
+       CommandLine: '"C:\Windows\system32\auditpol.exe"  /set /category:* /success:disable
+         /failure:disable & rem /d 1'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\auditpol.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -303,6 +321,10 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\netsh.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: 'netsh advfirewall firewall set rule group="remote desktop" new enable=Yes'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\netsh.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
+       CommandLine: 'netsh advfirewall firewall add rule name="action=block" dir=in action=allow
+         protocol=tcp localport=3389'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\netsh.exe', ParentImage: 'C:\Windows\System32\cmd.exe',

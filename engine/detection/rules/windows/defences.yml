@@ -64,7 +64,10 @@ detection:
     CommandLine|contains: systemsettingsadminflows
     CommandLine|re|i: 'systemsettingsadminflows.*(defender|turnondeveloper)'
   filter_read:
-    CommandLine|re|i: 'reg(\.exe)?"?\s+query|disable[a-z0-9_]+\s+(0|\$false)'
+    - CommandLine|re|i: '^"?[a-z0-9:\\]*reg(\.exe)?"?\s+query\s[^&|;(\n]*$'
+    - CommandLine|re|i: >-
+        (?x) ^"?[a-z0-9:\\.]*(powershell|pwsh)(\.exe)?"?(\s+-[a-z]+)*\s+"?
+        set-mppreference(\s+-disable[a-z]+\s+(0|\$false))+"?$
   condition: 1 of option_* and not filter_read
 falsepositives:
   - Migration to another product
@@ -272,7 +275,10 @@ detection:
       xagt|acronis|ccsvchst|appidsvc|windowssensor|csuninstalltool|veeam|raccine|
       securityhealthsystray)
   filter_start:
-    CommandLine|re|i: 'start\s*=\s*(auto|delayed)|startuptype\s+automatic'
+    - CommandLine|re|i: '^"?[a-z0-9:\\]*sc(\.exe)?"? +config +[a-z0-9]+ +start= *(delayed-)?auto$'
+    - CommandLine|re|i: >-
+        (?x) ^"?[a-z0-9:\\.]*(powershell|pwsh)(\.exe)?"?(\s+-[a-z]+)*\s+"?
+        set-service\s+(-name\s+)?[a-z0-9]+\s+-startuptype\s+automatic"?$
   filter_update:
     ParentImage|endswith:
       - '\msiexec.exe'
@@ -434,13 +440,18 @@ detection:
       (?x)
       \b(add|delete|set-itemproperty|new-itemproperty|remove-itemproperty|remove-item|sp|
       regwrite)\b
-  filter_on:
+  benign_on:
     CommandLine|re|i: >-
-      (?x)
-      (runasppl|lsacfgflags|enablevirtualizationbasedsecurity|
+      (?x) (runasppl|lsacfgflags|enablevirtualizationbasedsecurity|
       vulnerabledriverblocklist[a-z0-9_]*|smartscreenenabled)["']?.*(/d|
       -value)\s+["']?[12]\b
-  condition: selection_key and selection_write and not filter_on
+  chained:
+    CommandLine|contains:
+      - '&'
+      - '|'
+      - ';'
+      - '#'
+  condition: selection_key and selection_write and (chained or not benign_on)
 falsepositives:
   - Tests of legacy drivers
 level: high
@@ -758,9 +769,15 @@ detection:
       - edr-freeze
       - backstab
       - killAV
-  filter_on:
+  benign_on:
     CommandLine|re|i: '(/d|-value)\s+["'']?1\b'
-  condition: 1 of option_* and not filter_on
+  chained:
+    CommandLine|contains:
+      - '&'
+      - '|'
+      - ';'
+      - '#'
+  condition: 1 of option_* and (chained or not benign_on)
 falsepositives:
   - Audit policy changes
 level: high
@@ -875,7 +892,7 @@ detection:
       \\users\\public\\|\\temp\\|\\programdata\\|%temp%|%appdata%|\b(3389|5985|5986|445|135|
       4444)\b|remote\ desktop|remotedesktop|remote\ administration|
       file\ and\ printer\ sharing|network\ discovery|protocol=any
-  filter_block:
+  benign_block:
     CommandLine|contains:
       - 'action=block'
       - '-Action Block'
@@ -884,7 +901,13 @@ detection:
       - '\msiexec.exe'
       - '\setup.exe'
       - '.tmp'
-  condition: selection and selection_what and not 1 of filter_*
+  allowing:
+    CommandLine|contains:
+      - allow
+      - '&'
+      - ';'
+      - '#'
+  condition: selection and selection_what and not 1 of filter_* and (allowing or not benign_block)
 falsepositives:
   - Administrators enabling remote access
 level: medium

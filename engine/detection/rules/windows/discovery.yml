@@ -284,6 +284,9 @@ detection:
     CommandLine|re|i: '\s[-/][lqx]\b'
   filter_write:
     CommandLine|re|i: '/(add|del|delete|active)'
+    Image|endswith:
+      - '\net.exe'
+      - '\net1.exe'
   filter_system:
     - IntegrityLevel:
         - System
@@ -339,6 +342,9 @@ detection:
       - '-all'
   filter_write:
     CommandLine|re|i: '/(add|del|delete)\b'
+    Image|endswith:
+      - '\net.exe'
+      - '\net1.exe'
   filter_system:
     - IntegrityLevel:
         - System
@@ -391,6 +397,9 @@ detection:
       tartománygazd|s-1-5-21-[0-9-]+-5(1[2689])\b)
   filter_write:
     CommandLine|re|i: '/(add|del|delete)\b'
+    Image|endswith:
+      - '\net.exe'
+      - '\net1.exe'
   condition: 1 of selection* and not filter_write
 falsepositives:
   - Domain administrators
@@ -755,6 +764,7 @@ detection:
       - Win32_Product
   filter_write:
     CommandLine|re|i: '\bcall\b|\bdelete\b'
+    Image|endswith: '\wmic.exe'
   filter_agents:
     ParentImage|contains:
       - '\Program Files'
@@ -914,6 +924,9 @@ detection:
     CommandLine|re|i: 'secedit(\.exe)?"?\s+/export'
   filter_write:
     CommandLine|re|i: '/(minpwlen|maxpwage|lockout[a-z0-9_]+|uniquepw):'
+    Image|endswith:
+      - '\net.exe'
+      - '\net1.exe'
   filter_system:
     - IntegrityLevel:
         - System

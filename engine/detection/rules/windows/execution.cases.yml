@@ -7,6 +7,10 @@
     - {Channel: Security, EventID: 4688, Computer: ws1.example,
        NewProcessName: 'C:\Windows\System32\cmd.exe',
        ParentProcessName: 'C:\Program Files\Microsoft Office\root\Office16\EXCEL.EXE'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe',
+       ParentImage: 'C:\Program Files\Microsoft Office\root\Office16\WINWORD.EXE',
+       CommandLine: 'powershell -nop -w hidden -c calc & rem printui.dll'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Program Files\Google\Chrome\Application\chrome.exe',
@@ -39,6 +43,10 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\cmd.exe', ParentImage: 'C:\Program Files\Adobe\AcroRd32.exe',
        CommandLine: cmd /c a.bat}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe',
+       ParentImage: 'C:\Program Files\Google\Chrome\Application\chrome.exe',
+       CommandLine: 'powershell -c calc & rem native-messaging'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\cmd.exe',
@@ -59,6 +67,9 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\wscript.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: 'wscript.exe //e:vbscript C:\Users\ann\a.txt'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\wscript.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
+       CommandLine: 'wscript.exe //e:vbscript C:\Users\ann\a.txt a.vbs'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\cscript.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -71,6 +82,10 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe',
        ParentImage: 'C:\Windows\System32\wscript.exe', CommandLine: powershell -c calc}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe',
+       ParentImage: 'C:\Windows\System32\wscript.exe',
+       CommandLine: 'powershell -c calc # printui.dll'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\net.exe', ParentImage: 'C:\Windows\System32\wscript.exe',
@@ -142,6 +157,12 @@
        CommandLine: 'powershell -nop -w hidden -c "&([scriptblock]::create((New-Object
          IO.StreamReader(New-Object IO.Compression.GzipStream((New-Object
          IO.MemoryStream(,[Convert]::FromBase64String(''H4sI'')))))"'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe',
+       ParentImage: 'C:\Windows\System32\cmd.exe',
+       CommandLine: 'powershell -nop -w hidden -c "&([scriptblock]::create((New-Object
+         IO.StreamReader(New-Object IO.Compression.GzipStream((New-Object
+         IO.MemoryStream(,[Convert]::FromBase64String(''H4sI'')))))" # LoadWithPartialName('}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe',
@@ -179,6 +200,10 @@
        ParentImage: 'C:\Program Files\PowerShell\7\pwsh.exe',
        CommandLine: 'powershell.exe -WindowStyle Hidden -File C:\ProgramData\Vendor\check.ps1',
        IntegrityLevel: System}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe',
+       ParentImage: 'C:\Windows\explorer.exe',
+       CommandLine: 'powershell -nop -w hidden -c calc # \netlogon\'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe',
@@ -259,11 +284,15 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe',
        ParentImage: 'C:\Windows\System32\wbem\WmiPrvSE.exe', CommandLine: powershell -c calc}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe',
+       ParentImage: 'C:\Windows\System32\wbem\WmiPrvSE.exe',
+       CommandLine: 'powershell -c calc & rem \ccmcache\'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe',
        ParentImage: 'C:\Windows\System32\wbem\WmiPrvSE.exe',
-       CommandLine: 'powershell -File C:\Windows\CCM\SystemTemp\a.ps1'}
+       CommandLine: 'powershell -File C:\Windows\CCM\SystemTemp\a.ps1', IntegrityLevel: System}
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\WerFault.exe',
        ParentImage: 'C:\Windows\System32\wbem\WmiPrvSE.exe'}
@@ -303,6 +332,9 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\cmd.exe', ParentImage: 'C:\Windows\System32\inetsrv\w3wp.exe',
        CommandLine: cmd.exe}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\cmd.exe', ParentImage: 'C:\Windows\System32\inetsrv\w3wp.exe',
+       CommandLine: 'cmd.exe & rem appcmd'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\cmd.exe', ParentImage: 'C:\Apache24\bin\httpd.exe',
@@ -317,6 +349,10 @@
        Image: 'C:\Windows\System32\cmd.exe',
        ParentImage: 'C:\Program Files\Microsoft SQL Server\MSSQL15.A\MSSQL\Binn\sqlservr.exe',
        CommandLine: cmd /c whoami}
+    - {Channel: Security, EventID: 4688, Computer: ws1.example,
+       NewProcessName: 'C:\Windows\System32\cmd.exe',
+       ParentProcessName: 'C:\Program Files\PostgreSQL\16\bin\postgres.exe',
+       CommandLine: ' & rem backup'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\cmd.exe', ParentImage: 'C:\PostgreSQL\15\bin\postgres.exe',
@@ -326,6 +362,9 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Python311\python.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: 'python -c "import socket,subprocess;s=socket.socket()"'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Python311\python.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
+       CommandLine: 'python -c "import socket,subprocess;s=socket.socket()" # setuptools'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Python311\python.exe', ParentImage: 'C:\Windows\System32\cmd.exe',

@@ -53,11 +53,11 @@ detection:
       - '\verclsid.exe'
       - '\bash.exe'
   filter_printing:
-    CommandLine|contains:
-      - printui.dll
-      - ndfapi.dll
-      - 'url.dll,FileProtocolHandler'
-      - 'shell32.dll,OpenAs_RunDLL'
+    Image|endswith: '\rundll32.exe'
+    CommandLine|re|i: >-
+      (?x) ^"?[a-z0-9:\\]*rundll32(\.exe)?"?\s+"?(c:\\windows\\system32\\)?
+      (printui\.dll"?,|ndfapi\.dll"?,|shell32\.dll"?,openas_rundll\s|
+      url\.dll"?,fileprotocolhandler\s+"?(https?|mailto):)
   filter_copying: # macros that fetch their data
     Image|endswith: '\cmd.exe'
     CommandLine|re|i: '/c\s+"?(copy|xcopy)\s[^&|%^]*\.(csv|txt|xlsx?|xml|pdf)"?\s[^&|%^]*(\\|\.(csv|txt|xlsx?|xml|pdf))"?$'
@@ -155,6 +155,10 @@ detection:
       - mozilla.nativeMessaging
       - moz-extension
       - native-messaging
+    Image|endswith: '\cmd.exe'
+    CommandLine|re|i: >-
+      (?x) ^[^\s&|]+(\s+/[dsq])*\s+/c\s+"*[a-z]:\\[^"&|/]+\.(exe|bat|cmd)"?\s+
+      (chrome-extension://[a-p]+/|"[^"&|]+\.json")[^&|]*$
   condition: selection and not filter_messaging
 falsepositives:
   - Protocol handlers of installed software
@@ -225,12 +229,9 @@ detection:
       - '/e:vbs'
       - '/e:js'
   filter_script:
-    CommandLine|contains:
-      - '.vbs'
-      - '.js'
-      - '.wsf'
-      - '.vbe'
-      - '.jse'
+    CommandLine|re|i: >-
+      (?x) ^("[^"]+"|[^\s"]+)(\s+/[^\s"]+)*\s+
+      ("[^"]+\.(vb[se]|jse?|wsf)"|[^\s"/]+\.(vb[se]|jse?|wsf))(\s|$)
   condition: program and selection and not filter_script
 falsepositives:
   - Legacy software with unusual script extensions
@@ -266,7 +267,10 @@ detection:
       - '\msbuild.exe'
       - '\curl.exe'
   filter_printers:
-    CommandLine|contains: printui.dll
+    Image|endswith: '\rundll32.exe'
+    CommandLine|re|i: >-
+      (?x) ^"?[a-z0-9:\\]*rundll32(\.exe)?"?\s+"?(c:\\windows\\system32\\)?
+      printui\.dll"?,
   condition: selection and not filter_printers
 falsepositives:
   - Logon scripts and installers
@@ -452,12 +456,25 @@ detection:
       - '::GetString([Convert]'
       - Net.Sockets.TCPClient
       - ConvertTo-SecureString -Key
-  filter_windows_forms:
-    CommandLine|contains:
-      - 'LoadWithPartialName('
-      - AzureConnectedMachineAgent
-      - '\Microsoft Monitoring Agent\'
-  condition: selection_shell and selection and not filter_windows_forms
+  benign_windows_forms:
+    CommandLine|contains: 'LoadWithPartialName('
+  payload:
+    CommandLine|contains: [FromBase64String, GzipStream, DeflateStream, VirtualAlloc,
+      GetDelegateForFunctionPointer, DllImport, AddSecurityPackage, AdjustTokenPrivileges,
+      CreateRemoteThread, WriteProcessMemory, ReadProcessMemory, NtCreateThreadEx,
+      RtlCreateUserThread, VirtualProtect, ImpersonateLoggedOnUser, MiniDumpWriteDump, '[char[]]',
+      '-bxor', '[array]::Reverse', amsiInitFailed, AmsiUtils, Runtime.InteropServices.Marshal,
+      '-join [char', '::GetString([Convert]', Net.Sockets.TCPClient, 'ConvertTo-SecureString -Key',
+      '::Load(', '::LoadF', '::UnsafeLoad']
+  filter_agents:
+    ParentImage|startswith:
+      - 'C:\Program Files\AzureConnectedMachineAgent\'
+      - 'C:\Program Files\Microsoft Monitoring Agent\'
+    IntegrityLevel:
+      - System
+      - S-1-16-16384
+  condition: >-
+    selection_shell and selection and (payload or not benign_windows_forms) and not filter_agents
 falsepositives:
   - Deployment scripts with embedded files
 level: high
@@ -528,13 +545,20 @@ detection:
       - wsh
     CommandLine|re|i: '(powershell|pwsh).*\s[-/]w[a-z]{0,10}\s+["'']?(h[a-z0-9_]*|1)\b'
   filter_agents:
-    CommandLine|contains:
-      - '\Windows\CCM\'
-      - '\Microsoft Intune Management Extension\'
-      - '\Program Files\'
-      - '\Program Files (x86)\'
-      - '\netlogon\'
-      - '\sysvol\'
+    - CommandLine|contains:
+        - '\Windows\CCM\'
+        - '\Microsoft Intune Management Extension\'
+        - '\Program Files\'
+        - '\Program Files (x86)\'
+        - '\netlogon\'
+        - '\sysvol\'
+      IntegrityLevel:
+        - System
+        - S-1-16-16384
+    - CommandLine|re|i: >-
+        (?x) ^[^\s&|;]+(\s+-(no[a-z]+|(ex[a-z]*|ep|w[a-z]*)\s+[a-z]+))*\s+-file\s+"?
+        (c:\\program\ files(\ \(x86\))?|\\\\[a-z0-9.-]+\\(netlogon|sysvol))
+        (\\[^.\\/"&|][^\\/"&|]*)+\.ps1"?$
   # SYSTEM has no desktop, so an installed agent that runs a script file hides nothing.
   agent_script:
     ParentImage|startswith:
@@ -802,7 +826,10 @@ detection:
       - '\Windows\CCM\'
       - '\ccmcache\'
       - '\Windows\ccmsetup'
-      - Microsoft Monitoring Agent
+      - 'Microsoft Monitoring Agent'
+    IntegrityLevel:
+      - System
+      - S-1-16-16384
   condition: selection and not filter_management
 falsepositives:
   - Inventory and deployment through WMI
@@ -998,9 +1025,9 @@ detection:
       - '\whoami.exe'
       - '\net.exe'
   filter_rotation:
-    CommandLine|contains:
-      - rotatelogs
-      - appcmd
+    CommandLine|re|i: >-
+      (?x) ^[^\s&|]+(\s+/[dsq])*\s+/c\s+"*
+      (c:\\program\ files)?([a-z0-9:.\\/]*[\\/])?(rotatelogs|appcmd)(\.exe)?"?\s[^&|]*$
   condition: selection and not filter_rotation
 falsepositives:
   - Web applications that call scripts
@@ -1045,6 +1072,9 @@ detection:
       - wal
       - archive
       - backup
+    CommandLine|re|i: >-
+      (?x) ^[^\s&|]+(\s+/[dsq])*\s+/c\s+"*
+      (copy|pgbackrest|wal-g|pg_archivecleanup)\s[^&|]*$
   condition: selection and not filter_jobs
 falsepositives:
   - Database maintenance jobs
@@ -1102,13 +1132,7 @@ detection:
       - TCPSocket
       - 'eval('
       - http.get
-  filter_editors:
-    CommandLine|contains:
-      - '\.vscode\'
-      - '\JetBrains\'
-      - 'site-packages\pip'
-      - setuptools
-  condition: selection and selection_code and not filter_editors
+  condition: selection and selection_code
 falsepositives:
   - Build tools and editors
 level: medium

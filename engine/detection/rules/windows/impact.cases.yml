@@ -10,6 +10,10 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\wbadmin.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: wbadmin delete catalog -quiet}
+    - {Channel: Security, EventID: 4688, Computer: ws1.example,
+       NewProcessName: 'C:\Windows\System32\wbem\WMIC.exe',
+       ParentProcessName: 'C:\Windows\System32\cmd.exe',
+       CommandLine: 'wmic  shadowcopy delete /nointeractive & rem /oldest'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\vssadmin.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -83,6 +87,10 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\cmd.exe', ParentImage: 'C:\Users\ann\a.exe',
        CommandLine: 'cmd.exe /c ping 127.0.0.1 -n 5 > nul & del "C:\Users\ann\a.exe"'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\cmd.exe', ParentImage: 'C:\Users\ann\a.exe',
+       CommandLine: 'cmd.exe /c ping 127.0.0.1 -n 5 > nul & del "C:\Users\ann\a.exe" & rem
+         uninstall'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\cmd.exe', ParentImage: 'C:\Windows\explorer.exe',

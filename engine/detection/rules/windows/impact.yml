@@ -40,7 +40,9 @@ detection:
       - vssadmin
     CommandLine|re|i: 'vssadmin.*unexpose|remove-computerrestorepoint|disable-computerrestore'
   filter_oldest:
-    CommandLine|contains: '/oldest'
+    CommandLine|re|i: >-
+      (?x) ^"?[a-z0-9:\\]*vssadmin(\.exe)?"?\s+delete\s+shadows
+      (\s+/(for=[a-z]:\\?|quiet))*\s+/oldest(\s+/(for=[a-z]:\\?|quiet))*$
   condition: 1 of option_* and not filter_oldest
 falsepositives:
   - Administrators freeing disk space
@@ -264,6 +266,9 @@ detection:
       - uninstall
       - '\is-'
       - '~nsu'
+    ParentImage|startswith:
+      - 'C:\Program Files\'
+      - 'C:\Program Files (x86)\'
   condition: selection and not filter_setup
 falsepositives:
   - Uninstallers

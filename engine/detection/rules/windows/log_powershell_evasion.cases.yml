@@ -43,6 +43,8 @@
   fires:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: Stop-Service WinDefend -Force}
+    - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
+       ScriptBlockText: 'Stop-Service WinDefend -Force # Running'}
   quiet:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: Set-Service WinDefend -StartupType Automatic}

@@ -188,9 +188,12 @@ detection:
       - '(?i)(Stop|Set|Remove)-Service\b[^\n]*\b(WinDefend|Sense|MpsSvc|EventLog|wscsvc|Sysmon)'
       - '(?i)\bsc(\.exe)?\s+(stop|config|delete)\s+(WinDefend|Sense|MpsSvc|EventLog|wscsvc|Sysmon)'
       - '(?i)\bnet1?(\.exe)?\s+stop\s+(WinDefend|Sense|WdNisSvc|MpsSvc|EventLog|wscsvc|Sysmon)'
-  filter_start:
+  benign_start:
     ScriptBlockText|re: '(?i)(Running|Automatic|start=\s*auto)'
-  condition: selection and not filter_start
+  stopping:
+    ScriptBlockText|contains: [Stop-Service, Remove-Service, Disabled, Stopped, ' stop ',
+      ' delete ']
+  condition: selection and (stopping or not benign_start)
 falsepositives:
   - Troubleshooting
 level: high

@@ -75,6 +75,9 @@
   fires:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: 'Set-ItemProperty HKLM:\x\WDigest -Name UseLogonCredential -Value 1'}
+    - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
+       ScriptBlockText: 'Set-ItemProperty HKLM:\x\WDigest -Name UseLogonCredential -Value 1 #
+         Get-ItemProperty a -eq 1'}
   quiet:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: 'Get-ItemProperty HKLM:\x\WDigest -Name UseLogonCredential'}

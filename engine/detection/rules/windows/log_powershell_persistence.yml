@@ -338,9 +338,15 @@ detection:
       - '(?i)(-ItemProperty|reg(\.exe)?\s+add)\b[^\n]*(UseLogonCred|TokenFilterPol)[^\n]*\s1\b'
       - '(?i)(-ItemProperty|reg(\.exe)?\s+add)\b[^\n]*(DisableRestrictedAd|RunAsPPL)[^\n]*\s0\b'
       - '(?i)(-ItemProperty|reg(\.exe)?\s+add)\b[^\n]*DsrmAdminLogonB[^\n]*\s[12]\b'
-  filter_read:
+  benign_read:
     ScriptBlockText|re: '(?i)Get-ItemProperty[^\n]*-(eq|ne)\s'
-  condition: selection and selection_write and not filter_read
+  writing:
+    ScriptBlockText|contains:
+      - Set-ItemProperty
+      - New-ItemProperty
+      - Remove-ItemProperty
+      - ' add '
+  condition: selection and selection_write and (writing or not benign_read)
 falsepositives:
   - Very old applications
 level: high

@@ -627,11 +627,16 @@ detection:
     CommandLine|re|i: >-
       (?x)
       \b(copy|xcopy|robocopy|copy-item|cp|cpi)\b.*\\(system32|syswow64)\\[a-z0-9_\\.]*\.exe
-  filter_back:
+  benign_back:
     CommandLine|re|i: >-
-      (?x)
-      \s["']?(c:|%systemroot%|%windir%)\\?(windows)?\\(system32|syswow64)\\?["']?\s*$
-  condition: selection and not filter_back
+      (?x) \s["']?(c:|%systemroot%|%windir%)\\?(windows)?\\(system32|syswow64)\\?["']?\s*$
+  chained:
+    CommandLine|contains:
+      - '&'
+      - '|'
+      - ';'
+      - '#'
+  condition: selection and (chained or not benign_back)
 falsepositives:
   - Preparation of installation images
 level: medium
@@ -662,16 +667,13 @@ detection:
       (?x)
       (cmd|powershell|conhost|explorer|mshta)(\.exe)?"?\s.*([\\/]\.\.){2,}[\\/]|
       \\system32\\[^\s"]*\\\.\.\\[^\s"]*\.exe
-  filter_build:
-    CommandLine|contains:
-      - node_modules
-      - '\Microsoft Visual Studio\'
-      - cmake
-      - '\Git\'
-      - '.bin\'
-      - gradle
-      - '\Program Files'
-  condition: selection and not filter_build
+  benign_build:
+    CommandLine|contains: [node_modules, '\Microsoft Visual Studio\', cmake, '\Git\', '.bin\',
+      gradle, '\Program Files']
+  into_windows:
+    CommandLine|contains: ['..\windows', '../windows', '..\system32', '../system32', '..\users',
+      '../users']
+  condition: selection and (into_windows or not benign_build)
 falsepositives:
   - Build scripts
 level: medium
@@ -990,7 +992,7 @@ detection:
     CommandLine|contains: hidden
     CommandLine|re|i: '(attributes\s*=|set-itemproperty.*-name\s+attributes).*hidden'
   filter_desktop:
-    CommandLine|contains: desktop.ini
+    CommandLine|re|i: '^[^ ]+( +[+-][a-z])+ +("[^"]*|[^ "]*)desktop\.ini"?( +[+-][a-z])*$'
   condition: 1 of option_* and not filter_desktop
 falsepositives:
   - Installers
@@ -1021,12 +1023,7 @@ detection:
       (?x)
       (creationtime|lastwritetime|lastaccesstime)(utc)?["']?\s*(=|-value)|set(creation|
       lastwrite|lastaccess)time|timestomp|nircmd\S*\s+setfile(folder)?time
-  filter_read:
-    CommandLine|contains:
-      - '-eq '
-      - '-gt '
-      - '-lt '
-  condition: selection and not filter_read
+  condition: selection
 falsepositives:
   - Scripts that preserve timestamps when copying
 level: medium

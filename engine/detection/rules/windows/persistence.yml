@@ -40,10 +40,11 @@ detection:
       (?x) \\print\\(monitors|environments\\.*print\sprocessors)\\|\\timeproviders\\.*dllname|
       \\control\\lsa.*(security|authentication)\spackages
   filter_query:
-    CommandLine|contains:
-      - reg query
-      - reg  query
-      - '--processStart'
+    - CommandLine|re|i: '^"?[a-z0-9:\\]*reg(\.exe)?"?\s+query\s[^&|;(\n]*$'
+    - CommandLine|re|i: >-
+        (?x) ^"?[a-z0-9:\\]*reg(\.exe)?"?\s+add\s+hkcu[a-z\\]+\\run\s+/v\s+[a-z0-9.]+\s+/d\s+["\\]*
+        c:\\users\\[^\\&|]+\\appdata\\local\\[a-z0-9]+\\update\.exe["\\]*
+        \s+--processstart\s+[a-z0-9.]+"?(\s+/f)?$
   condition: (selection_key or option_boot) and selection_write and not filter_query
 falsepositives:
   - Deployment scripts
@@ -725,7 +726,7 @@ detection:
       - 'Group Policy\Scripts\Logon'
       - 'Group Policy\Scripts\Startup'
   filter_query:
-    CommandLine|re|i: 'reg(\.exe)?"?\s+query'
+    CommandLine|re|i: '^"?[a-z0-9:\\]*reg(\.exe)?"?\s+query\s[^&|;(\n]*$'
   condition: selection and not filter_query
 falsepositives:
   - Legacy drive mapping
@@ -947,7 +948,9 @@ detection:
       - '\mshta.exe'
       - '\wmiprvse.exe'
   filter_query:
-    CommandLine|re|i: 'get-(wmiobject|ciminstance)\s[^|;]*$'
+    CommandLine|re|i: >-
+      (?x) ^"?[a-z0-9:\\.]*(powershell|pwsh)(\.exe)?"?(\s+-[a-z]+)*\s+"?
+      get-(wmiobject|ciminstance)\s[^|;&(\n]*$
   condition: 1 of option_* and not filter_query
 falsepositives:
   - Management software

@@ -173,12 +173,13 @@ detection:
       - 'AppData\Local\Temp\pe386'
       - '/kickoffelev'
   filter_own:
-    CommandLine|contains:
-      - '\System32\spp\'
-      - SysFxUI
-      - 'shell32.dll,Control_RunDLL'
-      - 'control.exe /name'
-      - OfficeBackgroundTask
+    - Image|endswith: '\rundll32.exe'
+      CommandLine|re|i: >-
+        (?x) ^"?[a-z0-9:\\]*rundll32(\.exe)?"?\s+"?(c:\\windows\\system32\\)?
+        (sysfxui\.dll|
+        shell32\.dll"?,control_rundll\s+"?(c:\\windows\\system32\\)?[a-z0-9]+\.cpl[^\\/]*$)
+    - Image: 'C:\Windows\System32\control.exe'
+      CommandLine|contains: 'control.exe /name'
   condition: 1 of option_* and not filter_own
 falsepositives:
   - Unlikely
@@ -357,9 +358,14 @@ detection:
       - '\SISTEMA'
       - '\СИСТЕМА'
   filter_known:
-    CommandLine|contains:
-      - '\Program Files'
-      - '\ccm'
+    - CommandLine|re|i: >-
+        (?x) ^[^\s&|]+(\s+/[dsq])*\s+/c\s+"*
+        c:\\program\ files(\ \(x86\))?(\\[^.\\/"&|][^\\/"&|]*)+\.(exe|bat|cmd)
+        ("\s+[-/]*[a-z]+)?"*$
+    - ParentImage: 'C:\Windows\System32\wbem\WmiPrvSE.exe'
+      CommandLine|contains:
+        - '\Program Files'
+        - '\ccm'
   condition: selection and not filter_known
 falsepositives:
   - Management software
@@ -416,10 +422,9 @@ detection:
       - savecred
     CommandLine|re|i: 'runas(\.exe)?"?\s.*[-/](netonly|savecred)'
   filter_consoles:
-    CommandLine|contains:
-      - mmc
-      - dsa.msc
-      - ssms
+    CommandLine|re|i: >-
+      (?x) ^[^\s&|]+(\s+/[^\s&|]+)+\s+"?(c:\\windows\\system32\\|c:\\program\ files[^."&|]+\\)?
+      (mmc|ssms)(\.exe)?(\s+[a-z0-9%:\\]+\.msc)?(\s+/[a-z0-9=:.-]+)*"?$
   condition: selection and not filter_consoles
 falsepositives:
   - Administrators of another domain
@@ -553,12 +558,14 @@ detection:
       - '\wmic.exe'
       - '\sc.exe'
   filter_ports:
-    CommandLine|contains:
-      - '\spool\'
-      - '.spl'
-      - program files
-      - route add
-      - printui
+    - CommandLine|re|i: >-
+        (?x) ^[^\s&|]+(\s+/[dsq])*\s+/c\s+"*
+        c:\\program\ files(\ \(x86\))?(\\[^.\\/"&|][^\\/"&|]*)+\.(exe|bat|cmd)
+        ("\s+[-/]*[a-z]+)?"*$
+    - Image|endswith: '\rundll32.exe'
+      CommandLine|re|i: >-
+        (?x) ^"?[a-z0-9:\\]*rundll32(\.exe)?"?\s+"?(c:\\windows\\system32\\)?
+        (printui\.dll"?,|spool\\drivers\\(x64|w32x86)\\[a-z0-9_\\]+\.dll)
   condition: selection and not filter_ports
 falsepositives:
   - Printer drivers that call scripts
@@ -589,12 +596,7 @@ detection:
       (printui.*(/in|/ga|/if)\b|add-printer(driver)?\b|
       addprinterdriver).*\\\\[a-z0-9_-]+\.[a-z0-9_.-]+\\
   filter_domain:
-    CommandLine|contains:
-      - '.local\'
-      - '.lan\'
-      - '.corp\'
-      - '.intern\'
-      - '.internal\'
+    CommandLine|re|i: '^([^\\]|\\[^\\])*\\\\[a-z0-9.-]+\.(local|lan|corp|intern|internal)\\[^\\]*$'
   condition: selection and not filter_domain
 falsepositives:
   - Print servers that are addressed by their full name

@@ -84,6 +84,9 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\cmd.exe', ParentImage: 'C:\Windows\System32\winrshost.exe',
        CommandLine: cmd /c whoami}
+    - {Channel: Security, EventID: 4688, Computer: ws1.example,
+       NewProcessName: 'C:\Windows\System32\cmd.exe',
+       ParentProcessName: 'C:\Windows\System32\wsmprovhost.exe', CommandLine: ' & rem ansible'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\ipconfig.exe',
@@ -92,6 +95,11 @@
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\cmd.exe', CommandLine: cmd /c calc,
+       ParentImage: 'C:\Windows\System32\mmc.exe',
+       ParentCommandLine: 'C:\Windows\system32\mmc.exe -Embedding'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\cmd.exe',
+       CommandLine: 'cmd /c calc & rem SHCreateLocalServerRunDll',
        ParentImage: 'C:\Windows\System32\mmc.exe',
        ParentCommandLine: 'C:\Windows\system32\mmc.exe -Embedding'}
   quiet:
@@ -104,6 +112,9 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe',
        ParentImage: 'C:\Windows\System32\mmc.exe', CommandLine: powershell -c calc}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe',
+       ParentImage: 'C:\Windows\System32\mmc.exe', CommandLine: 'powershell -c calc & rem SQL'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\eventvwr.exe', ParentImage: 'C:\Windows\System32\mmc.exe'}
@@ -115,6 +126,9 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\Robocopy.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: 'robocopy D:\Data \\srv1\d$ /MIR'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\net.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
+       CommandLine: 'net use \\srv1\c$ & rem /d'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\net.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -128,6 +142,9 @@
        NewProcessName: 'C:\Windows\System32\net.exe',
        ParentProcessName: 'C:\Windows\System32\cmd.exe',
        CommandLine: 'net  use \\srv1\ipc$ /user:guest password'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\net.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
+       CommandLine: 'net use \\srv1\ADMIN$ /user:EXAMPLE\ann secret & rem /d'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\net.exe', ParentImage: 'C:\Windows\System32\cmd.exe',

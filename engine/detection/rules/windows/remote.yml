@@ -293,9 +293,7 @@ detection:
       - '\calc.exe'
       - '\notepad.exe'
   filter_deployment:
-    CommandLine|contains:
-      - '-NoProfile -NonInteractive -ExecutionPolicy Unrestricted -EncodedCommand'
-      - ansible
+    CommandLine|contains: '-NoProfile -NonInteractive -ExecutionPolicy Unrestricted -EncodedCommand'
   condition: selection and not filter_deployment
 falsepositives:
   - Administrators and configuration management
@@ -356,7 +354,10 @@ detection:
       - '9BA05972-F6A8-11CF-A442-00A0C90A8F39'
       - '49B2791A-B1AE-4C90-9B8E-E860BA07F889'
   filter_desktop:
-    CommandLine|contains: SHCreateLocalServerRunDll
+    Image|endswith: '\rundll32.exe'
+    CommandLine|re|i: >-
+      (?x) ^"?[a-z0-9:\\]*rundll32(\.exe)?"?\s+"?(c:\\windows\\system32\\)?
+      shell32\.dll,shcreatelocalserverrundll\s
   condition: 1 of option_* and not filter_desktop
 falsepositives:
   - Office automation between hosts
@@ -393,15 +394,15 @@ detection:
       - '\curl.exe'
       - '\msiexec.exe'
   filter_known:
-    CommandLine|contains:
-      - shell32.dll
-      - printui
-      - devmgr
-      - Hyper-V
-      - 'cmd.exe" /k'
-      - SQL
-      - Exchange
-      - RemoteSigned
+    - Image|endswith: '\rundll32.exe'
+      CommandLine|re|i: >-
+        (?x) ^"?[a-z0-9:\\]*rundll32(\.exe)?"?\s+"?(c:\\windows\\system32\\)?
+        ((printui|devmgr)\.dll|
+        shell32\.dll"?,control_rundll\s+"?(c:\\windows\\system32\\)?[a-z0-9]+\.cpl[^\\/]*$)
+    - CommandLine|re|i: >-
+        (?x) ^[^\s&|;]+(\s+-(no[a-z]+|(ex[a-z]*|ep|w[a-z]*)\s+[a-z]+))*\s+-file\s+
+        "c:\\program\ files(\ \(x86\))?(\\[^.\\/"&|][^\\/"&|]*)+\.ps1"[^&|]*$
+    - CommandLine: '"C:\Windows\System32\cmd.exe" /k'
   condition: selection and not filter_known
 falsepositives:
   - Snap-ins that call scripts
@@ -428,7 +429,7 @@ detection:
       (net1?(\.exe)?"?\s+use|new-smbmapping|new-psdrive|copy|xcopy|robocopy|move|copy-item|
       cp|cpi)\b.*\\\\[^\\\s]+\\(admin|c|d|ipc)\$
   filter_removal:
-    CommandLine|re|i: '/(delete|d)\b'
+    CommandLine|re|i: '^"?[a-z0-9:\\]*net1?(\.exe)?"? +use +[^&|; ]+ +/d(elete)?( +/y(es)?)?$'
   condition: selection and not filter_removal
 falsepositives:
   - Administrators
@@ -459,7 +460,7 @@ detection:
       (net1?(\.exe)?"?\s+use|new-smbmapping|new-psdrive)\b.*(/u(ser)?:\S+\s+[^/*\s"]\S*|
       \\\\\S+\s+[^/*\s"]\S*\s+/u(ser)?:|-password\s|\shttps?://|@(ssl|[0-9]+)\\)
   filter_removal:
-    CommandLine|re|i: '/(delete|d)\b'
+    CommandLine|re|i: '^"?[a-z0-9:\\]*net1?(\.exe)?"? +use +[^&|; ]+ +/d(elete)?( +/y(es)?)?$'
   condition: selection and not filter_removal
 falsepositives:
   - Administration scripts

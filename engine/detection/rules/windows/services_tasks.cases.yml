@@ -79,6 +79,10 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\cmd.exe', ParentImage: 'C:\Windows\System32\services.exe',
        CommandLine: 'cmd.exe /c echo a > \\.\pipe\a'}
+    - {Channel: Security, EventID: 4688, Computer: ws1.example,
+       NewProcessName: 'C:\Windows\System32\cmd.exe',
+       ParentProcessName: 'C:\Windows\System32\services.exe',
+       CommandLine: ' & rem C:\Program Files'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\cmd.exe', ParentImage: 'C:\Windows\System32\services.exe',
@@ -98,6 +102,10 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\schtasks.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: 'schtasks /create /tn a /tr "powershell -w hidden -c calc" /sc onlogon'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\schtasks.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
+       CommandLine: 'schtasks /create /tn a /tr "powershell -w hidden -c calc" /sc onlogon /tn
+         OneDrive'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\schtasks.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -108,6 +116,10 @@
        NewProcessName: 'C:\Windows\System32\schtasks.exe',
        ParentProcessName: 'C:\Windows\System32\cmd.exe',
        CommandLine: 'schtasks  /create /s srv2 /tn a /tr a.exe /sc daily'}
+    - {Channel: Security, EventID: 4688, Computer: ws1.example,
+       NewProcessName: 'C:\Windows\System32\schtasks.exe',
+       ParentProcessName: 'C:\Windows\System32\cmd.exe',
+       CommandLine: 'schtasks  /create /s srv2 /tn a /tr a.exe /sc daily & rem /s localhost'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\schtasks.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -167,6 +179,11 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\wscript.exe',
        CommandLine: 'wscript C:\Users\ann\AppData\Roaming\a.vbs',
+       ParentImage: 'C:\Windows\System32\svchost.exe',
+       ParentCommandLine: 'C:\Windows\system32\svchost.exe -k netsvcs -p -s Schedule'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\wscript.exe',
+       CommandLine: 'wscript C:\Users\ann\AppData\Roaming\a.vbs OneDrive',
        ParentImage: 'C:\Windows\System32\svchost.exe',
        ParentCommandLine: 'C:\Windows\system32\svchost.exe -k netsvcs -p -s Schedule'}
   quiet:

@@ -259,11 +259,13 @@ detection:
       - '\wscript.exe'
       - '\regsvr32.exe'
   filter_known:
-    CommandLine|contains:
-      - '\Program Files'
-      - '\ccmsetup'
-      - nssm
-      - srvany
+    - CommandLine|re|i: >-
+        (?x) ^[^\s&|]+(\s+/[dsq])*\s+/c\s+"*
+        c:\\program\ files(\ \(x86\))?(\\[^.\\/"&|][^\\/"&|]*)+\.(exe|bat|cmd)
+        ("\s+[-/]*[a-z]+)?"*$
+    - CommandLine|re|i: >-
+        (?x) ^[^\s&|;]+(\s+-(no[a-z]+|(ex[a-z]*|ep|w[a-z]*)\s+[a-z]+))*\s+-file\s+
+        "c:\\program\ files(\ \(x86\))?(\\[^.\\/"&|][^\\/"&|]*)+\.ps1"[^&|]*$
   condition: selection and not filter_known
 falsepositives:
   - In-house services that wrap a script
@@ -339,14 +341,17 @@ detection:
       bat)|\\downloads\\|\\perflogs\\|\\windows\\tasks\\|curl\s|certutil|bitsadmin|base64|
       \.hta\b|/xml\s+\S+\.(txt|tmp|dat|png|jpg|log|cfg)|\bssh(\.exe)?\s|
       msbuild
-  filter_known:
+  benign_known:
+    Image|endswith: '\schtasks.exe'
+    CommandLine|re|i: '/tr\s+["\x27\\]+c:\\program files( \(x86\))?\\'
+  indirect:
     CommandLine|contains:
-      - '\Program Files'
-      - 'Microsoft\Office'
-      - '\ccmsetup'
-      - OneDrive
-      - '/delete'
-  condition: selection_tool and selection_what and not filter_known
+      - '..'
+      - pwsh
+      - bash
+      - node.exe
+      - python
+  condition: selection_tool and selection_what and (indirect or not benign_known)
 falsepositives:
   - Administrators who schedule scripts
 level: medium
@@ -406,9 +411,15 @@ detection:
       - '-create'
       - '-run'
       - '/change'
-  filter_here:
+  benign_here:
     CommandLine|re|i: '[-/]s\s+["'']?(localhost|127\.)'
-  condition: selection and not filter_here
+  chained:
+    CommandLine|contains:
+      - '&'
+      - '|'
+      - ';'
+      - '#'
+  condition: selection and (chained or not benign_here)
 falsepositives:
   - Administration of multiple hosts
 level: medium
@@ -593,6 +604,9 @@ detection:
     CommandLine|contains:
       - '\Microsoft\'
       - OneDrive
+    IntegrityLevel:
+      - System
+      - S-1-16-16384
   condition: selection and selection_what and not filter_known
 falsepositives:
   - Scripts that users schedule themselves

@@ -139,6 +139,7 @@ detection:
       - '\AppData\Local\WebEx\'
       - '\ProgramData\Microsoft\'
       - '\AppData\Roaming\Dropbox\'
+    CommandLine|re|i: '^[^ ]+( +/[a-z:]+)* +("[^"]+"|[^ ]+)$'
   filter_setup:
     ParentImage|endswith:
       - '.tmp'
@@ -195,10 +196,12 @@ detection:
       - 'SHELL32.DLL,#568'
       - 'SHELL32.DLL #568'
   filter_drivers:
-    CommandLine|contains:
-      - 'InstallHinfSection DefaultInstall 132 C:\Windows\'
-      - 'InstallHinfSection DefaultInstall 128 C:\Program Files'
-      - 'url.dll,OpenURL http'
+    Image|endswith: '\rundll32.exe'
+    CommandLine|re|i: >-
+      (?x) ^"?[a-z0-9:\\]*rundll32(\.exe)?"?\s+"?(c:\\windows\\system32\\)?
+      (url\.dll,openurl\s+https?://|setupapi(\.dll)?,installhinfsection\ defaultinstall\s
+      1(28|32)\ c:\\(windows\\(inf|system32\\driverstore)|program\ files(\ \(x86\))?)
+      (\\[^.\\/][^\\/]*)+$)
   condition: program and selection and not filter_drivers
 falsepositives:
   - Driver installers
@@ -239,17 +242,21 @@ detection:
   option_driver:
     CommandLine|re|i: '\.sys[,\s]'
   filter_setup:
-    CommandLine|contains:
-      - zzzzInvokeManagedCustomActionOutOfProc
-      - '\AppData\Local\Microsoft\'
-      - '\ProgramData\Microsoft\'
-      - printui.dll
-      - PhotoViewer.dll
-      - 'shell32.dll,'
-      - ndfapi.dll
-      - davclnt.dll
-      - dfshim.dll
-      - '\Windows Defender\'
+    - Image|endswith: '\rundll32.exe'
+      CommandLine|re|i: >-
+        (?x) ^"?[a-z0-9:\\]*rundll32(\.exe)?"?\s+"?(c:\\windows\\system32\\)?
+        ((printui|ndfapi|davclnt|dfshim)\.dll|shell32\.dll"?,openas_rundll|
+        c:\\program\ files(\ \(x86\))?\\windows\ photo\ viewer\\photoviewer\.dll)[",\s]
+    - ParentImage:
+        - 'C:\Windows\System32\msiexec.exe'
+        - 'C:\Windows\SysWOW64\msiexec.exe'
+      CommandLine|contains: zzzzInvokeManagedCustomActionOutOfProc
+    - CommandLine|contains:
+        - '\ProgramData\Microsoft\'
+        - '\Windows Defender\'
+      IntegrityLevel:
+        - System
+        - S-1-16-16384
   condition: program and 1 of option_* and not filter_setup
 falsepositives:
   - Software that users install themselves
@@ -276,14 +283,10 @@ detection:
   selection:
     CommandLine|re|i: '[,\s]["'']?#\+?-?[0-9]+'
   filter_system:
-    CommandLine|contains:
-      - '\Windows\System32\'
-      - '\Windows\SysWOW64\'
-      - shell32.dll
-      - uxtheme.dll
-      - EDGEHTML.dll
-      - ieframe.dll
-      - '\Program Files'
+    CommandLine|re|i: >-
+      (?x) ^[^\s,]+\s+"?(shell32|uxtheme|edgehtml|ieframe|
+      c:\\windows\\sys(tem32|wow64)\\[a-z0-9_.]+|
+      c:\\program\ files(\ \(x86\))?(\\[^.\\/",][^\\/",]*)+)\.dll"?[,\s]
   condition: program and selection and not filter_system
 falsepositives:
   - Hardware control panels
@@ -448,13 +451,15 @@ detection:
       (?x)
       https?:|ftp:|\\\\[0-9]+\.[0-9]+\.[0-9]+\.[0-9]+\\|\s[-/](y|z)\s*["']?\S+|\.(png|jpe?g|
       txt|dat|log)["']?(\s|$)
-  filter_logs:
+  benign_logs:
     CommandLine|re|i: '\s[-/](l\S*|log)\s+\S+\.(log|txt)["'']?(\s|$)'
   filter_setup:
-    CommandLine|contains:
-      - '\Program Files'
-      - '\Windows\Installer\'
-  condition: program and selection and not 1 of filter_*
+    CommandLine|re|i: >-
+      (?x) ^\S+\s+[-/][yz]\s+"?c:\\(program\ files(\ \(x86\))?|windows\\installer)
+      (\\[^.\\/"][^\\/"]*)+"?$
+  remote_or_dll:
+    CommandLine|re|i: '[-/](i|package|a|p)\s*"?(https?:|ftp:|\\\\[0-9.]+\\)|\s[-/][yz]'
+  condition: program and selection and not 1 of filter_* and (remote_or_dll or not benign_logs)
 falsepositives:
   - Deployment from a web server
 level: medium
@@ -709,11 +714,15 @@ detection:
       - '-- 0x'
   filter_ssh_tools:
     CommandLine|contains:
-      - cloudflared access ssh
-      - aws ssm
+      - 'cloudflared access ssh'
+      - 'aws ssm'
       - start-session
       - connect.exe
-      - ssh -W
+      - 'ssh -W'
+    Image|endswith:
+      - '\ssh.exe'
+      - '\scp.exe'
+      - '\sftp.exe'
   condition: 1 of option_* and not 1 of filter_*
 falsepositives:
   - Cleanup jobs and administrators' shortcuts
@@ -811,22 +820,18 @@ detection:
       - '\calc.exe'
       - '\calculatorapp.exe'
   filter_known:
-    CommandLine|contains:
-      - shell32.dll
-      - printui.dll
-      - ndfapi.dll
-      - 'cmd /c del '
-      - 'cmd /c "del '
-      - '/c echo'
-      - SettingSyncCore
-      - PhotoViewer.dll
-      - inetcpl.cpl
-      - themecpl.dll
-      - EdpNotify
-      - WerConCpl
+    - Image|endswith: '\rundll32.exe'
+      CommandLine|re|i: >-
+        (?x) ^"?[a-z0-9:\\]*rundll32(\.exe)?"?\s+"?(c:\\windows\\system32\\)?
+        ((printui|ndfapi|settingsynccore|themecpl|edpnotify|werconcpl)\.dll|inetcpl\.cpl|
+        c:\\program\ files\\windows\ photo\ viewer\\photoviewer\.dll|
+        shell32\.dll"?,control_rundll\s+"?(c:\\windows\\system32\\)?[a-z0-9]+\.cpl[^\\/]*$)
+    - CommandLine|re|i: >-
+        (?x) ^[^\s&|]+(\s+/[dsq])*\s+/c\s+"*
+        (del|echo)\s[^&|>]*$
   filter_clean:
     ParentImage|endswith: '\forfiles.exe'
-    CommandLine|re|i: '/c\s+"?(del|echo|rd|move|copy|ren|if|erase|rmdir)\b'
+    CommandLine|re|i: '^([^ ]+ +)?/c +"?(del|echo|rd|move|copy|ren|if|erase|rmdir) [^&|]*$'
   filter_com:
     ParentImage|endswith: '\dllhost.exe'
     CommandLine|contains:
@@ -1228,9 +1233,13 @@ detection:
       - '--renderer-cmd-prefix'
       - '--ppapi-plugin-launcher'
       - '--browser-subprocess-path'
-  filter_own:
+  benign_own:
     CommandLine|re|i: 'browser-subprocess-path=\S*(program files|appdata)'
-  condition: selection and not filter_own
+  launcher:
+    CommandLine|contains:
+      - '-launcher'
+      - '-cmd-prefix'
+  condition: selection and (launcher or not benign_own)
 falsepositives:
   - Browser developers
 level: high
@@ -1295,16 +1304,20 @@ detection:
       (?x)
       [a-z]:\\[^\s:"|<>]+\.[a-z0-9_]{2,4}:[a-z0-9_.-]+\.?(exe|dll|vbs|js|bat|cmd|ps1|hta|txt|
       cab|sct|log)?\b|(get|set|add)-content.*-stream\s|::\$index_allocation
-  filter_zone:
-    CommandLine|contains:
+  benign_zone:
+    CommandLine|endswith:
       - ':Zone.Identifier'
-      - ':ZoneTransfer'
-      - Unblock-File
-  filter_web:
+      - ':Zone.Identifier"'
+  benign_web:
     CommandLine|contains:
       - '://'
       - 'file:'
-  condition: selection and not 1 of filter_*
+  chained:
+    CommandLine|contains:
+      - '&'
+      - '|'
+      - ';'
+  condition: selection and (chained or not 1 of benign_*)
 falsepositives:
   - Tools that tag files with streams
 level: medium

@@ -784,16 +784,14 @@ detection:
       - '\rundll32.exe'
       - '\regsvr32.exe'
   filter_known:
-    CommandLine|contains:
-      - '\VMware\VMware Tools\'
-      - poweron-vm
-      - poweroff-vm
-      - resume-vm
-      - suspend-vm
-      - netlogon
-      - sysvol
-      - WinRAR
-      - '\Program Files'
+    - CommandLine|re|i: >-
+        (?x) ^[^\s&|]+(\s+/[dsq])*\s+/c\s+"*
+        c:\\program\ files(\ \(x86\))?(\\[^.\\/"&|][^\\/"&|]*)+\.(exe|bat|cmd)
+        ("\s+[-/]*[a-z]+)?"*$
+    - ParentImage: 'C:\Windows\System32\userinit.exe'
+      CommandLine|contains:
+        - '\netlogon\'
+        - '\sysvol\'
   condition: 1 of option_* and not filter_known
 falsepositives:
   - Logon scripts
@@ -928,10 +926,11 @@ detection:
       - '\calc.exe'
       - '\notepad.exe'
   filter_settings:
-    ParentImage|endswith: '\sihost.exe'
-    CommandLine|contains:
-      - shell32.dll
-      - Control_RunDLL
+    ParentImage: 'C:\Windows\System32\sihost.exe'
+    Image|endswith: '\rundll32.exe'
+    CommandLine|re|i: >-
+      (?x) ^"?[a-z0-9:\\]*rundll32(\.exe)?"?\s+"?(c:\\windows\\system32\\)?
+      shell32\.dll"?,control_rundll\s+"?(c:\\windows\\system32\\)?[a-z0-9]+\.cpl[^\\/]*$
   condition: selection and not filter_settings
 falsepositives:
   - Unlikely
@@ -979,14 +978,28 @@ detection:
     ParentImage|endswith:
       - '.tmp'
       - '\setup.exe'
+    IntegrityLevel:
+      - High
+      - System
+      - S-1-16-12288
+      - S-1-16-16384
   filter_programs:
-    CommandLine|contains: '\Program Files'
+    - CommandLine|re|i: >-
+        (?x) ^[^\s&|]+(\s+/[dsq])*\s+/c\s+"*
+        c:\\program\ files(\ \(x86\))?(\\[^.\\/"&|][^\\/"&|]*)+\.(exe|bat|cmd)
+        ("\s+[-/]*[a-z]+)?"*$
+    - CommandLine|re|i: '^[^ ]*regsvr32[.ex"]*( +/[su])* +"c:\\program files( \(x86\))?\\[^"]+"$'
   filter_installers:
     ParentImage|contains:
       - '\is-'
       - install
       - setup
       - update
+    IntegrityLevel:
+      - High
+      - System
+      - S-1-16-12288
+      - S-1-16-16384
   condition: selection and not 1 of filter_*
 falsepositives:
   - Installers
@@ -1061,16 +1074,15 @@ detection:
       - '\mshta.exe'
       - '\rundll32.exe'
       - '\winword.exe'
-  filter_setup:
+  benign_setup:
+    CommandLine|contains: ['\Program Files', uninst, '\is-', '~nsu', '\node_modules', '\build',
+      '\obj']
+  chained:
     CommandLine|contains:
-      - '\Program Files'
-      - uninst
-      - '\is-'
-      - '~nsu'
-      - '\node_modules'
-      - '\build'
-      - '\obj'
-  condition: selection and not filter_setup
+      - '&'
+      - '|'
+      - ';'
+  condition: selection and (chained or not benign_setup)
 falsepositives:
   - Cleanup scripts
 level: low
