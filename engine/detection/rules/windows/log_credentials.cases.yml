@@ -75,12 +75,15 @@
   fires:
     - {Channel: Security, EventID: 4622, Computer: fs1.example,
        SecurityPackageName: 'C:\Windows\system32\mimilib.dll : KiwiSSP'}
+    - {Channel: Security, EventID: 4622, Computer: fs1.example,
+       SecurityPackageName: 'C:\Users\Public\system32\kerberos.dll : Kerberos'}
   quiet:
     - {Channel: Security, EventID: 4622, Computer: fs1.example,
        SecurityPackageName: 'C:\Windows\system32\kerberos.DLL : Kerberos'}
 - rule: Third-party password filter loaded
   fires:
     - {Channel: Security, EventID: 4614, Computer: fs1.example, NotificationPackageName: mimilib}
+    - {Channel: Security, EventID: 4614, Computer: fs1.example, NotificationPackageName: scecli2}
   quiet:
     - {Channel: Security, EventID: 4614, Computer: fs1.example, NotificationPackageName: scecli}
 - rule: DPAPI master key of another user recovered

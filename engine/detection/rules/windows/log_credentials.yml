@@ -321,25 +321,25 @@ detection:
   selection_first:
     AuthenticationPackageName|contains: '\'
   filter_known:
-    SecurityPackageName|contains:
-      - \system32\cloudap.dll
-      - \system32\credssp.dll
-      - \system32\kerberos.dll
-      - \system32\livessp.dll
-      - \system32\lsasrv.dll
-      - \system32\msv1_0.dll
-      - \system32\negoexts.dll
-      - \system32\pku2u.dll
-      - \system32\schannel.dll
-      - \system32\tspkg.dll
-      - \system32\wdigest.dll
+    SecurityPackageName|startswith:
+      - 'C:\Windows\system32\cloudap.dll'
+      - 'C:\Windows\system32\credssp.dll'
+      - 'C:\Windows\system32\kerberos.dll'
+      - 'C:\Windows\system32\livessp.dll'
+      - 'C:\Windows\system32\lsasrv.dll'
+      - 'C:\Windows\system32\msv1_0.dll'
+      - 'C:\Windows\system32\negoexts.dll'
+      - 'C:\Windows\system32\pku2u.dll'
+      - 'C:\Windows\system32\schannel.dll'
+      - 'C:\Windows\system32\tspkg.dll'
+      - 'C:\Windows\system32\wdigest.dll'
   filter_known_first:
-    AuthenticationPackageName|contains:
-      - \system32\cloudap.dll
-      - \system32\kerberos.dll
-      - \system32\msv1_0.dll
-      - \system32\negoexts.dll
-      - \system32\schannel.dll
+    AuthenticationPackageName|startswith:
+      - 'C:\Windows\system32\cloudap.dll'
+      - 'C:\Windows\system32\kerberos.dll'
+      - 'C:\Windows\system32\msv1_0.dll'
+      - 'C:\Windows\system32\negoexts.dll'
+      - 'C:\Windows\system32\schannel.dll'
   condition: selection and 1 of selection_* and not 1 of filter_*
 falsepositives:
   - Smart card and one-time password products
@@ -362,13 +362,7 @@ detection:
   selection:
     EventID: 4614
   filter_known:
-    NotificationPackageName|contains:
-      - scecli
-      - rassfm
-      - kdcpw
-      - fpnwclnt
-      - kdcsvc
-      - AzureADPasswordProtection
+    NotificationPackageName: [scecli, rassfm, kdcpw, fpnwclnt, kdcsvc, 'AzureADPasswordProtection*']
   condition: selection and not filter_known
 falsepositives:
   - Password policy products

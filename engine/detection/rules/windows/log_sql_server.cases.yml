@@ -90,6 +90,9 @@
   fires:
     - {Channel: Application, Provider_Name: MSSQLSERVER, EventID: 33205, Computer: sql1.example,
        Data: "action_id:DR  \nclass_type:DB\nstatement:DROP DATABASE [shop]\n"}
+    - {Channel: Application, Provider_Name: MSSQLSERVER, EventID: 33205, Computer: sql1.example,
+       Data: "action_id:DR  \nclass_type:DB\nstatement:DROP DATABASE [shop]\n -- DROP DATABASE
+         AUDIT x"}
   quiet:
     - {Channel: Application, Provider_Name: MSSQLSERVER, EventID: 33205, Computer: sql1.example,
        Data: "action_id:DR  \nclass_type:U \nstatement:DROP TABLE [x]\n"}

@@ -355,7 +355,7 @@ detection:
     EventID: 33205
     Data|re: '(?i)statement:\s*DROP\s+DATABASE\s'
   filter_audit:
-    Data|re: '(?i)DROP\s+DATABASE\s+AUDIT\s'
+    Data|re: '(?i)statement:\s*DROP\s+DATABASE\s+AUDIT\s+SPECIFICATION\s'
   condition: selection and not filter_audit
 falsepositives:
   - Administrators

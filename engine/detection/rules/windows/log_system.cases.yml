@@ -15,6 +15,9 @@
     - {Channel: Microsoft-Windows-WMI-Activity/Operational, EventID: 5861, Computer: fs1.example,
        Namespace: //./root/subscription, ESS: Evil, CONSUMER: 'CommandLineEventConsumer="x"',
        PossibleCause: Binding EventFilter}
+    - {Channel: Microsoft-Windows-WMI-Activity/Operational, EventID: 5861, Computer: fs1.example,
+       Namespace: //./root/subscription, ESS: Evil, CONSUMER: 'CommandLineEventConsumer="x"',
+       PossibleCause: 'Binding EventFilter BVTFilter'}
   quiet:
     - {Channel: Microsoft-Windows-WMI-Activity/Operational, EventID: 5861, Computer: fs1.example,
        Namespace: //./root/subscription, ESS: SCM Event Log Filter,

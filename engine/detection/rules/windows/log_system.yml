@@ -63,14 +63,8 @@ logsource:
 detection:
   selection:
     EventID: 5861
-  filter_windows:
-    PossibleCause|contains:
-      - SCM Event Log Filter
-      - BVTFilter
-      - TSLogonEvents
-      - RAevent
   filter_consumer:
-    CONSUMER|contains: SCM Event Log Consumer
+    CONSUMER|startswith: 'NTEventLogEventConsumer='
   condition: selection and not 1 of filter_*
 falsepositives:
   - Management software

@@ -21,6 +21,8 @@
   fires:
     - {Channel: Security, EventID: 4698, Computer: fs1.example, SubjectUserName: kim,
        TaskName: \nightly, TaskContent: '<Command>powershell.exe</Command>'}
+    - {Channel: Security, EventID: 4698, Computer: fs1.example, SubjectUserName: kim,
+       TaskName: '\Microsoft\Update', TaskContent: '<Command>powershell.exe</Command>'}
   quiet:
     - {Channel: Security, EventID: 4698, Computer: fs1.example, SubjectUserName: kim,
        TaskName: \nightly, TaskContent: '<Command>C:\tools\a.exe</Command>'}

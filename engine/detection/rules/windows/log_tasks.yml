@@ -110,7 +110,11 @@ detection:
   filter_machine:
     SubjectUserName|endswith: '$'
   filter_windows:
-    TaskName|startswith: \Microsoft\
+    TaskName|startswith: '\Microsoft\'
+    SubjectUserSid:
+      - S-1-5-18
+      - S-1-5-19
+      - S-1-5-20
   condition: selection and not 1 of filter_*
 falsepositives:
   - Administration scripts

@@ -26,6 +26,10 @@
        Image: 'C:\Users\ann\a.exe',
        TargetObject: 'HKU\S-1-5-21-1-2-3-1001\Software\Microsoft\Windows\CurrentVersion\Run\a',
        Details: 'C:\Users\Public\a.exe'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'C:\Users\ann\a.exe',
+       TargetObject: 'HKU\S-1-5-21-1-2-3-1001\Software\Microsoft\Windows\CurrentVersion\Run\a',
+       Details: 'C:\Users\Public\onedrive.exe'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
        Image: 'C:\Program Files\App\setup.exe',
@@ -66,6 +70,10 @@
        Image: 'C:\Users\Public\svchost.exe',
        TargetObject: 'HKLM\SOFTWARE\Microsoft\Windows NT\CurrentVersion\Winlogon\Shell',
        Details: 'explorer.exe, C:\a.exe'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'C:\Windows\System32\reg.exe',
+       TargetObject: 'HKLM\SOFTWARE\Microsoft\Windows NT\CurrentVersion\Winlogon\Shell',
+       Details: 'SystemPropertiesPerformance.exe,C:\Users\Public\a.exe'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
        Image: 'C:\Windows\System32\reg.exe',
@@ -78,6 +86,11 @@
        TargetObject: 'HKLM\SOFTWARE\Microsoft\Windows NT\CurrentVersion\Image File Execution
          Options\sethc.exe\Debugger',
        Details: 'C:\Windows\System32\cmd.exe'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'C:\Windows\System32\reg.exe',
+       TargetObject: 'HKLM\SOFTWARE\Microsoft\Windows NT\CurrentVersion\Image File Execution
+         Options\sethc.exe\Debugger',
+       Details: 'C:\Windows\System32\cmd.exe taskmgr'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
        Image: 'C:\Tools\procexp64.exe',
@@ -282,6 +295,9 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 19, Computer: ws1.example,
        Operation: Created, EventNamespace: '"root\\cimv2"', Name: '"a"',
        Query: '"SELECT * FROM __InstanceModificationEvent WITHIN 60"'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 20, Computer: ws1.example,
+       Operation: Created, Name: 'SCM Event Log Updater', Type: 'Command Line',
+       Destination: '"C:\\a.exe"'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 19, Computer: ws1.example,
        Operation: Created, Name: '"SCM Event Log Filter"',
@@ -359,6 +375,11 @@
        TargetObject: 'HKLM\SOFTWARE\Microsoft\Cryptography\OID\EncodingType
          0\CryptSIPDllPutSignedDataMsg\{E59B6E68-3312-4738-961F-DB9405B2DDCB}\Dll',
        Details: 'C:\a.dll'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'C:\Windows\system32\regsvr32.exe',
+       TargetObject: 'HKLM\SOFTWARE\Microsoft\Cryptography\OID\EncodingType
+         0\CryptSIPDllPutSignedDataMsg\{E59B6E68-3312-4738-961F-DB9405B2DDCB}\Dll',
+       Details: 'C:\Users\Public\PowerShell.dll'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
        Image: 'C:\Windows\system32\msiexec.exe',
@@ -419,6 +440,10 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
        Image: 'C:\Users\Public\svchost.exe',
        TargetObject: 'HKU\S-1-5-21-1-2-3-500\Environment\COR_PROFILER_PATH', Details: 'C:\a.dll'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'C:\Windows\system32\reg.exe',
+       TargetObject: 'HKU\S-1-5-21-1-2-3-500\Environment\COR_PROFILER_PATH',
+       Details: 'C:\Users\Public\Program Files\a.dll'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
        Image: 'C:\Windows\system32\msiexec.exe',

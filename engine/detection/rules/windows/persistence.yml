@@ -78,9 +78,10 @@ detection:
       \\downloads\\|\\appdata\\(roaming|local)\\[^\\]+\.exe|\\perflogs\\
   filter_known:
     Details|re|i: >-
-      (?x)
-      \\(onedrive|teams|msiexec|microsoft\\edge)|/c\s+(del|rmdir|rd)\s|inetcpl\.cpl|
-      iernonce\.dll|advpack\.dll,delnoderundll32
+      (?x) ^"?(c:\\windows\\system32\\)?(cmd(\.exe)?"?(\s+/q)?\s+/c\s+(del|rmdir|rd)\s[^&|]*$|
+      rundll32(\.exe)?"?\s+"?(c:\\windows\\system32\\)?
+      (inetcpl\.cpl|iernonce\.dll|advpack\.dll,delnoderundll32))|
+      ^"?c:\\users\\[^\\]+\\appdata\\local\\microsoft\\(onedrive\\onedrive|teams\\update)\.exe
   condition: selection and selection_what and not filter_known
 falsepositives:
   - Small programs that users install themselves
@@ -208,9 +209,8 @@ detection:
       gpextensions\\.*dllname|mpnotify|appsetup)$|\\winlogon\\notify\\
   filter_usual:
     Details|re|i: >-
-      (?x)
-      ^"?(explorer\.exe|(c:\\windows\\system32\\|%systemroot%\\system32\\)?userinit\.exe,?|
-      systempropertiesperformance\.exe.*|\(empty\))"?$
+      (?x) ^"?(explorer\.exe|(c:\\windows\\system32\\|%systemroot%\\system32\\)?userinit\.exe,?|
+      systempropertiesperformance\.exe(\ /pagefile)?|\(empty\))"?$
   trusted_setup:
     Image|endswith:
       - ':\Windows\WinSxS\\*\TiWorker.exe'
@@ -261,10 +261,12 @@ detection:
       - '\powershell.exe'
       - '\cmd.exe'
   filter_known:
-    Details|re|i: >-
-      (?x)
-      (procexp(64)?|vsjitdebugger|systray|ntsd|drwtsn32|windbg|werfault|taskmgr)(\.exe)?|
-      ^\(empty\)$
+    - Details|re|i: >-
+        (?x) ^(\(empty\)|"?(c:\\windows\\system32\\|c:\\program\ files(\ \(x86\))?\\[^".]+\\)?
+        (procexp(64)?|vsjitdebugger|systray|ntsd|drwtsn32|windbg|werfault|taskmgr)(\.exe)?"?
+        (\s+(-[pegj]|%+ld))*)$
+    - TargetObject|endswith: '\taskmgr.exe\Debugger'
+      Details|re|i: '^("[^"]+|[^ "]+)\\procexp(64)?\.exe"?$'
   condition: 1 of option_* and not filter_known
 falsepositives:
   - Developers
@@ -890,17 +892,14 @@ detection:
       - 21
   filter_windows:
     Name|contains:
-      - SCM Event Log
+      - 'SCM Event Log'
       - BVTFilter
       - TSLogon
       - RAevent
       - RmAssist
+    EventID: 19
   filter_bound:
-    Consumer|contains:
-      - SCM Event Log Consumer
-      - NTEventLogEventConsumer
-      - BVTConsumer
-      - TSLogon
+    Consumer|re|i: '^[ "]*([\\.a-z]+:)?NTEventLogEventConsumer\.'
   condition: 1 of option_* and not 1 of filter_*
 falsepositives:
   - Installation of management software
@@ -1111,11 +1110,9 @@ detection:
       - ':\$WINDOWS.~BT\Sources\SetupHost.exe'
       - ':\Windows\System32\svchost.exe'
   filter_own:
-    Details|contains:
-      - 'C:\Windows\System32\'
-      - WINTRUST.DLL
-      - mso.dll
-      - PowerShell
+    Details|re|i: >-
+      (?x) ^(wintrust|mso|c:\\windows\\sys(tem32|wow64)\\(windowspowershell\\v1\.0\\)?[a-z0-9]+|
+      c:\\program\ files(\ \(x86\))?\\[^.]+\\(mso|pwrshsip))\.dll$
   remote_registry:
     Image|endswith: '\svchost.exe'
     User|contains: ['\LOCAL SERVICE', '\LOKALER DIENST', '\SERVICE LOCAL', '\SERVICIO LOCAL']
@@ -1331,8 +1328,12 @@ detection:
       - '\CORECLR_PROFILER_PATH'
       - '\COMPlus_ETWEnabled'
       - '\COR_ENABLE_PROFILING'
-  filter_known:
-    Details|contains: '\Program Files'
+  benign_known:
+    Details|startswith:
+      - 'C:\Program Files\'
+      - 'C:\Program Files (x86)\'
+      - '"C:\Program Files\'
+      - '"C:\Program Files (x86)\'
   trusted_setup:
     Image|endswith:
       - ':\Windows\System32\msiexec.exe'
@@ -1342,7 +1343,10 @@ detection:
   remote_registry:
     Image|endswith: '\svchost.exe'
     User|contains: ['\LOCAL SERVICE', '\LOKALER DIENST', '\SERVICE LOCAL', '\SERVICIO LOCAL']
-  condition: selection and not 1 of filter_* and (remote_registry or not 1 of trusted_*)
+  traversal:
+    Details|contains: '..'
+  condition: >-
+    selection and (remote_registry or not 1 of trusted_*) and (traversal or not benign_known)
 falsepositives:
   - Application performance monitoring
 level: medium

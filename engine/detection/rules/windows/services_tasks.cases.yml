@@ -57,6 +57,10 @@
        Image: 'C:\Windows\system32\services.exe',
        TargetObject: 'HKLM\System\CurrentControlSet\Services\a\ImagePath',
        Details: '%COMSPEC% /Q /c echo whoami'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'C:\Windows\system32\services.exe',
+       TargetObject: 'HKLM\System\CurrentControlSet\Services\a\ImagePath',
+       Details: '%COMSPEC% /Q /c echo whoami MpKsl'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
        Image: 'C:\Windows\system32\services.exe',
@@ -159,6 +163,11 @@
        TargetObject: 'HKLM\SOFTWARE\Microsoft\Windows
          NT\CurrentVersion\Schedule\TaskCache\Tree\a\SD',
        Details: Binary Data}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'C:\Windows\System32\reg.exe',
+       TargetObject: 'HKLM\SOFTWARE\Microsoft\Windows
+         NT\CurrentVersion\Schedule\TaskCache\Tree\Microsoft\Windows\UpdateOrchestrator\a\Id',
+       Details: 'Binary Data'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
        Image: 'C:\Windows\system32\svchost.exe',

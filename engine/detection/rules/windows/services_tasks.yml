@@ -183,13 +183,9 @@ detection:
     TargetObject|re|i: '\\services\\[^\\]+\\failurecommand$'
     Details|re|i: '\.(exe|bat|ps1|cmd)'
   filter_known:
-    Details|contains:
-      - '\Microsoft\Windows Defender\'
-      - MpKsl
-      - '\Temp\is-'
-      - '\Temp\nsi'
-      - '\Temp\cpuz'
-      - SysInternals
+    Details|re|i: >-
+      (?x) ^("|\\\?\?\\)?c:\\programdata\\microsoft\\windows\ defender(\\[^.\\/][^\\/]*)+$|
+      ^\\\?\?\\[^&|]*(\\temp\\(is-|nsi|cpuz)|mpksl|sysinternals)[^&|]*\.sys$
   condition: 1 of option_* and not filter_known
 falsepositives:
   - Tools that install a temporary driver
@@ -512,6 +508,7 @@ detection:
       - '\wmiprvse.exe'
   filter_windows:
     TargetObject|contains: '\Tree\Microsoft\Windows\UpdateOrchestrator\'
+    Image: 'C:\Windows\System32\svchost.exe'
   condition: 1 of option_* and not filter_windows
 falsepositives:
   - Repair of a broken task

@@ -16,6 +16,10 @@
        Image: 'C:\Users\Public\svchost.exe',
        TargetObject: 'HKLM\System\CurrentControlSet\Services\W32Time\TimeProviders\a\DllName',
        Details: 'C:\Users\Public\a.dll'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'C:\Windows\System32\reg.exe',
+       TargetObject: 'HKLM\System\CurrentControlSet\Services\W32Time\TimeProviders\a\DllName',
+       Details: 'C:\Users\Public\System32\w32time.dll'}
   quiet:
     - {Channel: 'Microsoft-Windows-Sysmon/Operational', EventID: 13, Computer: ws1.example,
        Image: 'C:\Windows\System32\w32tm.exe',
@@ -44,6 +48,10 @@
        Image: 'C:\Users\Public\svchost.exe',
        TargetObject: 'HKLM\SOFTWARE\Microsoft\Active Setup\Installed Components\{1}\StubPath',
        Details: 'C:\Users\Public\a.exe'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'C:\Windows\System32\reg.exe',
+       TargetObject: 'HKLM\SOFTWARE\Microsoft\Active Setup\Installed Components\{1}\StubPath',
+       Details: 'C:\Users\Public\a.exe msiexec'}
   quiet:
     - {Channel: 'Microsoft-Windows-Sysmon/Operational', EventID: 13, Computer: ws1.example,
        Image: 'C:\Windows\System32\reg.exe',
@@ -177,6 +185,10 @@
        Image: 'C:\Windows\System32\reg.exe',
        TargetObject: 'HKLM\System\CurrentControlSet\Services\TermService\Parameters\ServiceDll',
        Details: 'C:\Users\Public\a.dll'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'C:\Windows\System32\reg.exe',
+       TargetObject: 'HKLM\System\CurrentControlSet\Services\TermService\Parameters\ServiceDll',
+       Details: 'C:\Users\Public\System32\termsrv.dll'}
   quiet:
     - {Channel: 'Microsoft-Windows-Sysmon/Operational', EventID: 13, Computer: ws1.example,
        Image: 'C:\Windows\System32\reg.exe',
@@ -232,6 +244,11 @@
        Image: 'C:\Users\Public\svchost.exe',
        TargetObject: 'HKLM\SOFTWARE\Microsoft\Windows NT\CurrentVersion\Image File Execution
          Options\sethc.exe\Debugger', Details: cmd.exe}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'C:\Windows\System32\reg.exe',
+       TargetObject: 'HKLM\SOFTWARE\Microsoft\Windows NT\CurrentVersion\Image File Execution
+         Options\sethc.exe\Debugger',
+       Details: 'C:\Users\Public\Program Files\a.exe'}
   quiet:
     - {Channel: 'Microsoft-Windows-Sysmon/Operational', EventID: 13, Computer: ws1.example,
        Image: 'C:\Windows\System32\reg.exe',
@@ -259,6 +276,10 @@
        Image: 'C:\Users\Public\svchost.exe',
        TargetObject: 'HKCR\txtfile\shell\open\command\(Default)',
        Details: 'C:\Users\Public\a.exe %1'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'C:\Windows\System32\reg.exe',
+       TargetObject: 'HKCR\txtfile\shell\open\command\(Default)',
+       Details: 'C:\Users\Public\a.exe %1 regedit.exe'}
   quiet:
     - {Channel: 'Microsoft-Windows-Sysmon/Operational', EventID: 13, Computer: ws1.example,
        Image: 'C:\Windows\System32\reg.exe',
@@ -286,6 +307,11 @@
        Image: 'C:\Users\Public\svchost.exe',
        TargetObject: 'HKU\S-1-5-21-1-2-3-1104\Software\Microsoft\Windows\CurrentVersion\Control
          Panel\Cpls\a', Details: 'C:\Users\Public\a.dll'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'C:\Windows\System32\reg.exe',
+       TargetObject: 'HKU\S-1-5-21-1-2-3-1104\Software\Microsoft\Windows\CurrentVersion\Control
+         Panel\Cpls\a',
+       Details: 'C:\Users\Public\System32\a.cpl'}
   quiet:
     - {Channel: 'Microsoft-Windows-Sysmon/Operational', EventID: 13, Computer: ws1.example,
        Image: 'C:\Windows\System32\reg.exe',

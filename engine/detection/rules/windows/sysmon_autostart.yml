@@ -17,9 +17,13 @@ detection:
     TargetObject|contains: '\W32Time\TimeProviders\'
     TargetObject|endswith: '\DllName'
   filter_windows:
-    Details|endswith:
-      - '\System32\w32time.dll'
-      - '\System32\vmictimeprovider.dll'
+    Details:
+      - 'C:\Windows\System32\w32time.dll'
+      - '%SystemRoot%\System32\w32time.dll'
+      - '%%SystemRoot%%\System32\w32time.dll'
+      - 'C:\Windows\System32\vmictimeprovider.dll'
+      - '%SystemRoot%\System32\vmictimeprovider.dll'
+      - '%%SystemRoot%%\System32\vmictimeprovider.dll'
   trusted_setup:
     Image|endswith:
       - ':\Windows\System32\services.exe'
@@ -60,10 +64,15 @@ detection:
     TargetObject|contains: '\Active Setup\Installed Components\'
     TargetObject|endswith: '\StubPath'
   filter_installed:
-    Details|contains:
-      - '\Program Files'
-      - msiexec
-      - '(Empty)'
+    - Details|startswith:
+        - 'C:\Program Files\'
+        - 'C:\Program Files (x86)\'
+        - '"C:\Program Files\'
+        - '"C:\Program Files (x86)\'
+    - Details: '(Empty)'
+    - Details|startswith:
+        - 'msiexec /f'
+        - 'msiexec.exe /f'
   trusted_setup:
     Image|endswith:
       - ':\Windows\System32\svchost.exe'
@@ -318,7 +327,10 @@ detection:
   selection:
     TargetObject|endswith: '\Services\TermService\Parameters\ServiceDll'
   filter_windows:
-    Details|endswith: '\System32\termsrv.dll'
+    Details:
+      - 'C:\Windows\System32\termsrv.dll'
+      - '%SystemRoot%\System32\termsrv.dll'
+      - '%%SystemRoot%%\System32\termsrv.dll'
   condition: selection and not filter_windows
 falsepositives:
   - RDP Wrapper installed by a user
@@ -396,8 +408,12 @@ detection:
   selection_technology:
     TargetObject|contains: '\Accessibility\ATs\'
     TargetObject|endswith: '\StartExe'
-  filter_installed:
-    Details|contains: '\Program Files'
+  benign_installed:
+    Details|startswith:
+      - 'C:\Program Files\'
+      - 'C:\Program Files (x86)\'
+      - '"C:\Program Files\'
+      - '"C:\Program Files (x86)\'
   trusted_setup:
     Image|endswith:
       - ':\Windows\System32\services.exe'
@@ -415,7 +431,11 @@ detection:
       - 'C:\Program Files (x86)\'
   script_host:
     Image|re|i: '\\(pwsh|pythonw?|node|javaw?|winword|excel|powerpnt|sqlservr)\.exe$'
-  condition: 1 of selection* and not 1 of filter_* and (script_host or not 1 of trusted_*)
+  traversal:
+    Details|contains: '..'
+  condition: >-
+    1 of selection* and (script_host or not 1 of trusted_*) and (traversal or not
+    benign_installed)
 falsepositives:
   - Screen reader setup
 level: high
@@ -445,10 +465,15 @@ detection:
       - '\inifile\shell\open\command\(Default)'
       - '\regfile\shell\open\command\(Default)'
   filter_usual:
-    Details|contains:
-      - '\Program Files'
-      - '\notepad.exe'
-      - regedit.exe
+    Details|startswith:
+      - 'C:\Program Files\'
+      - 'C:\Program Files (x86)\'
+      - '"C:\Program Files\'
+      - '"C:\Program Files (x86)\'
+      - 'C:\Windows\System32\notepad.exe '
+      - '%SystemRoot%\System32\notepad.exe '
+      - '%%SystemRoot%%\System32\notepad.exe '
+      - 'regedit.exe '
   filter_default:
     Details|startswith:
       - '"%1"'
@@ -497,12 +522,9 @@ detection:
   selection:
     TargetObject|contains: '\Control Panel\Cpls\'
   filter_installed:
-    Details|contains:
-      - '\Program Files'
-      - '%ProgramFiles'
-      - '\PROGRA~'
-      - '\System32\'
-      - '\SysWOW64\'
+    Details|re|i: >-
+      (?x) ^"?((c:\\program\ files(\ \(x86\))?|c:\\progra~[12]|%+programfiles(\(x86\))?%+)
+      (\\[^.\\/][^\\/]*)+|(c:\\windows|%+systemroot%+)\\sys(tem32|wow64)\\[^\\/]+)$
   trusted_setup:
     Image|endswith:
       - ':\Windows\System32\svchost.exe'

@@ -113,6 +113,10 @@
        Image: 'C:\Users\Public\svchost.exe',
        TargetObject: 'HKLM\System\CurrentControlSet\Control\Session Manager\BootExecute',
        Details: 'Binary Data'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'C:\Windows\System32\reg.exe',
+       TargetObject: 'HKLM\System\CurrentControlSet\Control\Session Manager\BootExecute',
+       Details: 'C:\Users\Public\Program Files\a.exe'}
   quiet:
     - {Channel: 'Microsoft-Windows-Sysmon/Operational', EventID: 13, Computer: ws1.example,
        Image: 'C:\Windows\System32\reg.exe',

@@ -235,8 +235,12 @@ detection:
     Details:
       - '(Empty)'
       - rdpclip
-  filter_installed:
-    Details|contains: '\Program Files'
+  benign_installed:
+    Details|startswith:
+      - 'C:\Program Files\'
+      - 'C:\Program Files (x86)\'
+      - '"C:\Program Files\'
+      - '"C:\Program Files (x86)\'
   trusted_policy:
     Image|endswith:
       - ':\Windows\System32\svchost.exe'
@@ -256,7 +260,11 @@ detection:
   remote_registry:
     Image|endswith: '\svchost.exe'
     User|contains: ['\LOCAL SERVICE', '\LOKALER DIENST', '\SERVICE LOCAL', '\SERVICIO LOCAL']
-  condition: selection and not 1 of filter_* and (remote_registry or not 1 of trusted_*)
+  traversal:
+    Details|contains: '..'
+  condition: >-
+    selection and not 1 of filter_* and (remote_registry or not 1 of trusted_*) and (traversal or
+    not benign_installed)
 falsepositives:
   - Software setup
 level: medium

@@ -94,6 +94,11 @@
        TargetObject:
          'HKLM\SOFTWARE\Microsoft\Windows\CurrentVersion\Policies\System\LegalNoticeText',
        Details: 'Your files are encrypted'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'C:\Windows\System32\reg.exe',
+       TargetObject:
+         'HKLM\SOFTWARE\Microsoft\Windows\CurrentVersion\Policies\System\LegalNoticeText',
+       Details: 'Your files are encrypted. Pay bitcoin to our authorized agent.'}
   quiet:
     - {Channel: 'Microsoft-Windows-Sysmon/Operational', EventID: 13, Computer: ws1.example,
        Image: 'C:\Windows\System32\reg.exe',

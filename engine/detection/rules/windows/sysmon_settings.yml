@@ -203,9 +203,13 @@ detection:
       - '.onion'
       - 'files are encrypted'
       - 'files have been encrypted'
-  filter_warning:
+  benign_warning:
     Details|contains: authorized
-  condition: selection and not filter_warning
+  payment:
+    Details|contains:
+      - bitcoin
+      - '.onion'
+  condition: selection and (payment or not benign_warning)
 falsepositives:
   - Security awareness notices
 level: medium
