@@ -46,6 +46,10 @@
        Image: 'C:\Users\Public\svchost.exe',
        TargetObject: 'HKLM\SAM\SAM\Domains\Account\Users\Names\bob$\(Default)',
        Details: 'Binary Data'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'E:\Windows\System32\msiexec.exe',
+       TargetObject: 'HKLM\SAM\SAM\Domains\Account\Users\Names\bob$\(Default)',
+       Details: 'Binary Data'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
        Image: 'C:\Windows\system32\lsass.exe',

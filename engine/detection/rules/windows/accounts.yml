@@ -82,10 +82,10 @@ detection:
     TargetObject|contains: '\Winlogon\SpecialAccounts\UserList\'
     Details: 'DWORD (0x00000000)'
   trusted_setup:
-    Image|endswith:
-      - ':\Windows\System32\msiexec.exe'
-      - ':\Windows\SysWOW64\msiexec.exe'
-      - ':\Windows\System32\svchost.exe'
+    Image:
+      - 'C:\Windows\System32\msiexec.exe'
+      - 'C:\Windows\SysWOW64\msiexec.exe'
+      - 'C:\Windows\System32\svchost.exe'
   trusted_folder:
     Image|startswith:
       - 'C:\Program Files\'

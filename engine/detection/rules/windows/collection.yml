@@ -317,7 +317,9 @@ detection:
       - Invoke-SelfSearch
       - Microsoft.Office.Interop.Outlook
   filter_backup:
-    ParentImage|contains: '\Program Files'
+    ParentImage|startswith:
+      - 'C:\Program Files\'
+      - 'C:\Program Files (x86)\'
   condition: 1 of option_* and not filter_backup
 falsepositives:
   - Backup scripts

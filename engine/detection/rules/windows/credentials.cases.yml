@@ -21,6 +21,9 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\dtrace.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: 'dtrace.exe  -w "syscall:::return {lkd(0); exit(0);}"'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Tools\procdump64.exe', ParentImage: 'C:\Users\Public\sqlservr.exe',
+       CommandLine: 'procdump64 -ma app.exe'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Program Files\Microsoft SQL Server\150\Shared\SqlDumper.exe',
@@ -55,6 +58,13 @@
        SourceImage:
          'C:\Packages\Plugins\Microsoft.Compute.CustomScriptExtension\1.10\Downloads\a.exe',
        GrantedAccess: '0x1010'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 10, Computer: ws1.example,
+       SourceImage: 'C:\Users\Public\procexp.exe', TargetImage: 'C:\Windows\system32\lsass.exe',
+       GrantedAccess: '0x1010', CallTrace: 'C:\Windows\SYSTEM32\ntdll.dll+9d4c4'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 10, Computer: ws1.example,
+       SourceImage: 'C:\Users\Public\System32\svchost.exe',
+       TargetImage: 'C:\Windows\system32\lsass.exe', GrantedAccess: '0x1010',
+       CallTrace: 'C:\Windows\SYSTEM32\ntdll.dll+9d4c4'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 10, Computer: ws1.example,
        SourceImage: 'C:\Program Files\Backup\agent.exe',
@@ -76,6 +86,10 @@
        TargetImage: 'C:\Windows\system32\lsass.exe',
        SourceImage: 'C:\WindowsAzure\GuestAgent_2.7.1\WindowsAzureGuestAgent.exe',
        GrantedAccess: '0x1410', CallTrace: 'ntdll.dll+9d4c4|dbgcore.dll+6cfb'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 10, Computer: ws1.example,
+       SourceImage: 'C:\Users\Public\thor.exe', TargetImage: 'C:\Windows\system32\lsass.exe',
+       GrantedAccess: '0x1fffff',
+       CallTrace: 'C:\Windows\SYSTEM32\ntdll.dll+9d4c4|C:\Windows\SYSTEM32\dbgcore.DLL+6cc'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 10, Computer: ws1.example,
        SourceImage: 'C:\Windows\System32\Taskmgr.exe',
@@ -91,6 +105,10 @@
        Image: 'C:\Windows\System32\WerFaultSecure.exe', ParentImage: 'C:\Users\ann\a.exe',
        CommandLine: WerFaultSecure.exe /h /pid 3472 /tid 3476 /encfile 304 /cancel 364 /type
          268310}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\WerFaultSecure.exe', ParentImage: 'C:\Users\Public\svchost.exe',
+       CommandLine: 'WerFaultSecure.exe /h /pid 3472 /tid 3476 /encfile 304 /cancel 364 /type
+         268310'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\WerFaultSecure.exe',
@@ -100,6 +118,10 @@
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 10, Computer: ws1.example,
        SourceImage: 'C:\Windows\System32\WerFaultSecure.exe',
+       TargetImage: 'C:\ProgramData\Microsoft\Windows Defender\Platform\4.18.1-0\MsMpEng.exe',
+       GrantedAccess: '0x1fffff'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 10, Computer: ws1.example,
+       SourceImage: 'C:\Users\Public\svchost.exe',
        TargetImage: 'C:\ProgramData\Microsoft\Windows Defender\Platform\4.18.1-0\MsMpEng.exe',
        GrantedAccess: '0x1fffff'}
   quiet:
@@ -126,6 +148,9 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
        Image: 'C:\Windows\System32\ntdsutil.exe',
        TargetFilename: 'C:\Temp\Active Directory\ntds.dit'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
+       Image: 'C:\Windows\System32\reg.exe',
+       TargetFilename: 'C:\Users\Public\System32\config\sam.hiv'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
        Image: 'C:\Windows\System32\lsass.exe', TargetFilename: 'C:\Windows\NTDS\ntds.dit'}
@@ -158,6 +183,9 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\vssadmin.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: 'vssadmin create shadow /for=C:'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\vssadmin.exe', ParentImage: 'C:\Program Files 2\a.exe',
+       CommandLine: 'vssadmin create shadow /for=C:'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\vssadmin.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -166,6 +194,9 @@
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\cmd.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
+       CommandLine: 'cmd /c mklink /d C:\s \\?\GLOBALROOT\Device\HarddiskVolumeShadowCopy1\'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\cmd.exe', ParentImage: 'C:\Program Files 2\a.exe',
        CommandLine: 'cmd /c mklink /d C:\s \\?\GLOBALROOT\Device\HarddiskVolumeShadowCopy1\'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
@@ -179,6 +210,9 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\r.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: 'r.exe kerberoast /outfile:h.txt'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Users\Public\code.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
+       CommandLine: 'a.exe "privilege::debug" "sekurlsa::logonpasswords" exit'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\klist.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -232,6 +266,10 @@
        Image: 'C:\Windows\System32\cmd.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: 'cmd /c copy "C:\Users\ann\AppData\Local\Google\Chrome\User Data\Default\Login
          Data" C:\Temp\a # usmt'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Users\Public\chrome.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
+       CommandLine: 'cmd /c copy "C:\Users\ann\AppData\Local\Google\Chrome\User Data\Default\Login
+         Data" C:\Temp\a'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Program Files\Google\Chrome\Application\chrome.exe',
@@ -242,6 +280,8 @@
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
        Image: 'C:\Windows\system32\cmd.exe', TargetFilename: 'C:\Temp\Login Data'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
+       Image: 'C:\Windows\System32\cmd.exe', TargetFilename: 'C:\Users\Public\Profiles\Login Data'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
        Image: 'C:\Program Files\Google\Chrome\Application\chrome.exe',
@@ -338,6 +378,10 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Tools\sqlcmd.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: 'sqlcmd -S . -Q "SELECT * FROM [VeeamBackup].[dbo].[Credentials]"'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\inetsrv\appcmd.exe',
+       ParentImage: 'C:\Users\Public\inetsrv\a.exe',
+       CommandLine: 'appcmd.exe list apppool /text:processmodel.password'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\inetsrv\appcmd.exe',
@@ -374,6 +418,8 @@
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 9, Computer: ws1.example,
        Image: 'C:\Users\ann\a.exe', Device: '\Device\HarddiskVolume2'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 9, Computer: ws1.example,
+       Image: 'C:\Users\Public\Windows Defender\a.exe', Device: '\Device\HarddiskVolume2'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 9, Computer: ws1.example,
        Image: 'C:\Windows\System32\svchost.exe', Device: '\Device\HarddiskVolume2'}

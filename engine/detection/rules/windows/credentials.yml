@@ -93,11 +93,16 @@ detection:
     - Image|endswith: '\dtrace.exe'
       CommandLine|contains: 'lkd('
   filter_crash:
-    ParentImage|endswith:
-      - '\sqlservr.exe'
-      - '\werfault.exe'
-      - '\svchost.exe'
-      - '\vstest.console.exe'
+    - ParentImage:
+        - 'C:\Windows\System32\WerFault.exe'
+        - 'C:\Windows\SysWOW64\WerFault.exe'
+        - 'C:\Windows\System32\svchost.exe'
+    - ParentImage|startswith:
+        - 'C:\Program Files\'
+        - 'C:\Program Files (x86)\'
+      ParentImage|endswith:
+        - '\sqlservr.exe'
+        - '\vstest.console.exe'
   condition: selection and not filter_crash
 falsepositives:
   - Developers and support staff
@@ -186,24 +191,24 @@ detection:
       - 'C:\ProgramData\Microsoft\Windows Defender\'
       - 'C:\Windows\CCM\'
   filter_system:
-    SourceImage|contains:
-      - '\System32\'
-      - '\SysWOW64\'
-      - '\Sysmon'
-      - '\WinSxS\'
-      - '\Microsoft.NET\Framework'
-    SourceImage|re|i: >-
-      (?x)
-      \\(lsass|wininit|csrss|svchost|services|lsm|smss|wmiprvse|mrt|sysmon(64)?|taskmgr|
-      msiexec|perfmon|tiworker|lsaiso|winlogon|werfault|searchindexer|dllhost|vmtoolsd|
-      msmpeng|ngen|mscorsvw|autorun(sc)?|taskhostw|sppsvc|wermgr|explorer|audiodg|
-      compattelrunner|tracerpt|mmc)\.exe$
+    - SourceImage|re|i: >-
+        (?x) ^c:\\windows\\(sys(tem32|wow64)(\\wbem)?|
+        (winsxs|microsoft\.net\\framework(64)?)\\[^\\]+)
+        \\(lsass|wininit|csrss|svchost|services|lsm|smss|wmiprvse|mrt|sysmon(64)?|taskmgr|
+        msiexec|perfmon|tiworker|lsaiso|winlogon|werfault|searchindexer|dllhost|vmtoolsd|
+        msmpeng|ngen|mscorsvw|autorun(sc)?|taskhostw|sppsvc|wermgr|explorer|audiodg|
+        compattelrunner|tracerpt|mmc)\.exe$
+    - SourceImage:
+        - 'C:\Windows\Sysmon.exe'
+        - 'C:\Windows\Sysmon64.exe'
+        - 'C:\Windows\Sysmon64a.exe'
   filter_setup:
     SourceImage|contains:
       - '\AppData\Local\Temp\is-'
       - '\GoogleUpdate'
       - '\procexp'
       - '\Procmon'
+    GrantedAccess: '0x1410'
   filter_cloud:
     GrantedAccess:
       - '0x10'
@@ -260,14 +265,19 @@ detection:
       - '0x101000'
       - '0x400'
   filter_known:
-    SourceImage|contains:
-      - '\Windows Defender\'
-      - '\Sysmon'
-      - '\Program Files'
-      - '\Windows\CCM\'
-      - '\thor'
-      - '\WerFault.exe'
-      - '\wmiprvse.exe'
+    - SourceImage|startswith:
+        - 'C:\Program Files\'
+        - 'C:\Program Files (x86)\'
+        - 'C:\ProgramData\Microsoft\Windows Defender\'
+    - SourceImage:
+        - 'C:\Windows\Sysmon.exe'
+        - 'C:\Windows\Sysmon64.exe'
+        - 'C:\Windows\Sysmon64a.exe'
+        - 'C:\Windows\System32\WerFault.exe'
+        - 'C:\Windows\SysWOW64\WerFault.exe'
+        - 'C:\Windows\System32\wbem\WmiPrvSE.exe'
+        - 'C:\Windows\SysWOW64\wbem\WmiPrvSE.exe'
+        - 'C:\Windows\CCM\CcmExec.exe'
   filter_cloud:
     GrantedAccess:
       - '0x10'
@@ -307,13 +317,15 @@ detection:
   selection:
     Image|endswith: '\werfaultsecure.exe'
   filter_windows:
-    ParentImage|endswith:
-      - '\svchost.exe'
-      - '\werfault.exe'
-      - '\wermgr.exe'
-      - '\services.exe'
-      - '\werfaultsecure.exe'
-      - '\wininit.exe'
+    ParentImage:
+      - 'C:\Windows\System32\svchost.exe'
+      - 'C:\Windows\System32\WerFault.exe'
+      - 'C:\Windows\SysWOW64\WerFault.exe'
+      - 'C:\Windows\System32\wermgr.exe'
+      - 'C:\Windows\System32\services.exe'
+      - 'C:\Windows\System32\WerFaultSecure.exe'
+      - 'C:\Windows\SysWOW64\WerFaultSecure.exe'
+      - 'C:\Windows\System32\wininit.exe'
   filter_unknown:
     ParentImage: '-'
   condition: selection and not 1 of filter_*
@@ -366,14 +378,36 @@ detection:
       - '0x1438'
       - '0x143a'
   filter_system:
-    SourceImage|re|i: >-
-      (?x)
-      \\(svchost|csrss|services|lsass|wininit|smss|msmpeng|mssense|mpcmdrun|nissrv|wmiprvse|
-      sysmon(64)?|taskmgr|tiworker|vmtoolsd|msiexec|mpsigstub|mpdefendercoreservice|werfault|
-      winlogon|system)(\.exe)?$
+    - SourceImage:
+        - 'C:\Windows\System32\svchost.exe'
+        - 'C:\Windows\System32\csrss.exe'
+        - 'C:\Windows\System32\services.exe'
+        - 'C:\Windows\System32\lsass.exe'
+        - 'C:\Windows\System32\wininit.exe'
+        - 'C:\Windows\System32\smss.exe'
+        - 'C:\Windows\System32\wbem\WmiPrvSE.exe'
+        - 'C:\Windows\SysWOW64\wbem\WmiPrvSE.exe'
+        - 'C:\Windows\System32\taskmgr.exe'
+        - 'C:\Windows\System32\msiexec.exe'
+        - 'C:\Windows\SysWOW64\msiexec.exe'
+        - 'C:\Windows\System32\mpsigstub.exe'
+        - 'C:\Windows\System32\WerFault.exe'
+        - 'C:\Windows\SysWOW64\WerFault.exe'
+        - 'C:\Windows\System32\winlogon.exe'
+        - 'C:\Windows\Sysmon.exe'
+        - 'C:\Windows\Sysmon64.exe'
+        - 'C:\Windows\Sysmon64a.exe'
+        - System
+    - SourceImage|startswith:
+        - 'C:\ProgramData\Microsoft\Windows Defender Advanced Threat Protection\'
+        - 'C:\Program Files\Windows Defender Advanced Threat Protection\'
+      SourceImage|endswith: '\mssense.exe'
+    - SourceImage|startswith: 'C:\Windows\WinSxS\'
+      SourceImage|endswith: '\tiworker.exe'
   filter_folders:
     SourceImage|startswith:
-      - 'C:\Program Files'
+      - 'C:\Program Files\'
+      - 'C:\Program Files (x86)\'
       - 'C:\ProgramData\Microsoft\Windows Defender\'
   condition: selection and not 1 of filter_*
 falsepositives:
@@ -462,12 +496,14 @@ detection:
       \\(pwdump|fgdump|gsecdump|wceaux|cachedump|dumpsvc|lsremora|sam\.out|pwhashes)[^\\]*$|
       \.(kirbi|ccache)$|\\__output
   filter_place:
-    TargetFilename|contains:
-      - '\System32\config\'
-      - '\Windows\NTDS\'
-      - '\Windows\WinSxS\'
-      - '\$WINDOWS.~BT\'
-      - '\Windows\repair\'
+    - TargetFilename|startswith:
+        - 'C:\Windows\System32\config\'
+        - 'C:\Windows\WinSxS\'
+        - 'C:\Windows\repair\'
+        - 'C:\$WINDOWS.~BT\'
+        - 'C:\Windows\NTDS\'
+    - Image: 'C:\Windows\System32\lsass.exe'
+      TargetFilename|contains: '\NTDS\'
   condition: 1 of option_* and not filter_place
 falsepositives:
   - Backups and directory migrations
@@ -561,9 +597,10 @@ detection:
       (vssadmin.*create\s+shadow|wmic.*shadowcopy.*call\s+create|win32_shadowcopy.*create|
       diskshadow.*(/s|-s)|vshadow.*-p|shadow.*create|wbadmin.*start\s+recovery)
   filter_backup:
-    ParentImage|contains:
-      - '\Program Files'
-      - '\ccmexec.exe'
+    - ParentImage: 'C:\Windows\CCM\CcmExec.exe'
+    - ParentImage|startswith:
+        - 'C:\Program Files\'
+        - 'C:\Program Files (x86)\'
   condition: selection and not filter_backup
 falsepositives:
   - Backup scripts
@@ -593,9 +630,10 @@ detection:
       (mklink|new-item).*harddiskvolumeshadowcopy|\\\\(\?|\.|localhost|
       127\.0\.0\.1)\\(globalroot\\device\\harddiskvolumeshadowcopy|c\$\\@gmt)
   filter_backup:
-    ParentImage|contains:
-      - '\Program Files'
-      - '\ccmexec.exe'
+    - ParentImage: 'C:\Windows\CCM\CcmExec.exe'
+    - ParentImage|startswith:
+        - 'C:\Program Files\'
+        - 'C:\Program Files (x86)\'
   condition: selection and not filter_backup
 falsepositives:
   - Backup scripts
@@ -682,12 +720,14 @@ detection:
       - Get-DomainSPNTicket
       - Request-SPNTicket
   filter_reading:
+    Image|startswith:
+      - 'C:\Program Files\'
+      - 'C:\Program Files (x86)\'
     Image|endswith:
       - '\chrome.exe'
       - '\msedge.exe'
       - '\firefox.exe'
       - '\git.exe'
-      - '\code.exe'
   condition: 1 of option_* and not filter_reading
 falsepositives:
   - Authorized penetration tests
@@ -851,15 +891,14 @@ detection:
       - mailpv
       - PasswordFox
   filter_browser:
-    Image|endswith:
-      - '\chrome.exe'
-      - '\msedge.exe'
-      - '\firefox.exe'
-      - '\brave.exe'
-      - '\opera.exe'
-      - '\msedgewebview2.exe'
-      - '\OneDrive.exe'
-      - '\thunderbird.exe'
+    - Image|startswith:
+        - 'C:\Program Files\'
+        - 'C:\Program Files (x86)\'
+      Image|endswith: ['\chrome.exe', '\msedge.exe', '\firefox.exe', '\brave.exe',
+        '\msedgewebview2.exe', '\thunderbird.exe']
+    - Image|endswith:
+        - '\opera.exe'
+        - '\OneDrive.exe'
   condition: 1 of option_* and not 1 of filter_*
 falsepositives:
   - Profile migration to a new computer
@@ -892,16 +931,13 @@ detection:
       (?x)
       \\(login\ data|key4\.db|logins\.json|cookies\.sqlite|web\ data)[^\\]*$|(chrome|edge|
       firefox)[^\\]*(password|cookie)[^\\]*\.(txt|csv|json|db|zip)$
-  filter_browser:
-    TargetFilename|contains:
-      - '\User Data\'
-      - '\Mozilla\'
-      - '\Thunderbird\'
-      - '\EBWebView\'
-      - '\Opera Software\'
-      - '\Profiles\'
-      - '\AppData\Roaming\'
-  condition: selection and not filter_browser
+  benign_browser:
+    TargetFilename|contains: ['\User Data\', '\Mozilla\', '\Thunderbird\', '\EBWebView\',
+      '\Opera Software\', '\Profiles\', '\AppData\Roaming\']
+  copying_tool:
+    Image|endswith: ['\cmd.exe', '\powershell.exe', '\pwsh.exe', '\xcopy.exe', '\robocopy.exe',
+      '\esentutl.exe', '\wscript.exe', '\cscript.exe', '\python.exe']
+  condition: selection and (copying_tool or not benign_browser)
 falsepositives:
   - Profile migration
   - Password exports by users
@@ -1257,10 +1293,11 @@ detection:
       - Get-LapsADPassword
       - Get-LAPSPasswords
   filter_setup:
-    ParentImage|contains:
-      - '\inetsrv\'
-      - '\iissetup'
-      - '\msiexec.exe'
+    ParentImage:
+      - 'C:\Windows\System32\inetsrv\InetMgr.exe'
+      - 'C:\Windows\System32\inetsrv\iissetup.exe'
+      - 'C:\Windows\System32\msiexec.exe'
+      - 'C:\Windows\SysWOW64\msiexec.exe'
   condition: 1 of option_* and not filter_setup
 falsepositives:
   - Administrators looking up a local password
@@ -1381,10 +1418,10 @@ detection:
       - '\PerfLogs\'
       - '\python.exe'
   filter_known:
-    Image|contains:
-      - '\Windows Defender\'
-      - '\AppData\Local\Microsoft\'
-      - '\Program Files'
+    Image|startswith:
+      - 'C:\Program Files\'
+      - 'C:\Program Files (x86)\'
+      - 'C:\ProgramData\Microsoft\Windows Defender\'
   condition: selection and not filter_known
 falsepositives:
   - Disk and backup tools that run from a user directory

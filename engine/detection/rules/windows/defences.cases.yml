@@ -45,6 +45,10 @@
        Image: 'C:\Users\Public\svchost.exe',
        TargetObject: 'HKLM\SOFTWARE\Policies\Microsoft\Windows Defender\DisableAntiSpyware',
        Details: 'DWORD (0x00000001)'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'E:\Windows\System32\svchost.exe',
+       TargetObject: 'HKLM\SOFTWARE\Policies\Microsoft\Windows Defender\DisableAntiSpyware',
+       Details: 'DWORD (0x00000001)'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
        Image: 'C:\Windows\System32\svchost.exe',
@@ -76,6 +80,10 @@
        Image: 'C:\Users\Public\svchost.exe',
        TargetObject: 'HKLM\System\CurrentControlSet\Services\WdNisDrv\Start',
        Details: 'DWORD (0x00000003)'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'E:\Windows\System32\svchost.exe',
+       TargetObject: 'HKLM\System\CurrentControlSet\Services\WdNisDrv\Start',
+       Details: 'DWORD (0x00000003)'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
        Image: 'C:\Windows\system32\services.exe',
@@ -101,6 +109,9 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\sc.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: 'sc  stop mpssvc & rem start=auto'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\sc.exe', ParentImage: 'C:\Users\Public\msiexec.exe',
+       CommandLine: 'sc  stop mpssvc'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\sc.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -117,6 +128,9 @@
        Image: 'C:\Windows\System32\wbem\WMIC.exe',
        ParentImage: 'C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe',
        CommandLine: '"WMIC.exe" service where name=''vss'' call ChangeStartMode Manual'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\net.exe', ParentImage: 'C:\Users\Public\msiexec.exe',
+       CommandLine: 'net stop spooler'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\net.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -146,6 +160,11 @@
        Image: 'C:\Users\Public\svchost.exe',
        TargetObject: 'HKU\S-1-5-21-1-2-3-1001\Software\Microsoft\Windows
          Script\Settings\AmsiEnable', Details: 'DWORD (0x00000000)'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'E:\Windows\System32\msiexec.exe',
+       TargetObject: 'HKU\S-1-5-21-1-2-3-1001\Software\Microsoft\Windows
+         Script\Settings\AmsiEnable',
+       Details: 'DWORD (0x00000000)'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
        Image: 'C:\Windows\system32\msiexec.exe',
@@ -201,6 +220,11 @@
        TargetObject:
          'HKLM\System\CurrentControlSet\Control\DeviceGuard\Scenarios\HypervisorEnforcedCodeIntegrity\Enabled',
        Details: 'DWORD (0x00000000)'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'E:\Windows\System32\svchost.exe',
+       TargetObject:
+         'HKLM\System\CurrentControlSet\Control\DeviceGuard\Scenarios\HypervisorEnforcedCodeIntegrity\Enabled',
+       Details: 'DWORD (0x00000000)'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
        Image: 'C:\Windows\system32\reg.exe',
@@ -223,6 +247,10 @@
          'HKLM\SOFTWARE\Policies\Microsoft\Windows\DeviceGuard\RequirePlatformSecurityFeatures'}
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 12, Computer: ws1.example,
        EventType: DeleteValue, Image: 'C:\Users\Public\svchost.exe',
+       TargetObject:
+         'HKLM\SOFTWARE\Policies\Microsoft\Windows\DeviceGuard\RequirePlatformSecurityFeatures'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 12, Computer: ws1.example,
+       EventType: DeleteValue, Image: 'E:\Windows\System32\svchost.exe',
        TargetObject:
          'HKLM\SOFTWARE\Policies\Microsoft\Windows\DeviceGuard\RequirePlatformSecurityFeatures'}
   quiet:
@@ -257,6 +285,11 @@
        Image: 'C:\Windows\System32\regedit.exe',
        TargetObject: 'HKLM\System\CurrentControlSet\Services\EventLog\Security\CustomSD',
        Details: 'O:BAG:SYD:(D;;0x1;;;WD)'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'C:\Users\Public\svchost.exe',
+       TargetObject:
+         'HKLM\SOFTWARE\Microsoft\Windows\CurrentVersion\WINEVT\Channels\Microsoft-Windows-PowerShell/Operational\Enabled',
+       Details: 'DWORD (0x00000000)'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
        Image: 'C:\Windows\system32\svchost.exe',
@@ -312,6 +345,10 @@
        Image: 'C:\Windows\System32\netsh.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: 'netsh advfirewall firewall add rule name=a dir=in action=allow protocol=TCP
          localport=4444'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\netsh.exe', ParentImage: 'C:\Users\Public\msiexec.exe',
+       CommandLine: 'netsh advfirewall firewall add rule name=a dir=in action=allow protocol=TCP
+         localport=4444'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\netsh.exe', ParentImage: 'C:\Windows\System32\msiexec.exe',
@@ -325,6 +362,9 @@
        Image: 'C:\Windows\System32\netsh.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: 'netsh advfirewall firewall add rule name="action=block" dir=in action=allow
          protocol=tcp localport=3389'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\netsh.exe', ParentImage: 'C:\Users\Public\a.tmp',
+       CommandLine: 'netsh advfirewall firewall set rule group="remote desktop" new enable=Yes'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\netsh.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -334,6 +374,11 @@
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
        Image: 'C:\Windows\system32\reg.exe',
+       TargetObject:
+         'HKLM\System\CurrentControlSet\Services\SharedAccess\Parameters\FirewallPolicy\PublicProfile\EnableFirewall',
+       Details: 'DWORD (0x00000000)'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'C:\Users\Public\omadmclient.exe',
        TargetObject:
          'HKLM\System\CurrentControlSet\Services\SharedAccess\Parameters\FirewallPolicy\PublicProfile\EnableFirewall',
        Details: 'DWORD (0x00000000)'}
@@ -347,6 +392,10 @@
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\reg.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
+       CommandLine: 'reg  copy hklm\system\CurrentControlSet\services\acpi
+         hklm\system\CurrentControlSet\control\safeboot\network\nas /s /f'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\reg.exe', ParentImage: 'C:\Users\Public\msiexec.exe',
        CommandLine: 'reg  copy hklm\system\CurrentControlSet\services\acpi
          hklm\system\CurrentControlSet\control\safeboot\network\nas /s /f'}
   quiet:
@@ -365,6 +414,10 @@
        Details: Service}
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
        Image: 'C:\Users\Public\msiexec.exe',
+       TargetObject: 'HKLM\System\CurrentControlSet\Control\SafeBoot\Minimal\a\(Default)',
+       Details: Service}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'E:\Windows\System32\msiexec.exe',
        TargetObject: 'HKLM\System\CurrentControlSet\Control\SafeBoot\Minimal\a\(Default)',
        Details: Service}
   quiet:
@@ -412,6 +465,10 @@
        EventType: DeleteKey, Image: 'C:\Windows\system32\reg.exe',
        TargetObject:
          'HKU\S-1-5-21-1-2-3-500\Software\Microsoft\Windows\CurrentVersion\Explorer\RunMRU'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 12, Computer: ws1.example,
+       EventType: DeleteKey, Image: 'C:\Users\Public\explorer.exe',
+       TargetObject:
+         'HKU\S-1-5-21-1-2-3-500\Software\Microsoft\Windows\CurrentVersion\Explorer\RunMRU'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 12, Computer: ws1.example,
        EventType: DeleteValue, Image: 'C:\Windows\explorer.exe',
@@ -421,6 +478,9 @@
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 23, Computer: ws1.example,
        Image: 'C:\Windows\System32\cmd.exe',
+       TargetFilename: 'C:\Windows\System32\winevt\Logs\Security.evtx'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 23, Computer: ws1.example,
+       Image: 'C:\Users\Public\svchost.exe',
        TargetFilename: 'C:\Windows\System32\winevt\Logs\Security.evtx'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 23, Computer: ws1.example,
@@ -448,6 +508,10 @@
        Image: 'C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe',
        ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: 'powershell -c "Set-ExecutionPolicy Bypass -Force"'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\reg.exe', ParentImage: 'C:\Users\Public\gpscript.exe',
+       CommandLine: 'reg add HKLM\SOFTWARE\Policies\Microsoft\Windows\WindowsUpdate\AU /v
+         NoAutoUpdate /t REG_DWORD /d 1 /f'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\reg.exe', ParentImage: 'C:\Windows\System32\cmd.exe',

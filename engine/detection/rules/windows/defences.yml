@@ -124,18 +124,26 @@ detection:
       - '6'
       - '9'
   trusted_policy:
-    Image|endswith:
-      - ':\Windows\System32\svchost.exe'
-      - ':\Windows\System32\msiexec.exe'
-      - ':\Windows\SysWOW64\msiexec.exe'
-      - '\MsMpEng.exe'
-      - ':\Windows\WinSxS\\*\TiWorker.exe'
-      - ':\Windows\System32\omadmclient.exe'
-      - '\deviceenroller.exe'
-      - '\ccmexec.exe'
-      - '\MsSense.exe'
-      - '\MpCmdRun.exe'
-      - ':\$WINDOWS.~BT\Sources\SetupHost.exe'
+    - Image:
+        - 'C:\Windows\System32\svchost.exe'
+        - 'C:\Windows\System32\msiexec.exe'
+        - 'C:\Windows\SysWOW64\msiexec.exe'
+        - 'C:\Windows\System32\omadmclient.exe'
+        - 'C:\Windows\System32\deviceenroller.exe'
+        - 'C:\Windows\CCM\CcmExec.exe'
+        - 'C:\$WINDOWS.~BT\Sources\SetupHost.exe'
+    - Image|startswith:
+        - 'C:\ProgramData\Microsoft\Windows Defender\'
+        - 'C:\Program Files\Windows Defender\'
+      Image|endswith:
+        - '\MsMpEng.exe'
+        - '\MpCmdRun.exe'
+    - Image|startswith: 'C:\Windows\WinSxS\'
+      Image|endswith: '\TiWorker.exe'
+    - Image|startswith:
+        - 'C:\ProgramData\Microsoft\Windows Defender Advanced Threat Protection\'
+        - 'C:\Program Files\Windows Defender Advanced Threat Protection\'
+      Image|endswith: '\MsSense.exe'
   trusted_folder:
     Image|startswith:
       - 'C:\Program Files\'
@@ -199,12 +207,16 @@ detection:
       - 'DWORD (0x00000003)'
       - 'DWORD (0x00000004)'
   trusted_setup:
-    Image|endswith:
-      - ':\Windows\System32\svchost.exe'
-      - ':\Windows\System32\msiexec.exe'
-      - ':\Windows\SysWOW64\msiexec.exe'
-      - ':\Windows\WinSxS\\*\TiWorker.exe'
-      - '\MsMpEng.exe'
+    - Image:
+        - 'C:\Windows\System32\svchost.exe'
+        - 'C:\Windows\System32\msiexec.exe'
+        - 'C:\Windows\SysWOW64\msiexec.exe'
+    - Image|startswith: 'C:\Windows\WinSxS\'
+      Image|endswith: '\TiWorker.exe'
+    - Image|startswith:
+        - 'C:\ProgramData\Microsoft\Windows Defender\'
+        - 'C:\Program Files\Windows Defender\'
+      Image|endswith: '\MsMpEng.exe'
   filter_updates:
     TargetObject|endswith:
       - '\wuauserv\Start'
@@ -280,12 +292,18 @@ detection:
         (?x) ^"?[a-z0-9:\\.]*(powershell|pwsh)(\.exe)?"?(\s+-[a-z]+)*\s+"?
         set-service\s+(-name\s+)?[a-z0-9]+\s+-startuptype\s+automatic"?$
   filter_update:
-    ParentImage|endswith:
-      - '\msiexec.exe'
-      - '\MsMpEng.exe'
-      - '\ccmexec.exe'
+    - ParentImage:
+        - 'C:\Windows\System32\msiexec.exe'
+        - 'C:\Windows\SysWOW64\msiexec.exe'
+        - 'C:\Windows\CCM\CcmExec.exe'
+    - ParentImage|startswith:
+        - 'C:\ProgramData\Microsoft\Windows Defender\'
+        - 'C:\Program Files\Windows Defender\'
+      ParentImage|endswith: '\MsMpEng.exe'
   filter_folder:
-    ParentImage|startswith: 'C:\Program Files'
+    ParentImage|startswith:
+      - 'C:\Program Files\'
+      - 'C:\Program Files (x86)\'
   condition: selection_tool and selection_what and not 1 of filter_*
 falsepositives:
   - Scripted upgrades of security software
@@ -334,13 +352,17 @@ detection:
       /im\s+\S*(sql|oracle|exchange|outlook|excel|winword|firefox|thunderbird|backup|veeam|
       mysql|vmware|vmwp)
   filter_setup:
-    ParentImage|endswith:
-      - '\msiexec.exe'
-      - '\setup.exe'
-      - '.tmp'
-      - '\services.exe'
+    - ParentImage:
+        - 'C:\Windows\System32\msiexec.exe'
+        - 'C:\Windows\SysWOW64\msiexec.exe'
+        - 'C:\Windows\System32\services.exe'
+    - ParentImage|endswith:
+        - '\setup.exe'
+        - '.tmp'
   filter_folder:
-    ParentImage|startswith: 'C:\Program Files'
+    ParentImage|startswith:
+      - 'C:\Program Files\'
+      - 'C:\Program Files (x86)\'
   condition: 1 of option_* and not 1 of filter_*
 falsepositives:
   - Administrators, deployments and backups
@@ -369,16 +391,21 @@ detection:
   option_detour:
     TargetObject|contains: '{fdb00e52-a214-4aa1-8fba-4357bb0072ec}\InProcServer32'
   trusted_setup:
-    Image|endswith:
-      - ':\Windows\System32\msiexec.exe'
-      - ':\Windows\SysWOW64\msiexec.exe'
-      - ':\Windows\WinSxS\\*\TiWorker.exe'
-      - ':\Windows\System32\svchost.exe'
-      - '\MsMpEng.exe'
-      - '\MpCmdRun.exe'
-      - ':\$WINDOWS.~BT\Sources\SetupHost.exe'
-      - ':\Windows\System32\poqexec.exe'
-      - ':\Windows\SysWOW64\poqexec.exe'
+    - Image:
+        - 'C:\Windows\System32\msiexec.exe'
+        - 'C:\Windows\SysWOW64\msiexec.exe'
+        - 'C:\Windows\System32\svchost.exe'
+        - 'C:\$WINDOWS.~BT\Sources\SetupHost.exe'
+        - 'C:\Windows\System32\poqexec.exe'
+        - 'C:\Windows\SysWOW64\poqexec.exe'
+    - Image|startswith: 'C:\Windows\WinSxS\'
+      Image|endswith: '\TiWorker.exe'
+    - Image|startswith:
+        - 'C:\ProgramData\Microsoft\Windows Defender\'
+        - 'C:\Program Files\Windows Defender\'
+      Image|endswith:
+        - '\MsMpEng.exe'
+        - '\MpCmdRun.exe'
   trusted_folder:
     Image|startswith:
       - 'C:\Program Files\'
@@ -488,16 +515,17 @@ detection:
       ci\\protected\\unlock)$
     Details: 'DWORD (0x00000001)'
   trusted_policy:
-    Image|endswith:
-      - ':\Windows\System32\svchost.exe'
-      - ':\Windows\WinSxS\\*\TiWorker.exe'
-      - ':\$WINDOWS.~BT\Sources\SetupHost.exe'
-      - ':\Windows\System32\omadmclient.exe'
-      - '\SecurityHealthService.exe'
-      - ':\Windows\System32\poqexec.exe'
-      - ':\Windows\SysWOW64\poqexec.exe'
-      - ':\Windows\System32\services.exe'
-      - ':\Windows\System32\lsass.exe'
+    - Image:
+        - 'C:\Windows\System32\svchost.exe'
+        - 'C:\$WINDOWS.~BT\Sources\SetupHost.exe'
+        - 'C:\Windows\System32\omadmclient.exe'
+        - 'C:\Windows\System32\SecurityHealthService.exe'
+        - 'C:\Windows\System32\poqexec.exe'
+        - 'C:\Windows\SysWOW64\poqexec.exe'
+        - 'C:\Windows\System32\services.exe'
+        - 'C:\Windows\System32\lsass.exe'
+    - Image|startswith: 'C:\Windows\WinSxS\'
+      Image|endswith: '\TiWorker.exe'
   remote_registry:
     Image|endswith: '\svchost.exe'
     User|contains: ['\LOCAL SERVICE', '\LOKALER DIENST', '\SERVICE LOCAL', '\SERVICIO LOCAL']
@@ -536,17 +564,19 @@ detection:
       microsoft\\amsi\\providers\\\{[^}]+\}|services\\(sysmon(64|drv)?|windefend|wdfilter|
       sense)|currentversion\\winevt\\channels\\.*)$
   trusted_policy:
-    Image|endswith:
-      - ':\Windows\System32\svchost.exe'
-      - ':\Windows\WinSxS\\*\TiWorker.exe'
-      - ':\$WINDOWS.~BT\Sources\SetupHost.exe'
-      - ':\Windows\System32\omadmclient.exe'
-      - ':\Windows\System32\poqexec.exe'
-      - ':\Windows\SysWOW64\poqexec.exe'
-      - ':\Windows\System32\services.exe'
-      - ':\Windows\System32\msiexec.exe'
-      - ':\Windows\SysWOW64\msiexec.exe'
-      - '\wevtutil.exe'
+    - Image:
+        - 'C:\Windows\System32\svchost.exe'
+        - 'C:\$WINDOWS.~BT\Sources\SetupHost.exe'
+        - 'C:\Windows\System32\omadmclient.exe'
+        - 'C:\Windows\System32\poqexec.exe'
+        - 'C:\Windows\SysWOW64\poqexec.exe'
+        - 'C:\Windows\System32\services.exe'
+        - 'C:\Windows\System32\msiexec.exe'
+        - 'C:\Windows\SysWOW64\msiexec.exe'
+        - 'C:\Windows\System32\wevtutil.exe'
+        - 'C:\Windows\SysWOW64\wevtutil.exe'
+    - Image|startswith: 'C:\Windows\WinSxS\'
+      Image|endswith: '\TiWorker.exe'
   trusted_folder:
     Image|startswith:
       - 'C:\Program Files\'
@@ -647,23 +677,35 @@ detection:
       - '\CustomSD'
     Details|contains: '(D;'
   filter_system:
-    Image|endswith:
-      - '\svchost.exe'
-      - '\TiWorker.exe'
-      - '\wevtutil.exe'
-      - '\services.exe'
-      - '\setuphost.exe'
-      - '\poqexec.exe'
-      - '\omadmclient.exe'
-      - '\msiexec.exe'
-      - '\taskhostw.exe'
-      - '\ccmexec.exe'
-      - '\mmc.exe'
-      - '\diagtrackrunner.exe'
-      - '\MsMpEng.exe'
-      - '\MsSense.exe'
-      - '\wmiprvse.exe'
-      - '\dism.exe'
+    - Image:
+        - 'C:\Windows\System32\svchost.exe'
+        - 'C:\Windows\System32\wevtutil.exe'
+        - 'C:\Windows\SysWOW64\wevtutil.exe'
+        - 'C:\Windows\System32\services.exe'
+        - 'C:\$WINDOWS.~BT\Sources\SetupHost.exe'
+        - 'C:\Windows\System32\poqexec.exe'
+        - 'C:\Windows\SysWOW64\poqexec.exe'
+        - 'C:\Windows\System32\omadmclient.exe'
+        - 'C:\Windows\System32\msiexec.exe'
+        - 'C:\Windows\SysWOW64\msiexec.exe'
+        - 'C:\Windows\System32\taskhostw.exe'
+        - 'C:\Windows\CCM\CcmExec.exe'
+        - 'C:\Windows\System32\mmc.exe'
+        - 'C:\Windows\System32\diagtrackrunner.exe'
+        - 'C:\Windows\System32\wbem\WmiPrvSE.exe'
+        - 'C:\Windows\SysWOW64\wbem\WmiPrvSE.exe'
+        - 'C:\Windows\System32\dism.exe'
+        - 'C:\Windows\SysWOW64\dism.exe'
+    - Image|startswith: 'C:\Windows\WinSxS\'
+      Image|endswith: '\TiWorker.exe'
+    - Image|startswith:
+        - 'C:\ProgramData\Microsoft\Windows Defender\'
+        - 'C:\Program Files\Windows Defender\'
+      Image|endswith: '\MsMpEng.exe'
+    - Image|startswith:
+        - 'C:\ProgramData\Microsoft\Windows Defender Advanced Threat Protection\'
+        - 'C:\Program Files\Windows Defender Advanced Threat Protection\'
+      Image|endswith: '\MsSense.exe'
   condition: 1 of option_* and not filter_system
 falsepositives:
   - Slimmed-down system images
@@ -836,15 +878,19 @@ detection:
       netsh.*(advfirewall\s+firewall\s+(add|delete|set)|firewall\s+(add|delete|set))|
       new-netfirewallrule|remove-netfirewallrule|set-netfirewallrule
   filter_setup:
-    ParentImage|endswith:
-      - '\msiexec.exe'
-      - '\setup.exe'
-      - '.tmp'
-      - '\services.exe'
+    - ParentImage:
+        - 'C:\Windows\System32\msiexec.exe'
+        - 'C:\Windows\SysWOW64\msiexec.exe'
+        - 'C:\Windows\System32\services.exe'
+    - ParentImage|endswith:
+        - '\setup.exe'
+        - '.tmp'
   filter_zoom:
     CommandLine|contains: '\Zoom\bin\'
   filter_folder:
-    ParentImage|startswith: 'C:\Program Files'
+    ParentImage|startswith:
+      - 'C:\Program Files\'
+      - 'C:\Program Files (x86)\'
   condition: selection and not 1 of filter_*
 falsepositives:
   - Installers and administrators
@@ -897,10 +943,9 @@ detection:
       - 'action=block'
       - '-Action Block'
   filter_setup:
-    ParentImage|endswith:
-      - '\msiexec.exe'
-      - '\setup.exe'
-      - '.tmp'
+    ParentImage:
+      - 'C:\Windows\System32\msiexec.exe'
+      - 'C:\Windows\SysWOW64\msiexec.exe'
   allowing:
     CommandLine|contains:
       - allow
@@ -930,7 +975,7 @@ detection:
     TargetObject|re|i: '\\(firewallpolicy|windowsfirewall)\\[a-z0-9_]+profile\\enablefirewall$'
     Details: 'DWORD (0x00000000)'
   filter_policy:
-    Image|endswith: '\omadmclient.exe'
+    Image: 'C:\Windows\System32\omadmclient.exe'
   condition: selection and not filter_policy
 falsepositives:
   - Connectivity troubleshooting
@@ -959,7 +1004,9 @@ detection:
       \b(add|copy|delete|new-item|new-itemproperty|remove-item|
       import)\b.*\\control\\safeboot
   filter_setup:
-    ParentImage|endswith: '\msiexec.exe'
+    ParentImage:
+      - 'C:\Windows\System32\msiexec.exe'
+      - 'C:\Windows\SysWOW64\msiexec.exe'
   condition: selection and not filter_setup
 falsepositives:
   - Remote support tools that work in Safe Mode
@@ -987,15 +1034,19 @@ detection:
     TargetObject|endswith: '\(Default)'
     Details: Service
   trusted_setup:
-    Image|endswith:
-      - ':\Windows\System32\msiexec.exe'
-      - ':\Windows\SysWOW64\msiexec.exe'
-      - ':\Windows\WinSxS\\*\TiWorker.exe'
-      - ':\Windows\System32\poqexec.exe'
-      - ':\Windows\SysWOW64\poqexec.exe'
-      - ':\$WINDOWS.~BT\Sources\SetupHost.exe'
-      - '\MsMpEng.exe'
-      - ':\Windows\System32\drvinst.exe'
+    - Image:
+        - 'C:\Windows\System32\msiexec.exe'
+        - 'C:\Windows\SysWOW64\msiexec.exe'
+        - 'C:\Windows\System32\poqexec.exe'
+        - 'C:\Windows\SysWOW64\poqexec.exe'
+        - 'C:\$WINDOWS.~BT\Sources\SetupHost.exe'
+        - 'C:\Windows\System32\drvinst.exe'
+    - Image|startswith: 'C:\Windows\WinSxS\'
+      Image|endswith: '\TiWorker.exe'
+    - Image|startswith:
+        - 'C:\ProgramData\Microsoft\Windows Defender\'
+        - 'C:\Program Files\Windows Defender\'
+      Image|endswith: '\MsMpEng.exe'
   trusted_folder:
     Image|startswith:
       - 'C:\Program Files\'
@@ -1161,11 +1212,11 @@ detection:
       \\(explorer\\(runmru|typedpaths)|terminal\ server\ client\\(default|
       servers))(\\[^\\]+)?$
   filter_desktop:
-    Image|endswith:
-      - '\explorer.exe'
-      - '\svchost.exe'
-      - '\mstsc.exe'
-      - '\setuphost.exe'
+    Image:
+      - 'C:\Windows\explorer.exe'
+      - 'C:\Windows\System32\svchost.exe'
+      - 'C:\Windows\System32\mstsc.exe'
+      - 'C:\$WINDOWS.~BT\Sources\SetupHost.exe'
   condition: selection and not filter_desktop
 falsepositives:
   - Cleanup utilities
@@ -1198,19 +1249,27 @@ detection:
       consolehost_history\.txt$|\\windows\\prefetch\\[^\\]+\.pf$|\\logs\\(catalina|access|
       localhost)[^\\]*\.(log|txt)$|teamviewer[0-9]*_logfile\.log$
   filter_owner:
-    Image|endswith:
-      - '\svchost.exe'
-      - '\w3wp.exe'
-      - '\java.exe'
-      - '\tomcat9.exe'
-      - '\teamviewer_service.exe'
-      - '\TiWorker.exe'
-      - '\setuphost.exe'
-      - '\cleanmgr.exe'
-      - '\System'
-      - '\dllhost.exe'
-      - '\httpd.exe'
-      - '\teamviewer.exe'
+    - Image:
+        - 'C:\Windows\System32\svchost.exe'
+        - 'C:\Windows\System32\inetsrv\w3wp.exe'
+        - 'C:\Windows\SysWOW64\inetsrv\w3wp.exe'
+        - 'C:\$WINDOWS.~BT\Sources\SetupHost.exe'
+        - 'C:\Windows\System32\cleanmgr.exe'
+        - System
+        - 'C:\Windows\System32\dllhost.exe'
+        - 'C:\Windows\SysWOW64\dllhost.exe'
+    - Image|startswith:
+        - 'C:\Program Files\'
+        - 'C:\Program Files (x86)\'
+      Image|endswith:
+        - '\tomcat9.exe'
+        - '\teamviewer_service.exe'
+        - '\teamviewer.exe'
+    - Image|startswith: 'C:\Windows\WinSxS\'
+      Image|endswith: '\TiWorker.exe'
+    - Image|endswith:
+        - '\java.exe'
+        - '\httpd.exe'
   condition: selection and not filter_owner
 falsepositives:
   - Log rotation jobs
@@ -1326,10 +1385,11 @@ detection:
       (uselogoncredential|dsrmadminlogonbehavior|disablepasswordchange).*(/d|-value)\s+"?(0x)?0*[12]\b|
       (disablerestrictedadmin|limitblankpassworduse).*(/d|-value)\s+"?(0x)?0+\b
   filter_gpo:
-    ParentImage|endswith:
-      - '\gpscript.exe'
-      - '\msiexec.exe'
-      - '\ccmexec.exe'
+    ParentImage:
+      - 'C:\Windows\System32\gpscript.exe'
+      - 'C:\Windows\System32\msiexec.exe'
+      - 'C:\Windows\SysWOW64\msiexec.exe'
+      - 'C:\Windows\CCM\CcmExec.exe'
   option_policy:
     CommandLine|contains: Set-ExecutionPolicy
     CommandLine|re|i: 'set-executionpolicy\s[^;]*(bypass|unrestricted)'

@@ -6,6 +6,9 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\net.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: net view}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\whoami.exe', ParentImage: 'C:\Program Files 2\a.exe',
+       CommandLine: 'whoami /all'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\ipconfig.exe',
@@ -55,6 +58,9 @@
     - {Channel: 'Microsoft-Windows-Sysmon/Operational', EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\whoami.exe', CommandLine: whoami, User: 'NT AUTHORITY\СИСТЕМА',
        LogonId: '0x3e7'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\whoami.exe', User: 'NT AUTHORITY\SYSTEM', IntegrityLevel: System,
+       ParentImage: 'C:\Program Files 2\a.exe'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\whoami.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -64,6 +70,9 @@
     - {Channel: Security, EventID: 4688, Computer: ws1.example,
        NewProcessName: 'C:\Windows\System32\whoami.exe',
        ParentProcessName: 'C:\Windows\System32\cmd.exe'}
+    - {Channel: Security, EventID: 4688, Computer: ws1.example,
+       NewProcessName: 'C:\Windows\System32\whoami.exe',
+       ParentProcessName: 'C:\Program Files 2\a.exe'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\whoami.exe', ParentImage: 'C:\Program Files\Agent\agent.exe'}
@@ -141,6 +150,9 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\a\b.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: b.exe --CollectionMethods All}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Users\Public\csvde.exe', OriginalFileName: AdFind.exe,
+       ParentImage: 'C:\Windows\System32\cmd.exe', CommandLine: 'AdFind.exe  -s trustdmp'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\dsquery.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -175,6 +187,9 @@
        NewProcessName: 'C:\Windows\System32\auditpol.exe',
        ParentProcessName: 'C:\Windows\System32\cmd.exe',
        CommandLine: '"C:\Windows\system32\auditpol.exe"  /get /category:*'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\netsh.exe', ParentImage: 'C:\Program Files 2\a.exe',
+       CommandLine: 'netsh advfirewall firewall show rule name=all'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\netsh.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -188,6 +203,9 @@
        Image: 'C:\Windows\System32\reg.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: 'reg  query "HKLM\SOFTWARE\Microsoft\Windows NT\CurrentVersion" /v
          CurrentBuildNumber'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\wbem\WMIC.exe', ParentImage: 'C:\Program Files 2\a.exe',
+       CommandLine: 'wmic  qfe get description,installedOn /format:csv'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\systeminfo.exe',
@@ -204,6 +222,9 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\cmd.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: 'cmd /c wmic process list & rem call'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\wbem\WMIC.exe', ParentImage: 'C:\Program Files 2\a.exe',
+       CommandLine: 'wmic  process get caption,executablepath,commandline /format:csv'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\wbem\WMIC.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -219,6 +240,9 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\wbem\WMIC.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: 'wmic /namespace:\\root\SecurityCenter2 path AntiVirusProduct get displayName'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\findstr.exe', ParentImage: 'C:\Program Files 2\a.exe',
+       CommandLine: 'findstr  virus'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\findstr.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -261,6 +285,9 @@
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\chcp.com', ParentImage: 'C:\Windows\System32\cmd.exe',
+       CommandLine: chcp}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\chcp.com', ParentImage: 'C:\Program Files 2\a.exe',
        CommandLine: chcp}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
@@ -318,6 +345,9 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\cmd.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: 'cmd  /c "tasklist | findstr app"'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\cmd.exe', ParentImage: 'C:\Program Files 2\a.exe',
+       CommandLine: 'cmd  /c "tasklist | findstr app"'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\cmd.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -326,6 +356,9 @@
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\reg.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
+       CommandLine: 'reg query "HKLM\SOFTWARE\Microsoft\Windows Defender"'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\reg.exe', ParentImage: 'C:\Program Files 2\a.exe',
        CommandLine: 'reg query "HKLM\SOFTWARE\Microsoft\Windows Defender"'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
@@ -347,6 +380,9 @@
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\wevtutil.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
+       CommandLine: 'wevtutil qe Security /rd:true /f:text /q:*[System[(EventID=4624)]]'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\wevtutil.exe', ParentImage: 'C:\Program Files 2\a.exe',
        CommandLine: 'wevtutil qe Security /rd:true /f:text /q:*[System[(EventID=4624)]]'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,

@@ -73,17 +73,19 @@ detection:
       - ' list'
       - ' where '
   filter_agents:
-    ParentImage|contains:
-      - '\Program Files'
-      - '\ccm\'
-      - '\Windows\CCM'
-      - '\ProgramData\Microsoft\Windows Defender'
-      - '\MonitoringHost'
-      - '\svchost.exe'
-      - '\services.exe'
-      - '\wmiprvse.exe'
-      - '\msiexec.exe'
-      - '\gpscript.exe'
+    - ParentImage:
+        - 'C:\Windows\CCM\CcmExec.exe'
+        - 'C:\Windows\System32\svchost.exe'
+        - 'C:\Windows\System32\services.exe'
+        - 'C:\Windows\System32\wbem\WmiPrvSE.exe'
+        - 'C:\Windows\SysWOW64\wbem\WmiPrvSE.exe'
+        - 'C:\Windows\System32\msiexec.exe'
+        - 'C:\Windows\SysWOW64\msiexec.exe'
+        - 'C:\Windows\System32\gpscript.exe'
+    - ParentImage|startswith:
+        - 'C:\Program Files\'
+        - 'C:\Program Files (x86)\'
+        - 'C:\ProgramData\Microsoft\Windows Defender\'
   filter_system:
     - IntegrityLevel:
         - System
@@ -182,10 +184,10 @@ detection:
       - '0x3e5'
       - '0x3e7'
   filter_agents:
-    ParentImage|contains:
-      - '\Program Files'
-      - '\Microsoft Monitoring Agent\'
-      - '\ccm'
+    - ParentImage: 'C:\Windows\CCM\CcmExec.exe'
+    - ParentImage|startswith:
+        - 'C:\Program Files\'
+        - 'C:\Program Files (x86)\'
   condition: selection and 1 of option_* and not filter_agents
 falsepositives:
   - Service tests
@@ -224,9 +226,10 @@ detection:
       \b(quser|query(\.exe)?"?\s+user|qwinsta|query(\.exe)?"?\s+session)\b|
       \becho\s+%username%|computersystem.*username
   filter_agents:
-    ParentImage|contains:
-      - '\Program Files'
-      - '\ccm'
+    - ParentImage: 'C:\Windows\CCM\CcmExec.exe'
+    - ParentImage|startswith:
+        - 'C:\Program Files\'
+        - 'C:\Program Files (x86)\'
   filter_system:
     - IntegrityLevel:
         - System
@@ -499,11 +502,11 @@ detection:
       - '\adexplorer64.exe'
     CommandLine|contains: snapshot
   filter_windows:
-    Image|endswith:
-      - '\csvde.exe'
-      - '\ldifde.exe'
-      - '\dsquery.exe'
-      - '\mmc.exe'
+    Image:
+      - 'C:\Windows\System32\csvde.exe'
+      - 'C:\Windows\System32\ldifde.exe'
+      - 'C:\Windows\System32\dsquery.exe'
+      - 'C:\Windows\System32\mmc.exe'
   condition: 1 of option_* and not filter_windows
 falsepositives:
   - Domain administrators who use these tools
@@ -639,10 +642,10 @@ detection:
       - '/list'
       - '/backup'
   filter_agents:
-    ParentImage|contains:
-      - '\Program Files'
-      - '\ccm'
-      - '\MonitoringHost'
+    - ParentImage: 'C:\Windows\CCM\CcmExec.exe'
+    - ParentImage|startswith:
+        - 'C:\Program Files\'
+        - 'C:\Program Files (x86)\'
   filter_system:
     - IntegrityLevel:
         - System
@@ -710,11 +713,12 @@ detection:
       - Win32_OperatingSystem
       - Win32_ComputerSystem
   filter_agents:
-    ParentImage|contains:
-      - '\Program Files'
-      - '\ccm'
-      - '\MonitoringHost'
-      - '\svchost.exe'
+    - ParentImage:
+        - 'C:\Windows\CCM\CcmExec.exe'
+        - 'C:\Windows\System32\svchost.exe'
+    - ParentImage|startswith:
+        - 'C:\Program Files\'
+        - 'C:\Program Files (x86)\'
   filter_system:
     - IntegrityLevel:
         - System
@@ -766,11 +770,12 @@ detection:
     CommandLine|re|i: '\bcall\b|\bdelete\b'
     Image|endswith: '\wmic.exe'
   filter_agents:
-    ParentImage|contains:
-      - '\Program Files'
-      - '\ccm'
-      - '\MonitoringHost'
-      - '\svchost.exe'
+    - ParentImage:
+        - 'C:\Windows\CCM\CcmExec.exe'
+        - 'C:\Windows\System32\svchost.exe'
+    - ParentImage|startswith:
+        - 'C:\Program Files\'
+        - 'C:\Program Files (x86)\'
   filter_system:
     - IntegrityLevel:
         - System
@@ -826,14 +831,22 @@ detection:
   option_driver:
     Image|endswith: '\fltmc.exe'
   filter_agents:
-    ParentImage|contains:
-      - '\Program Files'
-      - '\ccm'
-      - '\MonitoringHost'
-      - '\MsMpEng.exe'
-      - '\MsSense.exe'
-      - '\SenseIR.exe'
-      - '\svchost.exe'
+    - ParentImage:
+        - 'C:\Windows\CCM\CcmExec.exe'
+        - 'C:\Windows\System32\svchost.exe'
+    - ParentImage|startswith:
+        - 'C:\Program Files\'
+        - 'C:\Program Files (x86)\'
+    - ParentImage|startswith:
+        - 'C:\ProgramData\Microsoft\Windows Defender\'
+        - 'C:\Program Files\Windows Defender\'
+      ParentImage|endswith: '\MsMpEng.exe'
+    - ParentImage|startswith:
+        - 'C:\ProgramData\Microsoft\Windows Defender Advanced Threat Protection\'
+        - 'C:\Program Files\Windows Defender Advanced Threat Protection\'
+      ParentImage|endswith:
+        - '\MsSense.exe'
+        - '\SenseIR.exe'
   condition: 1 of option_* and not filter_agents
 falsepositives:
   - Security software inventory
@@ -993,10 +1006,9 @@ detection:
   selection:
     Image|endswith: '\chcp.com'
   filter_tools:
-    ParentImage|contains:
-      - '\Program Files'
-      - '\nodejs\'
-      - '\Git\'
+    ParentImage|startswith:
+      - 'C:\Program Files\'
+      - 'C:\Program Files (x86)\'
   filter_other:
     CommandLine|re|i: 'chcp(\.com)?"?\s+(65001|1252)'
   filter_system:
@@ -1245,10 +1257,10 @@ detection:
       find(str)?(\.exe)?"?\s.*([-/]s\b|\.lnk)|(tasklist|net1?\s|ipconfig|netstat|systeminfo|
       wmic|nltest|whoami|sc\s+query|reg\s+query)[^|]*\|\s*find(str)?\b
   filter_agents:
-    ParentImage|contains:
-      - '\Program Files'
-      - '\ccm'
-      - '\MonitoringHost'
+    - ParentImage: 'C:\Windows\CCM\CcmExec.exe'
+    - ParentImage|startswith:
+        - 'C:\Program Files\'
+        - 'C:\Program Files (x86)\'
   filter_system:
     - IntegrityLevel:
         - System
@@ -1280,16 +1292,19 @@ detection:
     Image|endswith: '\reg.exe'
     CommandLine|re|i: '\bquery\b.*(hklm|hkcu|hkey_|hku)'
   filter_agents:
-    ParentImage|contains:
-      - '\Program Files'
-      - '\ccm'
-      - '\MonitoringHost'
-      - '\svchost.exe'
-      - '\services.exe'
-      - '\msiexec.exe'
-      - '\AppData\Local\'
-      - '\Code.exe'
-      - '\node.exe'
+    - ParentImage:
+        - 'C:\Windows\CCM\CcmExec.exe'
+        - 'C:\Windows\System32\svchost.exe'
+        - 'C:\Windows\System32\services.exe'
+        - 'C:\Windows\System32\msiexec.exe'
+        - 'C:\Windows\SysWOW64\msiexec.exe'
+    - ParentImage|startswith:
+        - 'C:\Program Files\'
+        - 'C:\Program Files (x86)\'
+    - ParentImage|contains:
+        - '\AppData\Local\'
+        - '\Code.exe'
+        - '\node.exe'
   filter_system:
     - IntegrityLevel:
         - System
@@ -1365,13 +1380,18 @@ detection:
       wevtutil(\.exe)?"?\s+(qe|query-events|epl|export-log)|get-(winevent|eventlog)\s|
       win32_ntlogevent|win32_nteventlogfile
   filter_agents:
-    ParentImage|contains:
-      - '\Program Files'
-      - '\ccm'
-      - '\MonitoringHost'
-      - '\svchost.exe'
-      - '\MsSense.exe'
-      - '\SenseIR.exe'
+    - ParentImage:
+        - 'C:\Windows\CCM\CcmExec.exe'
+        - 'C:\Windows\System32\svchost.exe'
+    - ParentImage|startswith:
+        - 'C:\Program Files\'
+        - 'C:\Program Files (x86)\'
+    - ParentImage|startswith:
+        - 'C:\ProgramData\Microsoft\Windows Defender Advanced Threat Protection\'
+        - 'C:\Program Files\Windows Defender Advanced Threat Protection\'
+      ParentImage|endswith:
+        - '\MsSense.exe'
+        - '\SenseIR.exe'
   filter_system:
     - IntegrityLevel:
         - System

@@ -29,6 +29,9 @@
        Image: 'C:\Users\Public\a.exe',
        ParentImage: 'C:\Program Files\Microsoft Office\root\Office16\EXCEL.EXE',
        CommandLine: a.exe}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Users\Public\Zoom\bin\a.exe',
+       ParentImage: 'C:\Program Files\Microsoft Office\root\Office16\EXCEL.EXE', CommandLine: a.exe}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Users\ann\AppData\Roaming\Zoom\bin\Zoom.exe',
@@ -386,6 +389,9 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\wsl.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: wsl.exe -e /mnt/c/Windows/System32/calc.exe}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\bash.exe', ParentImage: 'C:\Program Files 2\a.exe',
+       CommandLine: 'bash.exe -c "calc.exe"'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\wsl.exe', ParentImage: 'C:\Windows\explorer.exe',
@@ -405,6 +411,9 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
        Image: 'C:\Program Files\Microsoft Office\root\Office16\WINWORD.EXE',
        TargetFilename: 'C:\Users\ann\AppData\Local\Temp\a.vbs'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
+       Image: 'C:\Program Files\Microsoft Office\root\Office16\WINWORD.EXE',
+       TargetFilename: 'C:\Users\Public\Start Menu\a.vbs'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
        Image: 'C:\Program Files\Microsoft Office\root\Office16\WINWORD.EXE',

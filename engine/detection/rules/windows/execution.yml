@@ -103,6 +103,8 @@ detection:
       - '\Zoom\bin\'
       - '\Microsoft\OneDrive\'
       - '\Microsoft\EdgeWebView\'
+    Image|endswith: ['\Teams.exe', '\Update.exe', '\Zoom.exe', '\OneDrive.exe', '\FileCoAuth.exe',
+      '\msedgewebview2.exe']
   condition: selection and not filter_known
 falsepositives:
   - Add-ins that users install themselves
@@ -1235,7 +1237,9 @@ detection:
   option_kali:
     Image|endswith: '\kali.exe'
   filter_docker:
-    ParentImage|contains: '\Program Files'
+    ParentImage|startswith:
+      - 'C:\Program Files\'
+      - 'C:\Program Files (x86)\'
   condition: 1 of option_* and not filter_docker
 falsepositives:
   - Developers who use WSL
@@ -1324,13 +1328,15 @@ detection:
       - '.cpl'
       - '.scf'
   filter_recent:
-    TargetFilename|contains:
-      - '\Microsoft\Office\Recent\'
-      - '\Windows\Recent\'
-      - '\Microsoft\Templates\LiveContent'
-      - '\Microsoft\OneNote\'
-      - '\WebServiceCache\'
-      - '\Start Menu\'
+    - TargetFilename|contains:
+        - '\Office\Recent\'
+        - '\Windows\Recent\'
+      TargetFilename|endswith: '.lnk'
+    - Image|endswith: '\onenote.exe'
+      TargetFilename|contains: OneNote
+      TargetFilename|endswith: '.lnk'
+    - TargetFilename|contains: '\WebServiceCache\'
+      TargetFilename|endswith: '.com'
   condition: selection and not filter_recent
 falsepositives:
   - Add-ins that unpack their components

@@ -53,6 +53,10 @@
        Image: 'C:\Users\Public\svchost.exe',
        TargetObject: 'HKLM\SOFTWARE\Policies\Microsoft\Windows NT\SystemRestore\DisableSR',
        Details: 'DWORD (0x00000001)'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'E:\Windows\System32\svchost.exe',
+       TargetObject: 'HKLM\SOFTWARE\Policies\Microsoft\Windows NT\SystemRestore\DisableSR',
+       Details: 'DWORD (0x00000001)'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
        Image: 'C:\Windows\system32\reg.exe',
@@ -119,6 +123,9 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\shutdown.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: shutdown /r /t 0}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\shutdown.exe', ParentImage: 'C:\Users\Public\msiexec.exe',
+       CommandLine: 'shutdown /r /t 0'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\shutdown.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -133,6 +140,9 @@
        CommandLine: 'takeown /f C:\Data /r /d y'}
     - {Channel: 'Microsoft-Windows-Sysmon/Operational', EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\icacls.exe', CommandLine: 'icacls D:\Data /grant Все:F /t'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\icacls.exe', ParentImage: 'C:\Users\Public\a.tmp',
+       CommandLine: 'icacls C:\* /grant Everyone:F /T /C /Q'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\icacls.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -141,6 +151,9 @@
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
        Image: 'C:\Program Files (x86)\Notepad++\notepad++.exe',
+       TargetFilename: 'C:\Windows\System32\drivers\etc\hosts'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
+       Image: 'C:\Users\Public\TiWorker.exe',
        TargetFilename: 'C:\Windows\System32\drivers\etc\hosts'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
@@ -169,6 +182,9 @@
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\reg.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
+       CommandLine: 'reg add "HKCU\Control Panel\Desktop" /v Wallpaper /t REG_SZ /d C:\a.jpg /f'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\reg.exe', ParentImage: 'C:\Users\Public\gpscript.exe',
        CommandLine: 'reg add "HKCU\Control Panel\Desktop" /v Wallpaper /t REG_SZ /d C:\a.jpg /f'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,

@@ -145,10 +145,10 @@ detection:
       - '\Backup\Client\DisableBackupLauncher'
     Details: 'DWORD (0x00000001)'
   trusted_policy:
-    Image|endswith:
-      - ':\Windows\System32\svchost.exe'
-      - ':\Windows\System32\omadmclient.exe'
-      - ':\$WINDOWS.~BT\Sources\SetupHost.exe'
+    Image:
+      - 'C:\Windows\System32\svchost.exe'
+      - 'C:\Windows\System32\omadmclient.exe'
+      - 'C:\$WINDOWS.~BT\Sources\SetupHost.exe'
   remote_registry:
     Image|endswith: '\svchost.exe'
     User|contains: ['\LOCAL SERVICE', '\LOKALER DIENST', '\SERVICE LOCAL', '\SERVICIO LOCAL']
@@ -375,13 +375,16 @@ detection:
       - Stop-Computer
       - Win32Shutdown
   filter_setup:
-    ParentImage|endswith:
-      - '\msiexec.exe'
-      - '\ccmexec.exe'
-      - '\svchost.exe'
-      - '\explorer.exe'
+    ParentImage:
+      - 'C:\Windows\System32\msiexec.exe'
+      - 'C:\Windows\SysWOW64\msiexec.exe'
+      - 'C:\Windows\CCM\CcmExec.exe'
+      - 'C:\Windows\System32\svchost.exe'
+      - 'C:\Windows\explorer.exe'
   filter_folder:
-    ParentImage|startswith: 'C:\Program Files'
+    ParentImage|startswith:
+      - 'C:\Program Files\'
+      - 'C:\Program Files (x86)\'
   condition: 1 of option_* and not 1 of filter_*
 falsepositives:
   - Administrators and updates
@@ -421,10 +424,9 @@ detection:
       (?x) grant(:r)?\s+["']?(все|todos|tout\sle\smonde|wszyscy|iedereen|\*s-1-5-11|\*s-1-5-32-545)
       ["']?:(\([a-z]+\))*\(?f
   filter_setup:
-    ParentImage|endswith:
-      - '\msiexec.exe'
-      - '\setup.exe'
-      - '.tmp'
+    ParentImage:
+      - 'C:\Windows\System32\msiexec.exe'
+      - 'C:\Windows\SysWOW64\msiexec.exe'
   condition: 1 of option_* and not filter_setup
 falsepositives:
   - Permission repairs
@@ -447,15 +449,21 @@ detection:
   selection:
     TargetFilename|endswith: '\drivers\etc\hosts'
   filter_known:
-    Image|endswith:
-      - '\TiWorker.exe'
-      - '\setuphost.exe'
-      - '\svchost.exe'
-      - '\com.docker.backend.exe'
-      - '\Docker Desktop.exe'
-      - '\com.docker.service'
-      - '\vpnagent.exe'
-      - '\poqexec.exe'
+    - Image:
+        - 'C:\$WINDOWS.~BT\Sources\SetupHost.exe'
+        - 'C:\Windows\System32\svchost.exe'
+        - 'C:\Windows\System32\poqexec.exe'
+        - 'C:\Windows\SysWOW64\poqexec.exe'
+    - Image|startswith: 'C:\Windows\WinSxS\'
+      Image|endswith: '\TiWorker.exe'
+    - Image|startswith:
+        - 'C:\Program Files\'
+        - 'C:\Program Files (x86)\'
+      Image|endswith:
+        - '\com.docker.backend.exe'
+        - '\Docker Desktop.exe'
+        - '\com.docker.service'
+        - '\vpnagent.exe'
   condition: selection and not filter_known
 falsepositives:
   - Developers
@@ -556,9 +564,9 @@ detection:
       - 'SystemParametersInfo(20'
       - UpdatePerUserSystemParameters
   filter_policy:
-    ParentImage|endswith:
-      - '\gpscript.exe'
-      - '\userinit.exe'
+    ParentImage:
+      - 'C:\Windows\System32\gpscript.exe'
+      - 'C:\Windows\System32\userinit.exe'
   condition: 1 of option_* and not filter_policy
 falsepositives:
   - Scripts that set a corporate wallpaper

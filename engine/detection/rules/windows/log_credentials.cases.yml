@@ -3,6 +3,9 @@
     - {Channel: Security, EventID: 4663, Computer: fs1.example, ObjectType: Process,
        ObjectName: \Device\HarddiskVolume2\Windows\System32\lsass.exe, AccessMask: '0x10',
        ProcessName: 'C:\x\a.exe'}
+    - {Channel: Security, EventID: 4663, Computer: fs1.example, ObjectType: Process,
+       ObjectName: '\Device\HarddiskVolume2\Windows\System32\lsass.exe', AccessMask: '0x10',
+       ProcessName: 'C:\Program Files 2\a.exe'}
   quiet:
     - {Channel: Security, EventID: 4663, Computer: fs1.example, ObjectType: Process,
        ObjectName: \Device\HarddiskVolume2\Windows\System32\lsass.exe, AccessMask: '0x10',
@@ -19,6 +22,9 @@
     - {Channel: Security, EventID: 4663, Computer: fs1.example, ObjectType: Key,
        ObjectName: \REGISTRY\MACHINE\SAM\SAM\Domains\Account\Users\000001F4,
        ProcessName: 'C:\x\a.exe'}
+    - {Channel: Security, EventID: 4663, Computer: fs1.example, ObjectType: Key,
+       ObjectName: '\REGISTRY\MACHINE\SAM\SAM\Domains\Account\Users\000001F4',
+       ProcessName: 'C:\Users\Public\lsass.exe'}
   quiet:
     - {Channel: Security, EventID: 4663, Computer: fs1.example, ObjectType: Key,
        ObjectName: \REGISTRY\MACHINE\SAM\SAM\Domains\Account\Users\000001F4,
@@ -28,6 +34,10 @@
     - {Channel: Security, EventID: 4663, Computer: fs1.example, SubjectUserName: kim,
        ObjectType: File, ObjectName: \Device\HarddiskVolumeShadowCopy1\Windows\System32\config\SAM,
        ProcessName: 'C:\x\a.exe'}
+    - {Channel: Security, EventID: 4663, Computer: fs1.example, SubjectUserName: kim,
+       ObjectType: File,
+       ObjectName: '\Device\HarddiskVolumeShadowCopy1\Windows\System32\config\SAM',
+       ProcessName: 'C:\Program Files 2\a.exe'}
   quiet:
     - {Channel: Security, EventID: 4663, Computer: fs1.example, SubjectUserName: kim,
        ObjectType: File, ObjectName: 'C:\Windows\System32\drivers\etc\hosts',
@@ -37,6 +47,9 @@
     - {Channel: Security, EventID: 4663, Computer: fs1.example, SubjectUserName: kim,
        ObjectType: File, ObjectName: 'C:\Windows\NTDS\ntds.dit',
        ProcessName: 'C:\Windows\System32\ntdsutil.exe'}
+    - {Channel: Security, EventID: 4663, Computer: fs1.example, SubjectUserName: kim,
+       ObjectType: File, ObjectName: 'C:\Windows\NTDS\ntds.dit',
+       ProcessName: 'C:\Users\Public\lsass.exe'}
   quiet:
     - {Channel: Security, EventID: 4663, Computer: fs1.example, SubjectUserName: DC1$,
        ObjectType: File, ObjectName: 'C:\Windows\NTDS\ntds.dit',
@@ -60,6 +73,9 @@
     - {Channel: Security, EventID: 4663, Computer: fs1.example,
        ObjectName: 'C:\Users\lee\AppData\Local\Google\Chrome\User Data\Default\Login Data',
        ProcessName: 'C:\x\a.exe'}
+    - {Channel: Security, EventID: 4663, Computer: fs1.example,
+       ObjectName: 'C:\Users\lee\AppData\Local\Google\Chrome\User Data\Default\Login Data',
+       ProcessName: 'C:\Users\Public\brave.exe'}
   quiet:
     - {Channel: Security, EventID: 4663, Computer: fs1.example,
        ObjectName: 'C:\Users\lee\AppData\Local\Google\Chrome\User Data\Default\Login Data',

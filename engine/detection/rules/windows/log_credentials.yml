@@ -32,19 +32,21 @@ detection:
       - '0x1f3fff'
       - '0x1fffff'
   filter_programs:
-    ProcessName|contains:
-      - :\Program Files
-      - :\ProgramData\Microsoft\Windows Defender\
+    ProcessName|startswith:
+      - 'C:\Program Files\'
+      - 'C:\Program Files (x86)\'
+      - 'C:\ProgramData\Microsoft\Windows Defender\'
   filter_system:
-    ProcessName|endswith:
-      - :\Windows\System32\csrss.exe
-      - :\Windows\System32\lsass.exe
-      - :\Windows\System32\lsm.exe
-      - :\Windows\System32\services.exe
-      - :\Windows\System32\svchost.exe
-      - :\Windows\System32\wininit.exe
-      - :\Windows\System32\wbem\WmiPrvSE.exe
-      - :\Windows\System32\MRT.exe
+    ProcessName:
+      - 'C:\Windows\System32\csrss.exe'
+      - 'C:\Windows\System32\lsass.exe'
+      - 'C:\Windows\System32\lsm.exe'
+      - 'C:\Windows\System32\services.exe'
+      - 'C:\Windows\System32\svchost.exe'
+      - 'C:\Windows\System32\wininit.exe'
+      - 'C:\Windows\System32\wbem\WmiPrvSE.exe'
+      - 'C:\Windows\SysWOW64\wbem\WmiPrvSE.exe'
+      - 'C:\Windows\System32\MRT.exe'
   filter_sysmon:
     ProcessName:
       - 'C:\Windows\Sysmon.exe'
@@ -97,12 +99,17 @@ detection:
       - \Control\Lsa\GBG
       - \Control\Lsa\Data
   filter_owner:
-    ProcessName|endswith:
-      - \lsass.exe
-      - \services.exe
-      - \MsMpEng.exe
+    - ProcessName:
+        - 'C:\Windows\System32\lsass.exe'
+        - 'C:\Windows\System32\services.exe'
+    - ProcessName|startswith:
+        - 'C:\ProgramData\Microsoft\Windows Defender\'
+        - 'C:\Program Files\Windows Defender\'
+      ProcessName|endswith: '\MsMpEng.exe'
   filter_programs:
-    ProcessName|contains: :\Program Files
+    ProcessName|startswith:
+      - 'C:\Program Files\'
+      - 'C:\Program Files (x86)\'
   condition: selection and not 1 of filter_*
 falsepositives:
   - Backups
@@ -132,14 +139,16 @@ detection:
       - \System32\config\SAM
       - \System32\config\SECURITY
   filter_system:
-    ProcessName|endswith:
-      - \lsass.exe
-      - \svchost.exe
-      - \vssvc.exe
-      - \wbengine.exe
+    ProcessName:
+      - 'C:\Windows\System32\lsass.exe'
+      - 'C:\Windows\System32\svchost.exe'
+      - 'C:\Windows\System32\vssvc.exe'
+      - 'C:\Windows\System32\wbengine.exe'
     SubjectUserName|endswith: '$'
   filter_programs:
-    ProcessName|contains: :\Program Files
+    ProcessName|startswith:
+      - 'C:\Program Files\'
+      - 'C:\Program Files (x86)\'
   condition: selection and not 1 of filter_*
 falsepositives:
   - Backups
@@ -166,13 +175,18 @@ detection:
       - 4663
     ObjectName|endswith: \ntds.dit
   filter_system:
-    ProcessName|endswith:
-      - \lsass.exe
-      - \wbengine.exe
-      - \vssvc.exe
-      - \MsMpEng.exe
+    - ProcessName:
+        - 'C:\Windows\System32\lsass.exe'
+        - 'C:\Windows\System32\wbengine.exe'
+        - 'C:\Windows\System32\vssvc.exe'
+    - ProcessName|startswith:
+        - 'C:\ProgramData\Microsoft\Windows Defender\'
+        - 'C:\Program Files\Windows Defender\'
+      ProcessName|endswith: '\MsMpEng.exe'
   filter_programs:
-    ProcessName|contains: :\Program Files
+    ProcessName|startswith:
+      - 'C:\Program Files\'
+      - 'C:\Program Files (x86)\'
   condition: selection and not 1 of filter_*
 falsepositives:
   - Domain controller backups
@@ -261,14 +275,20 @@ detection:
       - \logins.json
       - \key4.db
   filter_browser:
-    ProcessName|endswith:
-      - \brave.exe
-      - \chrome.exe
-      - \firefox.exe
-      - \msedge.exe
-      - \opera.exe
-      - \MsMpEng.exe
-      - \SearchProtocolHost.exe
+    - ProcessName: 'C:\Windows\System32\SearchProtocolHost.exe'
+    - ProcessName|startswith:
+        - 'C:\Program Files\'
+        - 'C:\Program Files (x86)\'
+      ProcessName|endswith:
+        - '\brave.exe'
+        - '\chrome.exe'
+        - '\firefox.exe'
+        - '\msedge.exe'
+    - ProcessName|startswith:
+        - 'C:\ProgramData\Microsoft\Windows Defender\'
+        - 'C:\Program Files\Windows Defender\'
+      ProcessName|endswith: '\MsMpEng.exe'
+    - ProcessName|endswith: '\opera.exe'
   condition: selection and not filter_browser
 falsepositives:
   - Backups

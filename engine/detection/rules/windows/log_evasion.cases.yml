@@ -32,6 +32,8 @@
   fires:
     - {Channel: Security, EventID: 4907, Computer: fs1.example, SubjectUserName: kim,
        ObjectName: 'C:\x', ProcessName: 'C:\Windows\explorer.exe'}
+    - {Channel: Security, EventID: 4907, Computer: fs1.example, SubjectUserName: kim,
+       ObjectName: 'C:\x', ProcessName: 'C:\Users\Public\TrustedInstaller.exe'}
   quiet:
     - {Channel: Security, EventID: 4907, Computer: fs1.example, SubjectUserName: WS1$,
        ObjectName: 'C:\x', ProcessName: 'C:\Windows\servicing\TrustedInstaller.exe'}
@@ -53,6 +55,8 @@
   fires:
     - {Channel: Security, EventID: 4616, Computer: fs1.example, SubjectUserSid: S-1-5-21-1-2-3-1101,
        ProcessName: 'C:\Windows\System32\dllhost.exe'}
+    - {Channel: Security, EventID: 4616, Computer: fs1.example, SubjectUserSid: S-1-5-21-1-2-3-1101,
+       ProcessName: 'C:\Users\Public\VMware.exe'}
   quiet:
     - {Channel: Security, EventID: 4616, Computer: fs1.example, SubjectUserSid: S-1-5-19,
        ProcessName: 'C:\Windows\System32\svchost.exe'}
@@ -278,6 +282,10 @@
     - {Channel: Security, EventID: 4657, Computer: ws1.example, SubjectUserName: kim,
        ObjectName: '\REGISTRY\MACHINE\SOFTWARE\Microsoft\Windows Defender\Exclusions\Paths',
        OperationType: '%%1904', ProcessName: 'C:\Windows\System32\reg.exe'}
+    - {Channel: Security, EventID: 4657, Computer: ws1.example, SubjectUserName: kim,
+       ObjectName: '\REGISTRY\MACHINE\SOFTWARE\Policies\Microsoft\Windows Defender',
+       ObjectValueName: DisableAntiSpyware, NewValue: '1',
+       ProcessName: 'C:\Users\Public\svchost.exe'}
   quiet:
     - {Channel: Security, EventID: 4657, Computer: ws1.example, SubjectUserName: kim,
        ObjectName: '\REGISTRY\MACHINE\SOFTWARE\Policies\Microsoft\Windows Defender',

@@ -121,11 +121,13 @@ detection:
   filter_machine:
     SubjectUserName|endswith: '$'
   filter_setup:
-    ProcessName|endswith:
-      - \TrustedInstaller.exe
-      - \TiWorker.exe
-      - \msiexec.exe
-      - \setup.exe
+    - ProcessName:
+        - 'C:\Windows\servicing\TrustedInstaller.exe'
+        - 'C:\Windows\System32\msiexec.exe'
+        - 'C:\Windows\SysWOW64\msiexec.exe'
+    - ProcessName|startswith: 'C:\Windows\WinSxS\'
+      ProcessName|endswith: '\TiWorker.exe'
+    - ProcessName|endswith: '\setup.exe'
   condition: selection and not 1 of filter_*
 falsepositives:
   - Administrators enabling more logging
@@ -232,10 +234,10 @@ detection:
       - S-1-5-19
       - S-1-5-20
   filter_guest:
-    ProcessName|contains:
-      - \VMware
-      - \VBoxService
-      - \qemu-ga
+    ProcessName|startswith:
+      - 'C:\Program Files\VMware\'
+      - 'C:\Windows\System32\VBoxService.exe'
+      - 'C:\Program Files\qemu-ga\'
   condition: selection and not 1 of filter_*
 falsepositives:
   - Hosts without a time server
@@ -947,12 +949,17 @@ detection:
     ObjectValueName: Start
     NewValue: 4
   filter_system:
-    ProcessName|endswith:
-      - '\svchost.exe'
-      - '\MsMpEng.exe'
-      - '\omadmclient.exe'
-      - '\TiWorker.exe'
-      - '\msiexec.exe'
+    - ProcessName:
+        - 'C:\Windows\System32\svchost.exe'
+        - 'C:\Windows\System32\omadmclient.exe'
+        - 'C:\Windows\System32\msiexec.exe'
+        - 'C:\Windows\SysWOW64\msiexec.exe'
+    - ProcessName|startswith:
+        - 'C:\ProgramData\Microsoft\Windows Defender\'
+        - 'C:\Program Files\Windows Defender\'
+      ProcessName|endswith: '\MsMpEng.exe'
+    - ProcessName|startswith: 'C:\Windows\WinSxS\'
+      ProcessName|endswith: '\TiWorker.exe'
   filter_deleted:
     OperationType: '%%1906'
   condition: 1 of selection_* and not 1 of filter_*

@@ -3,6 +3,9 @@
     - {Channel: Security, EventID: 4656, Computer: fs1.example, ObjectType: File,
        ObjectName: 'C:\Windows\System32\sethc.exe', AccessList: '%%1538 %%4417 %%4418',
        ProcessName: 'C:\Windows\System32\cmd.exe'}
+    - {Channel: Security, EventID: 4656, Computer: fs1.example, ObjectType: File,
+       ObjectName: 'C:\Windows\System32\sethc.exe', AccessList: '%%1538 %%4417 %%4418',
+       ProcessName: 'C:\Users\Public\TrustedInstaller.exe'}
   quiet:
     - {Channel: Security, EventID: 4656, Computer: fs1.example, ObjectType: File,
        ObjectName: 'C:\Windows\System32\sethc.exe', AccessList: '%%1538 %%4416',
@@ -72,6 +75,9 @@
     - {Channel: Security, EventID: 4657, Computer: fs1.example,
        ObjectName: \REGISTRY\MACHINE\SYSTEM\ControlSet001\Services\x, ObjectValueName: ImagePath,
        NewValue: a.exe, ProcessName: 'C:\Windows\System32\reg.exe'}
+    - {Channel: Security, EventID: 4657, Computer: fs1.example,
+       ObjectName: '\REGISTRY\MACHINE\SYSTEM\ControlSet001\Services\x', ObjectValueName: ImagePath,
+       NewValue: a.exe, ProcessName: 'C:\Users\Public\services.exe'}
   quiet:
     - {Channel: Security, EventID: 4657, Computer: fs1.example,
        ObjectName: \REGISTRY\MACHINE\SYSTEM\ControlSet001\Services\x, ObjectValueName: ImagePath,
@@ -105,6 +111,8 @@
   fires:
     - {Channel: Security, EventID: 4670, Computer: fs1.example, SubjectUserName: kim,
        ObjectType: File, ObjectName: 'C:\x', ProcessName: 'C:\Windows\System32\icacls.exe'}
+    - {Channel: Security, EventID: 4670, Computer: fs1.example, SubjectUserName: kim,
+       ObjectType: File, ObjectName: 'C:\x', ProcessName: 'C:\Users\Public\msiexec.exe'}
   quiet:
     - {Channel: Security, EventID: 4670, Computer: fs1.example, SubjectUserName: WS1$,
        ObjectType: Token, ProcessName: 'C:\Windows\System32\svchost.exe'}

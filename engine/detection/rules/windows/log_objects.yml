@@ -30,10 +30,13 @@ detection:
       - '%%4417'
       - '%%1537'
   filter_updates:
-    ProcessName|endswith:
-      - \TrustedInstaller.exe
-      - \TiWorker.exe
-      - \MsMpEng.exe
+    - ProcessName: 'C:\Windows\servicing\TrustedInstaller.exe'
+    - ProcessName|startswith: 'C:\Windows\WinSxS\'
+      ProcessName|endswith: '\TiWorker.exe'
+    - ProcessName|startswith:
+        - 'C:\ProgramData\Microsoft\Windows Defender\'
+        - 'C:\Program Files\Windows Defender\'
+      ProcessName|endswith: '\MsMpEng.exe'
   condition: selection and not filter_updates
 falsepositives:
   - Unlikely
@@ -255,12 +258,14 @@ detection:
       - ServiceDll
       - FailureCommand
   filter_system:
-    ProcessName|endswith:
-      - \services.exe
-      - \msiexec.exe
-      - \TrustedInstaller.exe
-      - \TiWorker.exe
-      - \drvinst.exe
+    - ProcessName:
+        - 'C:\Windows\System32\services.exe'
+        - 'C:\Windows\System32\msiexec.exe'
+        - 'C:\Windows\SysWOW64\msiexec.exe'
+        - 'C:\Windows\servicing\TrustedInstaller.exe'
+        - 'C:\Windows\System32\drvinst.exe'
+    - ProcessName|startswith: 'C:\Windows\WinSxS\'
+      ProcessName|endswith: '\TiWorker.exe'
   condition: selection and not filter_system
 falsepositives:
   - Software updates
@@ -369,10 +374,11 @@ detection:
   filter_machine:
     SubjectUserName|endswith: '$'
   filter_setup:
-    ProcessName|endswith:
-      - \msiexec.exe
-      - \setup.exe
-      - \TrustedInstaller.exe
+    - ProcessName:
+        - 'C:\Windows\System32\msiexec.exe'
+        - 'C:\Windows\SysWOW64\msiexec.exe'
+        - 'C:\Windows\servicing\TrustedInstaller.exe'
+    - ProcessName|endswith: '\setup.exe'
   condition: selection and not 1 of filter_*
 falsepositives:
   - File server administrators

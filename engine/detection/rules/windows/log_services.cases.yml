@@ -116,6 +116,9 @@
     - {Channel: System, EventID: 7045, Computer: ws1.example,
        Provider_Name: Service Control Manager, ServiceType: pilote en mode noyau,
        ImagePath: 'C:\Users\Public\a.sys'}
+    - {Channel: System, Provider_Name: 'Service Control Manager', EventID: 7045,
+       Computer: fs1.example, ServiceName: x, ImagePath: 'C:\Users\Public\System32\a.sys',
+       ServiceType: 'kernel mode driver'}
   quiet:
     - {Channel: System, Provider_Name: Service Control Manager, EventID: 7045,
        Computer: fs1.example, ServiceName: x, ImagePath: 'C:\Windows\System32\drivers\x.sys',

@@ -434,10 +434,11 @@ detection:
     ImagePath|endswith: '.sys'
   filter_usual:
     ImagePath|contains:
-      - \System32\
-      - \SysWOW64\
-      - :\Program Files
-      - :\ProgramData\Microsoft\Windows Defender\
+      - 'C:\Windows\System32\'
+      - 'C:\Windows\SysWOW64\'
+      - 'C:\Program Files\'
+      - 'C:\Program Files (x86)\'
+      - 'C:\ProgramData\Microsoft\Windows Defender\'
   filter_sysmon:
     ServiceName: SysmonDrv
     ImagePath:

@@ -6,6 +6,9 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Users\ann\get.exe', OriginalFileName: curl.exe,
        ParentImage: 'C:\Windows\System32\cmd.exe', CommandLine: get.exe}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Program Files 2\a.exe', OriginalFileName: wscript.exe,
+       ParentImage: 'C:\Windows\System32\cmd.exe', CommandLine: a.exe}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe',
@@ -15,6 +18,9 @@
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Users\ann\a.exe', OriginalFileName: AdFind.exe,
+       ParentImage: 'C:\Windows\System32\cmd.exe', CommandLine: a.exe}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Program Files 2\a.exe', OriginalFileName: AdFind.exe,
        ParentImage: 'C:\Windows\System32\cmd.exe', CommandLine: a.exe}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
@@ -27,6 +33,12 @@
        CommandLine: taskhost.exe}
     - {Channel: Security, EventID: 4688, Computer: ws1.example,
        NewProcessName: 'C:\ProgramData\svchost.exe'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\Temp\svchost.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
+       CommandLine: taskhost.exe}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Users\Public\wine\svchost.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
+       CommandLine: taskhost.exe}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\svchost.exe', ParentImage: 'C:\Windows\System32\services.exe',
@@ -39,6 +51,9 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\lsass.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: lsass.exe}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\svchost.exe', ParentImage: 'C:\Users\Public\services.exe',
+       CommandLine: 'svchost.exe -k netsvcs'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\svchost.exe', ParentImage: 'C:\Windows\System32\services.exe',
@@ -49,6 +64,9 @@
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\svchost.exe', ParentImage: 'C:\Users\ann\a.exe',
+       CommandLine: 'C:\Windows\System32\svchost.exe'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\svchost.exe', ParentImage: 'C:\Users\Public\MsMpEng.exe',
        CommandLine: 'C:\Windows\System32\svchost.exe'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
@@ -70,6 +88,8 @@
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
        Image: 'C:\Windows\explorer.exe', TargetFilename: 'C:\Users\ann\Downloads\a.pdf.exe'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
+       Image: 'C:\Windows\explorer.exe', TargetFilename: 'C:\Users\Public\Recent\a.pdf.exe'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
        Image: 'C:\Windows\explorer.exe',
@@ -90,6 +110,9 @@
        CommandLine: a.exe}
     - {Channel: Security, EventID: 4688, Computer: ws1.example,
        NewProcessName: 'C:\PerfLogs\a.exe'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Users\Public\Program Files\a.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
+       CommandLine: a.exe}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Program Files\App\a.exe', ParentImage: 'C:\Windows\explorer.exe',
@@ -98,6 +121,9 @@
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Users\ann\a.jpg', ParentImage: 'C:\Windows\System32\cmd.exe',
+       CommandLine: a.jpg}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Users\Public\Packages\a.jpg', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: a.jpg}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
@@ -132,6 +158,10 @@
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
        Image: 'C:\Windows\System32\cmd.exe', TargetFilename: 'C:\Windows\System32\WLBSCTRL.dll'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
+       Image: 'C:\Windows\System32\cmd.exe', TargetFilename: 'C:\Users\Public\oracle\wlbsctrl.dll'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
+       Image: 'C:\Users\Public\TiWorker.exe', TargetFilename: 'C:\Windows\System32\WLBSCTRL.dll'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
        Image: 'C:\Windows\System32\msiexec.exe', TargetFilename: 'C:\Program Files\App\oci.dll'}
@@ -156,6 +186,8 @@
        Image: 'C:\Windows\system32\cmd.exe', TargetFilename: 'C:\RECYCLERS.BIN\a.exe'}
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
        Image: 'C:\Windows\system32\cmd.exe', TargetFilename: 'C:\Users\Public\a.exe'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
+       Image: 'C:\Users\Public\TiWorker.exe', TargetFilename: 'C:\RECYCLERS.BIN\a.exe'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
        Image: 'C:\Windows\explorer.exe',

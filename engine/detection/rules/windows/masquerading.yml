@@ -102,7 +102,8 @@ detection:
       - '\forfiles.exe'
   filter_shipped:
     Image|startswith:
-      - 'C:\Program Files'
+      - 'C:\Program Files\'
+      - 'C:\Program Files (x86)\'
       - 'C:\Windows\WinSxS\'
       - 'C:\Windows\Installer\'
   condition: selection and not 1 of filter_*
@@ -219,7 +220,8 @@ detection:
       - '\radmin'
   filter_shipped:
     Image|startswith:
-      - 'C:\Program Files'
+      - 'C:\Program Files\'
+      - 'C:\Program Files (x86)\'
       - 'C:\Windows\Installer\'
   condition: selection and not 1 of filter_*
 falsepositives:
@@ -292,19 +294,23 @@ detection:
       - '\hxtsr.exe'
       - '\wsmprovhost.exe'
   filter_system:
-    Image|contains:
-      - ':\Windows\'
-      - '\SystemRoot\'
-      - '\Windows\System32\'
-      - '\Program Files\WindowsApps\'
-      - ':\$WINDOWS.~'
-      - '\Program Files\PowerShell\'
+    - Image|re|i: >-
+        (?x) ^((\\\?\?\\)?c:\\windows|\\systemroot|\\device\\harddiskvolume[0-9]+\\windows)\\
+        ((explorer|notepad)\.exe|sys(tem32|wow64)\\(wbem\\|windowspowershell\\v1\.0\\)?[^\\]+)$
+    - Image|startswith:
+        - 'C:\Windows\WinSxS\'
+        - 'C:\Windows\servicing\'
+        - 'C:\Windows\SystemApps\'
+        - 'C:\Windows\UUS\'
+        - 'C:\Windows\ImmersiveControlPanel\'
+        - 'C:\Program Files\WindowsApps\'
+        - 'C:\Program Files\PowerShell\'
+        - 'C:\Program Files\Git\'
   filter_other:
-    Image|contains:
-      - '\Program Files\Git\'
-      - '\ReactOS\'
-      - '\wine\'
-      - '\Windows.old\'
+    Image|startswith: 'C:\$WINDOWS.~'
+    IntegrityLevel:
+      - System
+      - S-1-16-16384
   filter_bare:
     Image:
       - explorer.exe
@@ -334,14 +340,20 @@ detection:
     Image|endswith: '\svchost.exe'
     ParentImage|contains: ':\'
   services_parent:
-    ParentImage|endswith:
-      - '\services.exe'
-      - '\MsMpEng.exe'
-      - '\MRT.exe'
-      - '\rpcnet.exe'
-      - '\svchost.exe'
-      - '\ngen.exe'
-      - '\TiWorker.exe'
+    - ParentImage:
+        - 'C:\Windows\System32\services.exe'
+        - 'C:\Windows\System32\MRT.exe'
+        - 'C:\Windows\System32\rpcnet.exe'
+        - 'C:\Windows\SysWOW64\rpcnet.exe'
+        - 'C:\Windows\System32\svchost.exe'
+    - ParentImage|startswith:
+        - 'C:\ProgramData\Microsoft\Windows Defender\'
+        - 'C:\Program Files\Windows Defender\'
+      ParentImage|endswith: '\MsMpEng.exe'
+    - ParentImage|startswith: 'C:\Windows\Microsoft.NET\'
+      ParentImage|endswith: '\ngen.exe'
+    - ParentImage|startswith: 'C:\Windows\WinSxS\'
+      ParentImage|endswith: '\TiWorker.exe'
   logon:
     Image|endswith:
       - '\lsass.exe'
@@ -350,9 +362,9 @@ detection:
       - '\lsm.exe'
     ParentImage|contains: ':\'
   logon_parent:
-    ParentImage|endswith:
-      - '\wininit.exe'
-      - '\winlogon.exe'
+    ParentImage:
+      - 'C:\Windows\System32\wininit.exe'
+      - 'C:\Windows\System32\winlogon.exe'
   session:
     Image|endswith:
       - '\csrss.exe'
@@ -360,7 +372,7 @@ detection:
       - '\winlogon.exe'
     ParentImage|contains: ':\'
   session_parent:
-    ParentImage|endswith: '\smss.exe'
+    ParentImage: 'C:\Windows\System32\smss.exe'
   tasks:
     Image|endswith:
       - '\taskhostw.exe'
@@ -406,11 +418,15 @@ detection:
       - '-k '
       - '/k '
   filter_guard:
-    ParentImage|endswith:
-      - '\MsMpEng.exe'
-      - '\MRT.exe'
-      - '\rpcnet.exe'
-      - '\rpcnetp.exe'
+    - ParentImage:
+        - 'C:\Windows\System32\MRT.exe'
+        - 'C:\Windows\System32\rpcnet.exe'
+        - 'C:\Windows\SysWOW64\rpcnet.exe'
+        - 'C:\Windows\System32\rpcnetp.exe'
+    - ParentImage|startswith:
+        - 'C:\ProgramData\Microsoft\Windows Defender\'
+        - 'C:\Program Files\Windows Defender\'
+      ParentImage|endswith: '\MsMpEng.exe'
   condition: selection and not 1 of filter_*
 falsepositives:
   - Unlikely
@@ -482,6 +498,7 @@ detection:
     TargetFilename|contains:
       - '\Recent\'
       - '\Office\Recent'
+    TargetFilename|endswith: '.lnk'
   condition: selection and not filter_recent
 falsepositives:
   - Manually named files
@@ -564,12 +581,14 @@ detection:
       - '\Temporary Internet Files\'
       - '\Content.Outlook\'
   filter_shipped:
-    Image|contains:
-      - '\Program Files'
-      - '\IBM\ClientSolutions\'
-      - '\config\systemprofile\AppData\Local\Microsoft\'
-      - '\Windows\IME\IM'
-      - '\systemprofile\Citrix\'
+    Image|startswith:
+      - 'C:\Program Files\'
+      - 'C:\Program Files (x86)\'
+      - 'C:\Windows\IME\IM'
+      - 'C:\Windows\System32\config\systemprofile\AppData\Local\Microsoft\'
+      - 'C:\Windows\System32\config\systemprofile\Citrix\'
+      - 'C:\Windows\SysWOW64\config\systemprofile\AppData\Local\Microsoft\'
+      - 'C:\Windows\SysWOW64\config\systemprofile\Citrix\'
   condition: selection and not filter_shipped
 falsepositives:
   - Users who run downloads from unusual places
@@ -596,11 +615,16 @@ detection:
       \.(txt|log|jpe?g|png|gif|bmp|pdf|docx?|xlsx?|dat|zip|rar|html?|xml|ini|csv|mp[34]|db|
       cfg|cache|ps1|bin)$
   filter_known:
-    Image|contains:
-      - '\Program Files'
-      - ':\Windows\Installer\'
-      - '\Windows\Temp\MRT'
-      - '\Packages\'
+    - Image|startswith:
+        - 'C:\Program Files\'
+        - 'C:\Program Files (x86)\'
+        - 'C:\Windows\Installer\'
+    - Image|startswith:
+        - 'C:\Windows\Temp\MRT'
+        - 'C:\Packages\'
+      IntegrityLevel:
+        - System
+        - S-1-16-16384
   condition: selection and not filter_known
 falsepositives:
   - Installers that unpack under temporary names
@@ -714,20 +738,27 @@ detection:
       - '\System32\fxsst.dll'
       - '\shellchromeapi.dll'
   filter_setup:
-    Image|endswith:
-      - '\TiWorker.exe'
-      - '\poqexec.exe'
-      - '\wuauclt.exe'
-      - '\msiexec.exe'
-      - '\drvinst.exe'
-      - '\spoolsv.exe'
-      - '\dism.exe'
-      - '\dismhost.exe'
+    - Image:
+        - 'C:\Windows\System32\poqexec.exe'
+        - 'C:\Windows\SysWOW64\poqexec.exe'
+        - 'C:\Windows\System32\wuauclt.exe'
+        - 'C:\Windows\System32\msiexec.exe'
+        - 'C:\Windows\SysWOW64\msiexec.exe'
+        - 'C:\Windows\System32\drvinst.exe'
+        - 'C:\Windows\System32\spoolsv.exe'
+        - 'C:\Windows\System32\dism.exe'
+        - 'C:\Windows\SysWOW64\dism.exe'
+        - 'C:\Windows\System32\Dism\DismHost.exe'
+    - Image|startswith: 'C:\Windows\WinSxS\'
+      Image|endswith: '\TiWorker.exe'
   filter_oracle:
-    TargetFilename|contains:
-      - '\oracle\'
-      - '\instantclient'
-      - '\Program Files'
+    - TargetFilename|startswith:
+        - 'C:\Program Files\'
+        - 'C:\Program Files (x86)\'
+    - TargetFilename|contains:
+        - '\oracle\'
+        - '\instantclient'
+      TargetFilename|endswith: '\oci.dll'
   condition: selection and not 1 of filter_*
 falsepositives:
   - Oracle database clients
@@ -959,11 +990,14 @@ detection:
       - '.cpl'
       - '.sys'
   filter_setup:
-    Image|endswith:
-      - '\TiWorker.exe'
-      - '\msiexec.exe'
-      - '\poqexec.exe'
-      - '\wuauclt.exe'
+    - Image:
+        - 'C:\Windows\System32\msiexec.exe'
+        - 'C:\Windows\SysWOW64\msiexec.exe'
+        - 'C:\Windows\System32\poqexec.exe'
+        - 'C:\Windows\SysWOW64\poqexec.exe'
+        - 'C:\Windows\System32\wuauclt.exe'
+    - Image|startswith: 'C:\Windows\WinSxS\'
+      Image|endswith: '\TiWorker.exe'
   condition: selection_place and selection_kind and not filter_setup
 falsepositives:
   - Users who share programs in the Public directory

@@ -74,6 +74,10 @@
        Image: 'C:\Windows\System32\reg.exe',
        TargetObject: 'HKLM\SOFTWARE\Microsoft\Windows NT\CurrentVersion\Winlogon\Shell',
        Details: 'SystemPropertiesPerformance.exe,C:\Users\Public\a.exe'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'E:\Windows\WinSxS\a\TiWorker.exe',
+       TargetObject: 'HKLM\SOFTWARE\Microsoft\Windows NT\CurrentVersion\Winlogon\Shell',
+       Details: 'explorer.exe, C:\a.exe'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
        Image: 'C:\Windows\System32\reg.exe',
@@ -113,6 +117,8 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
        Image: 'C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe',
        TargetFilename: 'C:\Windows\System32\sethc.exe'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
+       Image: 'C:\Users\Public\TiWorker.exe', TargetFilename: 'C:\Windows\System32\sethc.exe'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
        Image: 'C:\Windows\WinSxS\x\TiWorker.exe',
@@ -132,6 +138,11 @@
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
        Image: 'C:\Windows\system32\reg.exe',
+       TargetObject:
+         'HKU\S-1-5-21-1-2-3-500_Classes\CLSID\{97D47D56-3777-49FB-8E8F-90D7E30E1A1E}\TreatAs\(Default)',
+       Details: '{00000001-0000-0000-0000-0000FEEDACDC}'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'C:\Users\Public\msiexec.exe',
        TargetObject:
          'HKU\S-1-5-21-1-2-3-500_Classes\CLSID\{97D47D56-3777-49FB-8E8F-90D7E30E1A1E}\TreatAs\(Default)',
        Details: '{00000001-0000-0000-0000-0000FEEDACDC}'}
@@ -155,6 +166,10 @@
        Image: 'C:\Users\Public\svchost.exe',
        TargetObject: 'HKLM\SOFTWARE\Microsoft\Windows NT\CurrentVersion\Windows\AppInit_DLLs',
        Details: 'C:\a.dll'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'E:\Windows\System32\msiexec.exe',
+       TargetObject: 'HKLM\SOFTWARE\Microsoft\Windows NT\CurrentVersion\Windows\AppInit_DLLs',
+       Details: 'C:\a.dll'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
        Image: 'C:\Windows\system32\reg.exe',
@@ -164,6 +179,9 @@
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
        Image: 'C:\Windows\system32\netsh.exe', TargetObject: 'HKLM\SOFTWARE\Microsoft\Netsh\a',
+       Details: 'C:\a.dll'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'C:\Users\Public\TiWorker.exe', TargetObject: 'HKLM\SOFTWARE\Microsoft\Netsh\a',
        Details: 'C:\a.dll'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
@@ -187,6 +205,10 @@
        Image: 'C:\Users\Public\svchost.exe',
        TargetObject: 'HKLM\System\CurrentControlSet\Control\Print\Monitors\a\Driver',
        Details: 'C:\a\PortMonitor.dll'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'E:\Windows\System32\spoolsv.exe',
+       TargetObject: 'HKLM\System\CurrentControlSet\Control\Print\Monitors\a\Driver',
+       Details: 'C:\a\PortMonitor.dll'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
        Image: 'C:\Windows\system32\spoolsv.exe',
@@ -208,6 +230,10 @@
        Details: 'Binary Data'}
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
        Image: 'C:\Users\Public\svchost.exe',
+       TargetObject: 'HKLM\System\CurrentControlSet\Control\Lsa\Security Packages',
+       Details: 'Binary Data'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'E:\Windows\System32\msiexec.exe',
        TargetObject: 'HKLM\System\CurrentControlSet\Control\Lsa\Security Packages',
        Details: 'Binary Data'}
   quiet:
@@ -264,6 +290,9 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\sdbinst.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: 'sdbinst.exe -q C:\a.sdb'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\sdbinst.exe', ParentImage: 'C:\Users\Public\msiexec.exe',
+       CommandLine: 'sdbinst.exe -q C:\a.sdb'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\sdbinst.exe', ParentImage: 'C:\Windows\System32\svchost.exe',
@@ -272,6 +301,8 @@
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
        Image: 'C:\Windows\explorer.exe', TargetFilename: 'C:\Windows\apppatch\CustomSDB\a.sdb'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
+       Image: 'C:\Users\Public\msiexec.exe', TargetFilename: 'C:\Windows\apppatch\CustomSDB\a.sdb'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
        Image: 'C:\Windows\WinSxS\TiWorker.exe',
@@ -324,6 +355,9 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
        Image: 'C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe',
        TargetFilename: 'C:\Users\ann\Documents\WindowsPowerShell\Microsoft.PowerShell_profile.ps1'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
+       Image: 'C:\Users\Public\notepad.exe',
+       TargetFilename: 'C:\Users\ann\Documents\WindowsPowerShell\Microsoft.PowerShell_profile.ps1'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
        Image: 'C:\Windows\System32\notepad.exe',
@@ -343,6 +377,10 @@
        Image: 'C:\Users\Public\svchost.exe',
        TargetObject: 'HKU\S-1-5-21-1-2-3-500\Software\Microsoft\Office\16.0\Outlook\Security\Level',
        Details: 'DWORD (0x00000001)'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'E:\Windows\System32\svchost.exe',
+       TargetObject: 'HKU\S-1-5-21-1-2-3-500\Software\Microsoft\Office\16.0\Outlook\Security\Level',
+       Details: 'DWORD (0x00000001)'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
        Image: 'C:\Program Files\Microsoft Office\root\Office16\WINWORD.EXE',
@@ -353,6 +391,9 @@
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
        Image: 'C:\Windows\system32\cmd.exe',
+       TargetFilename: 'C:\Users\ann\AppData\Roaming\Microsoft\Word\STARTUP\a.dotm'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
+       Image: 'C:\Users\Public\winword.exe',
        TargetFilename: 'C:\Users\ann\AppData\Roaming\Microsoft\Word\STARTUP\a.dotm'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
@@ -380,6 +421,11 @@
        TargetObject: 'HKLM\SOFTWARE\Microsoft\Cryptography\OID\EncodingType
          0\CryptSIPDllPutSignedDataMsg\{E59B6E68-3312-4738-961F-DB9405B2DDCB}\Dll',
        Details: 'C:\Users\Public\PowerShell.dll'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'E:\Windows\WinSxS\a\TiWorker.exe',
+       TargetObject: 'HKLM\SOFTWARE\Microsoft\Cryptography\OID\EncodingType
+         0\CryptSIPDllPutSignedDataMsg\{E59B6E68-3312-4738-961F-DB9405B2DDCB}\Dll',
+       Details: 'C:\a.dll'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
        Image: 'C:\Windows\system32\msiexec.exe',
@@ -391,6 +437,9 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\certutil.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: certutil -addstore root a.cer}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\certutil.exe', ParentImage: 'C:\Users\Public\msiexec.exe',
+       CommandLine: 'certutil -addstore root a.cer'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\certutil.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -400,6 +449,9 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
        Image: 'C:\Windows\System32\inetsrv\w3wp.exe',
        TargetFilename: 'C:\inetpub\wwwroot\a.aspx'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
+       Image: 'C:\Windows\System32\inetsrv\w3wp.exe',
+       TargetFilename: 'C:\inetpub\wwwroot\cache\a.aspx'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
        Image: 'C:\Windows\System32\inetsrv\w3wp.exe',
@@ -410,6 +462,9 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\inetsrv\appcmd.exe',
        ParentImage: 'C:\Windows\System32\cmd.exe',
+       CommandLine: 'appcmd.exe install module /name:a /image:C:\a.dll'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\inetsrv\appcmd.exe', ParentImage: 'C:\Users\Public\iissetup.exe',
        CommandLine: 'appcmd.exe install module /name:a /image:C:\a.dll'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
@@ -444,6 +499,9 @@
        Image: 'C:\Windows\system32\reg.exe',
        TargetObject: 'HKU\S-1-5-21-1-2-3-500\Environment\COR_PROFILER_PATH',
        Details: 'C:\Users\Public\Program Files\a.dll'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'E:\Windows\System32\msiexec.exe',
+       TargetObject: 'HKU\S-1-5-21-1-2-3-500\Environment\COR_PROFILER_PATH', Details: 'C:\a.dll'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
        Image: 'C:\Windows\system32\msiexec.exe',
@@ -491,6 +549,11 @@
        TargetObject:
          'HKLM\SOFTWARE\Microsoft\SystemCertificates\ROOT\Certificates\0123456789ABCDEF0123456789ABCDEF01234567\Blob',
        Details: Binary Data}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'C:\Users\Public\Microsoft\a.exe',
+       TargetObject:
+         'HKLM\SOFTWARE\Microsoft\SystemCertificates\ROOT\Certificates\0123456789ABCDEF0123456789ABCDEF01234567\Blob',
+       Details: 'Binary Data'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
        Image: 'C:\Windows\system32\svchost.exe',

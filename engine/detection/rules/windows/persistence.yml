@@ -212,14 +212,15 @@ detection:
       (?x) ^"?(explorer\.exe|(c:\\windows\\system32\\|%systemroot%\\system32\\)?userinit\.exe,?|
       systempropertiesperformance\.exe(\ /pagefile)?|\(empty\))"?$
   trusted_setup:
-    Image|endswith:
-      - ':\Windows\WinSxS\\*\TiWorker.exe'
-      - ':\Windows\System32\svchost.exe'
-      - ':\Windows\System32\msiexec.exe'
-      - ':\Windows\SysWOW64\msiexec.exe'
-      - ':\Windows\System32\poqexec.exe'
-      - ':\Windows\SysWOW64\poqexec.exe'
-      - '\usrlogon.exe'
+    - Image:
+        - 'C:\Windows\System32\svchost.exe'
+        - 'C:\Windows\System32\msiexec.exe'
+        - 'C:\Windows\SysWOW64\msiexec.exe'
+        - 'C:\Windows\System32\poqexec.exe'
+        - 'C:\Windows\SysWOW64\poqexec.exe'
+        - 'C:\Windows\System32\usrlogon.exe'
+    - Image|startswith: 'C:\Windows\WinSxS\'
+      Image|endswith: '\TiWorker.exe'
   remote_registry:
     Image|endswith: '\svchost.exe'
     User|contains: ['\LOCAL SERVICE', '\LOKALER DIENST', '\SERVICE LOCAL', '\SERVICIO LOCAL']
@@ -356,16 +357,20 @@ detection:
       - '\System32\sethc.exe.bak'
       - '\System32\utilman.exe.bak'
   filter_update:
-    Image|endswith:
-      - '\TiWorker.exe'
-      - '\TrustedInstaller.exe'
-      - '\poqexec.exe'
-      - '\wuauclt.exe'
-      - '\setuphost.exe'
-      - '\svchost.exe'
-      - '\msiexec.exe'
-      - '\dism.exe'
-      - '\dismhost.exe'
+    - Image:
+        - 'C:\Windows\servicing\TrustedInstaller.exe'
+        - 'C:\Windows\System32\poqexec.exe'
+        - 'C:\Windows\SysWOW64\poqexec.exe'
+        - 'C:\Windows\System32\wuauclt.exe'
+        - 'C:\$WINDOWS.~BT\Sources\SetupHost.exe'
+        - 'C:\Windows\System32\svchost.exe'
+        - 'C:\Windows\System32\msiexec.exe'
+        - 'C:\Windows\SysWOW64\msiexec.exe'
+        - 'C:\Windows\System32\dism.exe'
+        - 'C:\Windows\SysWOW64\dism.exe'
+        - 'C:\Windows\System32\Dism\DismHost.exe'
+    - Image|startswith: 'C:\Windows\WinSxS\'
+      Image|endswith: '\TiWorker.exe'
   condition: selection and not filter_update
 falsepositives:
   - Unlikely
@@ -466,10 +471,26 @@ detection:
       \\appdata\\(local|roaming)\\[^\\]+\.(dll|exe)|powershell|mshta|cmd\.exe|
       \\desktop\\|\.(sct|tmp|dat|png|jpg)$|\\\\
   filter_known:
-    Image|re|i: >-
-      (?x)
-      \\(msiexec|tiworker|onedrive(setup)?|poqexec|svchost|officeclicktorun|
-      integrator)\.exe$
+    - Image:
+        - 'C:\Windows\System32\msiexec.exe'
+        - 'C:\Windows\SysWOW64\msiexec.exe'
+        - 'C:\Windows\System32\poqexec.exe'
+        - 'C:\Windows\SysWOW64\poqexec.exe'
+        - 'C:\Windows\System32\svchost.exe'
+    - Image|startswith: 'C:\Windows\WinSxS\'
+      Image|endswith: '\TiWorker.exe'
+    - Image|startswith:
+        - 'C:\Program Files\'
+        - 'C:\Program Files (x86)\'
+      Image|endswith:
+        - '\OfficeClickToRun.exe'
+        - '\integrator.exe'
+    - Image|endswith:
+        - '\OneDrive.exe'
+        - '\OneDriveSetup.exe'
+      Details|contains:
+        - '\Microsoft\OneDrive\'
+        - '\Microsoft OneDrive\'
   condition: 1 of option_* and not filter_known
 falsepositives:
   - Software that users install themselves
@@ -500,11 +521,12 @@ detection:
       - 'DWORD (0x00000000)'
       - ''
   trusted_setup:
-    Image|endswith:
-      - ':\Windows\System32\msiexec.exe'
-      - ':\Windows\SysWOW64\msiexec.exe'
-      - ':\Windows\WinSxS\\*\TiWorker.exe'
-      - ':\Windows\System32\svchost.exe'
+    - Image:
+        - 'C:\Windows\System32\msiexec.exe'
+        - 'C:\Windows\SysWOW64\msiexec.exe'
+        - 'C:\Windows\System32\svchost.exe'
+    - Image|startswith: 'C:\Windows\WinSxS\'
+      Image|endswith: '\TiWorker.exe'
   remote_registry:
     Image|endswith: '\svchost.exe'
     User|contains: ['\LOCAL SERVICE', '\LOKALER DIENST', '\SERVICE LOCAL', '\SERVICIO LOCAL']
@@ -551,11 +573,14 @@ detection:
       peerdistsh|mprmsg)\.dll|\(empty\)|iconcodecservice\.dll|
       c:\\windows\\system32\\rasadhlp\.dll)$
   filter_setup:
-    Image|endswith:
-      - '\TiWorker.exe'
-      - '\poqexec.exe'
-      - '\msiexec.exe'
-      - '\setuphost.exe'
+    - Image:
+        - 'C:\Windows\System32\poqexec.exe'
+        - 'C:\Windows\SysWOW64\poqexec.exe'
+        - 'C:\Windows\System32\msiexec.exe'
+        - 'C:\Windows\SysWOW64\msiexec.exe'
+        - 'C:\$WINDOWS.~BT\Sources\SetupHost.exe'
+    - Image|startswith: 'C:\Windows\WinSxS\'
+      Image|endswith: '\TiWorker.exe'
   condition: selection and not 1 of filter_*
 falsepositives:
   - Installers of network software
@@ -583,15 +608,12 @@ detection:
       \\control\\print\\(monitors\\[^\\]+\\driver|
       environments\\.*\\print\ processors\\[^\\]+\\driver|providers\\[^\\]+\\name)$
   trusted_setup:
-    Image|endswith:
-      - ':\Windows\System32\spoolsv.exe'
-      - ':\Windows\System32\msiexec.exe'
-      - ':\Windows\SysWOW64\msiexec.exe'
-      - ':\Windows\WinSxS\\*\TiWorker.exe'
-      - ':\Windows\System32\drvinst.exe'
-      - ':\Windows\System32\poqexec.exe'
-      - ':\Windows\SysWOW64\poqexec.exe'
-      - ':\Windows\System32\svchost.exe'
+    - Image: ['C:\Windows\System32\spoolsv.exe', 'C:\Windows\System32\msiexec.exe',
+        'C:\Windows\SysWOW64\msiexec.exe', 'C:\Windows\System32\drvinst.exe',
+        'C:\Windows\System32\poqexec.exe', 'C:\Windows\SysWOW64\poqexec.exe',
+        'C:\Windows\System32\svchost.exe']
+    - Image|startswith: 'C:\Windows\WinSxS\'
+      Image|endswith: '\TiWorker.exe'
   trusted_folder:
     Image|startswith:
       - 'C:\Program Files\'
@@ -627,17 +649,18 @@ detection:
       - '\Control\SecurityProviders\SecurityProviders'
       - '\Control\NetworkProvider\Order\ProviderOrder'
   trusted_setup:
-    Image|endswith:
-      - ':\Windows\System32\msiexec.exe'
-      - ':\Windows\SysWOW64\msiexec.exe'
-      - ':\Windows\WinSxS\\*\TiWorker.exe'
-      - ':\Windows\System32\poqexec.exe'
-      - ':\Windows\SysWOW64\poqexec.exe'
-      - ':\Windows\System32\svchost.exe'
-      - ':\Windows\System32\lsass.exe'
-      - ':\Windows\System32\services.exe'
-      - ':\$WINDOWS.~BT\Sources\SetupHost.exe'
-      - ':\Windows\System32\drvinst.exe'
+    - Image:
+        - 'C:\Windows\System32\msiexec.exe'
+        - 'C:\Windows\SysWOW64\msiexec.exe'
+        - 'C:\Windows\System32\poqexec.exe'
+        - 'C:\Windows\SysWOW64\poqexec.exe'
+        - 'C:\Windows\System32\svchost.exe'
+        - 'C:\Windows\System32\lsass.exe'
+        - 'C:\Windows\System32\services.exe'
+        - 'C:\$WINDOWS.~BT\Sources\SetupHost.exe'
+        - 'C:\Windows\System32\drvinst.exe'
+    - Image|startswith: 'C:\Windows\WinSxS\'
+      Image|endswith: '\TiWorker.exe'
   trusted_folder:
     Image|startswith:
       - 'C:\Program Files\'
@@ -796,11 +819,16 @@ detection:
     Image|endswith: '\sdbinst.exe'
     CommandLine|contains: '.sdb'
   filter_setup:
-    ParentImage|endswith:
-      - '\msiexec.exe'
-      - '\svchost.exe'
-      - '\iisexpressadmincmd.exe'
-      - '\tiworker.exe'
+    - ParentImage:
+        - 'C:\Windows\System32\msiexec.exe'
+        - 'C:\Windows\SysWOW64\msiexec.exe'
+        - 'C:\Windows\System32\svchost.exe'
+    - ParentImage|startswith:
+        - 'C:\Program Files\'
+        - 'C:\Program Files (x86)\'
+      ParentImage|endswith: '\iisexpressadmincmd.exe'
+    - ParentImage|startswith: 'C:\Windows\WinSxS\'
+      ParentImage|endswith: '\tiworker.exe'
   condition: selection and not filter_setup
 falsepositives:
   - Compatibility packages for legacy software
@@ -825,10 +853,13 @@ detection:
     TargetFilename|contains: '\apppatch\custom'
     TargetFilename|re|i: '\\apppatch\\custom(sdb)?\\.*\.sdb$'
   filter_setup:
-    Image|endswith:
-      - '\msiexec.exe'
-      - '\TiWorker.exe'
-      - '\poqexec.exe'
+    - Image:
+        - 'C:\Windows\System32\msiexec.exe'
+        - 'C:\Windows\SysWOW64\msiexec.exe'
+        - 'C:\Windows\System32\poqexec.exe'
+        - 'C:\Windows\SysWOW64\poqexec.exe'
+    - Image|startswith: 'C:\Windows\WinSxS\'
+      Image|endswith: '\TiWorker.exe'
   condition: selection and not filter_setup
 falsepositives:
   - Compatibility packages for legacy software
@@ -977,15 +1008,25 @@ detection:
       - '\Microsoft.PowerShellISE_profile.ps1'
       - '\Microsoft.VSCode_profile.ps1'
   filter_editor:
-    Image|endswith:
-      - '\code.exe'
-      - '\notepad.exe'
-      - '\notepad++.exe'
-      - '\powershell_ise.exe'
-      - '\OneDrive.exe'
-      - '\git.exe'
-      - '\msiexec.exe'
-      - '\svchost.exe'
+    - Image:
+        - 'C:\Windows\System32\notepad.exe'
+        - 'C:\Windows\notepad.exe'
+        - 'C:\Windows\System32\msiexec.exe'
+        - 'C:\Windows\SysWOW64\msiexec.exe'
+        - 'C:\Windows\System32\svchost.exe'
+    - Image|startswith: 'C:\Program Files\WindowsApps\'
+      Image|endswith: '\notepad.exe'
+    - Image|startswith:
+        - 'C:\Program Files\'
+        - 'C:\Program Files (x86)\'
+      Image|endswith:
+        - '\notepad++.exe'
+        - '\git.exe'
+    - Image|startswith: 'C:\Windows\System32\WindowsPowerShell\'
+      Image|endswith: '\powershell_ise.exe'
+    - Image|endswith:
+        - '\code.exe'
+        - '\OneDrive.exe'
   filter_setup:
     TargetFilename|contains:
       - '\Program Files'
@@ -1035,8 +1076,7 @@ detection:
     TargetObject|re|i: '\\excel\\options\\open[0-9]*$'
     Details|re|i: '\\temp\\|\\public\\|\.(dll|xll)'
   trusted_policy:
-    Image|endswith:
-      - ':\Windows\System32\svchost.exe'
+    Image: 'C:\Windows\System32\svchost.exe'
   remote_registry:
     Image|endswith: '\svchost.exe'
     User|contains: ['\LOCAL SERVICE', '\LOKALER DIENST', '\SERVICE LOCAL', '\SERVICIO LOCAL']
@@ -1067,13 +1107,18 @@ detection:
       \\microsoft\\(word\\startup\\.*\.(dotm|wll|dll|docm)|excel\\xlstart\\.*\.(xlam?|xll|
       xlsm|xla|dll)|outlook\\vbaproject\.otm|addins\\.*\.(xll|xlam|ppam|wll))$
   filter_office:
-    Image|endswith:
-      - '\winword.exe'
-      - '\excel.exe'
-      - '\outlook.exe'
-      - '\powerpnt.exe'
-      - '\msiexec.exe'
-      - '\OneDrive.exe'
+    - Image:
+        - 'C:\Windows\System32\msiexec.exe'
+        - 'C:\Windows\SysWOW64\msiexec.exe'
+    - Image|startswith:
+        - 'C:\Program Files\'
+        - 'C:\Program Files (x86)\'
+      Image|endswith:
+        - '\winword.exe'
+        - '\excel.exe'
+        - '\outlook.exe'
+        - '\powerpnt.exe'
+    - Image|endswith: '\OneDrive.exe'
   condition: selection and not filter_office
 falsepositives:
   - Template deployment
@@ -1101,14 +1146,15 @@ detection:
       \\cryptography\\(oid\\encodingtype\ [0-9]+\\cryptsipdll[a-z0-9_]+|
       providers\\trust\\[a-z0-9_]+)\\.*\\(dll|\$dll|\$function|funcname)$
   trusted_setup:
-    Image|endswith:
-      - ':\Windows\WinSxS\\*\TiWorker.exe'
-      - ':\Windows\System32\poqexec.exe'
-      - ':\Windows\SysWOW64\poqexec.exe'
-      - ':\Windows\System32\msiexec.exe'
-      - ':\Windows\SysWOW64\msiexec.exe'
-      - ':\$WINDOWS.~BT\Sources\SetupHost.exe'
-      - ':\Windows\System32\svchost.exe'
+    - Image:
+        - 'C:\Windows\System32\poqexec.exe'
+        - 'C:\Windows\SysWOW64\poqexec.exe'
+        - 'C:\Windows\System32\msiexec.exe'
+        - 'C:\Windows\SysWOW64\msiexec.exe'
+        - 'C:\$WINDOWS.~BT\Sources\SetupHost.exe'
+        - 'C:\Windows\System32\svchost.exe'
+    - Image|startswith: 'C:\Windows\WinSxS\'
+      Image|endswith: '\TiWorker.exe'
   filter_own:
     Details|re|i: >-
       (?x) ^(wintrust|mso|c:\\windows\\sys(tem32|wow64)\\(windowspowershell\\v1\.0\\)?[a-z0-9]+|
@@ -1149,8 +1195,9 @@ detection:
       - '\AuthRoot'
       - 'Root\'
   filter_setup:
-    ParentImage|endswith: '\msiexec.exe'
-    ParentImage|contains: '\'
+    ParentImage:
+      - 'C:\Windows\System32\msiexec.exe'
+      - 'C:\Windows\SysWOW64\msiexec.exe'
   condition: 1 of option_* and not filter_setup
 falsepositives:
   - Deployment of a corporate certificate
@@ -1217,10 +1264,10 @@ detection:
       - '.jspx'
       - '.cfm'
   filter_compiled:
-    TargetFilename|contains:
-      - '\Temporary ASP.NET Files\'
-      - '\work\Catalina\'
-      - '\cache\'
+    - TargetFilename|startswith: 'C:\Windows\Microsoft.NET\'
+      TargetFilename|contains: '\Temporary ASP.NET Files\'
+    - TargetFilename|contains: '\cache\'
+      TargetFilename|endswith: '.php'
   condition: 1 of option_* and not filter_compiled
 falsepositives:
   - Content management systems that generate pages
@@ -1255,12 +1302,17 @@ detection:
       - Install-TransportAgent
       - Enable-TransportAgent
   filter_setup:
-    ParentImage|endswith:
-      - '\iissetup.exe'
-      - '\msiexec.exe'
-      - '\webdeploy.exe'
-      - '\vs_installer.exe'
-      - '\devenv.exe'
+    - ParentImage:
+        - 'C:\Windows\System32\inetsrv\iissetup.exe'
+        - 'C:\Windows\System32\msiexec.exe'
+        - 'C:\Windows\SysWOW64\msiexec.exe'
+    - ParentImage|startswith:
+        - 'C:\Program Files\'
+        - 'C:\Program Files (x86)\'
+      ParentImage|endswith:
+        - '\webdeploy.exe'
+        - '\vs_installer.exe'
+        - '\devenv.exe'
   condition: 1 of option_* and not filter_setup
 falsepositives:
   - Web server administrators
@@ -1335,11 +1387,11 @@ detection:
       - '"C:\Program Files\'
       - '"C:\Program Files (x86)\'
   trusted_setup:
-    Image|endswith:
-      - ':\Windows\System32\msiexec.exe'
-      - ':\Windows\SysWOW64\msiexec.exe'
-      - ':\Windows\System32\svchost.exe'
-      - ':\Windows\System32\services.exe'
+    Image:
+      - 'C:\Windows\System32\msiexec.exe'
+      - 'C:\Windows\SysWOW64\msiexec.exe'
+      - 'C:\Windows\System32\svchost.exe'
+      - 'C:\Windows\System32\services.exe'
   remote_registry:
     Image|endswith: '\svchost.exe'
     User|contains: ['\LOCAL SERVICE', '\LOKALER DIENST', '\SERVICE LOCAL', '\SERVICIO LOCAL']
@@ -1525,10 +1577,16 @@ detection:
       - '\certmgr.exe'
       - '\cmd.exe'
   filter_browser:
-    Image|contains:
-      - '\Microsoft\'
-      - '\Google\'
-      - '\Mozilla\'
+    - Image|startswith:
+        - 'C:\ProgramData\Microsoft\Windows Defender\'
+        - 'C:\ProgramData\Microsoft\Windows Defender Advanced Threat Protection\'
+    - Image|contains:
+        - '\Microsoft\'
+        - '\Google\'
+        - '\Mozilla\'
+      TargetObject|contains:
+        - '\AuthRoot\'
+        - '\CA\'
   condition: selection and not filter_browser
 falsepositives:
   - Deployment of a corporate certificate

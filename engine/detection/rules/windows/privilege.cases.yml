@@ -16,6 +16,10 @@
        Image: 'C:\Users\Public\svchost.exe',
        TargetObject: 'HKU\S-1-5-21-1-2-3-500_Classes\ms-settings\shell\open\command\(Default)',
        Details: cmd.exe}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'E:\Windows\System32\msiexec.exe',
+       TargetObject: 'HKU\S-1-5-21-1-2-3-500_Classes\ms-settings\shell\open\command\(Default)',
+       Details: cmd.exe}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
        Image: 'C:\Program Files\App\a.exe',
@@ -59,6 +63,10 @@
        Image: 'C:\Users\Public\svchost.exe',
        TargetObject: 'HKLM\SOFTWARE\Microsoft\Windows\CurrentVersion\Policies\System\EnableLUA',
        Details: 'DWORD (0x00000000)'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'E:\Windows\System32\svchost.exe',
+       TargetObject: 'HKLM\SOFTWARE\Microsoft\Windows\CurrentVersion\Policies\System\EnableLUA',
+       Details: 'DWORD (0x00000000)'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
        Image: 'C:\Windows\System32\svchost.exe',
@@ -68,6 +76,8 @@
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
        Image: 'C:\a.exe', TargetFilename: 'C:\Windows \System32\version.dll'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
+       Image: 'C:\Users\Public\dism.exe', TargetFilename: 'C:\Windows \System32\version.dll'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
        Image: 'C:\Windows\System32\Dism.exe',
@@ -165,6 +175,9 @@
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
        Image: 'C:\a.exe', TargetFilename: 'C:\Windows\System32\spool\drivers\x64\3\a.dll'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
+       Image: 'C:\Users\Public\setup.exe',
+       TargetFilename: 'C:\Windows\System32\spool\drivers\x64\3\a.dll'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
        Image: 'C:\Windows\System32\spoolsv.exe',
@@ -174,6 +187,9 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 6, Computer: ws1.example,
        ImageLoaded: 'C:\Windows\Temp\RTCore64.sys', Signed: 'true',
        Signature: MICRO-STAR INTERNATIONAL}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 6, Computer: ws1.example,
+       ImageLoaded: 'C:\Users\Public\Microsoft\Windows Defender\RTCore64.sys', Signed: 'true',
+       Signature: 'MICRO-STAR INTERNATIONAL'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 6, Computer: ws1.example,
        ImageLoaded: 'C:\Windows\System32\drivers\tcpip.sys', Signed: 'true',

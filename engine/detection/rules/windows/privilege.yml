@@ -38,11 +38,12 @@ detection:
       - 'hku\\.*\\app paths\\(control|cmd|mmc)\.exe'
       - 'hku\\.*\\environment\\(windir|systemroot)$'
   trusted_setup:
-    Image|endswith:
-      - ':\Windows\System32\msiexec.exe'
-      - ':\Windows\SysWOW64\msiexec.exe'
-      - ':\Windows\System32\svchost.exe'
-      - ':\Windows\WinSxS\\*\TiWorker.exe'
+    - Image:
+        - 'C:\Windows\System32\msiexec.exe'
+        - 'C:\Windows\SysWOW64\msiexec.exe'
+        - 'C:\Windows\System32\svchost.exe'
+    - Image|startswith: 'C:\Windows\WinSxS\'
+      Image|endswith: '\TiWorker.exe'
   remote_registry:
     Image|endswith: '\svchost.exe'
     User|contains: ['\LOCAL SERVICE', '\LOKALER DIENST', '\SERVICE LOCAL', '\SERVICIO LOCAL']
@@ -210,9 +211,9 @@ detection:
     TargetObject|endswith: '\Policies\System\LocalAccountTokenFilterPolicy'
     Details: 'DWORD (0x00000001)'
   trusted_policy:
-    Image|endswith:
-      - ':\Windows\System32\svchost.exe'
-      - ':\Windows\System32\services.exe'
+    Image:
+      - 'C:\Windows\System32\svchost.exe'
+      - 'C:\Windows\System32\services.exe'
   remote_registry:
     Image|endswith: '\svchost.exe'
     User|contains: ['\LOCAL SERVICE', '\LOKALER DIENST', '\SERVICE LOCAL', '\SERVICIO LOCAL']
@@ -251,16 +252,20 @@ detection:
       \\system32\\(sysprep|migwiz)\\(cryptbase|cryptsp|shcore|rpcrtremote|wdscore|
       actionqueue)\.dll$|\\consent\.exe\.local\\|\\wow64log\.dll$
   filter_setup:
-    Image|endswith:
-      - '\dism.exe'
-      - '\TiWorker.exe'
-      - '\cleanmgr.exe'
-      - '\msiexec.exe'
-      - '\svchost.exe'
-      - '\wuauclt.exe'
-      - '\setuphost.exe'
-      - '\mmc.exe'
-      - '\tiworker.exe'
+    - Image:
+        - 'C:\Windows\System32\dism.exe'
+        - 'C:\Windows\SysWOW64\dism.exe'
+        - 'C:\Windows\System32\cleanmgr.exe'
+        - 'C:\Windows\System32\msiexec.exe'
+        - 'C:\Windows\SysWOW64\msiexec.exe'
+        - 'C:\Windows\System32\svchost.exe'
+        - 'C:\Windows\System32\wuauclt.exe'
+        - 'C:\$WINDOWS.~BT\Sources\SetupHost.exe'
+        - 'C:\Windows\System32\mmc.exe'
+    - Image|startswith: 'C:\Windows\WinSxS\'
+      Image|endswith:
+        - '\TiWorker.exe'
+        - '\tiworker.exe'
   condition: 1 of option_* and not filter_setup
 falsepositives:
   - Unlikely
@@ -623,18 +628,22 @@ detection:
       - '.dll'
       - '.exe'
   filter_service:
-    Image|endswith:
-      - '\spoolsv.exe'
-      - '\drvinst.exe'
-      - '\msiexec.exe'
-      - '\TiWorker.exe'
-      - '\poqexec.exe'
-      - '\printfilterpipelinesvc.exe'
-      - '\svchost.exe'
-      - '\setup.exe'
-      - '\System'
+    - Image:
+        - 'C:\Windows\System32\spoolsv.exe'
+        - 'C:\Windows\System32\drvinst.exe'
+        - 'C:\Windows\System32\msiexec.exe'
+        - 'C:\Windows\SysWOW64\msiexec.exe'
+        - 'C:\Windows\System32\poqexec.exe'
+        - 'C:\Windows\SysWOW64\poqexec.exe'
+        - 'C:\Windows\System32\printfilterpipelinesvc.exe'
+        - 'C:\Windows\System32\svchost.exe'
+        - System
+    - Image|startswith: 'C:\Windows\WinSxS\'
+      Image|endswith: '\TiWorker.exe'
   filter_folder:
-    Image|startswith: 'C:\Program Files'
+    Image|startswith:
+      - 'C:\Program Files\'
+      - 'C:\Program Files (x86)\'
   condition: selection and not 1 of filter_*
 falsepositives:
   - Printer installers
@@ -705,7 +714,7 @@ detection:
       - '\ProgramData\'
       - '\PerfLogs\'
   filter_defender:
-    ImageLoaded|contains: '\Microsoft\Windows Defender\'
+    ImageLoaded|startswith: 'C:\ProgramData\Microsoft\Windows Defender\'
   condition: 1 of option_* and not filter_defender
 falsepositives:
   - Hardware and overclocking tools

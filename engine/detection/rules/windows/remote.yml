@@ -489,9 +489,12 @@ detection:
       net1?(\.exe)?"?\s+share\s+\S+|new-smbshare|remove-smbshare|win32_share.*create|
       share\s+call\s+create|grant-smbshareaccess
   filter_setup:
-    ParentImage|contains:
-      - '\Program Files'
-      - '\msiexec.exe'
+    - ParentImage:
+        - 'C:\Windows\System32\msiexec.exe'
+        - 'C:\Windows\SysWOW64\msiexec.exe'
+    - ParentImage|startswith:
+        - 'C:\Program Files\'
+        - 'C:\Program Files (x86)\'
   condition: selection and not filter_setup
 falsepositives:
   - File server administrators
@@ -518,9 +521,10 @@ detection:
       \b(copy|xcopy|move|copy-item|cp|cpi)\b.*\.(exe|dll|bat|cmd|ps1|vbs|js|sys|hta|
       msi)\b.*\\\\[^\\\s]+\\(admin|c|d|ipc)\$
   filter_deployment:
-    ParentImage|contains:
-      - '\Program Files'
-      - '\ccmexec'
+    - ParentImage: 'C:\Windows\CCM\CcmExec.exe'
+    - ParentImage|startswith:
+        - 'C:\Program Files\'
+        - 'C:\Program Files (x86)\'
   condition: selection and not filter_deployment
 falsepositives:
   - Manual deployments
@@ -600,12 +604,13 @@ detection:
       - '\rundll32.exe'
       - '\python.exe'
   trusted_policy:
-    Image|endswith:
-      - ':\Windows\System32\svchost.exe'
-      - ':\Windows\System32\omadmclient.exe'
-      - '\mmc.exe'
-      - ':\$WINDOWS.~BT\Sources\SetupHost.exe'
-      - ':\Windows\WinSxS\\*\TiWorker.exe'
+    - Image:
+        - 'C:\Windows\System32\svchost.exe'
+        - 'C:\Windows\System32\omadmclient.exe'
+        - 'C:\Windows\System32\mmc.exe'
+        - 'C:\$WINDOWS.~BT\Sources\SetupHost.exe'
+    - Image|startswith: 'C:\Windows\WinSxS\'
+      Image|endswith: '\TiWorker.exe'
   remote_registry:
     Image|endswith: '\svchost.exe'
     User|contains: ['\LOCAL SERVICE', '\LOKALER DIENST', '\SERVICE LOCAL', '\SERVICIO LOCAL']
@@ -649,13 +654,14 @@ detection:
       - '%SystemRoot%\System32\termsrv.dll'
       - '(Empty)'
   trusted_policy:
-    Image|endswith:
-      - ':\Windows\System32\svchost.exe'
-      - ':\Windows\System32\omadmclient.exe'
-      - ':\Windows\WinSxS\\*\TiWorker.exe'
-      - ':\$WINDOWS.~BT\Sources\SetupHost.exe'
-      - '\SystemPropertiesRemote.exe'
-      - '\SystemSettingsAdminFlows.exe'
+    - Image:
+        - 'C:\Windows\System32\svchost.exe'
+        - 'C:\Windows\System32\omadmclient.exe'
+        - 'C:\$WINDOWS.~BT\Sources\SetupHost.exe'
+        - 'C:\Windows\System32\SystemPropertiesRemote.exe'
+        - 'C:\Windows\System32\SystemSettingsAdminFlows.exe'
+    - Image|startswith: 'C:\Windows\WinSxS\'
+      Image|endswith: '\TiWorker.exe'
   remote_registry:
     Image|endswith: '\svchost.exe'
     User|contains: ['\LOCAL SERVICE', '\LOKALER DIENST', '\SERVICE LOCAL', '\SERVICIO LOCAL']
@@ -817,6 +823,9 @@ detection:
       - 'C:\Program Files (x86)\Cisco\'
       - 'C:\Program Files\OpenSSL'
   filter_openssl:
+    Image|startswith:
+      - 'C:\Program Files\'
+      - 'C:\Program Files (x86)\'
     Image|endswith:
       - '\openssl.exe'
       - '\git.exe'
@@ -876,11 +885,15 @@ detection:
       - rutserv.exe
       - TeamViewer.exe
   filter_service:
-    ParentImage|endswith:
-      - '\services.exe'
-      - '\anydesk.exe'
-      - '\TeamViewer_Service.exe'
-      - '\svchost.exe'
+    - ParentImage:
+        - 'C:\Windows\System32\services.exe'
+        - 'C:\Windows\System32\svchost.exe'
+    - ParentImage|startswith:
+        - 'C:\Program Files\'
+        - 'C:\Program Files (x86)\'
+      ParentImage|endswith:
+        - '\anydesk.exe'
+        - '\TeamViewer_Service.exe'
   condition: 1 of option_* and not filter_service
 falsepositives:
   - Support staff
@@ -1044,12 +1057,15 @@ detection:
       - '.level.io'
       - '.remoteassistance.support.services.microsoft.com'
   filter_browser:
-    Image|endswith:
-      - '\chrome.exe'
-      - '\msedge.exe'
-      - '\firefox.exe'
-      - '\brave.exe'
-      - '\svchost.exe'
+    - Image: 'C:\Windows\System32\svchost.exe'
+    - Image|startswith:
+        - 'C:\Program Files\'
+        - 'C:\Program Files (x86)\'
+      Image|endswith:
+        - '\chrome.exe'
+        - '\msedge.exe'
+        - '\firefox.exe'
+        - '\brave.exe'
   condition: selection and not filter_browser
 falsepositives:
   - Support staff
@@ -1103,9 +1119,12 @@ detection:
       - '\notepad.exe'
       - '\plink.exe'
   filter_known:
-    Image|contains:
-      - '\Microsoft\'
-      - '\Package Cache\'
+    Image|startswith:
+      - 'C:\Program Files\Microsoft\'
+      - 'C:\Program Files (x86)\Microsoft\'
+      - 'C:\ProgramData\Microsoft\Windows Defender\'
+      - 'C:\ProgramData\Microsoft\Windows Defender Advanced Threat Protection\'
+      - 'C:\ProgramData\Package Cache\'
   filter_self:
     DestinationIp|cidr:
       - '127.0.0.0/8'
@@ -1286,7 +1305,9 @@ detection:
       - powershell
     CommandLine|re|i: '\s-l?v?n?e\s+(cmd|powershell)(\.exe)?\b|--sh-exec|-e cmd\.exe|--exec cmd'
   filter_shipped:
-    Image|contains: '\Program Files'
+    Image|startswith:
+      - 'C:\Program Files\'
+      - 'C:\Program Files (x86)\'
   condition: 1 of option_* and not filter_shipped
 falsepositives:
   - Network administrators

@@ -4,6 +4,10 @@
        NewProcessName: 'C:\Windows\System32\sc.exe',
        ParentProcessName: 'C:\Windows\System32\cmd.exe',
        CommandLine: 'sc  create a binPath="a.exe" '}
+    - {Channel: Security, EventID: 4688, Computer: ws1.example,
+       NewProcessName: 'C:\Windows\System32\sc.exe',
+       ParentProcessName: 'C:\Users\Public\msiexec.exe',
+       CommandLine: 'sc  create a binPath="a.exe" '}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\sc.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -97,6 +101,10 @@
        NewProcessName: 'C:\Windows\System32\schtasks.exe',
        ParentProcessName: 'C:\Windows\System32\cmd.exe',
        CommandLine: 'schtasks  /create /s srv2 /tn a /tr a.exe /sc daily'}
+    - {Channel: Security, EventID: 4688, Computer: ws1.example,
+       NewProcessName: 'C:\Windows\System32\schtasks.exe',
+       ParentProcessName: 'C:\Users\Public\msiexec.exe',
+       CommandLine: 'schtasks  /create /s srv2 /tn a /tr a.exe /sc daily'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\schtasks.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -149,6 +157,10 @@
          NT\CurrentVersion\Schedule\TaskCache\Tree\a\Index', User: 'NT AUTHORITY\LOCAL SERVICE'}
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 12, Computer: ws1.example,
        EventType: DeleteValue, Image: 'C:\Users\Public\svchost.exe',
+       TargetObject: 'HKLM\SOFTWARE\Microsoft\Windows
+         NT\CurrentVersion\Schedule\TaskCache\Tree\a\Index'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 12, Computer: ws1.example,
+       EventType: DeleteValue, Image: 'E:\Windows\System32\svchost.exe',
        TargetObject: 'HKLM\SOFTWARE\Microsoft\Windows
          NT\CurrentVersion\Schedule\TaskCache\Tree\a\Index'}
   quiet:

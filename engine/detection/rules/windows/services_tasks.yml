@@ -23,9 +23,10 @@ detection:
       - win32_service create
       - service call create
   filter_setup:
-    ParentImage|endswith:
-      - '\msiexec.exe'
-      - '\services.exe'
+    ParentImage:
+      - 'C:\Windows\System32\msiexec.exe'
+      - 'C:\Windows\SysWOW64\msiexec.exe'
+      - 'C:\Windows\System32\services.exe'
   condition: 1 of option_* and not filter_setup
 falsepositives:
   - Software deployment
@@ -294,13 +295,20 @@ detection:
       - PS_ScheduledTask
       - Schedule.Service
   filter_setup:
-    ParentImage|endswith:
-      - '\msiexec.exe'
-      - '\integrator.exe'
-      - '\OfficeClickToRun.exe'
-      - '\OneDriveSetup.exe'
+    - ParentImage:
+        - 'C:\Windows\System32\msiexec.exe'
+        - 'C:\Windows\SysWOW64\msiexec.exe'
+    - ParentImage|startswith:
+        - 'C:\Program Files\'
+        - 'C:\Program Files (x86)\'
+      ParentImage|endswith:
+        - '\integrator.exe'
+        - '\OfficeClickToRun.exe'
+    - ParentImage|endswith: '\OneDriveSetup.exe'
   filter_folder:
-    ParentImage|contains: '\Program Files'
+    ParentImage|startswith:
+      - 'C:\Program Files\'
+      - 'C:\Program Files (x86)\'
   condition: 1 of option_* and not 1 of filter_*
 falsepositives:
   - Software deployment
@@ -464,12 +472,13 @@ detection:
       \\schedule\\taskcache\\tree\\.*\\(index|sd|id)$|
       \\schedule\\taskcache\\tasks\\\{.*\\actions$
   trusted_scheduler:
-    Image|endswith:
-      - ':\Windows\System32\svchost.exe'
-      - ':\Windows\WinSxS\\*\TiWorker.exe'
-      - ':\$WINDOWS.~BT\Sources\SetupHost.exe'
-      - ':\Windows\System32\poqexec.exe'
-      - ':\Windows\SysWOW64\poqexec.exe'
+    - Image:
+        - 'C:\Windows\System32\svchost.exe'
+        - 'C:\$WINDOWS.~BT\Sources\SetupHost.exe'
+        - 'C:\Windows\System32\poqexec.exe'
+        - 'C:\Windows\SysWOW64\poqexec.exe'
+    - Image|startswith: 'C:\Windows\WinSxS\'
+      Image|endswith: '\TiWorker.exe'
   remote_registry:
     Image|endswith: '\svchost.exe'
     User|contains: ['\LOCAL SERVICE', '\LOKALER DIENST', '\SERVICE LOCAL', '\SERVICIO LOCAL']

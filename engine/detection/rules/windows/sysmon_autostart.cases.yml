@@ -20,6 +20,10 @@
        Image: 'C:\Windows\System32\reg.exe',
        TargetObject: 'HKLM\System\CurrentControlSet\Services\W32Time\TimeProviders\a\DllName',
        Details: 'C:\Users\Public\System32\w32time.dll'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'E:\Windows\System32\services.exe',
+       TargetObject: 'HKLM\System\CurrentControlSet\Services\W32Time\TimeProviders\a\DllName',
+       Details: 'C:\Users\Public\a.dll'}
   quiet:
     - {Channel: 'Microsoft-Windows-Sysmon/Operational', EventID: 13, Computer: ws1.example,
        Image: 'C:\Windows\System32\w32tm.exe',
@@ -52,6 +56,10 @@
        Image: 'C:\Windows\System32\reg.exe',
        TargetObject: 'HKLM\SOFTWARE\Microsoft\Active Setup\Installed Components\{1}\StubPath',
        Details: 'C:\Users\Public\a.exe msiexec'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'E:\Windows\System32\svchost.exe',
+       TargetObject: 'HKLM\SOFTWARE\Microsoft\Active Setup\Installed Components\{1}\StubPath',
+       Details: 'C:\Users\Public\a.exe'}
   quiet:
     - {Channel: 'Microsoft-Windows-Sysmon/Operational', EventID: 13, Computer: ws1.example,
        Image: 'C:\Windows\System32\reg.exe',
@@ -79,6 +87,10 @@
        Image: 'C:\Users\Public\svchost.exe',
        TargetObject: 'HKLM\System\CurrentControlSet\Control\Lsa\Authentication Packages',
        Details: 'Binary Data'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'E:\Windows\System32\services.exe',
+       TargetObject: 'HKLM\System\CurrentControlSet\Control\Lsa\Authentication Packages',
+       Details: 'Binary Data'}
   quiet:
     - {Channel: 'Microsoft-Windows-Sysmon/Operational', EventID: 13, Computer: ws1.example,
        Image: 'C:\Windows\System32\msiexec.exe',
@@ -100,6 +112,10 @@
        Details: 'C:\Users\Public\a.dll'}
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
        Image: 'C:\Users\Public\svchost.exe',
+       TargetObject: 'HKLM\System\CurrentControlSet\Services\NTDS\LsaDbExtPt',
+       Details: 'C:\Users\Public\a.dll'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'E:\Windows\System32\services.exe',
        TargetObject: 'HKLM\System\CurrentControlSet\Services\NTDS\LsaDbExtPt',
        Details: 'C:\Users\Public\a.dll'}
   quiet:
@@ -129,6 +145,10 @@
        Image: 'C:\Users\Public\svchost.exe',
        TargetObject: 'HKLM\System\CurrentControlSet\Control\Lsa\Notification Packages',
        Details: 'Binary Data'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'E:\Windows\System32\services.exe',
+       TargetObject: 'HKLM\System\CurrentControlSet\Control\Lsa\Notification Packages',
+       Details: 'Binary Data'}
   quiet:
     - {Channel: 'Microsoft-Windows-Sysmon/Operational', EventID: 13, Computer: ws1.example,
        Image: 'C:\Windows\System32\msiexec.exe',
@@ -150,6 +170,10 @@
        Details: 'C:\Users\Public\a.dll'}
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
        Image: 'C:\Users\Public\svchost.exe',
+       TargetObject: 'HKLM\System\CurrentControlSet\Services\a\NetworkProvider\ProviderPath',
+       Details: 'C:\Users\Public\a.dll'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'E:\Windows\System32\svchost.exe',
        TargetObject: 'HKLM\System\CurrentControlSet\Services\a\NetworkProvider\ProviderPath',
        Details: 'C:\Users\Public\a.dll'}
   quiet:
@@ -216,6 +240,11 @@
        TargetObject: 'HKLM\SOFTWARE\Microsoft\Windows
          NT\CurrentVersion\AppCompatFlags\InstalledSDB\{1}\DatabasePath',
        Details: 'C:\Windows\AppPatch\Custom\{1}.sdb'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'E:\Windows\System32\svchost.exe',
+       TargetObject: 'HKLM\SOFTWARE\Microsoft\Windows
+         NT\CurrentVersion\AppCompatFlags\InstalledSDB\{1}\DatabasePath',
+       Details: 'C:\Windows\AppPatch\Custom\{1}.sdb'}
   quiet:
     - {Channel: 'Microsoft-Windows-Sysmon/Operational', EventID: 13, Computer: ws1.example,
        Image: 'C:\Windows\System32\msiexec.exe',
@@ -249,6 +278,11 @@
        TargetObject: 'HKLM\SOFTWARE\Microsoft\Windows NT\CurrentVersion\Image File Execution
          Options\sethc.exe\Debugger',
        Details: 'C:\Users\Public\Program Files\a.exe'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'E:\Windows\System32\services.exe',
+       TargetObject: 'HKLM\SOFTWARE\Microsoft\Windows NT\CurrentVersion\Image File Execution
+         Options\sethc.exe\Debugger',
+       Details: cmd.exe}
   quiet:
     - {Channel: 'Microsoft-Windows-Sysmon/Operational', EventID: 13, Computer: ws1.example,
        Image: 'C:\Windows\System32\reg.exe',
@@ -280,6 +314,10 @@
        Image: 'C:\Windows\System32\reg.exe',
        TargetObject: 'HKCR\txtfile\shell\open\command\(Default)',
        Details: 'C:\Users\Public\a.exe %1 regedit.exe'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'E:\Windows\System32\svchost.exe',
+       TargetObject: 'HKCR\txtfile\shell\open\command\(Default)',
+       Details: 'C:\Users\Public\a.exe %1'}
   quiet:
     - {Channel: 'Microsoft-Windows-Sysmon/Operational', EventID: 13, Computer: ws1.example,
        Image: 'C:\Windows\System32\reg.exe',
@@ -312,6 +350,11 @@
        TargetObject: 'HKU\S-1-5-21-1-2-3-1104\Software\Microsoft\Windows\CurrentVersion\Control
          Panel\Cpls\a',
        Details: 'C:\Users\Public\System32\a.cpl'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'E:\Windows\System32\svchost.exe',
+       TargetObject: 'HKU\S-1-5-21-1-2-3-1104\Software\Microsoft\Windows\CurrentVersion\Control
+         Panel\Cpls\a',
+       Details: 'C:\Users\Public\a.dll'}
   quiet:
     - {Channel: 'Microsoft-Windows-Sysmon/Operational', EventID: 13, Computer: ws1.example,
        Image: 'C:\Windows\System32\reg.exe',

@@ -25,16 +25,17 @@ detection:
       - '%SystemRoot%\System32\vmictimeprovider.dll'
       - '%%SystemRoot%%\System32\vmictimeprovider.dll'
   trusted_setup:
-    Image|endswith:
-      - ':\Windows\System32\services.exe'
-      - ':\Windows\System32\lsass.exe'
-      - ':\Windows\WinSxS\\*\TiWorker.exe'
-      - ':\Windows\System32\poqexec.exe'
-      - ':\Windows\SysWOW64\poqexec.exe'
-      - ':\$WINDOWS.~BT\Sources\SetupHost.exe'
-      - ':\Windows\System32\drvinst.exe'
-      - ':\Windows\System32\msiexec.exe'
-      - ':\Windows\SysWOW64\msiexec.exe'
+    - Image:
+        - 'C:\Windows\System32\services.exe'
+        - 'C:\Windows\System32\lsass.exe'
+        - 'C:\Windows\System32\poqexec.exe'
+        - 'C:\Windows\SysWOW64\poqexec.exe'
+        - 'C:\$WINDOWS.~BT\Sources\SetupHost.exe'
+        - 'C:\Windows\System32\drvinst.exe'
+        - 'C:\Windows\System32\msiexec.exe'
+        - 'C:\Windows\SysWOW64\msiexec.exe'
+    - Image|startswith: 'C:\Windows\WinSxS\'
+      Image|endswith: '\TiWorker.exe'
   trusted_folder:
     Image|startswith:
       - 'C:\Program Files\'
@@ -74,17 +75,18 @@ detection:
         - 'msiexec /f'
         - 'msiexec.exe /f'
   trusted_setup:
-    Image|endswith:
-      - ':\Windows\System32\svchost.exe'
-      - ':\Windows\System32\services.exe'
-      - ':\Windows\System32\lsass.exe'
-      - ':\Windows\WinSxS\\*\TiWorker.exe'
-      - ':\Windows\System32\poqexec.exe'
-      - ':\Windows\SysWOW64\poqexec.exe'
-      - ':\$WINDOWS.~BT\Sources\SetupHost.exe'
-      - ':\Windows\System32\drvinst.exe'
-      - ':\Windows\System32\msiexec.exe'
-      - ':\Windows\SysWOW64\msiexec.exe'
+    - Image:
+        - 'C:\Windows\System32\svchost.exe'
+        - 'C:\Windows\System32\services.exe'
+        - 'C:\Windows\System32\lsass.exe'
+        - 'C:\Windows\System32\poqexec.exe'
+        - 'C:\Windows\SysWOW64\poqexec.exe'
+        - 'C:\$WINDOWS.~BT\Sources\SetupHost.exe'
+        - 'C:\Windows\System32\drvinst.exe'
+        - 'C:\Windows\System32\msiexec.exe'
+        - 'C:\Windows\SysWOW64\msiexec.exe'
+    - Image|startswith: 'C:\Windows\WinSxS\'
+      Image|endswith: '\TiWorker.exe'
   trusted_folder:
     Image|startswith:
       - 'C:\Program Files\'
@@ -117,16 +119,17 @@ detection:
   selection:
     TargetObject|endswith: '\Control\Lsa\Authentication Packages'
   trusted_setup:
-    Image|endswith:
-      - ':\Windows\System32\services.exe'
-      - ':\Windows\System32\lsass.exe'
-      - ':\Windows\WinSxS\\*\TiWorker.exe'
-      - ':\Windows\System32\poqexec.exe'
-      - ':\Windows\SysWOW64\poqexec.exe'
-      - ':\$WINDOWS.~BT\Sources\SetupHost.exe'
-      - ':\Windows\System32\drvinst.exe'
-      - ':\Windows\System32\msiexec.exe'
-      - ':\Windows\SysWOW64\msiexec.exe'
+    - Image:
+        - 'C:\Windows\System32\services.exe'
+        - 'C:\Windows\System32\lsass.exe'
+        - 'C:\Windows\System32\poqexec.exe'
+        - 'C:\Windows\SysWOW64\poqexec.exe'
+        - 'C:\$WINDOWS.~BT\Sources\SetupHost.exe'
+        - 'C:\Windows\System32\drvinst.exe'
+        - 'C:\Windows\System32\msiexec.exe'
+        - 'C:\Windows\SysWOW64\msiexec.exe'
+    - Image|startswith: 'C:\Windows\WinSxS\'
+      Image|endswith: '\TiWorker.exe'
   trusted_folder:
     Image|startswith:
       - 'C:\Program Files\'
@@ -159,16 +162,17 @@ detection:
       - '\Services\NTDS\DirectoryServiceExtPt'
       - '\Control\LsaExtensionConfig\LsaSrv\Extensions'
   trusted_setup:
-    Image|endswith:
-      - ':\Windows\System32\services.exe'
-      - ':\Windows\System32\lsass.exe'
-      - ':\Windows\WinSxS\\*\TiWorker.exe'
-      - ':\Windows\System32\poqexec.exe'
-      - ':\Windows\SysWOW64\poqexec.exe'
-      - ':\$WINDOWS.~BT\Sources\SetupHost.exe'
-      - ':\Windows\System32\drvinst.exe'
-      - ':\Windows\System32\msiexec.exe'
-      - ':\Windows\SysWOW64\msiexec.exe'
+    - Image:
+        - 'C:\Windows\System32\services.exe'
+        - 'C:\Windows\System32\lsass.exe'
+        - 'C:\Windows\System32\poqexec.exe'
+        - 'C:\Windows\SysWOW64\poqexec.exe'
+        - 'C:\$WINDOWS.~BT\Sources\SetupHost.exe'
+        - 'C:\Windows\System32\drvinst.exe'
+        - 'C:\Windows\System32\msiexec.exe'
+        - 'C:\Windows\SysWOW64\msiexec.exe'
+    - Image|startswith: 'C:\Windows\WinSxS\'
+      Image|endswith: '\TiWorker.exe'
   trusted_folder:
     Image|startswith:
       - 'C:\Program Files\'
@@ -198,16 +202,17 @@ detection:
   selection:
     TargetObject|endswith: '\Control\Lsa\Notification Packages'
   trusted_setup:
-    Image|endswith:
-      - ':\Windows\System32\services.exe'
-      - ':\Windows\System32\lsass.exe'
-      - ':\Windows\WinSxS\\*\TiWorker.exe'
-      - ':\Windows\System32\poqexec.exe'
-      - ':\Windows\SysWOW64\poqexec.exe'
-      - ':\$WINDOWS.~BT\Sources\SetupHost.exe'
-      - ':\Windows\System32\drvinst.exe'
-      - ':\Windows\System32\msiexec.exe'
-      - ':\Windows\SysWOW64\msiexec.exe'
+    - Image:
+        - 'C:\Windows\System32\services.exe'
+        - 'C:\Windows\System32\lsass.exe'
+        - 'C:\Windows\System32\poqexec.exe'
+        - 'C:\Windows\SysWOW64\poqexec.exe'
+        - 'C:\$WINDOWS.~BT\Sources\SetupHost.exe'
+        - 'C:\Windows\System32\drvinst.exe'
+        - 'C:\Windows\System32\msiexec.exe'
+        - 'C:\Windows\SysWOW64\msiexec.exe'
+    - Image|startswith: 'C:\Windows\WinSxS\'
+      Image|endswith: '\TiWorker.exe'
   trusted_folder:
     Image|startswith:
       - 'C:\Program Files\'
@@ -237,17 +242,18 @@ detection:
   selection:
     TargetObject|endswith: '\NetworkProvider\ProviderPath'
   trusted_setup:
-    Image|endswith:
-      - ':\Windows\System32\svchost.exe'
-      - ':\Windows\System32\services.exe'
-      - ':\Windows\System32\lsass.exe'
-      - ':\Windows\WinSxS\\*\TiWorker.exe'
-      - ':\Windows\System32\poqexec.exe'
-      - ':\Windows\SysWOW64\poqexec.exe'
-      - ':\$WINDOWS.~BT\Sources\SetupHost.exe'
-      - ':\Windows\System32\drvinst.exe'
-      - ':\Windows\System32\msiexec.exe'
-      - ':\Windows\SysWOW64\msiexec.exe'
+    - Image:
+        - 'C:\Windows\System32\svchost.exe'
+        - 'C:\Windows\System32\services.exe'
+        - 'C:\Windows\System32\lsass.exe'
+        - 'C:\Windows\System32\poqexec.exe'
+        - 'C:\Windows\SysWOW64\poqexec.exe'
+        - 'C:\$WINDOWS.~BT\Sources\SetupHost.exe'
+        - 'C:\Windows\System32\drvinst.exe'
+        - 'C:\Windows\System32\msiexec.exe'
+        - 'C:\Windows\SysWOW64\msiexec.exe'
+    - Image|startswith: 'C:\Windows\WinSxS\'
+      Image|endswith: '\TiWorker.exe'
   trusted_folder:
     Image|startswith:
       - 'C:\Program Files\'
@@ -356,17 +362,18 @@ detection:
       - '\AppCompatFlags\InstalledSDB\'
       - '\AppCompatFlags\Custom\'
   trusted_setup:
-    Image|endswith:
-      - ':\Windows\System32\svchost.exe'
-      - ':\Windows\System32\services.exe'
-      - ':\Windows\System32\lsass.exe'
-      - ':\Windows\WinSxS\\*\TiWorker.exe'
-      - ':\Windows\System32\poqexec.exe'
-      - ':\Windows\SysWOW64\poqexec.exe'
-      - ':\$WINDOWS.~BT\Sources\SetupHost.exe'
-      - ':\Windows\System32\drvinst.exe'
-      - ':\Windows\System32\msiexec.exe'
-      - ':\Windows\SysWOW64\msiexec.exe'
+    - Image:
+        - 'C:\Windows\System32\svchost.exe'
+        - 'C:\Windows\System32\services.exe'
+        - 'C:\Windows\System32\lsass.exe'
+        - 'C:\Windows\System32\poqexec.exe'
+        - 'C:\Windows\SysWOW64\poqexec.exe'
+        - 'C:\$WINDOWS.~BT\Sources\SetupHost.exe'
+        - 'C:\Windows\System32\drvinst.exe'
+        - 'C:\Windows\System32\msiexec.exe'
+        - 'C:\Windows\SysWOW64\msiexec.exe'
+    - Image|startswith: 'C:\Windows\WinSxS\'
+      Image|endswith: '\TiWorker.exe'
   trusted_folder:
     Image|startswith:
       - 'C:\Program Files\'
@@ -415,16 +422,17 @@ detection:
       - '"C:\Program Files\'
       - '"C:\Program Files (x86)\'
   trusted_setup:
-    Image|endswith:
-      - ':\Windows\System32\services.exe'
-      - ':\Windows\System32\lsass.exe'
-      - ':\Windows\WinSxS\\*\TiWorker.exe'
-      - ':\Windows\System32\poqexec.exe'
-      - ':\Windows\SysWOW64\poqexec.exe'
-      - ':\$WINDOWS.~BT\Sources\SetupHost.exe'
-      - ':\Windows\System32\drvinst.exe'
-      - ':\Windows\System32\msiexec.exe'
-      - ':\Windows\SysWOW64\msiexec.exe'
+    - Image:
+        - 'C:\Windows\System32\services.exe'
+        - 'C:\Windows\System32\lsass.exe'
+        - 'C:\Windows\System32\poqexec.exe'
+        - 'C:\Windows\SysWOW64\poqexec.exe'
+        - 'C:\$WINDOWS.~BT\Sources\SetupHost.exe'
+        - 'C:\Windows\System32\drvinst.exe'
+        - 'C:\Windows\System32\msiexec.exe'
+        - 'C:\Windows\SysWOW64\msiexec.exe'
+    - Image|startswith: 'C:\Windows\WinSxS\'
+      Image|endswith: '\TiWorker.exe'
   trusted_folder:
     Image|startswith:
       - 'C:\Program Files\'
@@ -479,17 +487,18 @@ detection:
       - '"%1"'
       - '"%%1"'
   trusted_setup:
-    Image|endswith:
-      - ':\Windows\System32\svchost.exe'
-      - ':\Windows\System32\services.exe'
-      - ':\Windows\System32\lsass.exe'
-      - ':\Windows\WinSxS\\*\TiWorker.exe'
-      - ':\Windows\System32\poqexec.exe'
-      - ':\Windows\SysWOW64\poqexec.exe'
-      - ':\$WINDOWS.~BT\Sources\SetupHost.exe'
-      - ':\Windows\System32\drvinst.exe'
-      - ':\Windows\System32\msiexec.exe'
-      - ':\Windows\SysWOW64\msiexec.exe'
+    - Image:
+        - 'C:\Windows\System32\svchost.exe'
+        - 'C:\Windows\System32\services.exe'
+        - 'C:\Windows\System32\lsass.exe'
+        - 'C:\Windows\System32\poqexec.exe'
+        - 'C:\Windows\SysWOW64\poqexec.exe'
+        - 'C:\$WINDOWS.~BT\Sources\SetupHost.exe'
+        - 'C:\Windows\System32\drvinst.exe'
+        - 'C:\Windows\System32\msiexec.exe'
+        - 'C:\Windows\SysWOW64\msiexec.exe'
+    - Image|startswith: 'C:\Windows\WinSxS\'
+      Image|endswith: '\TiWorker.exe'
   trusted_folder:
     Image|startswith:
       - 'C:\Program Files\'
@@ -526,17 +535,18 @@ detection:
       (?x) ^"?((c:\\program\ files(\ \(x86\))?|c:\\progra~[12]|%+programfiles(\(x86\))?%+)
       (\\[^.\\/][^\\/]*)+|(c:\\windows|%+systemroot%+)\\sys(tem32|wow64)\\[^\\/]+)$
   trusted_setup:
-    Image|endswith:
-      - ':\Windows\System32\svchost.exe'
-      - ':\Windows\System32\services.exe'
-      - ':\Windows\System32\lsass.exe'
-      - ':\Windows\WinSxS\\*\TiWorker.exe'
-      - ':\Windows\System32\poqexec.exe'
-      - ':\Windows\SysWOW64\poqexec.exe'
-      - ':\$WINDOWS.~BT\Sources\SetupHost.exe'
-      - ':\Windows\System32\drvinst.exe'
-      - ':\Windows\System32\msiexec.exe'
-      - ':\Windows\SysWOW64\msiexec.exe'
+    - Image:
+        - 'C:\Windows\System32\svchost.exe'
+        - 'C:\Windows\System32\services.exe'
+        - 'C:\Windows\System32\lsass.exe'
+        - 'C:\Windows\System32\poqexec.exe'
+        - 'C:\Windows\SysWOW64\poqexec.exe'
+        - 'C:\$WINDOWS.~BT\Sources\SetupHost.exe'
+        - 'C:\Windows\System32\drvinst.exe'
+        - 'C:\Windows\System32\msiexec.exe'
+        - 'C:\Windows\SysWOW64\msiexec.exe'
+    - Image|startswith: 'C:\Windows\WinSxS\'
+      Image|endswith: '\TiWorker.exe'
   trusted_folder:
     Image|startswith:
       - 'C:\Program Files\'

@@ -20,7 +20,9 @@ detection:
       - '127.0.0.0/8'
       - '::1/128'
   filter_installed:
-    Image|startswith: 'C:\Program Files'
+    Image|startswith:
+      - 'C:\Program Files\'
+      - 'C:\Program Files (x86)\'
   filter_listener:
     Initiated: 'false'
   condition: selection and not 1 of filter_*

@@ -22,6 +22,10 @@
        Image: 'C:\Users\Public\svchost.exe',
        TargetObject: 'HKLM\System\CurrentControlSet\Control\Lsa\DsrmAdminLogonBehavior',
        Details: 'DWORD (0x00000002)'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'E:\Windows\System32\svchost.exe',
+       TargetObject: 'HKLM\System\CurrentControlSet\Control\Lsa\DsrmAdminLogonBehavior',
+       Details: 'DWORD (0x00000002)'}
   quiet:
     - {Channel: 'Microsoft-Windows-Sysmon/Operational', EventID: 13, Computer: ws1.example,
        Image: 'C:\Windows\System32\reg.exe',
@@ -56,6 +60,11 @@
        Details: 'DWORD (0x00000001)', User: 'NT AUTHORITY\LOCAL SERVICE'}
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
        Image: 'C:\Users\Public\svchost.exe',
+       TargetObject: 'HKLM\SOFTWARE\Microsoft\Windows
+         NT\CurrentVersion\SilentProcessExit\lsass.exe\ReportingMode',
+       Details: 'DWORD (0x00000001)'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'E:\Windows\System32\svchost.exe',
        TargetObject: 'HKLM\SOFTWARE\Microsoft\Windows
          NT\CurrentVersion\SilentProcessExit\lsass.exe\ReportingMode',
        Details: 'DWORD (0x00000001)'}
@@ -95,6 +104,9 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
        Image: 'C:\Users\Public\svchost.exe',
        TargetObject: 'HKLM\SAM\SAM\Domains\Account\Users\000001F5\F', Details: 'Binary Data'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'E:\Windows\System32\services.exe',
+       TargetObject: 'HKLM\SAM\SAM\Domains\Account\Users\000001F5\F', Details: 'Binary Data'}
   quiet:
     - {Channel: 'Microsoft-Windows-Sysmon/Operational', EventID: 13, Computer: ws1.example,
        Image: 'C:\Windows\System32\lsass.exe',
@@ -117,6 +129,10 @@
        Image: 'C:\Windows\System32\reg.exe',
        TargetObject: 'HKLM\System\CurrentControlSet\Control\Session Manager\BootExecute',
        Details: 'C:\Users\Public\Program Files\a.exe'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'E:\Windows\System32\svchost.exe',
+       TargetObject: 'HKLM\System\CurrentControlSet\Control\Session Manager\BootExecute',
+       Details: 'Binary Data'}
   quiet:
     - {Channel: 'Microsoft-Windows-Sysmon/Operational', EventID: 13, Computer: ws1.example,
        Image: 'C:\Windows\System32\reg.exe',

@@ -52,17 +52,18 @@ detection:
       - '\LanmanServer\Parameters\NullSessionPipes'
       - '\LanmanServer\Parameters\NullSessionShares'
   trusted_policy:
-    Image|endswith:
-      - ':\Windows\System32\svchost.exe'
-      - ':\Windows\System32\services.exe'
-      - ':\Windows\System32\lsass.exe'
-      - ':\Windows\WinSxS\\*\TiWorker.exe'
-      - ':\Windows\System32\poqexec.exe'
-      - ':\Windows\SysWOW64\poqexec.exe'
-      - ':\$WINDOWS.~BT\Sources\SetupHost.exe'
-      - ':\Windows\System32\omadmclient.exe'
-      - ':\Windows\System32\msiexec.exe'
-      - ':\Windows\SysWOW64\msiexec.exe'
+    - Image:
+        - 'C:\Windows\System32\svchost.exe'
+        - 'C:\Windows\System32\services.exe'
+        - 'C:\Windows\System32\lsass.exe'
+        - 'C:\Windows\System32\poqexec.exe'
+        - 'C:\Windows\SysWOW64\poqexec.exe'
+        - 'C:\$WINDOWS.~BT\Sources\SetupHost.exe'
+        - 'C:\Windows\System32\omadmclient.exe'
+        - 'C:\Windows\System32\msiexec.exe'
+        - 'C:\Windows\SysWOW64\msiexec.exe'
+    - Image|startswith: 'C:\Windows\WinSxS\'
+      Image|endswith: '\TiWorker.exe'
   remote_registry:
     Image|endswith: '\svchost.exe'
     User|contains: ['\LOCAL SERVICE', '\LOKALER DIENST', '\SERVICE LOCAL', '\SERVICIO LOCAL']
@@ -95,17 +96,18 @@ detection:
     TargetObject|endswith: '\WDigest\UseLogonCredential'
     Details: 'DWORD (0x00000001)'
   trusted_policy:
-    Image|endswith:
-      - ':\Windows\System32\svchost.exe'
-      - ':\Windows\System32\services.exe'
-      - ':\Windows\System32\lsass.exe'
-      - ':\Windows\WinSxS\\*\TiWorker.exe'
-      - ':\Windows\System32\poqexec.exe'
-      - ':\Windows\SysWOW64\poqexec.exe'
-      - ':\$WINDOWS.~BT\Sources\SetupHost.exe'
-      - ':\Windows\System32\omadmclient.exe'
-      - ':\Windows\System32\msiexec.exe'
-      - ':\Windows\SysWOW64\msiexec.exe'
+    - Image:
+        - 'C:\Windows\System32\svchost.exe'
+        - 'C:\Windows\System32\services.exe'
+        - 'C:\Windows\System32\lsass.exe'
+        - 'C:\Windows\System32\poqexec.exe'
+        - 'C:\Windows\SysWOW64\poqexec.exe'
+        - 'C:\$WINDOWS.~BT\Sources\SetupHost.exe'
+        - 'C:\Windows\System32\omadmclient.exe'
+        - 'C:\Windows\System32\msiexec.exe'
+        - 'C:\Windows\SysWOW64\msiexec.exe'
+    - Image|startswith: 'C:\Windows\WinSxS\'
+      Image|endswith: '\TiWorker.exe'
   remote_registry:
     Image|endswith: '\svchost.exe'
     User|contains: ['\LOCAL SERVICE', '\LOKALER DIENST', '\SERVICE LOCAL', '\SERVICIO LOCAL']
@@ -191,16 +193,17 @@ detection:
       - '\F'
       - '\V'
   trusted_policy:
-    Image|endswith:
-      - ':\Windows\System32\services.exe'
-      - ':\Windows\System32\lsass.exe'
-      - ':\Windows\WinSxS\\*\TiWorker.exe'
-      - ':\Windows\System32\poqexec.exe'
-      - ':\Windows\SysWOW64\poqexec.exe'
-      - ':\$WINDOWS.~BT\Sources\SetupHost.exe'
-      - ':\Windows\System32\omadmclient.exe'
-      - ':\Windows\System32\msiexec.exe'
-      - ':\Windows\SysWOW64\msiexec.exe'
+    - Image:
+        - 'C:\Windows\System32\services.exe'
+        - 'C:\Windows\System32\lsass.exe'
+        - 'C:\Windows\System32\poqexec.exe'
+        - 'C:\Windows\SysWOW64\poqexec.exe'
+        - 'C:\$WINDOWS.~BT\Sources\SetupHost.exe'
+        - 'C:\Windows\System32\omadmclient.exe'
+        - 'C:\Windows\System32\msiexec.exe'
+        - 'C:\Windows\SysWOW64\msiexec.exe'
+    - Image|startswith: 'C:\Windows\WinSxS\'
+      Image|endswith: '\TiWorker.exe'
   condition: 1 of selection* and not 1 of trusted_*
 falsepositives:
   - Password recovery tools
@@ -242,21 +245,22 @@ detection:
       - '"C:\Program Files\'
       - '"C:\Program Files (x86)\'
   trusted_policy:
-    Image|endswith:
-      - ':\Windows\System32\svchost.exe'
-      - ':\Windows\System32\services.exe'
-      - ':\Windows\System32\lsass.exe'
-      - ':\Windows\WinSxS\\*\TiWorker.exe'
-      - ':\Windows\System32\poqexec.exe'
-      - ':\Windows\SysWOW64\poqexec.exe'
-      - ':\$WINDOWS.~BT\Sources\SetupHost.exe'
-      - ':\Windows\System32\omadmclient.exe'
-      - ':\Windows\System32\msiexec.exe'
-      - ':\Windows\SysWOW64\msiexec.exe'
-      - ':\Windows\System32\smss.exe'
-      - ':\Windows\System32\autochk.exe'
-      - ':\Windows\System32\chkdsk.exe'
-      - ':\Windows\System32\chkntfs.exe'
+    - Image:
+        - 'C:\Windows\System32\svchost.exe'
+        - 'C:\Windows\System32\services.exe'
+        - 'C:\Windows\System32\lsass.exe'
+        - 'C:\Windows\System32\poqexec.exe'
+        - 'C:\Windows\SysWOW64\poqexec.exe'
+        - 'C:\$WINDOWS.~BT\Sources\SetupHost.exe'
+        - 'C:\Windows\System32\omadmclient.exe'
+        - 'C:\Windows\System32\msiexec.exe'
+        - 'C:\Windows\SysWOW64\msiexec.exe'
+        - 'C:\Windows\System32\smss.exe'
+        - 'C:\Windows\System32\autochk.exe'
+        - 'C:\Windows\System32\chkdsk.exe'
+        - 'C:\Windows\System32\chkntfs.exe'
+    - Image|startswith: 'C:\Windows\WinSxS\'
+      Image|endswith: '\TiWorker.exe'
   remote_registry:
     Image|endswith: '\svchost.exe'
     User|contains: ['\LOCAL SERVICE', '\LOKALER DIENST', '\SERVICE LOCAL', '\SERVICIO LOCAL']

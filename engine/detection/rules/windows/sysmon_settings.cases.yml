@@ -20,6 +20,10 @@
        Image: 'C:\Users\Public\svchost.exe',
        TargetObject: 'HKLM\System\CurrentControlSet\Control\Lsa\LmCompatibilityLevel',
        Details: 'DWORD (0x00000002)'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'E:\Windows\System32\svchost.exe',
+       TargetObject: 'HKLM\System\CurrentControlSet\Control\Lsa\LmCompatibilityLevel',
+       Details: 'DWORD (0x00000002)'}
   quiet:
     - {Channel: 'Microsoft-Windows-Sysmon/Operational', EventID: 13, Computer: ws1.example,
        Image: 'C:\Windows\System32\reg.exe',
@@ -56,6 +60,10 @@
        Details: 'Binary Data'}
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
        Image: 'C:\Users\Public\svchost.exe',
+       TargetObject: 'HKLM\BCD00000000\Objects\{1}\Elements\16000049\Element',
+       Details: 'Binary Data'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'E:\Windows\System32\svchost.exe',
        TargetObject: 'HKLM\BCD00000000\Objects\{1}\Elements\16000049\Element',
        Details: 'Binary Data'}
   quiet:

@@ -24,17 +24,18 @@ detection:
     TargetObject|endswith: '\LanmanServer\Parameters\SMB1'
     Details: 'DWORD (0x00000001)'
   trusted_setup:
-    Image|endswith:
-      - ':\Windows\System32\svchost.exe'
-      - ':\Windows\System32\services.exe'
-      - ':\Windows\System32\lsass.exe'
-      - ':\Windows\WinSxS\\*\TiWorker.exe'
-      - ':\Windows\System32\poqexec.exe'
-      - ':\Windows\SysWOW64\poqexec.exe'
-      - ':\$WINDOWS.~BT\Sources\SetupHost.exe'
-      - ':\Windows\System32\drvinst.exe'
-      - ':\Windows\System32\msiexec.exe'
-      - ':\Windows\SysWOW64\msiexec.exe'
+    - Image:
+        - 'C:\Windows\System32\svchost.exe'
+        - 'C:\Windows\System32\services.exe'
+        - 'C:\Windows\System32\lsass.exe'
+        - 'C:\Windows\System32\poqexec.exe'
+        - 'C:\Windows\SysWOW64\poqexec.exe'
+        - 'C:\$WINDOWS.~BT\Sources\SetupHost.exe'
+        - 'C:\Windows\System32\drvinst.exe'
+        - 'C:\Windows\System32\msiexec.exe'
+        - 'C:\Windows\SysWOW64\msiexec.exe'
+    - Image|startswith: 'C:\Windows\WinSxS\'
+      Image|endswith: '\TiWorker.exe'
   trusted_folder:
     Image|startswith:
       - 'C:\Program Files\'
@@ -108,17 +109,18 @@ detection:
     TargetObject|endswith: '\Driver Signing\BehaviorOnFailedVerify'
     Details: 'DWORD (0x00000000)'
   trusted_setup:
-    Image|endswith:
-      - ':\Windows\System32\svchost.exe'
-      - ':\Windows\System32\services.exe'
-      - ':\Windows\System32\lsass.exe'
-      - ':\Windows\WinSxS\\*\TiWorker.exe'
-      - ':\Windows\System32\poqexec.exe'
-      - ':\Windows\SysWOW64\poqexec.exe'
-      - ':\$WINDOWS.~BT\Sources\SetupHost.exe'
-      - ':\Windows\System32\drvinst.exe'
-      - ':\Windows\System32\msiexec.exe'
-      - ':\Windows\SysWOW64\msiexec.exe'
+    - Image:
+        - 'C:\Windows\System32\svchost.exe'
+        - 'C:\Windows\System32\services.exe'
+        - 'C:\Windows\System32\lsass.exe'
+        - 'C:\Windows\System32\poqexec.exe'
+        - 'C:\Windows\SysWOW64\poqexec.exe'
+        - 'C:\$WINDOWS.~BT\Sources\SetupHost.exe'
+        - 'C:\Windows\System32\drvinst.exe'
+        - 'C:\Windows\System32\msiexec.exe'
+        - 'C:\Windows\SysWOW64\msiexec.exe'
+    - Image|startswith: 'C:\Windows\WinSxS\'
+      Image|endswith: '\TiWorker.exe'
   trusted_folder:
     Image|startswith:
       - 'C:\Program Files\'

@@ -52,6 +52,9 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\regsvr32.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: 'regsvr32 /s C:\Users\Public\a.dll \ProgramData\Microsoft\a'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\regsvr32.exe', ParentImage: 'C:\Users\Public\msiexec.exe',
+       CommandLine: 'regsvr32 /s C:\Users\Public\a.dll'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\regsvr32.exe', ParentImage: 'C:\Windows\System32\msiexec.exe',
@@ -109,6 +112,9 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\rundll32.exe', ParentImage: 'C:\Users\Public\a.exe',
        CommandLine: 'C:\Windows\System32\rundll32.exe'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\rundll32.exe', ParentImage: 'C:\Users\Public\svchost.exe',
+       CommandLine: 'C:\Windows\System32\rundll32.exe'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\gpupdate.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -126,6 +132,9 @@
        Image: 'C:\Windows\Microsoft.NET\Framework64\v4.0.30319\InstallUtil.exe',
        ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: 'InstallUtil.exe /logfile= /LogToConsole=false /U a.dll'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\Microsoft.NET\Framework64\v4.0.30319\MSBuild.exe',
+       ParentImage: 'C:\Users\Public\code.exe', CommandLine: 'msbuild.exe C:\Users\Public\a.xml'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\Microsoft.NET\Framework64\v4.0.30319\MSBuild.exe',
@@ -157,6 +166,9 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\odbcconf.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: 'odbcconf.exe /S /A {REGSVR "a.dll"}'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\cmstp.exe', ParentImage: 'C:\Users\Public\msiexec.exe',
+       CommandLine: 'cmstp.exe /s C:\Users\ann\a.inf'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\odbcconf.exe', ParentImage: 'C:\Windows\System32\msiexec.exe',
@@ -264,6 +276,9 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Tools\csi.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: csi.exe a.csx}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Tools\csi.exe', ParentImage: 'C:\Users\Public\devenv.exe',
+       CommandLine: 'csi.exe a.csx'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Program Files\Microsoft Visual Studio\csi.exe',
@@ -276,6 +291,9 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\diskshadow.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: 'diskshadow /s C:\a.txt'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\mavinject.exe', ParentImage: 'C:\Program Files 2\a.exe',
+       CommandLine: 'mavinject.exe 1234 /INJECTRUNNING C:\a.dll'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\wuauclt.exe', ParentImage: 'C:\Windows\System32\svchost.exe',

@@ -141,9 +141,10 @@ detection:
       - '\AppData\Roaming\Dropbox\'
     CommandLine|re|i: '^[^ ]+( +/[a-z:]+)* +("[^"]+"|[^ ]+)$'
   filter_setup:
-    ParentImage|endswith:
-      - '.tmp'
-      - '\msiexec.exe'
+    - ParentImage:
+        - 'C:\Windows\System32\msiexec.exe'
+        - 'C:\Windows\SysWOW64\msiexec.exe'
+    - ParentImage|endswith: '.tmp'
   condition: program and selection and not 1 of filter_*
 falsepositives:
   - Software that users install themselves
@@ -323,13 +324,13 @@ detection:
       ^\s*"?(\S*\\)?(rundll32|regsvr32|regasm|regsvcs|installutil|gpupdate|dllhost|werfault|
       searchprotocolhost)(\.exe)?"?\s*$
   filter_service:
-    ParentImage|endswith:
-      - '\svchost.exe'
-      - '\services.exe'
-      - '\searchindexer.exe'
-      - '\explorer.exe'
-      - '\userinit.exe'
-      - '\gpscript.exe'
+    ParentImage:
+      - 'C:\Windows\System32\svchost.exe'
+      - 'C:\Windows\System32\services.exe'
+      - 'C:\Windows\System32\searchindexer.exe'
+      - 'C:\Windows\explorer.exe'
+      - 'C:\Windows\System32\userinit.exe'
+      - 'C:\Windows\System32\gpscript.exe'
   filter_person:
     CommandLine|contains:
       - gpupdate
@@ -417,12 +418,18 @@ detection:
       - '\Downloads\'
       - '\Perflogs\'
   filter_build:
-    ParentImage|endswith:
-      - '\devenv.exe'
-      - '\dotnet.exe'
-      - '\msbuild.exe'
-      - '\code.exe'
-      - '\vbcscompiler.exe'
+    - ParentImage|startswith:
+        - 'C:\Program Files\'
+        - 'C:\Program Files (x86)\'
+      ParentImage|endswith:
+        - '\devenv.exe'
+        - '\dotnet.exe'
+        - '\vbcscompiler.exe'
+    - ParentImage|startswith:
+        - 'C:\Program Files\'
+        - 'C:\Program Files (x86)\'
+        - 'C:\Windows\Microsoft.NET\'
+      ParentImage|endswith: '\msbuild.exe'
   condition: 1 of option_* and not filter_build
 falsepositives:
   - Build servers that keep projects in temporary directories
@@ -507,7 +514,9 @@ detection:
     Image|endswith: '\grpconv.exe'
     CommandLine|contains: '-o'
   filter_setup:
-    ParentImage|endswith: '\msiexec.exe'
+    ParentImage:
+      - 'C:\Windows\System32\msiexec.exe'
+      - 'C:\Windows\SysWOW64\msiexec.exe'
   condition: 1 of option_* and not filter_setup
 falsepositives:
   - Installers of VPN profiles and database drivers
@@ -1062,14 +1071,21 @@ detection:
         - dtrace.exe
         - livekd.exe
   filter_build:
-    ParentImage|endswith:
-      - '\devenv.exe'
-      - '\msbuild.exe'
-      - '\code.exe'
-      - '\dotnet.exe'
-      - '\sqlagent.exe'
-      - '\Microsoft.Management.Services.IntuneWindowsAgent.exe'
-      - '\vstest.console.exe'
+    - ParentImage|startswith:
+        - 'C:\Program Files\'
+        - 'C:\Program Files (x86)\'
+      ParentImage|endswith:
+        - '\devenv.exe'
+        - '\dotnet.exe'
+        - '\sqlagent.exe'
+        - '\Microsoft.Management.Services.IntuneWindowsAgent.exe'
+        - '\vstest.console.exe'
+    - ParentImage|startswith:
+        - 'C:\Program Files\'
+        - 'C:\Program Files (x86)\'
+        - 'C:\Windows\Microsoft.NET\'
+      ParentImage|endswith: '\msbuild.exe'
+    - ParentImage|endswith: '\code.exe'
   condition: program and not filter_build
 falsepositives:
   - Developers and database administrators
@@ -1205,7 +1221,9 @@ detection:
     - Image|endswith: '\openwith.exe'
       CommandLine|contains: '/c'
   filter_folder:
-    ParentImage|contains: '\Program Files'
+    ParentImage|startswith:
+      - 'C:\Program Files\'
+      - 'C:\Program Files (x86)\'
   condition: selection and not filter_folder
 falsepositives:
   - Support tools that use the same options

@@ -27,6 +27,12 @@
        ParentImage: 'C:\Windows\System32\cmd.exe', CommandLine: a.exe}
     - {Channel: Security, EventID: 4688, Computer: ws1.example,
        NewProcessName: 'C:\a\SharpHound.exe'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Program Files 2\a.exe', OriginalFileName: Rubeus.exe,
+       ParentImage: 'C:\Windows\System32\cmd.exe', CommandLine: a.exe}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Program Files\App\a.exe', OriginalFileName: Rubeus.exe,
+       ParentImage: 'C:\Windows\System32\cmd.exe', CommandLine: a.exe}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\a\app.exe', ParentImage: 'C:\Windows\System32\cmd.exe', CommandLine: app.exe}
@@ -46,6 +52,9 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 8, Computer: ws1.example,
        SourceImage: 'C:\Users\Public\a.exe', TargetImage: 'C:\Windows\explorer.exe',
        StartModule: '-', StartFunction: '-'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 8, Computer: ws1.example,
+       SourceImage: 'C:\Users\Public\vmtoolsd.exe', TargetImage: 'C:\Windows\explorer.exe',
+       StartModule: '-', StartFunction: '-'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 8, Computer: ws1.example,
        SourceImage: 'C:\Windows\System32\csrss.exe', TargetImage: 'C:\Windows\System32\cmd.exe',
@@ -54,6 +63,8 @@
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 25, Computer: ws1.example,
        Image: 'C:\Windows\System32\notepad.exe', Type: Image is replaced}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 25, Computer: ws1.example,
+       Image: 'C:\Users\kim\AppData\Local\Temp\a.exe', Type: 'Image is replaced'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 25, Computer: ws1.example,
        Image: 'C:\Program Files\Google\Chrome\Application\chrome.exe', Type: Image is replaced}
@@ -61,6 +72,9 @@
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 7, Computer: ws1.example,
        Image: 'C:\Windows\System32\rundll32.exe',
+       ImageLoaded: 'C:\Windows\assembly\System.Management.Automation.ni.dll'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 7, Computer: ws1.example,
+       Image: 'C:\Users\Public\Microsoft\a.exe',
        ImageLoaded: 'C:\Windows\assembly\System.Management.Automation.ni.dll'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 7, Computer: ws1.example,
@@ -70,6 +84,8 @@
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 7, Computer: ws1.example,
        Image: 'C:\Windows\System32\rundll32.exe', ImageLoaded: 'C:\Windows\System32\comsvcs.dll'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 7, Computer: ws1.example,
+       Image: 'C:\Users\Public\Microsoft\a.exe', ImageLoaded: 'C:\Windows\System32\vaultcli.dll'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 7, Computer: ws1.example,
        Image: 'C:\Windows\System32\Taskmgr.exe', ImageLoaded: 'C:\Windows\System32\dbgcore.dll'}
@@ -98,6 +114,9 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe',
        ParentImage: 'C:\Windows\System32\cmd.exe', CommandLine: "powershell \u2013enc SQBFAFgA"}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Users\Public\winword.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
+       CommandLine: 'curl http://0x7f000001/a'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\ping.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -107,6 +126,9 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe',
        ParentImage: 'C:\Windows\System32\cmd.exe', CommandLine: 'powershell -c "$a=''😀''"'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Users\Public\chrome.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
+       CommandLine: 'powershell -c "$a=''😀''"'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe',
@@ -137,6 +159,9 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\explorer.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: explorer.exe /NOUACCHECK}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\explorer.exe', ParentImage: 'C:\Users\Public\svchost.exe',
+       CommandLine: 'explorer.exe /NOUACCHECK'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\explorer.exe', ParentImage: 'C:\Windows\System32\svchost.exe',
@@ -171,6 +196,9 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Tools\handle64.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: handle64.exe -accepteula a.txt}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Program Files 2\ProcessHacker.exe', ParentImage: 'C:\Windows\explorer.exe',
+       CommandLine: ProcessHacker.exe}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\a\procexp64.exe', ParentImage: 'C:\Windows\explorer.exe',
@@ -180,6 +208,10 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe',
        ParentImage: 'C:\Windows\System32\cmd.exe',
+       CommandLine: 'powershell -ep bypass -f C:\Users\Public\a.ps1'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe',
+       ParentImage: 'C:\Program Files 2\a.exe',
        CommandLine: 'powershell -ep bypass -f C:\Users\Public\a.ps1'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
@@ -220,6 +252,9 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\cmd.exe', ParentImage: 'C:\Windows\explorer.exe',
        CommandLine: 'cmd /c systeminfo > %TEMP%\a.txt'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\cmd.exe', ParentImage: 'C:\Program Files 2\a.exe',
+       CommandLine: 'cmd /c systeminfo > %TEMP%\a.txt'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\cmd.exe', ParentImage: 'C:\Windows\explorer.exe',
@@ -241,6 +276,9 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\pnputil.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: 'pnputil.exe -i -a C:\a\a.inf'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\pnputil.exe', ParentImage: 'C:\Program Files 2\a.exe',
+       CommandLine: 'pnputil.exe -i -a C:\a\a.inf'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\pnputil.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -259,6 +297,9 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\a\PAYLOA~1.EXE', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: 'PAYLOA~1.EXE'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\a\PAYLOA~1.EXE', ParentImage: 'C:\Program Files 2\a.exe',
+       CommandLine: 'PAYLOA~1.EXE'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\a\a.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -269,6 +310,8 @@
        Image: 'C:\a.exe', TargetFilename: 'C:\Users\ann\20260102030405_BloodHound.zip'}
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
        Image: 'C:\Windows\system32\cmd.exe', TargetFilename: 'C:\Windows\__1628000000.1234'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
+       Image: 'C:\a.exe', TargetFilename: 'C:\Users\Public\a.pf\20260102030405_BloodHound.zip'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
        Image: 'C:\a.exe', TargetFilename: 'C:\Users\ann\report.zip'}

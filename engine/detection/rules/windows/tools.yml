@@ -244,8 +244,10 @@ detection:
       - SharpGPOAbuse.exe
       - Backstab.exe
   filter_names:
-    Image|startswith: 'C:\Program Files'
-  condition: 1 of option_* and not filter_names
+    Image|startswith:
+      - 'C:\Program Files\'
+      - 'C:\Program Files (x86)\'
+  condition: option_original or (1 of option_* and not filter_names)
 falsepositives:
   - Authorized penetration tests
   - Administrators who use these tools
@@ -341,15 +343,17 @@ detection:
       - '-'
       - Unknown
   filter_known:
-    SourceImage|contains:
-      - '\Microsoft\Windows Defender\'
-      - '\Program Files'
-      - '\vmtoolsd.exe'
-      - '\csrss.exe'
-      - '\wininit.exe'
-      - '\svchost.exe'
-      - '\MsMpEng.exe'
-      - '\Sysmon'
+    - SourceImage: ['C:\Windows\System32\csrss.exe', 'C:\Windows\System32\wininit.exe',
+        'C:\Windows\System32\svchost.exe', 'C:\Windows\Sysmon.exe', 'C:\Windows\Sysmon64.exe',
+        'C:\Windows\Sysmon64a.exe']
+    - SourceImage|startswith:
+        - 'C:\ProgramData\Microsoft\Windows Defender\'
+        - 'C:\Program Files\'
+        - 'C:\Program Files (x86)\'
+    - SourceImage|startswith:
+        - 'C:\ProgramData\Microsoft\Windows Defender\'
+        - 'C:\Program Files\Windows Defender\'
+      SourceImage|endswith: '\MsMpEng.exe'
   filter_self:
     SourceImage|endswith: '\werfault.exe'
     TargetImage|endswith: '\werfault.exe'
@@ -379,14 +383,16 @@ detection:
   selection:
     Type: Image is replaced
   filter_browser:
-    Image|contains:
-      - '\Program Files'
-      - '\AppData\Local\'
-      - '\WindowsApps\'
-      - '\Microsoft\Edge'
-      - '\System32\wbem\WMIADAP.exe'
-      - '\Windows Defender\'
-      - MEMCOMPRESSION
+    - Image|startswith:
+        - 'C:\Program Files\'
+        - 'C:\Program Files (x86)\'
+        - 'C:\ProgramData\Microsoft\Windows Defender\'
+    - Image:
+        - 'C:\Windows\System32\wbem\WMIADAP.exe'
+        - MemCompression
+    - Image|contains: '\AppData\Local\'
+      Image|endswith: ['\chrome.exe', '\firefox.exe', '\opera.exe', '\Code.exe', '\Teams.exe',
+        '\slack.exe', '\git.exe']
   condition: selection and not filter_browser
 falsepositives:
   - Browsers and copy-protected software
@@ -441,9 +447,12 @@ detection:
       - '\eqnedt32.exe'
       - '\msxsl.exe'
   filter_setup:
-    Image|contains:
-      - '\Microsoft\'
-      - '\Package Cache\'
+    Image|startswith:
+      - 'C:\Program Files\Microsoft\'
+      - 'C:\Program Files (x86)\Microsoft\'
+      - 'C:\ProgramData\Microsoft\Windows Defender\'
+      - 'C:\ProgramData\Microsoft\Windows Defender Advanced Threat Protection\'
+      - 'C:\ProgramData\Package Cache\'
   condition: 1 of option_* and not filter_setup
 falsepositives:
   - Scripts that use .NET objects
@@ -491,9 +500,12 @@ detection:
       - '\ProgramData\'
       - '\Windows\Temp\'
   filter_known:
-    Image|contains:
-      - '\Microsoft\'
-      - '\Package Cache\'
+    Image|startswith:
+      - 'C:\Program Files\Microsoft\'
+      - 'C:\Program Files (x86)\Microsoft\'
+      - 'C:\ProgramData\Microsoft\Windows Defender\'
+      - 'C:\ProgramData\Microsoft\Windows Defender Advanced Threat Protection\'
+      - 'C:\ProgramData\Package Cache\'
   condition: 1 of option_* and not filter_known
 falsepositives:
   - Portable backup programs
@@ -557,18 +569,17 @@ detection:
   option_letters:
     CommandLine|re|i: "[ˣ˪ˢ∕⁄―¯®¶\\x{0400}-\\x{045f}][a-z]+.*(powershell|cmd|http|\\s-)|\\s[–—―](e|enc|w|c|nop|ep|exec|i|s|u)[a-z0-9_]*\\s"
   filter_text:
-    Image|endswith:
-      - '\winword.exe'
-      - '\excel.exe'
-      - '\outlook.exe'
-      - '\powerpnt.exe'
-      - '\notepad.exe'
-      - '\chrome.exe'
-      - '\msedge.exe'
-      - '\firefox.exe'
-      - '\explorer.exe'
-      - '\acrobat.exe'
-      - '\acrord32.exe'
+    - Image:
+        - 'C:\Windows\System32\notepad.exe'
+        - 'C:\Windows\notepad.exe'
+        - 'C:\Windows\explorer.exe'
+    - Image|startswith:
+        - 'C:\Program Files\'
+        - 'C:\Program Files (x86)\'
+      Image|endswith: ['\winword.exe', '\excel.exe', '\outlook.exe', '\powerpnt.exe', '\chrome.exe',
+        '\msedge.exe', '\firefox.exe', '\acrobat.exe', '\acrord32.exe']
+    - Image|startswith: 'C:\Program Files\WindowsApps\'
+      Image|endswith: '\notepad.exe'
   filter_language:
     CommandLine|re|i: '[\x{0400}-\x{045f}]{4}'
   condition: 1 of option_* and not 1 of filter_*
@@ -593,18 +604,18 @@ detection:
   selection:
     CommandLine|re|i: '[\x{1F300}-\x{1FAFF}\x{2700}-\x{27BF}]'
   filter_files:
-    Image|endswith:
-      - '\chrome.exe'
-      - '\msedge.exe'
-      - '\firefox.exe'
-      - '\winword.exe'
-      - '\excel.exe'
-      - '\vlc.exe'
-      - '\explorer.exe'
-      - '\notepad.exe'
-      - '\spotify.exe'
-      - '\acrobat.exe'
-      - '\outlook.exe'
+    - Image:
+        - 'C:\Windows\explorer.exe'
+        - 'C:\Windows\System32\notepad.exe'
+        - 'C:\Windows\notepad.exe'
+    - Image|startswith:
+        - 'C:\Program Files\'
+        - 'C:\Program Files (x86)\'
+      Image|endswith: ['\chrome.exe', '\msedge.exe', '\firefox.exe', '\winword.exe', '\excel.exe',
+        '\vlc.exe', '\acrobat.exe', '\outlook.exe']
+    - Image|startswith: 'C:\Program Files\WindowsApps\'
+      Image|endswith: '\notepad.exe'
+    - Image|endswith: '\spotify.exe'
   condition: selection and not filter_files
 falsepositives:
   - Files with emoji in their names
@@ -696,10 +707,10 @@ detection:
     Image|endswith: '\explorer.exe'
     CommandLine|contains: '/NOUACCHECK'
   filter_scheduler:
-    ParentImage|endswith:
-      - '\svchost.exe'
-      - '\taskeng.exe'
-      - '\taskhostw.exe'
+    ParentImage:
+      - 'C:\Windows\System32\svchost.exe'
+      - 'C:\Windows\System32\taskeng.exe'
+      - 'C:\Windows\System32\taskhostw.exe'
   condition: selection and not filter_scheduler
 falsepositives:
   - Administrators
@@ -832,7 +843,9 @@ detection:
       - '-accepteula'
       - '/accepteula'
   filter_shipped:
-    Image|contains: '\Program Files'
+    Image|startswith:
+      - 'C:\Program Files\'
+      - 'C:\Program Files (x86)\'
   condition: 1 of option_* and not filter_shipped
 falsepositives:
   - Administrators
@@ -866,15 +879,21 @@ detection:
       desktop)\\|c:\\perflogs\\).*\.psm?1|(iex|invoke-expression).*(get-content|\bgc\b|
       \bcat\b|\btype\b)|(get-content|\bgc\b|\bcat\b).*\|\s*(iex|invoke-expression)|-stream\s
   filter_agents:
-    ParentImage|contains:
-      - '\Program Files'
-      - '\ccm'
-      - '\MonitoringHost'
-      - '\msiexec.exe'
-      - '\svchost.exe'
-      - '\MsSense.exe'
-      - '\SenseIR.exe'
-      - '\Code.exe'
+    - ParentImage:
+        - 'C:\Windows\CCM\CcmExec.exe'
+        - 'C:\Windows\System32\msiexec.exe'
+        - 'C:\Windows\SysWOW64\msiexec.exe'
+        - 'C:\Windows\System32\svchost.exe'
+    - ParentImage|startswith:
+        - 'C:\Program Files\'
+        - 'C:\Program Files (x86)\'
+    - ParentImage|startswith:
+        - 'C:\ProgramData\Microsoft\Windows Defender Advanced Threat Protection\'
+        - 'C:\Program Files\Windows Defender Advanced Threat Protection\'
+      ParentImage|endswith:
+        - '\MsSense.exe'
+        - '\SenseIR.exe'
+    - ParentImage|contains: '\Code.exe'
   condition: selection_shell and selection and not filter_agents
 falsepositives:
   - Users who download scripts
@@ -1035,16 +1054,20 @@ detection:
       c:\\users\\public\\|c:\\perflogs\\|c:\\windows\\(temp|
       tasks)\\|c:\\users\\[^\\]+\\appdata\\)
   filter_agents:
-    ParentImage|contains:
-      - '\Program Files'
-      - '\ccm'
-      - '\msiexec.exe'
-      - '.tmp'
-      - setup
-      - '\svchost.exe'
-      - '\services.exe'
-      - '\node.exe'
-      - '\Code.exe'
+    - ParentImage:
+        - 'C:\Windows\CCM\CcmExec.exe'
+        - 'C:\Windows\System32\msiexec.exe'
+        - 'C:\Windows\SysWOW64\msiexec.exe'
+        - 'C:\Windows\System32\svchost.exe'
+        - 'C:\Windows\System32\services.exe'
+    - ParentImage|startswith:
+        - 'C:\Program Files\'
+        - 'C:\Program Files (x86)\'
+    - ParentImage|contains:
+        - '.tmp'
+        - setup
+        - '\node.exe'
+        - '\Code.exe'
   condition: selection and not filter_agents
 falsepositives:
   - Installer scripts
@@ -1105,12 +1128,15 @@ detection:
     Image|endswith: '\pnputil.exe'
     CommandLine|re|i: '[-/](add-driver|a|i)\b'
   filter_setup:
-    ParentImage|contains:
-      - '\Program Files'
-      - '\ccm'
-      - '\svchost.exe'
-      - '\msiexec.exe'
-      - setup
+    - ParentImage:
+        - 'C:\Windows\CCM\CcmExec.exe'
+        - 'C:\Windows\System32\svchost.exe'
+        - 'C:\Windows\System32\msiexec.exe'
+        - 'C:\Windows\SysWOW64\msiexec.exe'
+    - ParentImage|startswith:
+        - 'C:\Program Files\'
+        - 'C:\Program Files (x86)\'
+    - ParentImage|contains: setup
   condition: selection and not filter_setup
 falsepositives:
   - Driver deployment
@@ -1162,13 +1188,17 @@ detection:
   selection:
     CommandLine|re|i: '[^\\\s]{1,6}~[0-9]\.(exe|dll|bat|cmd|ps1|vbs|js|scr|com|hta|msi)\b'
   filter_setup:
-    ParentImage|contains:
-      - '\Program Files'
-      - '\msiexec.exe'
-      - setup
-      - '.tmp'
-      - '\explorer.exe'
-      - install
+    - ParentImage:
+        - 'C:\Windows\System32\msiexec.exe'
+        - 'C:\Windows\SysWOW64\msiexec.exe'
+        - 'C:\Windows\explorer.exe'
+    - ParentImage|startswith:
+        - 'C:\Program Files\'
+        - 'C:\Program Files (x86)\'
+    - ParentImage|contains:
+        - setup
+        - '.tmp'
+        - install
   condition: selection and not filter_setup
 falsepositives:
   - Legacy software
@@ -1211,13 +1241,17 @@ detection:
       - '\cmd.exe'
       - '\System'
   filter_reader:
-    TargetFilename|contains:
-      - '\Recent\'
-      - '\Prefetch\'
-      - '.pf'
-      - '\INetCache\'
-      - '\Windows Defender\'
-      - '\WER\'
+    - TargetFilename|startswith:
+        - 'C:\Windows\Prefetch\'
+        - 'C:\ProgramData\Microsoft\Windows Defender\'
+    - TargetFilename|contains:
+        - '\Recent\'
+        - '\WER\'
+        - '\INetCache\'
+      TargetFilename|endswith:
+        - '.lnk'
+        - '.wer'
+        - '.htm'
   condition: 1 of option_* and not filter_reader
 falsepositives:
   - Authorized penetration tests
