@@ -429,6 +429,8 @@
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 16, Computer: ws1.example,
        Configuration: 'C:\Users\ann\Downloads\a.xml', ConfigurationFileHash: 'SHA256=AB'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 16, Computer: ws1.example,
+       Configuration: 'C:\Program Files 2\a.xml', ConfigurationFileHash: 'SHA256=AB'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 4, Computer: ws1.example,
        State: Started, Version: '15.0'}

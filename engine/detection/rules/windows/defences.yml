@@ -1077,7 +1077,8 @@ detection:
     EventID: 16
   filter_service:
     Configuration|startswith:
-      - 'C:\Program Files'
+      - 'C:\Program Files\'
+      - 'C:\Program Files (x86)\'
       - 'C:\ProgramData\Sysmon'
   condition: selection and not filter_service
 falsepositives:

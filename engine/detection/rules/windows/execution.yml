@@ -1402,7 +1402,8 @@ detection:
   filter_system:
     TargetFilename|startswith:
       - 'C:\Windows\SoftwareDistribution\'
-      - 'C:\Program Files'
+      - 'C:\Program Files\'
+      - 'C:\Program Files (x86)\'
   condition: selection and not filter_system
 falsepositives:
   - Deployment scripts that use these tools

@@ -101,14 +101,18 @@ detection:
       - '(?i)https?://[^\s"''/]*(discordapp\.com|ngrok|trycloudflare\.com|catbox\.moe|temp\.sh)'
   filter_managed:
     Path|startswith:
-      - C:\Program Files
-      - C:\Windows\CCM\
-      - C:\Windows\IMECache\
-      - C:\Windows\System32\WindowsPowerShell\
+      - 'C:\Program Files\'
+      - 'C:\Program Files (x86)\'
+      - 'C:\Windows\CCM\SystemTemp\'
+      - 'C:\Windows\CCM\ScriptStore\'
+      - 'C:\Windows\IMECache\'
+      - 'C:\Windows\System32\WindowsPowerShell\'
   filter_managed_module:
     ContextInfo|contains:
-      - 'Script Name = C:\Program Files'
-      - 'Script Name = C:\Windows\CCM\'
+      - 'Script Name = C:\Program Files\'
+      - 'Script Name = C:\Program Files (x86)\'
+      - 'Script Name = C:\Windows\CCM\SystemTemp\'
+      - 'Script Name = C:\Windows\CCM\ScriptStore\'
       - 'Script Name = C:\Windows\IMECache\'
   condition: all of selection_* and not 1 of filter_*
 falsepositives:
@@ -143,14 +147,18 @@ detection:
       - '[scriptblock]::Create'
   filter_managed:
     Path|startswith:
-      - C:\Program Files
-      - C:\Windows\CCM\
-      - C:\Windows\IMECache\
-      - C:\Windows\System32\WindowsPowerShell\
+      - 'C:\Program Files\'
+      - 'C:\Program Files (x86)\'
+      - 'C:\Windows\CCM\SystemTemp\'
+      - 'C:\Windows\CCM\ScriptStore\'
+      - 'C:\Windows\IMECache\'
+      - 'C:\Windows\System32\WindowsPowerShell\'
   filter_managed_module:
     ContextInfo|contains:
-      - 'Script Name = C:\Program Files'
-      - 'Script Name = C:\Windows\CCM\'
+      - 'Script Name = C:\Program Files\'
+      - 'Script Name = C:\Program Files (x86)\'
+      - 'Script Name = C:\Windows\CCM\SystemTemp\'
+      - 'Script Name = C:\Windows\CCM\ScriptStore\'
       - 'Script Name = C:\Windows\IMECache\'
   condition: all of selection_* and not 1 of filter_*
 falsepositives:
@@ -181,14 +189,18 @@ detection:
       - '([a-zA-Z]`){5}'
   filter_managed:
     Path|startswith:
-      - C:\Program Files
-      - C:\Windows\CCM\
-      - C:\Windows\IMECache\
-      - C:\Windows\System32\WindowsPowerShell\
+      - 'C:\Program Files\'
+      - 'C:\Program Files (x86)\'
+      - 'C:\Windows\CCM\SystemTemp\'
+      - 'C:\Windows\CCM\ScriptStore\'
+      - 'C:\Windows\IMECache\'
+      - 'C:\Windows\System32\WindowsPowerShell\'
   filter_managed_module:
     ContextInfo|contains:
-      - 'Script Name = C:\Program Files'
-      - 'Script Name = C:\Windows\CCM\'
+      - 'Script Name = C:\Program Files\'
+      - 'Script Name = C:\Program Files (x86)\'
+      - 'Script Name = C:\Windows\CCM\SystemTemp\'
+      - 'Script Name = C:\Windows\CCM\ScriptStore\'
       - 'Script Name = C:\Windows\IMECache\'
   condition: selection and not 1 of filter_*
 falsepositives:
@@ -321,14 +333,18 @@ detection:
       - NamedPipeClientStream
   filter_managed:
     Path|startswith:
-      - C:\Program Files
-      - C:\Windows\CCM\
-      - C:\Windows\IMECache\
-      - C:\Windows\System32\WindowsPowerShell\
+      - 'C:\Program Files\'
+      - 'C:\Program Files (x86)\'
+      - 'C:\Windows\CCM\SystemTemp\'
+      - 'C:\Windows\CCM\ScriptStore\'
+      - 'C:\Windows\IMECache\'
+      - 'C:\Windows\System32\WindowsPowerShell\'
   filter_managed_module:
     ContextInfo|contains:
-      - 'Script Name = C:\Program Files'
-      - 'Script Name = C:\Windows\CCM\'
+      - 'Script Name = C:\Program Files\'
+      - 'Script Name = C:\Program Files (x86)\'
+      - 'Script Name = C:\Windows\CCM\SystemTemp\'
+      - 'Script Name = C:\Windows\CCM\ScriptStore\'
       - 'Script Name = C:\Windows\IMECache\'
   condition: selection and not 1 of filter_*
 falsepositives:
@@ -474,14 +490,18 @@ detection:
       bitsadmin(\.exe)?\s+/(transfer|addfile|setnotifycmdline)
   filter_managed:
     Path|startswith:
-      - 'C:\Program Files'
-      - 'C:\Windows\CCM\'
+      - 'C:\Program Files\'
+      - 'C:\Program Files (x86)\'
+      - 'C:\Windows\CCM\SystemTemp\'
+      - 'C:\Windows\CCM\ScriptStore\'
       - 'C:\Windows\IMECache\'
       - 'C:\Windows\System32\WindowsPowerShell\'
   filter_managed_module:
     ContextInfo|contains:
-      - 'Script Name = C:\Program Files'
-      - 'Script Name = C:\Windows\CCM\'
+      - 'Script Name = C:\Program Files\'
+      - 'Script Name = C:\Program Files (x86)\'
+      - 'Script Name = C:\Windows\CCM\SystemTemp\'
+      - 'Script Name = C:\Windows\CCM\ScriptStore\'
       - 'Script Name = C:\Windows\IMECache\'
   condition: 1 of selection* and not 1 of filter_*
 falsepositives:

@@ -39,6 +39,9 @@
   fires:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: netsh wlan show profile name=x key=clear}
+    - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
+       ScriptBlockText: 'netsh wlan show profile name=x key=clear',
+       Path: 'C:\Program Files 2\a.ps1'}
   quiet:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: netsh wlan show interfaces}
@@ -46,6 +49,8 @@
   fires:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: 'findstr /si password *.txt *.xml'}
+    - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
+       ScriptBlockText: 'findstr /si password *.txt *.xml', Path: 'C:\Program Files 2\a.ps1'}
   quiet:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: 'findstr /si address *.txt'}
@@ -53,6 +58,9 @@
   fires:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: '$host.ui.PromptForCredential(''Windows'', ''Please log on'', '''', '''')'}
+    - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
+       ScriptBlockText: '$host.ui.PromptForCredential(''Windows'', ''Please log on'', '''', '''')',
+       Path: 'C:\Program Files 2\a.ps1'}
   quiet:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: Get-Credential}
@@ -67,6 +75,8 @@
   fires:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: '$g.CopyFromScreen($p, $q, $size)'}
+    - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
+       ScriptBlockText: '$g.CopyFromScreen($p, $q, $size)', Path: 'C:\Program Files 2\a.ps1'}
   quiet:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: Get-DisplayResolution}
@@ -74,6 +84,9 @@
   fires:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: netsh trace start capture=yes tracefile=a.etl}
+    - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
+       ScriptBlockText: 'netsh trace start capture=yes tracefile=a.etl',
+       Path: 'C:\Program Files 2\a.ps1'}
   quiet:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: netsh interface show interface}
@@ -81,6 +94,9 @@
   fires:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: Export-PfxCertificate -Cert $c -FilePath a.pfx -Password $p}
+    - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
+       ScriptBlockText: 'Export-PfxCertificate -Cert $c -FilePath a.pfx -Password $p',
+       Path: 'C:\Program Files 2\a.ps1'}
   quiet:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: Export-Certificate -Cert $c -FilePath a.cer}
@@ -88,6 +104,8 @@
   fires:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: '[Windows.Forms.Clipboard]::GetText()'}
+    - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
+       ScriptBlockText: '[Windows.Forms.Clipboard]::GetText()', Path: 'C:\Program Files 2\a.ps1'}
   quiet:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: Set-Clipboard x}
@@ -102,6 +120,9 @@
   fires:
     - {Channel: 'Microsoft-Windows-PowerShell/Operational', EventID: 4104, Computer: ws1.example,
        ScriptBlockText: '[Native]::ImpersonateLoggedOnUser($token)'}
+    - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
+       ScriptBlockText: '[Native]::ImpersonateLoggedOnUser($token)',
+       Path: 'C:\Program Files 2\a.ps1'}
   quiet:
     - {Channel: 'Microsoft-Windows-PowerShell/Operational', EventID: 4104, Computer: ws1.example,
        ScriptBlockText: '[Security.Principal.WindowsIdentity]::GetCurrent()'}

@@ -178,14 +178,18 @@ detection:
       - BCKUPKEY
   filter_managed:
     Path|startswith:
-      - C:\Program Files
-      - C:\Windows\CCM\
-      - C:\Windows\IMECache\
-      - C:\Windows\System32\WindowsPowerShell\
+      - 'C:\Program Files\'
+      - 'C:\Program Files (x86)\'
+      - 'C:\Windows\CCM\SystemTemp\'
+      - 'C:\Windows\CCM\ScriptStore\'
+      - 'C:\Windows\IMECache\'
+      - 'C:\Windows\System32\WindowsPowerShell\'
   filter_managed_module:
     ContextInfo|contains:
-      - 'Script Name = C:\Program Files'
-      - 'Script Name = C:\Windows\CCM\'
+      - 'Script Name = C:\Program Files\'
+      - 'Script Name = C:\Program Files (x86)\'
+      - 'Script Name = C:\Windows\CCM\SystemTemp\'
+      - 'Script Name = C:\Windows\CCM\ScriptStore\'
       - 'Script Name = C:\Windows\IMECache\'
   condition: selection and not 1 of filter_*
 falsepositives:
@@ -225,14 +229,18 @@ detection:
       - Find-InterestingFile
   filter_managed:
     Path|startswith:
-      - C:\Program Files
-      - C:\Windows\CCM\
-      - C:\Windows\IMECache\
-      - C:\Windows\System32\WindowsPowerShell\
+      - 'C:\Program Files\'
+      - 'C:\Program Files (x86)\'
+      - 'C:\Windows\CCM\SystemTemp\'
+      - 'C:\Windows\CCM\ScriptStore\'
+      - 'C:\Windows\IMECache\'
+      - 'C:\Windows\System32\WindowsPowerShell\'
   filter_managed_module:
     ContextInfo|contains:
-      - 'Script Name = C:\Program Files'
-      - 'Script Name = C:\Windows\CCM\'
+      - 'Script Name = C:\Program Files\'
+      - 'Script Name = C:\Program Files (x86)\'
+      - 'Script Name = C:\Windows\CCM\SystemTemp\'
+      - 'Script Name = C:\Windows\CCM\ScriptStore\'
       - 'Script Name = C:\Windows\IMECache\'
   condition: 1 of selection* and not 1 of filter_*
 falsepositives:
@@ -260,14 +268,18 @@ detection:
       - Invoke-CredentialPhisher
   filter_managed:
     Path|startswith:
-      - C:\Program Files
-      - C:\Windows\CCM\
-      - C:\Windows\IMECache\
-      - C:\Windows\System32\WindowsPowerShell\
+      - 'C:\Program Files\'
+      - 'C:\Program Files (x86)\'
+      - 'C:\Windows\CCM\SystemTemp\'
+      - 'C:\Windows\CCM\ScriptStore\'
+      - 'C:\Windows\IMECache\'
+      - 'C:\Windows\System32\WindowsPowerShell\'
   filter_managed_module:
     ContextInfo|contains:
-      - 'Script Name = C:\Program Files'
-      - 'Script Name = C:\Windows\CCM\'
+      - 'Script Name = C:\Program Files\'
+      - 'Script Name = C:\Program Files (x86)\'
+      - 'Script Name = C:\Windows\CCM\SystemTemp\'
+      - 'Script Name = C:\Windows\CCM\ScriptStore\'
       - 'Script Name = C:\Windows\IMECache\'
   condition: selection and not 1 of filter_*
 falsepositives:
@@ -321,14 +333,18 @@ detection:
       - Get-TimedScreenshot
   filter_managed:
     Path|startswith:
-      - C:\Program Files
-      - C:\Windows\CCM\
-      - C:\Windows\IMECache\
-      - C:\Windows\System32\WindowsPowerShell\
+      - 'C:\Program Files\'
+      - 'C:\Program Files (x86)\'
+      - 'C:\Windows\CCM\SystemTemp\'
+      - 'C:\Windows\CCM\ScriptStore\'
+      - 'C:\Windows\IMECache\'
+      - 'C:\Windows\System32\WindowsPowerShell\'
   filter_managed_module:
     ContextInfo|contains:
-      - 'Script Name = C:\Program Files'
-      - 'Script Name = C:\Windows\CCM\'
+      - 'Script Name = C:\Program Files\'
+      - 'Script Name = C:\Program Files (x86)\'
+      - 'Script Name = C:\Windows\CCM\SystemTemp\'
+      - 'Script Name = C:\Windows\CCM\ScriptStore\'
       - 'Script Name = C:\Windows\IMECache\'
   condition: selection and not 1 of filter_*
 falsepositives:
@@ -357,14 +373,18 @@ detection:
       - 'pktmon start'
   filter_managed:
     Path|startswith:
-      - C:\Program Files
-      - C:\Windows\CCM\
-      - C:\Windows\IMECache\
-      - C:\Windows\System32\WindowsPowerShell\
+      - 'C:\Program Files\'
+      - 'C:\Program Files (x86)\'
+      - 'C:\Windows\CCM\SystemTemp\'
+      - 'C:\Windows\CCM\ScriptStore\'
+      - 'C:\Windows\IMECache\'
+      - 'C:\Windows\System32\WindowsPowerShell\'
   filter_managed_module:
     ContextInfo|contains:
-      - 'Script Name = C:\Program Files'
-      - 'Script Name = C:\Windows\CCM\'
+      - 'Script Name = C:\Program Files\'
+      - 'Script Name = C:\Program Files (x86)\'
+      - 'Script Name = C:\Windows\CCM\SystemTemp\'
+      - 'Script Name = C:\Windows\CCM\ScriptStore\'
       - 'Script Name = C:\Windows\IMECache\'
   condition: selection and not 1 of filter_*
 falsepositives:
@@ -393,14 +413,18 @@ detection:
       - 'certutil.exe -exportpfx'
   filter_managed:
     Path|startswith:
-      - C:\Program Files
-      - C:\Windows\CCM\
-      - C:\Windows\IMECache\
-      - C:\Windows\System32\WindowsPowerShell\
+      - 'C:\Program Files\'
+      - 'C:\Program Files (x86)\'
+      - 'C:\Windows\CCM\SystemTemp\'
+      - 'C:\Windows\CCM\ScriptStore\'
+      - 'C:\Windows\IMECache\'
+      - 'C:\Windows\System32\WindowsPowerShell\'
   filter_managed_module:
     ContextInfo|contains:
-      - 'Script Name = C:\Program Files'
-      - 'Script Name = C:\Windows\CCM\'
+      - 'Script Name = C:\Program Files\'
+      - 'Script Name = C:\Program Files (x86)\'
+      - 'Script Name = C:\Windows\CCM\SystemTemp\'
+      - 'Script Name = C:\Windows\CCM\ScriptStore\'
       - 'Script Name = C:\Windows\IMECache\'
   condition: selection and not 1 of filter_*
 falsepositives:
@@ -427,14 +451,18 @@ detection:
       - Clipboard]::GetText
   filter_managed:
     Path|startswith:
-      - C:\Program Files
-      - C:\Windows\CCM\
-      - C:\Windows\IMECache\
-      - C:\Windows\System32\WindowsPowerShell\
+      - 'C:\Program Files\'
+      - 'C:\Program Files (x86)\'
+      - 'C:\Windows\CCM\SystemTemp\'
+      - 'C:\Windows\CCM\ScriptStore\'
+      - 'C:\Windows\IMECache\'
+      - 'C:\Windows\System32\WindowsPowerShell\'
   filter_managed_module:
     ContextInfo|contains:
-      - 'Script Name = C:\Program Files'
-      - 'Script Name = C:\Windows\CCM\'
+      - 'Script Name = C:\Program Files\'
+      - 'Script Name = C:\Program Files (x86)\'
+      - 'Script Name = C:\Windows\CCM\SystemTemp\'
+      - 'Script Name = C:\Windows\CCM\ScriptStore\'
       - 'Script Name = C:\Windows\IMECache\'
   condition: selection and not 1 of filter_*
 falsepositives:
@@ -493,15 +521,19 @@ detection:
       - PROC_THREAD_ATTRIBUTE_PARENT_PROCESS
   filter_managed:
     Path|startswith:
-      - 'C:\Program Files'
-      - 'C:\Windows\CCM\'
+      - 'C:\Program Files\'
+      - 'C:\Program Files (x86)\'
+      - 'C:\Windows\CCM\SystemTemp\'
+      - 'C:\Windows\CCM\ScriptStore\'
       - 'C:\Windows\ccmcache\'
       - 'C:\Windows\IMECache\'
       - 'C:\Windows\System32\WindowsPowerShell\'
   filter_managed_module:
     ContextInfo|contains:
-      - 'Script Name = C:\Program Files'
-      - 'Script Name = C:\Windows\CCM\'
+      - 'Script Name = C:\Program Files\'
+      - 'Script Name = C:\Program Files (x86)\'
+      - 'Script Name = C:\Windows\CCM\SystemTemp\'
+      - 'Script Name = C:\Windows\CCM\ScriptStore\'
       - 'Script Name = C:\Windows\ccmcache\'
       - 'Script Name = C:\Windows\IMECache\'
   condition: 1 of selection* and not 1 of filter_*

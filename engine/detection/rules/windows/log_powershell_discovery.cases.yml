@@ -13,6 +13,8 @@
        ScriptBlockText: 'setspn -T example -Q */*'}
     - {Channel: 'Microsoft-Windows-PowerShell/Operational', EventID: 4104, Computer: ws1.example,
        ScriptBlockText: '([adsisearcher]''(servicePrincipalName=*)'').FindAll()'}
+    - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
+       ScriptBlockText: 'Get-ADUser -Filter * -Properties *', Path: 'C:\Program Files 2\a.ps1'}
   quiet:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: Get-ADUser lee}
@@ -22,6 +24,8 @@
   fires:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: Get-LocalUser}
+    - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
+       ScriptBlockText: Get-LocalUser, Path: 'C:\Program Files 2\a.ps1'}
   quiet:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: Get-LocalGroupMember Users}
@@ -33,6 +37,8 @@
        ScriptBlockText: '([adsisearcher]''(objectCategory=group)'').FindAll()'}
     - {Channel: 'Microsoft-Windows-PowerShell/Operational', EventID: 4104, Computer: ws1.example,
        ScriptBlockText: Get-ADGroupMember S-1-5-21-1-2-3-512}
+    - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
+       ScriptBlockText: 'Get-ADGroupMember ''Domain Admins''', Path: 'C:\Program Files 2\a.ps1'}
   quiet:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: Get-ADGroupMember Sales}
@@ -40,6 +46,8 @@
   fires:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: Get-LocalGroupMember Administrators}
+    - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
+       ScriptBlockText: 'Get-LocalGroupMember Administrators', Path: 'C:\Program Files 2\a.ps1'}
   quiet:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: Get-LocalUser}
@@ -47,6 +55,9 @@
   fires:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: '[System.DirectoryServices.ActiveDirectory.Forest]::GetCurrentForest()'}
+    - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
+       ScriptBlockText: '[System.DirectoryServices.ActiveDirectory.Forest]::GetCurrentForest()',
+       Path: 'C:\Program Files 2\a.ps1'}
   quiet:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: Get-ADUser lee}
@@ -56,6 +67,8 @@
        ScriptBlockText: 'Get-ADComputer -Filter *'}
     - {Channel: 'Microsoft-Windows-PowerShell/Operational', EventID: 4103, Computer: ws1.example,
        Payload: 'ParameterBinding(Get-ADComputer): name="Filter"; value="*"'}
+    - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
+       ScriptBlockText: 'Get-ADComputer -Filter *', Path: 'C:\Program Files 2\a.ps1'}
   quiet:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: Get-ADComputer ws1}
@@ -63,6 +76,9 @@
   fires:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: '1..1024 | % { (New-Object Net.Sockets.TcpClient).Connect(''fs1'', $_) }'}
+    - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
+       ScriptBlockText: '1..1024 | % { (New-Object Net.Sockets.TcpClient).Connect(''fs1'', $_) }',
+       Path: 'C:\Program Files 2\a.ps1'}
   quiet:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: Test-NetConnection fs1 -Port 445}
@@ -70,6 +86,8 @@
   fires:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: Get-ADDefaultDomainPasswordPolicy}
+    - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
+       ScriptBlockText: Get-ADDefaultDomainPasswordPolicy, Path: 'C:\Program Files 2\a.ps1'}
   quiet:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: Get-ADUser lee}
@@ -77,6 +95,8 @@
   fires:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: Get-SmbShare}
+    - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
+       ScriptBlockText: Get-SmbShare, Path: 'C:\Program Files 2\a.ps1'}
   quiet:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: Get-SmbConnection}
@@ -84,6 +104,8 @@
   fires:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: Get-GPOReport -All -ReportType Html}
+    - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
+       ScriptBlockText: 'Get-GPOReport -All -ReportType Html', Path: 'C:\Program Files 2\a.ps1'}
   quiet:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: gpupdate}
@@ -91,6 +113,10 @@
   fires:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: Get-CimInstance -Namespace root/SecurityCenter2 -ClassName AntiVirusProduct}
+    - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
+       ScriptBlockText: 'Get-CimInstance -Namespace root/SecurityCenter2 -ClassName
+         AntiVirusProduct',
+       Path: 'C:\Program Files 2\a.ps1'}
   quiet:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: Get-MpThreat}
@@ -107,6 +133,8 @@
        ScriptBlockText: ipconfig /all}
     - {Channel: 'Microsoft-Windows-PowerShell/Operational', EventID: 4104, Computer: ws1.example,
        ScriptBlockText: Get-DnsServerZone -ComputerName dc1}
+    - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
+       ScriptBlockText: 'ipconfig /all', Path: 'C:\Program Files 2\a.ps1'}
   quiet:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: ipconfig /flushdns}
@@ -114,6 +142,8 @@
   fires:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: netstat -ano}
+    - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
+       ScriptBlockText: 'netstat -ano', Path: 'C:\Program Files 2\a.ps1'}
   quiet:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: Get-NetAdapter}
@@ -121,6 +151,8 @@
   fires:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: whoami /all}
+    - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
+       ScriptBlockText: 'whoami /all', Path: 'C:\Program Files 2\a.ps1'}
   quiet:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: '$env:USERNAME'}
@@ -128,6 +160,8 @@
   fires:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: systeminfo}
+    - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
+       ScriptBlockText: systeminfo, Path: 'C:\Program Files 2\a.ps1'}
   quiet:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: hostname}

@@ -88,14 +88,18 @@ detection:
       object(Category|Class)=(user|person)|servicePrincipalName=|adminCount=1|userAccountControl:1\.2
   filter_managed:
     Path|startswith:
-      - C:\Program Files
-      - C:\Windows\CCM\
-      - C:\Windows\IMECache\
-      - C:\Windows\System32\WindowsPowerShell\
+      - 'C:\Program Files\'
+      - 'C:\Program Files (x86)\'
+      - 'C:\Windows\CCM\SystemTemp\'
+      - 'C:\Windows\CCM\ScriptStore\'
+      - 'C:\Windows\IMECache\'
+      - 'C:\Windows\System32\WindowsPowerShell\'
   filter_managed_module:
     ContextInfo|contains:
-      - 'Script Name = C:\Program Files'
-      - 'Script Name = C:\Windows\CCM\'
+      - 'Script Name = C:\Program Files\'
+      - 'Script Name = C:\Program Files (x86)\'
+      - 'Script Name = C:\Windows\CCM\SystemTemp\'
+      - 'Script Name = C:\Windows\CCM\ScriptStore\'
       - 'Script Name = C:\Windows\IMECache\'
   condition: 1 of selection* and not 1 of filter_*
 falsepositives:
@@ -130,14 +134,18 @@ detection:
       - '(?i)Win32_UserAccount'
   filter_managed:
     Path|startswith:
-      - C:\Program Files
-      - C:\Windows\CCM\
-      - C:\Windows\IMECache\
-      - C:\Windows\System32\WindowsPowerShell\
+      - 'C:\Program Files\'
+      - 'C:\Program Files (x86)\'
+      - 'C:\Windows\CCM\SystemTemp\'
+      - 'C:\Windows\CCM\ScriptStore\'
+      - 'C:\Windows\IMECache\'
+      - 'C:\Windows\System32\WindowsPowerShell\'
   filter_managed_module:
     ContextInfo|contains:
-      - 'Script Name = C:\Program Files'
-      - 'Script Name = C:\Windows\CCM\'
+      - 'Script Name = C:\Program Files\'
+      - 'Script Name = C:\Program Files (x86)\'
+      - 'Script Name = C:\Windows\CCM\SystemTemp\'
+      - 'Script Name = C:\Windows\CCM\ScriptStore\'
       - 'Script Name = C:\Windows\IMECache\'
   condition: selection and not 1 of filter_*
 falsepositives:
@@ -182,14 +190,18 @@ detection:
       Get-ADGroup\s[^\n]*admin
   filter_managed:
     Path|startswith:
-      - C:\Program Files
-      - C:\Windows\CCM\
-      - C:\Windows\IMECache\
-      - C:\Windows\System32\WindowsPowerShell\
+      - 'C:\Program Files\'
+      - 'C:\Program Files (x86)\'
+      - 'C:\Windows\CCM\SystemTemp\'
+      - 'C:\Windows\CCM\ScriptStore\'
+      - 'C:\Windows\IMECache\'
+      - 'C:\Windows\System32\WindowsPowerShell\'
   filter_managed_module:
     ContextInfo|contains:
-      - 'Script Name = C:\Program Files'
-      - 'Script Name = C:\Windows\CCM\'
+      - 'Script Name = C:\Program Files\'
+      - 'Script Name = C:\Program Files (x86)\'
+      - 'Script Name = C:\Windows\CCM\SystemTemp\'
+      - 'Script Name = C:\Windows\CCM\ScriptStore\'
       - 'Script Name = C:\Windows\IMECache\'
   condition: 1 of selection* and not 1 of filter_*
 falsepositives:
@@ -222,14 +234,18 @@ detection:
       - '(?i)Win32_Group(User)?\b'
   filter_managed:
     Path|startswith:
-      - C:\Program Files
-      - C:\Windows\CCM\
-      - C:\Windows\IMECache\
-      - C:\Windows\System32\WindowsPowerShell\
+      - 'C:\Program Files\'
+      - 'C:\Program Files (x86)\'
+      - 'C:\Windows\CCM\SystemTemp\'
+      - 'C:\Windows\CCM\ScriptStore\'
+      - 'C:\Windows\IMECache\'
+      - 'C:\Windows\System32\WindowsPowerShell\'
   filter_managed_module:
     ContextInfo|contains:
-      - 'Script Name = C:\Program Files'
-      - 'Script Name = C:\Windows\CCM\'
+      - 'Script Name = C:\Program Files\'
+      - 'Script Name = C:\Program Files (x86)\'
+      - 'Script Name = C:\Windows\CCM\SystemTemp\'
+      - 'Script Name = C:\Windows\CCM\ScriptStore\'
       - 'Script Name = C:\Windows\IMECache\'
   condition: selection and not 1 of filter_*
 falsepositives:
@@ -265,14 +281,18 @@ detection:
       - DSEnumerateDomainTrusts
   filter_managed:
     Path|startswith:
-      - C:\Program Files
-      - C:\Windows\CCM\
-      - C:\Windows\IMECache\
-      - C:\Windows\System32\WindowsPowerShell\
+      - 'C:\Program Files\'
+      - 'C:\Program Files (x86)\'
+      - 'C:\Windows\CCM\SystemTemp\'
+      - 'C:\Windows\CCM\ScriptStore\'
+      - 'C:\Windows\IMECache\'
+      - 'C:\Windows\System32\WindowsPowerShell\'
   filter_managed_module:
     ContextInfo|contains:
-      - 'Script Name = C:\Program Files'
-      - 'Script Name = C:\Windows\CCM\'
+      - 'Script Name = C:\Program Files\'
+      - 'Script Name = C:\Program Files (x86)\'
+      - 'Script Name = C:\Windows\CCM\SystemTemp\'
+      - 'Script Name = C:\Windows\CCM\ScriptStore\'
       - 'Script Name = C:\Windows\IMECache\'
   condition: selection and not 1 of filter_*
 falsepositives:
@@ -317,14 +337,18 @@ detection:
       - '.FindAllGlobalCatalogs('
   filter_managed:
     Path|startswith:
-      - C:\Program Files
-      - C:\Windows\CCM\
-      - C:\Windows\IMECache\
-      - C:\Windows\System32\WindowsPowerShell\
+      - 'C:\Program Files\'
+      - 'C:\Program Files (x86)\'
+      - 'C:\Windows\CCM\SystemTemp\'
+      - 'C:\Windows\CCM\ScriptStore\'
+      - 'C:\Windows\IMECache\'
+      - 'C:\Windows\System32\WindowsPowerShell\'
   filter_managed_module:
     ContextInfo|contains:
-      - 'Script Name = C:\Program Files'
-      - 'Script Name = C:\Windows\CCM\'
+      - 'Script Name = C:\Program Files\'
+      - 'Script Name = C:\Program Files (x86)\'
+      - 'Script Name = C:\Windows\CCM\SystemTemp\'
+      - 'Script Name = C:\Windows\CCM\ScriptStore\'
       - 'Script Name = C:\Windows\IMECache\'
   condition: 1 of selection* and not 1 of filter_*
 falsepositives:
@@ -357,14 +381,18 @@ detection:
       - '(?i)Invoke-Portscan'
   filter_managed:
     Path|startswith:
-      - C:\Program Files
-      - C:\Windows\CCM\
-      - C:\Windows\IMECache\
-      - C:\Windows\System32\WindowsPowerShell\
+      - 'C:\Program Files\'
+      - 'C:\Program Files (x86)\'
+      - 'C:\Windows\CCM\SystemTemp\'
+      - 'C:\Windows\CCM\ScriptStore\'
+      - 'C:\Windows\IMECache\'
+      - 'C:\Windows\System32\WindowsPowerShell\'
   filter_managed_module:
     ContextInfo|contains:
-      - 'Script Name = C:\Program Files'
-      - 'Script Name = C:\Windows\CCM\'
+      - 'Script Name = C:\Program Files\'
+      - 'Script Name = C:\Program Files (x86)\'
+      - 'Script Name = C:\Windows\CCM\SystemTemp\'
+      - 'Script Name = C:\Windows\CCM\ScriptStore\'
       - 'Script Name = C:\Windows\IMECache\'
   condition: selection and not 1 of filter_*
 falsepositives:
@@ -398,14 +426,18 @@ detection:
       - '(?i)Get-DomainPolicy'
   filter_managed:
     Path|startswith:
-      - C:\Program Files
-      - C:\Windows\CCM\
-      - C:\Windows\IMECache\
-      - C:\Windows\System32\WindowsPowerShell\
+      - 'C:\Program Files\'
+      - 'C:\Program Files (x86)\'
+      - 'C:\Windows\CCM\SystemTemp\'
+      - 'C:\Windows\CCM\ScriptStore\'
+      - 'C:\Windows\IMECache\'
+      - 'C:\Windows\System32\WindowsPowerShell\'
   filter_managed_module:
     ContextInfo|contains:
-      - 'Script Name = C:\Program Files'
-      - 'Script Name = C:\Windows\CCM\'
+      - 'Script Name = C:\Program Files\'
+      - 'Script Name = C:\Program Files (x86)\'
+      - 'Script Name = C:\Windows\CCM\SystemTemp\'
+      - 'Script Name = C:\Windows\CCM\ScriptStore\'
       - 'Script Name = C:\Windows\IMECache\'
   condition: selection and not 1 of filter_*
 falsepositives:
@@ -441,14 +473,18 @@ detection:
       - '(?i)\bnet1?(\.exe)?\s+(share|view\s+\\\\)'
   filter_managed:
     Path|startswith:
-      - C:\Program Files
-      - C:\Windows\CCM\
-      - C:\Windows\IMECache\
-      - C:\Windows\System32\WindowsPowerShell\
+      - 'C:\Program Files\'
+      - 'C:\Program Files (x86)\'
+      - 'C:\Windows\CCM\SystemTemp\'
+      - 'C:\Windows\CCM\ScriptStore\'
+      - 'C:\Windows\IMECache\'
+      - 'C:\Windows\System32\WindowsPowerShell\'
   filter_managed_module:
     ContextInfo|contains:
-      - 'Script Name = C:\Program Files'
-      - 'Script Name = C:\Windows\CCM\'
+      - 'Script Name = C:\Program Files\'
+      - 'Script Name = C:\Program Files (x86)\'
+      - 'Script Name = C:\Windows\CCM\SystemTemp\'
+      - 'Script Name = C:\Windows\CCM\ScriptStore\'
       - 'Script Name = C:\Windows\IMECache\'
   condition: selection and not 1 of filter_*
 falsepositives:
@@ -481,14 +517,18 @@ detection:
       - '(?i)(Get-GPOReport|Get-GPResultantSetOfPolicy|gpresult\b|Get-DomainGPO)'
   filter_managed:
     Path|startswith:
-      - C:\Program Files
-      - C:\Windows\CCM\
-      - C:\Windows\IMECache\
-      - C:\Windows\System32\WindowsPowerShell\
+      - 'C:\Program Files\'
+      - 'C:\Program Files (x86)\'
+      - 'C:\Windows\CCM\SystemTemp\'
+      - 'C:\Windows\CCM\ScriptStore\'
+      - 'C:\Windows\IMECache\'
+      - 'C:\Windows\System32\WindowsPowerShell\'
   filter_managed_module:
     ContextInfo|contains:
-      - 'Script Name = C:\Program Files'
-      - 'Script Name = C:\Windows\CCM\'
+      - 'Script Name = C:\Program Files\'
+      - 'Script Name = C:\Program Files (x86)\'
+      - 'Script Name = C:\Windows\CCM\SystemTemp\'
+      - 'Script Name = C:\Windows\CCM\ScriptStore\'
       - 'Script Name = C:\Windows\IMECache\'
   condition: selection and not 1 of filter_*
 falsepositives:
@@ -519,14 +559,18 @@ detection:
       - Get-MpComputerStatus
   filter_managed:
     Path|startswith:
-      - C:\Program Files
-      - C:\Windows\CCM\
-      - C:\Windows\IMECache\
-      - C:\Windows\System32\WindowsPowerShell\
+      - 'C:\Program Files\'
+      - 'C:\Program Files (x86)\'
+      - 'C:\Windows\CCM\SystemTemp\'
+      - 'C:\Windows\CCM\ScriptStore\'
+      - 'C:\Windows\IMECache\'
+      - 'C:\Windows\System32\WindowsPowerShell\'
   filter_managed_module:
     ContextInfo|contains:
-      - 'Script Name = C:\Program Files'
-      - 'Script Name = C:\Windows\CCM\'
+      - 'Script Name = C:\Program Files\'
+      - 'Script Name = C:\Program Files (x86)\'
+      - 'Script Name = C:\Windows\CCM\SystemTemp\'
+      - 'Script Name = C:\Windows\CCM\ScriptStore\'
       - 'Script Name = C:\Windows\IMECache\'
   condition: selection and not 1 of filter_*
 falsepositives:
@@ -588,14 +632,18 @@ detection:
       - firewall show
   filter_managed:
     Path|startswith:
-      - C:\Program Files
-      - C:\Windows\CCM\
-      - C:\Windows\IMECache\
-      - C:\Windows\System32\WindowsPowerShell\
+      - 'C:\Program Files\'
+      - 'C:\Program Files (x86)\'
+      - 'C:\Windows\CCM\SystemTemp\'
+      - 'C:\Windows\CCM\ScriptStore\'
+      - 'C:\Windows\IMECache\'
+      - 'C:\Windows\System32\WindowsPowerShell\'
   filter_managed_module:
     ContextInfo|contains:
-      - 'Script Name = C:\Program Files'
-      - 'Script Name = C:\Windows\CCM\'
+      - 'Script Name = C:\Program Files\'
+      - 'Script Name = C:\Program Files (x86)\'
+      - 'Script Name = C:\Windows\CCM\SystemTemp\'
+      - 'Script Name = C:\Windows\CCM\ScriptStore\'
       - 'Script Name = C:\Windows\IMECache\'
   condition: selection and not 1 of filter_*
 falsepositives:
@@ -628,14 +676,18 @@ detection:
       - 'net use'
   filter_managed:
     Path|startswith:
-      - C:\Program Files
-      - C:\Windows\CCM\
-      - C:\Windows\IMECache\
-      - C:\Windows\System32\WindowsPowerShell\
+      - 'C:\Program Files\'
+      - 'C:\Program Files (x86)\'
+      - 'C:\Windows\CCM\SystemTemp\'
+      - 'C:\Windows\CCM\ScriptStore\'
+      - 'C:\Windows\IMECache\'
+      - 'C:\Windows\System32\WindowsPowerShell\'
   filter_managed_module:
     ContextInfo|contains:
-      - 'Script Name = C:\Program Files'
-      - 'Script Name = C:\Windows\CCM\'
+      - 'Script Name = C:\Program Files\'
+      - 'Script Name = C:\Program Files (x86)\'
+      - 'Script Name = C:\Windows\CCM\SystemTemp\'
+      - 'Script Name = C:\Windows\CCM\ScriptStore\'
       - 'Script Name = C:\Windows\IMECache\'
   condition: selection and not 1 of filter_*
 falsepositives:
@@ -662,14 +714,18 @@ detection:
     ScriptBlockText|re: '(?i)(^|[;{|(&=\n])\s*(whoami|quser|qwinsta|query\s+user)(\.exe)?\b'
   filter_managed:
     Path|startswith:
-      - C:\Program Files
-      - C:\Windows\CCM\
-      - C:\Windows\IMECache\
-      - C:\Windows\System32\WindowsPowerShell\
+      - 'C:\Program Files\'
+      - 'C:\Program Files (x86)\'
+      - 'C:\Windows\CCM\SystemTemp\'
+      - 'C:\Windows\CCM\ScriptStore\'
+      - 'C:\Windows\IMECache\'
+      - 'C:\Windows\System32\WindowsPowerShell\'
   filter_managed_module:
     ContextInfo|contains:
-      - 'Script Name = C:\Program Files'
-      - 'Script Name = C:\Windows\CCM\'
+      - 'Script Name = C:\Program Files\'
+      - 'Script Name = C:\Program Files (x86)\'
+      - 'Script Name = C:\Windows\CCM\SystemTemp\'
+      - 'Script Name = C:\Windows\CCM\ScriptStore\'
       - 'Script Name = C:\Windows\IMECache\'
   condition: selection and not 1 of filter_*
 falsepositives:
@@ -694,14 +750,18 @@ detection:
     ScriptBlockText|re: '(?i)(^|[;{|(&=\n])\s*(systeminfo|Get-ComputerInfo|msinfo32)(\.exe)?\b'
   filter_managed:
     Path|startswith:
-      - C:\Program Files
-      - C:\Windows\CCM\
-      - C:\Windows\IMECache\
-      - C:\Windows\System32\WindowsPowerShell\
+      - 'C:\Program Files\'
+      - 'C:\Program Files (x86)\'
+      - 'C:\Windows\CCM\SystemTemp\'
+      - 'C:\Windows\CCM\ScriptStore\'
+      - 'C:\Windows\IMECache\'
+      - 'C:\Windows\System32\WindowsPowerShell\'
   filter_managed_module:
     ContextInfo|contains:
-      - 'Script Name = C:\Program Files'
-      - 'Script Name = C:\Windows\CCM\'
+      - 'Script Name = C:\Program Files\'
+      - 'Script Name = C:\Program Files (x86)\'
+      - 'Script Name = C:\Windows\CCM\SystemTemp\'
+      - 'Script Name = C:\Windows\CCM\ScriptStore\'
       - 'Script Name = C:\Windows\IMECache\'
   condition: selection and not 1 of filter_*
 falsepositives:

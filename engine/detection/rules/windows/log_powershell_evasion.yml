@@ -121,14 +121,18 @@ detection:
     ScriptBlockText|re: '(?i)([A-Za-z]:\\?[''"\s=,)]|[A-Za-z]:\\?$|\\Users|\\ProgramData|\\Windows(\\|["'']|$| =)|\\PerfLogs|\\Temp|%|\$env|\.(exe|dll|ps1)|\\(Extensions|Processes|IpAddresses)\\|-Exclusion(Extension|Process|IpAddress))'
   filter_managed:
     Path|startswith:
-      - C:\Program Files
-      - C:\Windows\CCM\
-      - C:\Windows\IMECache\
-      - C:\Windows\System32\WindowsPowerShell\
+      - 'C:\Program Files\'
+      - 'C:\Program Files (x86)\'
+      - 'C:\Windows\CCM\SystemTemp\'
+      - 'C:\Windows\CCM\ScriptStore\'
+      - 'C:\Windows\IMECache\'
+      - 'C:\Windows\System32\WindowsPowerShell\'
   filter_managed_module:
     ContextInfo|contains:
-      - 'Script Name = C:\Program Files'
-      - 'Script Name = C:\Windows\CCM\'
+      - 'Script Name = C:\Program Files\'
+      - 'Script Name = C:\Program Files (x86)\'
+      - 'Script Name = C:\Windows\CCM\SystemTemp\'
+      - 'Script Name = C:\Windows\CCM\ScriptStore\'
       - 'Script Name = C:\Windows\IMECache\'
   condition: selection and selection_broad and not 1 of filter_*
 falsepositives:
@@ -223,14 +227,18 @@ detection:
       - '(?i)netsh(\.exe)?\s+firewall\s+set\s+opmode\s+(mode=)?disable'
   filter_managed:
     Path|startswith:
-      - C:\Program Files
-      - C:\Windows\CCM\
-      - C:\Windows\IMECache\
-      - C:\Windows\System32\WindowsPowerShell\
+      - 'C:\Program Files\'
+      - 'C:\Program Files (x86)\'
+      - 'C:\Windows\CCM\SystemTemp\'
+      - 'C:\Windows\CCM\ScriptStore\'
+      - 'C:\Windows\IMECache\'
+      - 'C:\Windows\System32\WindowsPowerShell\'
   filter_managed_module:
     ContextInfo|contains:
-      - 'Script Name = C:\Program Files'
-      - 'Script Name = C:\Windows\CCM\'
+      - 'Script Name = C:\Program Files\'
+      - 'Script Name = C:\Program Files (x86)\'
+      - 'Script Name = C:\Windows\CCM\SystemTemp\'
+      - 'Script Name = C:\Windows\CCM\ScriptStore\'
       - 'Script Name = C:\Windows\IMECache\'
   condition: selection and not 1 of filter_*
 falsepositives:
@@ -265,14 +273,18 @@ detection:
       - '(Set-NetFirewallRule)'
   filter_managed:
     Path|startswith:
-      - C:\Program Files
-      - C:\Windows\CCM\
-      - C:\Windows\IMECache\
-      - C:\Windows\System32\WindowsPowerShell\
+      - 'C:\Program Files\'
+      - 'C:\Program Files (x86)\'
+      - 'C:\Windows\CCM\SystemTemp\'
+      - 'C:\Windows\CCM\ScriptStore\'
+      - 'C:\Windows\IMECache\'
+      - 'C:\Windows\System32\WindowsPowerShell\'
   filter_managed_module:
     ContextInfo|contains:
-      - 'Script Name = C:\Program Files'
-      - 'Script Name = C:\Windows\CCM\'
+      - 'Script Name = C:\Program Files\'
+      - 'Script Name = C:\Program Files (x86)\'
+      - 'Script Name = C:\Windows\CCM\SystemTemp\'
+      - 'Script Name = C:\Windows\CCM\ScriptStore\'
       - 'Script Name = C:\Windows\IMECache\'
   condition: 1 of selection* and not 1 of filter_*
 falsepositives:
@@ -333,14 +345,18 @@ detection:
       - '(?i)(^|[;(\n])\s*Clear-History\b'
   filter_managed:
     Path|startswith:
-      - C:\Program Files
-      - C:\Windows\CCM\
-      - C:\Windows\IMECache\
-      - C:\Windows\System32\WindowsPowerShell\
+      - 'C:\Program Files\'
+      - 'C:\Program Files (x86)\'
+      - 'C:\Windows\CCM\SystemTemp\'
+      - 'C:\Windows\CCM\ScriptStore\'
+      - 'C:\Windows\IMECache\'
+      - 'C:\Windows\System32\WindowsPowerShell\'
   filter_managed_module:
     ContextInfo|contains:
-      - 'Script Name = C:\Program Files'
-      - 'Script Name = C:\Windows\CCM\'
+      - 'Script Name = C:\Program Files\'
+      - 'Script Name = C:\Program Files (x86)\'
+      - 'Script Name = C:\Windows\CCM\SystemTemp\'
+      - 'Script Name = C:\Windows\CCM\ScriptStore\'
       - 'Script Name = C:\Windows\IMECache\'
   condition: selection and not 1 of filter_*
 falsepositives:
@@ -372,14 +388,18 @@ detection:
       - '(?i)SetLastWriteTime|SetCreationTime'
   filter_managed:
     Path|startswith:
-      - C:\Program Files
-      - C:\Windows\CCM\
-      - C:\Windows\IMECache\
-      - C:\Windows\System32\WindowsPowerShell\
+      - 'C:\Program Files\'
+      - 'C:\Program Files (x86)\'
+      - 'C:\Windows\CCM\SystemTemp\'
+      - 'C:\Windows\CCM\ScriptStore\'
+      - 'C:\Windows\IMECache\'
+      - 'C:\Windows\System32\WindowsPowerShell\'
   filter_managed_module:
     ContextInfo|contains:
-      - 'Script Name = C:\Program Files'
-      - 'Script Name = C:\Windows\CCM\'
+      - 'Script Name = C:\Program Files\'
+      - 'Script Name = C:\Program Files (x86)\'
+      - 'Script Name = C:\Windows\CCM\SystemTemp\'
+      - 'Script Name = C:\Windows\CCM\ScriptStore\'
       - 'Script Name = C:\Windows\IMECache\'
   condition: selection and not 1 of filter_*
 falsepositives:
@@ -406,14 +426,18 @@ detection:
     ScriptBlockText|re: '(?i)(^|[;(\n])\s*Set-Date\b'
   filter_managed:
     Path|startswith:
-      - C:\Program Files
-      - C:\Windows\CCM\
-      - C:\Windows\IMECache\
-      - C:\Windows\System32\WindowsPowerShell\
+      - 'C:\Program Files\'
+      - 'C:\Program Files (x86)\'
+      - 'C:\Windows\CCM\SystemTemp\'
+      - 'C:\Windows\CCM\ScriptStore\'
+      - 'C:\Windows\IMECache\'
+      - 'C:\Windows\System32\WindowsPowerShell\'
   filter_managed_module:
     ContextInfo|contains:
-      - 'Script Name = C:\Program Files'
-      - 'Script Name = C:\Windows\CCM\'
+      - 'Script Name = C:\Program Files\'
+      - 'Script Name = C:\Program Files (x86)\'
+      - 'Script Name = C:\Windows\CCM\SystemTemp\'
+      - 'Script Name = C:\Windows\CCM\ScriptStore\'
       - 'Script Name = C:\Windows\IMECache\'
   condition: selection and not 1 of filter_*
 falsepositives:
@@ -469,14 +493,18 @@ detection:
     ScriptBlockText|re: '(?i)(Set-Content|Add-Content|Out-File)\b[^\n]*-Stream\s+(?:["'']?)[^Z\s]'
   filter_managed:
     Path|startswith:
-      - C:\Program Files
-      - C:\Windows\CCM\
-      - C:\Windows\IMECache\
-      - C:\Windows\System32\WindowsPowerShell\
+      - 'C:\Program Files\'
+      - 'C:\Program Files (x86)\'
+      - 'C:\Windows\CCM\SystemTemp\'
+      - 'C:\Windows\CCM\ScriptStore\'
+      - 'C:\Windows\IMECache\'
+      - 'C:\Windows\System32\WindowsPowerShell\'
   filter_managed_module:
     ContextInfo|contains:
-      - 'Script Name = C:\Program Files'
-      - 'Script Name = C:\Windows\CCM\'
+      - 'Script Name = C:\Program Files\'
+      - 'Script Name = C:\Program Files (x86)\'
+      - 'Script Name = C:\Windows\CCM\SystemTemp\'
+      - 'Script Name = C:\Windows\CCM\ScriptStore\'
       - 'Script Name = C:\Windows\IMECache\'
   condition: selection and not 1 of filter_*
 falsepositives:
@@ -507,14 +535,18 @@ detection:
       - '(?i)certutil(\.exe)?\s+[^\n]*-addstore\s+[^\n]*root'
   filter_managed:
     Path|startswith:
-      - C:\Program Files
-      - C:\Windows\CCM\
-      - C:\Windows\IMECache\
-      - C:\Windows\System32\WindowsPowerShell\
+      - 'C:\Program Files\'
+      - 'C:\Program Files (x86)\'
+      - 'C:\Windows\CCM\SystemTemp\'
+      - 'C:\Windows\CCM\ScriptStore\'
+      - 'C:\Windows\IMECache\'
+      - 'C:\Windows\System32\WindowsPowerShell\'
   filter_managed_module:
     ContextInfo|contains:
-      - 'Script Name = C:\Program Files'
-      - 'Script Name = C:\Windows\CCM\'
+      - 'Script Name = C:\Program Files\'
+      - 'Script Name = C:\Program Files (x86)\'
+      - 'Script Name = C:\Windows\CCM\SystemTemp\'
+      - 'Script Name = C:\Windows\CCM\ScriptStore\'
       - 'Script Name = C:\Windows\IMECache\'
   condition: selection and not 1 of filter_*
 falsepositives:
@@ -587,14 +619,18 @@ detection:
     ScriptBlockText|contains: CreateEncryptor
   filter_managed:
     Path|startswith:
-      - C:\Program Files
-      - C:\Windows\CCM\
-      - C:\Windows\IMECache\
-      - C:\Windows\System32\WindowsPowerShell\
+      - 'C:\Program Files\'
+      - 'C:\Program Files (x86)\'
+      - 'C:\Windows\CCM\SystemTemp\'
+      - 'C:\Windows\CCM\ScriptStore\'
+      - 'C:\Windows\IMECache\'
+      - 'C:\Windows\System32\WindowsPowerShell\'
   filter_managed_module:
     ContextInfo|contains:
-      - 'Script Name = C:\Program Files'
-      - 'Script Name = C:\Windows\CCM\'
+      - 'Script Name = C:\Program Files\'
+      - 'Script Name = C:\Program Files (x86)\'
+      - 'Script Name = C:\Windows\CCM\SystemTemp\'
+      - 'Script Name = C:\Windows\CCM\ScriptStore\'
       - 'Script Name = C:\Windows\IMECache\'
   condition: all of selection_* and not 1 of filter_*
 falsepositives:
@@ -626,14 +662,18 @@ detection:
       - '(?i)Send-MailMessage\b[^\n]*-Attachments?\b'
   filter_managed:
     Path|startswith:
-      - C:\Program Files
-      - C:\Windows\CCM\
-      - C:\Windows\IMECache\
-      - C:\Windows\System32\WindowsPowerShell\
+      - 'C:\Program Files\'
+      - 'C:\Program Files (x86)\'
+      - 'C:\Windows\CCM\SystemTemp\'
+      - 'C:\Windows\CCM\ScriptStore\'
+      - 'C:\Windows\IMECache\'
+      - 'C:\Windows\System32\WindowsPowerShell\'
   filter_managed_module:
     ContextInfo|contains:
-      - 'Script Name = C:\Program Files'
-      - 'Script Name = C:\Windows\CCM\'
+      - 'Script Name = C:\Program Files\'
+      - 'Script Name = C:\Program Files (x86)\'
+      - 'Script Name = C:\Windows\CCM\SystemTemp\'
+      - 'Script Name = C:\Windows\CCM\ScriptStore\'
       - 'Script Name = C:\Windows\IMECache\'
   condition: selection and not 1 of filter_*
 falsepositives:

@@ -10,6 +10,10 @@
        ScriptBlockText: "$name = 'a'\nNew-Service $name a.exe"}
     - {Channel: 'Microsoft-Windows-PowerShell/Operational', EventID: 4104, Computer: ws1.example,
        ScriptBlockText: 'Set-Service a -SecurityDescriptorSddl $hidden'}
+    - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
+       ScriptBlockText: 'Set-ItemProperty HKLM:\System\CurrentControlSet\services\x -Name ImagePath
+         -Value a.exe',
+       Path: 'C:\Program Files 2\a.ps1'}
   quiet:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: Get-Service x}
@@ -23,6 +27,9 @@
        Payload: 'ParameterBinding(Register-ScheduledTask): name="TaskName"; value="a"'}
     - {Channel: 'Microsoft-Windows-PowerShell/Operational', EventID: 4104, Computer: ws1.example,
        ScriptBlockText: '$action = New-ScheduledTaskAction -Execute a.exe'}
+    - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
+       ScriptBlockText: 'schtasks /create /tn x /tr a.exe /sc daily',
+       Path: 'C:\Program Files 2\a.ps1'}
   quiet:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: schtasks /query}
@@ -40,6 +47,10 @@
     - {Channel: 'Microsoft-Windows-PowerShell/Operational', EventID: 4103, Computer: ws1.example,
        Payload: 'ParameterBinding(Set-ItemProperty): name="Path";
          value="HKCU:\Software\Microsoft\Windows\CurrentVersion\Run"'}
+    - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
+       ScriptBlockText: 'New-ItemProperty HKCU:\Software\Microsoft\Windows\CurrentVersion\Run -Name
+         x -Value a.exe',
+       Path: 'C:\Program Files 2\a.ps1'}
   quiet:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: 'Get-ItemProperty HKCU:\Software\Microsoft\Windows\CurrentVersion\Run'}
@@ -47,6 +58,8 @@
   fires:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: 'Add-Content $profile ''a.exe'''}
+    - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
+       ScriptBlockText: 'Add-Content $profile ''a.exe''', Path: 'C:\Program Files 2\a.ps1'}
   quiet:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: Test-Path $profile}
@@ -61,6 +74,8 @@
   fires:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: netsh add helper a.dll}
+    - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
+       ScriptBlockText: 'netsh add helper a.dll', Path: 'C:\Program Files 2\a.ps1'}
   quiet:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: netsh show helper}
@@ -85,6 +100,9 @@
   fires:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: Get-WmiObject -List StdRegProv -ComputerName fs1 -Namespace root/default}
+    - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
+       ScriptBlockText: 'Get-WmiObject -List StdRegProv -ComputerName fs1 -Namespace root/default',
+       Path: 'C:\Program Files 2\a.ps1'}
   quiet:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: Get-WmiObject Win32_Process}
@@ -103,6 +121,8 @@
        Payload: 'ParameterBinding(New-LocalUser): name="Name"; value="helper"'}
     - {Channel: 'Microsoft-Windows-PowerShell/Operational', EventID: 4104, Computer: ws1.example,
        ScriptBlockText: '$computer.Create("User", "helper")'}
+    - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
+       ScriptBlockText: 'net user lee Secret1! /add', Path: 'C:\Program Files 2\a.ps1'}
   quiet:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: net user lee}
@@ -112,6 +132,8 @@
        ScriptBlockText: net localgroup Administrators lee /add}
     - {Channel: 'Microsoft-Windows-PowerShell/Operational', EventID: 4103, Computer: ws1.example,
        Payload: 'ParameterBinding(Add-ADGroupMember): name="Identity"; value="Domain Admins"'}
+    - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
+       ScriptBlockText: 'net localgroup Administrators lee /add', Path: 'C:\Program Files 2\a.ps1'}
   quiet:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: net localgroup Administrators}
@@ -122,6 +144,9 @@
     - {Channel: 'Microsoft-Windows-PowerShell/Operational', EventID: 4103, Computer: ws1.example,
        Payload: 'ParameterBinding(Set-ADAccountControl): name="DoesNotRequirePreAuth";
          value="True"'}
+    - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
+       ScriptBlockText: 'Set-ADAccountControl lee -DoesNotRequirePreAuth $true',
+       Path: 'C:\Program Files 2\a.ps1'}
   quiet:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: Set-ADUser lee -Office 3}
@@ -133,6 +158,9 @@
        ScriptBlockText: 'Invoke-Command -ComputerName fs1 { hostname }'}
     - {Channel: 'Microsoft-Windows-PowerShell/Operational', EventID: 4103, Computer: ws1.example,
        Payload: 'ParameterBinding(Enter-PSSession): name="ComputerName"; value="fs1"'}
+    - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
+       ScriptBlockText: 'Invoke-Command -ComputerName fs1 { hostname }',
+       Path: 'C:\Program Files 2\a.ps1'}
   quiet:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: 'Invoke-Command { hostname }'}
@@ -149,6 +177,10 @@
   fires:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: 'Invoke-WmiMethod -Class Win32_Process -Name Create -ArgumentList ''a.exe'' -ComputerName fs1'}
+    - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
+       ScriptBlockText: 'Invoke-WmiMethod -Class Win32_Process -Name Create -ArgumentList ''a.exe''
+         -ComputerName fs1',
+       Path: 'C:\Program Files 2\a.ps1'}
   quiet:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: Get-WmiObject Win32_Process}
@@ -163,6 +195,10 @@
   fires:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: 'Set-ItemProperty ''HKLM:\System\CurrentControlSet\Control\Terminal Server'' -Name fDenyTSConnections -Value 0'}
+    - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
+       ScriptBlockText: 'Set-ItemProperty ''HKLM:\System\CurrentControlSet\Control\Terminal
+         Server'' -Name fDenyTSConnections -Value 0',
+       Path: 'C:\Program Files 2\a.ps1'}
   quiet:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: 'mstsc /v:fs1'}
@@ -177,6 +213,10 @@
   fires:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: 'Add-Content C:\Windows\System32\drivers\etc\hosts ''203.0.113.7 mail.example'''}
+    - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
+       ScriptBlockText: 'Add-Content C:\Windows\System32\drivers\etc\hosts ''203.0.113.7
+         mail.example''',
+       Path: 'C:\Program Files 2\a.ps1'}
   quiet:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: 'Get-Content C:\Windows\System32\drivers\etc\hosts'}
@@ -186,6 +226,8 @@
        ScriptBlockText: 'icacls C:\x /grant lee:F'}
     - {Channel: 'Microsoft-Windows-PowerShell/Operational', EventID: 4103, Computer: ws1.example,
        Payload: 'ParameterBinding(Set-Acl): name="Path"; value="C:\Data"'}
+    - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
+       ScriptBlockText: 'icacls C:\x /grant lee:F', Path: 'C:\Program Files 2\a.ps1'}
   quiet:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: 'icacls C:\x'}
@@ -200,6 +242,9 @@
   fires:
     - {Channel: 'Microsoft-Windows-PowerShell/Operational', EventID: 4104, Computer: ws1.example,
        ScriptBlockText: 'New-Item HKLM:\SYSTEM\CurrentControlSet\Control\Print\Monitors\a'}
+    - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
+       ScriptBlockText: 'New-Item HKLM:\SYSTEM\CurrentControlSet\Control\Print\Monitors\a',
+       Path: 'C:\Program Files 2\a.ps1'}
   quiet:
     - {Channel: 'Microsoft-Windows-PowerShell/Operational', EventID: 4104, Computer: ws1.example,
        ScriptBlockText: 'Get-Item HKLM:\SYSTEM\CurrentControlSet\Control\Print\Monitors'}
@@ -209,6 +254,9 @@
        ScriptBlockText: 'New-SmbShare -Name a -Path C:\ -FullAccess Everyone'}
     - {Channel: 'Microsoft-Windows-PowerShell/Operational', EventID: 4104, Computer: ws1.example,
        ScriptBlockText: 'New-SmbMapping -RemotePath \\fs1\C$'}
+    - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
+       ScriptBlockText: 'New-SmbShare -Name a -Path C:\ -FullAccess Everyone',
+       Path: 'C:\Program Files 2\a.ps1'}
   quiet:
     - {Channel: 'Microsoft-Windows-PowerShell/Operational', EventID: 4104, Computer: ws1.example,
        ScriptBlockText: Get-SmbShare}
@@ -218,6 +266,9 @@
        ScriptBlockText: 'Add-WindowsCapability -Online -Name OpenSSH.Server~~~~0.0.1.0'}
     - {Channel: 'Microsoft-Windows-PowerShell/Operational', EventID: 4103, Computer: ws1.example,
        Payload: 'ParameterBinding(Start-Service): name="Name"; value="sshd"'}
+    - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
+       ScriptBlockText: 'Add-WindowsCapability -Online -Name OpenSSH.Server~~~~0.0.1.0',
+       Path: 'C:\Program Files 2\a.ps1'}
   quiet:
     - {Channel: 'Microsoft-Windows-PowerShell/Operational', EventID: 4104, Computer: ws1.example,
        ScriptBlockText: Get-Service sshd}
@@ -225,6 +276,9 @@
   fires:
     - {Channel: 'Microsoft-Windows-PowerShell/Operational', EventID: 4104, Computer: ws1.example,
        ScriptBlockText: 'New-GPO Update | New-GPLink -Target "DC=corp,DC=example"'}
+    - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
+       ScriptBlockText: 'New-GPO Update | New-GPLink -Target "DC=corp,DC=example"',
+       Path: 'C:\Program Files 2\a.ps1'}
   quiet:
     - {Channel: 'Microsoft-Windows-PowerShell/Operational', EventID: 4104, Computer: ws1.example,
        ScriptBlockText: Get-GPO -Name Update}

@@ -24,14 +24,18 @@ detection:
       - 'logman(\.exe)?\s+(stop|delete|update)\s[^\n]*(EventLog-|Defender|Sysmon)'
   filter_managed:
     Path|startswith:
-      - 'C:\Program Files'
-      - 'C:\Windows\CCM\'
+      - 'C:\Program Files\'
+      - 'C:\Program Files (x86)\'
+      - 'C:\Windows\CCM\SystemTemp\'
+      - 'C:\Windows\CCM\ScriptStore\'
       - 'C:\Windows\IMECache\'
       - 'C:\Windows\System32\WindowsPowerShell\'
   filter_managed_module:
     ContextInfo|contains:
-      - 'Script Name = C:\Program Files'
-      - 'Script Name = C:\Windows\CCM\'
+      - 'Script Name = C:\Program Files\'
+      - 'Script Name = C:\Program Files (x86)\'
+      - 'Script Name = C:\Windows\CCM\SystemTemp\'
+      - 'Script Name = C:\Windows\CCM\ScriptStore\'
       - 'Script Name = C:\Windows\IMECache\'
   condition: selection and not 1 of filter_*
 falsepositives:
@@ -58,14 +62,18 @@ detection:
     ScriptBlockText|re|i: '(Remove-Item|Clear-Content)\b[^\n]*Zone\.Identifier'
   filter_managed:
     Path|startswith:
-      - 'C:\Program Files'
-      - 'C:\Windows\CCM\'
+      - 'C:\Program Files\'
+      - 'C:\Program Files (x86)\'
+      - 'C:\Windows\CCM\SystemTemp\'
+      - 'C:\Windows\CCM\ScriptStore\'
       - 'C:\Windows\IMECache\'
       - 'C:\Windows\System32\WindowsPowerShell\'
   filter_managed_module:
     ContextInfo|contains:
-      - 'Script Name = C:\Program Files'
-      - 'Script Name = C:\Windows\CCM\'
+      - 'Script Name = C:\Program Files\'
+      - 'Script Name = C:\Program Files (x86)\'
+      - 'Script Name = C:\Windows\CCM\SystemTemp\'
+      - 'Script Name = C:\Windows\CCM\ScriptStore\'
       - 'Script Name = C:\Windows\IMECache\'
   condition: selection and not 1 of filter_*
 falsepositives:
@@ -95,14 +103,18 @@ detection:
       - '(^|[;{|(=\n])\s*attrib(\.exe)?\s[^\n]*\+h\b'
   filter_managed:
     Path|startswith:
-      - 'C:\Program Files'
-      - 'C:\Windows\CCM\'
+      - 'C:\Program Files\'
+      - 'C:\Program Files (x86)\'
+      - 'C:\Windows\CCM\SystemTemp\'
+      - 'C:\Windows\CCM\ScriptStore\'
       - 'C:\Windows\IMECache\'
       - 'C:\Windows\System32\WindowsPowerShell\'
   filter_managed_module:
     ContextInfo|contains:
-      - 'Script Name = C:\Program Files'
-      - 'Script Name = C:\Windows\CCM\'
+      - 'Script Name = C:\Program Files\'
+      - 'Script Name = C:\Program Files (x86)\'
+      - 'Script Name = C:\Windows\CCM\SystemTemp\'
+      - 'Script Name = C:\Windows\CCM\ScriptStore\'
       - 'Script Name = C:\Windows\IMECache\'
   condition: selection and not 1 of filter_*
 falsepositives:
@@ -132,14 +144,18 @@ detection:
     ScriptBlockText|re|i: '(^|[;{|(=\n])\s*Remove-(SmbShare|FileShare|SmbMapping)[\s)]'
   filter_managed:
     Path|startswith:
-      - 'C:\Program Files'
-      - 'C:\Windows\CCM\'
+      - 'C:\Program Files\'
+      - 'C:\Program Files (x86)\'
+      - 'C:\Windows\CCM\SystemTemp\'
+      - 'C:\Windows\CCM\ScriptStore\'
       - 'C:\Windows\IMECache\'
       - 'C:\Windows\System32\WindowsPowerShell\'
   filter_managed_module:
     ContextInfo|contains:
-      - 'Script Name = C:\Program Files'
-      - 'Script Name = C:\Windows\CCM\'
+      - 'Script Name = C:\Program Files\'
+      - 'Script Name = C:\Program Files (x86)\'
+      - 'Script Name = C:\Windows\CCM\SystemTemp\'
+      - 'Script Name = C:\Windows\CCM\ScriptStore\'
       - 'Script Name = C:\Windows\IMECache\'
   condition: selection and not 1 of filter_*
 falsepositives:
@@ -170,14 +186,18 @@ detection:
       - '((Set|New)-ItemProperty|reg(\.exe)?\s+add)\b[^\n]*NetworkProvider[^\n]*ProviderPath'
   filter_managed:
     Path|startswith:
-      - 'C:\Program Files'
-      - 'C:\Windows\CCM\'
+      - 'C:\Program Files\'
+      - 'C:\Program Files (x86)\'
+      - 'C:\Windows\CCM\SystemTemp\'
+      - 'C:\Windows\CCM\ScriptStore\'
       - 'C:\Windows\IMECache\'
       - 'C:\Windows\System32\WindowsPowerShell\'
   filter_managed_module:
     ContextInfo|contains:
-      - 'Script Name = C:\Program Files'
-      - 'Script Name = C:\Windows\CCM\'
+      - 'Script Name = C:\Program Files\'
+      - 'Script Name = C:\Program Files (x86)\'
+      - 'Script Name = C:\Windows\CCM\SystemTemp\'
+      - 'Script Name = C:\Windows\CCM\ScriptStore\'
       - 'Script Name = C:\Windows\IMECache\'
   condition: selection and not 1 of filter_*
 falsepositives:
@@ -203,14 +223,18 @@ detection:
     ScriptBlockText|re|i: '((Set|New)-ItemProperty|\sadd\s|SetEnv)[^\n]*UserInitMpr'
   filter_managed:
     Path|startswith:
-      - 'C:\Program Files'
-      - 'C:\Windows\CCM\'
+      - 'C:\Program Files\'
+      - 'C:\Program Files (x86)\'
+      - 'C:\Windows\CCM\SystemTemp\'
+      - 'C:\Windows\CCM\ScriptStore\'
       - 'C:\Windows\IMECache\'
       - 'C:\Windows\System32\WindowsPowerShell\'
   filter_managed_module:
     ContextInfo|contains:
-      - 'Script Name = C:\Program Files'
-      - 'Script Name = C:\Windows\CCM\'
+      - 'Script Name = C:\Program Files\'
+      - 'Script Name = C:\Program Files (x86)\'
+      - 'Script Name = C:\Windows\CCM\SystemTemp\'
+      - 'Script Name = C:\Windows\CCM\ScriptStore\'
       - 'Script Name = C:\Windows\IMECache\'
   condition: selection and not 1 of filter_*
 falsepositives:
@@ -243,14 +267,18 @@ detection:
       - ConvertTo-AADIntBackdoor
   filter_managed:
     Path|startswith:
-      - 'C:\Program Files'
-      - 'C:\Windows\CCM\'
+      - 'C:\Program Files\'
+      - 'C:\Program Files (x86)\'
+      - 'C:\Windows\CCM\SystemTemp\'
+      - 'C:\Windows\CCM\ScriptStore\'
       - 'C:\Windows\IMECache\'
       - 'C:\Windows\System32\WindowsPowerShell\'
   filter_managed_module:
     ContextInfo|contains:
-      - 'Script Name = C:\Program Files'
-      - 'Script Name = C:\Windows\CCM\'
+      - 'Script Name = C:\Program Files\'
+      - 'Script Name = C:\Program Files (x86)\'
+      - 'Script Name = C:\Windows\CCM\SystemTemp\'
+      - 'Script Name = C:\Windows\CCM\ScriptStore\'
       - 'Script Name = C:\Windows\IMECache\'
   condition: selection and not 1 of filter_*
 falsepositives:
@@ -277,14 +305,18 @@ detection:
     ScriptBlockText|re|i: 'Stop-Service\b[^\n]*(veeam|backupexec|acronis|wbengine|mssql|msexchange)'
   filter_managed:
     Path|startswith:
-      - 'C:\Program Files'
-      - 'C:\Windows\CCM\'
+      - 'C:\Program Files\'
+      - 'C:\Program Files (x86)\'
+      - 'C:\Windows\CCM\SystemTemp\'
+      - 'C:\Windows\CCM\ScriptStore\'
       - 'C:\Windows\IMECache\'
       - 'C:\Windows\System32\WindowsPowerShell\'
   filter_managed_module:
     ContextInfo|contains:
-      - 'Script Name = C:\Program Files'
-      - 'Script Name = C:\Windows\CCM\'
+      - 'Script Name = C:\Program Files\'
+      - 'Script Name = C:\Program Files (x86)\'
+      - 'Script Name = C:\Windows\CCM\SystemTemp\'
+      - 'Script Name = C:\Windows\CCM\ScriptStore\'
       - 'Script Name = C:\Windows\IMECache\'
   condition: selection and not 1 of filter_*
 falsepositives:
@@ -316,14 +348,18 @@ detection:
       - 'Get-(AD|Local)(User|GroupMember)\b[^\n]*\|[^\n]*(Disable|Remove)-(AD|Local)(Acc|User)'
   filter_managed:
     Path|startswith:
-      - 'C:\Program Files'
-      - 'C:\Windows\CCM\'
+      - 'C:\Program Files\'
+      - 'C:\Program Files (x86)\'
+      - 'C:\Windows\CCM\SystemTemp\'
+      - 'C:\Windows\CCM\ScriptStore\'
       - 'C:\Windows\IMECache\'
       - 'C:\Windows\System32\WindowsPowerShell\'
   filter_managed_module:
     ContextInfo|contains:
-      - 'Script Name = C:\Program Files'
-      - 'Script Name = C:\Windows\CCM\'
+      - 'Script Name = C:\Program Files\'
+      - 'Script Name = C:\Program Files (x86)\'
+      - 'Script Name = C:\Windows\CCM\SystemTemp\'
+      - 'Script Name = C:\Windows\CCM\ScriptStore\'
       - 'Script Name = C:\Windows\IMECache\'
   condition: selection and not 1 of filter_*
 falsepositives:

@@ -869,7 +869,8 @@ detection:
       - 'C:\Windows\SysWOW64\'
       - 'C:\Windows\WinSxS\'
       - 'C:\Windows\SoftwareDistribution\'
-      - 'C:\Program Files'
+      - 'C:\Program Files\'
+      - 'C:\Program Files (x86)\'
       - 'C:\$WINDOWS.~BT\'
       - 'C:\Windows\servicing\'
   condition: selection_name and selection_writer and not filter_system

@@ -52,6 +52,10 @@
        Image: 'C:\Windows\explorer.exe',
        TargetFilename: 'C:\Users\ann\AppData\Roaming\Microsoft\Windows\Start
          Menu\Programs\Startup\a.vbs'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
+       Image: 'C:\Program Files 2\explorer.exe',
+       TargetFilename: 'C:\Users\ann\AppData\Roaming\Microsoft\Windows\Start
+         Menu\Programs\Startup\a.vbs'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
        Image: 'C:\Windows\System32\msiexec.exe',

@@ -177,7 +177,8 @@ detection:
       - '\curl.exe'
   filter_setup:
     Image|startswith:
-      - 'C:\Program Files'
+      - 'C:\Program Files\'
+      - 'C:\Program Files (x86)\'
       - 'C:\Windows\System32\msiexec.exe'
       - 'C:\Windows\System32\svchost.exe'
     Image|endswith: '.exe'
