@@ -320,6 +320,9 @@ detection:
     ParentImage|startswith:
       - 'C:\Program Files\'
       - 'C:\Program Files (x86)\'
+    IntegrityLevel:
+      - System
+      - S-1-16-16384
   condition: 1 of option_* and not filter_backup
 falsepositives:
   - Backup scripts

@@ -65,6 +65,10 @@
        SourceImage: 'C:\Users\Public\System32\svchost.exe',
        TargetImage: 'C:\Windows\system32\lsass.exe', GrantedAccess: '0x1010',
        CallTrace: 'C:\Windows\SYSTEM32\ntdll.dll+9d4c4'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 10, Computer: ws1.example,
+       SourceImage: 'C:\Program Files\PowerShell\7\pwsh.exe',
+       TargetImage: 'C:\Windows\system32\lsass.exe', GrantedAccess: '0x1010',
+       CallTrace: 'C:\Windows\SYSTEM32\ntdll.dll+9d4c4'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 10, Computer: ws1.example,
        SourceImage: 'C:\Program Files\Backup\agent.exe',
@@ -89,6 +93,10 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 10, Computer: ws1.example,
        SourceImage: 'C:\Users\Public\thor.exe', TargetImage: 'C:\Windows\system32\lsass.exe',
        GrantedAccess: '0x1fffff',
+       CallTrace: 'C:\Windows\SYSTEM32\ntdll.dll+9d4c4|C:\Windows\SYSTEM32\dbgcore.DLL+6cc'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 10, Computer: ws1.example,
+       SourceImage: 'C:\Program Files\PowerShell\7\pwsh.exe',
+       TargetImage: 'C:\Windows\system32\lsass.exe', GrantedAccess: '0x1fffff',
        CallTrace: 'C:\Windows\SYSTEM32\ntdll.dll+9d4c4|C:\Windows\SYSTEM32\dbgcore.DLL+6cc'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 10, Computer: ws1.example,
@@ -122,6 +130,10 @@
        GrantedAccess: '0x1fffff'}
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 10, Computer: ws1.example,
        SourceImage: 'C:\Users\Public\svchost.exe',
+       TargetImage: 'C:\ProgramData\Microsoft\Windows Defender\Platform\4.18.1-0\MsMpEng.exe',
+       GrantedAccess: '0x1fffff'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 10, Computer: ws1.example,
+       SourceImage: 'C:\Program Files\PowerShell\7\pwsh.exe',
        TargetImage: 'C:\ProgramData\Microsoft\Windows Defender\Platform\4.18.1-0\MsMpEng.exe',
        GrantedAccess: '0x1fffff'}
   quiet:
@@ -186,6 +198,10 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\vssadmin.exe', ParentImage: 'C:\Program Files 2\a.exe',
        CommandLine: 'vssadmin create shadow /for=C:'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\vssadmin.exe',
+       ParentImage: 'C:\Program Files\PowerShell\7\pwsh.exe',
+       CommandLine: 'vssadmin create shadow /for=C:'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\vssadmin.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -197,6 +213,9 @@
        CommandLine: 'cmd /c mklink /d C:\s \\?\GLOBALROOT\Device\HarddiskVolumeShadowCopy1\'}
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\cmd.exe', ParentImage: 'C:\Program Files 2\a.exe',
+       CommandLine: 'cmd /c mklink /d C:\s \\?\GLOBALROOT\Device\HarddiskVolumeShadowCopy1\'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\cmd.exe', ParentImage: 'C:\Program Files\PowerShell\7\pwsh.exe',
        CommandLine: 'cmd /c mklink /d C:\s \\?\GLOBALROOT\Device\HarddiskVolumeShadowCopy1\'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
@@ -420,6 +439,8 @@
        Image: 'C:\Users\ann\a.exe', Device: '\Device\HarddiskVolume2'}
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 9, Computer: ws1.example,
        Image: 'C:\Users\Public\Windows Defender\a.exe', Device: '\Device\HarddiskVolume2'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 9, Computer: ws1.example,
+       Image: 'C:\Program Files\PowerShell\7\pwsh.exe', Device: '\Device\HarddiskVolume2'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 9, Computer: ws1.example,
        Image: 'C:\Windows\System32\svchost.exe', Device: '\Device\HarddiskVolume2'}

@@ -184,7 +184,7 @@ detection:
       - '0x10'
       - '0xc10'
       - '0x20410'
-  filter_folders:
+  installed:
     SourceImage|startswith:
       - 'C:\Program Files\'
       - 'C:\Program Files (x86)\'
@@ -225,7 +225,11 @@ detection:
       collectguestlogs|monagent[a-z]+|amaext[a-z]+|metricsextension\.native|gc_(service|worker)|
       networkwatcheragent|amazon-ssm-agent|ssm-agent-worker|aliyun_assist_service|
       google_osconfig_agent|gcewindowsagent)\.exe$
-  condition: selection and not 1 of filter_*
+  script_host:
+    SourceImage|endswith: ['\pwsh.exe', '\bash.exe', '\sh.exe', '\git.exe', '\node.exe',
+      '\python.exe', '\pythonw.exe', '\java.exe', '\javaw.exe', '\WindowsTerminal.exe',
+      '\winword.exe', '\excel.exe', '\powerpnt.exe', '\sqlservr.exe']
+  condition: selection and not 1 of filter_* and (script_host or not installed)
 falsepositives:
   - Security software that is installed outside Program Files
 level: high
@@ -264,7 +268,7 @@ detection:
       - '0x100000'
       - '0x101000'
       - '0x400'
-  filter_known:
+  installed:
     - SourceImage|startswith:
         - 'C:\Program Files\'
         - 'C:\Program Files (x86)\'
@@ -294,7 +298,13 @@ detection:
       collectguestlogs|monagent[a-z]+|amaext[a-z]+|metricsextension\.native|gc_(service|worker)|
       networkwatcheragent|amazon-ssm-agent|ssm-agent-worker|aliyun_assist_service|
       google_osconfig_agent|gcewindowsagent)\.exe$
-  condition: selection and not (filter_query or filter_known) and (selection_dump or not filter_cloud)
+  script_host:
+    SourceImage|endswith: ['\pwsh.exe', '\bash.exe', '\sh.exe', '\git.exe', '\node.exe',
+      '\python.exe', '\pythonw.exe', '\java.exe', '\javaw.exe', '\WindowsTerminal.exe',
+      '\winword.exe', '\excel.exe', '\powerpnt.exe', '\sqlservr.exe']
+  condition: >-
+    selection and not filter_query and (script_host or not installed) and (selection_dump or not
+    filter_cloud)
 falsepositives:
   - Security software
 level: high
@@ -404,12 +414,16 @@ detection:
       SourceImage|endswith: '\mssense.exe'
     - SourceImage|startswith: 'C:\Windows\WinSxS\'
       SourceImage|endswith: '\tiworker.exe'
-  filter_folders:
+  installed:
     SourceImage|startswith:
       - 'C:\Program Files\'
       - 'C:\Program Files (x86)\'
       - 'C:\ProgramData\Microsoft\Windows Defender\'
-  condition: selection and not 1 of filter_*
+  script_host:
+    SourceImage|endswith: ['\pwsh.exe', '\bash.exe', '\sh.exe', '\git.exe', '\node.exe',
+      '\python.exe', '\pythonw.exe', '\java.exe', '\javaw.exe', '\WindowsTerminal.exe',
+      '\winword.exe', '\excel.exe', '\powerpnt.exe', '\sqlservr.exe']
+  condition: selection and not 1 of filter_* and (script_host or not installed)
 falsepositives:
   - Another security product
 level: medium
@@ -596,12 +610,16 @@ detection:
       (?x)
       (vssadmin.*create\s+shadow|wmic.*shadowcopy.*call\s+create|win32_shadowcopy.*create|
       diskshadow.*(/s|-s)|vshadow.*-p|shadow.*create|wbadmin.*start\s+recovery)
-  filter_backup:
+  installed_parent:
     - ParentImage: 'C:\Windows\CCM\CcmExec.exe'
     - ParentImage|startswith:
         - 'C:\Program Files\'
         - 'C:\Program Files (x86)\'
-  condition: selection and not filter_backup
+  shell_parent:
+    ParentImage|endswith: ['\pwsh.exe', '\bash.exe', '\sh.exe', '\git.exe', '\node.exe',
+      '\python.exe', '\pythonw.exe', '\java.exe', '\javaw.exe', '\WindowsTerminal.exe',
+      '\winword.exe', '\excel.exe', '\powerpnt.exe', '\sqlservr.exe']
+  condition: selection and (shell_parent or not installed_parent)
 falsepositives:
   - Backup scripts
 level: low
@@ -629,12 +647,16 @@ detection:
       (?x)
       (mklink|new-item).*harddiskvolumeshadowcopy|\\\\(\?|\.|localhost|
       127\.0\.0\.1)\\(globalroot\\device\\harddiskvolumeshadowcopy|c\$\\@gmt)
-  filter_backup:
+  installed_parent:
     - ParentImage: 'C:\Windows\CCM\CcmExec.exe'
     - ParentImage|startswith:
         - 'C:\Program Files\'
         - 'C:\Program Files (x86)\'
-  condition: selection and not filter_backup
+  shell_parent:
+    ParentImage|endswith: ['\pwsh.exe', '\bash.exe', '\sh.exe', '\git.exe', '\node.exe',
+      '\python.exe', '\pythonw.exe', '\java.exe', '\javaw.exe', '\WindowsTerminal.exe',
+      '\winword.exe', '\excel.exe', '\powerpnt.exe', '\sqlservr.exe']
+  condition: selection and (shell_parent or not installed_parent)
 falsepositives:
   - Backup scripts
 level: medium
@@ -1417,12 +1439,16 @@ detection:
       - '\rundll32.exe'
       - '\PerfLogs\'
       - '\python.exe'
-  filter_known:
+  installed:
     Image|startswith:
       - 'C:\Program Files\'
       - 'C:\Program Files (x86)\'
       - 'C:\ProgramData\Microsoft\Windows Defender\'
-  condition: selection and not filter_known
+  script_host:
+    Image|endswith: ['\pwsh.exe', '\bash.exe', '\sh.exe', '\git.exe', '\node.exe', '\python.exe',
+      '\pythonw.exe', '\java.exe', '\javaw.exe', '\WindowsTerminal.exe', '\winword.exe',
+      '\excel.exe', '\powerpnt.exe', '\sqlservr.exe']
+  condition: selection and (script_host or not installed)
 falsepositives:
   - Disk and backup tools that run from a user directory
 level: medium

@@ -112,6 +112,9 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\sc.exe', ParentImage: 'C:\Users\Public\msiexec.exe',
        CommandLine: 'sc  stop mpssvc'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\sc.exe', ParentImage: 'C:\Program Files\PowerShell\7\pwsh.exe',
+       CommandLine: 'sc  stop mpssvc'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\sc.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -130,6 +133,9 @@
        CommandLine: '"WMIC.exe" service where name=''vss'' call ChangeStartMode Manual'}
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\net.exe', ParentImage: 'C:\Users\Public\msiexec.exe',
+       CommandLine: 'net stop spooler'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\net.exe', ParentImage: 'C:\Program Files\PowerShell\7\pwsh.exe',
        CommandLine: 'net stop spooler'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
@@ -349,6 +355,11 @@
        Image: 'C:\Windows\System32\netsh.exe', ParentImage: 'C:\Users\Public\msiexec.exe',
        CommandLine: 'netsh advfirewall firewall add rule name=a dir=in action=allow protocol=TCP
          localport=4444'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\netsh.exe',
+       ParentImage: 'C:\Program Files\PowerShell\7\pwsh.exe',
+       CommandLine: 'netsh advfirewall firewall add rule name=a dir=in action=allow protocol=TCP
+         localport=4444'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\netsh.exe', ParentImage: 'C:\Windows\System32\msiexec.exe',
@@ -471,6 +482,11 @@
        EventType: DeleteKey, Image: 'C:\Users\Public\explorer.exe',
        TargetObject:
          'HKU\S-1-5-21-1-2-3-500\Software\Microsoft\Windows\CurrentVersion\Explorer\RunMRU'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 12, Computer: ws1.example,
+       EventType: DeleteKey, Image: 'C:\Windows\System32\svchost.exe',
+       TargetObject:
+         'HKU\S-1-5-21-1-2-3-500\Software\Microsoft\Windows\CurrentVersion\Explorer\RunMRU',
+       User: 'NT AUTHORITY\LOCAL SERVICE'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 12, Computer: ws1.example,
        EventType: DeleteValue, Image: 'C:\Windows\explorer.exe',

@@ -300,11 +300,17 @@ detection:
         - 'C:\ProgramData\Microsoft\Windows Defender\'
         - 'C:\Program Files\Windows Defender\'
       ParentImage|endswith: '\MsMpEng.exe'
-  filter_folder:
+  installed_parent:
     ParentImage|startswith:
       - 'C:\Program Files\'
       - 'C:\Program Files (x86)\'
-  condition: selection_tool and selection_what and not 1 of filter_*
+  shell_parent:
+    ParentImage|endswith: ['\pwsh.exe', '\bash.exe', '\sh.exe', '\git.exe', '\node.exe',
+      '\python.exe', '\pythonw.exe', '\java.exe', '\javaw.exe', '\WindowsTerminal.exe',
+      '\winword.exe', '\excel.exe', '\powerpnt.exe', '\sqlservr.exe']
+  condition: >-
+    selection_tool and selection_what and not 1 of filter_* and (shell_parent or not
+    installed_parent)
 falsepositives:
   - Scripted upgrades of security software
 level: high
@@ -359,11 +365,15 @@ detection:
     - ParentImage|endswith:
         - '\setup.exe'
         - '.tmp'
-  filter_folder:
+  installed_parent:
     ParentImage|startswith:
       - 'C:\Program Files\'
       - 'C:\Program Files (x86)\'
-  condition: 1 of option_* and not 1 of filter_*
+  shell_parent:
+    ParentImage|endswith: ['\pwsh.exe', '\bash.exe', '\sh.exe', '\git.exe', '\node.exe',
+      '\python.exe', '\pythonw.exe', '\java.exe', '\javaw.exe', '\WindowsTerminal.exe',
+      '\winword.exe', '\excel.exe', '\powerpnt.exe', '\sqlservr.exe']
+  condition: 1 of option_* and not 1 of filter_* and (shell_parent or not installed_parent)
 falsepositives:
   - Administrators, deployments and backups
 level: low
@@ -887,11 +897,15 @@ detection:
         - '.tmp'
   filter_zoom:
     CommandLine|contains: '\Zoom\bin\'
-  filter_folder:
+  installed_parent:
     ParentImage|startswith:
       - 'C:\Program Files\'
       - 'C:\Program Files (x86)\'
-  condition: selection and not 1 of filter_*
+  shell_parent:
+    ParentImage|endswith: ['\pwsh.exe', '\bash.exe', '\sh.exe', '\git.exe', '\node.exe',
+      '\python.exe', '\pythonw.exe', '\java.exe', '\javaw.exe', '\WindowsTerminal.exe',
+      '\winword.exe', '\excel.exe', '\powerpnt.exe', '\sqlservr.exe']
+  condition: selection and not 1 of filter_* and (shell_parent or not installed_parent)
 falsepositives:
   - Installers and administrators
 level: low
@@ -1212,13 +1226,20 @@ detection:
       (?x)
       \\(explorer\\(runmru|typedpaths)|terminal\ server\ client\\(default|
       servers))(\\[^\\]+)?$
-  filter_desktop:
+  trusted_program:
     Image:
       - 'C:\Windows\explorer.exe'
       - 'C:\Windows\System32\svchost.exe'
       - 'C:\Windows\System32\mstsc.exe'
       - 'C:\$WINDOWS.~BT\Sources\SetupHost.exe'
-  condition: selection and not filter_desktop
+  remote_registry:
+    Image|endswith: '\svchost.exe'
+    User|contains:
+      - '\LOCAL SERVICE'
+      - '\LOKALER DIENST'
+      - '\SERVICE LOCAL'
+      - '\SERVICIO LOCAL'
+  condition: selection and (remote_registry or not trusted_program)
 falsepositives:
   - Cleanup utilities
 level: medium

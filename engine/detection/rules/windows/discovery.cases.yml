@@ -9,6 +9,12 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\whoami.exe', ParentImage: 'C:\Program Files 2\a.exe',
        CommandLine: 'whoami /all'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\whoami.exe',
+       ParentImage: 'C:\Program Files\PowerShell\7\pwsh.exe', CommandLine: 'whoami /all'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\whoami.exe', ParentImage: 'C:\Windows\System32\svchost.exe',
+       CommandLine: 'whoami /all'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\ipconfig.exe',
@@ -61,6 +67,9 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\whoami.exe', User: 'NT AUTHORITY\SYSTEM', IntegrityLevel: System,
        ParentImage: 'C:\Program Files 2\a.exe'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\whoami.exe', User: 'NT AUTHORITY\SYSTEM', IntegrityLevel: System,
+       ParentImage: 'C:\Program Files\PowerShell\7\pwsh.exe'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\whoami.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -73,6 +82,9 @@
     - {Channel: Security, EventID: 4688, Computer: ws1.example,
        NewProcessName: 'C:\Windows\System32\whoami.exe',
        ParentProcessName: 'C:\Program Files 2\a.exe'}
+    - {Channel: Security, EventID: 4688, Computer: ws1.example,
+       NewProcessName: 'C:\Windows\System32\whoami.exe',
+       ParentProcessName: 'C:\Program Files\PowerShell\7\pwsh.exe'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\whoami.exe', ParentImage: 'C:\Program Files\Agent\agent.exe'}
@@ -190,6 +202,10 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\netsh.exe', ParentImage: 'C:\Program Files 2\a.exe',
        CommandLine: 'netsh advfirewall firewall show rule name=all'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\netsh.exe',
+       ParentImage: 'C:\Program Files\PowerShell\7\pwsh.exe',
+       CommandLine: 'netsh advfirewall firewall show rule name=all'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\netsh.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -205,6 +221,13 @@
          CurrentBuildNumber'}
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\wbem\WMIC.exe', ParentImage: 'C:\Program Files 2\a.exe',
+       CommandLine: 'wmic  qfe get description,installedOn /format:csv'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\wbem\WMIC.exe',
+       ParentImage: 'C:\Program Files\PowerShell\7\pwsh.exe',
+       CommandLine: 'wmic  qfe get description,installedOn /format:csv'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\wbem\WMIC.exe', ParentImage: 'C:\Windows\System32\svchost.exe',
        CommandLine: 'wmic  qfe get description,installedOn /format:csv'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
@@ -225,6 +248,13 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\wbem\WMIC.exe', ParentImage: 'C:\Program Files 2\a.exe',
        CommandLine: 'wmic  process get caption,executablepath,commandline /format:csv'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\wbem\WMIC.exe',
+       ParentImage: 'C:\Program Files\PowerShell\7\pwsh.exe',
+       CommandLine: 'wmic  process get caption,executablepath,commandline /format:csv'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\wbem\WMIC.exe', ParentImage: 'C:\Windows\System32\svchost.exe',
+       CommandLine: 'wmic  process get caption,executablepath,commandline /format:csv'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\wbem\WMIC.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -243,6 +273,9 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\findstr.exe', ParentImage: 'C:\Program Files 2\a.exe',
        CommandLine: 'findstr  virus'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\findstr.exe',
+       ParentImage: 'C:\Program Files\PowerShell\7\pwsh.exe', CommandLine: 'findstr  virus'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\findstr.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -348,6 +381,9 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\cmd.exe', ParentImage: 'C:\Program Files 2\a.exe',
        CommandLine: 'cmd  /c "tasklist | findstr app"'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\cmd.exe', ParentImage: 'C:\Program Files\PowerShell\7\pwsh.exe',
+       CommandLine: 'cmd  /c "tasklist | findstr app"'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\cmd.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -359,6 +395,12 @@
        CommandLine: 'reg query "HKLM\SOFTWARE\Microsoft\Windows Defender"'}
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\reg.exe', ParentImage: 'C:\Program Files 2\a.exe',
+       CommandLine: 'reg query "HKLM\SOFTWARE\Microsoft\Windows Defender"'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\reg.exe', ParentImage: 'C:\Program Files\PowerShell\7\pwsh.exe',
+       CommandLine: 'reg query "HKLM\SOFTWARE\Microsoft\Windows Defender"'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\reg.exe', ParentImage: 'C:\Windows\System32\svchost.exe',
        CommandLine: 'reg query "HKLM\SOFTWARE\Microsoft\Windows Defender"'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
@@ -383,6 +425,13 @@
        CommandLine: 'wevtutil qe Security /rd:true /f:text /q:*[System[(EventID=4624)]]'}
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\wevtutil.exe', ParentImage: 'C:\Program Files 2\a.exe',
+       CommandLine: 'wevtutil qe Security /rd:true /f:text /q:*[System[(EventID=4624)]]'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\wevtutil.exe',
+       ParentImage: 'C:\Program Files\PowerShell\7\pwsh.exe',
+       CommandLine: 'wevtutil qe Security /rd:true /f:text /q:*[System[(EventID=4624)]]'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\wevtutil.exe', ParentImage: 'C:\Windows\System32\svchost.exe',
        CommandLine: 'wevtutil qe Security /rd:true /f:text /q:*[System[(EventID=4624)]]'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,

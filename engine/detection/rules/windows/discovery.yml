@@ -72,20 +72,10 @@ detection:
       - ' get '
       - ' list'
       - ' where '
-  filter_agents:
-    - ParentImage:
-        - 'C:\Windows\CCM\CcmExec.exe'
-        - 'C:\Windows\System32\svchost.exe'
-        - 'C:\Windows\System32\services.exe'
-        - 'C:\Windows\System32\wbem\WmiPrvSE.exe'
-        - 'C:\Windows\SysWOW64\wbem\WmiPrvSE.exe'
-        - 'C:\Windows\System32\msiexec.exe'
-        - 'C:\Windows\SysWOW64\msiexec.exe'
-        - 'C:\Windows\System32\gpscript.exe'
-    - ParentImage|startswith:
-        - 'C:\Program Files\'
-        - 'C:\Program Files (x86)\'
-        - 'C:\ProgramData\Microsoft\Windows Defender\'
+  installed_parent:
+    ParentImage|startswith:
+      - 'C:\Program Files\'
+      - 'C:\Program Files (x86)\'
   filter_system:
     - IntegrityLevel:
         - System
@@ -94,7 +84,11 @@ detection:
         - '$'
         - '\SYSTEM'
     - LogonId: '0x3e7'
-  condition: 1 of option_* and not 1 of filter_*
+  shell_parent:
+    ParentImage|endswith: ['\pwsh.exe', '\bash.exe', '\sh.exe', '\git.exe', '\node.exe',
+      '\python.exe', '\pythonw.exe', '\java.exe', '\javaw.exe', '\WindowsTerminal.exe',
+      '\winword.exe', '\excel.exe', '\powerpnt.exe', '\sqlservr.exe']
+  condition: 1 of option_* and not 1 of filter_* and (shell_parent or not installed_parent)
 falsepositives:
   - Routine administration
 level: informational
@@ -183,12 +177,16 @@ detection:
       - '0x3e4'
       - '0x3e5'
       - '0x3e7'
-  filter_agents:
+  installed_parent:
     - ParentImage: 'C:\Windows\CCM\CcmExec.exe'
     - ParentImage|startswith:
         - 'C:\Program Files\'
         - 'C:\Program Files (x86)\'
-  condition: selection and 1 of option_* and not filter_agents
+  shell_parent:
+    ParentImage|endswith: ['\pwsh.exe', '\bash.exe', '\sh.exe', '\git.exe', '\node.exe',
+      '\python.exe', '\pythonw.exe', '\java.exe', '\javaw.exe', '\WindowsTerminal.exe',
+      '\winword.exe', '\excel.exe', '\powerpnt.exe', '\sqlservr.exe']
+  condition: selection and 1 of option_* and (shell_parent or not installed_parent)
 falsepositives:
   - Service tests
 level: medium
@@ -225,11 +223,10 @@ detection:
       (?x)
       \b(quser|query(\.exe)?"?\s+user|qwinsta|query(\.exe)?"?\s+session)\b|
       \becho\s+%username%|computersystem.*username
-  filter_agents:
-    - ParentImage: 'C:\Windows\CCM\CcmExec.exe'
-    - ParentImage|startswith:
-        - 'C:\Program Files\'
-        - 'C:\Program Files (x86)\'
+  installed_parent:
+    ParentImage|startswith:
+      - 'C:\Program Files\'
+      - 'C:\Program Files (x86)\'
   filter_system:
     - IntegrityLevel:
         - System
@@ -238,7 +235,11 @@ detection:
         - '$'
         - '\SYSTEM'
     - LogonId: '0x3e7'
-  condition: 1 of option_* and not 1 of filter_*
+  shell_parent:
+    ParentImage|endswith: ['\pwsh.exe', '\bash.exe', '\sh.exe', '\git.exe', '\node.exe',
+      '\python.exe', '\pythonw.exe', '\java.exe', '\javaw.exe', '\WindowsTerminal.exe',
+      '\winword.exe', '\excel.exe', '\powerpnt.exe', '\sqlservr.exe']
+  condition: 1 of option_* and not 1 of filter_* and (shell_parent or not installed_parent)
 falsepositives:
   - Administrators
 level: low
@@ -641,11 +642,10 @@ detection:
       - '/get'
       - '/list'
       - '/backup'
-  filter_agents:
-    - ParentImage: 'C:\Windows\CCM\CcmExec.exe'
-    - ParentImage|startswith:
-        - 'C:\Program Files\'
-        - 'C:\Program Files (x86)\'
+  installed_parent:
+    ParentImage|startswith:
+      - 'C:\Program Files\'
+      - 'C:\Program Files (x86)\'
   filter_system:
     - IntegrityLevel:
         - System
@@ -654,7 +654,11 @@ detection:
         - '$'
         - '\SYSTEM'
     - LogonId: '0x3e7'
-  condition: 1 of option_* and not 1 of filter_*
+  shell_parent:
+    ParentImage|endswith: ['\pwsh.exe', '\bash.exe', '\sh.exe', '\git.exe', '\node.exe',
+      '\python.exe', '\pythonw.exe', '\java.exe', '\javaw.exe', '\WindowsTerminal.exe',
+      '\winword.exe', '\excel.exe', '\powerpnt.exe', '\sqlservr.exe']
+  condition: 1 of option_* and not 1 of filter_* and (shell_parent or not installed_parent)
 falsepositives:
   - Administrators
 level: low
@@ -712,13 +716,10 @@ detection:
       - Get-ComputerInfo
       - Win32_OperatingSystem
       - Win32_ComputerSystem
-  filter_agents:
-    - ParentImage:
-        - 'C:\Windows\CCM\CcmExec.exe'
-        - 'C:\Windows\System32\svchost.exe'
-    - ParentImage|startswith:
-        - 'C:\Program Files\'
-        - 'C:\Program Files (x86)\'
+  installed_parent:
+    ParentImage|startswith:
+      - 'C:\Program Files\'
+      - 'C:\Program Files (x86)\'
   filter_system:
     - IntegrityLevel:
         - System
@@ -727,7 +728,11 @@ detection:
         - '$'
         - '\SYSTEM'
     - LogonId: '0x3e7'
-  condition: 1 of option_* and not 1 of filter_*
+  shell_parent:
+    ParentImage|endswith: ['\pwsh.exe', '\bash.exe', '\sh.exe', '\git.exe', '\node.exe',
+      '\python.exe', '\pythonw.exe', '\java.exe', '\javaw.exe', '\WindowsTerminal.exe',
+      '\winword.exe', '\excel.exe', '\powerpnt.exe', '\sqlservr.exe']
+  condition: 1 of option_* and not 1 of filter_* and (shell_parent or not installed_parent)
 falsepositives:
   - Inventory tools and administrators
 level: low
@@ -769,13 +774,10 @@ detection:
   filter_write:
     CommandLine|re|i: '\bcall\b|\bdelete\b'
     Image|endswith: '\wmic.exe'
-  filter_agents:
-    - ParentImage:
-        - 'C:\Windows\CCM\CcmExec.exe'
-        - 'C:\Windows\System32\svchost.exe'
-    - ParentImage|startswith:
-        - 'C:\Program Files\'
-        - 'C:\Program Files (x86)\'
+  installed_parent:
+    ParentImage|startswith:
+      - 'C:\Program Files\'
+      - 'C:\Program Files (x86)\'
   filter_system:
     - IntegrityLevel:
         - System
@@ -784,7 +786,11 @@ detection:
         - '$'
         - '\SYSTEM'
     - LogonId: '0x3e7'
-  condition: 1 of option_* and not 1 of filter_*
+  shell_parent:
+    ParentImage|endswith: ['\pwsh.exe', '\bash.exe', '\sh.exe', '\git.exe', '\node.exe',
+      '\python.exe', '\pythonw.exe', '\java.exe', '\javaw.exe', '\WindowsTerminal.exe',
+      '\winword.exe', '\excel.exe', '\powerpnt.exe', '\sqlservr.exe']
+  condition: 1 of option_* and not 1 of filter_* and (shell_parent or not installed_parent)
 falsepositives:
   - Inventory tools and administrators
 level: low
@@ -834,19 +840,31 @@ detection:
     - ParentImage:
         - 'C:\Windows\CCM\CcmExec.exe'
         - 'C:\Windows\System32\svchost.exe'
+      IntegrityLevel:
+        - System
+        - S-1-16-16384
     - ParentImage|startswith:
         - 'C:\Program Files\'
         - 'C:\Program Files (x86)\'
+      IntegrityLevel:
+        - System
+        - S-1-16-16384
     - ParentImage|startswith:
         - 'C:\ProgramData\Microsoft\Windows Defender\'
         - 'C:\Program Files\Windows Defender\'
       ParentImage|endswith: '\MsMpEng.exe'
+      IntegrityLevel:
+        - System
+        - S-1-16-16384
     - ParentImage|startswith:
         - 'C:\ProgramData\Microsoft\Windows Defender Advanced Threat Protection\'
         - 'C:\Program Files\Windows Defender Advanced Threat Protection\'
       ParentImage|endswith:
         - '\MsSense.exe'
         - '\SenseIR.exe'
+      IntegrityLevel:
+        - System
+        - S-1-16-16384
   condition: 1 of option_* and not filter_agents
 falsepositives:
   - Security software inventory
@@ -1256,11 +1274,10 @@ detection:
       (?x)
       find(str)?(\.exe)?"?\s.*([-/]s\b|\.lnk)|(tasklist|net1?\s|ipconfig|netstat|systeminfo|
       wmic|nltest|whoami|sc\s+query|reg\s+query)[^|]*\|\s*find(str)?\b
-  filter_agents:
-    - ParentImage: 'C:\Windows\CCM\CcmExec.exe'
-    - ParentImage|startswith:
-        - 'C:\Program Files\'
-        - 'C:\Program Files (x86)\'
+  installed_parent:
+    ParentImage|startswith:
+      - 'C:\Program Files\'
+      - 'C:\Program Files (x86)\'
   filter_system:
     - IntegrityLevel:
         - System
@@ -1269,7 +1286,11 @@ detection:
         - '$'
         - '\SYSTEM'
     - LogonId: '0x3e7'
-  condition: selection and not 1 of filter_*
+  shell_parent:
+    ParentImage|endswith: ['\pwsh.exe', '\bash.exe', '\sh.exe', '\git.exe', '\node.exe',
+      '\python.exe', '\pythonw.exe', '\java.exe', '\javaw.exe', '\WindowsTerminal.exe',
+      '\winword.exe', '\excel.exe', '\powerpnt.exe', '\sqlservr.exe']
+  condition: selection and not 1 of filter_* and (shell_parent or not installed_parent)
 falsepositives:
   - Administration scripts
 level: low
@@ -1291,20 +1312,10 @@ detection:
   selection:
     Image|endswith: '\reg.exe'
     CommandLine|re|i: '\bquery\b.*(hklm|hkcu|hkey_|hku)'
-  filter_agents:
-    - ParentImage:
-        - 'C:\Windows\CCM\CcmExec.exe'
-        - 'C:\Windows\System32\svchost.exe'
-        - 'C:\Windows\System32\services.exe'
-        - 'C:\Windows\System32\msiexec.exe'
-        - 'C:\Windows\SysWOW64\msiexec.exe'
-    - ParentImage|startswith:
-        - 'C:\Program Files\'
-        - 'C:\Program Files (x86)\'
-    - ParentImage|contains:
-        - '\AppData\Local\'
-        - '\Code.exe'
-        - '\node.exe'
+  installed_parent:
+    ParentImage|startswith:
+      - 'C:\Program Files\'
+      - 'C:\Program Files (x86)\'
   filter_system:
     - IntegrityLevel:
         - System
@@ -1313,7 +1324,11 @@ detection:
         - '$'
         - '\SYSTEM'
     - LogonId: '0x3e7'
-  condition: selection and not 1 of filter_*
+  shell_parent:
+    ParentImage|endswith: ['\pwsh.exe', '\bash.exe', '\sh.exe', '\git.exe', '\node.exe',
+      '\python.exe', '\pythonw.exe', '\java.exe', '\javaw.exe', '\WindowsTerminal.exe',
+      '\winword.exe', '\excel.exe', '\powerpnt.exe', '\sqlservr.exe']
+  condition: selection and not 1 of filter_* and (shell_parent or not installed_parent)
 falsepositives:
   - Scripts and installers
 level: low
@@ -1379,19 +1394,10 @@ detection:
       (?x)
       wevtutil(\.exe)?"?\s+(qe|query-events|epl|export-log)|get-(winevent|eventlog)\s|
       win32_ntlogevent|win32_nteventlogfile
-  filter_agents:
-    - ParentImage:
-        - 'C:\Windows\CCM\CcmExec.exe'
-        - 'C:\Windows\System32\svchost.exe'
-    - ParentImage|startswith:
-        - 'C:\Program Files\'
-        - 'C:\Program Files (x86)\'
-    - ParentImage|startswith:
-        - 'C:\ProgramData\Microsoft\Windows Defender Advanced Threat Protection\'
-        - 'C:\Program Files\Windows Defender Advanced Threat Protection\'
-      ParentImage|endswith:
-        - '\MsSense.exe'
-        - '\SenseIR.exe'
+  installed_parent:
+    ParentImage|startswith:
+      - 'C:\Program Files\'
+      - 'C:\Program Files (x86)\'
   filter_system:
     - IntegrityLevel:
         - System
@@ -1400,7 +1406,11 @@ detection:
         - '$'
         - '\SYSTEM'
     - LogonId: '0x3e7'
-  condition: selection and not 1 of filter_*
+  shell_parent:
+    ParentImage|endswith: ['\pwsh.exe', '\bash.exe', '\sh.exe', '\git.exe', '\node.exe',
+      '\python.exe', '\pythonw.exe', '\java.exe', '\javaw.exe', '\WindowsTerminal.exe',
+      '\winword.exe', '\excel.exe', '\powerpnt.exe', '\sqlservr.exe']
+  condition: selection and not 1 of filter_* and (shell_parent or not installed_parent)
 falsepositives:
   - Support staff
 level: low

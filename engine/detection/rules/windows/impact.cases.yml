@@ -126,6 +126,9 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\shutdown.exe', ParentImage: 'C:\Users\Public\msiexec.exe',
        CommandLine: 'shutdown /r /t 0'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\shutdown.exe',
+       ParentImage: 'C:\Program Files\PowerShell\7\pwsh.exe', CommandLine: 'shutdown /r /t 0'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\shutdown.exe', ParentImage: 'C:\Windows\System32\cmd.exe',

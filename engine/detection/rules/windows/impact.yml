@@ -381,11 +381,15 @@ detection:
       - 'C:\Windows\CCM\CcmExec.exe'
       - 'C:\Windows\System32\svchost.exe'
       - 'C:\Windows\explorer.exe'
-  filter_folder:
+  installed_parent:
     ParentImage|startswith:
       - 'C:\Program Files\'
       - 'C:\Program Files (x86)\'
-  condition: 1 of option_* and not 1 of filter_*
+  shell_parent:
+    ParentImage|endswith: ['\pwsh.exe', '\bash.exe', '\sh.exe', '\git.exe', '\node.exe',
+      '\python.exe', '\pythonw.exe', '\java.exe', '\javaw.exe', '\WindowsTerminal.exe',
+      '\winword.exe', '\excel.exe', '\powerpnt.exe', '\sqlservr.exe']
+  condition: 1 of option_* and not 1 of filter_* and (shell_parent or not installed_parent)
 falsepositives:
   - Administrators and updates
 level: low

@@ -6,6 +6,9 @@
     - {Channel: Security, EventID: 4663, Computer: fs1.example, ObjectType: Process,
        ObjectName: '\Device\HarddiskVolume2\Windows\System32\lsass.exe', AccessMask: '0x10',
        ProcessName: 'C:\Program Files 2\a.exe'}
+    - {Channel: Security, EventID: 4663, Computer: fs1.example, ObjectType: Process,
+       ObjectName: '\Device\HarddiskVolume2\Windows\System32\lsass.exe', AccessMask: '0x10',
+       ProcessName: 'C:\Program Files\PowerShell\7\pwsh.exe'}
   quiet:
     - {Channel: Security, EventID: 4663, Computer: fs1.example, ObjectType: Process,
        ObjectName: \Device\HarddiskVolume2\Windows\System32\lsass.exe, AccessMask: '0x10',
@@ -25,6 +28,9 @@
     - {Channel: Security, EventID: 4663, Computer: fs1.example, ObjectType: Key,
        ObjectName: '\REGISTRY\MACHINE\SAM\SAM\Domains\Account\Users\000001F4',
        ProcessName: 'C:\Users\Public\lsass.exe'}
+    - {Channel: Security, EventID: 4663, Computer: fs1.example, ObjectType: Key,
+       ObjectName: '\REGISTRY\MACHINE\SAM\SAM\Domains\Account\Users\000001F4',
+       ProcessName: 'C:\Program Files\PowerShell\7\pwsh.exe'}
   quiet:
     - {Channel: Security, EventID: 4663, Computer: fs1.example, ObjectType: Key,
        ObjectName: \REGISTRY\MACHINE\SAM\SAM\Domains\Account\Users\000001F4,
@@ -38,6 +44,10 @@
        ObjectType: File,
        ObjectName: '\Device\HarddiskVolumeShadowCopy1\Windows\System32\config\SAM',
        ProcessName: 'C:\Program Files 2\a.exe'}
+    - {Channel: Security, EventID: 4663, Computer: fs1.example, SubjectUserName: kim,
+       ObjectType: File,
+       ObjectName: '\Device\HarddiskVolumeShadowCopy1\Windows\System32\config\SAM',
+       ProcessName: 'C:\Program Files\PowerShell\7\pwsh.exe'}
   quiet:
     - {Channel: Security, EventID: 4663, Computer: fs1.example, SubjectUserName: kim,
        ObjectType: File, ObjectName: 'C:\Windows\System32\drivers\etc\hosts',
@@ -50,6 +60,9 @@
     - {Channel: Security, EventID: 4663, Computer: fs1.example, SubjectUserName: kim,
        ObjectType: File, ObjectName: 'C:\Windows\NTDS\ntds.dit',
        ProcessName: 'C:\Users\Public\lsass.exe'}
+    - {Channel: Security, EventID: 4663, Computer: fs1.example, SubjectUserName: kim,
+       ObjectType: File, ObjectName: 'C:\Windows\NTDS\ntds.dit',
+       ProcessName: 'C:\Program Files\PowerShell\7\pwsh.exe'}
   quiet:
     - {Channel: Security, EventID: 4663, Computer: fs1.example, SubjectUserName: DC1$,
        ObjectType: File, ObjectName: 'C:\Windows\NTDS\ntds.dit',

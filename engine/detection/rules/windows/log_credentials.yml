@@ -31,7 +31,7 @@ detection:
       - '0x1f1fff'
       - '0x1f3fff'
       - '0x1fffff'
-  filter_programs:
+  installed:
     ProcessName|startswith:
       - 'C:\Program Files\'
       - 'C:\Program Files (x86)\'
@@ -64,7 +64,11 @@ detection:
       collectguestlogs|monagent[a-z]+|amaext[a-z]+|metricsextension\.native|gc_(service|worker)|
       networkwatcheragent|amazon-ssm-agent|ssm-agent-worker|aliyun_assist_service|
       google_osconfig_agent|gcewindowsagent)\.exe$
-  condition: selection and not 1 of filter_*
+  script_host:
+    ProcessName|endswith: ['\pwsh.exe', '\bash.exe', '\sh.exe', '\git.exe', '\node.exe',
+      '\python.exe', '\pythonw.exe', '\java.exe', '\javaw.exe', '\WindowsTerminal.exe',
+      '\winword.exe', '\excel.exe', '\powerpnt.exe', '\sqlservr.exe']
+  condition: selection and not 1 of filter_* and (script_host or not installed)
 falsepositives:
   - Antivirus software
   - Process monitoring tools
@@ -106,11 +110,15 @@ detection:
         - 'C:\ProgramData\Microsoft\Windows Defender\'
         - 'C:\Program Files\Windows Defender\'
       ProcessName|endswith: '\MsMpEng.exe'
-  filter_programs:
+  installed:
     ProcessName|startswith:
       - 'C:\Program Files\'
       - 'C:\Program Files (x86)\'
-  condition: selection and not 1 of filter_*
+  script_host:
+    ProcessName|endswith: ['\pwsh.exe', '\bash.exe', '\sh.exe', '\git.exe', '\node.exe',
+      '\python.exe', '\pythonw.exe', '\java.exe', '\javaw.exe', '\WindowsTerminal.exe',
+      '\winword.exe', '\excel.exe', '\powerpnt.exe', '\sqlservr.exe']
+  condition: selection and not 1 of filter_* and (script_host or not installed)
 falsepositives:
   - Backups
 level: high
@@ -145,11 +153,15 @@ detection:
       - 'C:\Windows\System32\vssvc.exe'
       - 'C:\Windows\System32\wbengine.exe'
     SubjectUserName|endswith: '$'
-  filter_programs:
+  installed:
     ProcessName|startswith:
       - 'C:\Program Files\'
       - 'C:\Program Files (x86)\'
-  condition: selection and not 1 of filter_*
+  script_host:
+    ProcessName|endswith: ['\pwsh.exe', '\bash.exe', '\sh.exe', '\git.exe', '\node.exe',
+      '\python.exe', '\pythonw.exe', '\java.exe', '\javaw.exe', '\WindowsTerminal.exe',
+      '\winword.exe', '\excel.exe', '\powerpnt.exe', '\sqlservr.exe']
+  condition: selection and not 1 of filter_* and (script_host or not installed)
 falsepositives:
   - Backups
 level: high
@@ -183,11 +195,15 @@ detection:
         - 'C:\ProgramData\Microsoft\Windows Defender\'
         - 'C:\Program Files\Windows Defender\'
       ProcessName|endswith: '\MsMpEng.exe'
-  filter_programs:
+  installed:
     ProcessName|startswith:
       - 'C:\Program Files\'
       - 'C:\Program Files (x86)\'
-  condition: selection and not 1 of filter_*
+  script_host:
+    ProcessName|endswith: ['\pwsh.exe', '\bash.exe', '\sh.exe', '\git.exe', '\node.exe',
+      '\python.exe', '\pythonw.exe', '\java.exe', '\javaw.exe', '\WindowsTerminal.exe',
+      '\winword.exe', '\excel.exe', '\powerpnt.exe', '\sqlservr.exe']
+  condition: selection and not 1 of filter_* and (script_host or not installed)
 falsepositives:
   - Domain controller backups
 level: high

@@ -56,6 +56,10 @@
        Image: 'C:\Program Files 2\explorer.exe',
        TargetFilename: 'C:\Users\ann\AppData\Roaming\Microsoft\Windows\Start
          Menu\Programs\Startup\a.vbs'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
+       Image: 'C:\Program Files\PowerShell\7\pwsh.exe',
+       TargetFilename: 'C:\Users\ann\AppData\Roaming\Microsoft\Windows\Start
+         Menu\Programs\Startup\a.vbs'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
        Image: 'C:\Windows\System32\msiexec.exe',
@@ -150,6 +154,11 @@
        TargetObject:
          'HKU\S-1-5-21-1-2-3-500_Classes\CLSID\{97D47D56-3777-49FB-8E8F-90D7E30E1A1E}\TreatAs\(Default)',
        Details: '{00000001-0000-0000-0000-0000FEEDACDC}'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'C:\Windows\System32\svchost.exe',
+       TargetObject:
+         'HKU\S-1-5-21-1-2-3-500_Classes\CLSID\{97D47D56-3777-49FB-8E8F-90D7E30E1A1E}\TreatAs\(Default)',
+       Details: '{00000001-0000-0000-0000-0000FEEDACDC}', User: 'NT AUTHORITY\LOCAL SERVICE'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
        Image: 'C:\Users\ann\AppData\Local\App\setup.exe',

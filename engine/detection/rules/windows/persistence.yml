@@ -175,14 +175,18 @@ detection:
       - '\excel.exe'
       - '\regsvr32.exe'
       - '\curl.exe'
-  filter_setup:
+  installed:
     Image|startswith:
       - 'C:\Program Files\'
       - 'C:\Program Files (x86)\'
       - 'C:\Windows\System32\msiexec.exe'
       - 'C:\Windows\System32\svchost.exe'
     Image|endswith: '.exe'
-  condition: 1 of option_* and not filter_setup
+  script_host:
+    Image|endswith: ['\pwsh.exe', '\bash.exe', '\sh.exe', '\git.exe', '\node.exe', '\python.exe',
+      '\pythonw.exe', '\java.exe', '\javaw.exe', '\WindowsTerminal.exe', '\winword.exe',
+      '\excel.exe', '\powerpnt.exe', '\sqlservr.exe']
+  condition: 1 of option_* and (script_host or not installed)
 falsepositives:
   - Administrators who add logon scripts
 level: medium
@@ -471,7 +475,7 @@ detection:
       \\temp\\|\\users\\public\\|\\downloads\\|\\programdata\\[^\\]+\.dll|scrobj\.dll|
       \\appdata\\(local|roaming)\\[^\\]+\.(dll|exe)|powershell|mshta|cmd\.exe|
       \\desktop\\|\.(sct|tmp|dat|png|jpg)$|\\\\
-  filter_known:
+  trusted_program:
     - Image:
         - 'C:\Windows\System32\msiexec.exe'
         - 'C:\Windows\SysWOW64\msiexec.exe'
@@ -492,7 +496,14 @@ detection:
       Details|contains:
         - '\Microsoft\OneDrive\'
         - '\Microsoft OneDrive\'
-  condition: 1 of option_* and not filter_known
+  remote_registry:
+    Image|endswith: '\svchost.exe'
+    User|contains:
+      - '\LOCAL SERVICE'
+      - '\LOKALER DIENST'
+      - '\SERVICE LOCAL'
+      - '\SERVICIO LOCAL'
+  condition: 1 of option_* and (remote_registry or not trusted_program)
 falsepositives:
   - Software that users install themselves
 level: medium

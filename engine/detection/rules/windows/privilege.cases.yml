@@ -178,6 +178,9 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
        Image: 'C:\Users\Public\setup.exe',
        TargetFilename: 'C:\Windows\System32\spool\drivers\x64\3\a.dll'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
+       Image: 'C:\Program Files\PowerShell\7\pwsh.exe',
+       TargetFilename: 'C:\Windows\System32\spool\drivers\x64\3\a.dll'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
        Image: 'C:\Windows\System32\spoolsv.exe',

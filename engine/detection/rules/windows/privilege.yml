@@ -640,11 +640,15 @@ detection:
         - System
     - Image|startswith: 'C:\Windows\WinSxS\'
       Image|endswith: '\TiWorker.exe'
-  filter_folder:
+  installed:
     Image|startswith:
       - 'C:\Program Files\'
       - 'C:\Program Files (x86)\'
-  condition: selection and not 1 of filter_*
+  script_host:
+    Image|endswith: ['\pwsh.exe', '\bash.exe', '\sh.exe', '\git.exe', '\node.exe', '\python.exe',
+      '\pythonw.exe', '\java.exe', '\javaw.exe', '\WindowsTerminal.exe', '\winword.exe',
+      '\excel.exe', '\powerpnt.exe', '\sqlservr.exe']
+  condition: selection and not 1 of filter_* and (script_host or not installed)
 falsepositives:
   - Printer installers
 level: medium

@@ -157,6 +157,9 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\net.exe', ParentImage: 'C:\Program Files 2\a.exe',
        CommandLine: 'net share a=C:\ /grant:everyone,full'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\net.exe', ParentImage: 'C:\Program Files\PowerShell\7\pwsh.exe',
+       CommandLine: 'net share a=C:\ /grant:everyone,full'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\net.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -168,6 +171,9 @@
        CommandLine: 'cmd /c copy a.exe \\srv1\c$\Windows\Temp\a.exe'}
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\cmd.exe', ParentImage: 'C:\Program Files 2\a.exe',
+       CommandLine: 'cmd /c copy a.exe \\srv1\c$\Windows\Temp\a.exe'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\cmd.exe', ParentImage: 'C:\Program Files\PowerShell\7\pwsh.exe',
        CommandLine: 'cmd /c copy a.exe \\srv1\c$\Windows\Temp\a.exe'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,

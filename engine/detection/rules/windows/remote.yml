@@ -488,14 +488,18 @@ detection:
       (?x)
       net1?(\.exe)?"?\s+share\s+\S+|new-smbshare|remove-smbshare|win32_share.*create|
       share\s+call\s+create|grant-smbshareaccess
-  filter_setup:
+  installed_parent:
     - ParentImage:
         - 'C:\Windows\System32\msiexec.exe'
         - 'C:\Windows\SysWOW64\msiexec.exe'
     - ParentImage|startswith:
         - 'C:\Program Files\'
         - 'C:\Program Files (x86)\'
-  condition: selection and not filter_setup
+  shell_parent:
+    ParentImage|endswith: ['\pwsh.exe', '\bash.exe', '\sh.exe', '\git.exe', '\node.exe',
+      '\python.exe', '\pythonw.exe', '\java.exe', '\javaw.exe', '\WindowsTerminal.exe',
+      '\winword.exe', '\excel.exe', '\powerpnt.exe', '\sqlservr.exe']
+  condition: selection and (shell_parent or not installed_parent)
 falsepositives:
   - File server administrators
 level: low
@@ -520,12 +524,16 @@ detection:
       (?x)
       \b(copy|xcopy|move|copy-item|cp|cpi)\b.*\.(exe|dll|bat|cmd|ps1|vbs|js|sys|hta|
       msi)\b.*\\\\[^\\\s]+\\(admin|c|d|ipc)\$
-  filter_deployment:
+  installed_parent:
     - ParentImage: 'C:\Windows\CCM\CcmExec.exe'
     - ParentImage|startswith:
         - 'C:\Program Files\'
         - 'C:\Program Files (x86)\'
-  condition: selection and not filter_deployment
+  shell_parent:
+    ParentImage|endswith: ['\pwsh.exe', '\bash.exe', '\sh.exe', '\git.exe', '\node.exe',
+      '\python.exe', '\pythonw.exe', '\java.exe', '\javaw.exe', '\WindowsTerminal.exe',
+      '\winword.exe', '\excel.exe', '\powerpnt.exe', '\sqlservr.exe']
+  condition: selection and (shell_parent or not installed_parent)
 falsepositives:
   - Manual deployments
 level: medium

@@ -105,6 +105,10 @@
        NewProcessName: 'C:\Windows\System32\schtasks.exe',
        ParentProcessName: 'C:\Users\Public\msiexec.exe',
        CommandLine: 'schtasks  /create /s srv2 /tn a /tr a.exe /sc daily'}
+    - {Channel: Security, EventID: 4688, Computer: ws1.example,
+       NewProcessName: 'C:\Windows\System32\schtasks.exe',
+       ParentProcessName: 'C:\Program Files\PowerShell\7\pwsh.exe',
+       CommandLine: 'schtasks  /create /s srv2 /tn a /tr a.exe /sc daily'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\schtasks.exe', ParentImage: 'C:\Windows\System32\cmd.exe',

@@ -6,6 +6,9 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 3, Computer: ws1.example,
        Image: 'C:\Program Files 2\a.exe', Initiated: 'true', DestinationIp: '127.0.0.1',
        DestinationPort: 3389}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 3, Computer: ws1.example,
+       Image: 'C:\Program Files\PowerShell\7\pwsh.exe', Initiated: 'true',
+       DestinationIp: '127.0.0.1', DestinationPort: 3389}
   quiet:
     - {Channel: 'Microsoft-Windows-Sysmon/Operational', EventID: 3, Computer: ws1.example,
        Image: 'C:\Windows\System32\mstsc.exe', Initiated: 'true', DestinationIp: '10.0.0.9',

@@ -19,13 +19,17 @@ detection:
     DestinationIp|cidr:
       - '127.0.0.0/8'
       - '::1/128'
-  filter_installed:
+  installed:
     Image|startswith:
       - 'C:\Program Files\'
       - 'C:\Program Files (x86)\'
   filter_listener:
     Initiated: 'false'
-  condition: selection and not 1 of filter_*
+  script_host:
+    Image|endswith: ['\pwsh.exe', '\bash.exe', '\sh.exe', '\git.exe', '\node.exe', '\python.exe',
+      '\pythonw.exe', '\java.exe', '\javaw.exe', '\WindowsTerminal.exe', '\winword.exe',
+      '\excel.exe', '\powerpnt.exe', '\sqlservr.exe']
+  condition: selection and not 1 of filter_* and (script_host or not installed)
 falsepositives:
   - Remote support gateways
   - Monitoring checks

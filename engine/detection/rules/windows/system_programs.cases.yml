@@ -294,6 +294,10 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\mavinject.exe', ParentImage: 'C:\Program Files 2\a.exe',
        CommandLine: 'mavinject.exe 1234 /INJECTRUNNING C:\a.dll'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\mavinject.exe',
+       ParentImage: 'C:\Program Files\PowerShell\7\pwsh.exe',
+       CommandLine: 'mavinject.exe 1234 /INJECTRUNNING C:\a.dll'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\wuauclt.exe', ParentImage: 'C:\Windows\System32\svchost.exe',

@@ -1224,6 +1224,9 @@ detection:
     ParentImage|startswith:
       - 'C:\Program Files\'
       - 'C:\Program Files (x86)\'
+    IntegrityLevel:
+      - System
+      - S-1-16-16384
   condition: selection and not filter_folder
 falsepositives:
   - Support tools that use the same options

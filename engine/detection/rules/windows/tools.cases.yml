@@ -55,6 +55,9 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 8, Computer: ws1.example,
        SourceImage: 'C:\Users\Public\vmtoolsd.exe', TargetImage: 'C:\Windows\explorer.exe',
        StartModule: '-', StartFunction: '-'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 8, Computer: ws1.example,
+       SourceImage: 'C:\Program Files\PowerShell\7\pwsh.exe',
+       TargetImage: 'C:\Windows\explorer.exe', StartModule: '-', StartFunction: '-'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 8, Computer: ws1.example,
        SourceImage: 'C:\Windows\System32\csrss.exe', TargetImage: 'C:\Windows\System32\cmd.exe',
@@ -213,6 +216,10 @@
        Image: 'C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe',
        ParentImage: 'C:\Program Files 2\a.exe',
        CommandLine: 'powershell -ep bypass -f C:\Users\Public\a.ps1'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe',
+       ParentImage: 'C:\Program Files\PowerShell\7\pwsh.exe',
+       CommandLine: 'powershell -ep bypass -f C:\Users\Public\a.ps1'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe',
@@ -255,6 +262,9 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\cmd.exe', ParentImage: 'C:\Program Files 2\a.exe',
        CommandLine: 'cmd /c systeminfo > %TEMP%\a.txt'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\cmd.exe', ParentImage: 'C:\Program Files\PowerShell\7\pwsh.exe',
+       CommandLine: 'cmd /c systeminfo > %TEMP%\a.txt'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\cmd.exe', ParentImage: 'C:\Windows\explorer.exe',
@@ -279,6 +289,10 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\pnputil.exe', ParentImage: 'C:\Program Files 2\a.exe',
        CommandLine: 'pnputil.exe -i -a C:\a\a.inf'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\pnputil.exe',
+       ParentImage: 'C:\Program Files\PowerShell\7\pwsh.exe',
+       CommandLine: 'pnputil.exe -i -a C:\a\a.inf'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\pnputil.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -299,6 +313,9 @@
        CommandLine: 'PAYLOA~1.EXE'}
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\a\PAYLOA~1.EXE', ParentImage: 'C:\Program Files 2\a.exe',
+       CommandLine: 'PAYLOA~1.EXE'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\a\PAYLOA~1.EXE', ParentImage: 'C:\Program Files\PowerShell\7\pwsh.exe',
        CommandLine: 'PAYLOA~1.EXE'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,

@@ -342,7 +342,7 @@ detection:
     StartModule|startswith:
       - '-'
       - Unknown
-  filter_known:
+  installed:
     - SourceImage: ['C:\Windows\System32\csrss.exe', 'C:\Windows\System32\wininit.exe',
         'C:\Windows\System32\svchost.exe', 'C:\Windows\Sysmon.exe', 'C:\Windows\Sysmon64.exe',
         'C:\Windows\Sysmon64a.exe']
@@ -360,7 +360,11 @@ detection:
   filter_console:
     SourceImage|contains: '\powershell.exe'
     TargetImage|endswith: '\conhost.exe'
-  condition: 1 of option_* and not 1 of filter_*
+  script_host:
+    SourceImage|endswith: ['\pwsh.exe', '\bash.exe', '\sh.exe', '\git.exe', '\node.exe',
+      '\python.exe', '\pythonw.exe', '\java.exe', '\javaw.exe', '\WindowsTerminal.exe',
+      '\winword.exe', '\excel.exe', '\powerpnt.exe', '\sqlservr.exe']
+  condition: 1 of option_* and not 1 of filter_* and (script_host or not installed)
 falsepositives:
   - Debuggers and accessibility software
 level: medium
@@ -878,7 +882,7 @@ detection:
       c:\\users\\[^\\]+\\(appdata\\(local|roaming)|downloads|
       desktop)\\|c:\\perflogs\\).*\.psm?1|(iex|invoke-expression).*(get-content|\bgc\b|
       \bcat\b|\btype\b)|(get-content|\bgc\b|\bcat\b).*\|\s*(iex|invoke-expression)|-stream\s
-  filter_agents:
+  installed_parent:
     - ParentImage:
         - 'C:\Windows\CCM\CcmExec.exe'
         - 'C:\Windows\System32\msiexec.exe'
@@ -894,7 +898,11 @@ detection:
         - '\MsSense.exe'
         - '\SenseIR.exe'
     - ParentImage|contains: '\Code.exe'
-  condition: selection_shell and selection and not filter_agents
+  shell_parent:
+    ParentImage|endswith: ['\pwsh.exe', '\bash.exe', '\sh.exe', '\git.exe', '\node.exe',
+      '\python.exe', '\pythonw.exe', '\java.exe', '\javaw.exe', '\WindowsTerminal.exe',
+      '\winword.exe', '\excel.exe', '\powerpnt.exe', '\sqlservr.exe']
+  condition: selection_shell and selection and (shell_parent or not installed_parent)
 falsepositives:
   - Users who download scripts
   - Installers
@@ -1053,7 +1061,7 @@ detection:
       cmd.*>\s*["']?(%temp%|%tmp%|%appdata%|%public%|
       c:\\users\\public\\|c:\\perflogs\\|c:\\windows\\(temp|
       tasks)\\|c:\\users\\[^\\]+\\appdata\\)
-  filter_agents:
+  installed_parent:
     - ParentImage:
         - 'C:\Windows\CCM\CcmExec.exe'
         - 'C:\Windows\System32\msiexec.exe'
@@ -1068,7 +1076,11 @@ detection:
         - setup
         - '\node.exe'
         - '\Code.exe'
-  condition: selection and not filter_agents
+  shell_parent:
+    ParentImage|endswith: ['\pwsh.exe', '\bash.exe', '\sh.exe', '\git.exe', '\node.exe',
+      '\python.exe', '\pythonw.exe', '\java.exe', '\javaw.exe', '\WindowsTerminal.exe',
+      '\winword.exe', '\excel.exe', '\powerpnt.exe', '\sqlservr.exe']
+  condition: selection and (shell_parent or not installed_parent)
 falsepositives:
   - Installer scripts
 level: low
@@ -1127,7 +1139,7 @@ detection:
   selection:
     Image|endswith: '\pnputil.exe'
     CommandLine|re|i: '[-/](add-driver|a|i)\b'
-  filter_setup:
+  installed_parent:
     - ParentImage:
         - 'C:\Windows\CCM\CcmExec.exe'
         - 'C:\Windows\System32\svchost.exe'
@@ -1137,7 +1149,11 @@ detection:
         - 'C:\Program Files\'
         - 'C:\Program Files (x86)\'
     - ParentImage|contains: setup
-  condition: selection and not filter_setup
+  shell_parent:
+    ParentImage|endswith: ['\pwsh.exe', '\bash.exe', '\sh.exe', '\git.exe', '\node.exe',
+      '\python.exe', '\pythonw.exe', '\java.exe', '\javaw.exe', '\WindowsTerminal.exe',
+      '\winword.exe', '\excel.exe', '\powerpnt.exe', '\sqlservr.exe']
+  condition: selection and (shell_parent or not installed_parent)
 falsepositives:
   - Driver deployment
 level: low
@@ -1187,7 +1203,7 @@ logsource:
 detection:
   selection:
     CommandLine|re|i: '[^\\\s]{1,6}~[0-9]\.(exe|dll|bat|cmd|ps1|vbs|js|scr|com|hta|msi)\b'
-  filter_setup:
+  installed_parent:
     - ParentImage:
         - 'C:\Windows\System32\msiexec.exe'
         - 'C:\Windows\SysWOW64\msiexec.exe'
@@ -1199,7 +1215,11 @@ detection:
         - setup
         - '.tmp'
         - install
-  condition: selection and not filter_setup
+  shell_parent:
+    ParentImage|endswith: ['\pwsh.exe', '\bash.exe', '\sh.exe', '\git.exe', '\node.exe',
+      '\python.exe', '\pythonw.exe', '\java.exe', '\javaw.exe', '\WindowsTerminal.exe',
+      '\winword.exe', '\excel.exe', '\powerpnt.exe', '\sqlservr.exe']
+  condition: selection and (shell_parent or not installed_parent)
 falsepositives:
   - Legacy software
 level: low
