@@ -83,6 +83,8 @@
     node=web1 type=SYSCALL msg=audit(1767600000.100:101): arch=c000003e syscall=257 success=yes exit=3 a0=ffffff9c a1=5562 a2=241 a3=1b6 ppid=9 pid=10 auid=1000 uid=0 euid=0 comm="python3.11" exe="/usr/bin/python3.11" key="watch"
     node=web1 type=PATH msg=audit(1767600000.100:101): item=0 name="/etc/shadow" nametype=NORMAL
     node=web1 type=PROCTITLE msg=audit(1767600000.100:101): proctitle="/usr/bin/python3.11"
+  - {Channel: Linux-Sysmon/Operational, EventID: 11, Computer: web1, Image: /tmp/useradd,
+     TargetFilename: /etc/passwd, User: root}
   quiet:
   - {Channel: Linux-Sysmon/Operational, EventID: 11, Computer: web1, Image: /usr/sbin/useradd, TargetFilename: /etc/passwd,
     User: root}
@@ -121,6 +123,8 @@
     User: root}
   - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /usr/bin/bash, CommandLine: bash
       -c echo x | tee -a /etc/sudoers, User: root}
+  - {Channel: Linux-Sysmon/Operational, EventID: 11, Computer: web1, Image: /tmp/dpkg,
+     TargetFilename: /etc/sudoers.d/bob, User: root}
   quiet:
   - {Channel: Linux-Sysmon/Operational, EventID: 11, Computer: web1, Image: /usr/bin/dpkg, TargetFilename: /etc/sudoers.d/README,
     User: root}

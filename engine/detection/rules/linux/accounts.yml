@@ -220,43 +220,13 @@ detection:
       - /etc/group
       - /etc/gshadow
   filter_tools:
-    Image|endswith:
-      - /useradd
-      - /userdel
-      - /usermod
-      - /groupadd
-      - /groupdel
-      - /groupmod
-      - /gpasswd
-      - /passwd
-      - /chpasswd
-      - /chgpasswd
-      - /chage
-      - /chfn
-      - /chsh
-      - /vipw
-      - /vigr
-      - /newusers
-      - /pwconv
-      - /pwunconv
-      - /grpconv
-      - /grpunconv
-      - /pwck
-      - /grpck
-      - /update-passwd
-      - /busybox
-      - /systemd-sysusers
-      - /accounts-daemon
-      - /dpkg
-      - /rpm
-      - /dnf
-      - /yum
-      - /unix_chkpwd
-      - /unix_update
-      - /sshd
-      - /su
-      - /sudo
-      - /login
+    Image|startswith: [/usr/bin/, /usr/sbin/, /usr/lib/, /usr/libexec/, /usr/local/, /bin/, /sbin/,
+      /lib/, /snap/]
+    Image|endswith: [/useradd, /userdel, /usermod, /groupadd, /groupdel, /groupmod, /gpasswd,
+      /passwd, /chpasswd, /chgpasswd, /chage, /chfn, /chsh, /vipw, /vigr, /newusers, /pwconv,
+      /pwunconv, /grpconv, /grpunconv, /pwck, /grpck, /update-passwd, /busybox, /systemd-sysusers,
+      /accounts-daemon, /dpkg, /rpm, /dnf, /yum, /unix_chkpwd, /unix_update, /sshd, /su, /sudo,
+      /login]
   selection_command:
     CommandLine|re: '(>\s*|tee\s+(-a\s+)?|sed\s+-i[^;&|]*\s)/etc/(passwd|shadow|group|gshadow)(\s|;|"|$)'
   condition: selection_command or (selection_written and not filter_tools)
@@ -355,6 +325,8 @@ detection:
     - TargetFilename|startswith: /etc/sudoers
     - CommandLine|re: '(>>?\s*|tee\s+(-a\s+)?)/etc/sudoers'
   filter_packages:
+    Image|startswith: [/usr/bin/, /usr/sbin/, /usr/lib/, /usr/libexec/, /usr/local/, /bin/, /sbin/,
+      /lib/, /snap/]
     Image|endswith:
       - /dpkg
       - /rpm

@@ -5,6 +5,8 @@
       -c echo "$host_path/cmd" > /tmp/cgrp/release_agent, User: root}
   - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /usr/bin/bash, CommandLine: bash
       -c echo "|/tmp/x" > /proc/sys/kernel/core_pattern, User: root}
+  - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /tmp/systemd,
+     CommandLine: 'bash -c echo "$host_path/cmd" > /tmp/cgrp/release_agent', User: root}
   quiet:
   - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /usr/bin/cat, CommandLine: cat
       /proc/sys/kernel/core_pattern, User: root}
@@ -53,6 +55,10 @@
   fires:
   - {Channel: Linux-Sysmon/Operational, EventID: 11, Computer: web1, Image: /proc/self/exe, TargetFilename: /usr/bin/runc,
     User: root}
+  - {Channel: Linux-Sysmon/Operational, EventID: 11, Computer: web1, Image: /tmp/dpkg,
+     TargetFilename: /usr/bin/runc, User: root}
+  - {Channel: Linux-Sysmon/Operational, EventID: 11, Computer: web1, Image: /usr/bin/tar,
+     TargetFilename: /usr/bin/runc, User: root}
   quiet:
   - {Channel: Linux-Sysmon/Operational, EventID: 11, Computer: web1, Image: /usr/bin/dpkg, TargetFilename: /usr/bin/runc,
     User: root}

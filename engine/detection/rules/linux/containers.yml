@@ -21,13 +21,9 @@ detection:
       - /sys/kernel/uevent_helper
       - /proc/sys/kernel/modprobe
   filter_system:
-    Image|endswith:
-      - /systemd
-      - /systemd-sysctl
-      - /systemd-binfmt
-      - /sysctl
-      - /apport
-      - /update-binfmts
+    Image|startswith: [/usr/bin/, /usr/sbin/, /usr/lib/, /usr/libexec/, /usr/local/, /bin/, /sbin/,
+      /lib/, /snap/, /usr/share/apport/]
+    Image|endswith: [/systemd, /systemd-sysctl, /systemd-binfmt, /sysctl, /apport, /update-binfmts]
   condition: 1 of selection_* and not filter_system
 falsepositives:
   - Containers that register emulators for other CPU architectures
@@ -146,15 +142,14 @@ detection:
       - /bin/crun
       - /bin/containerd-shim-runc-v2
   filter_packages:
+    Image|startswith: [/usr/bin/, /usr/sbin/, /usr/lib/, /usr/libexec/, /usr/local/, /bin/, /sbin/,
+      /lib/, /snap/]
     Image|endswith:
       - /dpkg
       - /rpm
       - /dnf
       - /yum
       - /snapd
-      - /tar
-      - /install
-      - /cp
   condition: selection and not filter_packages
 falsepositives:
   - Installers that do not use a package manager

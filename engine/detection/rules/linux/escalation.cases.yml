@@ -74,6 +74,8 @@
     User: root}
   - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /home/bob/dirtypipe, CommandLine: /home/bob/dirtypipe
       /etc/passwd, User: root}
+  - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /tmp/apt-get,
+     CommandLine: 'bash -c /tmp/linpeas.sh -a', User: root}
   quiet:
   - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /usr/bin/grep, CommandLine: grep
       -r linpeas /var/log, User: root}
@@ -96,6 +98,9 @@
   fires:
   - |-
     node=web1 type=SYSCALL msg=audit(1767600000.1:9): arch=c000003e syscall=101 success=yes exit=0 a0=4 a1=5 a2=0 a3=3 items=0 ppid=1 pid=2 auid=0 uid=0 comm="inj" exe="/tmp/inj" key="tracing"
+    node=web1 type=PROCTITLE msg=audit(1767600000.1:9): proctitle="inj"
+  - |-
+    node=web1 type=SYSCALL msg=audit(1767600000.1:9): arch=c000003e syscall=101 success=yes exit=0 a0=4 a1=5 a2=0 a3=3 items=0 ppid=1 pid=2 auid=0 uid=0 comm="inj" exe="/tmp/gdb" key="tracing"
     node=web1 type=PROCTITLE msg=audit(1767600000.1:9): proctitle="inj"
   quiet:
   - |-

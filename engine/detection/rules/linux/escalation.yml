@@ -180,6 +180,8 @@ detection:
   selection:
     CommandLine|re: '(?i)(linpeas|linenum|linux-exploit-suggester|linux-smart-enumeration|\blse\.sh|\bles\d?\.sh|\bpspy(32|64)|dirty_?(cow|pipe|frag|cred)|pwnkit|traitor-amd64|\bdeepce|unix-privesc-check|gtfonow|sudo_killer|peirates|\bcdk_linux)'
   filter_packages:
+    Image|startswith: [/usr/bin/, /usr/sbin/, /usr/lib/, /usr/libexec/, /usr/local/, /bin/, /sbin/,
+      /lib/, /snap/]
     Image|endswith:
       - /apt-get
       - /dpkg
@@ -234,17 +236,9 @@ detection:
       - '5'
       - 'd'
   filter_debuggers:
-    exe|endswith:
-      - /gdb
-      - /strace
-      - /ltrace
-      - /lldb
-      - /lldb-server
-      - /gdbserver
-      - /criu
-      - /dlv
-      - /rr
-      - /perf
+    exe|startswith: [/usr/bin/, /usr/sbin/, /usr/lib/, /usr/libexec/, /usr/local/, /bin/, /sbin/,
+      /lib/, /snap/]
+    exe|endswith: [/gdb, /strace, /ltrace, /lldb, /lldb-server, /gdbserver, /criu, /dlv, /rr, /perf]
   condition: selection and not filter_debuggers
 falsepositives:
   - Renamed debuggers and crash reporters

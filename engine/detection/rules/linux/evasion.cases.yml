@@ -59,6 +59,8 @@
   fires:
   - {Channel: Linux-Sysmon/Operational, EventID: 11, Computer: web1, Image: /usr/bin/vim.basic, TargetFilename: /etc/rsyslog.conf,
     User: root}
+  - {Channel: Linux-Sysmon/Operational, EventID: 11, Computer: web1, Image: /tmp/dpkg,
+     TargetFilename: /etc/rsyslog.conf, User: root}
   quiet:
   - {Channel: Linux-Sysmon/Operational, EventID: 11, Computer: web1, Image: /usr/sbin/augenrules,
     TargetFilename: /etc/audit/audit.rules, User: root}

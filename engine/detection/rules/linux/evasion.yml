@@ -121,14 +121,9 @@ detection:
       - /etc/syslog-ng/
       - /etc/systemd/journald.conf
   filter_tools:
-    Image|endswith:
-      - /dpkg
-      - /rpm
-      - /dnf
-      - /yum
-      - /augenrules
-      - /cp
-      - /mv
+    Image|startswith: [/usr/bin/, /usr/sbin/, /usr/lib/, /usr/libexec/, /usr/local/, /bin/, /sbin/,
+      /lib/, /snap/]
+    Image|endswith: [/dpkg, /rpm, /dnf, /yum, /augenrules, /cp, /mv]
   condition: selection and not filter_tools
 falsepositives:
   - Configuration management

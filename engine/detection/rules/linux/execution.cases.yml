@@ -9,6 +9,8 @@
     node=web1 type=SYSCALL msg=audit(1767600000.100:104): arch=c000003e syscall=59 success=yes exit=0 ppid=9 pid=10 auid=4294967295 uid=33 euid=33 comm="whoami" exe="/usr/bin/whoami" key="exec"
     node=web1 type=EXECVE msg=audit(1767600000.100:104): argc=1 a0="whoami"
     node=web1 type=PROCTITLE msg=audit(1767600000.100:104): proctitle="whoami"
+  - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /usr/bin/whoami,
+     CommandLine: whoami, User: www-data, ParentImage: /tmp/sudo}
   quiet:
   - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /usr/bin/whoami, CommandLine: whoami,
     User: alice, ParentImage: /usr/bin/bash}
@@ -142,6 +144,8 @@
       /dev/shm/a.sh, User: root}
   - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /tmp/.ICE/x, CommandLine: /tmp/.ICE/x
       -c pool, User: root}
+  - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /tmp/.X11-unix/a,
+     CommandLine: /dev/shm/kdevtmpfsi, User: root}
   quiet:
   - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /tmp/build/test, CommandLine: /tmp/build/test,
     User: root}
@@ -168,6 +172,8 @@
     node=web1 type=SYSCALL msg=audit(1767600000.100:107): arch=c000003e syscall=59 success=yes exit=0 ppid=9 pid=10 auid=1000 uid=0 euid=0 comm="x" exe=2F6D656D66643A78202864656C6574656429 key="exec"
     node=web1 type=EXECVE msg=audit(1767600000.100:107): argc=1 a0="x"
     node=web1 type=PROCTITLE msg=audit(1767600000.100:107): proctitle="x"
+  - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: '/memfd:crunch',
+     CommandLine: '[kworker/1:0]', User: root}
   quiet:
   - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: '/memfd:runc_cloned:/proc/self/exe
       (deleted)', CommandLine: runc init, User: root}

@@ -81,6 +81,8 @@ detection:
   filter_by_sudo:
     log: sudo
   filter_sudo:
+    ParentImage|startswith: [/usr/bin/, /usr/sbin/, /usr/lib/, /usr/libexec/, /usr/local/, /bin/,
+      /sbin/, /lib/, /snap/]
     ParentImage|endswith:
       - /sudo
       - /su
@@ -422,7 +424,7 @@ detection:
     - Image|re: '^/(tmp|var/tmp|var/run|run/lock)/(.*/)?\.[^/]'
     - CommandLine|re: '^(\S*/)?((ba|da|z)?sh|python\d?|perl)\s+(/dev/shm/|/tmp/\.|/var/tmp/\.)'
   filter_own:
-    Image|re: '/tmp/(.*/)?\.(mount_|ansible|X11-unix|cache|cargo|npm)'
+    Image|re: '^(/var)?/tmp/(.*/)?\.(mount_[^/]+|ansible[^/]*|cache|cargo|npm)/'
   condition: selection and not filter_own
 falsepositives:
   - Browsers and databases that unpack themselves there
@@ -481,13 +483,11 @@ detection:
     - Image|endswith: ' (deleted)'
   filter_containers:
     - Image|contains:
-        - runc_cloned
-        - crun
-        - /runc
+        - 'memfd:runc_cloned:/proc/self/exe'
+        - 'memfd:crun_cloned:/proc/self/exe'
     - exe|contains:
-        - runc_cloned
-        - crun
-        - /runc
+        - 'memfd:runc_cloned:/proc/self/exe'
+        - 'memfd:crun_cloned:/proc/self/exe'
   filter_updated:
     Image|re: '^/(usr/|opt/|snap/).* \(deleted\)$'
   condition: selection and not 1 of filter_*

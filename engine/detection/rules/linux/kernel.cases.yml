@@ -25,6 +25,10 @@
     node=web1 type=SYSCALL msg=audit(1767600000.1:9): arch=c000003e syscall=313 success=yes exit=0 a0=3 a1=5 a2=0 a3=3 items=0 ppid=1 pid=2 auid=0 uid=0 comm="ld" exe="/usr/local/bin/ld2" key="modules"
     node=web1 type=KERN_MODULE msg=audit(1767600000.1:9): name="reptile"
     node=web1 type=PROCTITLE msg=audit(1767600000.1:9): proctitle="ld2"
+  - |-
+    node=web1 type=SYSCALL msg=audit(1767600000.1:9): arch=c000003e syscall=313 success=yes exit=0 a0=3 a1=5 a2=0 a3=3 items=0 ppid=1 pid=2 auid=0 uid=0 comm="ld" exe="/tmp/kmod" key="modules"
+    node=web1 type=KERN_MODULE msg=audit(1767600000.1:9): name="reptile"
+    node=web1 type=PROCTITLE msg=audit(1767600000.1:9): proctitle="ld2"
   quiet:
   - |-
     node=web1 type=SYSCALL msg=audit(1767600000.1:9): arch=c000003e syscall=313 success=yes exit=0 a0=3 a1=5 a2=0 a3=3 items=0 ppid=1 pid=2 auid=0 uid=0 comm="modprobe" exe="/usr/bin/kmod" key="modules"

@@ -65,15 +65,10 @@ detection:
       - finit_module
     success: 'yes'
   filter_tools:
-    exe|endswith:
-      - /kmod
-      - /modprobe
-      - /insmod
-      - /busybox
-      - /systemd
-      - /systemd-udevd
-      - /systemd-modules-load
-      - /udevadm
+    exe|startswith: [/usr/bin/, /usr/sbin/, /usr/lib/, /usr/libexec/, /usr/local/, /bin/, /sbin/,
+      /lib/, /snap/]
+    exe|endswith: [/kmod, /modprobe, /insmod, /busybox, /systemd, /systemd-udevd,
+      /systemd-modules-load, /udevadm]
   condition: selection and not filter_tools
 falsepositives:
   - Security agents with their own modules

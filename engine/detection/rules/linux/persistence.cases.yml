@@ -4,6 +4,8 @@
   - {Channel: Linux-Sysmon/Operational, EventID: 11, Computer: web1, Image: /usr/bin/bash, TargetFilename: /etc/cron.d/sync,
     User: root}
   - 'Dec 22 09:00:00 web1 crontab[31]: (alice) REPLACE (alice)'
+  - {Channel: Linux-Sysmon/Operational, EventID: 11, Computer: web1, Image: /tmp/dpkg,
+     TargetFilename: /etc/cron.d/sync, User: root}
   quiet:
   - {Channel: Linux-Sysmon/Operational, EventID: 11, Computer: web1, Image: /usr/bin/dpkg, TargetFilename: /etc/cron.d/php,
     User: root}
@@ -40,6 +42,8 @@
     node=web1 type=SYSCALL msg=audit(1767600000.100:103): arch=c000003e syscall=257 success=yes exit=3 a0=ffffff9c a1=5562 a2=241 a3=1b6 ppid=9 pid=10 auid=1000 uid=0 euid=0 comm="cp" exe="/usr/bin/cp" key="watch"
     node=web1 type=PATH msg=audit(1767600000.100:103): item=0 name="/etc/systemd/system/x.timer" nametype=CREATE
     node=web1 type=PROCTITLE msg=audit(1767600000.100:103): proctitle="/usr/bin/cp"
+  - {Channel: Linux-Sysmon/Operational, EventID: 11, Computer: web1, Image: /tmp/dpkg,
+     TargetFilename: /etc/systemd/system/sync.service, User: root}
   quiet:
   - {Channel: Linux-Sysmon/Operational, EventID: 11, Computer: web1, Image: /usr/bin/dpkg, TargetFilename: /usr/lib/systemd/system/nginx.service,
     User: root}
@@ -60,6 +64,10 @@
   fires:
   - {Channel: Linux-Sysmon/Operational, EventID: 11, Computer: web1, Image: /usr/bin/cp, TargetFilename: /etc/systemd/system-generators/x,
     User: root}
+  - {Channel: Linux-Sysmon/Operational, EventID: 11, Computer: web1, Image: /tmp/dpkg,
+     TargetFilename: /etc/systemd/system-generators/x, User: root}
+  - {Channel: Linux-Sysmon/Operational, EventID: 11, Computer: web1, Image: /usr/bin/tar,
+     TargetFilename: /etc/systemd/system-generators/x, User: root}
   quiet:
   - {Channel: Linux-Sysmon/Operational, EventID: 11, Computer: web1, Image: /usr/bin/dpkg, TargetFilename: /usr/lib/systemd/system-generators/lvm2,
     User: root}
@@ -70,6 +78,10 @@
     User: root}
   - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /usr/bin/bash, CommandLine: bash
       -c echo /opt/a >> /etc/rc.local, User: root}
+  - {Channel: Linux-Sysmon/Operational, EventID: 11, Computer: web1, Image: /tmp/dpkg,
+     TargetFilename: /etc/rc.local, User: root}
+  - {Channel: Linux-Sysmon/Operational, EventID: 11, Computer: web1, Image: /usr/bin/tar,
+     TargetFilename: /etc/rc.local, User: root}
   quiet:
   - {Channel: Linux-Sysmon/Operational, EventID: 11, Computer: web1, Image: /usr/bin/dpkg, TargetFilename: /etc/init.d/ssh,
     User: root}
@@ -80,6 +92,8 @@
   fires:
   - {Channel: Linux-Sysmon/Operational, EventID: 11, Computer: web1, Image: /usr/bin/tee, TargetFilename: /etc/profile.d/a.sh,
     User: root}
+  - {Channel: Linux-Sysmon/Operational, EventID: 11, Computer: web1, Image: /tmp/dpkg,
+     TargetFilename: /etc/profile.d/a.sh, User: root}
   quiet:
   - {Channel: Linux-Sysmon/Operational, EventID: 11, Computer: web1, Image: /usr/bin/dpkg, TargetFilename: /etc/profile.d/vte.sh,
     User: root}
@@ -98,6 +112,10 @@
     User: root}
   - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /usr/bin/bash, CommandLine: bash
       -c echo /lib/x.so > /etc/ld.so.preload, User: root}
+  - {Channel: Linux-Sysmon/Operational, EventID: 11, Computer: web1, Image: /tmp/dpkg,
+     TargetFilename: /etc/ld.so.preload, User: root}
+  - {Channel: Linux-Sysmon/Operational, EventID: 11, Computer: web1, Image: /usr/bin/tar,
+     TargetFilename: /etc/ld.so.preload, User: root}
   quiet:
   - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /usr/bin/cat, CommandLine: cat
       /etc/ld.so.preload, User: root}
@@ -120,6 +138,10 @@
     User: root}
   - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /usr/bin/bash, CommandLine: bash
       -c cp pam_unix.so /lib/security/pam_unix.so, User: root}
+  - {Channel: Linux-Sysmon/Operational, EventID: 11, Computer: web1, Image: /tmp/dpkg,
+     TargetFilename: /usr/lib/x86_64-linux-gnu/security/pam_unix.so, User: root}
+  - {Channel: Linux-Sysmon/Operational, EventID: 11, Computer: web1, Image: /usr/bin/tar,
+     TargetFilename: /usr/lib/x86_64-linux-gnu/security/pam_unix.so, User: root}
   quiet:
   - {Channel: Linux-Sysmon/Operational, EventID: 11, Computer: web1, Image: /usr/bin/dpkg, TargetFilename: /usr/lib/x86_64-linux-gnu/security/pam_unix.so,
     User: root}
@@ -128,6 +150,8 @@
   fires:
   - {Channel: Linux-Sysmon/Operational, EventID: 11, Computer: web1, Image: /usr/bin/vim.basic, TargetFilename: /etc/pam.d/sshd,
     User: root}
+  - {Channel: Linux-Sysmon/Operational, EventID: 11, Computer: web1, Image: /tmp/dpkg,
+     TargetFilename: /etc/pam.d/sshd, User: root}
   quiet:
   - {Channel: Linux-Sysmon/Operational, EventID: 11, Computer: web1, Image: /usr/bin/dpkg, TargetFilename: /etc/pam.d/sshd,
     User: root}
@@ -146,6 +170,8 @@
     User: root}
   - {Channel: Linux-Sysmon/Operational, EventID: 11, Computer: web1, Image: /usr/bin/tee, TargetFilename: /etc/udev/rules.d/90-x.rules,
     User: root}
+  - {Channel: Linux-Sysmon/Operational, EventID: 11, Computer: web1, Image: /tmp/dpkg,
+     TargetFilename: /etc/update-motd.d/99-x, User: root}
   quiet:
   - {Channel: Linux-Sysmon/Operational, EventID: 11, Computer: web1, Image: /usr/bin/dpkg, TargetFilename: /usr/lib/udev/rules.d/60-x.rules,
     User: root}
@@ -164,6 +190,8 @@
   fires:
   - {Channel: Linux-Sysmon/Operational, EventID: 11, Computer: web1, Image: /usr/sbin/php-fpm8.2,
     TargetFilename: /var/www/html/wp-content/uploads/2026/12/x.php, User: www-data}
+  - {Channel: Linux-Sysmon/Operational, EventID: 11, Computer: web1, Image: /tmp/tar,
+     TargetFilename: /var/www/html/wp-content/uploads/2026/12/x.php, User: www-data}
   quiet:
   - {Channel: Linux-Sysmon/Operational, EventID: 11, Computer: web1, Image: /usr/sbin/php-fpm8.2,
     TargetFilename: /var/www/html/wp-content/uploads/2026/12/x.png, User: www-data}

@@ -21,20 +21,13 @@ detection:
   selection_message:
     message|contains: ') REPLACE ('
   filter_packages:
-    Image|endswith:
-      - /dpkg
-      - /dpkg-deb
-      - /rpm
-      - /dnf
-      - /yum
-      - /zypper
-      - /pacman
-      - /apk
-      - /snapd
-      - /dockerd
-      - /containerd
-      - /tar
+    Image|startswith: [/usr/bin/, /usr/sbin/, /usr/lib/, /usr/libexec/, /usr/local/, /bin/, /sbin/,
+      /lib/, /snap/]
+    Image|endswith: [/dpkg, /dpkg-deb, /rpm, /dnf, /yum, /zypper, /pacman, /apk, /snapd, /dockerd,
+      /containerd, /tar]
   filter_crontab:
+    Image|startswith: [/usr/bin/, /usr/sbin/, /usr/lib/, /usr/libexec/, /usr/local/, /bin/, /sbin/,
+      /lib/, /snap/]
     Image|endswith: /crontab
   filter_stamps:
     TargetFilename|startswith:
@@ -130,25 +123,18 @@ detection:
       - .socket
       - .path
   filter_packages:
-    Image|endswith:
-      - /dpkg
-      - /dpkg-deb
-      - /rpm
-      - /dnf
-      - /yum
-      - /zypper
-      - /pacman
-      - /apk
-      - /snapd
-      - /dockerd
-      - /containerd
-      - /tar
+    Image|startswith: [/usr/bin/, /usr/sbin/, /usr/lib/, /usr/libexec/, /usr/local/, /bin/, /sbin/,
+      /lib/, /snap/]
+    Image|endswith: [/dpkg, /dpkg-deb, /rpm, /dnf, /yum, /zypper, /pacman, /apk, /snapd, /dockerd,
+      /containerd, /tar]
   filter_links:
     TargetFilename|contains:
       - .wants/
       - .requires/
       - /run/systemd/
   filter_systemctl:
+    Image|startswith: [/usr/bin/, /usr/sbin/, /usr/lib/, /usr/libexec/, /usr/local/, /bin/, /sbin/,
+      /lib/, /snap/]
     Image|endswith:
       - /systemctl
       - /systemd
@@ -206,19 +192,10 @@ detection:
       - /systemd/user-generators/
       - /systemd/system-environment-generators/
   filter_packages:
-    Image|endswith:
-      - /dpkg
-      - /dpkg-deb
-      - /rpm
-      - /dnf
-      - /yum
-      - /zypper
-      - /pacman
-      - /apk
-      - /snapd
-      - /dockerd
-      - /containerd
-      - /tar
+    Image|startswith: [/usr/bin/, /usr/sbin/, /usr/lib/, /usr/libexec/, /usr/local/, /bin/, /sbin/,
+      /lib/, /snap/]
+    Image|endswith: [/dpkg, /dpkg-deb, /rpm, /dnf, /yum, /zypper, /pacman, /apk, /snapd, /dockerd,
+      /containerd]
   condition: selection and not filter_packages
 falsepositives:
   - Software that is installed without a package manager
@@ -247,20 +224,13 @@ detection:
   selection_command:
     CommandLine|re: '(>>?\s*|tee\s+(-a\s+)?)/etc/(rc\.d/)?(rc\.local|init\.d/)'
   filter_packages:
-    Image|endswith:
-      - /dpkg
-      - /dpkg-deb
-      - /rpm
-      - /dnf
-      - /yum
-      - /zypper
-      - /pacman
-      - /apk
-      - /snapd
-      - /dockerd
-      - /containerd
-      - /tar
+    Image|startswith: [/usr/bin/, /usr/sbin/, /usr/lib/, /usr/libexec/, /usr/local/, /bin/, /sbin/,
+      /lib/, /snap/]
+    Image|endswith: [/dpkg, /dpkg-deb, /rpm, /dnf, /yum, /zypper, /pacman, /apk, /snapd, /dockerd,
+      /containerd]
   filter_links:
+    Image|startswith: [/usr/bin/, /usr/sbin/, /usr/lib/, /usr/libexec/, /usr/local/, /bin/, /sbin/,
+      /lib/, /snap/]
     Image|endswith:
       - /update-rc.d
       - /insserv
@@ -294,19 +264,10 @@ detection:
       - /etc/environment
       - /etc/skel/.
   filter_packages:
-    Image|endswith:
-      - /dpkg
-      - /dpkg-deb
-      - /rpm
-      - /dnf
-      - /yum
-      - /zypper
-      - /pacman
-      - /apk
-      - /snapd
-      - /dockerd
-      - /containerd
-      - /tar
+    Image|startswith: [/usr/bin/, /usr/sbin/, /usr/lib/, /usr/libexec/, /usr/local/, /bin/, /sbin/,
+      /lib/, /snap/]
+    Image|endswith: [/dpkg, /dpkg-deb, /rpm, /dnf, /yum, /zypper, /pacman, /apk, /snapd, /dockerd,
+      /containerd, /tar]
   condition: selection and not filter_packages
 falsepositives:
   - Configuration management
@@ -363,19 +324,10 @@ detection:
   selection_command:
     CommandLine|re: '(>>?\s*|tee\s+(-a\s+)?|\s(cp|mv)\s[^;&|]*\s)/etc/ld\.so\.preload'
   filter_packages:
-    Image|endswith:
-      - /dpkg
-      - /dpkg-deb
-      - /rpm
-      - /dnf
-      - /yum
-      - /zypper
-      - /pacman
-      - /apk
-      - /snapd
-      - /dockerd
-      - /containerd
-      - /tar
+    Image|startswith: [/usr/bin/, /usr/sbin/, /usr/lib/, /usr/libexec/, /usr/local/, /bin/, /sbin/,
+      /lib/, /snap/]
+    Image|endswith: [/dpkg, /dpkg-deb, /rpm, /dnf, /yum, /zypper, /pacman, /apk, /snapd, /dockerd,
+      /containerd]
   condition: 1 of selection_* and not filter_packages
 falsepositives:
   - Command logging agents
@@ -423,19 +375,10 @@ detection:
   selection_command:
     CommandLine|re: '(cp|mv|install|wget|curl)\s.*(/usr)?/lib(64)?/([a-z0-9_-]+/)?security/pam_\w+\.so'
   filter_packages:
-    Image|endswith:
-      - /dpkg
-      - /dpkg-deb
-      - /rpm
-      - /dnf
-      - /yum
-      - /zypper
-      - /pacman
-      - /apk
-      - /snapd
-      - /dockerd
-      - /containerd
-      - /tar
+    Image|startswith: [/usr/bin/, /usr/sbin/, /usr/lib/, /usr/libexec/, /usr/local/, /bin/, /sbin/,
+      /lib/, /snap/]
+    Image|endswith: [/dpkg, /dpkg-deb, /rpm, /dnf, /yum, /zypper, /pacman, /apk, /snapd, /dockerd,
+      /containerd]
   condition: 1 of selection_* and not filter_packages
 falsepositives:
   - Modules that are built on the host
@@ -458,20 +401,13 @@ detection:
   selection:
     TargetFilename|startswith: /etc/pam.d/
   filter_packages:
-    Image|endswith:
-      - /dpkg
-      - /dpkg-deb
-      - /rpm
-      - /dnf
-      - /yum
-      - /zypper
-      - /pacman
-      - /apk
-      - /snapd
-      - /dockerd
-      - /containerd
-      - /tar
+    Image|startswith: [/usr/bin/, /usr/sbin/, /usr/lib/, /usr/libexec/, /usr/local/, /bin/, /sbin/,
+      /lib/, /snap/]
+    Image|endswith: [/dpkg, /dpkg-deb, /rpm, /dnf, /yum, /zypper, /pacman, /apk, /snapd, /dockerd,
+      /containerd, /tar]
   filter_tools:
+    Image|startswith: [/usr/bin/, /usr/sbin/, /usr/lib/, /usr/libexec/, /usr/local/, /bin/, /sbin/,
+      /lib/, /snap/]
     Image|endswith:
       - /pam-auth-update
       - /authselect
@@ -532,19 +468,10 @@ detection:
       - /usr/lib/python3/dist-packages/usercustomize
       - /etc/logrotate.d/
   filter_packages:
-    Image|endswith:
-      - /dpkg
-      - /dpkg-deb
-      - /rpm
-      - /dnf
-      - /yum
-      - /zypper
-      - /pacman
-      - /apk
-      - /snapd
-      - /dockerd
-      - /containerd
-      - /tar
+    Image|startswith: [/usr/bin/, /usr/sbin/, /usr/lib/, /usr/libexec/, /usr/local/, /bin/, /sbin/,
+      /lib/, /snap/]
+    Image|endswith: [/dpkg, /dpkg-deb, /rpm, /dnf, /yum, /zypper, /pacman, /apk, /snapd, /dockerd,
+      /containerd, /tar]
   condition: selection and not filter_packages
 falsepositives:
   - Configuration management
@@ -595,6 +522,8 @@ detection:
     TargetFilename|endswith:
       - /index.php
   filter_tools:
+    Image|startswith: [/usr/bin/, /usr/sbin/, /usr/lib/, /usr/libexec/, /usr/local/, /bin/, /sbin/,
+      /lib/, /snap/]
     Image|endswith:
       - /tar
       - /rsync
