@@ -19,6 +19,8 @@
       -m -s /bin/bash bob, User: root}
   - 'Dec 22 09:00:00 web1 useradd[88]: new user: name=bob, UID=1002, GID=1002, home=/home/bob, shell=/bin/bash,
     from=none'
+  - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /usr/sbin/useradd,
+     CommandLine: 'useradd -r -s /bin/bash -c /nologin eve', User: root}
   quiet:
   - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /usr/sbin/useradd, CommandLine: useradd
       --system --no-create-home ntpsec, User: root}

@@ -61,7 +61,9 @@ detection:
     - CommandLine|contains:
         - /nologin
         - /bin/false
-  condition: 1 of selection_* and not 1 of filter_*
+  login_shell:
+    CommandLine|re: '(-s|--shell)[ =]*[a-z/]*sh( |$)'
+  condition: 1 of selection_* and (login_shell or not 1 of filter_*)
 falsepositives:
   - New employees and initial host setup
 level: low

@@ -9,6 +9,10 @@
     node=web1 type=SYSCALL msg=audit(1767600000.100:109): arch=c000003e syscall=59 success=yes exit=0 ppid=9 pid=10 auid=1000 uid=0 euid=0 comm="cp" exe="/usr/bin/cp" key="exec"
     node=web1 type=EXECVE msg=audit(1767600000.100:109): argc=3 a0="cp" a1="/etc/shadow" a2="/tmp/s"
     node=web1 type=PROCTITLE msg=audit(1767600000.100:109): proctitle="cp"
+  - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /usr/bin/cat,
+     CommandLine: 'cat /etc/shadow shadow.bak', User: root}
+  - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /usr/bin/cat,
+     CommandLine: 'sh -c cat /etc/shadow; cp /etc/shadow /root/a', User: root}
   quiet:
   - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /usr/bin/ls, CommandLine: ls
       -l /etc/shadow, User: root}
@@ -25,6 +29,8 @@
       /home/bob/.ssh/id_rsa, User: bob}
   - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /usr/bin/tar, CommandLine: tar
       czf /tmp/s.tgz /root/.ssh, User: root}
+  - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /usr/bin/cat,
+     CommandLine: 'cat /home/bob/.ssh/id_rsa -i id_rsa', User: bob}
   quiet:
   - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /usr/bin/cat, CommandLine: cat
       /home/bob/.ssh/id_rsa.pub, User: bob}

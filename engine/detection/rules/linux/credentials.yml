@@ -46,10 +46,10 @@ detection:
     CommandLine|re: '(^|[\s;&|/])(cat|tac|cp|head|tail|less|base64|xxd|scp|curl)\s+([^\s;&|]+\s+)*@?/etc/shadow-?([\s;&|"]|$)'
   selection_tools:
     CommandLine|re: '(^|[\s;&|/])unshadow\s'
-  filter_backup:
-    CommandLine|contains: shadow.bak
   filter_aside: # a backup to a protected directory
-    CommandLine|re: '(^|[\s/])cp\s+(-\S+\s+)*/etc/g?shadow-?\s+/(root|var/backups)/\S*$'
+    CommandLine|re: >-
+      (?x) ^(/usr)?(/bin/)?cp(\ -[apf]+)*\ /etc/g?shadow-?
+      \ ((/etc/)?g?shadow\.bak|/(root|var/backups)(/[A-Za-z0-9_][A-Za-z0-9_.-]*)*/?)$
   condition: 1 of selection_* and not 1 of filter_*
 falsepositives:
   - Migration of accounts to another host
@@ -129,6 +129,10 @@ detection:
     CommandLine|re: '/\.ssh/?(\s|$)'
   filter_used:
     CommandLine|re: '(-i|--key|IdentityFile=)\s*\S*(id_\w+|_key)'
+    Image|endswith:
+      - /scp
+      - /rsync
+      - /curl
   condition: 1 of selection* and not filter_used
 falsepositives:
   - Users who move to a new computer

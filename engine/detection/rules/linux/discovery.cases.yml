@@ -61,6 +61,8 @@
       / -perm -u=s -type f, User: root}
   - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /usr/sbin/getcap, CommandLine: getcap
       -r /, User: root}
+  - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /usr/bin/find,
+     CommandLine: 'find / -xdev -perm -4000', User: www-data}
   quiet:
   - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /usr/bin/find, CommandLine: find
       / -xdev -type f -perm -4000, User: root}

@@ -108,9 +108,14 @@ detection:
   selection_rights:
     CommandLine|re: 'getcap\s+(-\w+\s+)*-r\s+/(\s|$)'
   filter_check:
-    CommandLine|contains:
-      - -xdev
-      - -fstype
+    - CommandLine|contains:
+        - '-xdev'
+        - '-fstype'
+      User: root
+    - CommandLine|contains:
+        - '-xdev'
+        - '-fstype'
+      uid: 0
   condition: 1 of selection_* and not filter_check
 falsepositives:
   - Compliance checks

@@ -7,6 +7,8 @@
       4755 /tmp/sh, User: root}
   - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /usr/bin/bash, CommandLine: bash
       -c cp /bin/sh /tmp/.s; chmod 4777 /tmp/.s, User: root}
+  - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /usr/bin/chmod,
+     CommandLine: 'chmod u+s /bin/bash; chmod g+s /srv', User: root}
   quiet:
   - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /usr/bin/chmod, CommandLine: chmod
       g+s /home/shared, User: root}

@@ -17,7 +17,7 @@ detection:
   selection:
     CommandLine|re: 'chmod\s+(-\S+\s+)*([ugoa]*\+\w*s\w*|[246][0-7]{3}|0[246][0-7]{3})\s+([^\s;&|]+\s+)*(/tmp/|/var/tmp/|/dev/shm/|/home/|\./|\S*/(ba|da|z|k)?sh\b|\S*/(find|vim?|nano|python\S*|perl|cp|less|awk|env|nmap|busybox)\b)'
   filter_folder:
-    CommandLine|re: 'chmod\s+(-\S+\s+)*(g\+s|2[0-7]{3})\s'
+    CommandLine|re: '^[a-z/]*chmod +(-[A-Za-z]+ +)*(g\+s|2[0-7]{3}) [^;&|`$\n]*$'
   condition: selection and not filter_folder
 falsepositives:
   - Unlikely

@@ -7,6 +7,8 @@
       -c cat /dev/null > /var/log/wtmp, User: root}
   - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /usr/bin/truncate, CommandLine: truncate
       -s 0 /var/log/audit/audit.log, User: root}
+  - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /usr/bin/rm,
+     CommandLine: 'rm -f /var/log/auth.log; echo >> /var/log/a', User: root}
   quiet:
   - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /usr/bin/rm, CommandLine: rm
       -f /var/log/nginx/access.log.7.gz, User: root}
@@ -85,6 +87,8 @@
       disable, User: root}
   - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /usr/bin/systemctl, CommandLine: systemctl
       disable --now firewalld, User: root}
+  - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /usr/sbin/iptables,
+     CommandLine: 'iptables -F; service a', User: root}
   quiet:
   - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /usr/sbin/iptables, CommandLine: iptables
       -F DOCKER, User: root}

@@ -18,12 +18,10 @@ detection:
   selection_removed:
     CommandLine|re: '(^|[\s;&|/])(rm|shred|unlink|truncate|srm|wipe)\s([^;&|]*\s)?/var/(log|run|adm)/(audit/)?(auth\.log|secure|syslog|messages|wtmp|btmp|utmp|lastlog|audit\.log|faillog|sulog|kern\.log|cron|\*)([\s;&|"]|$)'
   selection_emptied:
-    CommandLine|re: '>\s*/var/(log|run|adm)/(audit/)?(auth\.log|secure|syslog|messages|wtmp|btmp|utmp|lastlog|audit\.log|faillog|kern\.log|cron)([\s;&|"]|$)'
+    CommandLine|re: '(^|[^>])>\s*/var/(log|run|adm)/(audit/)?(auth\.log|secure|syslog|messages|wtmp|btmp|utmp|lastlog|audit\.log|faillog|kern\.log|cron)([\s;&|"]|$)'
   selection_all:
     CommandLine|re: '(^|[\s;&|/])rm\s+(-\w+\s+)+/var/log(/\*|/)?([\s;&|"]|$)'
-  filter_append:
-    CommandLine|re: '>>\s*/var/log'
-  condition: 1 of selection_* and not filter_append
+  condition: 1 of selection_*
 falsepositives:
   - Cleanup of machine images
 level: medium
@@ -173,7 +171,7 @@ detection:
   selection_stopped:
     CommandLine|re: '(systemctl\s+(stop|disable|mask)\s+(--now\s+)?|service\s+)(firewalld|ufw|iptables|ip6tables|nftables|netfilter-persistent)(\.service)?(\s+stop)?$'
   filter_service:
-    CommandLine|re: 'service\s+\S+$'
+    CommandLine|re: '^[a-z/]*service +[a-z0-9-]+$'
   condition: 1 of selection_* and not filter_service
 falsepositives:
   - Troubleshooting

@@ -11,6 +11,8 @@
     node=web1 type=PROCTITLE msg=audit(1767600000.100:104): proctitle="whoami"
   - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /usr/bin/whoami,
      CommandLine: whoami, User: www-data, ParentImage: /tmp/sudo}
+  - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /usr/bin/whoami,
+     CommandLine: 'sh -c whoami; id -u', User: www-data, ParentImage: /usr/bin/dash}
   quiet:
   - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /usr/bin/whoami, CommandLine: whoami,
     User: alice, ParentImage: /usr/bin/bash}

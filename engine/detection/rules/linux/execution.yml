@@ -72,10 +72,7 @@ detection:
       - 33
       - 48
   filter_own:
-    CommandLine|contains:
-      - 'id -u'
-      - 'id -g'
-      - 'id -n'
+    CommandLine|re: '^([a-z/]*sh -c )?[a-z/]*id( -[ugn]+)+( [a-z0-9_-]+)?$'
   filter_person:
     auid|re: '^\d{1,6}$'
   filter_by_sudo:

@@ -7,6 +7,8 @@
       -rf /home/*, User: root}
   - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /usr/bin/bash, CommandLine: bash
       -c rm -rf /*, User: root}
+  - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /usr/bin/rm,
+     CommandLine: 'rm /etc/a /home --recursive --no-preserve-root', User: root}
   quiet:
   - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /usr/bin/rm, CommandLine: rm
       -rf /home/bob/old, User: root}
@@ -29,6 +31,10 @@
   fires:
   - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /usr/bin/bash, CommandLine: 'bash
       -c find /srv -type f -exec openssl enc -aes-256-cbc -k x -in {} -out {}.enc ; -delete', User: root}
+  - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /usr/bin/bash,
+     CommandLine: 'bash -c find /srv -type f -exec openssl enc -aes-256-cbc -k x -in {} -out {}.enc
+       ; -delete # -d',
+     User: root}
   quiet:
   - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /usr/bin/bash, CommandLine: bash
       -c openssl enc -aes-256-cbc -in a -out a.enc, User: root}

@@ -18,9 +18,11 @@ detection:
     CommandLine|re: '(^|[\s;&|/])rm\s+(-\S+\s+)*(--no-preserve-root\s+)?(-\S+\s+)*(/|/\*|/(home|etc|var|usr|boot|srv|root)/?\*?)(\s|[;&|]|$)'
   selection_told:
     CommandLine|contains: '--no-preserve-root'
-  filter_not_all:
+  benign_not_all:
     CommandLine|re: '^(\S*/)?rm(\s+-[^rR\s]+)*\s+[^-]'
-  condition: 1 of selection_* and not filter_not_all
+  recursive:
+    CommandLine|re: ' -([a-z]*[rR]|-rec)'
+  condition: 1 of selection_* and (recursive or not benign_not_all)
 falsepositives:
   - Decommissioning of a host
 level: high
@@ -63,7 +65,7 @@ detection:
   selection:
     CommandLine|re: '(find\s|for\s+\w+\s+in\s|while\s+read|xargs).*(openssl\s+enc\s+(-e\s+)?-(aes|chacha|des)|gpg\s.*(-c\b|--symmetric|--encrypt|-e\b)|zip\s.*(-P|--password)|7z\s+a\s.*-p)'
   filter_decrypt:
-    CommandLine|re: 'openssl\s+enc\s.*-d\b'
+    CommandLine|re: 'openssl\s+enc(\s+-[a-z0-9-]+)*\s+-d\s'
   condition: selection and not filter_decrypt
 falsepositives:
   - Backups that encrypt file by file

@@ -30,6 +30,8 @@
   fires:
   - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /usr/bin/at, CommandLine: at
       now + 5 minutes, User: alice}
+  - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /usr/bin/at,
+     CommandLine: 'at -q a now', User: alice}
   quiet:
   - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /usr/bin/at, CommandLine: at
       -l, User: root}

@@ -92,7 +92,7 @@ detection:
       - /at
       - /batch
   filter_asking:
-    CommandLine|re: '\s-[lrdcVq]'
+    CommandLine|re: '^[^ ]+ -[lrdcV]( [0-9]+)*$'
   condition: selection and not filter_asking
 falsepositives:
   - Ordinary use of at
