@@ -393,7 +393,8 @@ detection:
       - /wp-login.php
       - /xmlrpc.php
   filter_jetpack:
-    uri|contains: for=jetpack
+    uri|contains: 'for=jetpack'
+    cs-uri-stem|endswith: /xmlrpc.php
   condition: '1 of selection_* and not filter_jetpack'
 falsepositives:
   - Mistyped passwords

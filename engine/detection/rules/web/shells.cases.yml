@@ -38,6 +38,8 @@
 - rule: 'Web shell: script uploaded with PUT'
   fires:
     - '203.0.113.9 - - [05/Jan/2026:08:00:00 +0000] "PUT /a.jsp HTTP/1.1" 201 512'
+    - |-
+      203.0.113.9 - - [05/Jan/2026:08:00:00 +0000] "PUT /a.jsp?/remote.php/ HTTP/1.1" 201 512
   quiet:
     - '203.0.113.9 - - [05/Jan/2026:08:00:00 +0000] "PUT /a.jsp HTTP/1.1" 405 512'
     - '203.0.113.9 - ann [05/Jan/2026:08:00:00 +0000] "PUT /a.php HTTP/1.1" 201 512'

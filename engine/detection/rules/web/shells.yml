@@ -145,7 +145,7 @@ detection:
   filter_authenticated:
     user|exists: true
   filter_file_sharing:
-    uri|contains: /remote.php/
+    cs-uri-stem|contains: /remote.php/
   condition: 'selection and not 1 of filter_*'
 falsepositives:
   - Deployment or file sharing through WebDAV
