@@ -118,17 +118,20 @@ detection:
       - list
       - describe
       - get
-  filter_console: # one page calls many services
+  agent_console: # one page calls many services
     user_agent|contains:
       - Mozilla/
       - console
-  filter_platform: # the provider's own inventory and security services
+  agent_platform: # the provider's own inventory and security services
     user_agent|endswith:
-      - .amazonaws.com
-      - AWS Internal
+      - '.amazonaws.com'
+      - 'AWS Internal'
   filter_provider:
     provider_call: true
-  condition: selection and not 1 of filter_*
+  # The caller chooses its user agent, which counts only from a known network.
+  unfamiliar:
+    window.api.new_network: 1
+  condition: selection and not filter_provider and (unfamiliar or not 1 of agent_*)
 falsepositives:
   - The first run of an audit or inventory tool
 level: medium
@@ -200,17 +203,20 @@ detection:
       - list
       - describe
       - get
-  filter_console: # one page calls many services
+  agent_console: # one page calls many services
     user_agent|contains:
       - Mozilla/
       - console
-  filter_platform: # the provider's own inventory and security services
+  agent_platform: # the provider's own inventory and security services
     user_agent|endswith:
-      - .amazonaws.com
-      - AWS Internal
+      - '.amazonaws.com'
+      - 'AWS Internal'
   filter_provider:
     provider_call: true
-  condition: selection and not 1 of filter_*
+  # The caller chooses its user agent, which counts only from a known network.
+  unfamiliar:
+    window.api.new_network: 1
+  condition: selection and not filter_provider and (unfamiliar or not 1 of agent_*)
 falsepositives:
   - The first run of an audit or inventory tool
 level: low
@@ -239,17 +245,21 @@ detection:
     window.api.new_operation: 1
   recent_account: # nothing is new during the first day
     window.api.age|lt: 86400
-  filter_console: # one page calls many services
+  agent_console: # one page calls many services
     user_agent|contains:
       - Mozilla/
       - console
-  filter_platform: # the provider's own inventory and security services
+  agent_platform: # the provider's own inventory and security services
     user_agent|endswith:
-      - .amazonaws.com
-      - AWS Internal
+      - '.amazonaws.com'
+      - 'AWS Internal'
   filter_provider:
     provider_call: true
-  condition: selection and 1 of recent_* and not 1 of filter_*
+  # The caller chooses its user agent, which counts only from a known network.
+  unfamiliar:
+    window.api.new_network: 1
+  condition: >-
+    selection and 1 of recent_* and not filter_provider and (unfamiliar or not 1 of agent_*)
 falsepositives:
   - An audit tool or a deployment with too few permissions
 level: medium
@@ -281,17 +291,21 @@ detection:
     window.api.new_network: 1
   recent_account:
     window.api.age|lte: 3600
-  filter_console: # one page calls many services
+  agent_console: # one page calls many services
     user_agent|contains:
       - Mozilla/
       - console
-  filter_platform: # the provider's own inventory and security services
+  agent_platform: # the provider's own inventory and security services
     user_agent|endswith:
-      - .amazonaws.com
-      - AWS Internal
+      - '.amazonaws.com'
+      - 'AWS Internal'
   filter_provider:
     provider_call: true
-  condition: selection and 1 of recent_* and not 1 of filter_*
+  # The caller chooses its user agent, which counts only from a known network.
+  unfamiliar:
+    window.api.new_network: 1
+  condition: >-
+    selection and 1 of recent_* and not filter_provider and (unfamiliar or not 1 of agent_*)
 falsepositives:
   - A new job that lacks a permission and retries
 level: low

@@ -3,6 +3,13 @@
   fires:
   - {eventSource: ec2.amazonaws.com, eventName: ModifyInstanceAttribute, userIdentity: {userName: ann},
      requestParameters: {userData: '<sensitiveDataRemoved>'}}
+  - - {times: 25,
+       record: {eventSource: sts.amazonaws.com, eventName: GetCallerIdentity, userIdentity:
+         {userName: ann}, eventTime: '2026-01-05T08:00:00Z', sourceIPAddress: '203.0.113.9',
+         userAgent: aws-cli/2}}
+    - {eventSource: ec2.amazonaws.com, eventName: ModifyInstanceAttribute,
+       userIdentity: {userName: ann}, requestParameters: {userData: '<sensitiveDataRemoved>'},
+       eventTime: '2026-01-07T08:00:00Z', sourceIPAddress: '198.51.100.7', userAgent: Terraform/1.9}
   quiet:
   - {eventSource: ec2.amazonaws.com, eventName: ModifyInstanceAttribute, userIdentity: {userName: ann},
      requestParameters: {instanceType: {value: t3.large}}}
@@ -67,6 +74,12 @@
 - rule: AWS EC2 key pair added manually
   fires:
   - {eventSource: ec2.amazonaws.com, eventName: ImportKeyPair, userIdentity: {userName: ann}}
+  - - {times: 25,
+       record: {eventSource: sts.amazonaws.com, eventName: GetCallerIdentity, userIdentity:
+         {userName: ann}, eventTime: '2026-01-05T08:00:00Z', sourceIPAddress: '203.0.113.9',
+         userAgent: aws-cli/2}}
+    - {eventSource: ec2.amazonaws.com, eventName: ImportKeyPair, userIdentity: {userName: ann},
+       eventTime: '2026-01-07T08:00:00Z', sourceIPAddress: '198.51.100.7', userAgent: Packer/1.11}
   quiet:
   - {eventSource: ec2.amazonaws.com, eventName: CreateKeyPair, userIdentity: {userName: ann},
      userAgent: 'HashiCorp Packer/1.11'}
@@ -95,6 +108,13 @@
      requestParameters: {principal: '*'}}
   - {eventSource: lambda.amazonaws.com, eventName: AddPermission20150331v2, userIdentity: {userName: ann},
      requestParameters: {principal: '444455556666'}}
+  - - {times: 25,
+       record: {eventSource: sts.amazonaws.com, eventName: GetCallerIdentity, userIdentity:
+         {userName: ann}, eventTime: '2026-01-05T08:00:00Z', sourceIPAddress: '203.0.113.9',
+         userAgent: aws-cli/2}}
+    - {eventSource: lambda.amazonaws.com, eventName: AddPermission20150331v2,
+       userIdentity: {userName: ann}, requestParameters: {principal: '*'},
+       eventTime: '2026-01-07T08:00:00Z', sourceIPAddress: '198.51.100.7', userAgent: Terraform/1.9}
   quiet:
   - {eventSource: lambda.amazonaws.com, eventName: AddPermission20150331v2, userIdentity: {userName: ann},
      requestParameters: {principal: s3.amazonaws.com}}

@@ -24,7 +24,18 @@ detection:
   manual:
     api.status: success
     caller_type: user
-  condition: selection and 1 of data_* and manual
+  tool:
+    api.status: success
+    caller_type: automation
+    userAgent|contains:
+      - Terraform
+      - OpenTofu
+      - Pulumi
+  # The caller chooses its user agent, which counts only from a known network and client.
+  unfamiliar:
+    - window.api.new_network: 1
+    - window.api.new_user_agent: 1
+  condition: selection and 1 of data_* and (manual or (tool and unfamiliar))
 falsepositives:
   - Repair of an instance that cannot be reached
 level: medium
@@ -224,9 +235,13 @@ detection:
   manual:
     api.status: success
     caller_type: user
-  filter_packer:
+  packer:
     userAgent|contains: Packer
-  condition: selection and manual and not filter_packer
+  # The caller chooses its user agent, which counts only from a known network and client.
+  unfamiliar:
+    - window.api.new_network: 1
+    - window.api.new_user_agent: 1
+  condition: selection and manual and (unfamiliar or not packer)
 falsepositives:
   - Administrators that launch instances manually
 level: low
@@ -306,7 +321,18 @@ detection:
   manual:
     api.status: success
     caller_type: user
-  condition: selection and manual
+  tool:
+    api.status: success
+    caller_type: automation
+    userAgent|contains:
+      - Terraform
+      - OpenTofu
+      - Pulumi
+  # The caller chooses its user agent, which counts only from a known network and client.
+  unfamiliar:
+    - window.api.new_network: 1
+    - window.api.new_user_agent: 1
+  condition: selection and (manual or (tool and unfamiliar))
 falsepositives:
   - Public webhooks
   - Cross-account integrations

@@ -32,6 +32,12 @@
 - rule: AWS EC2 Windows password requested
   fires:
   - {eventSource: ec2.amazonaws.com, eventName: GetPasswordData, userIdentity: {userName: ann}}
+  - - {times: 25,
+       record: {eventSource: sts.amazonaws.com, eventName: GetCallerIdentity, userIdentity:
+         {userName: ann}, eventTime: '2026-01-05T08:00:00Z', sourceIPAddress: '203.0.113.9',
+         userAgent: aws-cli/2}}
+    - {eventSource: ec2.amazonaws.com, eventName: GetPasswordData, userIdentity: {userName: ann},
+       eventTime: '2026-01-07T08:00:00Z', sourceIPAddress: '198.51.100.7', userAgent: Packer/1.11}
   quiet:
   - {eventSource: ec2.amazonaws.com, eventName: GetPasswordData, userIdentity: {userName: ann},
      userAgent: Terraform/1.9.0}
@@ -40,6 +46,13 @@
   fires:
   - {eventSource: secretsmanager.amazonaws.com, eventName: GetSecretValue, userIdentity: {userName: ann},
      requestParameters: {secretId: s0}}
+  - - {times: 25,
+       record: {eventSource: sts.amazonaws.com, eventName: GetCallerIdentity, userIdentity:
+         {userName: ann}, eventTime: '2026-01-05T08:00:00Z', sourceIPAddress: '203.0.113.9',
+         userAgent: aws-cli/2}}
+    - {eventSource: secretsmanager.amazonaws.com, eventName: GetSecretValue,
+       userIdentity: {userName: ann}, requestParameters: {secretId: s0},
+       eventTime: '2026-01-07T08:00:00Z', sourceIPAddress: '198.51.100.7', userAgent: Terraform/1.9}
   quiet:
   - {eventSource: secretsmanager.amazonaws.com, eventName: GetSecretValue, userIdentity: {userName: ann},
      requestParameters: {secretId: s0}, userAgent: Terraform/1.9.0}

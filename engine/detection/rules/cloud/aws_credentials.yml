@@ -72,9 +72,13 @@ detection:
     eventName: GetPasswordData
   direct:
     caller_type: user
-  filter_packer:
+  packer:
     userAgent|contains: Packer
-  condition: selection and direct and not filter_packer
+  # The caller chooses its user agent, which counts only from a known network and client.
+  unfamiliar:
+    - window.api.new_network: 1
+    - window.api.new_user_agent: 1
+  condition: selection and direct and (unfamiliar or not packer)
 falsepositives:
   - The first logon to a new Windows instance
 level: low
@@ -99,9 +103,17 @@ detection:
     eventName: GetSecretValue
   filter_service:
     caller_type: service
-  filter_tool:
-    userAgent|contains: [Terraform, OpenTofu, Pulumi, external-secrets]
-  condition: selection and not 1 of filter_*
+  tool:
+    userAgent|contains:
+      - Terraform
+      - OpenTofu
+      - Pulumi
+      - external-secrets
+  # The caller chooses its user agent, which counts only from a known network and client.
+  unfamiliar:
+    - window.api.new_network: 1
+    - window.api.new_user_agent: 1
+  condition: selection and not 1 of filter_* and (unfamiliar or not tool)
 falsepositives:
   - Ordinary use
 level: informational

@@ -19,6 +19,22 @@
      requestParameters: {launchPermission: {add: {items: [{userId: '444455556666'}]}}}}
   - {eventSource: rds.amazonaws.com, eventName: ModifyDBSnapshotAttribute, userIdentity: {userName: ann},
      requestParameters: {attributeName: restore, valuesToAdd: ['444455556666']}}
+  - - {times: 25,
+       record: {eventSource: sts.amazonaws.com, eventName: GetCallerIdentity, userIdentity:
+         {userName: ann}, eventTime: '2026-01-05T08:00:00Z', sourceIPAddress: '203.0.113.9',
+         userAgent: aws-cli/2}}
+    - {eventSource: ec2.amazonaws.com, eventName: ModifySnapshotAttribute,
+       userIdentity: {userName: ann},
+       requestParameters: {createVolumePermission: {add: {items: [{userId: '444455556666'}]}}},
+       eventTime: '2026-01-07T08:00:00Z', sourceIPAddress: '198.51.100.7', userAgent: Packer/1.11}
+  - - {times: 25,
+       record: {eventSource: sts.amazonaws.com, eventName: GetCallerIdentity, userIdentity:
+         {userName: ann}, eventTime: '2026-01-05T08:00:00Z', sourceIPAddress: '203.0.113.9',
+         userAgent: aws-cli/2}}
+    - {eventSource: ec2.amazonaws.com, eventName: ModifySnapshotAttribute,
+       userIdentity: {userName: ann},
+       requestParameters: {createVolumePermission: {add: {items: [{userId: '444455556666'}]}}},
+       eventTime: '2026-01-07T08:00:00Z', sourceIPAddress: '198.51.100.7', userAgent: Terraform/1.9}
   quiet:
   - {eventSource: ec2.amazonaws.com, eventName: ModifySnapshotAttribute, userIdentity: {userName: ann},
      requestParameters: {createVolumePermission: {remove: {items: [{userId: '444455556666'}]}}}}
@@ -74,6 +90,13 @@
   fires:
   - {eventSource: rds.amazonaws.com, eventName: ModifyDBInstance, userIdentity: {userName: ann},
      requestParameters: {publiclyAccessible: true}}
+  - - {times: 25,
+       record: {eventSource: sts.amazonaws.com, eventName: GetCallerIdentity, userIdentity:
+         {userName: ann}, eventTime: '2026-01-05T08:00:00Z', sourceIPAddress: '203.0.113.9',
+         userAgent: aws-cli/2}}
+    - {eventSource: rds.amazonaws.com, eventName: ModifyDBInstance, userIdentity: {userName: ann},
+       requestParameters: {publiclyAccessible: true}, eventTime: '2026-01-07T08:00:00Z',
+       sourceIPAddress: '198.51.100.7', userAgent: Terraform/1.9}
   quiet:
   - {eventSource: rds.amazonaws.com, eventName: ModifyDBInstance, userIdentity: {userName: ann},
      requestParameters: {publiclyAccessible: false}}

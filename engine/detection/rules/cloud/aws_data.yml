@@ -66,9 +66,20 @@ detection:
   manual:
     api.status: success
     caller_type: user
-  filter_packer:
+  packer:
     userAgent|contains: Packer
-  condition: 1 of selection_* and manual and not filter_packer
+  # The caller chooses its user agent, which counts only from a known network and client.
+  unfamiliar:
+    - window.api.new_network: 1
+    - window.api.new_user_agent: 1
+  tool:
+    api.status: success
+    caller_type: automation
+    userAgent|contains:
+      - Terraform
+      - OpenTofu
+      - Pulumi
+  condition: 1 of selection_* and (manual or (tool and unfamiliar)) and (unfamiliar or not packer)
 falsepositives:
   - Copies to a backup or test account
 level: medium
@@ -237,7 +248,18 @@ detection:
   manual:
     api.status: success
     caller_type: user
-  condition: selection and manual
+  tool:
+    api.status: success
+    caller_type: automation
+    userAgent|contains:
+      - Terraform
+      - OpenTofu
+      - Pulumi
+  # The caller chooses its user agent, which counts only from a known network and client.
+  unfamiliar:
+    - window.api.new_network: 1
+    - window.api.new_user_agent: 1
+  condition: selection and (manual or (tool and unfamiliar))
 falsepositives:
   - Databases for external tools
 level: medium

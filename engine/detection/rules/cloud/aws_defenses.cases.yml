@@ -49,6 +49,12 @@
   - {eventSource: ec2.amazonaws.com, eventName: DeleteFlowLogs, userIdentity: {userName: ann}}
   - {eventSource: route53resolver.amazonaws.com, eventName: DeleteResolverQueryLogConfig,
      userIdentity: {userName: ann}}
+  - - {times: 25,
+       record: {eventSource: sts.amazonaws.com, eventName: GetCallerIdentity, userIdentity:
+         {userName: ann}, eventTime: '2026-01-05T08:00:00Z', sourceIPAddress: '203.0.113.9',
+         userAgent: aws-cli/2}}
+    - {eventSource: ec2.amazonaws.com, eventName: DeleteFlowLogs, userIdentity: {userName: ann},
+       eventTime: '2026-01-07T08:00:00Z', sourceIPAddress: '198.51.100.7', userAgent: Terraform/1.9}
   quiet:
   - {eventSource: ec2.amazonaws.com, eventName: DeleteFlowLogs, userIdentity: {userName: ann},
      userAgent: Terraform/1.9.0}
@@ -79,6 +85,12 @@
   - {eventSource: guardduty.amazonaws.com, eventName: CreateIPSet, userIdentity: {userName: ann}}
   - {eventSource: guardduty.amazonaws.com, eventName: CreateFilter, userIdentity: {userName: ann},
      requestParameters: {action: ARCHIVE}}
+  - - {times: 25,
+       record: {eventSource: sts.amazonaws.com, eventName: GetCallerIdentity, userIdentity:
+         {userName: ann}, eventTime: '2026-01-05T08:00:00Z', sourceIPAddress: '203.0.113.9',
+         userAgent: aws-cli/2}}
+    - {eventSource: guardduty.amazonaws.com, eventName: CreateIPSet, userIdentity: {userName: ann},
+       eventTime: '2026-01-07T08:00:00Z', sourceIPAddress: '198.51.100.7', userAgent: Terraform/1.9}
   quiet:
   - {eventSource: guardduty.amazonaws.com, eventName: CreateFilter, userIdentity: {userName: ann},
      requestParameters: {action: NOOP}}
@@ -126,6 +138,13 @@
 - rule: AWS organization guardrail removed
   fires:
   - {eventSource: organizations.amazonaws.com, eventName: DetachPolicy, userIdentity: {userName: ann}}
+  - - {times: 25,
+       record: {eventSource: sts.amazonaws.com, eventName: GetCallerIdentity, userIdentity:
+         {userName: ann}, eventTime: '2026-01-05T08:00:00Z', sourceIPAddress: '203.0.113.9',
+         userAgent: aws-cli/2}}
+    - {eventSource: organizations.amazonaws.com, eventName: DetachPolicy,
+       userIdentity: {userName: ann}, eventTime: '2026-01-07T08:00:00Z',
+       sourceIPAddress: '198.51.100.7', userAgent: Terraform/1.9}
   quiet:
   - {eventSource: organizations.amazonaws.com, eventName: DetachPolicy, userIdentity: {userName: ann},
      userAgent: Terraform/1.9.0}
@@ -149,6 +168,15 @@
      userIdentity: {userName: ann, sessionContext: {attributes: {mfaAuthenticated: 'false'}}},
      requestParameters: {cidrIp: 0.0.0.0/0, fromPort: 22, toPort: 22},
      sessionCredentialFromConsole: 'true'}
+  - - {times: 25,
+       record: {eventSource: sts.amazonaws.com, eventName: GetCallerIdentity, userIdentity:
+         {userName: ann}, eventTime: '2026-01-05T08:00:00Z', sourceIPAddress: '203.0.113.9',
+         userAgent: aws-cli/2}}
+    - {eventSource: ec2.amazonaws.com, eventName: AuthorizeSecurityGroupIngress,
+       userIdentity: {userName: ann},
+       requestParameters: {ipPermissions: {items: [{ipProtocol: tcp, fromPort: 22, toPort: 22,
+         ipRanges: {items: [{cidrIp: '0.0.0.0/0'}]}}]}},
+       eventTime: '2026-01-07T08:00:00Z', sourceIPAddress: '198.51.100.7', userAgent: Packer/1.11}
   quiet:
   - {eventSource: ec2.amazonaws.com, eventName: AuthorizeSecurityGroupIngress,
      userIdentity: {userName: ann, sessionContext: {attributes: {mfaAuthenticated: 'true'}}},

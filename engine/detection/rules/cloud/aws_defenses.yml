@@ -141,7 +141,18 @@ detection:
   manual:
     api.status: success
     caller_type: user
-  condition: 1 of selection_* and manual
+  tool:
+    api.status: success
+    caller_type: automation
+    userAgent|contains:
+      - Terraform
+      - OpenTofu
+      - Pulumi
+  # The caller chooses its user agent, which counts only from a known network and client.
+  unfamiliar:
+    - window.api.new_network: 1
+    - window.api.new_user_agent: 1
+  condition: 1 of selection_* and (manual or (tool and unfamiliar))
 falsepositives:
   - Removal of a VPC
 level: medium
@@ -247,7 +258,18 @@ detection:
   manual:
     api.status: success
     caller_type: user
-  condition: 1 of selection_* and manual
+  tool:
+    api.status: success
+    caller_type: automation
+    userAgent|contains:
+      - Terraform
+      - OpenTofu
+      - Pulumi
+  # The caller chooses its user agent, which counts only from a known network and client.
+  unfamiliar:
+    - window.api.new_network: 1
+    - window.api.new_user_agent: 1
+  condition: 1 of selection_* and (manual or (tool and unfamiliar))
 falsepositives:
   - Tuning by the security team
 level: medium
@@ -414,7 +436,18 @@ detection:
   manual:
     api.status: success
     caller_type: user
-  condition: selection and manual
+  tool:
+    api.status: success
+    caller_type: automation
+    userAgent|contains:
+      - Terraform
+      - OpenTofu
+      - Pulumi
+  # The caller chooses its user agent, which counts only from a known network and client.
+  unfamiliar:
+    - window.api.new_network: 1
+    - window.api.new_user_agent: 1
+  condition: selection and (manual or (tool and unfamiliar))
 falsepositives:
   - Reorganization of policies
 level: medium
@@ -445,7 +478,7 @@ detection:
       - '(?i)"ipProtocol":\s*"-1"'
   succeeded:
     api.status: success
-  filter_packer:
+  packer:
     userAgent|contains: Packer
   filter_service:
     caller_type: service
@@ -454,7 +487,11 @@ detection:
     sessionCredentialFromConsole: 'true'
     userIdentity.sessionContext.attributes.mfaAuthenticated: 'true'
     window.api.new_network: 0
-  condition: selection and port and succeeded and not 1 of filter_*
+  # The caller chooses its user agent, which counts only from a known network and client.
+  unfamiliar:
+    - window.api.new_network: 1
+    - window.api.new_user_agent: 1
+  condition: selection and port and succeeded and not 1 of filter_* and (unfamiliar or not packer)
 falsepositives:
   - Bastion hosts
   - Temporary groups of image builders

@@ -161,6 +161,12 @@
   fires:
   - {eventSource: iam.amazonaws.com, eventName: CreateSAMLProvider, userIdentity: {userName: ann}}
   - {eventSource: sso.amazonaws.com, eventName: CreateTrustedTokenIssuer, userIdentity: {userName: ann}}
+  - - {times: 25,
+       record: {eventSource: sts.amazonaws.com, eventName: GetCallerIdentity, userIdentity:
+         {userName: ann}, eventTime: '2026-01-05T08:00:00Z', sourceIPAddress: '203.0.113.9',
+         userAgent: aws-cli/2}}
+    - {eventSource: iam.amazonaws.com, eventName: CreateSAMLProvider, userIdentity: {userName: ann},
+       eventTime: '2026-01-07T08:00:00Z', sourceIPAddress: '198.51.100.7', userAgent: Terraform/1.9}
   quiet:
   - {eventSource: iam.amazonaws.com, eventName: CreateSAMLProvider, userIdentity: {userName: ann},
      userAgent: Terraform/1.9.0}

@@ -2,6 +2,13 @@
 - rule: AWS KMS key disabled or scheduled for deletion
   fires:
   - {eventSource: kms.amazonaws.com, eventName: ScheduleKeyDeletion, userIdentity: {userName: ann}}
+  - - {times: 25,
+       record: {eventSource: sts.amazonaws.com, eventName: GetCallerIdentity, userIdentity:
+         {userName: ann}, eventTime: '2026-01-05T08:00:00Z', sourceIPAddress: '203.0.113.9',
+         userAgent: aws-cli/2}}
+    - {eventSource: kms.amazonaws.com, eventName: ScheduleKeyDeletion,
+       userIdentity: {userName: ann}, eventTime: '2026-01-07T08:00:00Z',
+       sourceIPAddress: '198.51.100.7', userAgent: Terraform/1.9}
   quiet:
   - {eventSource: kms.amazonaws.com, eventName: ScheduleKeyDeletion, userIdentity: {userName: ann},
      userAgent: Terraform/1.9.0}

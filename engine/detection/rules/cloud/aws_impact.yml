@@ -20,7 +20,18 @@ detection:
   manual:
     api.status: success
     caller_type: user
-  condition: selection and manual
+  tool:
+    api.status: success
+    caller_type: automation
+    userAgent|contains:
+      - Terraform
+      - OpenTofu
+      - Pulumi
+  # The caller chooses its user agent, which counts only from a known network and client.
+  unfamiliar:
+    - window.api.new_network: 1
+    - window.api.new_user_agent: 1
+  condition: selection and (manual or (tool and unfamiliar))
 falsepositives:
   - Retirement of a key
 level: medium

@@ -97,19 +97,26 @@
   - {apiVersion: audit.k8s.io/v1, verb: list, user: {username: ann}, objectRef: {resource: secrets}}
   - {apiVersion: audit.k8s.io/v1, verb: list, user: {username: 'system:serviceaccount:shop:web'},
      objectRef: {resource: secrets}, userAgent: curl/8.5.0}
+  - {apiVersion: audit.k8s.io/v1, verb: list, user: {username: ann}, objectRef: {resource: secrets},
+     requestURI: '/api/v1/secrets?a=owner%3Dhelm'}
   quiet:
   - {apiVersion: audit.k8s.io/v1, verb: list, user: {username: ann}, objectRef: {resource: secrets,
      namespace: shop}}
   - {apiVersion: audit.k8s.io/v1, verb: list, user: {username: 'system:serviceaccount:shop:web'},
      objectRef: {resource: secrets}, userAgent: cert-manager/v1}
+  - {apiVersion: audit.k8s.io/v1, verb: list, user: {username: ann}, objectRef: {resource: secrets},
+     requestURI: '/api/v1/secrets?labelSelector=owner%3Dhelm'}
 
 - rule: Kubernetes secret read by a user
   fires:
   - {apiVersion: audit.k8s.io/v1, verb: get, user: {username: ann}, objectRef: {resource: secrets,
      namespace: n0}}
+  - {apiVersion: audit.k8s.io/v1, verb: get, user: {username: ann},
+     objectRef: {resource: secrets, namespace: n0}, userAgent: Helm/3.16}
   quiet:
-  - {apiVersion: audit.k8s.io/v1, verb: get, user: {username: ann}, objectRef: {resource: secrets,
-     namespace: n0}, userAgent: Helm/3.16}
+  - {apiVersion: audit.k8s.io/v1, verb: get, user: {username: ann},
+     objectRef: {resource: secrets, namespace: n0, name: sh.helm.release.v1.shop.v1},
+     userAgent: Helm/3.16}
 
 - rule: Kubernetes secrets read in many namespaces
   fires:

@@ -311,7 +311,7 @@ detection:
   succeeded:
     api.status: success
   filter_helm:
-    requestURI|contains: 'owner%3Dhelm'
+    requestURI|re: '^[^?]*\?labelSelector=([^&]*%2C)?owner%3Dhelm(%2C|&|$)'
   condition: selection and 1 of caller_* and succeeded and not filter_helm
 falsepositives:
   - Administrators with cluster dashboards
@@ -339,7 +339,9 @@ detection:
     api.status: success
     caller_type: [user, anonymous]
   filter_helm:
-    userAgent|startswith: Helm
+    - objectRef.name|startswith: sh.helm.release.
+    - verb: list
+      requestURI|re: '^[^?]*\?labelSelector=([^&]*%2C)?owner%3Dhelm(%2C|&|$)'
   condition: selection and manual and not filter_helm
 falsepositives:
   - Ordinary use
