@@ -48,6 +48,12 @@
      Action: 's3:GetObject'}]}}}
   - {eventSource: s3.amazonaws.com, eventName: PutBucketAcl, userIdentity: {userName: ann},
      requestParameters: {x-amz-acl: [public-read]}}
+  - {eventSource: s3.amazonaws.com, eventName: PutBucketPolicy, userIdentity: {userName: ann},
+     requestParameters: {bucketPolicy: {Statement: [{Effect: Allow, Principal: '*', Condition:
+       {}}]}}}
+  - {eventSource: s3.amazonaws.com, eventName: PutBucketPolicy, userIdentity: {userName: ann},
+     requestParameters: {bucketPolicy: {Statement: [{Effect: Allow, Principal: '*', Condition:
+       {StringLike: {'aws:PrincipalArn': '*'}}}]}}}
   quiet:
   - {eventSource: s3.amazonaws.com, eventName: PutBucketPolicy, userIdentity: {userName: ann},
      requestParameters: {bucketPolicy: {Statement: [{Effect: Allow, Principal: '*',
@@ -72,9 +78,20 @@
      requestParameters: {policyText: '{"Statement":[{"Effect":"Allow","Principal":{"AWS":"*"}}]}'}}
   - {eventSource: kms.amazonaws.com, eventName: PutKeyPolicy, userIdentity: {userName: ann},
      requestParameters: {policy: '{"Statement":[{"Effect":"Allow","Principal":"*"}]}'}}
+  - {eventSource: ecr.amazonaws.com, eventName: SetRepositoryPolicy, userIdentity: {userName: ann},
+     requestParameters: {policy: '{"Statement": [{"Effect": "Allow", "Principal": "*", "Condition":
+       {}}]}'}}
+  - {eventSource: ecr.amazonaws.com, eventName: SetRepositoryPolicy, userIdentity: {userName: ann},
+     requestParameters: {policy: '{"Statement": [{"Effect": "Allow", "Principal": "*", "Condition":
+       {"StringLike": {"aws:PrincipalArn": "*"}}}]}'}}
   quiet:
   - {eventSource: kms.amazonaws.com, eventName: PutKeyPolicy, userIdentity: {userName: ann},
      requestParameters: {policy: '{"Statement":[{"Effect":"Allow","Principal":{"AWS":"arn:aws:iam::444455556666:root"}}]}'}}
+  - {eventSource: ecr.amazonaws.com, eventName: SetRepositoryPolicy, userIdentity: {userName: ann},
+     requestParameters: {policy: '{"Statement": [{"Effect": "Allow", "Principal": "*", "Condition":
+       {"ArnEquals": {"aws:SourceArn": "arn:aws:sns:eu-west-1:111122223333:a"}}}]}'}}
+  - {eventSource: ecr.amazonaws.com, eventName: SetRepositoryPolicy, userIdentity: {userName: ann},
+     requestParameters: {policy: '{"Statement": [{"Effect": "Deny", "Principal": "*"}]}'}}
 
 - rule: AWS instance, image or database exported
   fires:

@@ -105,7 +105,11 @@ detection:
       - '"Allow"[^{}]*"Principal"\s*:\s*(\{\s*"AWS"\s*:\s*)?(\[\s*)?"\*"'
       - '"Principal"\s*:\s*("\*"|\{\s*"AWS"\s*:[\s\[]*"\*"[\s\]]*\})[^{}]*"Allow"'
   conditional:
-    requestParameters.bucketPolicy|contains: '"Condition"'
+    requestParameters.bucketPolicy|re|i: >-
+      (?x) "(ForAnyValue:)?((String|Arn)(Equals|Like)(IgnoreCase)?|IpAddress)\\?"[^{}"]*\{[^{}]*
+      :(Source(Arn|Account|Owner|Org[a-z]+|Vpce?|Ip)|Principal(Arn|Account|Org[a-z]+)|userid|
+      CallerAccount|DataAccessPointAccount)\\?"[^"]*"(o-|vpc|aroa|aida|[1-9]|0[0-9]|
+      arn:[^"]*(:[0-9]+:|:::[a-z0-9]))
   acl:
     eventSource: s3.amazonaws.com
     eventName: PutBucketAcl
@@ -183,8 +187,18 @@ detection:
   succeeded:
     api.status: success
   filter_restricted:
-    requestParameters|contains: [Condition, Deny]
-  condition: selection and succeeded and not filter_restricted
+    requestParameters|re|i: >-
+      (?x) "(ForAnyValue:)?((String|Arn)(Equals|Like)(IgnoreCase)?|IpAddress)\\?"[^{}"]*\{[^{}]*
+      :(Source(Arn|Account|Owner|Org[a-z]+|Vpce?|Ip)|Principal(Arn|Account|Org[a-z]+)|userid|
+      CallerAccount|DataAccessPointAccount)\\?"[^"]*"(o-|vpc|aroa|aida|[1-9]|0[0-9]|
+      arn:[^"]*(:[0-9]+:|:::[a-z0-9]))
+  allowing:
+    requestParameters|re: >-
+      (?x) "Allow\\"[^{}]*"Principal\\"[^"]*("AWS\\"[^"]*)?"\*\\"|
+      "Principal\\"([^"{]*"\*\\"|[^"]*"AWS\\"[^"]*"\*\\"[^{}]*\})[^{}]*"Allow\\"
+  denying:
+    requestParameters|contains: Deny
+  condition: selection and succeeded and not filter_restricted and (allowing or not denying)
 falsepositives:
   - Resources that are public by design
 level: medium

@@ -143,6 +143,12 @@
   fires:
   - {eventSource: iam.amazonaws.com, eventName: CreateRole, userIdentity: {userName: ann},
      requestParameters: {assumeRolePolicyDocument: '{"Statement":[{"Effect":"Allow","Principal":{"AWS":"*"}}]}'}}
+  - {eventSource: iam.amazonaws.com, eventName: CreateRole, userIdentity: {userName: ann},
+     requestParameters: {assumeRolePolicyDocument: '{"Statement": [{"Effect": "Allow", "Principal":
+       "*", "Condition": {}}]}'}}
+  - {eventSource: iam.amazonaws.com, eventName: CreateRole, userIdentity: {userName: ann},
+     requestParameters: {assumeRolePolicyDocument: '{"Statement": [{"Effect": "Allow", "Principal":
+       "*", "Condition": {"StringLike": {"aws:PrincipalArn": "*"}}}]}'}}
   quiet:
   - {eventSource: iam.amazonaws.com, eventName: CreateRole, userIdentity: {userName: ann},
      requestParameters: {assumeRolePolicyDocument: '{"Statement":[{"Effect":"Allow","Principal":{"Service":"ec2.amazonaws.com"}}]}'}}

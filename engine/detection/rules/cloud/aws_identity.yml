@@ -402,7 +402,11 @@ detection:
   succeeded:
     api.status: success
   filter_condition:
-    requestParameters|contains: Condition
+    requestParameters|re|i: >-
+      (?x) "(ForAnyValue:)?((String|Arn)(Equals|Like)(IgnoreCase)?|IpAddress)\\?"[^{}"]*\{[^{}]*
+      :(Source(Arn|Account|Owner|Org[a-z]+|Vpce?|Ip)|Principal(Arn|Account|Org[a-z]+)|userid|
+      CallerAccount|DataAccessPointAccount)\\?"[^"]*"(o-|vpc|aroa|aida|[1-9]|0[0-9]|
+      arn:[^"]*(:[0-9]+:|:::[a-z0-9]))
   condition: selection and 1 of trust_* and succeeded and not filter_condition
 falsepositives:
   - Mistakes in test accounts
