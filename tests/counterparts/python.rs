@@ -16,6 +16,7 @@ fn run_python(name: &str) {
         .unwrap();
     let printed = text(&output.stdout) + &text(&output.stderr);
     assert!(output.status.success(), "{printed}");
+    print!("{printed}");
 }
 
 macro_rules! python_tests {
