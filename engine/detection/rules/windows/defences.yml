@@ -131,7 +131,6 @@ detection:
         - 'C:\Windows\System32\omadmclient.exe'
         - 'C:\Windows\System32\deviceenroller.exe'
         - 'C:\Windows\CCM\CcmExec.exe'
-        - 'C:\$WINDOWS.~BT\Sources\SetupHost.exe'
     - Image|startswith:
         - 'C:\ProgramData\Microsoft\Windows Defender\'
         - 'C:\Program Files\Windows Defender\'
@@ -144,6 +143,8 @@ detection:
         - 'C:\ProgramData\Microsoft\Windows Defender Advanced Threat Protection\'
         - 'C:\Program Files\Windows Defender Advanced Threat Protection\'
       Image|endswith: '\MsSense.exe'
+    - Image: 'C:\$WINDOWS.~BT\Sources\SetupHost.exe'
+      User|endswith: ['\SYSTEM', '\Système', '\SISTEMA', '\СИСТЕМА']
   trusted_folder:
     Image|startswith:
       - 'C:\Program Files\'
@@ -405,7 +406,6 @@ detection:
         - 'C:\Windows\System32\msiexec.exe'
         - 'C:\Windows\SysWOW64\msiexec.exe'
         - 'C:\Windows\System32\svchost.exe'
-        - 'C:\$WINDOWS.~BT\Sources\SetupHost.exe'
         - 'C:\Windows\System32\poqexec.exe'
         - 'C:\Windows\SysWOW64\poqexec.exe'
     - Image|startswith: 'C:\Windows\WinSxS\'
@@ -416,6 +416,8 @@ detection:
       Image|endswith:
         - '\MsMpEng.exe'
         - '\MpCmdRun.exe'
+    - Image: 'C:\$WINDOWS.~BT\Sources\SetupHost.exe'
+      User|endswith: ['\SYSTEM', '\Système', '\SISTEMA', '\СИСТЕМА']
   trusted_folder:
     Image|startswith:
       - 'C:\Program Files\'
@@ -527,7 +529,6 @@ detection:
   trusted_policy:
     - Image:
         - 'C:\Windows\System32\svchost.exe'
-        - 'C:\$WINDOWS.~BT\Sources\SetupHost.exe'
         - 'C:\Windows\System32\omadmclient.exe'
         - 'C:\Windows\System32\SecurityHealthService.exe'
         - 'C:\Windows\System32\poqexec.exe'
@@ -536,6 +537,8 @@ detection:
         - 'C:\Windows\System32\lsass.exe'
     - Image|startswith: 'C:\Windows\WinSxS\'
       Image|endswith: '\TiWorker.exe'
+    - Image: 'C:\$WINDOWS.~BT\Sources\SetupHost.exe'
+      User|endswith: ['\SYSTEM', '\Système', '\SISTEMA', '\СИСТЕМА']
   remote_registry:
     Image|endswith: '\svchost.exe'
     User|contains: ['\LOCAL SERVICE', '\LOKALER DIENST', '\SERVICE LOCAL', '\SERVICIO LOCAL']
@@ -576,7 +579,6 @@ detection:
   trusted_policy:
     - Image:
         - 'C:\Windows\System32\svchost.exe'
-        - 'C:\$WINDOWS.~BT\Sources\SetupHost.exe'
         - 'C:\Windows\System32\omadmclient.exe'
         - 'C:\Windows\System32\poqexec.exe'
         - 'C:\Windows\SysWOW64\poqexec.exe'
@@ -587,6 +589,8 @@ detection:
         - 'C:\Windows\SysWOW64\wevtutil.exe'
     - Image|startswith: 'C:\Windows\WinSxS\'
       Image|endswith: '\TiWorker.exe'
+    - Image: 'C:\$WINDOWS.~BT\Sources\SetupHost.exe'
+      User|endswith: ['\SYSTEM', '\Système', '\SISTEMA', '\СИСТЕМА']
   trusted_folder:
     Image|startswith:
       - 'C:\Program Files\'
@@ -692,7 +696,6 @@ detection:
         - 'C:\Windows\System32\wevtutil.exe'
         - 'C:\Windows\SysWOW64\wevtutil.exe'
         - 'C:\Windows\System32\services.exe'
-        - 'C:\$WINDOWS.~BT\Sources\SetupHost.exe'
         - 'C:\Windows\System32\poqexec.exe'
         - 'C:\Windows\SysWOW64\poqexec.exe'
         - 'C:\Windows\System32\omadmclient.exe'
@@ -716,6 +719,8 @@ detection:
         - 'C:\ProgramData\Microsoft\Windows Defender Advanced Threat Protection\'
         - 'C:\Program Files\Windows Defender Advanced Threat Protection\'
       Image|endswith: '\MsSense.exe'
+    - Image: 'C:\$WINDOWS.~BT\Sources\SetupHost.exe'
+      User|endswith: ['\SYSTEM', '\Système', '\SISTEMA', '\СИСТЕМА']
   condition: 1 of option_* and not filter_system
 falsepositives:
   - Slimmed-down system images
@@ -1053,7 +1058,6 @@ detection:
         - 'C:\Windows\SysWOW64\msiexec.exe'
         - 'C:\Windows\System32\poqexec.exe'
         - 'C:\Windows\SysWOW64\poqexec.exe'
-        - 'C:\$WINDOWS.~BT\Sources\SetupHost.exe'
         - 'C:\Windows\System32\drvinst.exe'
     - Image|startswith: 'C:\Windows\WinSxS\'
       Image|endswith: '\TiWorker.exe'
@@ -1061,6 +1065,8 @@ detection:
         - 'C:\ProgramData\Microsoft\Windows Defender\'
         - 'C:\Program Files\Windows Defender\'
       Image|endswith: '\MsMpEng.exe'
+    - Image: 'C:\$WINDOWS.~BT\Sources\SetupHost.exe'
+      User|endswith: ['\SYSTEM', '\Système', '\SISTEMA', '\СИСТЕМА']
   trusted_folder:
     Image|startswith:
       - 'C:\Program Files\'
@@ -1227,11 +1233,10 @@ detection:
       \\(explorer\\(runmru|typedpaths)|terminal\ server\ client\\(default|
       servers))(\\[^\\]+)?$
   trusted_program:
-    Image:
-      - 'C:\Windows\explorer.exe'
-      - 'C:\Windows\System32\svchost.exe'
-      - 'C:\Windows\System32\mstsc.exe'
-      - 'C:\$WINDOWS.~BT\Sources\SetupHost.exe'
+    - Image: ['C:\Windows\explorer.exe', 'C:\Windows\System32\svchost.exe',
+        'C:\Windows\System32\mstsc.exe']
+    - Image: 'C:\$WINDOWS.~BT\Sources\SetupHost.exe'
+      User|endswith: ['\SYSTEM', '\Système', '\SISTEMA', '\СИСТЕМА']
   remote_registry:
     Image|endswith: '\svchost.exe'
     User|contains:
@@ -1275,7 +1280,6 @@ detection:
         - 'C:\Windows\System32\svchost.exe'
         - 'C:\Windows\System32\inetsrv\w3wp.exe'
         - 'C:\Windows\SysWOW64\inetsrv\w3wp.exe'
-        - 'C:\$WINDOWS.~BT\Sources\SetupHost.exe'
         - 'C:\Windows\System32\cleanmgr.exe'
         - System
         - 'C:\Windows\System32\dllhost.exe'
@@ -1292,6 +1296,8 @@ detection:
     - Image|endswith:
         - '\java.exe'
         - '\httpd.exe'
+    - Image: 'C:\$WINDOWS.~BT\Sources\SetupHost.exe'
+      TargetFilename|startswith: 'C:\$WINDOWS.~BT\'
   condition: selection and not filter_owner
 falsepositives:
   - Log rotation jobs

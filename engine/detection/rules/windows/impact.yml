@@ -145,10 +145,9 @@ detection:
       - '\Backup\Client\DisableBackupLauncher'
     Details: 'DWORD (0x00000001)'
   trusted_policy:
-    Image:
-      - 'C:\Windows\System32\svchost.exe'
-      - 'C:\Windows\System32\omadmclient.exe'
-      - 'C:\$WINDOWS.~BT\Sources\SetupHost.exe'
+    - Image: ['C:\Windows\System32\svchost.exe', 'C:\Windows\System32\omadmclient.exe']
+    - Image: 'C:\$WINDOWS.~BT\Sources\SetupHost.exe'
+      User|endswith: ['\SYSTEM', '\Système', '\SISTEMA', '\СИСТЕМА']
   remote_registry:
     Image|endswith: '\svchost.exe'
     User|contains: ['\LOCAL SERVICE', '\LOKALER DIENST', '\SERVICE LOCAL', '\SERVICIO LOCAL']
@@ -454,7 +453,6 @@ detection:
     TargetFilename|endswith: '\drivers\etc\hosts'
   filter_known:
     - Image:
-        - 'C:\$WINDOWS.~BT\Sources\SetupHost.exe'
         - 'C:\Windows\System32\svchost.exe'
         - 'C:\Windows\System32\poqexec.exe'
         - 'C:\Windows\SysWOW64\poqexec.exe'
@@ -468,6 +466,8 @@ detection:
         - '\Docker Desktop.exe'
         - '\com.docker.service'
         - '\vpnagent.exe'
+    - Image: 'C:\$WINDOWS.~BT\Sources\SetupHost.exe'
+      TargetFilename|startswith: 'C:\$WINDOWS.~BT\'
   condition: selection and not filter_known
 falsepositives:
   - Developers

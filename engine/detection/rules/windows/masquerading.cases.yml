@@ -171,6 +171,8 @@
        Image: 'C:\Windows\system32\cmd.exe', TargetFilename: 'C:\tdh.dll'}
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
        Image: 'C:\Windows\system32\cmd.exe', TargetFilename: 'C:\Program Files 2\tdh.dll'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
+       Image: 'C:\Windows\system32\cmd.exe', TargetFilename: 'C:\$WINDOWS.~BT\version.dll'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
        Image: 'C:\Windows\explorer.exe', TargetFilename: 'C:\Program Files\App\version.dll'}

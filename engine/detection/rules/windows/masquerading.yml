@@ -871,7 +871,6 @@ detection:
       - 'C:\Windows\SoftwareDistribution\'
       - 'C:\Program Files\'
       - 'C:\Program Files (x86)\'
-      - 'C:\$WINDOWS.~BT\'
       - 'C:\Windows\servicing\'
   condition: selection_name and selection_writer and not filter_system
 falsepositives:

@@ -367,7 +367,6 @@ detection:
         - 'C:\Windows\System32\poqexec.exe'
         - 'C:\Windows\SysWOW64\poqexec.exe'
         - 'C:\Windows\System32\wuauclt.exe'
-        - 'C:\$WINDOWS.~BT\Sources\SetupHost.exe'
         - 'C:\Windows\System32\svchost.exe'
         - 'C:\Windows\System32\msiexec.exe'
         - 'C:\Windows\SysWOW64\msiexec.exe'
@@ -376,6 +375,8 @@ detection:
         - 'C:\Windows\System32\Dism\DismHost.exe'
     - Image|startswith: 'C:\Windows\WinSxS\'
       Image|endswith: '\TiWorker.exe'
+    - Image: 'C:\$WINDOWS.~BT\Sources\SetupHost.exe'
+      TargetFilename|startswith: 'C:\$WINDOWS.~BT\'
   condition: selection and not filter_update
 falsepositives:
   - Unlikely
@@ -590,9 +591,10 @@ detection:
         - 'C:\Windows\SysWOW64\poqexec.exe'
         - 'C:\Windows\System32\msiexec.exe'
         - 'C:\Windows\SysWOW64\msiexec.exe'
-        - 'C:\$WINDOWS.~BT\Sources\SetupHost.exe'
     - Image|startswith: 'C:\Windows\WinSxS\'
       Image|endswith: '\TiWorker.exe'
+    - Image: 'C:\$WINDOWS.~BT\Sources\SetupHost.exe'
+      User|endswith: ['\SYSTEM', '\Système', '\SISTEMA', '\СИСТЕМА']
   condition: selection and not 1 of filter_*
 falsepositives:
   - Installers of network software
@@ -669,10 +671,11 @@ detection:
         - 'C:\Windows\System32\svchost.exe'
         - 'C:\Windows\System32\lsass.exe'
         - 'C:\Windows\System32\services.exe'
-        - 'C:\$WINDOWS.~BT\Sources\SetupHost.exe'
         - 'C:\Windows\System32\drvinst.exe'
     - Image|startswith: 'C:\Windows\WinSxS\'
       Image|endswith: '\TiWorker.exe'
+    - Image: 'C:\$WINDOWS.~BT\Sources\SetupHost.exe'
+      User|endswith: ['\SYSTEM', '\Système', '\SISTEMA', '\СИСТЕМА']
   trusted_folder:
     Image|startswith:
       - 'C:\Program Files\'
@@ -1163,10 +1166,11 @@ detection:
         - 'C:\Windows\SysWOW64\poqexec.exe'
         - 'C:\Windows\System32\msiexec.exe'
         - 'C:\Windows\SysWOW64\msiexec.exe'
-        - 'C:\$WINDOWS.~BT\Sources\SetupHost.exe'
         - 'C:\Windows\System32\svchost.exe'
     - Image|startswith: 'C:\Windows\WinSxS\'
       Image|endswith: '\TiWorker.exe'
+    - Image: 'C:\$WINDOWS.~BT\Sources\SetupHost.exe'
+      User|endswith: ['\SYSTEM', '\Système', '\SISTEMA', '\СИСТЕМА']
   filter_own:
     Details|re|i: >-
       (?x) ^(wintrust|mso|c:\\windows\\sys(tem32|wow64)\\(windowspowershell\\v1\.0\\)?[a-z0-9]+|

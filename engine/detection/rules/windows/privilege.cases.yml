@@ -78,11 +78,17 @@
        Image: 'C:\a.exe', TargetFilename: 'C:\Windows \System32\version.dll'}
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
        Image: 'C:\Users\Public\dism.exe', TargetFilename: 'C:\Windows \System32\version.dll'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
+       Image: 'C:\$WINDOWS.~BT\Sources\SetupHost.exe',
+       TargetFilename: 'C:\Windows \System32\version.dll'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
        Image: 'C:\Windows\System32\Dism.exe',
        TargetFilename:
          'C:\Users\ann\AppData\Local\Temp\0B6C6E9D-2F1A-4C61-9A1D-2B1B6B0A1C11\DismHost.exe'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
+       Image: 'C:\$WINDOWS.~BT\Sources\SetupHost.exe',
+       TargetFilename: 'C:\$WINDOWS.~BT\NewOS\Windows \System32\version.dll'}
 - rule: Potato or token impersonation tool
   fires:
     - {Channel: Security, EventID: 4688, Computer: ws1.example,

@@ -260,12 +260,13 @@ detection:
         - 'C:\Windows\SysWOW64\msiexec.exe'
         - 'C:\Windows\System32\svchost.exe'
         - 'C:\Windows\System32\wuauclt.exe'
-        - 'C:\$WINDOWS.~BT\Sources\SetupHost.exe'
         - 'C:\Windows\System32\mmc.exe'
     - Image|startswith: 'C:\Windows\WinSxS\'
       Image|endswith:
         - '\TiWorker.exe'
         - '\tiworker.exe'
+    - Image: 'C:\$WINDOWS.~BT\Sources\SetupHost.exe'
+      TargetFilename|startswith: 'C:\$WINDOWS.~BT\'
   condition: 1 of option_* and not filter_setup
 falsepositives:
   - Unlikely

@@ -616,9 +616,10 @@ detection:
         - 'C:\Windows\System32\svchost.exe'
         - 'C:\Windows\System32\omadmclient.exe'
         - 'C:\Windows\System32\mmc.exe'
-        - 'C:\$WINDOWS.~BT\Sources\SetupHost.exe'
     - Image|startswith: 'C:\Windows\WinSxS\'
       Image|endswith: '\TiWorker.exe'
+    - Image: 'C:\$WINDOWS.~BT\Sources\SetupHost.exe'
+      User|endswith: ['\SYSTEM', '\Système', '\SISTEMA', '\СИСТЕМА']
   remote_registry:
     Image|endswith: '\svchost.exe'
     User|contains: ['\LOCAL SERVICE', '\LOKALER DIENST', '\SERVICE LOCAL', '\SERVICIO LOCAL']
@@ -665,11 +666,12 @@ detection:
     - Image:
         - 'C:\Windows\System32\svchost.exe'
         - 'C:\Windows\System32\omadmclient.exe'
-        - 'C:\$WINDOWS.~BT\Sources\SetupHost.exe'
         - 'C:\Windows\System32\SystemPropertiesRemote.exe'
         - 'C:\Windows\System32\SystemSettingsAdminFlows.exe'
     - Image|startswith: 'C:\Windows\WinSxS\'
       Image|endswith: '\TiWorker.exe'
+    - Image: 'C:\$WINDOWS.~BT\Sources\SetupHost.exe'
+      User|endswith: ['\SYSTEM', '\Système', '\SISTEMA', '\СИСТЕМА']
   remote_registry:
     Image|endswith: '\svchost.exe'
     User|contains: ['\LOCAL SERVICE', '\LOKALER DIENST', '\SERVICE LOCAL', '\SERVICIO LOCAL']

@@ -478,11 +478,12 @@ detection:
   trusted_scheduler:
     - Image:
         - 'C:\Windows\System32\svchost.exe'
-        - 'C:\$WINDOWS.~BT\Sources\SetupHost.exe'
         - 'C:\Windows\System32\poqexec.exe'
         - 'C:\Windows\SysWOW64\poqexec.exe'
     - Image|startswith: 'C:\Windows\WinSxS\'
       Image|endswith: '\TiWorker.exe'
+    - Image: 'C:\$WINDOWS.~BT\Sources\SetupHost.exe'
+      User|endswith: ['\SYSTEM', '\Système', '\SISTEMA', '\СИСТЕМА']
   remote_registry:
     Image|endswith: '\svchost.exe'
     User|contains: ['\LOCAL SERVICE', '\LOKALER DIENST', '\SERVICE LOCAL', '\SERVICIO LOCAL']

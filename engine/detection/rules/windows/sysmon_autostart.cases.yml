@@ -24,6 +24,10 @@
        Image: 'E:\Windows\System32\services.exe',
        TargetObject: 'HKLM\System\CurrentControlSet\Services\W32Time\TimeProviders\a\DllName',
        Details: 'C:\Users\Public\a.dll'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'C:\$WINDOWS.~BT\Sources\SetupHost.exe',
+       TargetObject: 'HKLM\System\CurrentControlSet\Services\W32Time\TimeProviders\a\DllName',
+       Details: 'C:\Users\Public\a.dll', User: 'EXAMPLE\ann'}
   quiet:
     - {Channel: 'Microsoft-Windows-Sysmon/Operational', EventID: 13, Computer: ws1.example,
        Image: 'C:\Windows\System32\w32tm.exe',
@@ -34,6 +38,10 @@
        Image: 'C:\Windows\System32\msiexec.exe',
        TargetObject: 'HKLM\System\CurrentControlSet\Services\W32Time\TimeProviders\a\DllName',
        Details: 'C:\Users\Public\a.dll'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'C:\$WINDOWS.~BT\Sources\SetupHost.exe',
+       TargetObject: 'HKLM\System\CurrentControlSet\Services\W32Time\TimeProviders\a\DllName',
+       Details: 'C:\Users\Public\a.dll', User: 'NT AUTHORITY\SYSTEM'}
 - rule: Active Setup command registered
   fires:
     - {Channel: 'Microsoft-Windows-Sysmon/Operational', EventID: 13, Computer: ws1.example,
@@ -60,6 +68,10 @@
        Image: 'E:\Windows\System32\svchost.exe',
        TargetObject: 'HKLM\SOFTWARE\Microsoft\Active Setup\Installed Components\{1}\StubPath',
        Details: 'C:\Users\Public\a.exe'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'C:\$WINDOWS.~BT\Sources\SetupHost.exe',
+       TargetObject: 'HKLM\SOFTWARE\Microsoft\Active Setup\Installed Components\{1}\StubPath',
+       Details: 'C:\Users\Public\a.exe', User: 'EXAMPLE\ann'}
   quiet:
     - {Channel: 'Microsoft-Windows-Sysmon/Operational', EventID: 13, Computer: ws1.example,
        Image: 'C:\Windows\System32\reg.exe',
@@ -69,6 +81,10 @@
        Image: 'C:\Windows\System32\msiexec.exe',
        TargetObject: 'HKLM\SOFTWARE\Microsoft\Active Setup\Installed Components\{1}\StubPath',
        Details: 'C:\Users\Public\a.exe'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'C:\$WINDOWS.~BT\Sources\SetupHost.exe',
+       TargetObject: 'HKLM\SOFTWARE\Microsoft\Active Setup\Installed Components\{1}\StubPath',
+       Details: 'C:\Users\Public\a.exe', User: 'NT AUTHORITY\SYSTEM'}
 - rule: LSA authentication package registered
   fires:
     - {Channel: 'Microsoft-Windows-Sysmon/Operational', EventID: 13, Computer: ws1.example,
@@ -91,11 +107,19 @@
        Image: 'E:\Windows\System32\services.exe',
        TargetObject: 'HKLM\System\CurrentControlSet\Control\Lsa\Authentication Packages',
        Details: 'Binary Data'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'C:\$WINDOWS.~BT\Sources\SetupHost.exe',
+       TargetObject: 'HKLM\System\CurrentControlSet\Control\Lsa\Authentication Packages',
+       Details: 'Binary Data', User: 'EXAMPLE\ann'}
   quiet:
     - {Channel: 'Microsoft-Windows-Sysmon/Operational', EventID: 13, Computer: ws1.example,
        Image: 'C:\Windows\System32\msiexec.exe',
        TargetObject: 'HKLM\System\CurrentControlSet\Control\Lsa\Authentication Packages',
        Details: 'Binary Data'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'C:\$WINDOWS.~BT\Sources\SetupHost.exe',
+       TargetObject: 'HKLM\System\CurrentControlSet\Control\Lsa\Authentication Packages',
+       Details: 'Binary Data', User: 'NT AUTHORITY\SYSTEM'}
 - rule: LSASS extension DLL registered
   fires:
     - {Channel: 'Microsoft-Windows-Sysmon/Operational', EventID: 13, Computer: ws1.example,
@@ -118,6 +142,10 @@
        Image: 'E:\Windows\System32\services.exe',
        TargetObject: 'HKLM\System\CurrentControlSet\Services\NTDS\LsaDbExtPt',
        Details: 'C:\Users\Public\a.dll'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'C:\$WINDOWS.~BT\Sources\SetupHost.exe',
+       TargetObject: 'HKLM\System\CurrentControlSet\Services\NTDS\LsaDbExtPt',
+       Details: 'C:\Users\Public\a.dll', User: 'EXAMPLE\ann'}
   quiet:
     - {Channel: 'Microsoft-Windows-Sysmon/Operational', EventID: 13, Computer: ws1.example,
        Image: 'C:\Windows\System32\msiexec.exe',
@@ -127,6 +155,10 @@
        Image: 'C:\Windows\WinSxS\amd64_servicingstack\TiWorker.exe',
        TargetObject: 'HKLM\System\CurrentControlSet\Services\NTDS\LsaDbExtPt',
        Details: 'C:\Users\Public\a.dll'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'C:\$WINDOWS.~BT\Sources\SetupHost.exe',
+       TargetObject: 'HKLM\System\CurrentControlSet\Services\NTDS\LsaDbExtPt',
+       Details: 'C:\Users\Public\a.dll', User: 'NT AUTHORITY\SYSTEM'}
 - rule: Password filter DLL set in the registry
   fires:
     - {Channel: 'Microsoft-Windows-Sysmon/Operational', EventID: 13, Computer: ws1.example,
@@ -149,11 +181,19 @@
        Image: 'E:\Windows\System32\services.exe',
        TargetObject: 'HKLM\System\CurrentControlSet\Control\Lsa\Notification Packages',
        Details: 'Binary Data'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'C:\$WINDOWS.~BT\Sources\SetupHost.exe',
+       TargetObject: 'HKLM\System\CurrentControlSet\Control\Lsa\Notification Packages',
+       Details: 'Binary Data', User: 'EXAMPLE\ann'}
   quiet:
     - {Channel: 'Microsoft-Windows-Sysmon/Operational', EventID: 13, Computer: ws1.example,
        Image: 'C:\Windows\System32\msiexec.exe',
        TargetObject: 'HKLM\System\CurrentControlSet\Control\Lsa\Notification Packages',
        Details: 'Binary Data'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'C:\$WINDOWS.~BT\Sources\SetupHost.exe',
+       TargetObject: 'HKLM\System\CurrentControlSet\Control\Lsa\Notification Packages',
+       Details: 'Binary Data', User: 'NT AUTHORITY\SYSTEM'}
 - rule: Network provider DLL set in the registry
   fires:
     - {Channel: 'Microsoft-Windows-Sysmon/Operational', EventID: 13, Computer: ws1.example,
@@ -176,11 +216,19 @@
        Image: 'E:\Windows\System32\svchost.exe',
        TargetObject: 'HKLM\System\CurrentControlSet\Services\a\NetworkProvider\ProviderPath',
        Details: 'C:\Users\Public\a.dll'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'C:\$WINDOWS.~BT\Sources\SetupHost.exe',
+       TargetObject: 'HKLM\System\CurrentControlSet\Services\a\NetworkProvider\ProviderPath',
+       Details: 'C:\Users\Public\a.dll', User: 'EXAMPLE\ann'}
   quiet:
     - {Channel: 'Microsoft-Windows-Sysmon/Operational', EventID: 13, Computer: ws1.example,
        Image: 'C:\Windows\System32\msiexec.exe',
        TargetObject: 'HKLM\System\CurrentControlSet\Services\a\NetworkProvider\ProviderPath',
        Details: 'C:\Users\Public\a.dll'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'C:\$WINDOWS.~BT\Sources\SetupHost.exe',
+       TargetObject: 'HKLM\System\CurrentControlSet\Services\a\NetworkProvider\ProviderPath',
+       Details: 'C:\Users\Public\a.dll', User: 'NT AUTHORITY\SYSTEM'}
 - rule: Print processor added through the spooler
   fires:
     - {Channel: 'Microsoft-Windows-Sysmon/Operational', EventID: 13, Computer: ws1.example,
@@ -245,12 +293,20 @@
        TargetObject: 'HKLM\SOFTWARE\Microsoft\Windows
          NT\CurrentVersion\AppCompatFlags\InstalledSDB\{1}\DatabasePath',
        Details: 'C:\Windows\AppPatch\Custom\{1}.sdb'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'C:\$WINDOWS.~BT\Sources\SetupHost.exe',
+       TargetObject: 'HKLM\SOFTWARE\Microsoft\Windows NT\CurrentVersion\AppCompatFlags\InstalledSDB\{1}\DatabasePath',
+       Details: 'C:\Windows\AppPatch\Custom\{1}.sdb', User: 'EXAMPLE\ann'}
   quiet:
     - {Channel: 'Microsoft-Windows-Sysmon/Operational', EventID: 13, Computer: ws1.example,
        Image: 'C:\Windows\System32\msiexec.exe',
        TargetObject: 'HKLM\SOFTWARE\Microsoft\Windows
          NT\CurrentVersion\AppCompatFlags\InstalledSDB\{1}\DatabasePath',
        Details: 'C:\Windows\AppPatch\Custom\{1}.sdb'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'C:\$WINDOWS.~BT\Sources\SetupHost.exe',
+       TargetObject: 'HKLM\SOFTWARE\Microsoft\Windows NT\CurrentVersion\AppCompatFlags\InstalledSDB\{1}\DatabasePath',
+       Details: 'C:\Windows\AppPatch\Custom\{1}.sdb', User: 'NT AUTHORITY\SYSTEM'}
 - rule: Accessibility program hijacked in the registry
   fires:
     - {Channel: 'Microsoft-Windows-Sysmon/Operational', EventID: 13, Computer: ws1.example,
@@ -283,6 +339,10 @@
        TargetObject: 'HKLM\SOFTWARE\Microsoft\Windows NT\CurrentVersion\Image File Execution
          Options\sethc.exe\Debugger',
        Details: cmd.exe}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'C:\$WINDOWS.~BT\Sources\SetupHost.exe',
+       TargetObject: 'HKLM\SOFTWARE\Microsoft\Windows NT\CurrentVersion\Image File Execution Options\sethc.exe\Debugger',
+       Details: cmd.exe, User: 'EXAMPLE\ann'}
   quiet:
     - {Channel: 'Microsoft-Windows-Sysmon/Operational', EventID: 13, Computer: ws1.example,
        Image: 'C:\Windows\System32\reg.exe',
@@ -292,6 +352,10 @@
        Image: 'C:\Windows\System32\msiexec.exe',
        TargetObject: 'HKLM\SOFTWARE\Microsoft\Windows NT\CurrentVersion\Image File Execution
          Options\sethc.exe\Debugger', Details: cmd.exe}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'C:\$WINDOWS.~BT\Sources\SetupHost.exe',
+       TargetObject: 'HKLM\SOFTWARE\Microsoft\Windows NT\CurrentVersion\Image File Execution Options\sethc.exe\Debugger',
+       Details: cmd.exe, User: 'NT AUTHORITY\SYSTEM'}
 - rule: Handler of a common file type changed
   fires:
     - {Channel: 'Microsoft-Windows-Sysmon/Operational', EventID: 13, Computer: ws1.example,
@@ -318,6 +382,10 @@
        Image: 'E:\Windows\System32\svchost.exe',
        TargetObject: 'HKCR\txtfile\shell\open\command\(Default)',
        Details: 'C:\Users\Public\a.exe %1'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'C:\$WINDOWS.~BT\Sources\SetupHost.exe',
+       TargetObject: 'HKCR\txtfile\shell\open\command\(Default)',
+       Details: 'C:\Users\Public\a.exe %1', User: 'EXAMPLE\ann'}
   quiet:
     - {Channel: 'Microsoft-Windows-Sysmon/Operational', EventID: 13, Computer: ws1.example,
        Image: 'C:\Windows\System32\reg.exe',
@@ -327,6 +395,10 @@
        Image: 'C:\Windows\System32\msiexec.exe',
        TargetObject: 'HKCR\txtfile\shell\open\command\(Default)',
        Details: 'C:\Users\Public\a.exe %1'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'C:\$WINDOWS.~BT\Sources\SetupHost.exe',
+       TargetObject: 'HKCR\txtfile\shell\open\command\(Default)',
+       Details: 'C:\Users\Public\a.exe %1', User: 'NT AUTHORITY\SYSTEM'}
 - rule: Control Panel item registered outside the program directories
   fires:
     - {Channel: 'Microsoft-Windows-Sysmon/Operational', EventID: 13, Computer: ws1.example,
@@ -355,6 +427,10 @@
        TargetObject: 'HKU\S-1-5-21-1-2-3-1104\Software\Microsoft\Windows\CurrentVersion\Control
          Panel\Cpls\a',
        Details: 'C:\Users\Public\a.dll'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'C:\$WINDOWS.~BT\Sources\SetupHost.exe',
+       TargetObject: 'HKU\S-1-5-21-1-2-3-1104\Software\Microsoft\Windows\CurrentVersion\Control Panel\Cpls\a',
+       Details: 'C:\Users\Public\a.dll', User: 'EXAMPLE\ann'}
   quiet:
     - {Channel: 'Microsoft-Windows-Sysmon/Operational', EventID: 13, Computer: ws1.example,
        Image: 'C:\Windows\System32\reg.exe',
@@ -364,3 +440,7 @@
        Image: 'C:\Windows\System32\msiexec.exe',
        TargetObject: 'HKU\S-1-5-21-1-2-3-1104\Software\Microsoft\Windows\CurrentVersion\Control
          Panel\Cpls\a', Details: 'C:\Users\Public\a.dll'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'C:\$WINDOWS.~BT\Sources\SetupHost.exe',
+       TargetObject: 'HKU\S-1-5-21-1-2-3-1104\Software\Microsoft\Windows\CurrentVersion\Control Panel\Cpls\a',
+       Details: 'C:\Users\Public\a.dll', User: 'NT AUTHORITY\SYSTEM'}

@@ -30,12 +30,13 @@ detection:
         - 'C:\Windows\System32\lsass.exe'
         - 'C:\Windows\System32\poqexec.exe'
         - 'C:\Windows\SysWOW64\poqexec.exe'
-        - 'C:\$WINDOWS.~BT\Sources\SetupHost.exe'
         - 'C:\Windows\System32\drvinst.exe'
         - 'C:\Windows\System32\msiexec.exe'
         - 'C:\Windows\SysWOW64\msiexec.exe'
     - Image|startswith: 'C:\Windows\WinSxS\'
       Image|endswith: '\TiWorker.exe'
+    - Image: 'C:\$WINDOWS.~BT\Sources\SetupHost.exe'
+      User|endswith: ['\SYSTEM', '\Système', '\SISTEMA', '\СИСТЕМА']
   trusted_folder:
     Image|startswith:
       - 'C:\Program Files\'
@@ -81,12 +82,13 @@ detection:
         - 'C:\Windows\System32\lsass.exe'
         - 'C:\Windows\System32\poqexec.exe'
         - 'C:\Windows\SysWOW64\poqexec.exe'
-        - 'C:\$WINDOWS.~BT\Sources\SetupHost.exe'
         - 'C:\Windows\System32\drvinst.exe'
         - 'C:\Windows\System32\msiexec.exe'
         - 'C:\Windows\SysWOW64\msiexec.exe'
     - Image|startswith: 'C:\Windows\WinSxS\'
       Image|endswith: '\TiWorker.exe'
+    - Image: 'C:\$WINDOWS.~BT\Sources\SetupHost.exe'
+      User|endswith: ['\SYSTEM', '\Système', '\SISTEMA', '\СИСТЕМА']
   trusted_folder:
     Image|startswith:
       - 'C:\Program Files\'
@@ -124,12 +126,13 @@ detection:
         - 'C:\Windows\System32\lsass.exe'
         - 'C:\Windows\System32\poqexec.exe'
         - 'C:\Windows\SysWOW64\poqexec.exe'
-        - 'C:\$WINDOWS.~BT\Sources\SetupHost.exe'
         - 'C:\Windows\System32\drvinst.exe'
         - 'C:\Windows\System32\msiexec.exe'
         - 'C:\Windows\SysWOW64\msiexec.exe'
     - Image|startswith: 'C:\Windows\WinSxS\'
       Image|endswith: '\TiWorker.exe'
+    - Image: 'C:\$WINDOWS.~BT\Sources\SetupHost.exe'
+      User|endswith: ['\SYSTEM', '\Système', '\SISTEMA', '\СИСТЕМА']
   trusted_folder:
     Image|startswith:
       - 'C:\Program Files\'
@@ -167,12 +170,13 @@ detection:
         - 'C:\Windows\System32\lsass.exe'
         - 'C:\Windows\System32\poqexec.exe'
         - 'C:\Windows\SysWOW64\poqexec.exe'
-        - 'C:\$WINDOWS.~BT\Sources\SetupHost.exe'
         - 'C:\Windows\System32\drvinst.exe'
         - 'C:\Windows\System32\msiexec.exe'
         - 'C:\Windows\SysWOW64\msiexec.exe'
     - Image|startswith: 'C:\Windows\WinSxS\'
       Image|endswith: '\TiWorker.exe'
+    - Image: 'C:\$WINDOWS.~BT\Sources\SetupHost.exe'
+      User|endswith: ['\SYSTEM', '\Système', '\SISTEMA', '\СИСТЕМА']
   trusted_folder:
     Image|startswith:
       - 'C:\Program Files\'
@@ -207,12 +211,13 @@ detection:
         - 'C:\Windows\System32\lsass.exe'
         - 'C:\Windows\System32\poqexec.exe'
         - 'C:\Windows\SysWOW64\poqexec.exe'
-        - 'C:\$WINDOWS.~BT\Sources\SetupHost.exe'
         - 'C:\Windows\System32\drvinst.exe'
         - 'C:\Windows\System32\msiexec.exe'
         - 'C:\Windows\SysWOW64\msiexec.exe'
     - Image|startswith: 'C:\Windows\WinSxS\'
       Image|endswith: '\TiWorker.exe'
+    - Image: 'C:\$WINDOWS.~BT\Sources\SetupHost.exe'
+      User|endswith: ['\SYSTEM', '\Système', '\SISTEMA', '\СИСТЕМА']
   trusted_folder:
     Image|startswith:
       - 'C:\Program Files\'
@@ -248,12 +253,13 @@ detection:
         - 'C:\Windows\System32\lsass.exe'
         - 'C:\Windows\System32\poqexec.exe'
         - 'C:\Windows\SysWOW64\poqexec.exe'
-        - 'C:\$WINDOWS.~BT\Sources\SetupHost.exe'
         - 'C:\Windows\System32\drvinst.exe'
         - 'C:\Windows\System32\msiexec.exe'
         - 'C:\Windows\SysWOW64\msiexec.exe'
     - Image|startswith: 'C:\Windows\WinSxS\'
       Image|endswith: '\TiWorker.exe'
+    - Image: 'C:\$WINDOWS.~BT\Sources\SetupHost.exe'
+      User|endswith: ['\SYSTEM', '\Système', '\SISTEMA', '\СИСТЕМА']
   trusted_folder:
     Image|startswith:
       - 'C:\Program Files\'
@@ -368,12 +374,13 @@ detection:
         - 'C:\Windows\System32\lsass.exe'
         - 'C:\Windows\System32\poqexec.exe'
         - 'C:\Windows\SysWOW64\poqexec.exe'
-        - 'C:\$WINDOWS.~BT\Sources\SetupHost.exe'
         - 'C:\Windows\System32\drvinst.exe'
         - 'C:\Windows\System32\msiexec.exe'
         - 'C:\Windows\SysWOW64\msiexec.exe'
     - Image|startswith: 'C:\Windows\WinSxS\'
       Image|endswith: '\TiWorker.exe'
+    - Image: 'C:\$WINDOWS.~BT\Sources\SetupHost.exe'
+      User|endswith: ['\SYSTEM', '\Système', '\SISTEMA', '\СИСТЕМА']
   trusted_folder:
     Image|startswith:
       - 'C:\Program Files\'
@@ -427,12 +434,13 @@ detection:
         - 'C:\Windows\System32\lsass.exe'
         - 'C:\Windows\System32\poqexec.exe'
         - 'C:\Windows\SysWOW64\poqexec.exe'
-        - 'C:\$WINDOWS.~BT\Sources\SetupHost.exe'
         - 'C:\Windows\System32\drvinst.exe'
         - 'C:\Windows\System32\msiexec.exe'
         - 'C:\Windows\SysWOW64\msiexec.exe'
     - Image|startswith: 'C:\Windows\WinSxS\'
       Image|endswith: '\TiWorker.exe'
+    - Image: 'C:\$WINDOWS.~BT\Sources\SetupHost.exe'
+      User|endswith: ['\SYSTEM', '\Système', '\SISTEMA', '\СИСТЕМА']
   trusted_folder:
     Image|startswith:
       - 'C:\Program Files\'
@@ -493,12 +501,13 @@ detection:
         - 'C:\Windows\System32\lsass.exe'
         - 'C:\Windows\System32\poqexec.exe'
         - 'C:\Windows\SysWOW64\poqexec.exe'
-        - 'C:\$WINDOWS.~BT\Sources\SetupHost.exe'
         - 'C:\Windows\System32\drvinst.exe'
         - 'C:\Windows\System32\msiexec.exe'
         - 'C:\Windows\SysWOW64\msiexec.exe'
     - Image|startswith: 'C:\Windows\WinSxS\'
       Image|endswith: '\TiWorker.exe'
+    - Image: 'C:\$WINDOWS.~BT\Sources\SetupHost.exe'
+      User|endswith: ['\SYSTEM', '\Système', '\SISTEMA', '\СИСТЕМА']
   trusted_folder:
     Image|startswith:
       - 'C:\Program Files\'
@@ -541,12 +550,13 @@ detection:
         - 'C:\Windows\System32\lsass.exe'
         - 'C:\Windows\System32\poqexec.exe'
         - 'C:\Windows\SysWOW64\poqexec.exe'
-        - 'C:\$WINDOWS.~BT\Sources\SetupHost.exe'
         - 'C:\Windows\System32\drvinst.exe'
         - 'C:\Windows\System32\msiexec.exe'
         - 'C:\Windows\SysWOW64\msiexec.exe'
     - Image|startswith: 'C:\Windows\WinSxS\'
       Image|endswith: '\TiWorker.exe'
+    - Image: 'C:\$WINDOWS.~BT\Sources\SetupHost.exe'
+      User|endswith: ['\SYSTEM', '\Système', '\SISTEMA', '\СИСТЕМА']
   trusted_folder:
     Image|startswith:
       - 'C:\Program Files\'

@@ -26,6 +26,10 @@
        Image: 'E:\Windows\System32\svchost.exe',
        TargetObject: 'HKLM\System\CurrentControlSet\Control\Lsa\DsrmAdminLogonBehavior',
        Details: 'DWORD (0x00000002)'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'C:\$WINDOWS.~BT\Sources\SetupHost.exe',
+       TargetObject: 'HKLM\System\CurrentControlSet\Control\Lsa\DsrmAdminLogonBehavior',
+       Details: 'DWORD (0x00000002)', User: 'EXAMPLE\ann'}
   quiet:
     - {Channel: 'Microsoft-Windows-Sysmon/Operational', EventID: 13, Computer: ws1.example,
        Image: 'C:\Windows\System32\reg.exe',
@@ -46,6 +50,10 @@
          "HKLM\\SOFTWARE\\Microsoft\\Windows\\CurrentVersion\\Policies\\System\\CredSSP\\\
          Parameters\\AllowEncryptionOracle",
        Details: 'DWORD (0x00000001)'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'C:\$WINDOWS.~BT\Sources\SetupHost.exe',
+       TargetObject: 'HKLM\System\CurrentControlSet\Control\Lsa\DsrmAdminLogonBehavior',
+       Details: 'DWORD (0x00000002)', User: 'NT AUTHORITY\SYSTEM'}
 - rule: LSASS prepared for credential dumping in the registry
   fires:
     - {Channel: 'Microsoft-Windows-Sysmon/Operational', EventID: 13, Computer: ws1.example,
@@ -68,11 +76,19 @@
        TargetObject: 'HKLM\SOFTWARE\Microsoft\Windows
          NT\CurrentVersion\SilentProcessExit\lsass.exe\ReportingMode',
        Details: 'DWORD (0x00000001)'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'C:\$WINDOWS.~BT\Sources\SetupHost.exe',
+       TargetObject: 'HKLM\SOFTWARE\Microsoft\Windows NT\CurrentVersion\SilentProcessExit\lsass.exe\ReportingMode',
+       Details: 'DWORD (0x00000001)', User: 'EXAMPLE\ann'}
   quiet:
     - {Channel: 'Microsoft-Windows-Sysmon/Operational', EventID: 13, Computer: ws1.example,
        Image: 'C:\Windows\System32\reg.exe',
        TargetObject: 'HKLM\SOFTWARE\Microsoft\Windows\Windows Error
          Reporting\LocalDumps\app.exe\DumpType', Details: 'DWORD (0x00000001)'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'C:\$WINDOWS.~BT\Sources\SetupHost.exe',
+       TargetObject: 'HKLM\SOFTWARE\Microsoft\Windows NT\CurrentVersion\SilentProcessExit\lsass.exe\ReportingMode',
+       Details: 'DWORD (0x00000001)', User: 'NT AUTHORITY\SYSTEM'}
 - rule: Local account added to the SAM registry hive
   fires:
     - {Channel: 'Microsoft-Windows-Sysmon/Operational', EventID: 13, Computer: ws1.example,
@@ -107,10 +123,18 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
        Image: 'E:\Windows\System32\services.exe',
        TargetObject: 'HKLM\SAM\SAM\Domains\Account\Users\000001F5\F', Details: 'Binary Data'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'C:\$WINDOWS.~BT\Sources\SetupHost.exe',
+       TargetObject: 'HKLM\SAM\SAM\Domains\Account\Users\000001F5\F', Details: 'Binary Data',
+       User: 'EXAMPLE\ann'}
   quiet:
     - {Channel: 'Microsoft-Windows-Sysmon/Operational', EventID: 13, Computer: ws1.example,
        Image: 'C:\Windows\System32\lsass.exe',
        TargetObject: 'HKLM\SAM\SAM\Domains\Account\Users\000001F5\F', Details: Binary Data}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'C:\$WINDOWS.~BT\Sources\SetupHost.exe',
+       TargetObject: 'HKLM\SAM\SAM\Domains\Account\Users\000001F5\F', Details: 'Binary Data',
+       User: 'NT AUTHORITY\SYSTEM'}
 - rule: Boot or logon autostart entry outside the Run keys
   fires:
     - {Channel: 'Microsoft-Windows-Sysmon/Operational', EventID: 13, Computer: ws1.example,
@@ -133,11 +157,19 @@
        Image: 'E:\Windows\System32\svchost.exe',
        TargetObject: 'HKLM\System\CurrentControlSet\Control\Session Manager\BootExecute',
        Details: 'Binary Data'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'C:\$WINDOWS.~BT\Sources\SetupHost.exe',
+       TargetObject: 'HKLM\System\CurrentControlSet\Control\Session Manager\BootExecute',
+       Details: 'Binary Data', User: 'EXAMPLE\ann'}
   quiet:
     - {Channel: 'Microsoft-Windows-Sysmon/Operational', EventID: 13, Computer: ws1.example,
        Image: 'C:\Windows\System32\reg.exe',
        TargetObject: 'HKLM\System\CurrentControlSet\Control\SafeBoot\AlternateShell',
        Details: 'C:\Program Files\App\setup.exe'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'C:\$WINDOWS.~BT\Sources\SetupHost.exe',
+       TargetObject: 'HKLM\System\CurrentControlSet\Control\Session Manager\BootExecute',
+       Details: 'Binary Data', User: 'NT AUTHORITY\SYSTEM'}
 - rule: Print monitor added through the spooler
   fires:
     - {Channel: 'Microsoft-Windows-Sysmon/Operational', EventID: 13, Computer: ws1.example,

@@ -24,6 +24,10 @@
        Image: 'E:\Windows\System32\svchost.exe',
        TargetObject: 'HKLM\System\CurrentControlSet\Control\Lsa\LmCompatibilityLevel',
        Details: 'DWORD (0x00000002)'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'C:\$WINDOWS.~BT\Sources\SetupHost.exe',
+       TargetObject: 'HKLM\System\CurrentControlSet\Control\Lsa\LmCompatibilityLevel',
+       Details: 'DWORD (0x00000002)', User: 'EXAMPLE\ann'}
   quiet:
     - {Channel: 'Microsoft-Windows-Sysmon/Operational', EventID: 13, Computer: ws1.example,
        Image: 'C:\Windows\System32\reg.exe',
@@ -33,6 +37,10 @@
        Image: 'C:\Windows\System32\msiexec.exe',
        TargetObject: 'HKLM\System\CurrentControlSet\Control\Lsa\LmCompatibilityLevel',
        Details: 'DWORD (0x00000002)'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'C:\$WINDOWS.~BT\Sources\SetupHost.exe',
+       TargetObject: 'HKLM\System\CurrentControlSet\Control\Lsa\LmCompatibilityLevel',
+       Details: 'DWORD (0x00000002)', User: 'NT AUTHORITY\SYSTEM'}
 - rule: Event log redirected or Sysmon rules replaced in the registry
   fires:
     - {Channel: 'Microsoft-Windows-Sysmon/Operational', EventID: 13, Computer: ws1.example,
@@ -66,6 +74,10 @@
        Image: 'E:\Windows\System32\svchost.exe',
        TargetObject: 'HKLM\BCD00000000\Objects\{1}\Elements\16000049\Element',
        Details: 'Binary Data'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'C:\$WINDOWS.~BT\Sources\SetupHost.exe',
+       TargetObject: 'HKLM\BCD00000000\Objects\{1}\Elements\16000049\Element',
+       Details: 'Binary Data', User: 'EXAMPLE\ann'}
   quiet:
     - {Channel: 'Microsoft-Windows-Sysmon/Operational', EventID: 13, Computer: ws1.example,
        Image: 'C:\Windows\System32\bcdedit.exe',
@@ -74,6 +86,10 @@
        Image: 'C:\Windows\System32\msiexec.exe',
        TargetObject: 'HKLM\BCD00000000\Objects\{1}\Elements\16000049\Element',
        Details: 'Binary Data'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'C:\$WINDOWS.~BT\Sources\SetupHost.exe',
+       TargetObject: 'HKLM\BCD00000000\Objects\{1}\Elements\16000049\Element',
+       Details: 'Binary Data', User: 'NT AUTHORITY\SYSTEM'}
 - rule: Hidden files concealed in Explorer by a script
   fires:
     - {Channel: 'Microsoft-Windows-Sysmon/Operational', EventID: 13, Computer: ws1.example,

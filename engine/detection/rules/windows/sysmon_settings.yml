@@ -30,12 +30,13 @@ detection:
         - 'C:\Windows\System32\lsass.exe'
         - 'C:\Windows\System32\poqexec.exe'
         - 'C:\Windows\SysWOW64\poqexec.exe'
-        - 'C:\$WINDOWS.~BT\Sources\SetupHost.exe'
         - 'C:\Windows\System32\drvinst.exe'
         - 'C:\Windows\System32\msiexec.exe'
         - 'C:\Windows\SysWOW64\msiexec.exe'
     - Image|startswith: 'C:\Windows\WinSxS\'
       Image|endswith: '\TiWorker.exe'
+    - Image: 'C:\$WINDOWS.~BT\Sources\SetupHost.exe'
+      User|endswith: ['\SYSTEM', '\Système', '\SISTEMA', '\СИСТЕМА']
   trusted_folder:
     Image|startswith:
       - 'C:\Program Files\'
@@ -115,12 +116,13 @@ detection:
         - 'C:\Windows\System32\lsass.exe'
         - 'C:\Windows\System32\poqexec.exe'
         - 'C:\Windows\SysWOW64\poqexec.exe'
-        - 'C:\$WINDOWS.~BT\Sources\SetupHost.exe'
         - 'C:\Windows\System32\drvinst.exe'
         - 'C:\Windows\System32\msiexec.exe'
         - 'C:\Windows\SysWOW64\msiexec.exe'
     - Image|startswith: 'C:\Windows\WinSxS\'
       Image|endswith: '\TiWorker.exe'
+    - Image: 'C:\$WINDOWS.~BT\Sources\SetupHost.exe'
+      User|endswith: ['\SYSTEM', '\Système', '\SISTEMA', '\СИСТЕМА']
   trusted_folder:
     Image|startswith:
       - 'C:\Program Files\'
