@@ -163,6 +163,10 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
        Image: 'C:\Windows\System32\reg.exe',
        TargetFilename: 'C:\Users\Public\System32\config\sam.hiv'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
+       Image: 'C:\Windows\System32\reg.exe', TargetFilename: 'C:\$WINDOWS.~BT\sam.hiv'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
+       Image: 'C:\Windows\System32\esentutl.exe', TargetFilename: 'C:\Windows\repair\ntds.dit'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
        Image: 'C:\Windows\System32\lsass.exe', TargetFilename: 'C:\Windows\NTDS\ntds.dit'}

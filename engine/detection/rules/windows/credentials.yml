@@ -518,7 +518,10 @@ detection:
         - 'C:\Windows\NTDS\'
     - Image: 'C:\Windows\System32\lsass.exe'
       TargetFilename|contains: '\NTDS\'
-  condition: 1 of option_* and not filter_place
+  copying_tool:
+    Image|endswith: ['\reg.exe', '\esentutl.exe', '\cmd.exe', '\powershell.exe', '\pwsh.exe',
+      '\xcopy.exe', '\robocopy.exe']
+  condition: 1 of option_* and (copying_tool or not filter_place)
 falsepositives:
   - Backups and directory migrations
 level: high

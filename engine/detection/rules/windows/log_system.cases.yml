@@ -160,6 +160,8 @@
   fires:
     - {Channel: System, Provider_Name: Microsoft-Windows-Kernel-General, EventID: 16,
        Computer: fs1.example, HiveName: '\??\C:\Users\lee\AppData\Local\Temp\SAM'}
+    - {Channel: System, Provider_Name: Microsoft-Windows-Kernel-General, EventID: 16,
+       Computer: fs1.example, HiveName: '\??\C:\Users\Public\Windows\System32\config\SAM'}
   quiet:
     - {Channel: System, Provider_Name: Microsoft-Windows-Kernel-General, EventID: 16,
        Computer: fs1.example, HiveName: \SystemRoot\System32\Config\SAM}

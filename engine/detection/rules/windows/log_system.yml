@@ -569,12 +569,11 @@ detection:
       - .sam
       - .security
   filter_place:
-    HiveName|contains:
-      - \System32\config\
-      - \SystemRoot\
-      - \Windows.old\
-      - \$WINDOWS.~BT\
-  condition: selection and not filter_place
+    - HiveName|startswith: '\SystemRoot\System32\config\'
+    - HiveName|contains: ['\Windows\System32\config\', '\$WINDOWS.~BT\']
+  user_directory:
+    HiveName|contains: ':\Users\'
+  condition: selection and (user_directory or not filter_place)
 falsepositives:
   - Backups and Windows repairs
 level: medium
