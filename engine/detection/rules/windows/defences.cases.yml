@@ -570,6 +570,8 @@
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
        Image: 'C:\Windows\System32\svchost.exe', TargetFilename: 'C:\Users\ann\Documents\a.evtx'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
+       Image: 'C:\Windows\System32\svchost.exe', TargetFilename: 'C:\Users\Public\memory.evtx'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
        Image: 'C:\Windows\System32\svchost.exe',

@@ -1321,15 +1321,11 @@ detection:
   selection:
     TargetFilename|endswith: '.evtx'
   filter_place:
-    TargetFilename|contains:
-      - '\winevt\Logs\'
-      - '\ProgramData\Microsoft\Windows\Containers\'
-      - '\CollectGuestLogs'
-      - '\WinSxS\'
-      - '\MEMORY'
-      - '\ProgramData\Microsoft\Diagnosis'
-      - '\MDMDiagnostics\'
-      - '\Windows\System32\LogFiles'
+    - TargetFilename|startswith: ['C:\Windows\System32\winevt\Logs\', 'C:\Windows\WinSxS\']
+    - TargetFilename|contains: ['\winevt\Logs\', '\ProgramData\Microsoft\Windows\Containers\',
+        '\CollectGuestLogs', '\WinSxS\', '\MEMORY', '\ProgramData\Microsoft\Diagnosis',
+        '\MDMDiagnostics\', '\Windows\System32\LogFiles']
+      User|endswith: ['\SYSTEM', '\Système', '\SISTEMA', '\СИСТЕМА']
   condition: selection and not filter_place
 falsepositives:
   - Administrators exporting logs

@@ -113,10 +113,14 @@
        Image: 'C:\a.exe', TargetFilename: 'C:\Users\ann\Desktop\HOW_TO_DECRYPT.txt'}
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
        Image: 'C:\a.exe', TargetFilename: 'C:\Users\ann\restore-my-files.txt'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
+       Image: 'C:\a.exe', TargetFilename: 'C:\Users\ann\Desktop\Program Files - how to decrypt.txt'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
        Image: 'C:\Windows\System32\notepad.exe',
        TargetFilename: 'C:\Users\ann\Desktop\readme.txt'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
+       Image: 'C:\a.exe', TargetFilename: 'D:\Program Files\Backup\how_to_restore.html'}
 - rule: BitLocker abuse from the command line
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,

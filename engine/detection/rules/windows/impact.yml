@@ -305,11 +305,8 @@ detection:
       @please_read_me@|lockbit[^\\]*readme|[a-z0-9]+\.readme)[^\\]*\.(txt|html?|hta|rtf|
       bmp)$
   filter_code:
-    TargetFilename|contains:
-      - '\node_modules\'
-      - '\Program Files'
-      - '\site-packages\'
-      - '\.git\'
+    TargetFilename|contains: [':\Program Files\', ':\Program Files (x86)\', '\node_modules\',
+      '\site-packages\', '\.git\']
   condition: selection and not filter_code
 falsepositives:
   - Help files of backup software

@@ -228,10 +228,16 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 2, Computer: ws1.example,
        Image: 'C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe',
        TargetFilename: 'C:\Users\ann\a.exe'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 2, Computer: ws1.example,
+       Image: 'C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe',
+       TargetFilename: 'C:\inetpub\wwwroot\Modules\a.aspx'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 2, Computer: ws1.example,
        Image: 'C:\Program Files\Google\Chrome\Application\chrome.exe',
        TargetFilename: 'C:\Users\ann\Downloads\a.exe'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 2, Computer: ws1.example,
+       Image: 'C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe',
+       TargetFilename: 'C:\Program Files\WindowsPowerShell\Modules\Az\a.dll'}
 - rule: Execution from an archive or mounted image
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,

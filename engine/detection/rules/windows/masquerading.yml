@@ -1098,12 +1098,11 @@ detection:
       - '.txt'
       - '.aspx'
   filter_modules:
-    TargetFilename|contains:
-      - '\PackageManagement\'
-      - '\Modules\'
-      - '\Windows\CCM'
-      - '\ccmcache\'
-      - '__PSScriptPolicyTest'
+    - TargetFilename|startswith: ['C:\Windows\CCM\', 'C:\Windows\ccmcache\']
+    - TargetFilename|contains: ['PowerShell\Modules\', '\PackageManagement\ProviderAssemblies\',
+        ':\Program Files\PackageManagement\']
+    - TargetFilename|contains: '\__PSScriptPolicyTest_'
+      TargetFilename|endswith: '.ps1'
   condition: selection and not filter_modules
 falsepositives:
   - Scripts that extract archives

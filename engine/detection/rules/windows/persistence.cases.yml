@@ -392,6 +392,9 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
        Image: 'C:\Users\Public\notepad.exe',
        TargetFilename: 'C:\Users\ann\Documents\WindowsPowerShell\Microsoft.PowerShell_profile.ps1'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
+       Image: 'C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe',
+       TargetFilename: 'C:\Program Files\PowerShell\7\profile.ps1'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
        Image: 'C:\Windows\System32\notepad.exe',

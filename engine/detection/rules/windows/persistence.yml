@@ -1048,7 +1048,9 @@ detection:
       - '\WinSxS\'
       - '\anaconda3\'
       - '\miniconda3\'
-  condition: selection and not 1 of filter_*
+  loaded_profile:
+    TargetFilename|re|i: 'powershell\\([^\\]+\\)?[^\\]+$'
+  condition: selection and not filter_editor and (loaded_profile or not filter_setup)
 falsepositives:
   - Developers customizing their shell
 level: medium

@@ -337,6 +337,9 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
        Image: 'C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe',
        TargetFilename: 'C:\Users\ann\AppData\Local\Temp\a.exe'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
+       Image: 'C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe',
+       TargetFilename: 'C:\Users\Public\Modules\a.exe'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
        Image: 'C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe',
@@ -345,9 +348,13 @@
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
        Image: System, TargetFilename: 'C:\Windows\PSEXESVC.exe'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
+       Image: System, TargetFilename: 'C:\Users\Public\Docker\rclone.exe'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
        Image: 'C:\a.exe', TargetFilename: 'C:\a.txt'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
+       Image: System, TargetFilename: 'C:\Users\ann\AppData\Local\Docker\wsl\ext4.vhdx'}
 - rule: Backup files deleted by a shell or script
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 23, Computer: ws1.example,

@@ -1325,19 +1325,13 @@ detection:
       - '\Temp\'
       - '\Windows\'
   filter_own:
-    TargetFilename|contains:
-      - '__PSScriptPolicyTest'
-      - '\PackageManagement\'
-      - '\Modules\'
-      - '\ccmcache\'
-      - '\Windows\CCM\'
-      - '\assembly\'
-      - '\.vscode\'
-      - '\chocolatey\'
-      - '\Microsoft\Windows Defender'
-      - '\SoftwareDistribution\'
-      - '\Start Menu\'
-      - '\node_modules\'
+    - TargetFilename|startswith: ['C:\Windows\CCM\', 'C:\Windows\ccmcache\', 'C:\Program Files\',
+        'C:\Program Files (x86)\', 'C:\Windows\assembly\', 'C:\Windows\SoftwareDistribution\',
+        'C:\ProgramData\chocolatey\', 'C:\ProgramData\Microsoft\Windows Defender\',
+        'C:\ProgramData\Microsoft\Windows Defender Advanced Threat Protection\',
+        'C:\ProgramData\Microsoft\Windows\Start Menu\']
+    - TargetFilename|contains: '\__PSScriptPolicyTest_'
+      TargetFilename|endswith: '.ps1'
   condition: selection and not filter_own
 falsepositives:
   - Deployments and installers
@@ -1386,14 +1380,10 @@ detection:
       tunnel-stable\.json|procexp152\.sys|livekdd?\.sys|ngrok\.(yml|exe)|
       cloudflared[^\\]*\.exe|[^\\]+\.(pfx|p12|kdbx|ppk|vhdx?))$
   filter_known:
-    TargetFilename|contains:
-      - '\Windows\CSC'
-      - '\WinSxS\'
-      - '\AppData\Local\Packages\'
-      - '\Hyper-V\'
-      - '\Program Files'
-      - '\wsl\'
-      - '\Docker'
+    - TargetFilename|startswith: ['C:\Program Files\', 'C:\Program Files (x86)\', 'C:\Windows\CSC\',
+        'C:\Windows\WinSxS\']
+    - TargetFilename|contains: ['\AppData\Local\Packages\', '\Hyper-V\', '\wsl\', '\Docker']
+      TargetFilename|endswith: ['.vhd', '.vhdx']
   condition: selection and not filter_known
 falsepositives:
   - Administrators
