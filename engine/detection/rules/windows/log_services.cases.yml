@@ -46,6 +46,12 @@
     - {Channel: System, Provider_Name: Service Control Manager, EventID: 7045,
        Computer: fs1.example, ServiceName: ab, ImagePath: 'D:\x\a.exe',
        Security_UserID: S-1-5-21-1-2-3-1101}
+    - {Channel: System, Provider_Name: 'Service Control Manager', EventID: 7045,
+       Computer: fs1.example, ServiceName: ab, ImagePath: 'C:\ProgramData\a\a.exe',
+       Security_UserID: S-1-5-21-1-2-3-1101}
+    - {Channel: System, Provider_Name: 'Service Control Manager', EventID: 7045,
+       Computer: fs1.example, ServiceName: ab, ImagePath: 'C:\a\a.exe C:\Windows\a',
+       Security_UserID: S-1-5-21-1-2-3-1101}
   quiet:
     - {Channel: System, Provider_Name: Service Control Manager, EventID: 7045,
        Computer: fs1.example, ServiceName: Agent, ImagePath: 'C:\Program Files\Agent\a.exe',

@@ -177,11 +177,12 @@ detection:
     Security_UserID|startswith: S-1-5-21-
     ImagePath|contains: ':\'
   filter_usual:
-    ImagePath|contains:
-      - :\Program Files
-      - :\ProgramData\
-      - :\Windows\
-  condition: selection and not filter_usual
+    ImagePath|re|i: >-
+      (?x) ^("|\\\?\?\\)?c:\\(program\ files(\ \(x86\))?|windows|
+      programdata\\microsoft\\windows\ defender[a-z\ ]*)\\
+  writable:
+    ImagePath|contains: ['\..\', ':\Windows\Temp\', ':\Windows\Tasks\']
+  condition: selection and (writable or not filter_usual)
 falsepositives:
   - In-house software with its own directory
 level: low

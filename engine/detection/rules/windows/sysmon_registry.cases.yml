@@ -198,6 +198,14 @@
        Image: 'C:\Windows\System32\services.exe',
        TargetObject: 'HKLM\System\CurrentControlSet\Services\a\ImagePath',
        Details: 'C:\Tools\a.exe'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'C:\Windows\System32\services.exe',
+       TargetObject: 'HKLM\System\CurrentControlSet\Services\a\ImagePath',
+       Details: 'C:\ProgramData\a\a.exe'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'C:\Windows\System32\services.exe',
+       TargetObject: 'HKLM\System\CurrentControlSet\Services\a\ImagePath',
+       Details: 'C:\a\a.exe C:\Windows\a'}
   quiet:
     - {Channel: 'Microsoft-Windows-Sysmon/Operational', EventID: 13, Computer: ws1.example,
        Image: 'C:\Windows\System32\services.exe',

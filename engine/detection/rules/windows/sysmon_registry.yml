@@ -362,13 +362,12 @@ detection:
       - '\ServiceDll'
     Details|contains: ':\'
   filter_usual:
-    Details|contains:
-      - ':\Program Files'
-      - ':\ProgramData\'
-      - ':\Windows\'
-      - ':\WindowsAzure\'
-      - ':\Packages\Plugins\'
-  condition: selection and not filter_usual
+    Details|re|i: >-
+      (?x) ^("|\\\?\?\\)?c:\\(program\ files(\ \(x86\))?|windows|windowsazure|packages\\plugins|
+      programdata\\microsoft\\windows\ defender[a-z\ ]*)\\
+  writable:
+    Details|contains: ['\..\', ':\Windows\Temp\', ':\Windows\Tasks\']
+  condition: selection and (writable or not filter_usual)
 falsepositives:
   - Software that is installed in its own top-level directory
 level: low
