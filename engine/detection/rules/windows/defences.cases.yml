@@ -145,10 +145,16 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\net.exe', ParentImage: 'C:\Program Files\PowerShell\7\pwsh.exe',
        CommandLine: 'net stop spooler'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\net.exe', ParentImage: 'C:\Users\Public\setup.exe',
+       CommandLine: 'net stop spooler', IntegrityLevel: High}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\net.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: net start spooler}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\net.exe', ParentImage: 'C:\Windows\Temp\setup.exe',
+       CommandLine: 'net stop spooler', IntegrityLevel: System}
 - rule: AMSI tampering in the registry
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
@@ -400,10 +406,18 @@
        ParentImage: 'C:\Program Files\PowerShell\7\pwsh.exe',
        CommandLine: 'netsh advfirewall firewall add rule name=a dir=in action=allow protocol=TCP
          localport=4444'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\netsh.exe', ParentImage: 'C:\Users\Public\setup.exe',
+       CommandLine: 'netsh advfirewall firewall add rule name=a dir=in action=allow protocol=TCP localport=4444',
+       IntegrityLevel: High}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\netsh.exe', ParentImage: 'C:\Windows\System32\msiexec.exe',
        CommandLine: 'netsh advfirewall firewall add rule name=App dir=in action=allow'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\netsh.exe', ParentImage: 'C:\Windows\Temp\setup.exe',
+       CommandLine: 'netsh advfirewall firewall add rule name=a dir=in action=allow protocol=TCP localport=4444',
+       IntegrityLevel: System}
 - rule: Windows Firewall opened for remote access or a suspicious program
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,

@@ -363,9 +363,8 @@ detection:
         - 'C:\Windows\System32\msiexec.exe'
         - 'C:\Windows\SysWOW64\msiexec.exe'
         - 'C:\Windows\System32\services.exe'
-    - ParentImage|endswith:
-        - '\setup.exe'
-        - '.tmp'
+    - ParentImage|endswith: ['\setup.exe', '.tmp']
+      IntegrityLevel: [System, S-1-16-16384]
   installed_parent:
     ParentImage|startswith:
       - 'C:\Program Files\'
@@ -897,9 +896,8 @@ detection:
         - 'C:\Windows\System32\msiexec.exe'
         - 'C:\Windows\SysWOW64\msiexec.exe'
         - 'C:\Windows\System32\services.exe'
-    - ParentImage|endswith:
-        - '\setup.exe'
-        - '.tmp'
+    - ParentImage|endswith: ['\setup.exe', '.tmp']
+      IntegrityLevel: [System, S-1-16-16384]
   filter_zoom:
     CommandLine|contains: '\Zoom\bin\'
   installed_parent:

@@ -34,6 +34,8 @@
        ObjectName: 'C:\x', ProcessName: 'C:\Windows\explorer.exe'}
     - {Channel: Security, EventID: 4907, Computer: fs1.example, SubjectUserName: kim,
        ObjectName: 'C:\x', ProcessName: 'C:\Users\Public\TrustedInstaller.exe'}
+    - {Channel: Security, EventID: 4907, Computer: fs1.example, SubjectUserName: kim,
+       ObjectName: 'C:\x', ProcessName: 'C:\Users\Public\setup.exe'}
   quiet:
     - {Channel: Security, EventID: 4907, Computer: fs1.example, SubjectUserName: WS1$,
        ObjectName: 'C:\x', ProcessName: 'C:\Windows\servicing\TrustedInstaller.exe'}

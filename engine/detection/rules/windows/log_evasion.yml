@@ -127,7 +127,6 @@ detection:
         - 'C:\Windows\SysWOW64\msiexec.exe'
     - ProcessName|startswith: 'C:\Windows\WinSxS\'
       ProcessName|endswith: '\TiWorker.exe'
-    - ProcessName|endswith: '\setup.exe'
   condition: selection and not 1 of filter_*
 falsepositives:
   - Administrators enabling more logging

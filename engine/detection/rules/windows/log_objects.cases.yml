@@ -113,6 +113,8 @@
        ObjectType: File, ObjectName: 'C:\x', ProcessName: 'C:\Windows\System32\icacls.exe'}
     - {Channel: Security, EventID: 4670, Computer: fs1.example, SubjectUserName: kim,
        ObjectType: File, ObjectName: 'C:\x', ProcessName: 'C:\Users\Public\msiexec.exe'}
+    - {Channel: Security, EventID: 4670, Computer: fs1.example, SubjectUserName: kim,
+       ObjectType: File, ObjectName: 'C:\x', ProcessName: 'C:\Users\Public\setup.exe'}
   quiet:
     - {Channel: Security, EventID: 4670, Computer: fs1.example, SubjectUserName: WS1$,
        ObjectType: Token, ProcessName: 'C:\Windows\System32\svchost.exe'}

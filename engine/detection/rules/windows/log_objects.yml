@@ -378,7 +378,6 @@ detection:
         - 'C:\Windows\System32\msiexec.exe'
         - 'C:\Windows\SysWOW64\msiexec.exe'
         - 'C:\Windows\servicing\TrustedInstaller.exe'
-    - ProcessName|endswith: '\setup.exe'
   condition: selection and not 1 of filter_*
 falsepositives:
   - File server administrators

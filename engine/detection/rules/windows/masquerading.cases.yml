@@ -243,6 +243,9 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Users\ann\AppData\Local\Temp\Temp1_a.zip\a.exe',
        ParentImage: 'C:\Windows\explorer.exe', CommandLine: a.exe}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Users\ann\AppData\Local\Temp\Temp1_invoice.zip\setup.exe',
+       ParentImage: 'C:\Windows\explorer.exe', CommandLine: a.exe}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Users\ann\AppData\Local\Temp\7zS4A\setup.exe',

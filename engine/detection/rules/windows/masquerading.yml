@@ -1134,9 +1134,7 @@ detection:
     CommandLine|contains: mount-diskimage
     CommandLine|re|i: 'mount-diskimage.*(downloads|temp|appdata|\.iso|\.vhdx?)'
   filter_installer:
-    Image|contains:
-      - '\7zS'
-      - '\setup'
+    Image|contains: '\AppData\Local\Temp\7zS'
   condition: 1 of option_* and not filter_installer
 falsepositives:
   - Users who run installers without extracting them

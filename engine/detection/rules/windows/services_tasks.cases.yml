@@ -109,6 +109,11 @@
        NewProcessName: 'C:\Windows\System32\schtasks.exe',
        ParentProcessName: 'C:\Program Files\PowerShell\7\pwsh.exe',
        CommandLine: 'schtasks  /create /s srv2 /tn a /tr a.exe /sc daily'}
+    - {Channel: Security, EventID: 4688, Computer: ws1.example,
+       NewProcessName: 'C:\Windows\System32\schtasks.exe',
+       ParentProcessName: 'C:\Windows\System32\cmd.exe',
+       CommandLine: 'schtasks  /create /s srv2 /tn a /tr a.exe /sc daily',
+       ParentImage: 'C:\Users\Public\OneDriveSetup.exe'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\schtasks.exe', ParentImage: 'C:\Windows\System32\cmd.exe',

@@ -304,7 +304,6 @@ detection:
       ParentImage|endswith:
         - '\integrator.exe'
         - '\OfficeClickToRun.exe'
-    - ParentImage|endswith: '\OneDriveSetup.exe'
   installed_parent:
     ParentImage|startswith:
       - 'C:\Program Files\'

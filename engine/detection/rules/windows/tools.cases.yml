@@ -265,10 +265,16 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\cmd.exe', ParentImage: 'C:\Program Files\PowerShell\7\pwsh.exe',
        CommandLine: 'cmd /c systeminfo > %TEMP%\a.txt'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\cmd.exe', ParentImage: 'C:\Users\Public\setup.exe',
+       CommandLine: 'cmd /c systeminfo > %TEMP%\a.txt', IntegrityLevel: High}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\cmd.exe', ParentImage: 'C:\Windows\explorer.exe',
        CommandLine: 'cmd /c systeminfo > a.txt'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\cmd.exe', ParentImage: 'C:\Windows\Temp\setup.exe',
+       CommandLine: 'cmd /c systeminfo > %TEMP%\a.txt', IntegrityLevel: System}
 - rule: Forced file deletion from the command line
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
@@ -293,10 +299,16 @@
        Image: 'C:\Windows\System32\pnputil.exe',
        ParentImage: 'C:\Program Files\PowerShell\7\pwsh.exe',
        CommandLine: 'pnputil.exe -i -a C:\a\a.inf'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\pnputil.exe', ParentImage: 'C:\Users\Public\setup.exe',
+       CommandLine: 'pnputil.exe -i -a C:\a\a.inf', IntegrityLevel: High}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\pnputil.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: pnputil /enum-drivers}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\pnputil.exe', ParentImage: 'C:\Windows\Temp\setup.exe',
+       CommandLine: 'pnputil.exe -i -a C:\a\a.inf', IntegrityLevel: System}
 - rule: Exploit or attack tool cloned with Git
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
@@ -317,10 +329,16 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\a\PAYLOA~1.EXE', ParentImage: 'C:\Program Files\PowerShell\7\pwsh.exe',
        CommandLine: 'PAYLOA~1.EXE'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\a\PAYLOA~1.EXE', ParentImage: 'C:\Users\Public\setup.exe',
+       CommandLine: 'PAYLOA~1.EXE', IntegrityLevel: High}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\a\a.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: 'C:\PROGRA~1\a\a.exe'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\a\PAYLOA~1.EXE', ParentImage: 'C:\Windows\Temp\setup.exe',
+       CommandLine: 'PAYLOA~1.EXE', IntegrityLevel: System}
 - rule: Attack tool or its output written to disk
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,

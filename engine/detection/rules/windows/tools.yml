@@ -1071,11 +1071,8 @@ detection:
     - ParentImage|startswith:
         - 'C:\Program Files\'
         - 'C:\Program Files (x86)\'
-    - ParentImage|contains:
-        - '.tmp'
-        - setup
-        - '\node.exe'
-        - '\Code.exe'
+    - ParentImage|contains: ['.tmp', setup, '\node.exe', '\Code.exe']
+      IntegrityLevel: [System, S-1-16-16384]
   shell_parent:
     ParentImage|endswith: ['\pwsh.exe', '\bash.exe', '\sh.exe', '\git.exe', '\node.exe',
       '\python.exe', '\pythonw.exe', '\java.exe', '\javaw.exe', '\WindowsTerminal.exe',
@@ -1149,6 +1146,7 @@ detection:
         - 'C:\Program Files\'
         - 'C:\Program Files (x86)\'
     - ParentImage|contains: setup
+      IntegrityLevel: [System, S-1-16-16384]
   shell_parent:
     ParentImage|endswith: ['\pwsh.exe', '\bash.exe', '\sh.exe', '\git.exe', '\node.exe',
       '\python.exe', '\pythonw.exe', '\java.exe', '\javaw.exe', '\WindowsTerminal.exe',
@@ -1211,10 +1209,8 @@ detection:
     - ParentImage|startswith:
         - 'C:\Program Files\'
         - 'C:\Program Files (x86)\'
-    - ParentImage|contains:
-        - setup
-        - '.tmp'
-        - install
+    - ParentImage|contains: [setup, '.tmp', install]
+      IntegrityLevel: [System, S-1-16-16384]
   shell_parent:
     ParentImage|endswith: ['\pwsh.exe', '\bash.exe', '\sh.exe', '\git.exe', '\node.exe',
       '\python.exe', '\pythonw.exe', '\java.exe', '\javaw.exe', '\WindowsTerminal.exe',
