@@ -69,6 +69,10 @@
        SourceImage: 'C:\Program Files\PowerShell\7\pwsh.exe',
        TargetImage: 'C:\Windows\system32\lsass.exe', GrantedAccess: '0x1010',
        CallTrace: 'C:\Windows\SYSTEM32\ntdll.dll+9d4c4'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 10, Computer: ws1.example,
+       SourceImage: 'C:\Users\Public\GoogleUpdate\a.exe',
+       TargetImage: 'C:\Windows\system32\lsass.exe', GrantedAccess: '0x1410',
+       CallTrace: 'C:\Windows\SYSTEM32\ntdll.dll+9d4c4'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 10, Computer: ws1.example,
        SourceImage: 'C:\Program Files\Backup\agent.exe',
@@ -80,6 +84,9 @@
        TargetImage: 'C:\Windows\system32\lsass.exe',
        SourceImage: 'C:\WindowsAzure\GuestAgent_2.7.1\WindowsAzureGuestAgent.exe',
        GrantedAccess: '0x1410'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 10, Computer: ws1.example,
+       SourceImage: 'C:\Tools\procexp64.exe', TargetImage: 'C:\Windows\system32\lsass.exe',
+       GrantedAccess: '0x1410', CallTrace: 'C:\Windows\SYSTEM32\ntdll.dll+9d4c4'}
 - rule: LSASS memory access with a suspicious call trace
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 10, Computer: ws1.example,

@@ -203,12 +203,12 @@ detection:
         - 'C:\Windows\Sysmon64.exe'
         - 'C:\Windows\Sysmon64a.exe'
   filter_setup:
-    SourceImage|contains:
-      - '\AppData\Local\Temp\is-'
-      - '\GoogleUpdate'
-      - '\procexp'
-      - '\Procmon'
-    GrantedAccess: '0x1410'
+    - SourceImage|endswith: ['\procexp.exe', '\procexp64.exe', '\procexp64a.exe', '\Procmon.exe',
+        '\Procmon64.exe', '\Procmon64a.exe', '.tmp\GoogleUpdate.exe']
+      GrantedAccess: '0x1410'
+    - SourceImage|contains: '\AppData\Local\Temp\is-'
+      SourceImage|endswith: '.tmp'
+      GrantedAccess: '0x1410'
   filter_cloud:
     GrantedAccess:
       - '0x10'

@@ -65,11 +65,19 @@
        Image: 'C:\Windows\system32\services.exe',
        TargetObject: 'HKLM\System\CurrentControlSet\Services\a\ImagePath',
        Details: '%COMSPEC% /Q /c echo whoami MpKsl'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'C:\Windows\system32\services.exe',
+       TargetObject: 'HKLM\System\CurrentControlSet\Services\a\ImagePath',
+       Details: '\??\C:\Users\Public\mpksl.sys'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
        Image: 'C:\Windows\system32\services.exe',
        TargetObject: 'HKLM\System\CurrentControlSet\Services\a\ImagePath',
        Details: 'C:\Program Files\App\a.exe'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'C:\Windows\system32\services.exe',
+       TargetObject: 'HKLM\System\CurrentControlSet\Services\a\ImagePath',
+       Details: '\??\C:\Users\ann\AppData\Local\Temp\cpuz154\cpuz154_x64.sys'}
 - rule: Service registry entry changed by a shell or script
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,

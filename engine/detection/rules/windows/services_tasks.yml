@@ -186,7 +186,7 @@ detection:
   filter_known:
     Details|re|i: >-
       (?x) ^("|\\\?\?\\)?c:\\programdata\\microsoft\\windows\ defender(\\[^.\\/][^\\/]*)+$|
-      ^\\\?\?\\[^&|]*(\\temp\\(is-|nsi|cpuz)|mpksl|sysinternals)[^&|]*\.sys$
+      ^\\\?\?\\[^&|]*\\temp\\+cpuz[0-9]+\\cpuz[0-9]+_x(32|64)\.sys$
   condition: 1 of option_* and not filter_known
 falsepositives:
   - Tools that install a temporary driver
