@@ -55,10 +55,24 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\regsvr32.exe', ParentImage: 'C:\Users\Public\msiexec.exe',
        CommandLine: 'regsvr32 /s C:\Users\Public\a.dll'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\regsvr32.exe', ParentImage: 'C:\Users\Public\a.tmp',
+       CommandLine: 'regsvr32 /s C:\Users\Public\a.dll', IntegrityLevel: Medium}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\regsvr32.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
+       CommandLine: 'regsvr32 /s C:\Users\ann\AppData\Roaming\Zoom\bin\a.dll'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\regsvr32.exe', ParentImage: 'C:\Windows\System32\msiexec.exe',
        CommandLine: 'regsvr32 /s C:\ProgramData\App\a.dll'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\regsvr32.exe',
+       ParentImage: 'C:\Users\ann\AppData\Roaming\Zoom\bin\Installer.exe',
+       CommandLine: 'regsvr32 /s C:\Users\ann\AppData\Roaming\Zoom\bin\a.dll'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\regsvr32.exe',
+       ParentImage: 'C:\Users\ann\AppData\Local\Temp\is-1.tmp\setup.tmp',
+       CommandLine: 'regsvr32 /s C:\Users\Public\a.dll', IntegrityLevel: High}
 - rule: Rundll32 proxy execution
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,

@@ -133,18 +133,17 @@ detection:
       - '%APPDATA%'
       - '\Windows\Tasks\'
   filter_known:
-    CommandLine|contains:
-      - '\AppData\Roaming\Zoom\'
-      - '\AppData\Local\Microsoft\'
-      - '\AppData\Local\WebEx\'
-      - '\ProgramData\Microsoft\'
-      - '\AppData\Roaming\Dropbox\'
+    ParentImage|contains: ['\AppData\Roaming\Zoom\', '\AppData\Roaming\Dropbox\']
+    CommandLine|contains: ['\AppData\Roaming\Zoom\', '\AppData\Roaming\Dropbox\']
     CommandLine|re|i: '^[^ ]+( +/[a-z:]+)* +("[^"]+"|[^ ]+)$'
   filter_setup:
     - ParentImage:
         - 'C:\Windows\System32\msiexec.exe'
         - 'C:\Windows\SysWOW64\msiexec.exe'
     - ParentImage|endswith: '.tmp'
+      IntegrityLevel: [High, S-1-16-12288, System, S-1-16-16384]
+    - CommandLine|contains: 'C:\ProgramData\Microsoft\'
+      IntegrityLevel: [High, S-1-16-12288, System, S-1-16-16384]
   condition: program and selection and not 1 of filter_*
 falsepositives:
   - Software that users install themselves
