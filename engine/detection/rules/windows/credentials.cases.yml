@@ -300,12 +300,19 @@
        Image: 'C:\Users\Public\chrome.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: 'cmd /c copy "C:\Users\ann\AppData\Local\Google\Chrome\User Data\Default\Login
          Data" C:\Temp\a'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Users\Public\opera.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
+       CommandLine: 'cmd /c copy "C:\Users\ann\AppData\Local\Google\Chrome\User Data\Default\Login Data" C:\Temp\a'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Program Files\Google\Chrome\Application\chrome.exe',
        ParentImage: 'C:\Windows\explorer.exe',
        CommandLine: 'chrome.exe --user-data-dir="C:\Users\ann\AppData\Local\Google\Chrome\User
          Data"'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Users\petar\AppData\Local\Google\Chrome\Application\chrome.exe',
+       ParentImage: 'C:\Windows\System32\cmd.exe',
+       CommandLine: 'chrome.exe "--user-data-dir=C:\Users\petar\AppData\Local\Google\Chrome\User Data"'}
 - rule: Browser credential store copied
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,

@@ -901,7 +901,7 @@ detection:
       - opera software
     CommandLine|re|i: >-
       (?x)
-      (copy|xcopy|robocopy|copy-item|compress-archive|7z|rar|tar|move|
+      (copy|xcopy|robocopy|copy-item|compress-archive|7z|\b(win)?rar|\b(bsd)?tar|move|
       sqlite3)\b.*(\\google\\chrome\\user\ data|\\microsoft\\edge\\user\ data|
       \\mozilla\\firefox\\profiles|\\opera\ software)
   option_tool:
@@ -920,10 +920,7 @@ detection:
         - 'C:\Program Files\'
         - 'C:\Program Files (x86)\'
       Image|endswith: ['\chrome.exe', '\msedge.exe', '\firefox.exe', '\brave.exe',
-        '\msedgewebview2.exe', '\thunderbird.exe']
-    - Image|endswith:
-        - '\opera.exe'
-        - '\OneDrive.exe'
+        '\msedgewebview2.exe', '\thunderbird.exe', '\opera.exe']
   condition: 1 of option_* and not 1 of filter_*
 falsepositives:
   - Profile migration to a new computer

@@ -30,11 +30,19 @@
        Image: 'C:\Users\ann\a.exe',
        TargetObject: 'HKU\S-1-5-21-1-2-3-1001\Software\Microsoft\Windows\CurrentVersion\Run\a',
        Details: 'C:\Users\Public\onedrive.exe'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'C:\Users\ann\a.exe',
+       TargetObject: 'HKU\S-1-5-21-1-2-3-1001\Software\Microsoft\Windows\CurrentVersion\Run\a',
+       Details: 'C:\Users\ann\AppData\Local\Microsoft\Teams\Update.exe --processStart C:\Users\Public\a.exe'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
        Image: 'C:\Program Files\App\setup.exe',
        TargetObject: 'HKLM\SOFTWARE\Microsoft\Windows\CurrentVersion\Run\App',
        Details: '"C:\Program Files\App\tray.exe"'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'C:\Users\ann\a.exe',
+       TargetObject: 'HKU\S-1-5-21-1-2-3-1001\Software\Microsoft\Windows\CurrentVersion\Run\a',
+       Details: '"C:\Users\ann\AppData\Local\Microsoft\OneDrive\OneDrive.exe" /background'}
 - rule: Run key set by a shell or script
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
@@ -431,6 +439,9 @@
        TargetFilename: 'C:\Users\ann\AppData\Roaming\Microsoft\Word\STARTUP\a.dotm'}
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
        Image: 'C:\Users\Public\winword.exe',
+       TargetFilename: 'C:\Users\ann\AppData\Roaming\Microsoft\Word\STARTUP\a.dotm'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
+       Image: 'C:\Users\Public\OneDrive.exe',
        TargetFilename: 'C:\Users\ann\AppData\Roaming\Microsoft\Word\STARTUP\a.dotm'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,

@@ -80,8 +80,7 @@ detection:
     Details|re|i: >-
       (?x) ^"?(c:\\windows\\system32\\)?(cmd(\.exe)?"?(\s+/q)?\s+/c\s+(del|rmdir|rd)\s[^&|]*$|
       rundll32(\.exe)?"?\s+"?(c:\\windows\\system32\\)?
-      (inetcpl\.cpl|iernonce\.dll|advpack\.dll,delnoderundll32))|
-      ^"?c:\\users\\[^\\]+\\appdata\\local\\microsoft\\(onedrive\\onedrive|teams\\update)\.exe
+      (inetcpl\.cpl|iernonce\.dll|advpack\.dll,delnoderundll32))
   condition: selection and selection_what and not filter_known
 falsepositives:
   - Small programs that users install themselves
@@ -1135,7 +1134,6 @@ detection:
         - '\excel.exe'
         - '\outlook.exe'
         - '\powerpnt.exe'
-    - Image|endswith: '\OneDrive.exe'
   condition: selection and not filter_office
 falsepositives:
   - Template deployment

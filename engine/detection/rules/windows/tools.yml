@@ -619,7 +619,6 @@ detection:
         '\vlc.exe', '\acrobat.exe', '\outlook.exe']
     - Image|startswith: 'C:\Program Files\WindowsApps\'
       Image|endswith: '\notepad.exe'
-    - Image|endswith: '\spotify.exe'
   condition: selection and not filter_files
 falsepositives:
   - Files with emoji in their names
