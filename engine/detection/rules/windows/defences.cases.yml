@@ -410,6 +410,9 @@
        Image: 'C:\Windows\System32\netsh.exe', ParentImage: 'C:\Users\Public\setup.exe',
        CommandLine: 'netsh advfirewall firewall add rule name=a dir=in action=allow protocol=TCP localport=4444',
        IntegrityLevel: High}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\netsh.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
+       CommandLine: 'netsh advfirewall firewall add rule dir=in action=allow name=\Zoom\bin\a'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\netsh.exe', ParentImage: 'C:\Windows\System32\msiexec.exe',
@@ -418,6 +421,10 @@
        Image: 'C:\Windows\System32\netsh.exe', ParentImage: 'C:\Windows\Temp\setup.exe',
        CommandLine: 'netsh advfirewall firewall add rule name=a dir=in action=allow protocol=TCP localport=4444',
        IntegrityLevel: System}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\netsh.exe',
+       ParentImage: 'C:\Users\ann\AppData\Roaming\Zoom\bin\Installer.exe',
+       CommandLine: 'netsh advfirewall firewall add rule dir=in action=allow name=Zoom program=C:\Users\ann\AppData\Roaming\Zoom\bin\Zoom.exe'}
 - rule: Windows Firewall opened for remote access or a suspicious program
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,

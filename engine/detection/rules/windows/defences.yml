@@ -899,7 +899,8 @@ detection:
     - ParentImage|endswith: ['\setup.exe', '.tmp']
       IntegrityLevel: [System, S-1-16-16384]
   filter_zoom:
-    CommandLine|contains: '\Zoom\bin\'
+    ParentImage|endswith: '\AppData\Roaming\Zoom\bin\Installer.exe'
+    CommandLine|contains: '\AppData\Roaming\Zoom\bin\'
   installed_parent:
     ParentImage|startswith:
       - 'C:\Program Files\'

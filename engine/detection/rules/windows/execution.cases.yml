@@ -50,6 +50,10 @@
        Image: 'C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe',
        ParentImage: 'C:\Program Files\Google\Chrome\Application\chrome.exe',
        CommandLine: 'powershell -c calc & rem native-messaging'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\cmd.exe',
+       ParentImage: 'C:\Program Files\Google\Chrome\Application\chrome.exe',
+       CommandLine: 'cmd.exe /d /c "C:\Users\Public\a.bat" chrome-extension://abc/'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\cmd.exe',

@@ -161,7 +161,10 @@ detection:
     CommandLine|re|i: >-
       (?x) ^[^\s&|]+(\s+/[dsq])*\s+/c\s+"*[a-z]:\\[^"&|/]+\.(exe|bat|cmd)"?\s+
       (chrome-extension://[a-p]+/|"[^"&|]+\.json")[^&|]*$
-  condition: selection and not filter_messaging
+  unusual_host:
+    CommandLine|contains: ['\Temp\', '\Users\Public\', powershell, pwsh, mshta, wscript, cscript,
+      rundll32]
+  condition: selection and (unusual_host or not filter_messaging)
 falsepositives:
   - Protocol handlers of installed software
 level: medium

@@ -89,6 +89,9 @@
     - {Channel: Security, EventID: 4663, Computer: fs1.example,
        ObjectName: 'C:\Users\lee\AppData\Local\Google\Chrome\User Data\Default\Login Data',
        ProcessName: 'C:\Users\Public\brave.exe'}
+    - {Channel: Security, EventID: 4663, Computer: fs1.example,
+       ObjectName: 'C:\Users\lee\AppData\Local\Google\Chrome\User Data\Default\Login Data',
+       ProcessName: 'C:\Users\Public\opera.exe'}
   quiet:
     - {Channel: Security, EventID: 4663, Computer: fs1.example,
        ObjectName: 'C:\Users\lee\AppData\Local\Google\Chrome\User Data\Default\Login Data',

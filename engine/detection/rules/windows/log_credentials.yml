@@ -305,6 +305,7 @@ detection:
         - 'C:\Program Files\Windows Defender\'
       ProcessName|endswith: '\MsMpEng.exe'
     - ProcessName|endswith: '\opera.exe'
+      ObjectName|contains: '\Opera Software\'
   condition: selection and not filter_browser
 falsepositives:
   - Backups

@@ -16,10 +16,16 @@
        Image: 'C:\Windows\System32\reg.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: 'REG   ADD "HKCU\SOFTWARE\Microsoft\Windows\CurrentVersion\Run" /V "a" /t
          REG_SZ /F /D "C:\Users\ann\a.exe" & rem --processStart'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\reg.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
+       CommandLine: 'reg add HKCU\Software\Microsoft\Windows\CurrentVersion\Run /v Discord /d "\"C:\Users\ann\AppData\Local\Discord\Update.exe\" --processStart a.exe" /f'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\reg.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: 'reg query HKLM\Software\Microsoft\Windows\CurrentVersion\Run'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\reg.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
+       CommandLine: 'reg add HKCU\Software\Microsoft\Windows\CurrentVersion\Run /v Discord /d "\"C:\Users\ann\AppData\Local\Discord\Update.exe\" --processStart Discord.exe" /f'}
 - rule: Run key points to a script or user-writable directory
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
@@ -173,12 +179,20 @@
        TargetObject:
          'HKU\S-1-5-21-1-2-3-500_Classes\CLSID\{97D47D56-3777-49FB-8E8F-90D7E30E1A1E}\TreatAs\(Default)',
        Details: '{00000001-0000-0000-0000-0000FEEDACDC}', User: 'NT AUTHORITY\LOCAL SERVICE'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'C:\Users\Public\OneDrive.exe',
+       TargetObject: 'HKU\S-1-5-21-1-2-3-500_Classes\CLSID\{1}\InprocServer32\(Default)',
+       Details: 'C:\Users\Public\Microsoft\OneDrive\a.dll'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
        Image: 'C:\Users\ann\AppData\Local\App\setup.exe',
        TargetObject:
          'HKU\S-1-5-21-1-2-3-500_Classes\CLSID\{97D47D56-3777-49FB-8E8F-90D7E30E1A1E}\InprocServer32\(Default)',
        Details: 'C:\Users\ann\AppData\Local\App\shell.dll'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'C:\Users\ann\AppData\Local\Microsoft\OneDrive\OneDrive.exe',
+       TargetObject: 'HKU\S-1-5-21-1-2-3-500_Classes\CLSID\{1}\InprocServer32\(Default)',
+       Details: 'C:\Users\ann\AppData\Local\Microsoft\OneDrive\24.1\\FileSyncShell64.dll'}
 - rule: AppInit DLL registered
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,

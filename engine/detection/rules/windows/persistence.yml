@@ -43,8 +43,8 @@ detection:
     - CommandLine|re|i: '^"?[a-z0-9:\\]*reg(\.exe)?"?\s+query\s[^&|;(\n]*$'
     - CommandLine|re|i: >-
         (?x) ^"?[a-z0-9:\\]*reg(\.exe)?"?\s+add\s+hkcu[a-z\\]+\\run\s+/v\s+[a-z0-9.]+\s+/d\s+["\\]*
-        c:\\users\\[^\\&|]+\\appdata\\local\\[a-z0-9]+\\update\.exe["\\]*
-        \s+--processstart\s+[a-z0-9.]+"?(\s+/f)?$
+        c:\\users\\[^\\&|]+\\appdata\\local\\discord(ptb|canary)?\\update\.exe["\\]*
+        \s+--processstart\s+discord(ptb|canary)?\.exe"?(\s+/f)?$
   condition: (selection_key or option_boot) and selection_write and not filter_query
 falsepositives:
   - Deployment scripts
@@ -490,12 +490,11 @@ detection:
       Image|endswith:
         - '\OfficeClickToRun.exe'
         - '\integrator.exe'
-    - Image|endswith:
-        - '\OneDrive.exe'
-        - '\OneDriveSetup.exe'
-      Details|contains:
-        - '\Microsoft\OneDrive\'
-        - '\Microsoft OneDrive\'
+    - Image|endswith: ['\OneDrive.exe', '\OneDriveSetup.exe']
+      TargetObject|contains: 'Server32\'
+      Details|re|i: >-
+        (?x) ^"?c:\\(users\\[^\\]+\\appdata\\local\\microsoft\\|program\ files[^\\]*\\microsoft\ )
+        onedrive(\\+[a-z0-9][a-z0-9._]*)+\.(dll|exe)"?(\ /[a-z]+)*$
   remote_registry:
     Image|endswith: '\svchost.exe'
     User|contains:

@@ -376,6 +376,9 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 3, Computer: ws1.example,
        Image: 'C:\Windows\System32\rundll32.exe', Initiated: 'true',
        DestinationIp: '203.0.113.9', DestinationPort: 4444}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 3, Computer: ws1.example,
+       Image: 'C:\Users\Public\Discord\a.exe', Initiated: 'true', DestinationIp: '203.0.113.9',
+       DestinationPort: 4444}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 3, Computer: ws1.example,
        Image: 'C:\Program Files\Google\Chrome\Application\chrome.exe', Initiated: 'true',

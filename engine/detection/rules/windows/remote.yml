@@ -1218,11 +1218,11 @@ detection:
       - '127.0.0.0/8'
       - '::1/128'
   filter_known:
-    Image|contains:
-      - '\Discord\'
-      - '\Telegram Desktop\'
-      - '\Tor Browser\'
-      - '\Microsoft\Teams\'
+    - Image|endswith: '\Discord.exe'
+      DestinationHostname|endswith: [discord.com, discordapp.com]
+      DestinationPort: 443
+    - Image|contains: '\Tor Browser\Browser\'
+      DestinationPort: [9001, 9030, 9050, 9150]
   condition: 1 of option_* and not 1 of filter_*
 falsepositives:
   - Developers' own services
