@@ -176,11 +176,21 @@
     node=web1 type=PROCTITLE msg=audit(1767600000.100:107): proctitle="x"
   - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: '/memfd:crunch',
      CommandLine: '[kworker/1:0]', User: root}
+  - - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: '/usr/bin/id',
+       ParentImage: '/usr/bin/id', CommandLine: '/usr/bin/id', TimeCreated: '2026-01-05T08:00:00Z'}
+    - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1,
+       Image: '/memfd:runc_cloned:/proc/self/exe (deleted)', CommandLine: 'runc init',
+       User: www-data, ParentImage: '/usr/bin/php', TimeCreated: '2026-01-05T11:00:00Z'}
   quiet:
   - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: '/memfd:runc_cloned:/proc/self/exe
       (deleted)', CommandLine: runc init, User: root}
   - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /usr/sbin/sshd (deleted),
     CommandLine: /usr/sbin/sshd -D -R, User: root}
+  - - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: '/usr/bin/id',
+       ParentImage: '/usr/bin/id', CommandLine: '/usr/bin/id', TimeCreated: '2026-01-05T08:00:00Z'}
+    - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1,
+       Image: '/memfd:runc_cloned:/proc/self/exe (deleted)', CommandLine: 'runc init', User: ann,
+       ParentImage: '/usr/bin/runc', TimeCreated: '2026-01-05T11:00:00Z'}
 
 - rule: Cryptominer executed on Linux
   fires:

@@ -487,7 +487,13 @@ detection:
         - 'memfd:crun_cloned:/proc/self/exe'
   filter_updated:
     Image|re: '^/(usr/|opt/|snap/).* \(deleted\)$'
-  condition: selection and not 1 of filter_*
+  runtime:
+    - User: root
+    - euid: 0
+    - ParentImage: ['/usr/bin/runc', '/usr/sbin/runc', '/usr/bin/conmon', '/usr/bin/podman',
+        '/usr/bin/containerd-shim-runc-v2']
+    - window.first_seen.parent|lt: 2
+  condition: selection and not filter_updated and not (filter_containers and runtime)
 falsepositives:
   - Container runtimes that copy themselves into memory
 level: high

@@ -242,10 +242,22 @@
        Image: 'C:\Program Files\Google\Chrome\Application\chrome.exe',
        ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: 'chrome.exe  --load-extension="C:\Users\ann\AppData\Local\Temp\x"'}
+    - - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+         Image: 'C:\Windows\System32\notepad.exe', ParentImage: 'C:\Windows\System32\notepad.exe',
+         CommandLine: 'C:\Windows\System32\notepad.exe', TimeCreated: '2026-01-05T08:00:00Z'}
+      - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+         Image: 'C:\Program Files\Google\Chrome\Application\chrome.exe',
+         ParentImage: 'C:\Users\Public\chromedriver.exe',
+         CommandLine: 'chrome.exe  --load-extension="C:\Users\ann\AppData\Local\Temp\x"',
+         TimeCreated: '2026-01-05T11:00:00Z'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Program Files\Google\Chrome\Application\chrome.exe',
        ParentImage: 'C:\Windows\explorer.exe', CommandLine: 'chrome.exe https://a.example'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Program Files\Google\Chrome\Application\chrome.exe',
+       ParentImage: 'C:\src\chromedriver.exe',
+       CommandLine: 'chrome.exe  --load-extension="C:\Users\ann\AppData\Local\Temp\x"'}
 - rule: Command retrieved from a DNS TXT record
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,

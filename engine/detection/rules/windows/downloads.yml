@@ -883,6 +883,7 @@ detection:
       - '\msedgedriver.exe'
       - '\python.exe'
       - '\java.exe'
+    window.first_seen.parent|lt: 2
   condition: selection and not filter_tests
 falsepositives:
   - Extension developers

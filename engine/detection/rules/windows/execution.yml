@@ -98,13 +98,8 @@ detection:
       - '\Downloads\'
       - '\Windows\Temp\'
   filter_known:
-    Image|contains:
-      - '\Microsoft\Teams\'
-      - '\Zoom\bin\'
-      - '\Microsoft\OneDrive\'
-      - '\Microsoft\EdgeWebView\'
-    Image|endswith: ['\Teams.exe', '\Update.exe', '\Zoom.exe', '\OneDrive.exe', '\FileCoAuth.exe',
-      '\msedgewebview2.exe']
+    Image|endswith: '\AppData\Roaming\Zoom\bin\Zoom.exe'
+    window.first_seen.program|lt: 2
   condition: selection and not filter_known
 falsepositives:
   - Add-ins that users install themselves

@@ -293,10 +293,20 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Tools\csi.exe', ParentImage: 'C:\Users\Public\devenv.exe',
        CommandLine: 'csi.exe a.csx'}
+    - - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+         Image: 'C:\Windows\System32\notepad.exe', ParentImage: 'C:\Windows\System32\notepad.exe',
+         CommandLine: 'C:\Windows\System32\notepad.exe', TimeCreated: '2026-01-05T08:00:00Z'}
+      - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+         Image: 'C:\Tools\csi.exe', ParentImage: 'C:\Users\Public\Microsoft VS Code\Code.exe',
+         CommandLine: 'csi.exe a.csx', TimeCreated: '2026-01-05T11:00:00Z'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Program Files\Microsoft Visual Studio\csi.exe',
        ParentImage: 'C:\Program Files\Microsoft Visual Studio\devenv.exe', CommandLine: csi.exe}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Tools\csi.exe',
+       ParentImage: 'C:\Users\ann\AppData\Local\Programs\Microsoft VS Code\Code.exe',
+       CommandLine: 'csi.exe a.csx'}
 - rule: Proxy execution through a signed Windows program
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,

@@ -1084,7 +1084,8 @@ detection:
         - 'C:\Program Files (x86)\'
         - 'C:\Windows\Microsoft.NET\'
       ParentImage|endswith: '\msbuild.exe'
-    - ParentImage|endswith: '\code.exe'
+    - ParentImage|endswith: '\Microsoft VS Code\Code.exe'
+      window.first_seen.parent|lt: 2
   condition: program and not filter_build
 falsepositives:
   - Developers and database administrators

@@ -223,11 +223,23 @@
        Image: 'C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe',
        ParentImage: 'C:\Program Files\PowerShell\7\pwsh.exe',
        CommandLine: 'powershell -ep bypass -f C:\Users\Public\a.ps1'}
+    - - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+         Image: 'C:\Windows\System32\notepad.exe', ParentImage: 'C:\Windows\System32\notepad.exe',
+         CommandLine: 'C:\Windows\System32\notepad.exe', TimeCreated: '2026-01-05T08:00:00Z'}
+      - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+         Image: 'C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe',
+         ParentImage: 'C:\Users\Public\Microsoft VS Code\Code.exe',
+         CommandLine: 'powershell -ep bypass -f C:\Users\Public\a.ps1',
+         TimeCreated: '2026-01-05T11:00:00Z'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe',
        ParentImage: 'C:\Windows\System32\svchost.exe',
        CommandLine: 'powershell -File C:\Scripts\night.ps1'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe',
+       ParentImage: 'C:\Users\ann\AppData\Local\Programs\Microsoft VS Code\Code.exe',
+       CommandLine: 'powershell -ep bypass -f C:\Users\Public\a.ps1'}
 - rule: Core system process spawned a shell
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,

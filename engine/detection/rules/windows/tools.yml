@@ -896,7 +896,8 @@ detection:
       ParentImage|endswith:
         - '\MsSense.exe'
         - '\SenseIR.exe'
-    - ParentImage|contains: '\Code.exe'
+    - ParentImage|endswith: '\Microsoft VS Code\Code.exe'
+      window.first_seen.parent|lt: 2
   shell_parent:
     ParentImage|endswith: ['\pwsh.exe', '\bash.exe', '\sh.exe', '\git.exe', '\node.exe',
       '\python.exe', '\pythonw.exe', '\java.exe', '\javaw.exe', '\WindowsTerminal.exe',
