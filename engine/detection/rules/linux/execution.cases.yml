@@ -148,11 +148,15 @@
       -c pool, User: root}
   - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /tmp/.X11-unix/a,
      CommandLine: /dev/shm/kdevtmpfsi, User: root}
+  - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: '/tmp/.cache/kworker',
+     CommandLine: kworker, User: root}
   quiet:
   - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /tmp/build/test, CommandLine: /tmp/build/test,
     User: root}
   - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /tmp/.mount_Viewer1/AppRun,
     CommandLine: /tmp/.mount_Viewer1/AppRun, User: root}
+  - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1,
+     Image: '/tmp/ci/.cache/go-build/1f/tool', CommandLine: tool, User: root}
 
 - rule: Execution from /tmp or /var/tmp
   fires:

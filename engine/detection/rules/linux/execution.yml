@@ -421,7 +421,9 @@ detection:
     - Image|re: '^/(tmp|var/tmp|var/run|run/lock)/(.*/)?\.[^/]'
     - CommandLine|re: '^(\S*/)?((ba|da|z)?sh|python\d?|perl)\s+(/dev/shm/|/tmp/\.|/var/tmp/\.)'
   filter_own:
-    Image|re: '^(/var)?/tmp/(.*/)?\.(mount_[^/]+|ansible[^/]*|cache|cargo|npm)/'
+    Image|re: >-
+      (?x) ^(/var)?/tmp/(\.mount_[^/]+/|(.*/)?\.(ansible[^/]*/tmp|cache/[^/]+/[^/]+|
+      cargo/(bin|registry|git)|npm/_[a-z]+)/)
   condition: selection and not filter_own
 falsepositives:
   - Browsers and databases that unpack themselves there
