@@ -2,11 +2,17 @@
   fires:
     - {Channel: Security, EventID: 4698, Computer: fs1.example, SubjectUserName: kim,
        TaskName: \nightly, TaskContent: '<Command>C:\tools\a.exe</Command>'}
+    - {Channel: Security, EventID: 4698, Computer: fs1.example, SubjectUserName: kim,
+       TaskName: '\OneDrive Update',
+       TaskContent: '<Exec><Command>C:\Users\Public\a.exe</Command></Exec>'}
   quiet:
     - {Channel: Security, EventID: 4698, Computer: fs1.example, SubjectUserName: WS1$,
        TaskName: \nightly, TaskContent: '<Command>C:\tools\a.exe</Command>'}
     - {Channel: Security, EventID: 4698, Computer: fs1.example, SubjectUserName: kim,
        TaskName: \OneDrive Reporting, TaskContent: '<Command>a.exe</Command>'}
+    - {Channel: Security, EventID: 4698, Computer: fs1.example, SubjectUserName: kim,
+       TaskName: '\OneDrive Update',
+       TaskContent: '<Exec><Command>%localappdata%\Microsoft\OneDrive\OneDriveStandaloneUpdater.exe</Command></Exec>'}
 - rule: Scheduled task with an encoded or download command
   fires:
     - {Channel: Security, EventID: 4698, Computer: fs1.example, SubjectUserName: kim,
@@ -58,9 +64,15 @@
   fires:
     - {Channel: Security, EventID: 4702, Computer: fs1.example, SubjectUserName: kim,
        TaskName: \nightly}
+    - {Channel: Security, EventID: 4702, Computer: fs1.example, SubjectUserName: kim,
+       TaskName: '\OneDrive Update',
+       TaskContentNew: '<Exec><Command>C:\Users\Public\a.exe</Command></Exec>'}
   quiet:
     - {Channel: Security, EventID: 4702, Computer: fs1.example, SubjectUserName: kim,
        TaskName: \Microsoft\Windows\UpdateOrchestrator\Reboot}
+    - {Channel: Security, EventID: 4702, Computer: fs1.example, SubjectUserName: kim,
+       TaskName: '\OneDrive Update',
+       TaskContentNew: '<Exec><Command>%localappdata%\Microsoft\OneDrive\OneDriveStandaloneUpdater.exe</Command></Exec>'}
 - rule: Scheduled task for Windows security or recovery deleted or disabled
   fires:
     - {Channel: Security, EventID: 4701, Computer: fs1.example, SubjectUserName: kim,

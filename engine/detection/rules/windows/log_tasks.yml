@@ -32,7 +32,18 @@ detection:
       - \OneDrive
       - \Adobe
       - \User_Feed
-  condition: selection and not 1 of filter_*
+  program:
+    TaskContent|contains: '<Exec'
+  updater:
+    TaskContent|re|i: >-
+      (?x) <command>"?(c:\\program\ files(\ \(x86\))?\\|c:\\windows\\system32\\msfeedssync\.exe|
+      (%localappdata%|c:\\users\\[^\\]+\\appdata\\local)\\microsoft\\onedrive\\([0-9.]+\\)?
+      onedrive(standaloneupdater|launcher)\.exe)
+  indirect:
+    TaskContent|contains: ['<Command*<Command', '..\', pwsh, bash, node.exe, python]
+  condition: >-
+    selection and not filter_machine and not filter_services and (indirect or (program and not
+    updater) or not filter_updates)
 falsepositives:
   - Administrators
   - Software installation
@@ -250,7 +261,18 @@ detection:
       - \Microsoft\
       - \OneDrive
       - \Mozilla\
-  condition: selection and not 1 of filter_*
+  program:
+    TaskContentNew|contains: '<Exec'
+  updater:
+    TaskContentNew|re|i: >-
+      (?x) <command>"?(c:\\program\ files(\ \(x86\))?\\|c:\\windows\\system32\\msfeedssync\.exe|
+      (%localappdata%|c:\\users\\[^\\]+\\appdata\\local)\\microsoft\\onedrive\\([0-9.]+\\)?
+      onedrive(standaloneupdater|launcher)\.exe)
+  indirect:
+    TaskContentNew|contains: ['<Command*<Command', '..\', pwsh, bash, node.exe, python]
+  condition: >-
+    selection and not filter_machine and not filter_services and (indirect or (program and not
+    updater) or not filter_updates)
 falsepositives:
   - Administrators
   - Software updates

@@ -135,6 +135,9 @@
        Image: 'C:\Windows\System32\schtasks.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: 'schtasks /create /tn a /tr "powershell -w hidden -c calc" /sc onlogon /tn
          OneDrive'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\schtasks.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
+       CommandLine: 'schtasks /create /tn "a /tr ''C:\Program Files\a" /sc daily /tr C:\Users\Public\a.exe'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\schtasks.exe', ParentImage: 'C:\Windows\System32\cmd.exe',

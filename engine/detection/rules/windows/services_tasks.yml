@@ -352,12 +352,8 @@ detection:
     Image|endswith: '\schtasks.exe'
     CommandLine|re|i: '/tr\s+["\x27\\]+c:\\program files( \(x86\))?\\'
   indirect:
-    CommandLine|contains:
-      - '..'
-      - pwsh
-      - bash
-      - node.exe
-      - python
+    - CommandLine|contains: ['..', pwsh, bash, node.exe, python]
+    - CommandLine|re|i: '[-/]tr\b.*[-/]tr"?\s|\s"?[-/]xml\b'
   condition: selection_tool and selection_what and (indirect or not benign_known)
 falsepositives:
   - Administrators who schedule scripts
