@@ -401,7 +401,11 @@ detection:
     CommandLine|re|i: >-
       (?xs) ((\biex\b|invoke-expression|invoke-command|\.invoke\(|scriptblock\]::create|
       start-process|\bsaps\b|&\s*\().*){2}
-  condition: all of selection_* and (second_execution or not installer)
+  redefinition:
+    CommandLine|re|i: >-
+      (?x) \b(function|filter|alias|[sn]al)[\s:]+(\S+[\s:])?
+      (irm|iwr|invoke-(rest|web)|new-object)
+  condition: all of selection_* and (second_execution or redefinition or not installer)
 falsepositives:
   - Developer tool installers that are piped to PowerShell
 level: medium

@@ -61,9 +61,13 @@ detection:
   # Pipeline details repeat the command.
   repeated:
     EventID: 800
+  redefinition:
+    ScriptBlockText|re|i: >-
+      (?x) \b(function|filter|alias|[sn]al)[\s:]+(\S+[\s:])?
+      (irm|iwr|invoke-(rest|web)|new-object)
   condition: >-
     (((selection_run or selection_cmdlet) and selection_fetch) or selection_command) and
-    ((second_execution and not repeated) or not installer)
+    ((second_execution and not repeated) or redefinition or not installer)
 falsepositives:
   - Installers of package managers
 level: high
@@ -546,7 +550,11 @@ detection:
   second_execution:
     Data|re|i: >-
       (?xs) ((\biex\b|invoke-expression).*){2}
-  condition: all of selection_* and (second_execution or not installer)
+  redefinition:
+    Data|re|i: >-
+      (?x) \b(function|filter|alias|[sn]al)[\s:]+(\S+[\s:])?
+      (irm|iwr|invoke-(rest|web)|new-object)
+  condition: all of selection_* and (second_execution or redefinition or not installer)
 falsepositives:
   - Installation one-liners
 level: medium
